@@ -16,7 +16,9 @@ import {
 import { and, FALSE, forall, not, or, type Term, TRUE, uncovered } from "./terms.ts";
 import { as, type Part, type SetValue, type Value } from "./values.ts";
 
+/** One way through an action. Where `guard` holds, the action can lead to the state `next`. */
 export interface Branch {
+  /** The name of the definition that it belongs to. Obligations are named and grouped by it. */
   readonly action: string;
   /** The arm that it takes of each IF. */
   readonly arms: readonly string[];
@@ -30,6 +32,7 @@ export interface Branch {
   readonly needs: readonly Term[];
 }
 
+/** The branch before any part of an action is read. */
 const START: Branch = {
   action: "Next",
   arms: [],
@@ -116,6 +119,8 @@ class BranchFinder {
   #branches(expr: ScopedExpr, from: Branch, isNaming: boolean): Branch[] {
     const translator = this.#translator;
     const { syntax } = translator;
+    // `checked` adds to this array, and `branch` and its copies share it. So a case that translates
+    // with `checked` must continue from `branch`. From `from`, it would lose those needs.
     const needs = [...from.needs];
     const branch = { ...from, needs };
     const states: States = this.#isInit ? {} : { now: this.#options.now, next: from.next };
@@ -151,6 +156,7 @@ class BranchFinder {
             ...guarded(branch, guard),
             arms: [...from.arms, index === 0 ? "then" : "else"],
           };
+          // No step takes an arm whose guard is FALSE.
           return guard === FALSE
             ? []
             : this.branches(operand(expr, index + 1), arm, { isNaming: false });
@@ -216,7 +222,11 @@ class BranchFinder {
       const [after, other] = this.branches(bodyOf(note, operands(call)), before, {
         isNaming: false,
       });
-      // A new guard could forbid a step of the spec. A note has one branch, and assigns only ghosts.
+      // The three tests, in order:
+      // - A new guard, or no branch at all, could forbid a step of the spec. The guard is still the
+      //   same object only if the note has added nothing to it.
+      // - A second branch would be lost, because only `after` is continued.
+      // - A value for a variable of the spec would restrict a step that leaves this variable open.
       if (
         after?.guard !== before.guard ||
         other !== undefined ||

@@ -24,6 +24,7 @@ const PRIVATE_NAMES = /\bLOCAL\b|\bMODULE\b[\s\S]*-{4}\s*MODULE\b/;
 export function refuseConflicts(warnings: string, modules: Modules): void {
   for (const { groups = {} } of CONFLICTS.flatMap((each) => [...warnings.matchAll(each)])) {
     const { kind = "definition", name, first = "", second = "" } = groups;
+    // Undefined means that the text cannot be compared, so two of those are no repetition.
     const text = sharedTextAt(first, modules);
     const isRepeated = text !== undefined && text === sharedTextAt(second, modules);
     if (kind === "definition" && isRepeated) continue;

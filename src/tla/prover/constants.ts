@@ -14,6 +14,7 @@ import {
 import { and, call, not, type Term } from "./terms.ts";
 import { COMMAND, NIL, NO_OP, SERVER, setOfSort, type Value } from "./values.ts";
 
+// These texts are compared with those of `textOf`, and a refusal shows them too.
 const SERVER_ASSUMPTIONS = ["IsFiniteSet(Server)", "Nil \\notin Server"];
 const COMMAND_ASSUMPTIONS = ["NoOp \\notin Command"];
 
@@ -93,11 +94,13 @@ export class Constants {
     const [left, right] = [operand(assumption, 0), operand(assumption, 1)];
     const constant = syntax.declared(left);
     const definition = syntax.named(left);
+    // A constant with a sort of its own gets its value in the constructor, and needs no shape.
     if (constant?.arity === 0 && !SORTED.has(constant.name) && !this.values.has(constant.id)) {
       const shape = (operator === "\\in" ? shapeOf : shapeOfSubsets)(syntax, right);
       this.values.set(constant.id, anyValue(shape, `c-${constant.name}`));
     } else if (
       definition?.parameters.length === 0 &&
+      // The `?` is the definition: see `textOf`.
       textOf(syntax, assumption) === "? \\subseteq Command" &&
       this.#commandShape === undefined
     ) {
@@ -115,7 +118,10 @@ export class Constants {
   }
 }
 
-/** An operator with its operands, where `?` is an operand that is not a constant. */
+/**
+ * An operator with its operands, where `?` is an operand that is not a declared name. The ASSUMEs
+ * with a special meaning are recognised by this text.
+ */
 function textOf(syntax: Syntax, expr: ScopedExpr): string {
   const names = operands(expr).map((each) => syntax.declared(each)?.name ?? "?");
   const operator = syntax.operator(expr);

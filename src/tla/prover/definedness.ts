@@ -9,6 +9,7 @@ let scopes: readonly Term[][] = [];
 
 /** Adds a condition to the expression that is being translated, unless it is already required. */
 export function need(condition: Term): void {
+  // An outer scope has fewer guards, so a condition there also covers this place.
   const isRequired = scopes.some((list) => list.some(({ text }) => text === condition.text));
   if (!isRequired) scopes[0]?.push(condition);
 }
@@ -34,7 +35,10 @@ export function withoutNeeds<T>(run: () => T): T {
   return within([], run);
 }
 
-/** Runs a translation whose value matters only where the guard holds. */
+/**
+ * Runs a translation whose value matters only where the guard holds. Its conditions become one:
+ * for all `vars`, the guard implies them.
+ */
 export function under<T>(guard: Term, run: () => T, vars: readonly Term[] = []): T {
   if (scopes.length === 0) return run();
   const inner: Term[] = [];

@@ -47,6 +47,7 @@ export function fairActionFor(
         return operands(top).flatMap((each) => search(each, inSetsSoFar));
       case "$BoundedForall": {
         const bound = binders(top);
+        // `help` has too few arguments for these variables.
         if (bound.length > values.length - inSetsSoFar.length) return [];
         // The quantifiers take the arguments of `help` in order.
         let body = operand(top, 0);
@@ -92,12 +93,15 @@ function withoutParameter(syntax: Syntax, expr: ScopedExpr): ScopedExpr {
 function actionOfFairness(syntax: Syntax, fairness: ScopedExpr) {
   const [subscript, whole] = [operand(fairness, 0), operand(fairness, 1)];
   const asItIs = { action: whole, subscripts: [subscript] };
+  // The parts are: ~ENABLED (same /\ after' = before) /\ action. A part that is missing is undefined.
   const [isDue, action, third] = syntax.match("\\land", whole);
   const [repeat] = syntax.match("ENABLED", syntax.match("\\lnot", isDue)[0]);
   if (repeat === undefined || syntax.isInstantiated(repeat)) return asItIs;
   const [same, unchanged, more] = syntax.match("\\land", repeat);
   const [primed, before] = syntax.match("=", unchanged);
   const [after] = syntax.match("'", primed);
+  // With a third conjunct, or with another formula under ENABLED, the hypothesis could be about fewer
+  // steps than those of A. It would then not make A fair.
   const isOfThisForm =
     action &&
     same &&

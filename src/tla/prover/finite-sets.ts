@@ -40,7 +40,10 @@ export function scriptOfAxiom(syntax: Syntax, name: string): string {
       : undefined;
   };
 
-  /** `\E s \in A : P` says that a set is not empty, for the three P that the axioms have. */
+  /**
+   * The set of the witnesses of `\E s \in A : P`, which holds if that set is not empty. P must be
+   * TRUE, `s \in B` or `s \notin B`.
+   */
   const witnesses = (exists: ScopedExpr): string => {
     const [binder, second] = binders(exists);
     if (binder === undefined || second !== undefined) return uncovered("two bound variables here");

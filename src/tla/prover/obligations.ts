@@ -42,9 +42,13 @@ export function* obligationsOf(
   const { axioms, types, lemmas, consequences, steps, hints } = outline;
   const now = translator.state;
   const invariant = [...types, ...lemmas];
+  // The clauses of each claim about a state, once its turn has come.
   const known = new Map<string, readonly Term[]>();
+  // The clauses of the ASSUMEs.
   const assumed: Term[] = [];
-  // Only what is already proved can be used, so no consequence depends on itself.
+  // The hypotheses of an obligation: the ASSUMEs, the types, and the named claims. A name that is not
+  // in `known` gives nothing. So no consequence depends on itself, and a hint such as "Induction" or
+  // a stage is skipped here.
   const using = (names: readonly string[] = []) => [
     ...assumed,
     ...[...new Set([...types, ...names])].flatMap((name) => known.get(name) ?? []),
@@ -79,7 +83,8 @@ export function* obligationsOf(
     } else if (consequences.includes(name)) yield* oblige(name, FOLLOWS, given, formula);
     known.set(name, clauses(formula));
   }
-  // The base of the induction: each initial state has the invariant.
+  // The base of the induction: each initial state has the invariant. It must not use `using`, whose
+  // types assume that some state has them. Contradictory types would then prove themselves.
   for (const { guard, next, needs } of branchesOf(translator, "ProofInit")) {
     yield* oblige(DEFINED, "Init", assumed, and(...needs));
     for (const name of invariant) {
@@ -158,6 +163,7 @@ function induction(translator: Translator, name: string) {
     const formula = translator.formula(name, { now: translator.state });
     const [counter] = formula.vars ?? [];
     const body = formula.args[0];
+    // The guard must be exactly `0 <= k`. Without a least number, the induction has no base.
     if (
       counter?.sort === "Int" &&
       body?.op === "=>" &&
@@ -186,7 +192,10 @@ function grouped<T>(all: readonly T[], key: (each: T) => string): Map<string, No
   return groups;
 }
 
-/** The disjunction of the guards, with what they share in front. */
+/**
+ * The disjunction of the guards, with what they share in front. Branches share the objects of the
+ * conjuncts from before they split. An equal conjunct that is not found only stays in each disjunct.
+ */
 function anyGuard(branches: NonEmpty<Branch>): Term {
   const guards = branches.map(({ guard }) => conjuncts(guard));
   const shared = conjuncts(branches[0].guard).filter((formula) =>

@@ -60,6 +60,7 @@ export function except(f: Value, path: readonly Value[], change: (old: Value) =>
   if (key === undefined) return change(f);
   const value = except(valueAt(f, key), rest, change);
   if (f.kind === "record") {
+    // The result has no `handle`, because it is another record than `f`.
     const fields = new Map(f.fields).set(fieldName(key), { present: TRUE, value });
     return { kind: "record", fields };
   }
@@ -72,6 +73,7 @@ export function setOfRecords(pairs: readonly (readonly [string, Value])[]): SetV
   const sets = new Map(pairs);
   const has = (value: Value) => {
     const record = as("record", value);
+    // The record must have each field of the set, with an allowed value, and no other field.
     const fits = (name: string) => {
       const [field, allowed] = [V.fieldOf(record, name), sets.get(name)];
       if (allowed === undefined) return not(field.present);
@@ -166,6 +168,7 @@ export const STRICT: Readonly<Record<string, Strict>> = {
   "-": ofNumbers(minus),
   "*": ofNumbers((a, b) => apply("*", "Int", a, b)),
   "\\div": ofNumbers((a, b) => {
+    // TLA+ defines the quotient only for a positive divisor.
     need(le(int(1), b));
     return apply("div", "Int", a, b);
   }),
@@ -179,6 +182,7 @@ export const STRICT: Readonly<Record<string, Strict>> = {
   "\\in": (element, operand) => as("set", operand).has(element),
   "\\notin": (element, operand) => not(as("set", operand).has(element)),
   "\\subseteq": ofSets((a, b) => V.every(a, b.has)),
+  // The operators `V.servers…` drop Nil. So each is used only where the result cannot have Nil.
   "\\union": ofSets((a, b) =>
     a.isServers && b.isServers ? V.serversInEither(a, b) : V.union(a, b),
   ),

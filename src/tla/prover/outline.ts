@@ -25,6 +25,7 @@ export interface Outline {
   readonly stages: readonly string[];
   /** The hypotheses of the theorems about liveness, if there are any. */
   readonly premise: Premise | undefined;
+  /** For each claim X, the names in XBy and XAlsoBy. */
   readonly hints: ReadonlyMap<string, readonly string[]>;
 }
 
@@ -103,6 +104,7 @@ function nameOf(syntax: Syntax, item: ScopedExpr): string {
 function refuseStrayNames(syntax: Syntax): void {
   for (const definition of syntax.byName.values()) {
     const { name, parameters, place } = definition;
+    // The subject is the X of XBy, XAlsoBy, NoteX, AlsoNoteX, or of such a note with Instead.
     const hinted = parameters.length === 0 ? /^(.+?)(?:Also)?By$/.exec(name) : null;
     const subject = (hinted ?? /^(?:Also)?Note([A-Z].*?)(?:Instead)?$/.exec(name))?.[1];
     if (subject === undefined || !isInProof(definition) || syntax.byName.has(subject)) continue;
@@ -128,7 +130,10 @@ function refuseProofInSpec({ tree }: Syntax): void {
   }
 }
 
-/** A proof must not add a guard of its own to the spec. */
+/**
+ * A proof must not add a guard of its own to the spec. So each conjunct must be the name of a
+ * definition of the spec, without arguments: an argument could be such a guard.
+ */
 function requireSpec(syntax: Syntax, expr: ScopedExpr): void {
   const definition = syntax.named(expr);
   if (syntax.operator(expr) === "\\land") {

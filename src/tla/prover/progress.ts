@@ -110,6 +110,8 @@ class Progress {
       translator.formula(lemma, { now: this.#now }),
     );
     yield { lemma, action: DEFINED, given: this.#safety(), goal: defined };
+    // Claims of Kept may name each other as hints. So they are given only for the state before a
+    // step. At the start, or after the step, two of them would prove each other.
     const facts = this.#safety(this.#outline.hints.get(lemma));
     yield { lemma, action: START, given: [...facts, ...clauses(start)], goal: formula };
     const given = [...this.#before(lemma), ...clauses(formula)];
@@ -186,6 +188,7 @@ class Progress {
    */
   *#byFairness({ lemma, servers, types, given }: Stage, holds: Term): Generator<Claim> {
     const translator = this.#translator;
+    // The claim that X holds after a step of this branch, from a state that has `before`.
     const ofStep = (action: string, before: readonly Term[], { arms, guard, next }: Branch) => ({
       lemma,
       action,
@@ -211,6 +214,7 @@ class Progress {
     const waiting = [...given, not(holds)];
     const isDefined = and(...helping.flatMap(({ needs }) => needs));
     yield { lemma, action: DEFINED, given: waiting, goal: isDefined };
+    // The obligation above has the needs of this action.
     const isEnabled = withoutNeeds(() => enabled(translator, action, this.#now));
     yield { lemma, action: ENABLED, given: waiting, goal: isEnabled };
     for (const branch of helping) yield ofStep(REACHED, [not(holds)], branch);
@@ -241,7 +245,10 @@ class Progress {
     ];
   }
 
-  /** What the hints of a stage say of a step, and of the state after it. */
+  /**
+   * What the hints of a stage say of a step, and of the state after it. They are proved before the
+   * stage, so they hold in both states. That is not so for the hints of a claim of `Kept`.
+   */
   #during(lemma: string, next: State): Term[] {
     return this.#laterHints(lemma).flatMap((name) =>
       this.#forAll(name, this.#isAboutStep(name) ? { now: this.#now, next } : { now: next }),
@@ -277,6 +284,7 @@ class Progress {
     if (parameters.length !== servers.length) {
       refuse(`${name} must have ${servers.length} parameters`, place);
     }
+    // `bodyOf` binds parameters only to expressions, and the servers are values.
     const body = bodyOf({ ...definition, parameters: [] });
     return parameters.reduce((each, id, index) => bind(each, id, servers[index] as Term), body);
   }

@@ -124,6 +124,7 @@ async function recheck(
 async function refuseVacuous(syntax: Syntax, outline: Outline, { z3 }: ProveOptions) {
   const vacuity = [vacuityOf(new Translator(syntax), outline)];
   const [outcome] = await discharge(vacuity.values(), { z3, workers: 1, attempts: 1 });
+  // The goal is FALSE, so "not proved" is the good outcome.
   if (outcome?.provedBy === null) return;
   refuse(
     "There is no initial state, so every claim would hold. See the ASSUMEs, the switches, the axioms and ProofInit",
@@ -133,6 +134,7 @@ async function refuseVacuous(syntax: Syntax, outline: Outline, { z3 }: ProveOpti
 
 /** The obligations, with those first that `before` lacks. A forgotten rule can only break those. */
 function* changedFirst(obligations: Iterable<Obligation>, before: Iterable<Obligation>) {
+  // An obligation without goals cannot fail, so all of those share the key `false`.
   const keyOf = ({ given, goals }: Obligation) =>
     goals.length > 0 && digest(scriptOf(given, goals));
   const known = new Set(Array.from(before, keyOf));

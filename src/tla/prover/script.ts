@@ -16,7 +16,10 @@ export function scriptOf(given: readonly Term[], goals: readonly Term[]): string
       asserted.push(...(symbol.facts?.() ?? []));
     }
   }
+  // To z3 a string is only a symbol, so it must be told that different strings differ.
   const strings = [...symbols.values()].filter(({ literal }) => literal !== undefined);
+  // A free variable becomes a constant with any value. Its number depends on what was translated
+  // before, so it gets a new one. The bound variables already have theirs from `canonical`.
   const free = [...new Set(asserted.flatMap((formula) => formula.free))];
   const numbers = new Map(free.map(({ op }, index) => [op, index]));
   return [
@@ -69,27 +72,33 @@ function subterms(term: Term, found = new Set<Term>()): Set<Term> {
 }
 
 /** Whether a term has only variables and uninterpreted symbols. z3 cannot match arithmetic. */
-function isPlain(term: Term): boolean {
-  return term.op.startsWith("?") || (term.facts !== undefined && term.args.every(isPlain));
+function isMatchable(term: Term): boolean {
+  return term.op.startsWith("?") || (term.facts !== undefined && term.args.every(isMatchable));
 }
 
 /**
- * Triggers are the smallest plain terms that have all variables of the clause. Pairs that have them
- * together are added, unless one such term has no nested application. A formula without a quantifier
- * in front, or with triggers of its own, stays as it is.
+ * Adds triggers to a clause. z3 makes an instance of the clause where it meets a term that matches a
+ * trigger. So a bad trigger can lose a proof, but cannot prove a false claim.
+ *
+ * Triggers are the smallest matchable terms that have all variables of the clause. Pairs that have
+ * them together are added, unless one such term has no nested application. A formula without a
+ * quantifier in front, or with triggers of its own, stays as it is.
  */
 function withTriggers(formula: Term): Term {
   const { vars } = formula;
   if (vars === undefined || formula.text.includes(":pattern")) return formula;
   const body = argument(formula, 0);
   const count = (term: Term) => vars.filter((each) => term.free.includes(each)).length;
+  const isSmallest = (term: Term) =>
+    term.args.every((each) => each.args.length === 0 || count(each) < count(term));
+  const lacksInnerVariables = (term: Term) => term.free.every((each) => body.free.includes(each));
   const found = [...subterms(body)].filter(
     (term) =>
       term.args.length > 0 &&
-      isPlain(term) &&
+      isMatchable(term) &&
       count(term) > 0 &&
-      term.args.every((each) => each.args.length === 0 || count(each) < count(term)) &&
-      term.free.every((each) => body.free.includes(each)),
+      isSmallest(term) &&
+      lacksInnerVariables(term),
   );
   const terms = [...new Map(found.map((term) => [term.text, term])).values()];
   const whole = terms.filter((term) => count(term) === vars.length);

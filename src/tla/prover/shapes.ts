@@ -100,6 +100,7 @@ export function shapeOfSubsets(syntax: Syntax, set: ScopedExpr): Shape {
   return { kind: "set", of: shapeOf(syntax, set) };
 }
 
+/** The constant, variable or standard operator at the top of the expression. Empty for any other. */
 function nameOf(syntax: Syntax, expr: ScopedExpr): string {
   return syntax.declared(expr)?.name ?? syntax.operator(syntax.resolved(expr)) ?? "";
 }
@@ -179,7 +180,11 @@ function anySet(element: Shape, name: string, args: readonly Term[]): SetValue {
   return V.set(has, records.parts);
 }
 
-/** The value, which must have the shape. What it lacks, such as an element of `<<>>`, is anything. */
+/**
+ * The value that is assigned to a variable, which must have the variable's shape. The proof starts
+ * each step from any value of that shape, so it would miss the steps from a value of another shape.
+ * What the value lacks, such as an element of `<<>>`, is anything.
+ */
 export function fitted(value: Value, shape: Shape, name: string): Value {
   if (value.kind === "nothing") return anyValue(shape, `no-${name}`);
   if (shape.kind === "term") return V.ofSort(shape.sort, value);
@@ -191,6 +196,7 @@ export function fitted(value: Value, shape: Shape, name: string): Value {
   if (shape.kind === "set") {
     const set = as("set", value);
     const element = (each: Value) => fitted(each, shape.of, name);
+    // The elements are made only when they are used. This checks them now, and collects their needs.
     V.needForEach(set, element);
     return V.set(set.has, V.image(set, (each) => withoutNeeds(() => element(each))).parts);
   }

@@ -7,9 +7,13 @@ import type { Value } from "./values.ts";
 /** The values of variables, by name. */
 export type State = ReadonlyMap<string, Value>;
 
+/** A variable that an expression reads must be in these states. Otherwise it is refused. */
 export interface States {
+  /** Absent for an expression about constants, and in an initial predicate. */
   readonly now?: State | undefined;
+  /** Absent for a claim about one state. Inside an action, it has what is assigned so far. */
   readonly next?: State | undefined;
+  /** The expression is under a prime. `now` is then the next state. */
   readonly isPrimed?: boolean;
 }
 

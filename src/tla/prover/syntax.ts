@@ -14,6 +14,7 @@ import { type ModuleText, STANDARD_MODULES } from "../setup/read-modules.ts";
 import { Uncovered, uncovered } from "./terms.ts";
 import type { Value } from "./values.ts";
 
+/** The id of a name in SANY's tree, or the `@` of an EXCEPT: see `atIn` in translator.ts. */
 export type Name = Id | "@" | "@'";
 
 /**
@@ -21,6 +22,10 @@ export type Name = Id | "@" | "@'";
  */
 export interface ScopedExpr {
   readonly node: Argument;
+  /**
+   * A parameter, or a name that an INSTANCE replaces, stands for an expression, which has a `node`.
+   * A bound variable and `@` stand for a value, which has a `kind`.
+   */
   readonly names: ReadonlyMap<Name, ScopedExpr | Value>;
   /** The definition whose body it is. */
   readonly of?: Definition;
@@ -80,6 +85,7 @@ export function bodyOf(
     refuse(`${of.name} must have ${args.length} parameters`, of.place);
   }
   const names = new Map(around?.names);
+  // `around` is the place of the call. Its `@` may belong to another EXCEPT than the definition's.
   names.delete("@");
   names.delete("@'");
   for (const [index, id] of of.parameters.entries()) names.set(id, args[index] as ScopedExpr);
@@ -190,7 +196,10 @@ export class Syntax {
     return [...names.keys()].some((id) => typeof id === "number" && this.tree.declarations.has(id));
   }
 
-  /** Whether both resolve to the same node of the tree, with the same bindings. */
+  /**
+   * Whether both resolve to the same node of the tree, with the same bindings. True means that they
+   * are the same formula. False proves nothing: two equal texts are different nodes.
+   */
   isSame(one: ScopedExpr, other: ScopedExpr): boolean {
     const [a, b] = [this.resolved(one), this.resolved(other)];
     if (a.node !== b.node || a.names.size !== b.names.size) return false;
@@ -206,13 +215,19 @@ export class Syntax {
     });
   }
 
-  /** The operands of the expression, if it stands for an application of this operator. */
+  /**
+   * The operands of the expression, if it stands for an application of this operator. Otherwise the
+   * list is empty, also for `undefined`. So calls can be nested, with one test at the end.
+   */
   match(operator: string, expr: ScopedExpr | undefined): ScopedExpr[] {
     const top = expr && this.resolved(expr);
     return top !== undefined && this.operator(top) === operator ? operands(top) : [];
   }
 
-  /** The variables of a subscript such as `<<x, y>>`, or of the whole spec. */
+  /**
+   * The variables of a subscript such as `<<x, y>>`, or of the whole spec. Ghosts are left out. So is
+   * a part such as `x + y`, which can stay the same while its variables change.
+   */
   variablesOf(subscript?: ScopedExpr): string[] {
     const declared =
       subscript === undefined

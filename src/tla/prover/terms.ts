@@ -7,19 +7,28 @@ import { createHash } from "node:crypto";
  */
 export type Sort = string;
 
+/**
+ * Equal formulas are usually different objects, and are compared by `text`. But TRUE, FALSE and
+ * variables are recognised by identity, so never copy one of those.
+ */
 export interface Term {
   readonly kind: "term";
   readonly op: string;
   readonly sort: Sort;
   readonly args: readonly Term[];
   readonly text: string;
+  /** The variables that no quantifier in it binds. */
   readonly free: readonly Term[];
+  /** The value of a number or a string that is written out. */
   readonly literal?: number | string;
   /** The variables that a `forall` binds. */
   readonly vars?: readonly Term[];
-  /** Only an uninterpreted symbol has this: what is known of it wherever it occurs. */
+  /**
+   * What is known of an uninterpreted symbol wherever it occurs. Each such symbol has this, even
+   * without facts, and no other term has it: script.ts declares exactly these terms.
+   */
   readonly facts?: () => readonly Term[];
-  /** What a symbol made by `define` stands for. */
+  /** What a symbol made by `define` stands for. It serves to evaluate the term without z3. */
   readonly meaning?: { readonly bound: readonly Term[]; readonly body: Term };
 }
 
@@ -135,6 +144,7 @@ export function minus(a: Term, b: Term): Term {
   if (typeof a.literal === "number" && typeof b.literal === "number") {
     return int(a.literal - b.literal);
   }
+  // (x + b) - b is x.
   if (a.op === "+" && argument(a, 1).text === b.text) return argument(a, 0);
   return b.literal === 0 ? a : apply("-", "Int", a, b);
 }
@@ -177,7 +187,10 @@ export function forall(
   return { kind: "term", op: "forall", sort: "Bool", vars, args: [body], text, free };
 }
 
-/** The text with its variables numbered from 0, except the free ones. */
+/**
+ * The text with its bound variables renamed to $0, $1 and so on. Formulas that differ only in those
+ * names get the same text. A free variable keeps its name, because two of them may differ in value.
+ */
 export function canonical({ text, free }: Pick<Term, "text" | "free">): string {
   const kept = new Set(free.map(({ op }) => op));
   const names = new Map<string, string>();
@@ -197,6 +210,10 @@ export function digest(text: string): string {
 /**
  * A symbol that depends on the variables of `body` other than `bound`. Equal bodies get the same
  * symbol, so each sort has one use: a truth value, a set of servers, the greatest of some numbers.
+ * A second use of a sort would give one symbol two meanings, whose facts could contradict each other.
+ *
+ * @param fact says what the symbol means, for all `vars`: its arguments, and then `bound`. z3 takes
+ * this for granted, so some value of the symbol must make it true.
  */
 export function define(
   sort: Sort,

@@ -43,6 +43,7 @@ export function readTheorem(syntax: Syntax, { body }: Theorem): ReadTheorem {
     refuse("A theorem must have the form Spec => ...", body.place);
   }
   const conjuncts = syntax.flattened("\\land", hypotheses);
+  // Whether each conjunct of the definition `root` is among `all`.
   const includes = (all: readonly ScopedExpr[], root: string) =>
     syntax
       .flattened("\\land", bodyOf(syntax.definition(root)))
@@ -130,11 +131,12 @@ export function requireProved(
 ): void {
   for (const { form, claim } of conclusions) {
     const listed = lists[form].map((name) => syntax.definition(name));
+    // A claim is proved if the list has it, or what it stands for, or each of its conjuncts.
     const check = (expr: ScopedExpr): void => {
       const named = syntax.named(expr);
       // With a bound name, as in an INSTANCE, the definition may mean something else than was proved.
-      const isPlain = named?.parameters.length === 0 && expr.names.size === 0;
-      if (isPlain && listed.includes(named)) return;
+      const hasNoBindings = named?.parameters.length === 0 && expr.names.size === 0;
+      if (hasNoBindings && listed.includes(named)) return;
       const inner = syntax.unfold(expr);
       const isConjunction = syntax.operator(expr) === "\\land";
       const parts = isConjunction ? syntax.match("\\land", expr) : inner && [inner];

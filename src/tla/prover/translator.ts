@@ -1,4 +1,7 @@
-/** From expressions of TLA+ to values made of terms. What is not listed here is refused. */
+/**
+ * From expressions of TLA+ to values made of terms. What is not listed here is refused. README.md
+ * explains terms, values and needs.
+ */
 import { enabled } from "./branches.ts";
 import { Constants } from "./constants.ts";
 import { need, under, withoutNeeds } from "./definedness.ts";
@@ -119,6 +122,7 @@ export class Translator implements Expressions {
       return old !== undefined && "kind" in old ? old : uncovered("@ in a LET or under a prime");
     }
     if (node.kind === "apply" && node.operator.kind !== "builtin") {
+      // Only a value has a `kind`. A name that is bound to an expression is unfolded below.
       const known = names.get(node.operator.id) ?? this.constants.values.get(node.operator.id);
       if (known !== undefined && "kind" in known) return known;
     }
@@ -138,8 +142,10 @@ export class Translator implements Expressions {
   #applied(expr: ScopedExpr, states: States): Value {
     const operator = this.syntax.operator(expr) ?? uncovered("an operator as a value");
     const value = (each: ScopedExpr) => this.value(each, states);
+    // There is no state after the next one, so a variable under two primes is refused.
     const primed = (each: ScopedExpr) => this.value(each, { now: states.next, isPrimed: true });
-    // As in TLC, a later operand needs a value only where the earlier ones do not decide.
+    // As in TLC, a later operand needs a value only where the earlier ones do not decide. Under the
+    // guard FALSE it is not translated at all, and the TRUE in its place changes no result.
     const given = (guard: Term, each: ScopedExpr) =>
       guard === FALSE ? TRUE : under(guard, () => this.truth(each, states));
     const all = operands(expr);
@@ -174,6 +180,7 @@ export class Translator implements Expressions {
         let taken = FALSE;
         const arms = all.map((arm) => {
           const guard = operand(arm, 0);
+          // SANY gives OTHER as this string.
           const isOther = guard.node.kind === "string" && guard.node.value === "$Other";
           const holds = isOther ? not(taken) : this.truth(guard, states);
           need(not(and(taken, holds)));
@@ -245,43 +252,62 @@ export class Translator implements Expressions {
   }
 
   /**
-   * CHOOSE, `{x \in S : P}`, `{e : x \in S}` or `[x \in S |-> e]`. The body must have a value for
-   * each element. A function on `1..n` is a sequence.
+   * The operators that bind one variable and are not quantifiers. SANY names them so:
+   *
+   * - $BoundedChoose: `CHOOSE x \in domain : body`
+   * - $SubsetOf: `{x \in domain : body}`
+   * - $SetOfAll: `{body : x \in domain}`
+   * - $FcnConstructor: `[x \in domain |-> body]`
    */
   #comprehension(operator: string, expr: ScopedExpr, states: States): Value {
     const [binder, second] = binders(expr);
     if (binder === undefined || second !== undefined) return uncovered("two bound variables here");
     const domain = as("set", this.value(binder.domain, states));
     const body = (element: Value) => this.value(bind(operand(expr, 0), binder.id, element), states);
-    if (operator === "$BoundedChoose") {
-      // CHOOSE is covered where the greatest element, and no other, has the property.
-      const chosen = V.greatest(domain);
-      const element = variable("Int");
-      // Where the property says just that, z3 need not show it in each obligation again.
-      if (V.isNeverEmpty(domain)) {
-        const property = under(domain.has(element), () => V.ofSort("Bool", body(element)), [
-          element,
-        ]);
-        const isGreatest = V.every(domain, (each) => le(V.ofSort("Int", each), element));
-        if (canonical(property) === canonical(isGreatest)) return chosen;
-      }
-      need(
-        and(
-          domain.has(chosen),
-          V.every(domain, (element) => V.equal(body(element), V.equal(element, chosen))),
-        ),
-      );
-      return chosen;
-    }
-    // This collects the conditions for all elements, so `at` need not collect them at each use.
+    if (operator === "$BoundedChoose") return chooseGreatest(domain, body);
+    // The body must have a value for each element, and these needs are collected here, once. `at`
+    // runs later, wherever the result is used, and must not add them to that other expression.
     V.needForEach(domain, body);
     const at = (element: Value) => withoutNeeds(() => body(element));
     if (operator === "$SubsetOf")
       return V.filter(domain, (element) => V.ofSort("Bool", at(element)));
     if (operator === "$SetOfAll") return V.image(domain, at);
+    // A function on `1 .. n` is a sequence. For a negative n it is empty, so its length is 0.
     if (domain.ends?.low.literal === 1) return V.sequence(atLeastZero(domain.ends.high), at);
     return { kind: "function", domain, at };
   }
+}
+
+/** The body of a binder, translated for one value of its variable. */
+type Body = (element: Value) => Value;
+
+/**
+ * `CHOOSE x \in domain : property(x)`. TLA+ does not say which element is chosen if several have
+ * the property, or none. So the result is the greatest element, with the need that it is the only
+ * one with the property. Without that need, `CHOOSE n \in 1 .. 2 : TRUE` would be proved to be 2.
+ */
+function chooseGreatest(domain: V.SetValue, property: Body): Term {
+  const chosen = V.greatest(domain);
+  const anyNumber = variable("Int");
+  // Here the need holds by its form, so z3 need not show it in each obligation again. The first test
+  // is essential: an empty set has no greatest element, whatever the property says.
+  if (V.isNeverEmpty(domain) && saysIsGreatest(domain, property, anyNumber)) return chosen;
+  const exists = domain.has(chosen);
+  const isOnlyOne = V.every(domain, (element) =>
+    V.equal(property(element), V.equal(element, chosen)),
+  );
+  need(and(exists, isOnlyOne));
+  return chosen;
+}
+
+/**
+ * Whether the property of `element` is `\A y \in domain : y <= element`, word for word. It also
+ * collects the needs of the property, for all values of the variable `element`.
+ */
+function saysIsGreatest(domain: V.SetValue, property: Body, element: Term): boolean {
+  const written = under(domain.has(element), () => V.ofSort("Bool", property(element)), [element]);
+  const isGreatest = V.every(domain, (each) => le(V.ofSort("Int", each), element));
+  return canonical(written) === canonical(isGreatest);
 }
 
 /** A condition is copied into each part of a value. One with a quantifier gets a name first. */
@@ -290,7 +316,10 @@ function withoutQuantifier(condition: Term): Term {
   return define("Bool", [], condition, (name, vars) => forall(vars, eq(name, condition), [[name]]));
 }
 
-/** The value of `@` belongs to the state of its EXCEPT. */
+/**
+ * The name under which `@` is bound. Its value belongs to the state of its EXCEPT. So an `@` with a
+ * prime of its own does not find that value, and is refused.
+ */
 function atIn({ isPrimed }: States): Name {
   return isPrimed ? "@'" : "@";
 }

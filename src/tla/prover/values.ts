@@ -23,10 +23,14 @@ import {
 
 export type Value = Term | RecordValue | Sequence | FunctionValue | SetValue | typeof NOTHING;
 
-/** An element of `<<>>`, or a field that a record lacks. */
+/**
+ * An element of `<<>>`, or a field that a record lacks. It is no value of TLA+, and an expression
+ * that reads it is refused.
+ */
 export const NOTHING = { kind: "nothing" } as const;
 
 export interface Field {
+  /** Whether the record has the field. Where this is false, `value` means nothing. */
   readonly present: Term;
   readonly value: Value;
 }
@@ -34,7 +38,10 @@ export interface Field {
 export interface RecordValue {
   readonly kind: "record";
   readonly fields: ReadonlyMap<string, Field>;
-  /** The whole record as one term, where it was taken from a set. */
+  /**
+   * The whole record as one term, where it was taken from a set: see `anySet` in shapes.ts. A record
+   * with other fields or values must not keep it, or it would count as an element of that set.
+   */
   readonly handle?: Term;
 }
 
@@ -57,6 +64,7 @@ export interface Part {
   readonly value: Value;
 }
 
+/** The optional fields say what is known of the set. If one is absent or false, nothing follows. */
 export interface SetValue {
   readonly kind: "set";
   readonly has: (value: Value) => Term;
@@ -64,7 +72,7 @@ export interface SetValue {
   readonly parts: () => readonly Part[];
   /** Its servers, as one term. */
   readonly term?: () => Term;
-  /** It has nothing but servers, so `term` is all of it. */
+  /** It has nothing but servers, not even Nil. So `term` is all of it. */
   readonly isServers?: boolean;
   /** It is `low .. high`. */
   readonly ends?: { readonly low: Term; readonly high: Term };
@@ -244,12 +252,14 @@ export const serversWithout = operation("without", (a, b) => and(a, not(b)));
 
 /** `Cardinality(s)` of servers. z3 knows nothing of it but the axioms that a proof names. */
 export function cardinality(s: SetValue): Term {
+  // `termOf` leaves out Nil, so a set with Nil would be counted one too small.
   need(not(s.has(NIL)));
   return call("size", "Int", [termOf(s)]);
 }
 
-/** The greatest element of a part of an interval, if that is not empty. */
+/** The greatest element of a part of an interval. Of an empty set, it is an unknown number. */
 export function greatest(elements: SetValue): Term {
+  // Nat has no greatest element. The fact below would be false for it, and would prove every claim.
   if (elements.isBounded !== true) uncovered("CHOOSE from anything but a part of an interval");
   const element = variable("Int");
   return define("Int", [element], elements.has(element), (symbol, vars) => {
@@ -265,12 +275,15 @@ export function greatest(elements: SetValue): Term {
   });
 }
 
-/** Whether the set visibly has an element, as `{0} \cup S` does. */
+/** Whether the set visibly has an element, as `{0} \cup S` does. False means that it is unknown. */
 export function isNeverEmpty(elements: SetValue): boolean {
   return elements.parts().some(({ guard }) => guard === TRUE);
 }
 
-/** The domain of two functions. Both must name the same set. */
+/**
+ * The domain of two functions. Both must have the same object, such as SERVER or NAT. Two sets that
+ * are only equal are refused.
+ */
 export function sameDomain(a: { domain: SetValue }, b: { domain: SetValue }): SetValue {
   return a.domain === b.domain ? a.domain : uncovered("a pair of functions with different domains");
 }

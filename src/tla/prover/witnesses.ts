@@ -19,6 +19,7 @@ export function withWitnesses(translator: Translator, claim: ScopedExpr, branch:
   const states = { now: translator.state, next: branch.next };
   const inner = translator.unfold(claim);
   if (inner !== undefined) return withWitnesses(translator, inner, branch);
+  // The formula together with its needs.
   const holds = (translate: () => Term) => {
     const { translated: formula, defined } = withLocation(claim.node.place, () =>
       withNeeds(translate),
@@ -34,7 +35,7 @@ export function withWitnesses(translator: Translator, claim: ScopedExpr, branch:
     );
   }
   // A conjunction that is the body of a definition counts as an action. FALSE is always sound here,
-  // because it only makes the goal harder.
+  // because it only makes the goal harder. The action of an INSTANCE has a name such as `Raft!X`.
   const isOtherAction =
     operator === "\\land" &&
     claim.of !== undefined &&
