@@ -40,6 +40,7 @@ export async function checkModel(
 ): Promise<ModelVerdict> {
   const begin = performance.now();
   const { workers, folder = folderOf(model), checkpoints } = options;
+  // A resumed run sees only the remaining states, so an action could seem never to be taken.
   const coverage = countsActions(model) && checkpoints === undefined;
   const report = await runTlc({ ...checker, ...options, model, folder, coverage });
   const seconds = (performance.now() - begin) / 1000;

@@ -38,6 +38,7 @@ function describesSteps(variables: ReadonlyMap<string, PrintedValue>): boolean {
 export function explain(states: readonly PrintedState[]): readonly CounterexampleStep[] {
   let before: ReadonlyMap<string, PrintedValue> = new Map();
   return states.map((state) => {
+    // Stuttering and a loop have no text, and change nothing.
     const after = state.text === "" ? before : parseState(state.text);
     const changes = changesBetween(before, after).filter(
       ({ place }) => !describesSteps(after) || !STEP_VARIABLES.includes(place),
@@ -134,8 +135,8 @@ export function changesBetween(
 function changesOf(path: string, before: PrintedValue, after: PrintedValue): readonly Change[] {
   if (showValue(before) === showValue(after)) return [];
   if (before.kind === "function" && after.kind === "function") {
-    const same = [...before.parts.keys()].join() === [...after.parts.keys()].join();
-    if (same) {
+    const hasSameDomain = [...before.parts.keys()].join() === [...after.parts.keys()].join();
+    if (hasSameDomain) {
       return [...after.parts].flatMap(([argument, value]) => {
         const old = before.parts.get(argument);
         return old === undefined ? [] : changesOf(`${path}[${argument}]`, old, value);
@@ -151,6 +152,7 @@ function changesOf(path: string, before: PrintedValue, after: PrintedValue): rea
     const [had, has] = [new Set(old), new Set(now)];
     const added = [...has].filter((item) => !had.has(item));
     const removed = [...had].filter((item) => !has.has(item));
+    // The same set may be printed in another order.
     return added.length + removed.length === 0 ? [] : [{ ...change, added, removed }];
   }
   const kept = Math.min(old.length, now.length);

@@ -70,6 +70,8 @@ export async function freePort(): Promise<number> {
   return port;
 }
 
+const THREADS_PER_LOCAL_WORKER = 1;
+
 /** How often a search is tried if TLC's server crashes at its end. */
 const MAX_ATTEMPTS = 3;
 
@@ -107,7 +109,8 @@ async function runOnce(run: DistributedRun, scratch: string): Promise<TlcReport>
     if (code !== TLC_CODE.serverReady) return;
     run.onReady?.();
     for (let number = 1; number <= run.workers; number++) {
-      kills.push(killAtExit(startWorker(run, 1, join(scratch, `worker-${number}`))));
+      const folder = join(scratch, `worker-${number}`);
+      kills.push(killAtExit(startWorker(run, THREADS_PER_LOCAL_WORKER, folder)));
     }
   };
   try {
@@ -175,7 +178,8 @@ function serverJob({ java, jar, folder, model, server }: DistributedRun): TlcJob
       `-Dtlc2.tool.distributed.TLCServer.port=${server.port}`,
     ],
     library: specFolders().join(delimiter),
-    // This mode ignores CHECK_DEADLOCK FALSE, which all of our models have.
+    // This mode ignores CHECK_DEADLOCK FALSE, which all of our models have. The flag `-deadlock`
+    // turns that check off.
     arguments: ["-tool", "-deadlock", "-config", model.config, `${model.module}.tla`],
   };
 }

@@ -26,7 +26,7 @@ export interface TlcRun extends Observer {
   readonly checkpoints?: Checkpoints | undefined;
   /** The folder to which TLC writes its random behaviours. By default it writes none. */
   readonly behaviours?: string | undefined;
-  /** TLC is killed after this time. By default there is no limit. */
+  /** A new JVM is killed after this time. By default there is no limit. A pool has its own limit. */
   readonly timeoutSeconds?: number;
   /** Warm JVMs for a short search. By default TLC gets a new JVM. */
   readonly pool?: TlcPool | undefined;
@@ -46,6 +46,7 @@ const COVERAGE_MINUTES = "100000";
 export async function runTlc(run: TlcRun): Promise<TlcReport> {
   const { java, jar, folder, model, checkpoints, coverage, timeoutSeconds } = run;
   const flags = jvmFlags(model);
+  // A pool gives TLC a folder of its own for the states, so it cannot save or resume a checkpoint.
   const mayBeWarm = checkpoints === undefined && model.simulate === undefined;
   const shared = mayBeWarm && suitsPool(model) ? run.pool : undefined;
   // A long search that counts actions gains from a pool too: see `TlcLoop.java`.
@@ -75,7 +76,10 @@ export function reportOn(job: TlcJob, run: Observer & Pick<TlcRun, "model">): Pr
   return startTlc(job, newReader, ({ result }) => result === "error");
 }
 
-/** Whether the model is small enough to run with one worker in a warm JVM. */
+/**
+ * Whether the model is small enough to run with one worker in a warm JVM. A model of unknown size
+ * counts as small here, although `isShort` does not count it as short.
+ */
 export function suitsPool({ simulate, ...model }: TlcRun["model"]): boolean {
   return simulate === undefined && (isShort(model) || (model.generatedStates ?? 0) < MANY_STATES);
 }

@@ -34,6 +34,7 @@ export async function* shareCores<Result>(
   };
   const start = (task: Task<Result>): Promise<Result> => {
     const result = task.run();
+    // `end` never rejects. An error is thrown below, when the task's result has its turn.
     const end = result.then(
       () => undefined,
       () => undefined,

@@ -43,7 +43,9 @@ const END = /^@!@!@ENDMSG \d+ @!@!@$/;
 export class TlcMessageReader {
   readonly #onMessage: (message: TlcMessage) => void;
   readonly #onOther: (line: string) => void;
+  /** The last line so far, whose end has not arrived. */
   #rest = "";
+  /** The message that is being read. Undefined between messages. */
   #open: { readonly code: number; readonly severity: TlcMessage["severity"] } | undefined;
   #lines: string[] = [];
 

@@ -26,10 +26,15 @@ export interface TlcReport {
   readonly result: "pass" | "fail" | "error";
   /** The violated property. Null if TLC does not name it. */
   readonly violated: string | null;
+  /** Null unless the result is `error`. */
   readonly problem: string | null;
   /** TLC's warnings, without duplicates. */
   readonly warnings?: readonly string[];
   readonly counterexample: readonly PrintedState[];
+  /**
+   * This and the next two are null if the run has not reported them, as after an early error. Random
+   * behaviours have only `generatedStates`.
+   */
   readonly distinctStates: number | null;
   readonly generatedStates: number | null;
   readonly depth: number | null;
@@ -73,6 +78,7 @@ export class TlcReportBuilder {
       this.#keep(line);
     },
   );
+  /** The last lines outside of messages. */
   readonly #other: string[] = [];
   readonly #states: PrintedState[] = [];
   readonly #actions = new Map<string, number>();
@@ -81,9 +87,12 @@ export class TlcReportBuilder {
   /** How many states random behaviours went through. */
   #simulated: number | null = null;
   readonly #warnings = new Set<string>();
+  /** The lines before TLC's start are the parser's, and not printed by the spec. */
   #hasStarted = false;
+  /** TLC has said that it found no error, or has ended its random behaviours without a violation. */
   #succeeded = false;
   #isUnparsed = false;
+  /** TLC has reported a violation. `#violated` stays null if it gave no name. */
   #failed = false;
   #violated: string | null = null;
   #counts: TlcProgress | null = null;
@@ -186,8 +195,11 @@ export class TlcReportBuilder {
   /** @param exitCode null where the process was killed */
   report(exitCode: number | null): TlcReport {
     this.#reader.end();
-    const isSilent = !this.#succeeded || (this.#simulates && !this.#simulated);
-    const isBroken = this.#problems.length > 0 || (isSilent && !this.#failed);
+    // A pass needs TLC's own word, or a run that was killed would pass. Random behaviours must also
+    // have visited a state, because TLC reports only their end.
+    const lacksSuccess = !this.#succeeded || (this.#simulates && !this.#simulated);
+    // An error outweighs a violation: TLC also prints the behaviour that leads to an error.
+    const isBroken = this.#problems.length > 0 || (lacksSuccess && !this.#failed);
     let result: TlcReport["result"] = this.#failed ? "fail" : "pass";
     if (isBroken) result = "error";
     return {
@@ -211,6 +223,7 @@ export class TlcReportBuilder {
       : plainErrorText(problems);
   }
 
+  /** One violation has several messages, and not all name the property. The first name counts. */
   #recordViolation(property: string | undefined): void {
     this.#failed = true;
     this.#violated ??= property ?? null;

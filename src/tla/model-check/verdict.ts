@@ -13,8 +13,9 @@ export interface ModelVerdict {
   /** `pass`, or the property that must be violated. */
   readonly expected: string;
   readonly result: TlcReport["result"];
-  /** The violated property. */
+  /** The violated property. Null if none is violated, or if it is not known which one. */
   readonly violated: string | null;
+  /** This and the next two are null if the engine has not reported them: see `TlcReport`. */
   readonly distinctStates: number | null;
   readonly generatedStates: number | null;
   readonly depth: number | null;
@@ -52,6 +53,7 @@ export function judge(model: Model, measured: Measured): ModelVerdict {
     readFileSync(resolve(measured.folder, model.config), "utf8"),
   );
   const { invariants, properties, checkDeadlock, specification, next } = configuration;
+  // A configuration without steps has no search in which a deadlock could be found.
   const deadlock = checkDeadlock && (specification ?? next) !== null ? ["Deadlock"] : [];
   const violated = report.result === "fail" ? violatedProperty(report, properties) : null;
   const problems = [
@@ -92,6 +94,7 @@ function depthOf(report: TlcReport): number | null {
  */
 function violatedProperty(report: TlcReport, properties: readonly string[]): string | null {
   const named = report.violated;
+  // A location has spaces, and a name has none.
   if (named !== null && !/\s/.test(named)) return named;
   const [only] = properties;
   return properties.length === 1 && only !== undefined ? only : named;
@@ -118,23 +121,32 @@ function resultProblems(
 }
 
 /**
- * The counts of a passing model do not depend on the number of workers. The depth, and the counts
- * of a failing model, repeat only with one worker.
+ * Compares the numbers of states and the depth with the manifest. A number is compared only if every
+ * correct run of this kind gives the same one. Otherwise a correct model would fail by chance.
  */
 function countProblems(model: Model, measured: Measured, engine: string): string[] {
   const { report, workers, isResumed = false } = measured;
-  const repeats = workers === (model.workers ?? workers);
+  // The manifest may say that its numbers hold only for one number of workers.
+  const manifestApplies = workers === (model.workers ?? workers);
+  // Several workers visit the states in an order that changes from run to run.
+  const hasFixedOrder = workers === 1;
+  // A failing search stops at the violation, so its counts depend on that order.
+  const visitsAllStates = model.expected === "pass";
   const problems: string[] = [];
   const compare = (what: string, expected: number | undefined, actual: number | null): void => {
+    // A number that the manifest lacks is not checked. One that the engine lacks is a problem.
     if (expected === undefined || actual === expected) return;
     problems.push(`${what}: the manifest says ${expected}, ${engine} ${actual}`);
   };
+  // The manifest has no counts for random behaviours.
   if (model.simulate !== undefined) return [];
-  if (repeats && (model.expected === "pass" || workers === 1)) {
+  if (manifestApplies && (visitsAllStates || hasFixedOrder)) {
     compare("distinct states", model.distinctStates, report.distinctStates);
+    // A checkpoint keeps the distinct states, but a resumed run generates only the remaining ones.
     if (!isResumed) compare("generated states", model.generatedStates, report.generatedStates);
   }
-  if (repeats && workers === 1) compare("depth", model.depth, depthOf(report));
+  // The depth depends on the order even if the search visits all states.
+  if (manifestApplies && hasFixedOrder) compare("depth", model.depth, depthOf(report));
   return problems;
 }
 

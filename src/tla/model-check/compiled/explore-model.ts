@@ -29,11 +29,17 @@ export function exploreModel(
   const seconds = (performance.now() - begin) / 1000;
   const engine = "the compiled engine";
   const measured = { report, seconds, workers: 1, folder: folderOf(model), engine };
+  // `judge` compares only the counts that the model has.
   const { distinctStates, generatedStates, ...uncounted } = model;
   return { ...judge(notCompared === null ? model : uncounted, measured), notCompared };
 }
 
-/** A failing search stops inside a level, and each engine visits a level in its own order. */
+/**
+ * Why the counts of states must not be compared with the manifest. Null if they must be, or if there
+ * are none. A failing search stops inside a level, and each engine visits a level in its own order.
+ *
+ * @param countsAsTlc see `Exploration`. A search that ends early, or is random, does not report it.
+ */
 function whyNotCompared(model: Model, found: TlcReport, countsAsTlc = true): string | null {
   const { distinctStates, generatedStates } = model;
   if (distinctStates === undefined || model.simulate !== undefined) return null;

@@ -60,6 +60,7 @@ export class ModelCompiler {
       if (!(error instanceof MistakeError)) throw error;
       // SANY takes some incorrect TLA+, such as a variable that is declared twice.
       return await this.#readWithSany(module, error).catch((failure: unknown) => {
+        // If SANY rejects it too, or cannot run, the user gets the message of our own parser.
         throw failure instanceof ParseError || failure instanceof EnvironmentError
           ? error
           : failure;

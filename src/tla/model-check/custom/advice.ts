@@ -39,6 +39,7 @@ function locationOf(custom: CustomModel, name: string): string {
 /** Advice for an engine's error. Null if the error needs none. */
 export function adviceOn(problem: string, custom: CustomModel): string | null {
   const { alias, postcondition, onlyForTlc } = custom.configuration;
+  // The keywords in the configuration that only a later TLC may know.
   const keywords = [
     alias && "ALIAS",
     postcondition && "POSTCONDITION",

@@ -27,6 +27,7 @@ export function findCustomModel(
   const [file = "", other] = files;
   const config = files.find((each) => /\.cfg$/i.test(each)) ?? sibling(file, ".cfg");
   const module = files.find((each) => /\.tla$/i.test(each)) ?? sibling(file, ".tla");
+  // With two files, neither may be a guess by `sibling`.
   const isOneOfEach = files.includes(config) && files.includes(module);
   if (files.length > 2 || (other !== undefined && !isOneOfEach)) {
     throw new NoModelError(

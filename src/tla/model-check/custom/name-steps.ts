@@ -77,7 +77,9 @@ const INITIAL: StepText = { step: '[action |-> "Init"]', sent: "{}" };
 
 /** An action's arguments other than the server, and the message that it receives. */
 interface Operands {
+  /** The action gets them in the order of these keys, which must be that of its parameters. */
   readonly fields: Readonly<Partial<Record<ParameterName, Value>>>;
+  /** Null for an action that receives none. */
   readonly message: Value | null;
 }
 
@@ -101,6 +103,7 @@ class StepFinder {
     this.#spec = loadSpec(text, constantsOf(configuration.constants, this.#models));
   }
 
+  /** A printed state as the engine's values. It also notes TLC's texts of the messages. */
   stateOf(text: string): State {
     const variables = parseState(text);
     const messages = variables.get("messages");
@@ -142,6 +145,7 @@ class StepFinder {
   ): SetValue | null {
     const received = message === null ? R.EMPTY_SET : R.setOf([message]);
     const now = { ...before, messages: received };
+    // The action compares each other variable with `after`, and assigns its own value to `messages`.
     const next = { ...after, messages: R.UNASSIGNED };
     const step = this.#spec.operators[action] as StepFunction | undefined;
     const operands = [...(message === null ? [] : [message]), ...Object.values(fields)];
@@ -154,6 +158,7 @@ class StepFinder {
     try {
       step?.(now, next, server, ...operands, then);
     } catch (error) {
+      // The operands are only a guess. With wrong ones, the action may have no value.
       if (!(error instanceof EvaluationError)) throw error;
     }
     return sent;

@@ -122,6 +122,7 @@ function search(
   const values = texts.shown === undefined ? [] : [texts.shown];
   const code = generate({ spec: resolveSpec(parser, texts.root, textOf), configuration, values });
   const constants = constantsOf(configuration.constants, new ModelValues());
+  // A spec from an earlier check still has the constants of that check.
   loaded.get(code)?.configure(constants);
   const spec = loaded.get(code) ?? loadSpec(code, constants);
   loaded.set(code, spec);
@@ -148,6 +149,7 @@ function search(
       ...(shown.length > 0 && { shown: parseValue(show(shown[0] as Value)) }),
     };
   }
+  // For an error or a false assumption, `name` is the message.
   const primed = primedPartIn(name, [...used], textOf);
   return { ...(primed ? mistakeResult(primed, texts) : failure("evaluation", name, texts)), trace };
 }

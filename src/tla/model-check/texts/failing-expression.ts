@@ -83,6 +83,7 @@ class Watcher {
   /** The expression that has just given a value other than TRUE or FALSE. */
   #nonBoolean: number | undefined;
 
+  /** The spec calls these. The result of `Enter_` is not used, and `Leave_` passes the value on. */
   readonly calls = {
     Enter_: (number: Value): Value => {
       this.#nonBoolean = undefined;
@@ -106,12 +107,16 @@ class Watcher {
     this.#leave = this.#enter + 1;
   }
 
-  /** A condition is tested only after it has given its value. */
+  /**
+   * The place of the error that has just been thrown: the innermost open expression. A condition is
+   * tested only after it has given its value, so for that error it is the one that has just ended.
+   */
   placeOf(message: string): SourceLocation | null {
     const condition = message.includes("not a boolean") ? this.#nonBoolean : undefined;
     return this.#places[condition ?? this.#open.at(-1) ?? -1] ?? null;
   }
 
+  /** A copy of the spec, with the calls in the chosen definitions and with their own definitions. */
   watching(isWatched: (place: SourceLocation) => boolean): SpecTree {
     const definitions = new Map(this.#spec.definitions);
     for (const [id, each] of this.#spec.definitions)
@@ -132,6 +137,7 @@ class Watcher {
     return { ...this.#spec, definitions, parameters };
   }
 
+  /** The expression with the calls around it, and around each of its parts that can have them. */
   #watched<Node extends Argument>(node: Node): Node | Expression {
     if (node.kind === "let") return { ...node, body: this.#watched(node.body) };
     if (node.kind !== "apply") return node;

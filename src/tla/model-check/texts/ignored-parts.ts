@@ -23,6 +23,7 @@ export function ignoredConstant(
   for (const [name, value] of constants) {
     // `a = a` only says that there is such a model value.
     if (typeof value === "object" && "modelValue" in value && value.modelValue === name) continue;
+    // A name that is not one word cannot be found in `words`, so it is accepted.
     if (!/^\w+$/.test(name) || words.has(name)) continue;
     return `No module has ${name}, so its value would be ignored. Correct the name, or remove it.`;
   }
