@@ -8,7 +8,7 @@ export interface Download {
   readonly url: string;
   /** The value of the header Authorization. */
   readonly authorization?: string | undefined;
-  /** Called as the data arrives. */
+  /** Called as the data arrives, with numbers of bytes. `total` is 0 if the server does not say it. */
   readonly onProgress?: (received: number, total: number) => void;
   /** How long the server may be silent. */
   readonly stallMilliseconds?: number;
@@ -28,6 +28,7 @@ export async function download(wanted: Download): Promise<Buffer> {
     try {
       return await fetchOnce(wanted);
     } catch (error) {
+      // `fetchOnce` throws this kind only for an answer that another attempt would not change.
       if (error instanceof EnvironmentError) throw error;
       if (attempt === ATTEMPTS) throw downloadError(wanted, reasonOf(error));
       await new Promise((resolve) => setTimeout(resolve, wait));
@@ -48,6 +49,7 @@ async function fetchOnce(wanted: Download): Promise<Buffer> {
     const response = await fetch(url, { headers, signal: stall.signal });
     if (!response.ok) {
       const answer = `the server answered ${response.status} ${response.statusText}`.trim();
+      // 408 is Request Timeout, and 429 is Too Many Requests.
       const isTemporary = response.status >= 500 || [408, 429].includes(response.status);
       throw isTemporary ? new Error(answer) : downloadError(wanted, answer);
     }

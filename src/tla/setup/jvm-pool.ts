@@ -27,6 +27,9 @@ export interface Listener {
 const READY = /@!@!@READY @!@!@/;
 const END = /\n@!@!@ENDRUN (-?\d+) @!@!@/;
 
+/** A marker may be split between two chunks of output. It is shorter than this. */
+const KEPT_CHARACTERS = 100;
+
 /**
  * Starts a JVM when a job arrives and all others are busy, and keeps it for later jobs. The JVMs
  * end with `close`, or with this process. Idle ones do not keep this process alive.
@@ -35,6 +38,7 @@ export class JvmPool {
   readonly #options: JvmOptions;
   readonly #idle: WarmJvm[] = [];
   readonly #all = new Set<WarmJvm>();
+  /** A JVM has ended before it was ready, so no other is started. */
   #isUnavailable = false;
 
   constructor(options: JvmOptions) {
@@ -114,6 +118,7 @@ class WarmJvm {
     return this.#scratch.folder;
   }
 
+  /** The code of the job. If the JVM ends first, it is the JVM's exit code, or null after a kill. */
   async run(line: string, listener: Listener): Promise<number | null> {
     const timeout = this.#timeoutMilliseconds;
     const timer = timeout === undefined ? undefined : setTimeout(this.#kill, timeout);
@@ -128,13 +133,13 @@ class WarmJvm {
   /** Waits until the program prints a marker. Null if it exits first. */
   #until(marker: RegExp, listener?: Listener): Promise<RegExpExecArray | null> {
     const printed = new Promise<RegExpExecArray>((resolve) => {
-      let last = "";
+      let recent = "";
       this.#listener = {
         onError: (text) => listener?.onError(text),
         onText: (text) => {
-          last = last.slice(-100) + text;
+          recent = recent.slice(-KEPT_CHARACTERS) + text;
           listener?.onText(text);
-          const found = marker.exec(last);
+          const found = marker.exec(recent);
           if (found !== null) resolve(found);
         },
       };

@@ -49,9 +49,12 @@ export function readModules(root: string, folders: readonly string[]): Map<strin
 /** A module without its strings, its comments, and any text before its first line or after its last. */
 function codeOf(whole: string): string {
   const text = whole.slice(Math.max(0, whole.search(/-{4}\s*MODULE/)));
+  // A token of code is a string, a comment to the end of the line, `(*`, or other text up to where
+  // one of those may begin.
   const inCode = /"(?:\\.|[^"\\\n])*"|\\\*.*|\(\*|[\s\S][^"\\(]*/y;
   const inComment = /\(\*|\*\)|[\s\S][^(*]*/y;
   let code = "";
+  // Comments of TLA+ can be nested.
   let depth = 0;
   for (let at = 0; at < text.length; ) {
     const pattern = depth === 0 ? inCode : inComment;
@@ -60,7 +63,9 @@ function codeOf(whole: string): string {
     at += token.length;
     if (token === "(*") depth += 1;
     else if (depth > 0 && token === "*)") depth -= 1;
-    code += depth > 0 || /^(?:"|\\\*|\*\))/.test(token) ? " " : token;
+    // The pattern finds a string, a comment to the end of the line, and the end of a comment.
+    const isLeftOut = depth > 0 || /^(?:"|\\\*|\*\))/.test(token);
+    code += isLeftOut ? " " : token;
   }
   return code.slice(0, endOfModule(code));
 }

@@ -45,6 +45,7 @@ export async function startTlc<Result>(
   if (job.pool !== undefined) {
     const reader = newReader();
     const done = await job.pool.run(job, reader);
+    // Null means that the pool cannot run at all.
     const result = done && reader.report(done.code);
     if (result !== null && !isFailure(result)) return result;
   }

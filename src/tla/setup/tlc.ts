@@ -56,7 +56,8 @@ export async function locateTlc(options: LocateOptions = {}): Promise<string> {
 }
 
 /**
- * Finds a jar on this machine, and verifies its SHA-256. Undefined if it must be fetched.
+ * Finds a jar on this machine. Undefined if it must be fetched. The jar of TLA2TOOLS_JAR may be any
+ * version. Any other must have the SHA-256 of ours.
  * @throws EnvironmentError when TLA2TOOLS_JAR names no file.
  */
 export async function findTlc(env: Environment = process.env): Promise<TlcJar | undefined> {
