@@ -1,4 +1,7 @@
-/** Gives the unknowns of the proof the values of a real server, and those of the spec's state too. */
+/**
+ * Gives the unknowns of the proof the values of a real server, and those of the spec's state too.
+ * The top of world.ts says how a world finds them.
+ */
 import type { Entry, Read, Server } from "../../core/index.ts";
 import { int, variable } from "../code-proof/logic.ts";
 import type { ArrayRef, Value } from "../code-proof/values.ts";
@@ -11,6 +14,7 @@ const ANY_SERVER = variable("Node");
 /** Makes a value that `Contracts.any` has made equal to a real one. */
 export function bind(world: World, value: Value, real: unknown): void {
   if (value.kind === "term") {
+    // Only an unknown can be given a value. A string is a symbol too, but has its own value.
     if (value.facts && value.literal === undefined) world.set(value, real);
   } else if (value.kind === "either") {
     const isFirst = fits(value.whenTrue, real);
@@ -19,6 +23,7 @@ export function bind(world: World, value: Value, real: unknown): void {
   } else if (value.kind === "list" && value.term) world.set(value.term, real);
   else if (value.kind === "table") {
     const table = real as Map<string, number>;
+    // `has` gives `member(server, keys)`, so its second argument is the unknown for the keys.
     world.set(argument(value.has(ANY_SERVER), 1), table.keys());
     const at = value.get?.(ANY_SERVER);
     if (at) for (const [key, number] of table) world.set(at, number, key);
@@ -42,7 +47,7 @@ export function elementOf(array: ArrayRef, index: number): Value {
   return made[index];
 }
 
-/** The field of a real object that has this name in the source. */
+/** The field of a real object that has this name in the source. `RealCore` renames `#x` to `$x`. */
 export function fieldOf(real: unknown, name: string): unknown {
   return (real as Record<string, unknown>)[name[0] === "#" ? `$${name.slice(1)}` : name];
 }
@@ -87,7 +92,11 @@ export function variablesOf(server: Server, compacted: readonly Entry[], all: re
   };
 }
 
-/** Makes the spec's state with this name that of a server. */
+/**
+ * Makes the spec's state with this name that of a server.
+ *
+ * @param name as it was given to `Spec.anyState`: "v" before the call, and "w" after it
+ */
 export function bindState(world: World, name: string, id: string, variables: Variables): void {
   // The other servers are in their first state. What is not given here is 0 or empty.
   const nextIndex = Object.fromEntries(world.servers.map((peer) => [peer, 1]));
@@ -103,6 +112,8 @@ export function bindState(world: World, name: string, id: string, variables: Var
 /** Gives a scene to the unknowns for the constants, the spec's state and the arguments. */
 export function bindScene(world: World, scene: Scene, args: readonly Value[]): void {
   const { server, compacted, servers } = scene;
+  // These names must be those of the symbols: SELF, the constant InitialVoters, and the field
+  // `included` that code-proof/messages.ts adds to the received message.
   world.roots.set("self", server.id);
   world.roots.set("c-InitialVoters", scene.initialVoters);
   world.roots.set("received-included", scene.included);
@@ -110,7 +121,8 @@ export function bindScene(world: World, scene: Scene, args: readonly Value[]): v
   for (const [index, value] of args.entries()) {
     bind(world, value, scene.args[index]);
     const generation = value.kind === "object" && value.key?.[0];
-    // The reads of the server have the generation 0.
+    // The generation says whether a read is one of the server's own objects: see `generationOf`.
+    // The server's generation is never set, so it has the default 0.
     if (generation) world.set(generation, server.reads.includes(scene.args[index] as Read) ? 0 : 1);
   }
 }
@@ -119,6 +131,7 @@ export function bindScene(world: World, scene: Scene, args: readonly Value[]): v
 export function compactedOf(server: Server, scene: Scene): Entry[] {
   const { log } = variablesOf(scene.server, scene.compacted, []);
   const { $snapshotIndex } = logOf(server);
+  // A snapshot that has grown is the one in the message, if the call has received one.
   const isInstalled = $snapshotIndex > scene.compacted.length && scene.args.some(isSnapshot);
   return (isInstalled ? scene.included : log).slice(0, $snapshotIndex);
 }

@@ -43,10 +43,11 @@ export interface Counterexample {
 export interface Explanation {
   /** The variables that an obligation is about, by its name. */
   readonly variables: Readonly<Record<string, readonly string[]>>;
+  /** Null if the search has found none. */
   readonly counterexample: Counterexample | null;
   /** On how many states that meet the hypotheses of the proof the function has ended. */
   readonly tried: number;
-  /** Why the search could not go on. */
+  /** Why the search could not go on. Null if it has run to its end. */
   readonly failure: string | null;
 }
 
@@ -61,6 +62,7 @@ export function explainerOf(sources: Sources, tree: ProofTree, seed: number) {
   const subject = { program: load(sources), spec: specOf(tree) };
   let core: RealCore | undefined;
   return (result: Pick<FunctionResult, "name" | "lost">): Explanation | undefined => {
+    // The name of a result is `function`, or `function(MessageType)`.
     const [name = "", messageType] = result.name.split(/[()]/);
     const node = subject.program.functions.get(name);
     if (node === undefined) return undefined;
@@ -89,10 +91,12 @@ function namedTerms(sources: Sources): number[] {
 function search(name: string, judge: Judge, core: RealCore, terms: number[], seed: number) {
   const random = new Random(seed);
   let best: Counterexample | null = null;
+  // The other fields of the best state. They are added at the end, so their length does not count.
   let others: Record<string, string> = {};
   let tried = 0;
   for (let count = 0, end = STATES; count < end; count++) {
     const size = 1 + random.below(Math.min(MAX_SIZE, 1 + Math.floor(count / STATES_PER_SIZE)));
+    // Some logs begin at a term that the source names, or up to two terms before it.
     const isLate = terms.length > 0 && count > STATES_WITH_EARLY_TERMS && random.happens(300);
     const firstTerm = isLate ? random.pick(terms) - random.below(3) : 1;
     const options = { size, firstTerm, isNew: judge.action === INIT };
@@ -171,6 +175,7 @@ function described(
     now = allWords(changed, scene);
     for (const [name, words] of now) if (words !== last.get(name)) places.set(name, place);
   });
+  // JavaScript throws a TypeError inside a statement, so the last reported line is an earlier one.
   if (call.error instanceof TypeError) places.delete("outcome");
   const isShown = ([name, words]: readonly [string, string]) => {
     if (/^(nextIndex|matchIndex|confirmedRound)$/.test(name)) return server.role === "Leader";

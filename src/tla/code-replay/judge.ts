@@ -1,6 +1,10 @@
 /**
  * Compares a real call with the spec and with Code.tla. It does not use the symbolic execution of
  * the function, so each fault that it finds is one of the code that ran.
+ *
+ * A judge makes its formulas once, about unknowns. For each call, a World gives those unknowns the
+ * real values (binding.ts), and evaluates the formulas. The state of the spec is named "v" before
+ * the call, and "w" after it. States are compared as texts (words.ts).
  */
 import type { ts } from "ts-morph";
 import type { Entry, Message, Server } from "../../core/index.ts";
@@ -44,9 +48,13 @@ const SKIPPED = ["RequestVoteRequest", "ConfirmLeadershipRequest"];
 /** The judge of one function. */
 export class Judge {
   readonly parameters: readonly Parameter[];
+  /** See `actionOf`. Undefined for a step function or a helper. */
   readonly action: string | undefined;
   readonly #subject: Subject;
-  /** Unknowns for the arguments, for the server before and after, and for the result. */
+  /**
+   * Unknowns for the arguments, for the server before and after, and for the result. If the function
+   * makes a server, `result` is the same object as `after`.
+   */
   readonly #unknowns: { args: Value[]; before: Value; after: Value; result: Value };
   readonly #hypotheses: readonly Term[];
   readonly #requires: readonly Conjunct[];
@@ -54,6 +62,7 @@ export class Judge {
   /** What Code.tla says of the server after a step, and of its output. */
   readonly #represents: readonly Conjunct[];
   readonly #tells: readonly Conjunct[];
+  /** The branches of the spec's action. Empty if the function takes none, or makes the first state. */
   readonly #branches: readonly Branch[];
   /** How many messages the function receives. They come first among the parts of the network. */
   readonly #received: number;
@@ -70,6 +79,8 @@ export class Judge {
     const args = parameters.map(({ layout, name }) =>
       layout === SERVER ? before : contracts.any(layout, `the-${name}`),
     );
+    // The action of the spec gets the arguments that follow the server. A function without an action
+    // gives the spec only its message.
     const isOfSpec = ({ type }: Parameter) =>
       action ? parameters[0]?.type === "Server" : Object.hasOwn(MESSAGES, type);
     const ofSpec = specArguments(
@@ -80,6 +91,7 @@ export class Judge {
     assumeConstants(spec);
     assumeRepresents(spec, serverBefore, state);
     assume(areOwn(ofSpec, args, "server"), ...isDelivered(spec, ofSpec, state));
+    // `beginPlain` has begun a run, and each `assume…` has added its hypotheses to it.
     this.#hypotheses = run.given;
     contracts.state = state;
     this.#requires = contracts.of({ node, args }, "requires");
@@ -116,6 +128,7 @@ export class Judge {
       ...this.#represents.filter(([name]) => name.startsWith("Same")),
       ...this.#tells,
     ];
+    // The symbols after the call are named like `w-log.length` or `after.output.messages`.
     const names = new Set<string>();
     visitSubterms(
       conditions
@@ -170,10 +183,12 @@ export class Judge {
       this.#bindAfter(world, scene, after);
       return this.#unensured(world, result);
     }
+    // Here an error is a correct refusal, and a refused call need not answer its read.
     const tells = error ? this.#tells.filter(([name]) => !name.startsWith("Answers")) : this.#tells;
     const broken = this.#broken(scene, after, tells, world);
     const unensured = error ? [] : this.#unensured(world, result);
-    // Where the spec has a choice, the step that is nearest to the code's counts.
+    // Where the spec has a choice, the step that is nearest to the code's counts. Where it has no
+    // step, the server must stay as it was, and send nothing.
     const [nearest = []] = (steps[0] ? steps : [wordsOf(scene.server, scene.compacted, scene, [])])
       .map((step) => differing(wordsAfter(after, scene, { isNew }), step))
       .sort((a, b) => a.length - b.length);
@@ -197,6 +212,7 @@ export class Judge {
       return [name, later ? world.read(V.as("function", later).at(SELF)) : old];
     });
     const network = V.as("set", next.get("messages") ?? V.enumerated([]));
+    // Only `parts` is read below, so `has` may still be that of the whole network.
     const added = V.set(network.has, () => network.parts().slice(this.#received));
     const sent = (world.read(added) as (Message & { included?: Entry[] })[]).map(
       ({ included, ...rest }) => ({
@@ -236,6 +252,7 @@ export class Judge {
       ...this.#broken(scene, server, this.#tells),
     ];
     for (const inner of call.events) {
+      // The head of a loop is no call.
       if ("place" in inner) continue;
       const server = inner.args[0] as Server;
       const found = changes(server);
@@ -267,6 +284,7 @@ export function judgeOf(
   return judge;
 }
 
+/** A difference for each condition that is false. `prefix` goes before its name. */
 function falseAmong(conditions: readonly Conjunct[], world: World, prefix = ""): Difference[] {
   const names = conditions
     .filter(([, formula]) => !world.holds(formula))

@@ -37,13 +37,21 @@ export interface Probe {
   note(depth: number, ...what: unknown[]): unknown;
 }
 
+/** After so many turns of all its loops together, a call counts as endless. */
 const MOST_TURNS = 2000;
 
+/**
+ * Loads the sources after `watched` has put calls of an object `$` into them. Through `$` the running
+ * code reports its calls, lines and loops, and they become the `events` of a `RealCall`.
+ */
 export class RealCore {
   /** The functions and classes at the top of the files. */
   readonly #top: Record<string, (...args: unknown[]) => unknown> = {};
+  /** The events of the innermost call that is running. */
   #events: (RealCall | LoopHead)[] = [];
+  /** The first argument of the outermost call, which the code changes in place. */
   #server: unknown;
+  /** The function that `run` calls, until the first `$.call`. */
   #entering: string | undefined;
   #depth = 0;
   #turns = 0;
@@ -74,6 +82,7 @@ export class RealCore {
       if (Object.hasOwn(imports, path)) return imports[path];
       const name = path.replace("./", "");
       if (modules.has(name)) return modules.get(name);
+      // The exports are noted before the module runs, so that a circle of imports ends.
       modules.set(name, {});
       const text = javaScriptOf(rewritten(parseFile(name, sources.get(name) ?? ""), probe));
       new Function("exports", "require", "$", text)(modules.get(name), load, $);
@@ -125,7 +134,10 @@ export class RealCore {
 
 class Endless extends Error {}
 
-/** A deep copy, in which the same parts are shared. */
+/**
+ * A deep copy. A record or array that occurs twice in the value is copied once, so `===` between
+ * them still holds. The members of a Set or a Map, and a server's `rules`, are not copied.
+ */
 export function copy<T>(value: T, copies = new Map<unknown, unknown>()): T {
   if (typeof value !== "object" || value === null) return value;
   if (value instanceof Set) return new Set(value) as T;
@@ -178,6 +190,8 @@ function watched(node: ts.Node, text: string): string {
   if (!ts.isStatement(node)) return text;
   const line = `$.line(${JSON.stringify(placeOf(node))});`;
   let inner = text;
+  // A statement reports its line after it has run, and a `throw` before. The head of a loop is noted
+  // before the loop, after each turn, and before a `continue`, which skips the end of the turn.
   if (ts.isExpressionStatement(node) && !text.startsWith("super")) inner = `{ ${text}; ${line} }`;
   else if (ts.isThrowStatement(node)) inner = `{ ${line} ${text} }`;
   else if (ts.isContinueStatement(node)) inner = `{ ${headOf(node)} ${text} }`;

@@ -78,7 +78,7 @@ export function randomScene(
   return withArguments(scene, parameters, dice);
 }
 
-/** Random parts of one scene. */
+/** Random parts of one scene. The rate in `random.happens` is in thousandths. */
 export class Dice {
   readonly random: Random;
   readonly options: SceneOptions;
@@ -165,6 +165,7 @@ function randomServer(core: RealCore, dice: Dice): { server: Server; log: Entry[
   const { voters, newVoters, learners } = configuration;
   const others = cluster.servers.filter((each) => each !== id);
   const peers = others.filter((each) => [...voters, ...newVoters, ...learners].includes(each));
+  // The members have never changed, so the server knows only its peers and has no `voterSets`.
   const isFixed = placed.length === 0 && !joins && random.happens(800);
   const known = isFixed ? peers : [...new Set([...peers, ...dice.some(others)])];
 
@@ -174,6 +175,7 @@ function randomServer(core: RealCore, dice: Dice): { server: Server; log: Entry[
   const role = onlyFollows ? "Follower" : random.pick(roles);
   const isLeader = role === "Leader";
   const lastTerm = log.at(-1)?.term ?? (options.firstTerm ?? 1) - 1;
+  // Whether the server's term is above that of its last entry.
   const isLater = role === "Candidate" || (isLeader && log.length === 0) || random.happens(300);
   const byPeer = (valueFor: (peer: string) => number) =>
     new Map(known.map((peer) => [peer, valueFor(peer)]));
@@ -191,6 +193,7 @@ function randomServer(core: RealCore, dice: Dice): { server: Server; log: Entry[
     log: core.instance("Log", {
       $snapshotIndex: snapshotIndex,
       $snapshotTerm: log[snapshotIndex - 1]?.term ?? 0,
+      // Of the configurations in the snapshot, the log keeps only the last.
       $configurations: placed.slice(Math.max(0, inSnapshot - 1)),
       $entries: core.instance("EntryArray", { $entries: log.slice(snapshotIndex) }),
     }),

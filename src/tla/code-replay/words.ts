@@ -1,4 +1,7 @@
-/** Values of the code and of the spec in the words of Raft. Equal values get equal words. */
+/**
+ * Values of the code and of the spec in the words of Raft. These texts are shown, and judge.ts also
+ * compares them. So equal values must get equal words, and a part that is left out is not compared.
+ */
 import { hasMembers, membersIn } from "./world.ts";
 
 /** What the spec has only for its proofs, and what only the host reads. */
@@ -14,10 +17,12 @@ export function wordsFor(value: unknown): string {
   if (typeof value !== "object") return `${value}`;
   if (value instanceof Set) return `{${[...value].sort().join(", ")}}`;
   if (Array.isArray(value)) {
+    // The code keeps a set of servers as an array in any order. scenes.ts names them s1, s2 and so on.
     const isServers = value.length > 0 && value.every((each) => /^s\d$/.test(`${each}`));
     return isServers ? wordsFor(new Set(value)) : `[${value.map(wordsFor).join(", ")}]`;
   }
   const { type, ...fields } = value as Record<string, unknown>;
+  // An entry of a log.
   if ("command" in fields) return `${fields.term}:${wordsFor(fields.command ?? "no-op")}`;
   const isEmptyInConfiguration = (part: unknown) => "voters" in fields && `${part}` === "";
   const isShown = ([name, part]: [string, unknown]) =>

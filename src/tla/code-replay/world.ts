@@ -1,4 +1,14 @@
-/** The values of terms in one small world, in which each unknown has a value. No solver is needed. */
+/**
+ * The values of terms in one small world, in which each unknown has a value. No solver is needed.
+ * A quantifier tries each value of a small domain. An unknown gets its value from the first of these:
+ *
+ * 1. `set`, which gives a value to one symbol. binding.ts uses it for the server and the arguments.
+ * 2. `roots`, which has whole values of TLA+. A symbol such as `v-log.at.term` is a path into the
+ *    root `v-log`, and each `at` takes one argument. `anyValue` in prover/shapes.ts makes these names.
+ * 3. A default: 0 for a number, and otherwise the first value of its domain.
+ *
+ * The names of operators, such as `member` or `both`, are those of prover/values.ts.
+ */
 import { PREFIX } from "../code-proof/commands.ts";
 import { type Sort, type Term, TRUE, variable, visitSubterms } from "../code-proof/logic.ts";
 import { argument, conjuncts } from "../prover/terms.ts";
@@ -9,7 +19,10 @@ import type * as V from "../prover/values.ts";
  */
 const FIELD_OF_COMMAND = "Cmd.";
 
-/** Nil and NoOp are null. A set of servers is a number with one bit for each. */
+/**
+ * Nil and NoOp are null, so only undefined means that there is no value. A set of servers is a number
+ * with one bit for each.
+ */
 export type Datum = number | boolean | string | null | object;
 
 const LOWEST = -3;
@@ -24,6 +37,7 @@ const OF_NUMBERS: Readonly<Record<string, (a: number, b: number) => Datum>> = {
   "<=": (a, b) => a <= b,
   "+": (a, b) => a + b,
   "-": (a, b) => a - b,
+  // `+ 0` turns the -0 of `-1 * 0` into 0.
   "*": (a, b) => a * b + 0,
   div: (a, b) => Math.floor(a / b),
   mod: (a, b) => a - b * Math.floor(a / b),
@@ -39,8 +53,11 @@ export class World {
   readonly roots = new Map<string, unknown>();
   /** The records in those sets. */
   readonly records: object[] = [];
+  /** What `set` has given: by the symbol, and then by its argument, or undefined if it has none. */
   readonly #symbols = new Map<string, Map<Datum | undefined, Datum>>();
+  /** The bound variables, while `where` runs. */
   readonly #variables = new Map<Term, Datum>();
+  /** The values of closed terms. They are never computed again, so set an unknown before its use. */
   protected readonly known = new Map<Term | string, Datum>();
 
   constructor(servers: readonly string[]) {
@@ -78,7 +95,7 @@ export class World {
     );
   }
 
-  /** All values of a sort. */
+  /** The values that a quantifier tries. Of numbers, strings and commands, they are only a few. */
   domain(sort: Sort): readonly Datum[] {
     if (sort === "Int") return NUMBERS;
     if (sort === "Bool") return [false, true];
@@ -86,6 +103,7 @@ export class World {
     if (sort === "Servers")
       return Array.from({ length: 2 ** this.servers.length }, (_, index) => index);
     if (sort === "Str") return ["x", "y"];
+    // An ordinary command, NoOp, and the configuration in which only the first server votes.
     return sort === "Cmd" ? ["x", null, this.#commandOf([1, 0, 0])] : this.records;
   }
 
@@ -102,6 +120,7 @@ export class World {
   /** Whether a test passes for some values of the variables. It must fail outside of the guard. */
   some([first, ...rest]: readonly Term[], test: () => boolean, guard = TRUE): boolean {
     if (first === undefined) return test();
+    // A bound in the guard may use the other variables, so only the last one can be narrowed.
     const all =
       first.sort === "Int" && !rest[0] ? this.#numbers(first, guard) : this.domain(first.sort);
     return all.some((datum) => this.where(first, datum, () => this.some(rest, test, guard)));
@@ -109,6 +128,7 @@ export class World {
 
   /** The numbers that the bounds in a guard leave for a variable. This only saves time. */
   #numbers(counter: Term, guard: Term): readonly number[] {
+    // These are positions in NUMBERS, and `high` is the first one that is left out.
     let [low, high] = [0, NUMBERS.length];
     for (const {
       op,
@@ -178,6 +198,7 @@ export class World {
       case "ite":
         return this.value(argument(term, this.holds(argument(term, 0)) ? 1 : 2));
     }
+    // A `forall` holds if there is no counterexample. Only one that meets the premise can be one.
     if (vars) {
       const body = argument(term, 0);
       return !this.some(vars, () => !this.holds(body), body.op === "=>" ? body.args[0] : TRUE);
@@ -230,6 +251,7 @@ export class World {
   /** A symbol of the prover's `define`: a truth value, a set of servers, or the greatest number. */
   #defined(sort: Sort, { bound, body }: NonNullable<Term["meaning"]>, data: Datum[]): Datum {
     const free = body.free.filter((each) => !bound.includes(each));
+    // Gives each free variable its argument, in the order of `define`, and then evaluates the body.
     const from = (index: number): Datum => {
       const [parameter, variable] = [free[index], bound[0]];
       if (parameter) return this.where(parameter, data[index] ?? null, () => from(index + 1));
@@ -244,6 +266,7 @@ export class World {
   protected unknown({ op, sort }: Term, data: readonly Datum[]): Datum {
     const [root = "", ...path] = op.split(".");
     const args = [...data];
+    // The symbol for a field of a record in a set has that record as its first argument.
     let part = root.startsWith("Record-") ? args.shift() : this.roots.get(root);
     for (const name of path) {
       const key = name === "at" || name === "in" ? args.shift() : name;
