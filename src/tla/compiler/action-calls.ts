@@ -15,7 +15,9 @@ import type { ExpressionWriter } from "./writer.ts";
 
 /**
  * TLC splits the next-state relation into actions, and reports each step by the name of its action.
- * A formula is such whole actions, or a part of one.
+ * - "actions": the formula is one or more whole actions. Next starts so, and stays so through
+ *   definitions, `\/`, and `\E` over a constant set.
+ * - "part": the formula is inside one action, whose name `actionStart` has recorded already.
  */
 export type Extent = "actions" | "part";
 
@@ -31,13 +33,14 @@ export class ActionCalls {
   readonly #writer: ExpressionWriter;
   readonly #conjuncts: Conjuncts;
   readonly #assigned: Assigned;
-  /** The variables of each shared function, by its name. */
+  /** The variables that each shared function assigns, by its name: see assigned.ts. */
   readonly #assignedBy = new Map<string, Set<string>>();
   readonly #writeFormula: WriteFormula;
   /** The names of the definitions that are actions of the next-state relation. */
   readonly actions = new Set<string>();
   /**
-   * Whether a definition that assigns no variable counts as one guard, even if it has disjuncts.
+   * Whether a definition that assigns no variable counts as one guard, even if it has disjuncts. It
+   * is then reported and waived by its name, and not by its parts.
    */
   hasWholeRules = false;
   /** The definition whose body is being written. */
@@ -61,7 +64,11 @@ export class ActionCalls {
     return `R.currentStep.action = ${JSON.stringify(this.#currentDefinition)};`;
   }
 
-  /** Statements that run `then` for each way in which a call of a definition can be true. */
+  /**
+   * Statements that run `then` for each way in which a call of a definition can be true. The call
+   * becomes a guard, an inlined body, or a call of a shared function that gets `then` as a
+   * callback.
+   */
   write(id: Id, expression: Application, context: Context, extent: Extent, then: Then): string {
     const { analysis, output } = this.#writer;
     const definition = analysis.definition(id);
@@ -78,13 +85,15 @@ export class ActionCalls {
       );
     // These calls assign no variable, so their value is only tested.
     if (
+      // lets.ts binds a definition as "local" if it may generate states. Any other gives a value.
       local !== undefined ||
+      // The body of these two is not their meaning: the runtime or the configuration gives that.
       analysis.isStandard(definition) ||
       analysis.isConstant(id) ||
       !this.#generatesStates(definition, expression, context)
     )
       return this.#conjuncts.guard(expression, context, then);
-    if (this.#isExpanded(definition, expression, context)) {
+    if (this.#mustInline(definition, expression, context)) {
       const { preparations, body } = expandOnce(
         this.#writer,
         definition,
@@ -156,23 +165,25 @@ export class ActionCalls {
    * operator, may assign a variable, or has branches. That does not count for a recursive
    * definition, because inlining it would not end.
    */
-  #isExpanded(definition: Definition, call: Application, context: Context): boolean {
+  #mustInline(definition: Definition, call: Application, context: Context): boolean {
     const { analysis } = this.#writer;
     if (mustExpand(analysis, definition, call, context)) return true;
     if (definition.isRecursive) return false;
     return call.operands.some((operand) => {
-      if (operand.kind === "operator" || this.#isStateByName(operand, context)) return true;
+      if (operand.kind === "operator" || this.#isActionParameter(operand, context)) return true;
       if (mayAssign(analysis, operand, context)) return true;
-      // TLC splits a formula with disjuncts if it is used as a conjunct.
+      // TLC splits a formula with disjuncts if it is used as a conjunct. `hasBranches` is true of
+      // every parameter, so without this exception each call that passes one on would be inlined.
       const isParameter = operand.kind === "apply" && operand.operator.kind === "parameter";
       return !isParameter && analysis.hasBranches(operand);
     });
   }
 
   /**
-   * Whether an operand is a parameter that is bound to an operator, or that reads the next state.
+   * Whether an operand is a parameter that may stand for an action. Its argument reads the next
+   * state, or is an operator, whose body the operand's text does not show.
    */
-  #isStateByName(operand: Argument, context: Context): boolean {
+  #isActionParameter(operand: Argument, context: Context): boolean {
     if (operand.kind !== "apply" || operand.operator.kind !== "parameter") return false;
     const binding = context.bindings.get(operand.operator.id);
     if (binding?.kind !== "expression") return binding?.kind === "operator";
@@ -180,25 +191,33 @@ export class ActionCalls {
   }
 
   /**
-   * Whether the call must be split into branches to generate states. TLC splits every operator, so
-   * a guard with two true disjuncts generates a state twice. A definition that assigns no variable
-   * and has no branches can be evaluated as a whole.
+   * Whether the call is split (see actions.ts). Otherwise it is a guard, and only its value is
+   * tested. There are two reasons to split it:
+   * - It may assign a variable. A guard would read that variable in place of assigning it.
+   * - It has branches. TLC generates a state once for each true disjunct, and a guard only once.
    */
   #generatesStates(definition: Definition, expression: Application, context: Context): boolean {
     const { analysis } = this.#writer;
-    // Nothing is assigned under a prime. Only the function for a value can switch to an alternative.
+    // Nothing is assigned under a prime. A definition with an alternative must be called for its
+    // value, because only that function switches to the alternative: see `alternative` in calls.ts.
     if (context.isPrimed || analysis.alternativeOf(definition) !== undefined) return false;
     const { operands } = expression;
     const instance = instanceOf(analysis, definition, context);
     const reads = analysis.reads.of(definition.id, instance);
-    // TLC evaluates a constant definition in advance, except inside an instance.
-    const isConstant = operands.length === 0 && !reads.state && !reads.next;
-    if (isConstant && context.instance === null) return false;
+    // TLC evaluates a constant definition in advance, except inside an instance. So it does not
+    // split `Both == TRUE \/ TRUE`.
+    const isConstantLevel = operands.length === 0 && !reads.state && !reads.next;
+    if (isConstantLevel && context.instance === null) return false;
     return (
+      // The body may assign: `Reset == x' = 0`, or `Start == x = 0` in an initial predicate.
       (context.isInitial ? reads.state : reads.next) ||
+      // An operand may assign: `Do(x' = 0)`, with `Do(A) == A`.
       operands.some((operand) => mayAssign(analysis, operand, context)) ||
-      operands.some((operand) => this.#isStateByName(operand, context)) ||
+      // An operand applies an operator that was passed: `Do(Op(x))`.
+      operands.some((operand) => this.#isActionParameter(operand, context)) ||
+      // The body and an operand assign only together: `Clear(x)`, with `Clear(v) == v' = 0`.
       (!context.isInitial && primesOperand(analysis, expression, context)) ||
+      // Nothing is assigned, but the body has branches: `Ready == x > 0 \/ y > 0`.
       (!this.hasWholeRules && analysis.hasBranches(definition.body, new Set([definition.id])))
     );
   }

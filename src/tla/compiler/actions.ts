@@ -3,6 +3,26 @@
  * from left to right, as in TLC. The first conjunct about a variable (`x' = e`, `x' \in S`) assigns
  * it, and a later one tests it. If the state already has values, the whole formula only tests them.
  * That is how a step of a trace is checked.
+ *
+ * The generated code is a search that backtracks. A formula becomes statements that run the rest of
+ * the action once for each way in which the formula is true. In outline,
+ * `x' \in S /\ (y' = 1 \/ y' = 2)` becomes:
+ *
+ *     for (const each of S) {
+ *       after.x = each;
+ *       after.y = 1; emit(after); after.y = undefined;
+ *       after.y = 2; emit(after); after.y = undefined;
+ *     }
+ *     after.x = undefined;
+ *
+ * - `then` (a `Then`) gives the text of that rest. It runs in the compiler, not in the search.
+ * - To *split* a formula is to compile it in this way. A formula that is not split is a *guard*: one
+ *   `if` around the rest (conjuncts.ts).
+ * - A guard runs the rest at most once, but a split `A \/ B` runs it twice if both are true. So the
+ *   number of generated states is TLC's only if the same formulas are split.
+ * - `extent` (an `Extent`) says whether the step still needs the name of its action.
+ *
+ * assignments.ts writes the assignments, and action-calls.ts the calls of definitions.
  */
 import { showLocation } from "../engine/errors.ts";
 import { ActionCalls, type Extent, type WriteFormula } from "./action-calls.ts";
@@ -62,8 +82,8 @@ export class Actions {
    * @param extent whether the formula is whole actions, or a part of one
    */
   write(expression: Argument, context: Context, extent: Extent, then: Then): string {
-    const named = substitutionOf(expression, context);
-    if (named !== null) return this.write(named.expression, named.context, extent, then);
+    const argument = substitutionOf(expression, context);
+    if (argument !== null) return this.write(argument.expression, argument.context, extent, then);
     if (expression.kind === "let") return this.#let(expression, context, extent, then);
     if (expression.kind === "operator") return refuse("an operator as a formula", expression.place);
     if (expression.kind !== "apply") return this.conjuncts.guard(expression, context, then);
@@ -71,13 +91,16 @@ export class Actions {
     if (operator.kind === "builtin") return this.#builtin(expression, context, extent, then);
     if (operator.kind === "definition")
       return this.calls.write(operator.id, expression, context, extent, then);
-    // A parameter or a declaration may stand for an operator. Applying that may assign variables.
+    // What is left is a parameter or a declaration. It may stand for an operator, by an INSTANCE or
+    // by an inlined call. Applying that operator may assign variables.
     const substitution = context.instance?.substitutions.get(operator.id);
     const binding =
       substitution?.argument.kind === "operator"
         ? { ...substitution.argument, context: substitution.context }
         : context.bindings.get(operator.id);
     if (binding?.kind !== "operator") return this.conjuncts.guard(expression, context, then);
+    // `Op(a)` is rewritten as a call of the operator that was passed. That operator has its meaning
+    // where it was passed, and `a` has its meaning here.
     const inner = usedIn(binding.context, context);
     const carried = carryOperands(this.#writer, operands, { outer: context, inner });
     const passed = { ...expression, operator: binding.operator, operands: carried.operands };
@@ -123,10 +146,11 @@ export class Actions {
       case "forAll":
         return this.#forAll(expression, context, then);
       case "square":
+        // [A]_v is A \/ UNCHANGED v.
         return this.#branches(2, then, (next) => {
           const step = this.write(operandAt(expression, 0), context, extent, next);
-          const none = this.#assignments.unchanged(operandAt(expression, 1), context, next);
-          return `${step}\n${none}`;
+          const stutter = this.#assignments.unchanged(operandAt(expression, 1), context, next);
+          return `${step}\n${stutter}`;
         });
       case "angle": {
         // <<A>>_v excludes the steps that leave v unchanged.
@@ -147,7 +171,10 @@ export class Actions {
     }
   }
 
-  /** Like `write`, for a list of conjuncts. Each is only a part of an action. */
+  /**
+   * Like `write`, for the conjuncts from `index` on. Each is only a part of an action. The later
+   * conjuncts are the `then` of the earlier one, so their code is nested in its code.
+   */
   conjunction(conjuncts: readonly Formula[], then: Then, index = 0): string {
     const conjunct = conjuncts[index];
     if (conjunct === undefined) return then();
@@ -169,6 +196,8 @@ export class Actions {
     const { analysis, output } = this.#writer;
     if (!this.#isExploring || !analysis.hasBranches(operand))
       return this.write(operand, context, "part", then);
+    // Which variables have values depends on the branches that the search took. So the code has the
+    // conjunct in both forms, tested and split, and chooses one when it runs.
     const name = output.fresh("following");
     const following = output.block(then);
     const state = context.isInitial ? "now" : "after";
@@ -188,11 +217,18 @@ export class Actions {
     ].join("\n");
   }
 
-  /** Writes several branches that share one `then`. A long `then` becomes a function. */
+  /**
+   * Writes several branches that share one `then`. It is compiled only once. A short text is
+   * repeated in each branch, and a long one becomes a function.
+   *
+   * @param count how many branches `write` writes
+   * @param write must end each branch with `next`, in place of `then`
+   */
   #branches(count: number, then: Then, write: (next: Then) => string): string {
     const following = this.#writer.output.block(then);
     if (count < 2 || following.length < MAX_REPEATED_LENGTH) {
-      // Its variables need a scope of their own, because the text is repeated.
+      // `Output.block` puts a `let` first if the text has temporaries. Two copies in one scope
+      // would declare them twice.
       const inline = following.startsWith("let ") ? `{\n${indent(following)}\n}` : following;
       return write(() => inline);
     }
@@ -201,7 +237,7 @@ export class Actions {
     return `{\n  const ${name} = () => {\n${indent(indent(following))}\n  };\n${indent(body)}\n}`;
   }
 
-  /** P => Q is ~P \/ Q, as in TLC. */
+  /** P => Q is IF P THEN Q ELSE TRUE, as in TLC. Only Q is split, so only Q can assign. */
   #implication(expression: Application, context: Context, then: Then): string {
     const truth = this.#writer.truth(operandAt(expression, 0), context);
     return this.#branches(2, then, (next) =>
@@ -209,6 +245,7 @@ export class Actions {
     );
   }
 
+  /** The condition is only tested. Both arms are split, so each can assign. */
   #ifThenElse(expression: Application, context: Context, extent: Extent, then: Then): string {
     const truth = this.#writer.truth(operandAt(expression, 0), context);
     return this.#branches(2, then, (next) =>
@@ -241,8 +278,9 @@ export class Actions {
   #exists(expression: Application, context: Context, extent: Extent, then: Then): string {
     const { loops, inner } = boundVariables(this.#writer, expression, context);
     const body = operandAt(expression, 0);
-    // For TLC, a choice from a set that depends on the state is one action, named after the
-    // enclosing definition.
+    // TLC makes one action for each element of a constant set, so the body then names the action. A
+    // choice from a set that depends on the state is one action, named after the enclosing
+    // definition.
     const splitsActions =
       extent === "actions" &&
       expression.bounds.every(
@@ -250,6 +288,8 @@ export class Actions {
       );
     const startsAction = extent === "actions" && !splitsActions && !context.isInitial;
     const start = startsAction ? `${this.calls.actionStart()}\n` : "";
+    // The loops are wrapped around the body from the innermost outwards. The body is written inside
+    // `block`, so that each element gets new temporaries: see `Output.temporary`.
     let write = () => this.write(body, inner, splitsActions ? "actions" : "part", then);
     for (const { name, domain } of [...loops].reverse()) {
       const within = write;
@@ -273,11 +313,14 @@ export class Actions {
     if (!this.#isExploring || !(assigns || analysis.hasBranches(body)))
       return this.conjuncts.guard(expression, context, then);
     const { loops, inner } = boundVariables(this.#writer, expression, context);
+    // The loop over the bound variable at `depth`. `from(i)` takes the elements from i on, and runs
+    // `following` after the last one.
     const writeLoop = (depth: number, following: Then): string => {
       const loop = loops[depth];
+      // The body is one conjunct for each element. An earlier element may have completed the state.
       if (loop === undefined) return this.#writeLaterConjunct(body, inner, following);
       const [from, index, all] = ["from", "place", "all"].map((name) => output.fresh(name));
-      const further = output.block(() => writeLoop(depth + 1, () => `${from}(${index} + 1);`));
+      const forElement = output.block(() => writeLoop(depth + 1, () => `${from}(${index} + 1);`));
       return [
         "{",
         `  const ${all} = R.enumerated(${loop.domain.js});`,
@@ -287,7 +330,7 @@ export class Actions {
         "      return;",
         "    }",
         `    const ${loop.name} = ${all}[${index}];`,
-        indent(indent(further)),
+        indent(indent(forElement)),
         "  };",
         `  ${from}(0);`,
         "}",

@@ -16,7 +16,11 @@ export class Analysis extends Definitions {
     this.primes.followOperators();
   }
 
-  /** Whether a formula has branches that TLC tries one by one to generate states. */
+  /**
+   * Whether a formula has branches that TLC tries one by one to generate states: see actions.ts.
+   *
+   * @param seen the definitions that are being visited, at which a recursion stops
+   */
   hasBranches(expression: Argument, seen: ReadonlySet<Id> = new Set()): boolean {
     if (expression.kind === "let" || expression.kind === "instantiated")
       return this.hasBranches(expression.body, seen);
@@ -36,24 +40,30 @@ export class Analysis extends Definitions {
       case "builtin": {
         const { branches } = builtinOperator(operator.name);
         if (branches === null || branches === "always") return branches !== null;
+        // The operator does not branch itself, but TLC splits these operands, such as IF's arms.
         return operands.slice(...branches).some((operand) => this.hasBranches(operand, seen));
       }
     }
   }
 
-  /** Whether a parameter may be used as a formula that TLC splits, and not only as a value. */
+  /**
+   * Whether the parameter `id` may be used as a formula that TLC splits, and not only as a value.
+   * In doubt it is true, which at worst makes `expandOnce` refuse.
+   */
   isUsedAsFormula(id: Id, expression: Argument, seen: ReadonlySet<Id> = new Set()): boolean {
     if (expression.kind === "let") return this.isUsedAsFormula(id, expression.body, seen);
     if (expression.kind !== "apply") return this.parametersIn(expression).includes(id);
     const { operator, operands } = expression;
-    const isAmong = (all: readonly Argument[]) =>
+    const isUsedInAny = (all: readonly Argument[]) =>
       all.some((each) => this.isUsedAsFormula(id, each, seen));
     if (operator.kind === "builtin") {
+      // The arms of a CASE are pairs, and TLC splits them too.
       const isArm = operator.name === "$Pair";
-      return (isArm || builtinOperator(operator.name).branches !== null) && isAmong(operands);
+      return (isArm || builtinOperator(operator.name).branches !== null) && isUsedInAny(operands);
     }
+    // This is the parameter itself, or an operator whose body is not followed.
     if (operator.kind !== "definition" || seen.has(operator.id))
-      return operator.id === id || isAmong(operands);
+      return operator.id === id || isUsedInAny(operands);
     const definition = this.definition(operator.id);
     if (this.isStandard(definition)) return false;
     const isInBody = (each: Id) =>
@@ -61,7 +71,9 @@ export class Analysis extends Definitions {
     return (
       // A definition of a LET sees the parameter itself.
       (this.parametersIn(expression).includes(id) && isInBody(id)) ||
-      definition.parameters.some((each, i) => isAmong(operands.slice(i, i + 1)) && isInBody(each))
+      definition.parameters.some(
+        (each, i) => isUsedInAny(operands.slice(i, i + 1)) && isInBody(each),
+      )
     );
   }
 

@@ -7,6 +7,7 @@ import type { Then } from "./conjuncts.ts";
 import { refuse } from "./tree.ts";
 
 export class Assigned {
+  /** Where `add` records. It stays empty unless steps start from a copy. */
   #current = new Set<string>();
 
   /** Notes variables of the formula that is being written. */
@@ -23,7 +24,10 @@ export class Assigned {
     return written;
   }
 
-  /** Writes a conjunct and those after it. Refuses if both assign the same variable. */
+  /**
+   * Writes a conjunct and those after it. Refuses if both assign the same variable. `first` calls
+   * `rest` while it is being written, so `into` keeps the variables of the two apart.
+   */
   conjunction(place: SourceLocation, first: (then: Then) => string, rest: Then): string {
     const ofFirst = new Set<string>();
     const later = new Set<string>();

@@ -88,6 +88,8 @@ export class Assignments {
     const [before, after] = this.#names(variable);
     const { js: set, type } = this.#writer.value(operandAt(expression, 1), context);
     this.#checkType(variable, partOf("set", type), expression);
+    // `R.candidates` only tests a variable that has a value. In a copy that is the old value, which
+    // must not restrict the new one.
     const given = this.#setsDirectly([variable], context) ? "undefined" : before;
     return [
       "{",
@@ -105,6 +107,7 @@ export class Assignments {
    * copy. For any other operand it is a guard.
    */
   unchanged(operand: Argument, context: Context, then: Then): string {
+    // An initial predicate has no next state, and nothing is assigned under a prime.
     const variables =
       context.isInitial || context.isPrimed ? null : this.#variables(operand, context);
     if (variables === null) return this.#conjuncts.guard(unchangedFormula(operand), context, then);
@@ -142,6 +145,7 @@ export class Assignments {
       case "builtin":
         if (formOf(argument) !== "prime" || context.isInitial || context.isPrimed) return null;
         return this.#assignedVariable(operandAt(argument, 0), { ...context, isPrimed: true });
+      // `substitutionOf` has followed an argument by name. Any other is a value.
       case "parameter":
         return null;
       case "declaration": {
@@ -177,6 +181,7 @@ export class Assignments {
 
   /** The variables in a tuple, through definitions. Null if it has anything but variables. */
   #variables(argument: Argument, context: Context): readonly string[] | null {
+    // UNCHANGED x assigns x', so the operand is read as if it had a prime.
     const variable = this.#assignedVariable(argument, { ...context, isPrimed: true });
     if (variable !== null) return [variable];
     const named = substitutionOf(argument, context);

@@ -81,6 +81,7 @@ function writeBuiltin(
     const operands = expression.operands.map((operand) => writer.value(operand, context));
     if (operands.length === 0) return withTypes(name, operands, atom(empty ?? js, type));
     const general = withTypes(name, operands, code(fillTemplate(js, operands), type));
+    // `allBut` has faster code for `Server \ {s}`.
     return (name === "\\" ? allBut(writer, expression, context) : null) ?? general;
   }
   const write = form === null ? undefined : WRITERS[form];
@@ -117,6 +118,7 @@ function member(writer: ExpressionWriter, expression: Application, context: Cont
   const ends = intervalEnds(writer, set);
   const element = writer.value(operandAt(expression, 0), context);
   if (ends === null) return membership(element, writer.value(set, context));
+  // An interval has both ends. The defaults are only for the type checker.
   const [low = element, high = element] = ends.map((end) => writer.value(end, context));
   // TLC evaluates both ends, even if the first decides the result.
   if (element.isAtomic && high.isAtomic && areNumbers(element, low, high))
@@ -159,7 +161,10 @@ function cases(writer: ExpressionWriter, expression: Application, context: Conte
   return code(js, join(...arms.map(({ result }) => result.type)));
 }
 
-/** [A]_v and <<A>>_v, of one step. */
+/**
+ * [A]_v is `A || unchanged`, and <<A>>_v is `A && !unchanged`. `operator` is the text between the
+ * two.
+ */
 function step(
   operator: string,
   writer: ExpressionWriter,

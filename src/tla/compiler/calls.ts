@@ -129,6 +129,7 @@ export function sharedFunction(
 ): { readonly name: string; readonly states: readonly string[] } {
   const instance = instanceOf(writer.analysis, definition, context);
   const reads = writer.analysis.reads.of(definition.id, instance);
+  // `now` comes first even if only `after` is read.
   const states = reads.state || reads.next ? ["now"] : [];
   if (reads.next) states.push("after");
   // While an initial state is generated, a variable may have no value yet. Only a function that reads
@@ -172,7 +173,7 @@ function writeFunction(
 
 /**
  * A statement that returns the value of the definition's alternative, if the caller of the spec
- * chose that. It is empty if the definition has no alternative.
+ * chose that. Without an alternative it is empty, and has the type "nothing", which `join` ignores.
  */
 function alternative(
   writer: ExpressionWriter,

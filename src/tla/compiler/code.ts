@@ -7,6 +7,10 @@ import type { Type } from "./types.ts";
 
 /** JavaScript that gives a value. */
 export interface Code {
+  /**
+   * It is put into larger expressions as it is, as in `!${js}`. So an expression with a binary
+   * operator must bring its own parentheses.
+   */
   readonly js: string;
   readonly type: Type;
   /** Whether evaluating it costs nothing and cannot fail. */
@@ -41,8 +45,12 @@ export interface Once {
 }
 
 /**
- * Evaluates an expression once, although it is used several times. Unless `isEager`, it is
- * evaluated at its first use.
+ * Evaluates an expression once, although it is used several times.
+ *
+ * @param name what the variable for the value is named after
+ * @param isEager true to evaluate it in the preparations, which is right only if TLC is sure to
+ * evaluate it too. Otherwise it is evaluated at its first use.
+ * @param write is called exactly once
  */
 export function once(output: Output, name: string, isEager: boolean, write: () => Code): Once {
   if (isEager) {
@@ -54,6 +62,7 @@ export function once(output: Output, name: string, isEager: boolean, write: () =
       preparations: [`${variable} = ${written.js}`],
     };
   }
+  // The callback below replaces this at once.
   let written = code("");
   const { inPlace, value } = output.inlineOrFunction(() => {
     written = write();
@@ -61,7 +70,8 @@ export function once(output: Output, name: string, isEager: boolean, write: () =
   });
   if (written.isAtomic) return { value: written, preparations: [] };
   const variable = output.temporary(name);
-  // `??=` is enough to evaluate it once, because no value of TLA+ is null or undefined.
+  // `??=` is enough to evaluate it once, because no value of TLA+ is null or undefined. Nothing
+  // resets the variable, so it matters where it is declared: see `Output.temporary`.
   if (inPlace !== null && inPlace.length <= MAX_INLINE_LENGTH)
     return { value: code(`(${variable} ??= ${inPlace})`, written.type), preparations: [] };
   return {

@@ -133,6 +133,7 @@ class Parser {
       .slice(start, this.#at)
       .map((token) => token.text)
       .join(" ");
+    // The same assignment may be repeated. Only a different one for the same key is an error.
     const key = JSON.stringify([name, operands, module]);
     if ((this.#assignments.get(key) ?? text) !== text)
       this.#fail(`${name} has two values, and one would be ignored. Keep one.`);

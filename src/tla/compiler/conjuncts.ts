@@ -10,7 +10,10 @@ import type { ExpressionWriter } from "./writer.ts";
 /** Gives the text of the formula that starts at a location. */
 export type TextAt = (place: SourceLocation) => string;
 
-/** Writes what follows once a formula is true. */
+/**
+ * Writes the statements that run once a formula is true: the rest of the action. Each call compiles
+ * that rest again, so code that needs the text twice calls it once and keeps the text.
+ */
 export type Then = () => string;
 
 /** What is reported about a false guard. */
@@ -69,6 +72,7 @@ export class Conjuncts {
     };
   }
 
+  /** The name of the spec's definition that a guard applies. Empty for any other guard. */
   #nameOf(expression: Argument): string {
     if (expression.kind !== "apply" || expression.operator.kind !== "definition") return "";
     const definition = this.#writer.analysis.definition(expression.operator.id);

@@ -49,7 +49,7 @@ export class Definitions {
       .flatMap(({ kind, name }) => (kind === "variable" ? [name] : []));
   }
 
-  /** The definition with this id, or its override. */
+  /** The definition with this id, or its override. An override has an `id` of its own. */
   definition(id: Id): Definition {
     const definition = this.spec.definitions.get(this.#overrides.get(id) ?? id);
     if (definition === undefined) throw new Error(`There is no definition ${id}.`);
@@ -96,6 +96,7 @@ export class Definitions {
       if (each.kind !== "apply" && each.kind !== "operator") return [];
       const { operator } = each;
       if (operator.kind === "parameter") return [operator.id];
+      // A definition of the root module cannot see the parameters around its call.
       if (operator.kind !== "definition" || this.#roots.has(operator.id) || seen.has(operator.id))
         return [];
       seen.add(operator.id);
@@ -115,6 +116,8 @@ export class Definitions {
       if (each.kind === "let") definitions.push(...each.definitions);
       if (each.kind === "instantiated") {
         for (const { argument } of each.substitutions) visit(argument);
+        // The body's definitions mean something else outside the instance, so they are not listed.
+        // Only the declarations that it does not replace are.
         const inner = this.referencesIn(each.body);
         const replaced = new Set(each.substitutions.map(({ declaration }) => declaration));
         for (const id of this.declarationsOf(inner)) if (!replaced.has(id)) declarations.push(id);
@@ -140,6 +143,7 @@ export class Definitions {
     if (known !== undefined) return known;
     const reached = new Set([id]);
     const found = new Set<Id>();
+    // The loop also visits the definitions that it adds.
     for (const each of reached) {
       const definition = this.definition(each);
       if (this.isStandard(definition) || this.isConstant(each)) continue;

@@ -1,9 +1,16 @@
-/** Strictness analysis: which parameters an expression always evaluates, and how often. */
+/**
+ * Strictness analysis: which parameters an expression always evaluates, and how often. The operand
+ * of a strict parameter is evaluated before the call. So a parameter that is wrongly called strict
+ * can make the engine fail on an operand that TLC never evaluates.
+ */
 import type { Definitions } from "./definitions.ts";
 import { builtinOperator, formOf } from "./operators.ts";
 import { type Application, type Argument, type Expression, type Id, parts } from "./tree.ts";
 
-/** How often the strict parameters of a definition are computed again from the last result. */
+/**
+ * How often the strict parameters of a definition are computed again from the last result. Nothing
+ * checks that the result is stable by then.
+ */
 const ROUNDS = 4;
 
 /** The count of a use that may repeat. Callers only ask whether there is more than one. */
@@ -22,6 +29,7 @@ export class Evaluation {
     const definition = this.#definitions.definition(id);
     const known = this.#strict.get(definition.id);
     if (known !== undefined) return known;
+    // A recursive call finds the stored set, and so does not visit the body again.
     const all = new Set(definition.parameters);
     this.#strict.set(definition.id, all);
     if (this.#definitions.isStandard(definition)) return all;
@@ -110,6 +118,7 @@ export class Evaluation {
       });
       return this.usesOf(id, expression.body) + inner.reduce((sum, uses) => sum + uses, 0);
     }
+    // A substitution may have the parameter, and the module may use that any number of times.
     if (expression.kind === "instantiated") return MANY;
     if (expression.kind !== "apply") return 0;
     const { operator, bounds } = expression;

@@ -1,6 +1,12 @@
 /**
  * Inlines an operator if an argument must be passed by name. That is so if the operator primes the
- * argument, or may not evaluate it.
+ * argument, or may not evaluate it. To *expand* a call is to inline it. "Bindings" in ../README.md
+ * explains passing by name. A parameter is *strict* if the body always evaluates it (evaluation.ts).
+ *
+ * `mustExpand` decides. Three functions then do the work, and each calls the next:
+ * 1. `expandOnce` replaces the operands that would be evaluated several times by their values.
+ * 2. `expand` chooses the context for the body of a module's definition.
+ * 3. `expandLocal` binds each parameter to its operand, and has the caller write the body.
  */
 import type { Analysis } from "./analysis.ts";
 import { once } from "./code.ts";
@@ -17,7 +23,7 @@ import {
   operandAt,
   refuse,
 } from "./tree.ts";
-import type { ExpressionWriter } from "./writer.ts";
+import type { ExpressionWriter, Purpose } from "./writer.ts";
 
 /** Writes a body in the context of its definition. */
 type WriteBody<T> = (body: Expression, inner: Context) => T;
@@ -35,6 +41,7 @@ export function mustExpand(
   // A shared function cannot see the local names, or the prime, around such an INSTANCE.
   if (instanceOf(analysis, definition, context)?.isGlobal === false) return true;
   const strict = analysis.evaluation.strictParameters(definition.id);
+  // Whether the function would be wrong if it got this operand as a value.
   const isByName = (parameter: Id, i: number): boolean => {
     const operand = call.operands[i];
     if (operand === undefined) return false;
@@ -43,18 +50,25 @@ export function mustExpand(
       return !definition.isRecursive && analysis.reads.in(operand, context.instance).next;
     // TLC evaluates a strict parameter too. A recursive definition gets the others lazily: `isLazy`.
     if (strict.has(parameter) || definition.isRecursive) return false;
-    // A definition with an alternative must stay a function. A parameter is safe to evaluate early.
+    // Only the function switches to the alternative, so an inlined body would ignore it. An operand
+    // that is a parameter is therefore evaluated early.
     if (analysis.alternativeOf(definition) !== undefined && isParameter(operand)) return false;
     // The body may not need this operand, so evaluating it early must not be able to fail.
+    // An example is `Or(s = <<>>, Head(s) = 1)`, with `Or(a, b) == a \/ b`.
     return !isAtomic(analysis, operand, context);
   };
   const expanding = primesOperand(analysis, call, context) || definition.parameters.some(isByName);
+  // Inlining a recursive definition would not end. `isByName` is never true for such a definition.
   if (expanding && definition.isRecursive)
     return refuse(`a state passed to the recursive ${definition.name}`, definition.place);
   return expanding;
 }
 
-/** Whether the call passes a state expression that the body primes: `Add(v) == v' = v + 1`. */
+/**
+ * Whether the call passes a state expression that the body primes.
+ * An example is `Add(x)`, with `Add(v) == v' = v + 1`. A constant operand does not count, because a
+ * prime does not change it. An operator that primes its own operands does count.
+ */
 export function primesOperand(analysis: Analysis, call: Application, context: Context): boolean {
   const { primes } = analysis;
   return primes
@@ -67,18 +81,17 @@ function isParameter(operand: Argument): boolean {
 }
 
 /**
- * Inlines a call. An operand that the body uses several times is evaluated once, in `preparations`.
- * A fresh parameter then stands for its value. An operand stays by name if it is an operator, if the
- * body primes it, or if it costs nothing.
+ * Inlines a call. An operand that the body uses several times is evaluated once, if that means the
+ * same. A fresh parameter then stands for its value. Any other operand stays by name.
  *
- * @param use whether the body gives a value, or generates states
+ * @returns what `write` gave, and the assignments that the caller must put before it
  */
 export function expandOnce<T>(
   writer: ExpressionWriter,
   definition: Definition,
   application: Application,
   context: Context,
-  use: "value" | "states",
+  purpose: Purpose,
   write: WriteBody<T>,
 ): { readonly preparations: readonly string[]; readonly body: T } {
   const { analysis, output } = writer;
@@ -86,18 +99,22 @@ export function expandOnce<T>(
   const preparations: string[] = [];
   const bindings: (readonly [Id, Binding])[] = [];
   const operands = application.operands.map((operand, i): Argument => {
+    // To return `operand` is to leave it by name.
     const parameter = definition.parameters[i];
+    // An operator has no value. A primed operand has a different one in each of the two states.
     if (parameter === undefined || operand.kind === "operator" || primed.has(parameter))
       return operand;
+    // A variable for it would save nothing.
     if (
       isAtomic(analysis, operand, context) ||
       analysis.evaluation.usesOf(parameter, definition.body) < 2
     )
       return operand;
-    if (use === "states") {
+    if (purpose === "states") {
       // It may assign a variable, or read one that has no value yet.
       if (context.isInitial || readsNext(analysis, operand, context)) return operand;
-      // TLC splits it at its first use, and reuses its value afterwards.
+      // TLC splits it at its first use, and reuses its value afterwards. Neither a value nor an
+      // operand by name does both, so the number of generated states could differ from TLC's.
       if (
         mayBranch(analysis, operand, context) &&
         analysis.isUsedAsFormula(parameter, definition.body)
@@ -107,19 +124,17 @@ export function expandOnce<T>(
           operand.place,
         );
     }
-    const shared = once(
-      output,
-      analysis.spec.parameters.get(parameter)?.name ?? "x",
-      analysis.evaluation.strictParameters(definition.id).has(parameter),
-      () => writer.value(operand, context),
-    );
+    const name = analysis.spec.parameters.get(parameter)?.name ?? "x";
+    // An operand that the body may skip could fail, so it waits for its first use.
+    const isEager = analysis.evaluation.strictParameters(definition.id).has(parameter);
+    const shared = once(output, name, isEager, () => writer.value(operand, context));
     preparations.push(...shared.preparations);
     const id = writer.freshParameterId();
     bindings.push([id, { kind: "value", value: shared.value }]);
     return applied({ kind: "parameter", id }, operand.place);
   });
-  const scope = bind(context, bindings);
-  const body = expand(writer, definition, { ...application, operands }, scope, write);
+  const callContext = bind(context, bindings);
+  const body = expand(writer, definition, { ...application, operands }, callContext, write);
   return { preparations, body };
 }
 
@@ -134,7 +149,10 @@ function mayBranch(analysis: Analysis, operand: Argument, context: Context): boo
   return binding?.kind !== "value" && binding?.kind !== "tuple";
 }
 
-/** Writes the body of a definition with its parameters bound by name. */
+/**
+ * Writes the body of a module's definition with its parameters bound by name. The body sees none of
+ * the caller's local names. A prime around the call still applies to it.
+ */
 export function expand<T>(
   writer: ExpressionWriter,
   definition: Definition,

@@ -45,7 +45,16 @@ interface Explained {
   readonly foreign: readonly string[];
 }
 
-/** The wrapping operators, and their numbers of operands. Each returns its last operand. */
+/**
+ * The wrapping operators, and their numbers of operands. Each returns its last operand, except that
+ * `$End` lets a false guard pass. With `n` as the number of the formula:
+ * - a comparison becomes `$End(n, $Operand(a) = $Operand(b))`
+ * - an effect becomes `$End(n, x' = e)`
+ * - `\A x \in S : P` becomes `$End($Begin(n), \A x \in S : $Element(<<x>>, P))`
+ * - any other formula F becomes `$End($Begin(n), F)`
+ *
+ * The engine tells these forms apart by the kind and the detail of the `Part`.
+ */
 const REPORTING = { $Begin: 1, $End: 2, $Operand: 1, $Element: 2 } as const;
 
 /**
@@ -87,7 +96,12 @@ class Instrumenter {
   /** The definitions that are parts of a step. Their conditions on the current state are guards. */
   readonly #actions = new Set<Id>();
   readonly #text = new Map<string, ExplainedDefinition>();
+  /** The parts of the current definition. Its entry in `#text` holds this same array. */
   #parts: Part[] = [];
+  /**
+   * The number of the next part. The engine uses it as an index into the parts of all definitions,
+   * in the order of `#text`. So one definition must be finished before the next begins.
+   */
   #count = 0;
   #nextId: Id;
 
@@ -160,7 +174,8 @@ class Instrumenter {
     const name = operandsOf(condition, "=")?.find((each) => each.kind === "string");
     const before = this.#actions.size;
     this.#findActions(action);
-    // DoXxx only adds what happens to the variables of other modules.
+    // `#actions` keeps the order of insertion, so the first new entry is DoXxx. That only adds what
+    // happens to the variables of other modules, so the definition inside it is preferred.
     const [outer, first = outer] = [...this.#actions].slice(before);
     if (name?.kind !== "string" || first === undefined) {
       throw new RangeError(
@@ -223,6 +238,8 @@ class Instrumenter {
       if (definition.place.module !== hidden) this.#explainDefinition(definition);
       this.#explain(definition.body, hidden, seen);
       const targets = configuration.overrides.filter((override) => override.name === name);
+      // An alternative or an override may run in its place. A name that is not defined falls back
+      // to the definition itself, which is in `seen` already.
       for (const other of [`${alternatives}${name}`, ...targets.map(({ target }) => target)]) {
         const { id, place } = this.#byName.get(other) ?? definition;
         this.#explain(applied({ kind: "definition", id }, place), hidden, seen);

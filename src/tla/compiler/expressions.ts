@@ -18,6 +18,7 @@ import type { ExpressionWriter } from "./writer.ts";
 /** TLC's integers have 32 bits. */
 const MAX_TLC_INTEGER = 2 ** 31 - 1;
 
+/** How deeply inlined calls may nest. A deeper nesting is taken for an endless recursion. */
 const MAX_EXPANSIONS = 200;
 
 export class Expressions implements ExpressionWriter {
@@ -90,6 +91,7 @@ export class Expressions implements ExpressionWriter {
   }
 
   freshParameterId(): Id {
+    // The ids of the spec are never negative.
     return --this.#freshId;
   }
 

@@ -51,12 +51,14 @@ export function behaviourOf(
       default:
         break;
     }
+    // Only a temporal definition is opened. Any other one is an initial predicate as a whole.
     if (operator.kind === "definition" && operands.length === 0 && isTemporal(each, analysis)) {
       const definition = analysis.definition(operator.id);
       const instance = instanceOf(analysis, definition, scope);
       visit(definition.body, { ...scope, bindings: new Map(), instance });
       return;
     }
+    // Fairness that the switch does not see, such as `\A s \in Server : WF_vars(Step(s))`.
     if (isSpecification && isFairness(each, analysis)) return;
     if (isTemporal(each, analysis)) refuse("a temporal formula of this form", place);
     initial.push({ expression: each, context: scope });

@@ -76,6 +76,7 @@ export function generate(options: GenerateOptions): string {
   return new Generator(options).generate();
 }
 
+/** A constant's name in the spec, and in JavaScript. */
 interface Named {
   readonly name: string;
   readonly js: string;
@@ -106,6 +107,7 @@ class Generator {
     this.#byName = definitionsByName(spec);
     const overrides = overriddenBy(spec, configuration.overrides, (name) => this.#definition(name));
     const names = this.#declaredConstants();
+    // `Name = value` in a configuration may also replace a definition.
     const replaced = new Set<Id>();
     for (const name of configuration.constants.keys()) {
       const definition = this.#byName.get(name);
@@ -129,6 +131,7 @@ class Generator {
         declare,
       );
     }
+    // Without a next-state relation there is no search, so no count of states must match TLC's.
     const isExploring = configuration.specification !== null || configuration.next !== null;
     this.#actions = new Actions(this.#expressions, isExploring, options.textAt);
     this.#actions.calls.hasWholeRules = options.hasWholeRules === true;
@@ -175,6 +178,7 @@ class Generator {
     for (const id of spec.rootDeclarations) {
       const { kind, name, arity, place } = spec.declarations.get(id) as Declaration;
       if (kind === "variable") {
+        // A variable becomes a field, `now.name`. That does not work for these names.
         if (/^(\d|__proto__$)/.test(name)) refuse(`a variable named ${name}`, place);
         continue;
       }

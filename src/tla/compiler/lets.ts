@@ -5,7 +5,7 @@ import { nameParameters } from "./parameters.ts";
 import { isRigid, readsNext } from "./rigidity.ts";
 import { bind, type Context } from "./scope.ts";
 import { type Definition, type Expression, type Id, type LetExpression, refuse } from "./tree.ts";
-import type { ExpressionWriter } from "./writer.ts";
+import type { ExpressionWriter, Purpose } from "./writer.ts";
 
 /** Statements that return the value of an expression, with its type. */
 export function returnStatements(
@@ -36,7 +36,10 @@ export function letValue(
   return withPreparations(withoutUnusedFunctions(preparations, body.js), body);
 }
 
-/** Drops the preparations that define a function which nothing calls. */
+/**
+ * Drops the preparations that define a function which nothing calls. That happens if selection.ts
+ * inlines its only use. The pattern matches the text that `Output.arrow` writes.
+ */
 function withoutUnusedFunctions(preparations: readonly string[], body: string): readonly string[] {
   return preparations.filter((each, i) => {
     const name = /^(\w+) = \([\w:, ]*\) => /.exec(each)?.[1];
@@ -51,7 +54,7 @@ export function bindDefinitions(
   writer: ExpressionWriter,
   expression: LetExpression,
   context: Context,
-  use: "value" | "states",
+  purpose: Purpose,
 ): { readonly preparations: readonly string[]; readonly inner: Context } {
   const { analysis, output } = writer;
   const primed = analysis.primes.within(expression);
@@ -60,14 +63,16 @@ export function bindDefinitions(
   let inner = context;
   for (const id of expression.definitions) {
     const definition = analysis.definition(id);
+    // A definition sees those before it.
     const scope = inner;
-    if (mustInline(writer, definition, scope, use, primed)) {
+    if (mustInline(writer, definition, scope, purpose, primed)) {
       inner = bind(scope, [[id, { kind: "local", context: scope }]]);
       continue;
     }
     if (definition.parameters.length > 0) {
       const name = output.temporary(definition.name);
       inner = bind(scope, [[id, { kind: "function", code: name, scope }]]);
+      // `inner` has the function itself, so that it can be recursive.
       preparations.push(`${name} = ${localFunction(writer, definition, inner)}`);
       continue;
     }
@@ -88,26 +93,34 @@ function localFunction(writer: ExpressionWriter, definition: Definition, context
 /**
  * Whether a LET's definition must be inlined: it may be primed, may generate states, or may not
  * evaluate a parameter. A recursive one cannot be inlined, so it is refused if it may be primed.
+ *
+ * @param primed the definitions that stand under a prime somewhere in the LET
  */
 function mustInline(
   { analysis }: ExpressionWriter,
   definition: Definition,
   context: Context,
-  use: "value" | "states",
+  purpose: Purpose,
   primed: ReadonlySet<Id>,
 ): boolean {
   const { body, parameters } = definition;
   const primedParameters = analysis.primes.parametersOf(definition.id);
   const isPrimed =
+    // It primes a parameter: `LET Clear(v) == v' = 0`.
     parameters.some((parameter) => primedParameters.has(parameter)) ||
+    // It is primed, and its value depends on the state: `LET sum == x + y IN sum' > sum`.
     (primed.has(definition.id) && !isRigid(analysis, body, context));
   if (definition.isRecursive) {
     if (isPrimed) refuse(`${definition.name}, recursive and under a prime,`, definition.place);
     return false;
   }
   if (isPrimed) return true;
-  if (use === "states" && (context.isInitial || readsNext(analysis, body, context))) return true;
-  if (use === "states" && analysis.hasBranches(body)) return true;
+  // It may assign a variable, or read one whose value changes as the search backtracks.
+  if (purpose === "states" && (context.isInitial || readsNext(analysis, body, context)))
+    return true;
+  // TLC splits it where it is used.
+  if (purpose === "states" && analysis.hasBranches(body)) return true;
+  // A function would evaluate an operand that TLC skips, and that operand may fail.
   const strict = analysis.evaluation.strictParameters(definition.id);
   return parameters.some((parameter) => !strict.has(parameter));
 }

@@ -41,11 +41,15 @@ export type Form =
   | "unchanged";
 
 export interface BuiltinOperator {
+  /** Null if it has none of these forms. */
   readonly form: Form | null;
   /** How many operands it takes; null for any number. */
   readonly arity: number | null;
   readonly type: StaticType;
-  /** Its JavaScript: `$1` is the first operand's value, `?1` its truth, `$*` the values of all. */
+  /**
+   * Its JavaScript: `$1` is the first operand's value, `?1` its truth, `$*` the values of all. If
+   * null, builtins.ts has a function for its form, or refuses it.
+   */
   readonly js: string | null;
   /** Its JavaScript without operands, if that differs. */
   readonly empty: string | null;
@@ -56,7 +60,7 @@ export interface BuiltinOperator {
   readonly evaluates: "all" | "first" | "some" | "none";
   /**
    * Where TLC branches to generate states: at the operator itself, or inside the operands in this
-   * range.
+   * range, which excludes `to`. Null if TLC only evaluates it.
    */
   readonly branches: "always" | readonly [from: number, to: number] | null;
   /** Whether it reads a state other than the current one. */
@@ -291,5 +295,6 @@ export function standardOperator({ name, body }: Definition): StandardOperator |
   // location.
   const operators = MODULES.get(sourceOf(body).place.module);
   if (operators === undefined) return null;
+  // The copy of `Len` in an instance `I` is named `I!Len`.
   return operators.get(name.slice(name.lastIndexOf("!") + 1)) ?? UNSUPPORTED;
 }

@@ -1,6 +1,7 @@
 /** The generated functions, and the JavaScript names in them. */
 import type { Type } from "./types.ts";
 
+/** JavaScript's own words, and the fixed names of the generated code. */
 const RESERVED = new Set(
   "abstract arguments async await boolean break case catch class const continue debugger default delete do else enum eval export extends false finally for function if implements import in instanceof interface let new null of package private protected public return static super switch this throw true try typeof undefined var void while with yield R C H copy now after emit then blank configure constants build state runtime Value".split(
     " ",
@@ -50,7 +51,7 @@ export class Output {
   readonly isTyped: boolean;
   /** The names of the module's functions and constants. */
   readonly #global = new Set<string>();
-  /** Every local name of any function. */
+  /** Every local name of any function. A new global avoids them, or a local one could hide it. */
   readonly #everLocal = new Set<string>();
   /** The local names of the current function. */
   #local = new Set<string>();
@@ -138,7 +139,9 @@ export class Output {
     const known = this.#names.get(key);
     if (known !== undefined) return known;
     const chosen = this.global(name);
+    // The name is known before the text is written, so a recursive call finds it.
     this.#names.set(key, chosen);
+    // The new function is written in the middle of another one, whose names it cannot see.
     const outer = this.#local;
     const temporaries = this.#temporaries;
     this.#local = new Set();
@@ -149,7 +152,10 @@ export class Output {
     return chosen;
   }
 
-  /** The name of a constant of the module that has this value. */
+  /**
+   * The name of a constant of the module that has this value. It is evaluated only when the module
+   * is built. For a value that depends on the spec's constants, use `derived`.
+   */
   constant(name: string, js: string): string {
     return this.shared(
       js,
@@ -185,7 +191,9 @@ export class Output {
   }
 
   /**
-   * A fresh temporary variable. It is declared at the start of the current function or loop body.
+   * A fresh temporary variable. The innermost `block`, `arrow` or `inlineOrFunction` that is being
+   * written declares it. So write the body of each loop inside `block`. Otherwise a value that
+   * `once` keeps for one element would be used for the next element too.
    */
   temporary(name: string): string {
     const chosen = this.fresh(name);

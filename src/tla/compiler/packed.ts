@@ -57,6 +57,8 @@ export function pack(trees: readonly SpecTree[]): PackedSpecs {
       }
       return newIds;
     });
+    // No entry was split in this round. So the ids of the last round, which the texts use, are
+    // final.
     if (entries.size === before) {
       const parsedForms = [...forms.keys()].map((form): Form => JSON.parse(form));
       return { forms: parsedForms, entries: [...entries.keys()], specs };
@@ -81,6 +83,7 @@ function packValue(
   const form = Object.entries(value).map(([name, each]) => {
     return [name, typeof each === "string" || typeof each === "boolean" ? each : null] as const;
   });
+  // The form holds the strings and booleans. The other fields follow it, in order.
   const rest = Object.entries(value).filter((_, i) => form[i]?.[1] === null);
   return [
     intern(forms, JSON.stringify(Object.fromEntries(form))),
@@ -125,6 +128,7 @@ export function unpack(
   const definitions = new Map<Id, Definition>();
   const declarations = new Map<Id, Declaration>();
   const parameters = new Map<Id, Parameter>();
+  // Unpacking an entry adds the ids that it uses, and the loop visits those too.
   for (const id of usedIds) {
     const entry = { id, ...unpacked(JSON.parse(entries[id] ?? "null")) };
     if ("body" in entry) definitions.set(id, entry);

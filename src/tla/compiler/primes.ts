@@ -13,7 +13,11 @@ export class Primes {
     this.#definitions = definitions;
   }
 
-  /** Follows operators that prime their operands to the parameters that they are passed to. */
+  /**
+   * Follows operators that prime their operands to the parameters that they are passed to. A
+   * parameter may be passed on in turn, so this repeats until nothing is added. It must run before
+   * the other methods are used.
+   */
   followOperators(): void {
     const passed: { readonly operand: Argument; readonly parameter: Id }[] = [];
     const visit = (each: Argument): void => {
@@ -54,6 +58,7 @@ export class Primes {
     const known = this.#primed.get(definition.id);
     if (known !== undefined) return known;
     const found = new Set<Id>();
+    // The set is stored before it is filled, so that a recursive call finds it and ends.
     this.#primed.set(definition.id, found);
     return this.#definitions.isStandard(definition) ? found : this.within(definition.body, found);
   }

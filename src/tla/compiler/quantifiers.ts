@@ -86,6 +86,7 @@ export function quantified(
   context: Context,
 ): Code {
   const isExists = quantifier === "exists";
+  // `x, y \in S` becomes two bounds, so that each bound is one loop.
   const variables = expression.bounds.flatMap((bound) =>
     bound.isTuple ? [bound] : bound.parameters.map((id) => ({ ...bound, parameters: [id] })),
   );
@@ -207,6 +208,7 @@ export function comprehension(
     const { js, type } = lambda(writer, loop.name, element);
     return code(`R.map(${loop.domain.js}, ${js})`, { kind: "set", of: type });
   }
+  // With several variables, each gives a list for its elements. The innermost is wrapped first.
   let write = () => `[${element().js}]`;
   for (const { name, domain } of [...loops].reverse()) {
     const body = write;

@@ -33,7 +33,10 @@ function unsupported(name: string, place: SourceLocation): Expression {
   return { kind: "unsupported", place, what: UNCOVERED.get(name) ?? name };
 }
 
-/** Where each node ends. This is known only for a tree that `readSpec` has read in this process. */
+/**
+ * Where each node ends. This is known only for a tree that `readSpec` has read in this process. The
+ * key is the `place` object itself, so a copy of it has no end.
+ */
 const ENDS = new WeakMap<SourceLocation, Pick<SourceLocation, "line" | "column">>();
 
 function locationOf(element: XmlElement): SourceLocation {
@@ -272,6 +275,7 @@ class SpecReader {
     return { kind: "operator", place, operator };
   }
 
+  /** Null for a reference to anything else, such as a theorem. The caller marks it unsupported. */
   #operator(node: XmlElement): Operator | null {
     const id = numberOf(node, "UID");
     switch (node.name) {

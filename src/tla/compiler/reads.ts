@@ -5,6 +5,7 @@ import type { Primes } from "./primes.ts";
 import type { InstanceScope } from "./scope.ts";
 import { type Argument, type Expression, type Id, parts } from "./tree.ts";
 
+/** `state` is the current state: `x` reads it, `x'` reads `next`, and `UNCHANGED x` reads both. */
 export interface Reads {
   readonly state: boolean;
   readonly next: boolean;
@@ -61,6 +62,7 @@ export class StateReads {
     }
     if (expression.kind === "instantiated")
       return this.#instantiatedReads(expression, instance, open);
+    // `Add(x)` reads the next state if Add primes its parameter, although neither text has `x'`.
     const primed = this.#primes.operandsOf(expression);
     for (const part of parts(expression)) {
       const { state, next } = this.in(part, instance, open);
@@ -95,6 +97,7 @@ export class StateReads {
     const substitution = instance?.substitutions.get(id);
     if (substitution !== undefined) {
       const reads = this.in(substitution.argument, substitution.context.instance, open);
+      // The whole INSTANCE stands under a prime, which applies to what it substitutes.
       return substitution.context.isPrimed
         ? { state: false, next: reads.state || reads.next }
         : reads;

@@ -29,6 +29,7 @@ export function functionApplied(
   const key = writer.value(argument, context);
   const type = rangeOf(applied.type);
   const position = positionIn(writer, applied, key);
+  // The read is atomic only if the key came with its position, so that nothing is looked up.
   if (position !== null) {
     const isAtomic = applied.isAtomic && key.isAtomic && position === key.position;
     return code(`${applied.js}.values[${position}]`, type, isAtomic);
@@ -125,6 +126,8 @@ export function except(writer: ExpressionWriter, expression: Application, contex
 /**
  * [f EXCEPT ![k1]...[kn] = value]. As in TLC, a key outside the domain changes nothing, and the
  * value is then not evaluated.
+ *
+ * @param value writes the new value, given the old one, which is `@`
  */
 function exceptPath(
   writer: ExpressionWriter,
@@ -136,7 +139,9 @@ function exceptPath(
   const [first, ...deeper] = path;
   if (first === undefined) return value(target);
   const key = writer.value(first, context);
+  // The field that the key names. Null unless the target is known to be a record.
   const name = first.kind === "string" && kindOf(target.type) === "record" ? first.value : null;
+  // A copy of `base` with a new value at `index`. The rest of the path applies to the old value.
   const replaced = (base: string, index: string): Code => {
     const old = name === null ? rangeOf(target.type) : fieldOf(target.type, name).type;
     const part = exceptPath(writer, atom(`${base}.values[${index}]`, old), deeper, context, value);
@@ -145,7 +150,9 @@ function exceptPath(
       withPart(target.type, name, part.type),
     );
   };
-  // A server whose position is known is certainly in the domain, so no search is needed.
+  // A server whose position is known is certainly in the domain, so no search is needed. Any other
+  // key fails this test, because `positionIn` never gives undefined. The target must be atomic,
+  // because its text is repeated.
   if (target.isAtomic && key.isAtomic && positionIn(writer, target, key) === key.position)
     return replaced(target.js, key.position);
   const base = writer.output.temporary("base");

@@ -122,7 +122,11 @@ function applyArgument(
   return writer.value(applied(argument.operator, expression.place, operands), context);
 }
 
-/** Makes operands of `outer` usable in `inner`, by binding a fresh parameter to each. */
+/**
+ * Makes operands of `outer` usable in `inner`, by binding a fresh parameter to each. An application
+ * is compiled in one context, but here its operator and its operands were written in different
+ * ones.
+ */
 export function carryOperands(
   writer: ExpressionWriter,
   operands: readonly Argument[],
@@ -149,6 +153,7 @@ export function argumentCode(writer: ExpressionWriter, argument: Argument, conte
   // A JavaScript function gets values, and a value cannot be primed.
   if (writer.analysis.primes.isPrimingOperator(argument))
     return refuse("this use of an operator that primes its parameter", place);
+  // `Op` becomes `(x, y) => Op(x, y)`. That call is compiled like any other.
   const length = arityOf(writer, operator, argument);
   const names = Array.from({ length }, () => writer.output.fresh("x"));
   const parameters = names.map((name) => ({ name, id: writer.freshParameterId() }));

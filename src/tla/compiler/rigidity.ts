@@ -14,6 +14,7 @@ export function isAtomic(analysis: Analysis, operand: Argument, context: Context
   if (operand.kind !== "apply" || operand.operands.length > 0) return false;
   const { operator } = operand;
   switch (operator.kind) {
+    // TRUE and FALSE.
     case "builtin":
       return builtinOperator(operator.name).type === "boolean";
     // A variable of the generated state may have no value yet, and a substitution may be anything.
@@ -34,7 +35,10 @@ export function isAtomic(analysis: Analysis, operand: Argument, context: Context
   }
 }
 
-/** The context's instance, if the definition depends on its substitutions. Otherwise null. */
+/**
+ * The context's instance, if the definition depends on its substitutions. Otherwise null, so that
+ * one function serves the calls from all instances.
+ */
 export function instanceOf(
   analysis: Analysis,
   definition: Definition,
@@ -72,6 +76,7 @@ export function readsNext(analysis: Analysis, operand: Argument, context: Contex
     !isRigid(analysis, operand, context)
   )
     return true;
+  // The argument itself may have the prime: `A` in `Do(A)`, called as `Do(x' = 0)`.
   return analysis.parametersIn(operand).some((id) => {
     const binding = context.bindings.get(id);
     if (binding?.kind === "operator") {

@@ -51,6 +51,8 @@ async function run(
 const NOISE =
   /^\s*at |^Semantic processing|^Parsing file|XMLExportingException|AbortException|^\*\*\*/;
 
+const MAX_ERROR_LINES = 12;
+
 /** The output of a program that failed. */
 function outputOf(error: unknown, stream: string): string {
   if (!(error instanceof Error)) return "";
@@ -72,7 +74,7 @@ async function parserErrors(
   );
   const lines = errorLines(output);
   return (lines.length > 0 ? lines : errorLines(outputOf(failure, "stderr")))
-    .slice(0, 12)
+    .slice(0, MAX_ERROR_LINES)
     .join("\n");
 }
 

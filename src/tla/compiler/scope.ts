@@ -35,10 +35,11 @@ export type Binding =
 /** How variables are read, and what names are bound to. */
 export interface Context {
   readonly bindings: ReadonlyMap<Id, Binding>;
+  /** Null outside an INSTANCE, and in a definition that uses none of its substitutions. */
   readonly instance: InstanceScope | null;
   /** Whether this is under a prime: variables are read in the next state. */
   readonly isPrimed: boolean;
-  /** What @ stands for. */
+  /** What @ stands for. Null outside the new value of an EXCEPT. */
   readonly at: Code | null;
   /** Whether an initial state is being generated, so that a variable may have no value yet. */
   readonly isInitial: boolean;
@@ -57,7 +58,10 @@ export function bind(context: Context, bindings: Iterable<readonly [Id, Binding]
   return { ...context, bindings: new Map([...context.bindings, ...bindings]) };
 }
 
-/** What a definition of a LET, or a LAMBDA, is bound to. Both see the names around them. */
+/**
+ * What a definition of a LET, or a LAMBDA, is bound to. Both see the names around them. Undefined
+ * for a definition of a module.
+ */
 export function localOf({ name }: Definition, id: Id, context: Context): Binding | undefined {
   return name === "LAMBDA" ? { kind: "local", context } : context.bindings.get(id);
 }
@@ -73,8 +77,11 @@ export function usedIn(context: Context, user: Context): Context {
 
 /** The context inside an instantiated definition. */
 export function instantiate({ substitutions }: Instantiated, context: Context): Context {
+  // The substitutions have their meaning in `context`. A shared function has neither the local
+  // names nor the prime of that context, nor those of an INSTANCE around it.
   const isGlobal =
     context.bindings.size === 0 && context.instance?.isGlobal !== false && !context.isPrimed;
+  // Without the locations, two instances with equal substitutions share their functions.
   const text = JSON.stringify(substitutions, (key, value) => (key === "place" ? undefined : value));
   const instance: InstanceScope = {
     key: `${context.instance?.key ?? ""}/${text}`,

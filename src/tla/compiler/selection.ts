@@ -1,7 +1,14 @@
 /**
  * Optimises SelectSeq(s, Test) if the spec spells out s: as tuples joined by \o, inside IF and LET.
  * Each element is tested as it is computed, and only the selected ones become values. So a list of
- * everything that could be wrong costs no more than asking whether anything is.
+ * everything that could be wrong costs no more than asking whether anything is. In outline,
+ * `SelectSeq(<<a, b>> \o rest, Test)` becomes one expression with commas:
+ *
+ *     (chosen = [], Test(a) && chosen.push(a), Test(b) && chosen.push(b),
+ *      R.selectInto(chosen, rest, Test), R.tuple(chosen))
+ *
+ * A *step* is one of the expressions that append to `chosen`. `#whole` can write the step for any
+ * sequence, so it is always correct not to look into a part.
  */
 import { atom, type Code, code } from "./code.ts";
 import { expandLocal, expandOnce } from "./expansion.ts";
@@ -37,7 +44,10 @@ export function selectedSequence(
   return code(js, { kind: "sequence", of: "unknown" });
 }
 
-/** Whether the spec spells out at least some of the elements. */
+/**
+ * Whether the spec spells out at least some of the elements. This only decides whether the
+ * optimisation is worth it: `Selection` is correct for either answer.
+ */
 function hasLiteralElements(
   writer: ExpressionWriter,
   sequence: Argument,
@@ -63,7 +73,7 @@ function hasLiteralElements(
     case "definition": {
       if (isConcatenation(writer, operator.id))
         return operands.some((operand) => hasLiteralElements(writer, operand, context));
-      const definition = expandable(writer, operator.id, context);
+      const definition = inlinableDefinition(writer, operator.id, context);
       return definition !== null && hasLiteralElements(writer, definition.body, context);
     }
   }
@@ -73,29 +83,40 @@ function isConcatenation({ analysis }: ExpressionWriter, id: Id): boolean {
   return standardOperator(analysis.definition(id))?.runtime === "concat";
 }
 
-/** The definition, if it can be inlined. Otherwise null. */
-function expandable(
+/**
+ * The definition, if its body may take the place of a call. Null leaves the call to `callValue`.
+ */
+function inlinableDefinition(
   { analysis, foreign }: ExpressionWriter,
   id: Id,
   context: Context,
 ): Definition | null {
   const definition = analysis.definition(id);
-  const isFunction =
+  const staysACall =
+    // A definition of a LET uses the names around it, and `expand` would drop those.
     context.bindings.has(id) ||
+    // Inlining would not end.
     definition.isRecursive ||
+    // The configuration gives its value, whatever its body is.
     analysis.isConstant(id) ||
+    // Only its function switches to the alternative.
     analysis.alternativeOf(definition) !== undefined ||
+    // The runtime implements it, and its body may be only a placeholder.
     analysis.isStandard(definition) ||
+    // The caller of the spec supplies it.
     foreign.has(definition.name) ||
+    // It depends on the substitutions of an INSTANCE, which this file does not look into.
     instanceOf(analysis, definition, context) !== null;
-  return isFunction ? null : definition;
+  return staysACall ? null : definition;
 }
 
 /** Writes the expressions that append the selected elements to a list. */
 class Selection {
   readonly #writer: ExpressionWriter;
+  /** The JavaScript name of the list. */
   readonly #chosen: string;
   readonly #test: Operator;
+  /** Where the SelectSeq stands. The test has its meaning there, also for an inlined element. */
   readonly #testContext: Context;
 
   constructor(writer: ExpressionWriter, chosen: string, test: Operator, context: Context) {
@@ -119,7 +140,7 @@ class Selection {
     if (operator.kind !== "definition") return [this.#whole(sequence, context)];
     if (isConcatenation(this.#writer, operator.id))
       return operands.flatMap((operand) => this.steps(operand, context));
-    const definition = expandable(this.#writer, operator.id, context);
+    const definition = inlinableDefinition(this.#writer, operator.id, context);
     if (definition === null) return [this.#whole(sequence, context)];
     const write = (body: Expression, inner: Context) => this.steps(body, inner);
     const expanded = expandOnce(this.#writer, definition, sequence, context, "value", write);
@@ -154,6 +175,7 @@ class Selection {
    */
   #element(element: Argument, context: Context): string {
     const preparations: string[] = [];
+    // The test and `push` both use the value, so it is kept in a variable.
     const store = (part: Argument): Code => {
       const value = this.#writer.value(part, context);
       if (value.isAtomic) return value;
@@ -189,7 +211,8 @@ class Selection {
     const definition = writer.analysis.definition(this.#test.id);
     const local = context.bindings.get(this.#test.id);
     const write = (body: Expression, inner: Context) => writer.truth(body, inner);
-    // Only an operator of a LET, or a LAMBDA, is inlined. It then reads a tuple's parts directly.
+    // Only an operator of a LET, or a LAMBDA, is inlined. It then reads a tuple's parts directly:
+    // see `knownPart` in records.ts.
     if (local?.kind === "function" && local.scope !== undefined && !definition.isRecursive)
       return expandLocal(writer, { definition, scope: local.scope }, test, context, write);
     if (local !== undefined || definition.name !== "LAMBDA") return writer.truth(test, context);
@@ -197,6 +220,7 @@ class Selection {
   }
 }
 
+/** Steps as one expression. JavaScript has no empty one, so `null` stands for no steps. */
 function joined(steps: readonly string[]): string {
   return steps.length === 0 ? "null" : `(${steps.join(", ")})`;
 }

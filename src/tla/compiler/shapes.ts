@@ -36,7 +36,11 @@ export function readShapes(
   }
 }
 
-/** Whether this is the constant Server itself, with a declared type. */
+/**
+ * Whether this is the constant Server itself, with a declared type. The type alone would also fit a
+ * subset, so the text is compared. That relies on generate.ts, which calls the constant `Server` in
+ * JavaScript too.
+ */
 export function isAllServers({ js, type }: Code): boolean {
   return js === SERVER && kindOf(partOf("set", type)) === "server";
 }
@@ -66,6 +70,7 @@ export function allBut(
   context: Context,
 ): Code | null {
   const [left, right] = difference.operands;
+  // Without shapes no position is known, so the operands need not be compiled again.
   if (writer.declared.size === 0 || left === undefined || right?.kind !== "apply") return null;
   if (formOf(right) !== "set" || right.operands.length !== 1) return null;
   const all = writer.value(left, context);

@@ -52,6 +52,7 @@ const RULES: Readonly<Record<string, Rule>> = {
 
 /** The application of an operator: `general`, improved by what is known of the operands. */
 export function withTypes(name: string, operands: readonly Code[], general: Code): Code {
+  // A rule reads only the operands that its operator has. The defaults are for the type checker.
   const [a = general, b = general] = operands;
   return { ...general, ...(Object.hasOwn(RULES, name) ? RULES[name]?.(a, b, operands) : null) };
 }
@@ -67,6 +68,7 @@ export function equality(a: Code, b: Code): string {
     return `(${a.position} === ${b.position})`;
   const primitive = primitiveOf(a.type);
   if (primitive !== null && primitive === primitiveOf(b.type)) return `(${a.js} === ${b.js})`;
+  // These are the texts that operators.ts gives as `empty`.
   if (b.js === "R.EMPTY_TUPLE" && isSequence(a)) return `(${a.js}.domain.size === 0)`;
   if (b.js === "R.EMPTY_SET" && kindOf(a.type) === "set") return `(${a.js}.size === 0)`;
   const general = `R.equal(${a.js}, ${b.js})`;

@@ -32,9 +32,11 @@ interface Closure {
   readonly scope: Scope;
 }
 
+/** What a name stands for. Of a value, only its level matters here. */
 type Meaning = Rank | Closure;
 
 class Scope {
+  /** The parameters, and the declarations that an INSTANCE replaces. */
   readonly names: Map<Id, Meaning>;
   /** The scope of the definitions of the module: it has what an INSTANCE substitutes. */
   readonly module: Scope;

@@ -6,6 +6,9 @@ import type { Context } from "./scope.ts";
 import type { Argument, Definition, Id } from "./tree.ts";
 import type { Type } from "./types.ts";
 
+/** What the code of an expression does: it gives a value, or generates states (actions.ts). */
+export type Purpose = "value" | "states";
+
 export interface ExpressionWriter {
   readonly analysis: Analysis;
   readonly output: Output;

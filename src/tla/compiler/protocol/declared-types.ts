@@ -17,6 +17,11 @@ export interface VariableType {
   readonly isByPeer: boolean;
 }
 
+/** Whether a trace logs a variable of this type. */
+export function isLogged({ domain }: VariableType): boolean {
+  return domain !== "records";
+}
+
 /** The type that an invariant gives to one expression. */
 interface Claim {
   readonly subject: Argument;
@@ -71,6 +76,7 @@ export function variableTypes(
   spec: SpecTree,
 ): ReadonlyMap<Id, VariableType> {
   const types = new Map<Id, VariableType>();
+  // The subject is `x[s]`, or `x[s][p]` for a value by peer. The first claim about x wins.
   const note = (subject: Argument, domain: Domain): void => {
     const [value] = operandsOf(subject, "$FcnApply") ?? [];
     const [inner] = operandsOf(value, "$FcnApply") ?? [];
@@ -84,6 +90,7 @@ export function variableTypes(
     if (claim !== null) note(claim.subject, claim.domain);
     for (const each of operandsOf(formula, "$ConjList", "\\land") ?? []) visit(each);
     if (formula.kind !== "apply" || operandsOf(formula, "$BoundedForall") === null) return;
+    // `\A r \in x[s] : ...` describes the elements of x[s], so x holds records.
     for (const { domain } of formula.bounds) if (domain !== null) note(domain, "records");
     for (const each of formula.operands) visit(each);
   };
@@ -110,6 +117,8 @@ export function rolesOfVariables(
       conjuncts.map((each) => comparedBy(each, operator)).find((role) => role !== null) ?? null
     );
   };
+  // `ended` is the role that an IF around the formula says the server lacks. Null outside such an
+  // IF.
   const visit = (formula: Argument, ended: string | null): void => {
     const [left, right] = operandsOf(formula, "=") ?? [];
     const written = variableIn(operandsOf(left, "'")?.[0], spec);
@@ -153,6 +162,8 @@ export function messageForms(
     if (condition !== undefined && then !== undefined && otherwise !== undefined) {
       const holds = isOfType(condition, type, spec);
       if (holds !== null) return formsOf(holds ? then : otherwise);
+      // The condition is not about the type, so it is a boolean field. Each value gives its own
+      // forms.
       const field = fieldOf(condition, spec) ?? "";
       return [
         ...formsOf(then).map((form) => ({ [field]: "true" as const, ...form })),

@@ -29,7 +29,9 @@ export function effectsOf(
   return walk;
 }
 
-/** Where an expression stands. */
+/**
+ * Where an expression stands. A field that is absent or null means that there is no such variable.
+ */
 interface Position {
   /**
    * The variable whose next value it is. If the expression is that variable itself, it stays
@@ -136,6 +138,7 @@ class EffectsWalk implements Effects {
     for (const part of parts(expression)) this.visit(part, { at });
   }
 
+  /** The new value of a part has the same target as the whole. So `![s] = @` reads nothing. */
   #except([base, ...changes]: readonly Argument[], target: Id | null): void {
     this.visit(base, { target });
     const variable = variableIn(base, this.#spec);

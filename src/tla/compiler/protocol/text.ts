@@ -1,4 +1,5 @@
 /** The text of `src/trace/protocol/generated.ts`. */
+import { isLogged } from "./declared-types.ts";
 import type { Vocabulary } from "./vocabulary.ts";
 
 /** The header of every file that is generated from the spec. */
@@ -50,7 +51,7 @@ export function vocabularyText(vocabulary: Vocabulary): string {
   const modules = new Set(all.flatMap((named) => [...named.values()].map(({ module }) => module)));
   const namesIn = (named: ReadonlyMap<string, { readonly module: string }>, module: string) =>
     [...named].filter(([, each]) => each.module === module).map(([name]) => name);
-  const logged = new Map([...variables].filter(([, { domain }]) => domain !== "records"));
+  const logged = new Map([...variables].filter(([, facts]) => isLogged(facts)));
   const parameters = new Set([...actions.values()].flatMap((action) => action.parameters));
   const actionRows = [...actions];
   const messageRows = [...messages].map(

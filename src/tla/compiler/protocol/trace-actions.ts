@@ -1,5 +1,6 @@
 /** The text of `spec/generated/TraceActions.tla`: the lists of actions, messages and variables for traces. */
 import { RefusedError } from "../../engine/errors.ts";
+import { isLogged } from "./declared-types.ts";
 import { DO } from "./steps.ts";
 import type { VariableFacts, Vocabulary } from "./vocabulary.ts";
 
@@ -69,6 +70,10 @@ function messageTypes({ messages }: Vocabulary): readonly string[] {
   ];
 }
 
+/**
+ * The arms of Take's CASE. An event does not give the whole `read`, so that step chooses one. Only
+ * an action with the parameter `next` changes `configurations`.
+ */
 function steps({ actions }: Vocabulary): readonly string[] {
   return [...actions].map(([name, { parameters }], index) => {
     const begin = `  ${index === 0 ? "CASE" : "  []"} e.action = "${name}" ->\n         `;
@@ -92,8 +97,12 @@ function eventFieldOf(parameter: string, action: string): string {
   );
 }
 
+/**
+ * The definition of Comparisons. A variable that belongs to a role is compared only if the server
+ * has that role after the step.
+ */
 function comparisons(variables: readonly (readonly [string, VariableFacts])[]): readonly string[] {
-  const logged = variables.filter(([, { domain }]) => domain !== "records");
+  const logged = variables.filter(([, facts]) => isLogged(facts));
   const of = (role: string | null): readonly string[] =>
     logged.filter(([, facts]) => facts.role === role).map(([name, facts]) => compared(name, facts));
   const roles = new Set(logged.flatMap(([, { role }]) => role ?? []));

@@ -3,7 +3,7 @@
  * schema, and all descriptions, are written by hand and are kept.
  */
 import { fieldsOfEvent, ROLES } from "../../../trace/protocol/index.ts";
-import type { Domain } from "./declared-types.ts";
+import { type Domain, isLogged } from "./declared-types.ts";
 import type { ActionFacts, VariableFacts, Vocabulary } from "./vocabulary.ts";
 
 type Json = { readonly [key: string]: unknown };
@@ -21,7 +21,7 @@ export function traceSchema(current: string, vocabulary: Vocabulary): string {
   const schema = JSON.parse(current);
   const { $defs } = schema;
   const { actions, messages, variables } = vocabulary;
-  const logged = [...variables].filter(([, { domain }]) => domain !== "records");
+  const logged = [...variables].filter(([, facts]) => isLogged(facts));
   const forms = [...messages].flatMap(([type, facts]) =>
     facts.forms.map((form, index) => ({ name: FORM_NAMES[type]?.[index] ?? type, type, form })),
   );
@@ -59,6 +59,7 @@ function objectOf(properties: Json, required: readonly string[]): Json {
   return { type: "object", properties, required, additionalProperties: false };
 }
 
+/** The schema of an action's events. */
 function eventOf(action: string, { parameters, sends }: ActionFacts): Json {
   const parameterFields = Object.entries(fieldsOfEvent(action, parameters)).map(([name, kind]) => {
     return [name, ref(`parameter_${kind === "natural" ? "readIndex" : name}`)];
@@ -92,6 +93,7 @@ function eventOf(action: string, { parameters, sends }: ActionFacts): Json {
   return objectOf(properties, hasRequest ? [...required, "sent"] : required);
 }
 
+/** The schema of a variable's entry in `changed`. */
 function changeOf(name: string, { domain, isByPeer }: VariableFacts): Json {
   if (domain === "entries") {
     return { type: "array", prefixItems: [POSITIVE, ref("entries")], minItems: 2, maxItems: 2 };
@@ -129,7 +131,11 @@ function schemaOfValue(name: string, domain: Domain): Json {
 
 const LINE_WIDTH = 100;
 
-/** JSON as the formatter leaves it: lists of plain values on one line where they fit. */
+/**
+ * JSON as the formatter leaves it: lists of plain values on one line where they fit.
+ *
+ * @param before how many characters precede the value in its line
+ */
 function print(value: unknown, indent: string, before: number): string {
   const inner = `${indent}  `;
   if (typeof value !== "object" || value === null) return JSON.stringify(value);
@@ -142,7 +148,7 @@ function print(value: unknown, indent: string, before: number): string {
   }
   const items = value.map((each) => print(each, inner, inner.length));
   const line = `[${items.join(", ")}]`;
-  const isPlain = value.every((each) => typeof each !== "object");
-  if (isPlain && before + line.length < LINE_WIDTH) return line;
+  const hasNoObjects = value.every((each) => typeof each !== "object");
+  if (hasNoObjects && before + line.length < LINE_WIDTH) return line;
   return `[\n${items.map((each) => inner + each).join(",\n")}\n${indent}]`;
 }
