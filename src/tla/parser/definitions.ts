@@ -21,6 +21,7 @@ export function declared(node: Syntax): Declared {
 
 /** What is left of `==`: the name and the parameters. */
 export function headOf(node: Syntax): { name: string; parameters: readonly Declared[] } {
+  // The last two parts are `==` and the body. In `a + b == …` the name is not the first part.
   const head = node.parts.slice(0, -2);
   const named = head.find(isSymbol) ?? partAt(node, 0);
   return { name: nameOf(named), parameters: head.filter((each) => each !== named).map(declared) };
@@ -40,6 +41,10 @@ export class Definitions {
   readonly home: ModuleScope;
   /** What RECURSIVE has declared, and is not defined yet. */
   readonly #awaited = new Map<string, Declared & { readonly id: Id }>();
+  /**
+   * The current recursive group. All its members share this array in `recursiveGroups`, so each
+   * also gets those that are declared later.
+   */
   #group: Id[] = [];
 
   constructor(expressions: Expressions, scope: Scope, home: ModuleScope) {
@@ -84,6 +89,10 @@ export class Definitions {
     return { inner, parameters };
   }
 
+  /**
+   * `Name(x, y) == e`. The name is added after the body is resolved, so only RECURSIVE lets a
+   * definition use itself.
+   */
   operator(node: Syntax, { place, isLocal }: Start): void {
     const { name, parameters: list } = headOf(node);
     const namesake = list.find((each) => each.name === name);
@@ -101,6 +110,7 @@ export class Definitions {
       const message = `${name} is recursive, so its last parameter may not be an operator.`;
       mistake(place, message, "Put the recursion into a LET inside it.");
     }
+    // This replaces the meaning from RECURSIVE, which took all parameters for values.
     if (awaited)
       this.scope.own.set(name, this.#meaning(awaited.id, awaited, arities, { isLocal: false }));
     const { inner, parameters } = this.withParameters(list);
@@ -124,6 +134,7 @@ export class Definitions {
     );
     const self = tables.bind(inner, name, place);
     const value = this.expressions.of(partAt(node, -1), inner);
+    // As in SANY's tree, a function that uses its own name has it as a first bound without a set.
     const itself = { parameters: [self], isTuple: false, domain: null };
     const body: Expression = tables.usedParameters.has(self)
       ? builtin("$RecursiveFcnSpec", place, [value], [itself, ...bounds])

@@ -47,6 +47,10 @@ const PUNCTUATION = /^([lr]angle_bracket(_sub)?|(all_map|maps)_to|case_(box|arro
 /** What may follow `]_`, `>>_` or `WF_`. SANY and the grammar differ about the rest. */
 const SUBSCRIPTS = new Set(["identifier_ref", "prefixed_op", "parentheses", "tuple_literal"]);
 
+/**
+ * SANY's name of each quantifier without a set. `what` names it in a refusal, and is null for one
+ * that stays in the tree.
+ */
 const UNBOUNDED: Readonly<Record<string, readonly [name: string, what: string | null]>> = {
   forall: ["$UnboundedForall", "\\A without a set"],
   exists: ["$UnboundedExists", "\\E without a set"],
@@ -60,7 +64,7 @@ export class Expressions {
   readonly module: Syntax;
   readonly references: References = new References(this);
   readonly #let: LetResolver;
-  /** The update of an EXCEPT whose new value is being resolved. */
+  /** The update of an EXCEPT whose new value is being resolved. Null where `@` is a mistake. */
   #update: SourceLocation | null = null;
 
   constructor(tables: Tables, module: Syntax, resolveLet: LetResolver) {
@@ -158,6 +162,7 @@ export class Expressions {
     }
   }
 
+  /** The parts of a node as expressions, without its brackets and arrows. */
   #all(node: Syntax, scope: Scope): readonly Expression[] {
     return contents(node).map((part) => this.of(part, scope));
   }
@@ -183,9 +188,11 @@ export class Expressions {
       case "function_literal":
         return bounded("$FcnConstructor", bounds, partAt(node, -1));
       case "choose": {
+        // The parts before the condition are read as one bound. Without a set there is only one
+        // part.
         const bound = { ...node, parts: node.parts.slice(0, -1) };
         if (bound.parts.length > 1) return bounded("$BoundedChoose", [bound], partAt(node, -1));
-        return this.#hide(
+        return this.#asUnsupported(
           bounded("$UnboundedChoose", [bound], partAt(node, -1)),
           "CHOOSE without a set",
         );
@@ -194,14 +201,18 @@ export class Expressions {
         const [name = "", what = null] = UNBOUNDED[partAt(node, 0).type] ?? [];
         const each = partsOfType(node, "identifier").map((part) => ({ ...part, parts: [part] }));
         const application = bounded(name, each, partAt(node, -1));
-        return what === null ? application : this.#hide(application, what);
+        return what === null ? application : this.#asUnsupported(application, what);
       }
       default:
         return notAnExpression(node);
     }
   }
 
-  #hide(application: Application, what: string): Expression {
+  /**
+   * Puts an "unsupported" node in place of a construct, as compiler/read.ts does. The compiler
+   * refuses it only if it is used. levels.ts still checks the construct, and finds it in `hidden`.
+   */
+  #asUnsupported(application: Application, what: string): Expression {
     const expression = { kind: "unsupported", place: application.place, what } as const;
     this.tables.hidden.set(expression, application);
     return expression;
@@ -224,6 +235,7 @@ export class Expressions {
   #record(name: string, node: Syntax, scope: Scope): Expression {
     const parts = contents(node);
     const seen = new Set<string>();
+    // The parts alternate: a field's name, and then its value.
     const pairs = parts.flatMap((field, i) => {
       if (i % 2 === 1) return [];
       const { text } = field.token;

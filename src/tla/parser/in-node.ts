@@ -10,7 +10,10 @@ import { type MistakeError, mistakeText } from "./mistake.ts";
 import { type ModuleTexts, resolveSpec } from "./modules.ts";
 import { loadParser, type ModuleParser } from "./syntax.ts";
 
-/** src/support/parser-files.mjs writes them there. */
+/**
+ * The bytes of a WebAssembly file. src/support/parser-files.mjs writes it to this path, compressed.
+ * The single file compresses each of its files again, so that copy is unpacked twice.
+ */
 function wasm(name: string): Uint8Array {
   const path = `dist/src/tla/parser/${name}.wasm.gz`;
   const packed = SINGLE_FILE?.files[path];

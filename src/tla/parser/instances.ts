@@ -29,6 +29,8 @@ function include(scope: Scope, meaning: Meaning, place: SourceLocation): boolean
     scope.add(meaning);
     return true;
   }
+  // A definition may arrive by two ways, as those of Naturals do. Two copies mean the same only if
+  // their module has nothing that an INSTANCE could substitute.
   const source = meaning.source ?? meaning;
   const isSameSource = source === (known.source ?? known) && !hasDeclarations(source.home);
   if (known === meaning || (isSameSource && known.arities.length === meaning.arities.length))
@@ -63,12 +65,15 @@ export function instantiate(
   const { inner, parameters } = into.withParameters(head?.parameters ?? []);
   const module = findModule(partAt(instance, 0));
   const substitutions = substitutionsOf(instance, module, place, inner, into);
+  // levels.ts finds the module by this array itself, so each copy below must hold the same array.
   tables.instantiated.set(substitutions, module);
   const arities = head?.parameters.map(({ arity }) => arity) ?? [];
   const prefix = head === null ? "" : `${head.name}!`;
   for (const meaning of module.own.values()) {
     const operator = meaning.kind === "operator" ? meaning.operator : null;
     if (meaning.isLocal || operator?.kind === "declaration") continue;
+    // Whether the copy's body gets the substitutions around it. An INSTANCE without a name leaves
+    // them out for a definition from a module that declares nothing, such as Naturals.
     const isSubstituted = head === null ? hasDeclarations(meaning.home) : substitutions.length > 0;
     // Neither its name, its meaning nor its visibility changes, so it needs no copy.
     if (head === null && !isSubstituted && !isLocal) {
@@ -84,6 +89,7 @@ export function instantiate(
       arities: [...arities, ...meaning.arities],
       home: head === null && !isSubstituted ? (meaning.home ?? module) : into.home,
     };
+    // An instance or a fact has no body in the tree, so only its name is copied.
     if (operator?.kind !== "definition") {
       include(into.scope, { ...meaning, ...copy }, place);
       continue;
@@ -129,6 +135,7 @@ function substitutionsOf(
   }
   const sameName = ({ name, arity, kind }: Declaration): Argument => {
     const meaning = scope.find(name);
+    // It must take as many operands as the declaration, and each of them must be a value.
     const fits = meaning?.arities.length === arity && meaning.arities.every((each) => each === 0);
     if (!fits || meaning.kind !== "operator") {
       const message = `Nothing here can replace the ${kind} ${name} of module ${moduleName}.`;

@@ -1,6 +1,11 @@
 /**
  * Checks levels: an expression is constant, reads a state, reads a step, or is temporal. It
  * evaluates each definition on the levels of its operands, so `Op(x')` fails if `Op` adds a prime.
+ *
+ * It works like an interpreter whose values are levels. A `Scope` gives each parameter the level of
+ * its operand, or the operator that was passed. A body is visited once as it is written, with
+ * constants for its parameters, and again for its calls. Only the first visit checks the form of
+ * temporal formulas. A call whose result is ignored is made for the mistakes that it throws.
  */
 import type {
   Application,
@@ -64,6 +69,7 @@ class Scope {
     return this.names.get(id) ?? this.outer?.find(id);
   }
 
+  /** The scope in which a definition was written: that of its LET, or else the module's. */
   homeOf(id: Id): Scope {
     for (let scope: Scope | null = this; scope !== null; scope = scope.outer)
       if (scope.locals.has(id)) return scope;
@@ -76,7 +82,7 @@ export class Levels {
   readonly #top = new Scope(null, { isAsWritten: true });
   /** The scopes of instantiated modules, by the levels of their substitutions. */
   readonly #instances = new Map<string, Scope>();
-  readonly #isConstantModule = new Map<ModuleScope, boolean>();
+  readonly #constantModules = new Map<ModuleScope, boolean>();
 
   constructor(tables: Tables) {
     this.#tables = tables;
@@ -141,6 +147,8 @@ export class Levels {
     if (passedOn !== undefined) return passedOn;
     if (operator.kind !== "definition") return { operator, scope };
     if (this.#definition(operator.id).name !== "LAMBDA") return { operator, scope };
+    // A LAMBDA sees the names around it, like a definition of a LET. It is checked here, because it
+    // might never be called.
     const home = new Scope(scope, { isAsWritten: scope.isAsWritten });
     home.locals.add(operator.id);
     this.#body(operator.id, [], home, { isAsWritten: scope.isAsWritten });
@@ -177,6 +185,10 @@ export class Levels {
     return levelOfBuiltin("$Except", levels, [], place);
   }
 
+  /**
+   * The level of an operator on these operands. A parameter or a declaration has at least the level
+   * of its operands, even if the operator that it stands for ignores them.
+   */
   #apply(
     operator: Operator,
     operands: readonly Operand[],
@@ -200,12 +212,15 @@ export class Levels {
     const home = scope.homeOf(id);
     const group = this.#tables.recursiveGroups.get(id);
     if (group !== undefined) {
+      // A recursive body is not evaluated on the operands, because that would not end. The call has
+      // the highest level of its operands and of its group.
       const levels = operands.map((each) =>
         typeof each === "number" ? each : this.#apply(each.operator, [], each.scope, place),
       );
       const level = levelOfBuiltin("a recursive operator", levels, [], place);
       return Math.max(level, this.#levelOfGroup(group, home));
     }
+    // Null if an operator is passed. Such a call is not cached, because it depends on that scope.
     const key = operands.every((each) => typeof each === "number") ? `${id} ${operands}` : null;
     const known = key === null ? undefined : home.calls.get(key);
     if (known !== undefined) return known;
@@ -220,7 +235,10 @@ export class Levels {
     }
   }
 
-  /** The definitions of one RECURSIVE share the highest of their levels. */
+  /**
+   * The definitions of one RECURSIVE share the highest of their levels. It assumes a level for the
+   * recursive calls, and raises that until the bodies need no higher one.
+   */
   #levelOfGroup(group: readonly Id[], home: Scope): Level {
     const [first = 0] = group;
     const key = `group ${first}`;
@@ -278,6 +296,7 @@ export class Levels {
       // An operator that passed that check is as good as a constant one.
       return [declaration, levelOf(operand)] as const;
     });
+    // `body` may use the names around the INSTANCE. The definitions that it calls see only `module`.
     const key = replaced.join(" ");
     const module = this.#instances.get(key) ?? new Scope(null, { isAsWritten: false });
     this.#instances.set(key, module);
@@ -303,7 +322,8 @@ export class Levels {
     if (operand <= (kind === "variable" ? STATE : CONSTANT)) return;
     if (kind === "variable")
       mistake(place, `What replaces the variable ${name} may have no prime.`);
-    if (!this.#isConstant(module))
+    // What is left is a constant that is replaced by more than a constant.
+    if (!this.#isConstantModule(module))
       mistake(place, `Only a constant can replace the constant ${name}.`);
     if (operand > STATE || module.assumptions.size > 0)
       unread(`an expression with variables in place of the constant ${name}`, place);
@@ -332,18 +352,19 @@ export class Levels {
   }
 
   /** The constants of a module without variables and primes may be replaced by variables. */
-  #isConstant(module: ModuleScope): boolean {
+  #isConstantModule(module: ModuleScope): boolean {
     const isConstant =
-      this.#isConstantModule.get(module) ??
+      this.#constantModules.get(module) ??
       (module
         .idsOf("declaration")
         .every((id) => this.#tables.declarations.get(id)?.kind === "constant") &&
         [...module.formulas].every((formula) => this.check(formula) === CONSTANT));
-    this.#isConstantModule.set(module, isConstant);
+    this.#constantModules.set(module, isConstant);
     return isConstant;
   }
 }
 
+/** A passed operator counts as a constant. Its level is found where it is applied. */
 function levelOf(operand: Operand | undefined): Level {
   return typeof operand === "number" ? operand : CONSTANT;
 }

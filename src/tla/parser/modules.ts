@@ -120,7 +120,7 @@ class ModuleResolver {
   readonly #definitions: Definitions;
   readonly #levels: Levels;
   readonly #findModule: ModuleFinder;
-  /** Its theorems and instances. */
+  /** Its theorems and instances. They are not in the tree, but their levels must be checked. */
   readonly #others: Expression[] = [];
 
   constructor(node: Syntax, tables: Tables, levels: Levels, findModule: ModuleFinder) {
@@ -133,8 +133,10 @@ class ModuleResolver {
   resolve(): ModuleScope {
     const { module, tables } = this.#expressions;
     const scope = this.#scope;
+    // The first three parts are the header: dashes, name, dashes. The last is the line of `====`.
     for (const unit of module.parts.slice(3, -1)) this.#unit(unit);
     this.#definitions.finish();
+    // Levels are checked last, because a recursive definition may call one that follows it.
     const own = this.#definitions.ids.map((id) => tables.definitions.get(id) as Definition);
     for (const formula of [...own.map(({ body }) => body), ...this.#others]) {
       this.#levels.check(formula);
@@ -208,6 +210,7 @@ class ModuleResolver {
     return body;
   }
 
+  /** A LET's parts are its definitions, and then its body. */
   #let(node: Syntax, outer: Scope): Expression {
     const into = new Definitions(this.#expressions, new Scope(outer), this.#scope);
     const instances = node.parts

@@ -33,6 +33,7 @@ function adviceOnName(name: string, place: SourceLocation, scope: Scope, module:
     return `It is defined in line ${unit.place.line}. Move that above this line.`;
   // Its definition has begun, but the name is not known yet. So this use is inside that definition.
   if (unit?.type === "operator_definition") {
+    // The parts between the name and `==` are the parameters.
     const blanks = unit.parts.slice(1, -2).map(() => "_");
     if (blanks.length === 0) return `${name} cannot be defined by itself.`;
     return `To let it call itself, write RECURSIVE ${name}(${blanks.join(", ")}) above it.`;

@@ -17,10 +17,11 @@ interface Named {
   readonly place: SourceLocation;
   /** For each parameter, how many operands it takes itself. */
   readonly arities: readonly number[];
+  /** Whether it is LOCAL, so that EXTENDS and INSTANCE leave it out. */
   readonly isLocal?: boolean;
-  /** Where it was first defined, before any INSTANCE copied it. */
+  /** Where it was first defined, before any INSTANCE copied it. Absent if it is not a copy. */
   readonly source?: Meaning;
-  /** The module whose constants and variables it can use. */
+  /** The module whose constants and variables it can use. Absent for a parameter or a built-in. */
   readonly home?: ModuleScope;
 }
 
@@ -100,6 +101,7 @@ export class Tables {
   readonly definitions = new Map<Id, Definition>();
   readonly declarations = new Map<Id, Declaration>();
   readonly parameters = new Map<Id, Parameter>();
+  /** The parameters and bound variables that some expression has named so far. */
   readonly usedParameters = new Set<Id>();
   /** What an "unsupported" expression stands for. */
   readonly hidden = new Map<Expression, Application>();

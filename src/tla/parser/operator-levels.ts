@@ -50,9 +50,11 @@ export function levelOfBuiltin(
   sets: readonly Level[],
   place: SourceLocation,
 ): Level {
+  // `own` is undefined for an operator that takes its level from its operands.
   const [own, ...limits] = FIXED.get(name) ?? [];
   const usual = TAKE_TEMPORAL.has(name) ? TEMPORAL : ACTION;
   const tooHigh = operands.find((level, i) => level > (limits[i] ?? usual));
+  // An action is too high only where the limit is a state: under a prime, or as a subscript.
   if (tooHigh === ACTION) {
     mistake(
       place,

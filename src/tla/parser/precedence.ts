@@ -39,10 +39,14 @@ export function grouped(node: Syntax): Grouped {
   return row.finish();
 }
 
+/**
+ * A row is operands and operators with no parentheses between them. This is the shunting-yard
+ * algorithm: an operator waits in `#pending` until a weaker one, or the end of the row, follows.
+ */
 class Row {
   readonly #operands: Grouped[] = [];
   readonly #pending: Pending[] = [];
-  #last: Syntax | null = null;
+  #lastOperand: Syntax | null = null;
   /** An operator of another language in this row. It is the likely cause of a conflict. */
   #foreign: Token | null = null;
 
@@ -98,7 +102,7 @@ class Row {
   }
 
   #operand(node: Syntax): void {
-    this.#last = node;
+    this.#lastOperand = node;
     // The grammar may take `~(a)` for a call. Then it would bind more tightly than `~(a) = b` does.
     if (node.type === "bound_nonfix_op" && partAt(node, 0).type === "prefix_op_symbol") {
       this.#prefix(partAt(node, 0));
@@ -114,9 +118,16 @@ class Row {
     return this.#pop();
   }
 
+  /**
+   * Refuses an operator after a construct such as IF. SANY would take it into that construct's last
+   * part, but the grammar has left it outside.
+   */
   #requireClosed(): void {
-    if (this.#last !== null && OPEN_ENDED.test(this.#last.type))
-      unread(`an operator after ${this.#last.token.text} without parentheses`, this.#last.place);
+    if (this.#lastOperand !== null && OPEN_ENDED.test(this.#lastOperand.type))
+      unread(
+        `an operator after ${this.#lastOperand.token.text} without parentheses`,
+        this.#lastOperand.place,
+      );
   }
 
   /** Applies the pending operators that bind more tightly than the next one. */
@@ -127,6 +138,7 @@ class Row {
     for (let top = this.#pending.at(-1); top !== undefined; top = this.#pending.at(-1)) {
       const left = top.symbol;
       if (left.high < right.low) return;
+      // The ranges overlap. That is allowed only for a chain of one operator, such as `a + b + c`.
       if (left.low <= right.high && !(left === right && left.isLeftAssociative))
         conflict(top.token, next.token, this.#foreign);
       this.#apply();
@@ -136,13 +148,13 @@ class Row {
   /** Applies the last pending operator to the operands that were read last. */
   #apply(): void {
     const { arity, symbol, token } = this.#pending.pop() as Pending;
-    const last = this.#pop();
-    const first = arity === 2 ? this.#pop() : null;
-    // `A \X B \X C` is a set of triples.
-    const isProduct = symbol.name === "\\times" && first?.kind === "operation";
-    const before = isProduct && first.symbol === symbol ? first.operands : (first ?? []);
-    const operands = [before, last].flat();
-    const place = first?.place ?? token.place;
+    const right = this.#pop();
+    const left = arity === 2 ? this.#pop() : null;
+    // `A \X B \X C` is a set of triples, so the operands of the left product are taken over.
+    const isProduct = symbol.name === "\\times" && left?.kind === "operation";
+    const before = isProduct && left.symbol === symbol ? left.operands : (left ?? []);
+    const operands = [before, right].flat();
+    const place = left?.place ?? token.place;
     this.#operands.push({ kind: "operation", symbol, token, operands, place });
   }
 

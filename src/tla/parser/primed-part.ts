@@ -6,6 +6,9 @@ import { type Token, tokensOf } from "./tokens.ts";
 /** The name of the variable, in the errors of both engines. */
 const UNASSIGNED = /(\w+)'? is either undefined or not an operator/;
 
+/** How far after the variable's name the `=` is looked for, in tokens. */
+const MAX_TOKENS_AHEAD = 40;
+
 /** The mistake behind an engine's error. Null if the error has another cause. */
 export function primedPartIn(
   problem: string,
@@ -17,7 +20,7 @@ export function primedPartIn(
   for (const module of modules) {
     const tokens = readableTokens(module, textOf(module) ?? "");
     for (const [i, { text, place }] of tokens.entries()) {
-      const path = text === name ? primedPath(tokens.slice(i + 1, i + 40)) : null;
+      const path = text === name ? primedPath(tokens.slice(i + 1, i + MAX_TOKENS_AHEAD)) : null;
       if (path === null) continue;
       const advice = `Write ${name}' = [${name} EXCEPT !${path} = …].`;
       return new MistakeError(place, `This gives only a part of ${name} its next value.`, advice);
@@ -39,5 +42,6 @@ function readableTokens(module: string, text: string): readonly Token[] {
 function primedPath(tokens: readonly Token[]): string | null {
   const text = tokens.map((token) => token.text).join("");
   const [, before, path = null, after] = /^('?)((?:\[[^=]*?\]|\.\w+)+)('?)=/.exec(text) ?? [];
+  // Exactly one prime must stand before or after the path. Without a match, both are undefined.
   return before === after ? null : path;
 }

@@ -29,7 +29,7 @@ interface PathPart {
   readonly operands: readonly Syntax[];
 }
 
-function stepsOf(node: Syntax): readonly PathPart[] {
+function pathOf(node: Syntax): readonly PathPart[] {
   switch (node.type) {
     case "identifier_ref":
       return [{ name: nameOf(node), operands: [] }];
@@ -39,7 +39,7 @@ function stepsOf(node: Syntax): readonly PathPart[] {
     case "prefixed_op":
     case "subexpr_prefix":
     case "subexpr_component":
-      return node.parts.flatMap(stepsOf);
+      return node.parts.flatMap(pathOf);
     default:
       return unread("the selection of a part with !", node.place);
   }
@@ -61,7 +61,7 @@ export class References {
 
   /** `name`, `Op(a, b)` or `I(a)!Op(b)`. */
   call(node: Syntax, scope: Scope): Expression {
-    const steps = stepsOf(node);
+    const steps = pathOf(node);
     const { operator, arities, name } = this.#follow(steps, node.place, scope);
     const written = steps.flatMap(({ operands }) => operands);
     if (written.length !== arities.length)
@@ -75,7 +75,10 @@ export class References {
     return this.#follow([{ name, operands: [] }], place, scope).operator;
   }
 
-  /** An operand for a parameter that takes `arity` operands itself. */
+  /**
+   * An operand for a parameter that takes `arity` operands itself. With 0 it is an expression.
+   * Otherwise it must be a LAMBDA, or the name of an operator that takes so many values.
+   */
   argument(node: Syntax, arity: number, scope: Scope): Argument {
     if (arity === 0) return this.#expressions.of(node, scope);
     const { place } = node;
@@ -91,7 +94,7 @@ export class References {
     }
     const isName = node.type === "identifier_ref" || node.type === "prefixed_op";
     if (!isName && !isSymbol(node)) wrong();
-    const steps = isName ? stepsOf(node) : [{ name: nameOf(node), operands: [] }];
+    const steps = isName ? pathOf(node) : [{ name: nameOf(node), operands: [] }];
     if (steps.some(({ operands }) => operands.length > 0)) wrong();
     const { operator, arities, name } = this.#follow(steps, place, scope);
     if (name === "\\times") unread("\\X as an operand", place);
@@ -128,6 +131,8 @@ export class References {
       operandCount += step.operands.length;
       const { kind, arities } = this.#find(name, place, scope);
       if (kind !== "instance") unread("the selection of a part with !", place);
+      // An instance inside an instance also has the parameters of the outer one, so the counts add
+      // up.
       if (arities.length !== operandCount)
         throw wrongOperandCount(name, arities.length, step.operands, place);
       name += "!";
@@ -142,6 +147,7 @@ export class References {
   #find(name: string, place: SourceLocation, scope: Scope): Meaning {
     const meaning = scope.find(name);
     if (meaning === undefined) throw unknownName(name, place, scope, this.#expressions.module);
+    // definitions.ts asks this to see whether `f[x \in S] == e` is recursive.
     if (meaning.kind === "operator" && meaning.operator.kind === "parameter")
       this.#expressions.tables.usedParameters.add(meaning.operator.id);
     return meaning;

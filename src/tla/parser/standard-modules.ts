@@ -85,6 +85,7 @@ export const ONLY_IN_TLC: ReadonlySet<string> = new Set([
 export function standardModuleOf(name: string): string | undefined {
   const defines = (line: string): boolean => {
     const [head, body] = line.split("==");
+    // This removes the parameters. It keeps `(+)` and `(-)`, which are names.
     const names = head?.replace(/\b[abcF]\b|\([^+-].*/g, "").trim();
     return body !== undefined && names === name;
   };

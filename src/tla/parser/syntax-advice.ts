@@ -1,4 +1,8 @@
-/** Explains why the tokens of a module do not parse, and says what to write. */
+/**
+ * Explains why the tokens of a module do not parse, and says what to write. The module is rejected
+ * already, so a wrong guess here gives only poor advice. The *wrong* token is the first that the
+ * grammar could not take. The mistake itself is often a few tokens before it.
+ */
 import { MistakeError } from "./mistake.ts";
 import { INFIX, PREFIX } from "./operator-table.ts";
 import type { Token } from "./tokens.ts";
@@ -78,10 +82,15 @@ export function syntaxMistake(tokens: readonly Token[], index: number): MistakeE
   return new Failure(tokens, isLate || isPastEnd ? index - 1 : index).explain();
 }
 
+/** How many tokens before the wrong one a foreign spelling, or a foreign word, may begin. */
+const SPELLING_REACH = 3;
+const WORD_REACH = 12;
+
 class Failure {
   readonly #tokens: readonly Token[];
   readonly #index: number;
   readonly #wrong: Token;
+  /** The token before the wrong one. It is the wrong one itself if that is the first. */
   readonly #before: Token;
   /** The constructs that are not complete at the wrong token. The innermost is last. */
   readonly #open: Token[] = [];
@@ -97,6 +106,7 @@ class Failure {
         continue;
       }
       const opener = this.#open.pop() as Token;
+      // THEN closes its IF, and waits for ELSE. A report about it points to the IF.
       if (token.text === "THEN") this.#open.push({ ...token, place: opener.place });
     }
   }
@@ -132,6 +142,11 @@ class Failure {
     );
   }
 
+  /** The indexes from the wrong token back to the start of its line. */
+  #backToLineStart(): readonly number[] {
+    return this.#nearby(this.#index);
+  }
+
   /** The text from a token to the next space. */
   #wordAt(index: number): string {
     let word = "";
@@ -150,7 +165,7 @@ class Failure {
   }
 
   #foreignSpelling(): MistakeError | null {
-    for (const index of this.#nearby(3).toReversed()) {
+    for (const index of this.#nearby(SPELLING_REACH).toReversed()) {
       const word = this.#wordAt(index);
       for (const [pattern, advice] of SPELLINGS) {
         const found = pattern.exec(word)?.[0];
@@ -179,7 +194,7 @@ class Failure {
       return this.#unexpected(isInLet ? "Write IN after LET, or \\in." : "Write \\in.", token);
     }
     // `and x` looks like the start of a definition, and `in S` like two of its tokens.
-    const word = this.#nearby(12)
+    const word = this.#nearby(WORD_REACH)
       .map((i) => this.#tokens[i] as Token)
       .findLast(({ text }) => /^(and|or|not|AND|OR|NOT|if|then|else)$/.test(text));
     return word ? this.#unexpected(FOREIGN_WORDS.get(word.text) ?? null, word) : null;
@@ -187,7 +202,7 @@ class Failure {
 
   /** The first token of the wrong token's line. */
   #lineStart(): number {
-    return this.#nearby(this.#index).at(-1) ?? this.#index;
+    return this.#backToLineStart().at(-1) ?? this.#index;
   }
 
   /** The next definition or the module's end comes before the last definition is complete. */
@@ -196,7 +211,9 @@ class Failure {
     const { kind, place } = this.#tokens[start] as Token;
     const line = this.#tokens.slice(start).filter((each) => each.place.line === place.line);
     const isDefinition = kind === "name" && line.some(({ text }) => text === "==");
+    // The line begins something new: the module's end, a line of dashes, or a definition.
     const isUnit = kind === "end" || kind === "rule" || (isDefinition && place.column === 1);
+    // After the line's `==`, the mistake would belong to the new definition.
     const isInHead = !this.#tokens.slice(start, this.#index).some(({ text }) => text === "==");
     const beforeLine = this.#tokens[start - 1];
     if (!isUnit || !isInHead || beforeLine === undefined) return null;
@@ -212,7 +229,7 @@ class Failure {
 
   /** `|S|` begins with a bar that has no operand before it. */
   #bars(): MistakeError | null {
-    const index = this.#nearby(this.#index).findLast((i) => {
+    const index = this.#backToLineStart().findLast((i) => {
       const previous = this.#tokens[i - 1];
       const isFirst = previous && precedesOperand(previous);
       return this.#tokens[i]?.text === "|" && isFirst;
@@ -232,8 +249,10 @@ class Failure {
     for (let index = first; index <= this.#index; index++) {
       const [previous, token, next] = [-1, 0, 1].map((offset) => this.#tokens[index + offset]);
       if (previous === undefined || token === undefined || !endsOperand(previous)) continue;
+      // `-`, `[]` and `<>` are left out: after an operand they may mean something else.
       const isPrefix = PREFIX.has(token.text) && /^[~\\A-Z]/.test(token.text);
       if (!isPrefix && (token.kind !== "name" || next?.text !== "[")) continue;
+      // Inside an open construct no definition can begin. With a `==` in the line, one really does.
       const isEnclosed = this.#open.some((each) => this.#tokens.indexOf(each) < index);
       const isHead = this.#tokens
         .slice(index)
@@ -249,8 +268,7 @@ class Failure {
     const before = this.#before;
     const opener = this.#open.at(-1)?.text;
     const first = this.#tokens[this.#lineStart()] as Token;
-    // From the wrong token back to the start of its line.
-    const line = this.#nearby(this.#index).map((i) => this.#tokens[i]?.text);
+    const line = this.#backToLineStart().map((i) => this.#tokens[i]?.text);
     const beginsDefinition =
       first.kind === "name" && first.place.column === 1 && opener === undefined;
     // This is the first == of the line, so the mistake is in the head before it.

@@ -90,6 +90,8 @@ function firstWrongToken(parser: Parser, text: string, tokens: readonly Token[])
   let hasFailed = false;
   const isAhead = ({ line, column }: typeof furthest): boolean =>
     line > furthest.line || (line === furthest.line && column >= furthest.column);
+  // Tree-sitter logs "process" with each position that it reaches, and "resume" when it starts to
+  // recover from an error. Positions after that are past the mistake.
   parser.setLogger((message) => {
     hasFailed ||= message.startsWith("resume");
     const found = hasFailed ? null : /^process .*row:(\d+), col:(\d+)/.exec(message);
@@ -123,6 +125,7 @@ const CLOSERS = new Set(", : ) ] ]_ } >> >>_ -> |-> []".split(" "));
 class Converter {
   readonly #tokens: readonly Token[];
   readonly #cursor: TreeCursor;
+  /** The index of the first token that no leaf has taken yet. */
   #next = 0;
 
   constructor(tokens: readonly Token[], cursor: TreeCursor) {
@@ -180,6 +183,7 @@ class Converter {
     const after = this.#tokens[this.#next];
     if (after === undefined) return;
     const { column } = after.place;
+    // SANY ends an item only at a token that is not to the right of its bullet, or that closes it.
     const continuesItem =
       column > place.column && after.kind === "symbol" && !CLOSERS.has(after.text);
     const isNextItem = column === place.column && after.text === text;

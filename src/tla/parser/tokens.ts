@@ -96,6 +96,10 @@ class Reader {
     this.#advance(start);
   }
 
+  /**
+   * The next token, or null at the end. The last pattern takes any character, so it always
+   * advances.
+   */
   next(): Token | null {
     while (this.#at < this.#text.length) {
       if (this.#text.startsWith("(*", this.#at)) {
