@@ -18,6 +18,7 @@ function counts(bag: Value): Counts {
   });
 }
 
+/** The elements must be distinct. Those with a count of 0 or less are left out. */
 function bagOf(pairs: Counts): FunctionValue {
   const kept = pairs.filter(([, count]) => count > 0).sort(([a], [b]) => compare(a, b));
   return new FunctionValue(

@@ -14,17 +14,27 @@ export function isOrderCertain(a: Value, b: Value): boolean {
   if (a instanceof SetValue) {
     if (!(b instanceof SetValue)) return false;
     const [these, those] = [a.list(), b.list()];
+    // The smaller set comes first, whatever the elements are.
     if (these.length !== those.length) return true;
-    return isSorted(these) && isSorted(those) && (differences(these, those)[0] ?? false);
+    // The first difference decides, so TLC must have the elements of each set in our order.
+    return (
+      isSortedAsInTlc(these) &&
+      isSortedAsInTlc(those) &&
+      (certaintyAtDifferences(these, those)[0] ?? false)
+    );
   }
   if (!(a instanceof FunctionValue && b instanceof FunctionValue)) return false;
   if (a.domain !== b.domain) return false;
-  const [isCertain = false, ...more] = differences(a.list(), b.list());
-  return isCertain && (more.length === 0 || a.domain.kind === "tuple");
+  const [isFirstCertain = false, ...more] = certaintyAtDifferences(a.list(), b.list());
+  // The first difference decides. Only in a sequence is it known which of several TLC meets first.
+  return isFirstCertain && (more.length === 0 || a.domain.kind === "tuple");
 }
 
 /** For each position at which two lists differ, whether the order there is certain. */
-function differences(these: readonly Value[], those: readonly Value[]): readonly boolean[] {
+function certaintyAtDifferences(
+  these: readonly Value[],
+  those: readonly Value[],
+): readonly boolean[] {
   const areCertain: boolean[] = [];
   for (let i = 0; i < these.length; i++) {
     const one = these[i] as Value;
@@ -34,6 +44,6 @@ function differences(these: readonly Value[], those: readonly Value[]): readonly
   return areCertain;
 }
 
-function isSorted(list: readonly Value[]): boolean {
+function isSortedAsInTlc(list: readonly Value[]): boolean {
   return list.slice(1).every((one, i) => isOrderCertain(list[i] as Value, one));
 }

@@ -34,6 +34,7 @@ function equalObjects(a: Value & object, b: Value & object): boolean {
   if (a instanceof FunctionValue && b instanceof FunctionValue)
     return a === b || equalFunctions(a, b);
   if (a instanceof SetValue && b instanceof SetValue) return equalSets(a, b);
+  // Being one object is not enough for the others: a function on Nat must still throw below.
   if (a === b && a instanceof ModelValue) return true;
   if (a instanceof ModelValue || b instanceof ModelValue) return differFromModelValue(a, b);
   const [one, other] = [forced(a), forced(b)];
@@ -42,8 +43,8 @@ function equalObjects(a: Value & object, b: Value & object): boolean {
 }
 
 /**
- * A model value differs from every other value. A typed one, such as `s_1`, cannot be compared with
- * most.
+ * A model value differs from every other value. A typed one, such as `s_1`, can be compared only
+ * with model values of its own type or of none.
  */
 function differFromModelValue(a: Value, b: Value): false {
   const [model, other] = a instanceof ModelValue ? [a, b] : [b as ModelValue, a];
@@ -59,6 +60,7 @@ function differFromModelValue(a: Value, b: Value): false {
   return false;
 }
 
+/** The arrays may be longer than the domain, so only the domain says how many values count. */
 function equalFunctions(a: FunctionValue, b: FunctionValue): boolean {
   if (a.domain !== b.domain) return differByDomain(a, b);
   const these = a.values;
@@ -96,6 +98,7 @@ function differByDomain(a: FunctionValue, b: FunctionValue): boolean {
   return false;
 }
 
+/** Sets that cannot be listed are tested first, so that `Nat = Nat` is refused too. */
 function equalSets(a: SetValue, b: SetValue): boolean {
   if (!a.isFinite && !b.isFinite) {
     throw new RefusedError(
@@ -119,13 +122,19 @@ function equalSets(a: SetValue, b: SetValue): boolean {
 function requireSameKind(a: FunctionValue, b: FunctionValue): void {
   if (a.domain.kind === b.domain.kind) return;
   const { size } = a.domain;
+  // The empty function has the kind "tuple", but it has no key that could be of a wrong kind.
   if (size === 0 || b.domain.size === 0) return;
   if (a.domain.kind === "record" || b.domain.kind === "record") throw incomparable(a, b);
+  // One is a sequence. The other may have numbers as keys too, such as {2, 3}. If the sizes
+  // differ, they decide, and no keys are compared.
   const areNumbers = typeof a.domain.key(0) === "number" && typeof b.domain.key(0) === "number";
   if (size === b.domain.size && !areNumbers) throw incomparable(a, b);
 }
 
-/** TLC's order: negative if a comes before b, 0 if they are equal, positive otherwise. */
+/**
+ * Negative if a comes before b, 0 if they are equal, positive otherwise. This is TLC's order where
+ * `isOrderCertain` says so.
+ */
 export function compare(a: Value, b: Value): number {
   if (a === b) return 0;
   if (typeof a === "number" && typeof b === "number") return a - b;
@@ -142,6 +151,7 @@ export function compare(a: Value, b: Value): number {
 /** The order of two values of which one is a model value. Model values come before all others. */
 function compareModelValues(a: Value, b: Value): number {
   try {
+    // It throws if they cannot be compared. In a sort, that error is never certain.
     differFromModelValue(a, b);
   } catch {
     throw unordered(a, b);

@@ -1,4 +1,7 @@
-/** Domains of functions, shared among all functions with the same domain. */
+/**
+ * Domains of functions. Equal domains are the same object, for as long as the process runs. The
+ * engine compares domains with `===`, so a second copy would make equal functions differ.
+ */
 import { equal, find } from "./compare.ts";
 import { hashLane } from "./hash.ts";
 import { Domain, type Value } from "./values.ts";
@@ -86,6 +89,7 @@ class SortedDomain extends ListedDomain {
   readonly kind = "function";
 
   position(key: Value): number {
+    // For a missing key, `find` may give any negative number.
     return Math.max(-1, find(this.list, key));
   }
 }
@@ -111,6 +115,7 @@ function newTupleDomain(size: number): TupleDomain {
   return page[offset] as TupleDomain;
 }
 
+/** By the names, both sorted and in each order in which they were given. That saves the sort. */
 const recordDomains = new Map<string, Domain>();
 
 /**
@@ -129,10 +134,12 @@ export function recordDomain(names: readonly string[]): Domain {
   return domain;
 }
 
+/** By a hash of the keys. Different domains may have the same hash. */
 const functionDomains = new Map<number, Domain[]>();
 
 /** The domain with these sorted, distinct keys. Equal domains are the same object. */
 export function domainOf(keys: readonly Value[]): Domain {
+  // This test comes first, so that the empty function is the empty sequence and not a record.
   if (keys.every((key, position) => key === position + 1)) return tupleDomain(keys.length);
   if (keys.every((key) => typeof key === "string")) return recordDomain(keys);
   let hash = keys.length;
@@ -140,17 +147,23 @@ export function domainOf(keys: readonly Value[]): Domain {
   const others = functionDomains.get(hash) ?? [];
   const known = others.find((domain) => sameKeys(domain, keys));
   if (known !== undefined) return known;
-  const domain = keys.some((key) => typeof key === "object" && !("index" in key))
+  const domain = keys.some(isCompound)
     ? new SortedDomain(keys)
     : new SimpleDomain("function", keys);
   functionDomains.set(hash, [...others, domain]);
   return domain;
 }
 
+/** Whether `===` may miss an equal key. Among objects, only a model value has an `index`. */
+function isCompound(key: Value): boolean {
+  return typeof key === "object" && !("index" in key);
+}
+
 function sameKeys(domain: Domain, keys: readonly Value[]): boolean {
   if (domain.size !== keys.length) return false;
   return keys.every((key, position) => {
     const other = domain.key(position);
+    // An unrelated domain may have the same hash, and `equal` throws for a number and a string.
     return typeof key === typeof other && equal(key, other);
   });
 }

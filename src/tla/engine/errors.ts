@@ -1,4 +1,17 @@
-/** The errors of evaluating a spec. They use TLC's wording where TLC has one. */
+/**
+ * The errors of evaluating a spec. They use TLC's wording where TLC has one.
+ *
+ * The engine must give TLC's result or none. That includes TLC's errors: `1 = "a"` is not FALSE.
+ * So some calls in this folder ignore their result, and are there only to throw. Without them, a
+ * model would pass on which TLC fails. Choose among three errors:
+ *
+ * - `EvaluationError`: TLC fails too. A search reports it as the model's result.
+ * - `uncertain`: TLC may fail or not. A search turns it into a refusal.
+ * - `RefusedError`: TLC may have a value, but the engine does not know which.
+ *
+ * Other code recognises errors by their text, such as src/teach/exercises/judge-definition.ts.
+ * Search for a message before you change it.
+ */
 
 /** A location in the source of a spec. Lines and columns start at 1. */
 export interface SourceLocation {
@@ -7,7 +20,7 @@ export interface SourceLocation {
   readonly column: number;
 }
 
-/** An expression has no value. TLC fails at the same point. */
+/** An expression has no value. */
 export class EvaluationError extends Error {
   override name = "EvaluationError";
   /** Whether TLC certainly fails here too. If not, a search refuses the model. */

@@ -1,4 +1,14 @@
-/** A spec that was compiled for explanations (src/tla/compiler/explained.ts), and what it reports. */
+/**
+ * A spec that was compiled for explanations (src/tla/compiler/explained.ts), and what it reports.
+ * The compiler wraps the formula with the number `n` in calls of this class, in one of four forms:
+ *
+ * - an effect `e`: `$End(n, e)`
+ * - a comparison `a < b`: `$End(n, $Operand(a) < $Operand(b))`
+ * - `\A x \in S : p`: `$End($Begin(n), \A x \in S : $Element(<<x>>, p))`
+ * - any other condition `c`: `$End($Begin(n), c)`
+ *
+ * `$Begin` and `$Operand` push on two stacks. `#end` must pop exactly what its form has pushed.
+ */
 import { EvaluationError } from "./errors.ts";
 import type { CompiledSpec, Constants, Foreign } from "./spec.ts";
 import { FunctionValue, type Value } from "./values.ts";
@@ -61,6 +71,7 @@ export interface Report {
 interface Open {
   /** How many findings there were when it began. */
   readonly from: number;
+  /** Empty until an element makes a `\A` false. */
   witness: readonly Value[];
 }
 
@@ -111,10 +122,11 @@ export class ExplainedSpec {
     this.#findings = [];
     this.#open = [];
     this.#operands = [];
-    const whole = attempt(evaluate);
-    const isRefused = this.#findings.some(([[kind], { truth }]) => kind === "guard" && !truth);
+    const whole = valueOrNull(evaluate);
+    // `#end` lets each false guard pass, so `whole` does not show that the action is disabled.
+    const hasFalseGuard = this.#findings.some(([[kind], { truth }]) => kind === "guard" && !truth);
     const findings = new Map(this.#findings);
-    if (isRefused) return { truth: false, findings };
+    if (hasFalseGuard) return { truth: false, findings };
     return { truth: typeof whole === "boolean" ? whole : null, findings };
   }
 
@@ -127,12 +139,14 @@ export class ExplainedSpec {
     if (part === undefined) throw new RangeError(`there is no formula ${number}`);
     const [kind, , , , , detail] = part;
     let witness: readonly Value[] = [];
+    // The detail of a `\A` has its names. That of a guard or a condition is a comparison's sign.
     if (kind === "effect") {
       this.#compared = null;
     } else if (kind !== "all" && detail !== undefined) {
       const [left = false, right = false] = this.#operands.splice(-2);
       this.#compared = { sign: detail, left, right, truth };
     } else {
+      // `#compared` stays, so that a call is explained by the last comparison inside it.
       witness = this.#open.pop()?.witness ?? [];
     }
     this.#findings.push([part, { truth, comparison: this.#compared, witness }]);
@@ -148,7 +162,8 @@ export class ExplainedSpec {
   }
 }
 
-function attempt(evaluate: () => unknown): unknown {
+/** Null if there is no value. That is usual past a false guard, such as one that bounds an index. */
+function valueOrNull(evaluate: () => unknown): unknown {
   try {
     return evaluate();
   } catch (error) {

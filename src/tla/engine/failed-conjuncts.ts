@@ -4,22 +4,23 @@ import { enumerated } from "./set-operators.ts";
 import { isIn } from "./sets.ts";
 import type { Value } from "./values.ts";
 
-/** The current step, or the last one. */
+/** Compiled code writes the name of the action that it tries here. It is "" before the first. */
 export const currentStep = { action: "" };
 
-/** A conjunct that was false: its number, and the values it compared. */
+/** A conjunct that was false: its index in the spec's `conjuncts`, and the values it compared. */
 export interface FailedConjunct {
   readonly conjunct: number;
   readonly values: readonly Value[];
 }
 
-/** For all guards, or for each by its number. */
+/** Whether a step continues past a false guard: for all guards, or for each by its number. */
 type Waives = boolean | ((conjunct: number) => boolean);
 
 /** Records the false conjuncts, while `during` runs. */
 class FailedConjuncts {
+  /** Compiled code calls `guard` only while this is true: see src/tla/compiler/conjuncts.ts. */
   isOn = false;
-  /** Whether a step continues past a false guard, to see what it would have done. */
+  /** A step continues past a waived guard, to see what it would have done. */
   #waivesGuards: Waives = false;
   #failed: FailedConjunct[] = [];
 

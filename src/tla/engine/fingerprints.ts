@@ -4,7 +4,9 @@ const EMPTY = -1;
 
 export class Fingerprints {
   #capacity = 1 << 16;
+  /** The number of a fingerprint, or `EMPTY`. At most half are taken, so `#find` ends. */
   #slots = new Int32Array(this.#capacity).fill(EMPTY);
+  /** The two lanes of each fingerprint, by its number. */
   #lane1 = new Int32Array(1 << 15);
   #lane2 = new Int32Array(1 << 15);
   #count = 0;

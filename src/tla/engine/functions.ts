@@ -46,7 +46,7 @@ export function record(shape: RecordShape, values: readonly Value[]): FunctionVa
   );
 }
 
-/** [x \in set |-> rule(x)]. */
+/** [x \in set |-> rule(x)]. It is evaluated at once, unless the set cannot be listed. */
 export function makeFunction(set: Value, rule: (x: Value) => Value): Value {
   if (set instanceof SetValue && !set.isFinite) return new LazyFunction(set, rule);
   return listedFunction(set, rule);
@@ -64,7 +64,10 @@ function listedFunction(set: Value, rule: (key: Value) => Value): FunctionValue 
   return new FunctionValue(domain, values);
 }
 
-/** f[x \in set] == rule(f, x). It is evaluated on demand, once for each argument. */
+/**
+ * f[x \in set] == rule(f, x). It is evaluated on demand. Results are cached by `===`, so an equal
+ * tuple or set may be evaluated again.
+ */
 export function lazyFunction(set: Value, rule: (self: Value, x: Value) => Value): LazyFunction {
   const known = new Map<Value, Value>();
   const once = (x: Value): Value => {
@@ -157,6 +160,7 @@ function fieldFirstTime(record: Value, { name, number }: FieldName): Value {
   const value = apply(record, name);
   if (record instanceof FunctionValue && record.domain.kind === "record") {
     const { fieldPositions } = record.domain;
+    // Fill the gap, so that the array has no holes.
     for (let next = fieldPositions.length; next <= number; next++) fieldPositions.push(-1);
     fieldPositions[number] = record.domain.position(name);
   }
@@ -190,7 +194,7 @@ export function domain(f: Value): Value {
   return f.domain.set;
 }
 
-/** The function whose value at a key is to be changed: see `replaced`. */
+/** The f of [f EXCEPT ![key] = value]. Compiled code calls this, then `indexOf`, then `replaced`. */
 export function changeable(target: Value): FunctionValue {
   const base = target instanceof FunctionValue ? target : forced(target);
   if (base instanceof FunctionValue) return base;

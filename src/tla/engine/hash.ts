@@ -2,17 +2,19 @@
  * A 64-bit fingerprint, in two lanes of 32 bits. The hash of a function or set is the sum over its
  * parts, so their order does not matter. A state can therefore be hashed as if its model values
  * were permuted, without building the permuted state.
+ *
+ * Each function here returns the first lane and leaves the second in `second`, so that hashing
+ * allocates no pair. Read `second` before the next call overwrites it.
  */
 import { uncertain } from "./errors.ts";
 import { FunctionValue, LazyFunction, ModelValue, type SetValue, type Value } from "./values.ts";
 
 /** The number of the permutation that changes nothing. */
-const IDENTITY = 0;
+export const IDENTITY = 0;
 
-/** For each permutation, the model value (by index) that each model value becomes. */
+/** By the index of a model value, the index of the one that it becomes. Those past its end stay. */
 export type Permutation = readonly number[];
 
-/** The second lane of the last hash. The first lane is the return value. */
 let second = 0;
 
 /** The second lane of what was hashed last. */
@@ -51,6 +53,7 @@ function hashString(text: string): number {
   return lanes.lane1;
 }
 
+/** Each kind of value has its own seed, so that 1, TRUE and a model value get different hashes. */
 function hashNumber(x: number, seed: number): number {
   second = scramble(x + 0x3c6ef372, seed ^ 0x7f4a7c15);
   return scramble(x, seed ^ 0x2545f491) + 0x632be5ab;
@@ -63,7 +66,10 @@ export function hashLane(value: Value): number {
 
 /**
  * The first lane of the hash of `value` with its model values permuted. `secondLane` gives the
- * other. `number` identifies the permutation: 0 is the identity, whose `permutation` is null.
+ * other. It throws for a set or a function that cannot be listed.
+ *
+ * @param number the key under which values cache the result, so it must always come with the same
+ * permutation. It counts from 1, or is `IDENTITY` with a `permutation` of null.
  */
 export function hash(value: Value, number: number, permutation: Permutation | null): number {
   switch (typeof value) {
@@ -84,12 +90,12 @@ export function hash(value: Value, number: number, permutation: Permutation | nu
     if (value.forced !== null) return hash(value.forced, number, permutation);
     throw uncertain("Attempted to compare a function whose domain cannot be listed.");
   }
-  if (number === IDENTITY) return hashPlain(value);
+  if (number === IDENTITY) return hashUnpermuted(value);
   return hashPermuted(value, number, permutation);
 }
 
 /** The hash without a permutation. It is kept in the value. */
-function hashPlain(value: FunctionValue | SetValue): number {
+function hashUnpermuted(value: FunctionValue | SetValue): number {
   if (!value.hashed) {
     value.lane1 = hashParts(value, IDENTITY, null);
     value.lane2 = second;
@@ -103,11 +109,11 @@ function hashPlain(value: FunctionValue | SetValue): number {
 const MAX_CACHED_PERMUTATIONS = 120;
 
 /** A value's cache is allocated for this many at once: see `expectPermutations`. */
-let expected = 1;
+let expectedPermutations = 1;
 
 /** Says how many permutations there are besides the identity, so that values have room for them. */
 export function expectPermutations(count: number): void {
-  expected = Math.min(count, MAX_CACHED_PERMUTATIONS);
+  expectedPermutations = Math.min(count, MAX_CACHED_PERMUTATIONS);
 }
 
 /** A cache for both lanes of every permutation. NaN means not computed yet. */
@@ -126,7 +132,7 @@ function hashPermuted(
   if (number > MAX_CACHED_PERMUTATIONS) return hashParts(value, number, permutation);
   let cache = value.permuted;
   if (cache === null || cache.length < 2 * number) {
-    cache = newCache(Math.max(number, expected), cache);
+    cache = newCache(Math.max(number, expectedPermutations), cache);
     value.permuted = cache;
   }
   const at = 2 * (number - 1);
@@ -142,9 +148,9 @@ function hashPermuted(
 }
 
 /**
- * Returns the first half of the hash. The other half is left in `second`, which each call
- * overwrites. The parts are summed, so their order does not matter. The constants are arbitrary:
- * they only have to differ.
+ * The hash of a function or a set, without its cache. A key is mixed with its value before they
+ * enter the sum. Otherwise <<1, 2>> and <<2, 1>> would count as one state. The constants are
+ * arbitrary: they only have to differ.
  */
 function hashParts(
   value: FunctionValue | SetValue,

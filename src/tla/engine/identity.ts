@@ -1,7 +1,7 @@
 /** Which states count as equal: those with the same fingerprint, under SYMMETRY and VIEW. */
 import { EvaluationError } from "./errors.ts";
 import { asFunction } from "./functions.ts";
-import { expectPermutations, hash, type Permutation, secondLane } from "./hash.ts";
+import { expectPermutations, hash, IDENTITY, type Permutation, secondLane } from "./hash.ts";
 import { elements } from "./sets.ts";
 import type { CompiledSpec, State } from "./spec.ts";
 import { ModelValue, type Value } from "./values.ts";
@@ -9,6 +9,7 @@ import { ModelValue, type Value } from "./values.ts";
 export class Identity {
   readonly #spec: CompiledSpec;
   readonly #permutations: readonly Permutation[];
+  /** The result of the last `compute`. It is kept here, so that no pair is allocated. */
   lane1 = 0;
   lane2 = 0;
 
@@ -22,7 +23,7 @@ export class Identity {
   compute(state: State): void {
     const { view, variables } = this.#spec;
     const values = view === null ? variables.map((name) => state[name] as Value) : [view(state)];
-    this.#hash(values, 0, null);
+    this.#hash(values, IDENTITY, null);
     let { lane1, lane2 } = this;
     for (let i = 0; i < this.#permutations.length; i++) {
       this.#hash(values, i + 1, this.#permutations[i] as Permutation);
@@ -64,6 +65,7 @@ function permutationsOf(symmetry: Value): readonly Permutation[] {
       }
       permutation[from.index] = to.index;
     });
+    // A hole belongs to a model value that this function does not move.
     return Array.from(permutation, (to, from) => to ?? from);
   });
   return closure(given);
@@ -81,5 +83,6 @@ function closure(given: readonly Permutation[]): readonly Permutation[] {
       known.set(composed.join(), composed);
     }
   }
+  // The identity was added first. `compute` hashes with it separately.
   return [...known.values()].slice(1);
 }

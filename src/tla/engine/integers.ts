@@ -11,6 +11,7 @@ export function integer(value: Value, operator: string): number {
   );
 }
 
+/** The result if it fits in 32 bits. The other parameters are for the message. */
 function inRange(result: number, a: number, operator: string, b: number): number {
   if (result === (result | 0)) return result;
   throw new EvaluationError(`Overflow when computing ${a}${operator}${b}`);
@@ -35,6 +36,7 @@ export function multiply(a: Value, b: Value): number {
   const left = integer(a, "*");
   const right = integer(b, "*");
   const result = left * right;
+  // JavaScript gives -0 for `0 * -1`, and TLA+ has only one zero.
   return inRange(result === 0 ? 0 : result, left, "*", right);
 }
 
@@ -47,6 +49,7 @@ export function divide(a: Value, b: Value): number {
   const left = integer(a, "\\div");
   const right = integer(b, "\\div");
   if (right === 0) throw new EvaluationError("The second argument of \\div is 0.");
+  // `+ 0` turns -0 into 0.
   return inRange(Math.floor(left / right) + 0, left, "\\div", right);
 }
 
@@ -58,6 +61,7 @@ export function modulo(a: Value, b: Value): number {
       `The second argument of % should be a positive number, but instead it is:\n${right}`,
     );
   }
+  // JavaScript's `%` is negative for a negative left side, and that of TLA+ never is.
   return ((left % right) + right) % right;
 }
 

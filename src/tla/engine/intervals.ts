@@ -30,7 +30,7 @@ export class Interval extends SetValue {
     return this.listed;
   }
 
-  /** With `at`, this lets a loop iterate it like a list. */
+  /** Compiled loops read `length` and `at`, as of an array: see `members` in logic.ts. */
   get length(): number {
     return this.size;
   }

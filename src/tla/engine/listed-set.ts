@@ -7,9 +7,12 @@ export class ListedSet extends SetValue {
   declare readonly elements: readonly Value[];
   /** The domain with these keys, cached when a function is first built on this set. */
   declare domain: Domain | null;
-  /** A cache of this set without one of its strings, because `Server \\ {s}` is common. */
+  /** A cache of this set without one of its strings, because `Server \ {s}` is common. */
   declare withoutString: Map<string, ListedSet> | null;
-  /** If this set was made by adding one element to another: that set, and the element. */
+  /**
+   * If this set was made by adding one element to another: that set, and the element. They are null
+   * together. `difference` in set-operators.ts uses them as a shortcut.
+   */
   declare grownFrom: ListedSet | null;
   declare grownBy: Value | null;
 
@@ -54,10 +57,11 @@ export class ListedSet extends SetValue {
     const { elements } = this;
     if (typeof x !== "object" || x instanceof ModelValue) {
       for (let i = 0; i < elements.length; i++) if (elements[i] === x) return true;
-      // Throw if x cannot be compared. Model values come first, so the last element stands for the
-      // others.
+      // The calls of `compare` only throw, as for `1 \in {"a"}`. Model values come first, and the
+      // other elements are of one kind. So the last element stands for them.
       const last = elements[elements.length - 1];
       if (last !== undefined && typeof last !== typeof x) compare(last, x);
+      // `typeof` does not show the type of a model value, as in `s_1 \in {t_1}`.
       if (x instanceof ModelValue && x.type !== null) for (const each of elements) compare(each, x);
       return false;
     }
@@ -75,7 +79,7 @@ export class ListedSet extends SetValue {
 
 export const EMPTY_SET = new ListedSet([]);
 
-/** The set of some values, in any order and with repeats. */
+/** The set of some values, in any order and with repeats. It may keep the array as its elements. */
 export function setOf(values: readonly Value[]): ListedSet {
   if (values.length === 0) return EMPTY_SET;
   if (values.length === 1) return new ListedSet(values);

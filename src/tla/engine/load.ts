@@ -22,7 +22,10 @@ export type WrittenValue =
   | { readonly modelValue: string }
   | { readonly set: readonly WrittenValue[] };
 
-/** Model values by name, in the order in which they are first named. */
+/**
+ * Model values by name, in the order in which they are first named. They are compared with `===`, so
+ * all values of one model must come from one `ModelValues`.
+ */
 export class ModelValues {
   readonly #byName = new Map<string, ModelValue>();
 

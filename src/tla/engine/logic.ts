@@ -52,6 +52,7 @@ export function flatMap(set: Value, make: (element: Value) => readonly Value[]):
 export function choose(set: Value, holds: (x: Value) => boolean, where: string): Value {
   let chosen: Value | undefined;
   for (const x of elements(set)) {
+    // The loop goes on after a witness, to look for another that TLC may meet first.
     if (chosen !== undefined && isOrderCertain(chosen, x)) continue;
     // TLC may have taken the first witness, and never test this element.
     const isWitness = chosen === undefined ? holds(x) : speculate(() => holds(x));

@@ -2,7 +2,7 @@
 
 /** A value of a state. Sets and functions keep the order in which TLC prints them. */
 export type PrintedValue =
-  /** A number, a string with its quotes, TRUE, FALSE or a model value: as it is written. */
+  /** A number, a string with its quotes, TRUE, FALSE, a model value or `1..3`: as it is written. */
   | { readonly kind: "atom"; readonly text: string }
   | { readonly kind: "set"; readonly items: readonly PrintedValue[] }
   | { readonly kind: "sequence"; readonly items: readonly PrintedValue[] }
@@ -80,6 +80,7 @@ class Parser {
 
   word(): string {
     const match = /^-?\w+/.exec(this.#text.slice(this.#position, this.#position + 200));
+    // This throws: the text does not begin with a letter, so it cannot begin with "a word".
     if (match === null) this.expect("a word");
     const word = match?.[0] ?? "";
     this.skip(word);

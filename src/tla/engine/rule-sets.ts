@@ -10,6 +10,7 @@ import { asSet, domainOfSet } from "./sets.ts";
 import { show } from "./show.ts";
 import { type Domain, FunctionValue, forced, SetValue, type Value } from "./values.ts";
 
+/** The subsets of a larger set are not listed. A set of this size has 16 million. */
 const MAX_ELEMENTS_FOR_SUBSETS = 24;
 
 interface Rule {
@@ -18,7 +19,7 @@ interface Rule {
   readonly elements: (() => readonly Value[]) | null;
   /** How TLC prints it if it cannot be enumerated. */
   readonly name: () => string;
-  /** Whether it can be enumerated, if that depends on other sets. */
+  /** Whether it can be enumerated, if that depends on other sets. If absent, `elements` says. */
   readonly isFinite?: boolean;
   /** Whether TLC's enumeration may repeat an element, which generates a state twice. */
   readonly hasRepeats?: () => boolean;
@@ -36,7 +37,8 @@ export class RuleSet extends SetValue {
   /**
    * The elements of a set that pass a test, with its repeats. TLC does not normalise such a set.
    *
-   * @param isPure whether the test reads no state, so that it can be repeated later
+   * @param isPure whether the test reads no state, so that it can be repeated later. If it reads
+   * one, that state may have changed by then, so membership is looked up in the elements.
    */
   static filtered(
     all: SetValue,
@@ -48,13 +50,14 @@ export class RuleSet extends SetValue {
       contains: (candidate) =>
         all.has(candidate) && (isPure ? holds(candidate) : set.#list().has(candidate)),
       elements: () => elements,
+      // This set can be listed, so it is printed by its elements.
       name: () => "",
       hasRepeats: () => true,
     });
     return set;
   }
 
-  /** A set of which only membership is known. */
+  /** A set of which only membership is known. Its `isFinite` is false. */
   static unlisted(name: string, contains: (candidate: Value) => boolean): RuleSet {
     return new RuleSet({ contains, elements: null, name: () => name });
   }
@@ -174,6 +177,7 @@ function listSubsets(elements: readonly Value[]): Value[] {
   for (const element of elements) {
     subsets = subsets.concat(subsets.map((subset) => [...subset, element]));
   }
+  // Each subset took its elements in their order, so it is sorted already.
   return subsets.map((subset) => (subset.length === 0 ? EMPTY_SET : new ListedSet(subset)));
 }
 
@@ -207,11 +211,13 @@ export function functionsOf(from: Value, to: Value): SetValue {
       }
       if (candidate.domain === domainOfSet(keys))
         return candidate.list().every((value) => values.has(value));
-      // It is false, unless the two domains cannot be compared.
+      // Equal domains are one object, so the candidate has other keys. `equal` is here to throw.
+      // It gives false, unless the two domains cannot be compared.
       return equal(new ListedSet(candidate.domain.keys()), keys);
     },
     elements: () => {
       const domain = domainOfSet(keys);
+      // With no keys, the only function is the empty one, and `to` need not be listed.
       const range = domain.size === 0 ? [] : values.enumerated();
       const parts = Array.from({ length: domain.size }, () => range);
       return choices(parts).map((part) => new FunctionValue(domain, part));
@@ -228,6 +234,7 @@ export function recordsOf(names: readonly string[], sets: readonly Value[]): Set
   return valuesOver(
     domain,
     parts,
+    // The empty function has the kind "tuple", but it is also the record without fields.
     ({ kind, size }) => kind === "record" || size === 0,
     (candidate) => `Attempted to check if non-record ${candidate} is in a set of records.`,
     () => `[${parts.map((part, i) => `${domain.key(i)}: ${show(part)}`).join(", ")}]`,
@@ -247,14 +254,14 @@ export function product(sets: readonly Value[]): SetValue {
 }
 
 /**
- * The functions on `domain` whose i-th value is in the i-th part. `mayBeIn` says which other
- * domains give functions of the same kind. Testing a function of any other kind throws.
+ * The functions on `domain` whose i-th value is in the i-th part. `isSameKind` says for which
+ * other domains membership is false. For the rest it is an error, with the message of `wrongKind`.
  */
 function valuesOver(
   domain: Domain,
   parts: readonly SetValue[],
-  mayBeIn: (other: Domain) => boolean,
-  refusal: (shown: string) => string,
+  isSameKind: (other: Domain) => boolean,
+  wrongKind: (shown: string) => string,
   name: () => string,
 ): SetValue {
   return new RuleSet({
@@ -264,9 +271,9 @@ function valuesOver(
       if (isUntypedModelValue(candidate)) return false;
       if (
         !(candidate instanceof FunctionValue) ||
-        (candidate.domain !== domain && !mayBeIn(candidate.domain))
+        (candidate.domain !== domain && !isSameKind(candidate.domain))
       )
-        throw uncertain(refusal(show(candidate)));
+        throw uncertain(wrongKind(show(candidate)));
       return (
         candidate.domain === domain &&
         parts.every((part, i) => part.has(candidate.values[i] as Value))

@@ -1,6 +1,9 @@
 /**
- * What compiled specs call, in one object: `import * as R from "./runtime.ts"`. The values are in
- * values.ts. search.ts visits all states of a spec, walk.ts takes steps at random.
+ * What compiled specs call, in one object: `import * as R from "./runtime.ts"`. The compiler writes
+ * these names as text, so the type checker does not see all their uses.
+ *
+ * Read the tops of values.ts and errors.ts first: they have the rules for the whole folder.
+ * search.ts visits all states of a spec, and walk.ts takes steps at random.
  */
 export * from "./bags.ts";
 export { compare, equal } from "./compare.ts";

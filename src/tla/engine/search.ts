@@ -1,6 +1,12 @@
 /**
  * Breadth-first search through the states of a spec. It counts as TLC does with one worker: a state
  * outside a constraint is generated and checked, but not counted as distinct and not explored.
+ *
+ * Whole states are kept only for two levels. Of the others, the search keeps a fingerprint and a
+ * parent, both by the state's number. A counterexample is generated again from those.
+ *
+ * Compiled code cannot be told to stop generating states. So after a violation, the callbacks ignore
+ * the remaining ones.
  */
 
 import { EvaluationError, RefusedError } from "./errors.ts";
@@ -33,7 +39,7 @@ export interface TakenStep {
 
 export interface Violation {
   readonly kind: "assumption" | "invariant" | "property" | "deadlock" | "error";
-  /** The name of the invariant or property. For an error, TLC's message. */
+  /** The name of the invariant or property. For an error or an assumption, the message. */
   readonly name: string;
   readonly trace: readonly TakenStep[];
 }
@@ -53,8 +59,9 @@ export interface Exploration extends Progress {
 interface Found {
   readonly kind: Violation["kind"];
   readonly name: string;
-  /** The number of the state it was found from; -1 for an initial state. */
+  /** The number of the state that was being explored, or `NO_STATE`. */
   readonly from: number;
+  /** The violating state. Null if the trace ends at `from`: a deadlock, an error, an assumption. */
   readonly state: State | null;
 }
 
@@ -71,10 +78,12 @@ class Search {
   readonly #options: ExploreOptions;
   readonly #identity: Identity;
   readonly #seen = new Fingerprints();
+  /** By the number of a state, the number of the state from which it was first reached. */
   readonly #parents: number[] = [];
   readonly #actions = new Map<string, number>();
   #generated = 0;
   #queue = 0;
+  /** The level that is being explored. The initial states are level 1, and it is 0 before them. */
   #depth = 0;
   /** The length of the path to the newest state. */
   #deepest = 0;
@@ -107,7 +116,7 @@ class Search {
   /**
    * Searches breadth first, until no new state is left or something is violated. States are
    * numbered in the order in which they are found, and `first` is the number of the frontier's
-   * first.
+   * first. So every state that gets a number must join the frontier, unless the search ends.
    */
   #explore(): Exploration {
     currentStep.action = "";
@@ -128,6 +137,7 @@ class Search {
     }
     if (this.#found === null) return this.#result(null);
     const { kind, name } = this.#found;
+    // The search stopped inside a level. States that it found in the next one count for the depth.
     if (this.#depth > 0) this.#depth = this.#deepest;
     return this.#result({ kind, name, trace: this.#trace(this.#found) });
   }
@@ -170,7 +180,8 @@ class Search {
         this.#generated++;
         const state = this.#complete(generated);
         const inModel = spec.constraints.every((each) => this.#holds(each, state));
-        const isNew = !inModel || this.#isNew(state, NO_STATE);
+        // A state outside the constraints is not remembered, so it is judged each time.
+        const isNew = !inModel || this.#addIfNew(state, NO_STATE);
         this.#evaluating = null;
         if (!isNew) return;
         this.#judge("invariant", spec.invariants, NO_STATE, state);
@@ -199,7 +210,7 @@ class Search {
   }
 
   /** Adds a state to those that were seen, with its parent. Returns false if it was among them. */
-  #isNew(state: State, parent: number): boolean {
+  #addIfNew(state: State, parent: number): boolean {
     if (this.#spec.view !== null) this.#evaluating = "VIEW";
     this.#identity.compute(state);
     const number = this.#seen.add(this.#identity.lane1, this.#identity.lane2);
@@ -209,6 +220,7 @@ class Search {
     return true;
   }
 
+  /** Evaluates a predicate, and notes its name for the message of an error. */
   #holds({ name, holds }: StepPredicate, state: State, next: State = state): boolean {
     this.#evaluating = name;
     return holds(state, next);
@@ -260,13 +272,14 @@ class Search {
     const inModel =
       spec.constraints.every((each) => this.#holds(each, state)) &&
       spec.actionConstraints.every((each) => this.#holds(each, before, state));
-    const isNew = !inModel || this.#isNew(state, number);
+    const isNew = !inModel || this.#addIfNew(state, number);
     if (isNew) this.#judge("invariant", spec.invariants, number, state);
+    // A step to a known state may still be a new step, and violate a property.
     this.#judge("property", spec.stepProperties, number, state, before);
     if (inModel && isNew && this.#found === null) frontier.push(state);
   }
 
-  /** Records an evaluation error as a result, as TLC does. */
+  /** Records an evaluation error as a result, as TLC does. An uncertain one becomes a refusal. */
   #guarded(from: number, work: () => void): void {
     try {
       work();
@@ -295,7 +308,7 @@ class Search {
    */
   #trace(found: Found): readonly TakenStep[] {
     const path: number[] = [];
-    for (let at = found.from; at >= 0; at = this.#parents[at] ?? -1) path.unshift(at);
+    for (let at = found.from; at >= 0; at = this.#parents[at] ?? NO_STATE) path.unshift(at);
     const steps: TakenStep[] = [];
     for (const number of path) {
       const before = steps[steps.length - 1]?.state ?? null;
@@ -324,7 +337,7 @@ class Search {
 
   /**
    * Finds a state of a counterexample again among the successors of `before`, because the search
-   * keeps only hashes.
+   * keeps only hashes. If `before` is null, it looks among the initial states.
    */
   #regenerateStep(before: State | null, isWanted: (state: State) => boolean): TakenStep {
     let step: TakenStep | null = null;

@@ -10,6 +10,7 @@ import { EMPTY_TUPLE, isShallowEqual, tuple } from "./functions.ts";
 import { show } from "./show.ts";
 import { FunctionValue, forced, type Value } from "./values.ts";
 
+/** The value as a sequence. `operator` is for the message if it is not one. */
 export function sequence(value: Value, operator: string): FunctionValue {
   const found = value instanceof FunctionValue ? value : forced(value);
   if (found instanceof FunctionValue && found.domain.kind === "tuple") return found;
@@ -31,10 +32,12 @@ export function Append(given: Value, element: Value): Value {
 /** The sequence followed by the first `count` values of a list. */
 function extended(before: FunctionValue, after: readonly Value[], count: number): FunctionValue {
   const { size } = before.domain;
+  // An array that is not marked as shared must not grow. So it is copied once.
   let values = before.isShared ? (before.values as Value[]) : before.values.slice(0, size);
   for (let i = 0; i < count; i++) {
     const element = after[i] as Value;
     if (values.length === size + i) values.push(element);
+    // A longer sequence has this position already. To overwrite it would change that sequence.
     else if (!isShallowEqual(values[size + i] as Value, element)) {
       values = values.slice(0, size + i);
       values.push(element);
@@ -80,6 +83,7 @@ export function SubSeq(given: Value, from: Value, to: Value): Value {
       `The bounds of SubSeq should be integers: ${show(from)}, ${show(to)}.`,
     );
   }
+  // An empty range is no error, even outside the sequence. So this test comes before the next.
   if (from > to) return EMPTY_TUPLE;
   if (from < 1 || to > domain.size) {
     throw new EvaluationError(
@@ -87,6 +91,7 @@ export function SubSeq(given: Value, from: Value, to: Value): Value {
     );
   }
   if (from === 1 && to === domain.size) return all;
+  // A prefix keeps the whole array. Its shorter domain hides the rest.
   if (from === 1) return new FunctionValue(tupleDomain(to), values, isShared);
   return tuple(values.slice(from - 1, to));
 }

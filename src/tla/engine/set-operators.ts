@@ -1,4 +1,9 @@
-/** Sets made of sets: union, intersection, difference, UNION. */
+/**
+ * Sets made of sets: union, intersection, difference, UNION. The branches on `isFinite` and `isLazy`
+ * follow TLC: they decide which operand is listed, and whether the result has repeats (see
+ * values.ts). Most of the others are fast paths. Each must keep the elements in order, because
+ * `new ListedSet` does not sort.
+ */
 import { compare, equal, find } from "./compare.ts";
 import { EMPTY_SET, ListedSet, setOf } from "./listed-set.ts";
 import { RuleSet } from "./rule-sets.ts";
@@ -35,6 +40,7 @@ function lazyUnion(left: SetValue, right: SetValue): SetValue {
   return concatenated([left, right]);
 }
 
+/** The set with one more element. `sorted` is its list. */
 function inserted(set: SetValue, sorted: readonly Value[], element: Value): SetValue {
   const at = find(sorted, element);
   if (at >= 0) return set;
@@ -70,15 +76,15 @@ export function intersection(a: Value, b: Value): SetValue {
   const left = asSet(a);
   const right = asSet(b);
   // TLC enumerates the left set, unless only the right one is normalised.
-  if (isUnlisted(left) && isUnlisted(right) && (left.isFinite || right.isFinite))
+  if (isSymbolic(left) && isSymbolic(right) && (left.isFinite || right.isFinite))
     return RuleSet.filtered(left, (element) => right.has(element));
-  if (!isUnlisted(left) && !isUnlisted(right)) {
+  if (!isSymbolic(left) && !isSymbolic(right)) {
     if (left.size === 0 || right.size === 0) return EMPTY_SET;
     // Look up the elements of the smaller set in the larger one.
     if (right.size <= left.size)
       return new ListedSet(right.list().filter((element) => left.has(element)));
   }
-  if (!isUnlisted(left)) return new ListedSet(left.list().filter((element) => right.has(element)));
+  if (!isSymbolic(left)) return new ListedSet(left.list().filter((element) => right.has(element)));
   if (right.isFinite) return new ListedSet(right.list().filter((element) => left.has(element)));
   return RuleSet.unlisted(
     `(${show(left)} \\cap ${show(right)})`,
@@ -86,7 +92,8 @@ export function intersection(a: Value, b: Value): SetValue {
   );
 }
 
-function isUnlisted(set: SetValue): boolean {
+/** Whether TLC has not normalised the set. It may still be possible to list it. */
+function isSymbolic(set: SetValue): boolean {
   return set.isLazy || !set.isFinite;
 }
 
@@ -117,6 +124,7 @@ function remaining(these: readonly Value[], those: readonly Value[]): SetValue {
   const rest: Value[] = [];
   let j = 0;
   for (const element of these) {
+    // Sets that come from each other share their elements, so `!==` saves most calls of `compare`.
     while (j < those.length && element !== those[j] && compare(those[j] as Value, element) < 0) j++;
     if (j === those.length || (element !== those[j] && compare(those[j] as Value, element) !== 0))
       rest.push(element);
@@ -124,7 +132,10 @@ function remaining(these: readonly Value[], those: readonly Value[]): SetValue {
   return new ListedSet(rest);
 }
 
-/** The set without a few elements, which are found by binary search. */
+/**
+ * The set without a few elements, which are found by binary search. The result for one string is
+ * cached in the set.
+ */
 function without(set: SetValue, few: ListedSet): SetValue {
   const only = few.elements[0];
   if (few.size === 1 && typeof only === "string" && set instanceof ListedSet) {
@@ -162,6 +173,7 @@ function concatenated(sets: readonly SetValue[]): SetValue {
 /** UNION sets. */
 export function unionOf(sets: Value): SetValue {
   const parts = elements(sets).map(asSet);
+  // The result is normalised only if the outer set and all its elements are stored as lists.
   if (!(sets instanceof ListedSet) || !parts.every((part) => part instanceof ListedSet)) {
     return concatenated(parts);
   }

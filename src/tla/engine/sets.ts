@@ -27,7 +27,7 @@ export function elements(set: Value): readonly Value[] {
   return asSet(set).list();
 }
 
-/** The domain of functions on a set. */
+/** The domain of functions on a set. It does not list 1..n, which may be as long as a log. */
 export function domainOfSet(value: Value): Domain {
   if (value instanceof Interval && value.low === 1) return tupleDomain(value.size);
   if (!(value instanceof ListedSet)) return domainOf(elements(value));
@@ -41,7 +41,7 @@ export function isSubset(a: Value, b: Value): boolean {
   return elements(a).every((candidate) => right.has(candidate));
 }
 
-/** Throws unless the elements of a set can be listed. */
+/** Throws unless the elements of a set can be listed. `elements` is called only for its error. */
 export function requireListable(set: Value): void {
   if (!asSet(set).isFinite) elements(set);
 }

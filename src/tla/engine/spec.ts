@@ -56,9 +56,12 @@ export interface CompiledSpec {
   readonly blank: () => State;
   /** Copies a state. JavaScript runs fastest if all states have the same shape. */
   readonly copy: Functions["copy"];
-  /** Runs emit for each initial state, which is the same object each time. */
+  /**
+   * Runs emit for each initial state. It is the same object each time, so copy it to keep it. Null
+   * if the configuration names no behaviour.
+   */
   readonly init: Functions["init"] | null;
-  /** Runs emit for each state after `state`, which is `next` each time. */
+  /** Runs emit for each successor of `state`, in the object `next`. Null as for `init`. */
   readonly next: Functions["next"] | null;
   readonly invariants: readonly StatePredicate[];
   readonly initialProperties: readonly StatePredicate[];

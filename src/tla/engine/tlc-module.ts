@@ -31,7 +31,10 @@ export function Permutations(set: Value): Value {
   return setOf(orders.map((values) => new FunctionValue(domain, values)));
 }
 
-/** The symmetry set if it has more than `threshold` permutations, and otherwise the empty set. */
+/**
+ * The symmetry set if it has more than `threshold` permutations, and otherwise the empty set. TLC
+ * ignores a small one: see `#symmetry` in src/tla/compiler/model-fields.ts.
+ */
 export function symmetryOf(permutations: Value, threshold: number): Value {
   return elements(permutations).length > threshold ? permutations : EMPTY_SET;
 }
@@ -48,8 +51,7 @@ export function SortSeq(given: Value, isBefore: (a: Value, b: Value) => Value): 
 }
 
 export function TLCEval(value: Value): Value {
-  // TLC lists a set or a function, and stops where it cannot.
-  hashLane(value);
+  requireListableThroughout(value);
   return forced(value);
 }
 
@@ -60,9 +62,16 @@ export function Print(text: Value, value: Value): Value {
 }
 
 export function PrintT(text: Value): boolean {
-  // TLC lists what it prints, and stops where it cannot.
-  hashLane(text);
+  requireListableThroughout(text);
   return true;
+}
+
+/**
+ * TLC lists every set and function in the operand of TLCEval or Print, and fails where it cannot.
+ * Hashing visits the same parts, and throws there too.
+ */
+function requireListableThroughout(value: Value): void {
+  hashLane(value);
 }
 
 /** TLC's text of a set or a function depends on how the value was made, and on its order of names. */

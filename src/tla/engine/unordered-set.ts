@@ -40,6 +40,7 @@ class Elements {
   #findByHash(element: Value, count: number): number {
     this.#indexByHash ??= this.#buildIndex();
     for (const index of this.#indexByHash.get(hashLane(element)) ?? []) {
+      // A later index belongs to a longer set that shares this list.
       if (index < count && equal(this.list[index] as Value, element)) return index;
     }
     return -1;
@@ -61,10 +62,11 @@ function addToIndex(byHash: Map<number, number[]>, element: Value, index: number
   else indices.push(index);
 }
 
-/** Distinct elements in insertion order. */
+/** The first `count` of some shared `Elements`. It is sorted only if `list` is called. */
 export class UnorderedSet extends SetValue {
   declare readonly elements: Elements;
   declare readonly count: number;
+  /** The cache of `list`. */
   declare listed: readonly Value[] | null;
 
   constructor(elements: Elements, count: number) {

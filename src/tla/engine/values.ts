@@ -2,6 +2,21 @@
  * TLA+ values in one normal form, so that equal values have the same shape. Booleans, numbers and
  * strings are JavaScript's. Every function is a `FunctionValue`, and its domain says whether it is
  * a sequence (1..n) or a record (strings). An enumerated set is a sorted list without repeats.
+ *
+ * - A value never changes its meaning, so states share values, and values cache their hashes.
+ *   Constructors keep the array that they get. Only sequences.ts may append to one afterwards.
+ * - Equal domains are the same object (domains.ts), so `===` compares them. Equal functions or sets
+ *   may be different objects: use `equal` from compare.ts.
+ * - "In order" means the order of `compare`. It follows TLC's, but TLC may order strings and model
+ *   values differently. choice-order.ts says when the two certainly agree.
+ *
+ * The class of a set decides when it throws, and how many states it generates:
+ *
+ * - `ListedSet`, `Interval` and `UnorderedSet` stand for sets that TLC has normalised: sorted, and
+ *   without repeats.
+ * - A `RuleSet` with `isLazy`, such as `SUBSET {1, 2}`, can be listed, but TLC keeps it symbolic.
+ *   TLC may then meet an element twice, and `enumerated` repeats it too, so that the counts agree.
+ * - A `RuleSet` without `isFinite`, such as `Nat`, can only test membership.
  */
 
 /** A model value: equal to itself alone. */
@@ -22,16 +37,20 @@ export class ModelValue {
 /**
  * A cached hash: two lanes of 32 bits, and two more for each permutation. Constructors set these
  * fields themselves, because a base class or field initialisers would cost a call for each value.
+ * That is also why the fields of values are written with `declare`.
  */
 interface Hashed {
   lane1: number;
   lane2: number;
+  /** Whether the two lanes are computed. A lane of 0 may be a real hash. */
   hashed: boolean;
+  /** Null until the value is hashed under a permutation. See `hashPermuted` in hash.ts. */
   permuted: number[] | null;
 }
 
-/** A finite domain: its keys in TLC's order, and the position of each. */
+/** A finite domain: its keys in order, and the position of each. Get one only from domains.ts. */
 export abstract class Domain {
+  /** "tuple" for 1..n, also if it is empty. "record" for strings. "function" for any other keys. */
   abstract readonly kind: "tuple" | "record" | "function";
   abstract readonly size: number;
   /** The position of a key, from 0; -1 where it is not in the domain. */
@@ -40,8 +59,8 @@ export abstract class Domain {
   /** Its keys as a set, cached by `domain` in functions.ts. */
   set: SetValue | null = null;
   /**
-   * For a record: the position of each field, by the field's number (see `fieldName`). -1 if
-   * unknown.
+   * For a record: the position of each field, by the field's number (see `fieldName`). Both -1 and
+   * a missing entry mean that the position is not cached yet.
    */
   readonly fieldPositions: number[] = [];
 
@@ -75,7 +94,7 @@ export class FunctionValue implements Hashed {
     this.permuted = null;
   }
 
-  /** Exactly one value for each key. */
+  /** One value for each key. It may be the shared array, which a later `Append` makes longer. */
   list(): readonly Value[] {
     const { values } = this;
     const { size } = this.domain;
@@ -129,10 +148,10 @@ export abstract class SetValue implements Hashed {
 
   /** Whether x is in it; throws an EvaluationError where TLC cannot say. */
   abstract has(x: Value): boolean;
-  /** Its elements in TLC's order, without repeats; throws where they are not finite. */
+  /** Its elements in order, without repeats; throws where they are not finite. */
   abstract list(): readonly Value[];
 
-  /** Whether `list` gives an answer. */
+  /** Whether `list` gives an answer. It is false for some finite sets: `{n \in Nat : n < 2}`. */
   get isFinite(): boolean {
     return true;
   }
@@ -151,12 +170,12 @@ export abstract class SetValue implements Hashed {
     return this.list();
   }
 
-  /** Whether TLC stores it symbolically, and does not normalise it: SUBSET S, [S -> T]. */
+  /** Whether it can be listed, but TLC stores it symbolically: SUBSET S, [S -> T]. */
   get isLazy(): boolean {
     return false;
   }
 
-  /** `with` and `without` are fast paths for union and difference. Null if the set has none. */
+  /** `with` and `without` are fast paths for union and difference. Null if it has no such path. */
   with(_others: readonly Value[]): SetValue | null {
     return null;
   }
@@ -165,7 +184,7 @@ export abstract class SetValue implements Hashed {
     return null;
   }
 
-  /** How TLC prints it, if not by its elements. */
+  /** How TLC prints it, such as `1..3`. Null if it is printed by its elements. */
   get symbol(): string | null {
     return null;
   }

@@ -49,7 +49,7 @@ export function walk(spec: CompiledSpec, options: WalkOptions): Walk {
   return { trace, violated };
 }
 
-/** One of the steps that `make` emits, each with the same chance. It keeps only one at a time. */
+/** One of the steps that `make` emits, each with the same chance. Null if it emits none. */
 function chooseOne(
   random: (bound: number) => number,
   make: (emit: (action: string | null, state: State) => void) => void,
@@ -58,6 +58,7 @@ function chooseOne(
   let count = 0;
   make((action, state) => {
     count++;
+    // The n-th step replaces the choice with the chance 1/n, which leaves each equally likely.
     if (random(count) === 0) chosen = { action, state };
   });
   return chosen;
@@ -70,6 +71,7 @@ function meetsConstraints(spec: CompiledSpec, before: State, state: State): bool
   );
 }
 
+/** The first invariant or property that is false. `before` is null in an initial state. */
 function violatedBy(spec: CompiledSpec, before: State | null, state: State): string | null {
   const invariant = spec.invariants.find((each) => !each.holds(state));
   if (invariant !== undefined) return invariant.name;
@@ -81,6 +83,7 @@ function violatedBy(spec: CompiledSpec, before: State | null, state: State): str
 
 /** Marsaglia's generator xorshift32. The result gives a number below `bound`. */
 function xorshift(seed: number): (bound: number) => number {
+  // `| 1` avoids the state 0, which xorshift never leaves.
   let state = (Math.imul(seed, 0x9e3779b1) ^ 0x5bd1e995) | 1;
   return (bound) => {
     state ^= state << 13;
