@@ -1,13 +1,21 @@
-/** The parser's advice is for a whole module. In an exercise, the reader may change only the answer. */
+/**
+ * The parser's advice is for a whole module. In an exercise, the reader may change only the answer.
+ *
+ * Mistakes are recognised by their texts, which must match those in src/tla/parser: name-advice.ts,
+ * names.ts and syntax-advice.ts.
+ */
 import { MistakeError } from "../../tla/parser/mistake.ts";
 import { standardModuleOf } from "../../tla/parser/standard-modules.ts";
 import { tokensOfAnswer } from "./answer-form.ts";
 import { type ExerciseParts, linesOfAnswer } from "./exercises.ts";
 
+/** How the parser's messages name the operator `-.`. */
+const MINUS_SIGN = "The minus sign";
+
 /** For operators of the modules that some exercises do not extend. */
 const INSTEAD: ReadonlyMap<string, string> = new Map([
   ["Len", "Len is for sequences. Write Cardinality(S) for the number of elements of a set."],
-  ["The minus sign", "Write 0 - x for -x."],
+  [MINUS_SIGN, "Write 0 - x for -x."],
 ]);
 
 /** The mistake at a place in the answer, with advice that the reader can follow there. */
@@ -25,11 +33,12 @@ export function withinAnswer(
   return new MistakeError(place, message, adviceOnName(name, mistake.advice ?? "", last));
 }
 
+/** Replaces the parser's advice on an undefined name. `lastLine` is the last line of the answer. */
 function adviceOnName(name: string, advice: string, lastLine: number): string {
   const [, line = "0"] = /^It is defined in line (\d+)/.exec(advice) ?? [];
   if (Number(line) > lastLine)
     return `The exercise defines it after your answer, in line ${line}. Write your answer without it.`;
-  const standard = standardModuleOf(name === "The minus sign" ? "-." : name);
+  const standard = standardModuleOf(name === MINUS_SIGN ? "-." : name);
   if (standard !== undefined)
     return (
       INSTEAD.get(name) ??

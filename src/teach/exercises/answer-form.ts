@@ -11,6 +11,9 @@ export function tokensOfAnswer(module: string, parts: ExerciseParts): readonly T
   );
 }
 
+/** What follows the name in a head: parameters, if any, and `==` or its slips `=` and `:=`. */
+const AFTER_NAME = /^(\([^)]*\))? ?(==|:?=)(?: |$)/;
+
 /**
  * @param head the left side of the definition that the exercise asks for, such as `IsNew(r)`
  * @throws MistakeError
@@ -20,9 +23,10 @@ export function requireHead(module: string, parts: ExerciseParts, head: string):
   const tokens = tokensOfAnswer(module, parts);
   const heads = tokens.flatMap(({ text, place }, index) => {
     const rest = text === name ? tokens.slice(index + 1).map((each) => each.text) : [];
-    const [, list = "", sign] = /^(\([^)]*\))? ?(==|:?=)(?: |$)/.exec(rest.join(" ")) ?? [];
+    const [, list = "", sign] = AFTER_NAME.exec(rest.join(" ")) ?? [];
     return sign === undefined ? [] : [{ place, sign, count: list.match(/\w+/g)?.length ?? 0 }];
   });
+  // `Name = x` may be a comparison. It counts as a slip only if there is no real definition.
   const found = heads.find(({ sign }) => sign === "==") ?? heads[0];
   if (found === undefined) {
     const start = { module, line: parts.before.split("\n").length, column: 1 };

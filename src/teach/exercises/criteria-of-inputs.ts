@@ -89,6 +89,13 @@ export const JUMP_BACK: Question = {
   },
   // A refusal may be late. So it can meet any indexes of the leader, and any log of the follower.
   // The leader's terms are even, and the follower's conflicting ones are odd.
+  //
+  // In `State_`, the leader `l_` has `len_` entries and the commit index `commit_`. It has
+  // `match_` and `next_` for the follower `f_`, and the matchIndex `third_` for the third server.
+  // `last_` is the refusal's lastLogIndex. The terms of its old entries grow by `rise_`.
+  //
+  // A tuple of `Tried_` has: 1 the answer, 2 nextIndex, 3 matchIndex, 4 lastLogIndex, and 5 the
+  // leader's last index.
   definitions: String.raw`${SERVER_LIST}
 State_(l_, f_, len_, last_, match_, next_, commit_, third_, rise_) ==
   LET now_ == 4 + rise_ * len_

@@ -1,4 +1,13 @@
-/** What a part of an answer stands for: through names and calls, and as a server. */
+/**
+ * What a part of an answer stands for: through names and calls, and as a server.
+ *
+ * TLA+ passes arguments by name. So a `Formula` is a node with the `Context` in which it was
+ * written, and a parameter is bound to its argument's `Formula`. The answer's own parameters and
+ * the bound variables have no argument. They are bound to a `Who`. A `Meant` is either of the two.
+ *
+ * A wrong `own` lets an answer pass that reads too much. A wrong `other` accuses a right answer.
+ * `unknown` does neither. Names such as `$SubsetOf` are those of SANY, the parser of TLC.
+ */
 import type {
   Application,
   Argument,
@@ -17,12 +26,18 @@ import { STANDARD_TEXTS } from "../../tla/parser/standard-modules.ts";
  */
 export interface Who {
   readonly kind: "own" | "other" | "unknown";
-  /** For a bound variable: whether a condition may have ruled out the other servers. */
+  /**
+   * For a bound variable: whether a condition may have ruled out the other servers. If so, `other`
+   * counts as `unknown`. `Reads.read` in knowledge.ts sets it in place, so that all later uses
+   * of the variable see it. It is absent for a parameter of the answer, and is never set there.
+   */
   isTested?: boolean;
 }
 
 export const OWN: Who = { kind: "own" };
 export const UNKNOWN: Who = { kind: "unknown" };
+
+export const SET_OPERATORS = ["\\union", "\\intersect", "\\"];
 
 export interface Context {
   /** What parameters and bound variables stand for. */
@@ -37,6 +52,22 @@ export interface Formula<Node extends Argument = Argument> {
 }
 
 export type Meant = Formula | Who;
+
+export function isFormula(meant: Meant): meant is Formula {
+  return "node" in meant;
+}
+
+/** The context of a definition's body, in which each parameter stands for its operand. */
+export function contextOfCall(
+  { parameters }: Definition,
+  operands: readonly Formula[],
+  context: Context,
+): Context {
+  return parameters.reduce(
+    (inner, id, position) => binding(inner, id, operands[position] ?? UNKNOWN),
+    context,
+  );
+}
 
 /** The context with one more name. */
 export function binding(context: Context, id: Id, meant: Meant): Context {
@@ -59,7 +90,7 @@ export function builtinOf(meant: Meant): string {
   return operator?.kind === "builtin" ? operator.name : "";
 }
 
-/** The parts of a formula that binds one variable, such as `{s \in S : body}`. */
+/** The parts of a formula that binds one variable, such as `{s \in S : body}`. Otherwise null. */
 export function binderOf(meant: Meant): { id: Id; domain: Formula; body: Formula } | null {
   if (!isApplication(meant)) return null;
   const [bound, ...more] = meant.node.bounds;
@@ -71,7 +102,7 @@ export function binderOf(meant: Meant): { id: Id; domain: Formula; body: Formula
 }
 
 function isApplication(meant: Meant): meant is Formula<Application> {
-  return "node" in meant && meant.node.kind === "apply";
+  return isFormula(meant) && meant.node.kind === "apply";
 }
 
 /** Resolves names, and says which servers a formula can give. In doubt, it says `unknown`. */
@@ -87,7 +118,7 @@ export class Meanings {
 
   /** The formula itself, or what its name or call stands for. */
   of(meant: Meant): Meant {
-    if (!("node" in meant)) return meant;
+    if (!isFormula(meant)) return meant;
     const { node, context } = meant;
     if (node.kind === "let") return this.of({ node: node.body, context });
     if (node.kind !== "apply") return meant;
@@ -96,15 +127,11 @@ export class Meanings {
     const called = this.definitionOf(node.operator);
     // The standard modules have no real bodies.
     if (called === undefined || called.isRecursive || this.#isStandard(called)) return meant;
-    const operands = operandsOf(meant);
-    const inBody = called.parameters.reduce(
-      (inner, id, position) => binding(inner, id, operands[position] ?? UNKNOWN),
-      context,
-    );
+    const inBody = contextOfCall(called, operandsOf(meant), context);
     return this.of({ node: called.body, context: inBody });
   }
 
-  /** The operator's definition, unless that is closed. */
+  /** The operator's definition. Undefined if it has none, or if that is closed. */
   definitionOf(operator: Operator): Definition | undefined {
     if (operator.kind !== "definition") return undefined;
     const definition = this.#spec.definitions.get(operator.id);
@@ -126,7 +153,7 @@ export class Meanings {
   /** Which server the formula gives. */
   who(formula: Meant | undefined): Who["kind"] {
     const meant = this.of(formula ?? UNKNOWN);
-    if (!("node" in meant)) return meant.isTested ? "unknown" : meant.kind;
+    if (!isFormula(meant)) return meant.isTested ? "unknown" : meant.kind;
     const operands = operandsOf(meant);
     switch (builtinOf(meant)) {
       case "$IfThenElse":
@@ -136,8 +163,9 @@ export class Meanings {
       case "$BoundedChoose": {
         const binder = binderOf(meant);
         const among = this.whoIsIn(binder?.domain);
-        const isFree = binder !== null && builtinOf(binder.body) === "TRUE";
-        return among === "own" || isFree ? among : "unknown";
+        // Any condition but TRUE may choose one of the answer's own servers from a larger set.
+        const isUnconditional = binder !== null && builtinOf(binder.body) === "TRUE";
+        return among === "own" || isUnconditional ? among : "unknown";
       }
       default:
         return "unknown";
@@ -150,11 +178,13 @@ export class Meanings {
     if (this.declarationOf(meant) === "Server") return "other";
     const name = builtinOf(meant);
     if (name === "$SetEnumerate") return this.#ownIfAll(operandsOf(meant));
+    // A filter or an intersection may remove all other servers, so neither gives `other`.
     if (name === "$SubsetOf")
       return this.whoIsIn(binderOf(meant)?.domain) === "own" ? "own" : "unknown";
-    if (!["\\union", "\\intersect", "\\"].includes(name)) return "unknown";
+    if (!SET_OPERATORS.includes(name)) return "unknown";
     const [left = "unknown", right] = operandsOf(meant).map((each) => this.whoIsIn(each));
     if (name === "\\intersect") return left === "own" || right === "own" ? "own" : "unknown";
+    // A part of an `own` set is `own`. And the other servers stay if only own ones are removed.
     if (name === "\\") return left === "own" || right === "own" ? left : "unknown";
     if (left === "other" || right === "other") return "other";
     return left === right ? left : "unknown";
@@ -177,6 +207,7 @@ export class Meanings {
     else if (name === "=" && this.who(left) === "own") server = right;
     if (server === undefined || !isApplication(server)) return context;
     const { operator, operands: applied } = server.node;
+    // Only a plain name can be bound anew. Of `f[x] = l`, nothing is remembered.
     const isName = operator.kind === "parameter" && applied.length === 0;
     return isName ? binding(context, operator.id, OWN) : context;
   }

@@ -28,9 +28,17 @@ const MAX_STATES = 10_000;
 
 const MAX_DRAWN_ENTRIES = 24;
 
+/** Where src/tla/engine/search.ts begins its own additions to the message of an error. */
+const ADDED_BY_SEARCH = /\s*It is (?:met in|not certain that TLC) /;
+
 class TooManyStatesError extends Error {}
 
-/** @throws MistakeError, UnreadError */
+/**
+ * A forbidden read is reported first, and then the first error or counterexample. An unclear read or
+ * an unfinished search never passes, but is reported only if nothing else is found.
+ *
+ * @throws MistakeError, UnreadError
+ */
 export function judgeDefinition(
   parse: ModuleParser,
   answered: Answered,
@@ -41,8 +49,8 @@ export function judgeDefinition(
   const modules = new Map(Object.entries(answered.modules));
   const spec = resolveSpec(parser, answered.root, (name) => modules.get(name));
   const { knowledge } = question;
-  const read = knowledge === null ? null : overreachOf(spec, nameOf(question), knowledge);
-  if (read?.isCertain) return refusalOf(read, answered);
+  const overreach = knowledge === null ? null : overreachOf(spec, nameOf(question), knowledge);
+  if (overreach?.isCertain) return refusalOf(overreach, answered);
   const loaded: LoadedSpecs = new Map();
   let isComplete = true;
   const limited = (progress: Progress): void => {
@@ -68,7 +76,7 @@ export function judgeDefinition(
     }
   }
   // Only now, since an error or a counterexample tells the reader more.
-  if (read !== null) return refusalOf(read, answered);
+  if (overreach !== null) return refusalOf(overreach, answered);
   if (!isComplete)
     return unjudged("refused", "Your answer leads to too many states.", "Let no value grow.");
   const checked = question.criteria.map((criterion) => criterion.checked);
@@ -114,6 +122,10 @@ function claimsOf(criterion: Criterion, position: number): string {
   return "invariants" in criterion ? criterion.invariants : `None${position}_`;
 }
 
+/**
+ * The hidden module Judge and its configuration, for one model of a search. `Cases_` has one set for
+ * each criterion, which is empty if it has no `cases`. `failed` finds a set by its position.
+ */
 function textsOf(
   { root, modules }: Answered,
   question: Question,
@@ -145,6 +157,7 @@ function textsOf(
   };
 }
 
+/** The judgement for a counterexample. The first tuple of the violated `cases` fills in `says`. */
 function failed(
   search: Search,
   model: string,
@@ -160,7 +173,7 @@ function failed(
     `With your answer, ${violated} is violated.`;
   const steps = shownSteps(trace.slice(isStateOnly ? -1 : 0));
   const which = steps.length > 1 ? "The first state" : "This state";
-  // No bound limits a state that is made up.
+  // The bounds, such as MaxTerm, do not limit a state that is made up. So they are not shown.
   const constants = model
     .split(/ (?=\w+ =)/)
     .filter((each) => !isMadeUp || !each.startsWith("Max"));
@@ -189,8 +202,10 @@ function isTooLong(log: PrintedValue | undefined): boolean {
 
 /** A function of the servers was applied to something else. A pair has the engine's advice. */
 function noServerAdvice(message: string): string | null {
-  if (!/apply function:\s*\(s1 :>/.test(message) || /to argument <<s\d+, /.test(message))
-    return null;
+  // These match the message of `outOfDomain` in src/tla/engine/functions.ts.
+  const functionOfServers = /apply function:\s*\(s1 :>/;
+  const pairAsArgument = /to argument <<s\d+, /;
+  if (!functionOfServers.test(message) || pairAsArgument.test(message)) return null;
   return "One server is needed here. Give the server itself, and not its log, a number or a set.";
 }
 
@@ -223,9 +238,11 @@ function errorOfAnswer(
 ): TextError {
   const defines = nameOf(question);
   const trace = shownSteps(error.trace);
-  const [message = "", rest] = error.message.split(/\s*It is (?:met in|not certain that TLC) /);
+  const [message = "", rest] = error.message.split(ADDED_BY_SEARCH);
   const start = definitionsByName(spec).get(defines)?.place;
+  // Without `rest`, no evaluation has failed. The error keeps its place, unless that is hidden.
   if (rest === undefined || start === undefined) {
+    // A module of null means the configuration, which the judge wrote too.
     const isHidden = error.place?.module === "Judge" || error.place?.module === null;
     return { ...error, place: isHidden ? null : error.place, trace };
   }
@@ -233,7 +250,9 @@ function errorOfAnswer(
   const shown = found ?? start;
   const place = { ...shown, text: lineOf(modules[root] ?? "", shown.line) };
   const caution = found === null ? `\nThe line below is only where ${defines} begins.` : "";
+  // The engine refuses an error that TLC may not meet. For the reader, it is still an error.
   const isMistake = error.kind !== "refused" || error.message.includes("not certain that TLC");
+  // The first criterion of such a question tests `\in Int`, which throws for other values.
   const isNoNumber = question.isNumber && message.includes("element of Int");
   return {
     ...error,

@@ -22,6 +22,7 @@ type Judge = (
 const configurationOf = (constants: string, invariant: string): string =>
   `CONSTANTS ${constants} INIT Init NEXT Next INVARIANT ${invariant} CHECK_DEADLOCK FALSE`;
 
+/** Exercise 1a. For a number that is too low, it lists more states than that. */
 const countOfStates: Judge = (parser, { answer, files }, onProgress) => {
   if (!/^\d+$/.test(answer))
     return unjudged("mistake", "The answer is not a number.", "Write it in digits, such as 12.");
@@ -48,6 +49,7 @@ EXTENDS Copies
 CONSTANT Holders
 Differs == {s \in Server : copy[s] # None} # Holders
 ====`;
+  // The counterexample to `Differs` is a run to the last of these sets.
   const reached = checkTexts(parser, {
     root: "Judge",
     modules: { ...modules, Judge: judge },
@@ -87,6 +89,7 @@ const violatedInvariant =
     ]);
   };
 
+/** Exercise 12. It is right if the core, without that rule, takes every step of the trace. */
 const missingRule: Judge = (_parser, { answer, files }) => {
   const file = "mystery.ndjson";
   const rules = forgetRule(answer);
@@ -98,7 +101,9 @@ const missingRule: Judge = (_parser, { answer, files }) => {
     .map((line): unknown => JSON.parse(line));
   const replay = new TraceReplay(header as TraceHeader, { rules });
   for (const [index, event] of (events as TraceEvent[]).entries()) {
-    replay.take(event, { file, line: index + 2 });
+    // Lines count from 1, and the first is the header.
+    const line = index + 2;
+    replay.take(event, { file, line });
     const { divergence } = replay.result();
     if (divergence === null) continue;
     const details = divergence.differences.map(
@@ -109,7 +114,7 @@ const missingRule: Judge = (_parser, { answer, files }) => {
       "different",
       `A Raft without ${answer} does not take the steps of this trace.`,
       [
-        `It differs at line ${index + 2}, where ${event.server} takes the step ${event.action}.`,
+        `It differs at line ${line}, where ${event.server} takes the step ${event.action}.`,
         ...details,
       ],
       electionSteps((header as TraceHeader).servers, events.slice(0, index + 1) as TraceEvent[]),
@@ -125,6 +130,7 @@ function electionSteps(names: readonly string[], events: readonly TraceEvent[]):
   const stateAfter = (past: readonly TraceEvent[]): ShownStep["state"] => {
     const each = (textOf: (now: NonNullable<TraceEvent["changed"]>) => string) => {
       const points = names.map((name) => {
+        // An event has only the variables that it changed. The defaults below are the first state.
         const changes = past.filter(({ server }) => server === name).map(({ changed }) => changed);
         return `${name} :> ${textOf(Object.assign({}, ...changes))}`;
       });

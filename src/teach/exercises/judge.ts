@@ -38,7 +38,7 @@ export function judgeExercise(
     const ids = EXERCISES.map((each) => each.id).join(", ");
     return unjudged("configuration", `There is no exercise ${id}.`, `Choose one of ${ids}.`);
   }
-  // An error quotes its line from these.
+  // The `catch` below quotes the line of an error from these, so they get the answer too.
   let modules = Object.fromEntries(
     Object.entries(files).map(([file, text]) => [file.replace(".tla", ""), text]),
   );

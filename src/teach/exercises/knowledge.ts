@@ -3,6 +3,9 @@
  *
  * A read of `log[s]` is allowed only if `s` is certainly one of the answer's own servers. It is
  * called forbidden only if `s` can be another server. Any other read is reported as unclear.
+ *
+ * To "read" a formula is to visit each part that an evaluation may need, and to note what is wrong
+ * there. The top of formulas.ts explains `Formula`, `Meant` and `Who`.
  */
 import {
   type Application,
@@ -18,12 +21,15 @@ import {
   binding,
   builtinOf,
   type Context,
+  contextOfCall,
   type Formula,
   formulas,
+  isFormula,
   Meanings,
   type Meant,
   OWN,
   operandsOf,
+  SET_OPERATORS,
   UNKNOWN,
   type Who,
 } from "./formulas.ts";
@@ -55,9 +61,11 @@ export interface Overreach {
 const BOUNDS = ["MaxTerm", "MaxLen"];
 const STEP_OPERATORS = ["'", "UNCHANGED", "ENABLED"];
 const FUNCTIONS = ["$FcnConstructor", "$NonRecursiveFcnSpec"];
-const SET_OPERATORS = ["\\union", "\\intersect", "\\"];
 
-/** What the definition of this name may not read: the first certain read, or the first unclear one. */
+/**
+ * What the definition of this name may not read: the first certain read, or the first unclear one.
+ * Null if all its reads are allowed.
+ */
 export function overreachOf(spec: SpecTree, name: string, knowledge: Knowledge): Overreach | null {
   const answer = definitionsByName(spec).get(name);
   if (answer === undefined) throw new Error(`${spec.rootModule} does not define ${name}.`);
@@ -85,14 +93,15 @@ class Reads {
     this.#meanings = new Meanings(spec, [...given, ...ruledOut]);
   }
 
+  /** @param outer the place that is reported if the formula is not in the exercise's own module */
   read(meant: Meant, outer: SourceLocation): void {
-    if (!("node" in meant)) {
+    if (!isFormula(meant)) {
       // A bound variable that is used for more than an index may be compared with a parameter.
       if (meant.kind === "other" && meant.isTested === false) meant.isTested = true;
       return;
     }
     const { node, context } = meant;
-    const place = node.place.module === this.#spec.rootModule ? node.place : outer;
+    const place = this.#placeOf(meant, outer);
     if (node.kind === "operator") this.#readCall(node.operator, [], context, place);
     else if (node.kind !== "apply") {
       const replacements = node.kind === "instantiated" ? node.substitutions : [];
@@ -102,6 +111,11 @@ class Reads {
       const inner = this.#withBounds(node, context);
       this.#readCall(node.operator, formulas(parts(node), inner), inner, place);
     }
+  }
+
+  /** A read in another module is reported where the exercise's module uses that definition. */
+  #placeOf({ node }: Formula, outer: SourceLocation): SourceLocation {
+    return node.place.module === this.#spec.rootModule ? node.place : outer;
   }
 
   #readAll(all: readonly Meant[], place: SourceLocation): void {
@@ -118,6 +132,7 @@ class Reads {
     if (name === "$FcnApply") this.#readAt(left, right, place);
     else if (name === "\\in" || name === "\\notin") this.#readMember(left, right, place);
     else if (["\\subseteq", "\\intersect", "\\"].includes(name) && isOwn(left)) {
+      // `{f, l} \subseteq S` asks only whether f and l are in S. So do `\cap` and `\`.
       this.read(left, place);
       this.#readMember(OWN, right, place);
     } else if (name === "\\intersect" && isOwn(right)) {
@@ -125,6 +140,7 @@ class Reads {
       this.read(right, place);
     } else if (name === "=>" || name === "$IfThenElse") {
       this.#readInTurn([left, right], formula.context, place);
+      // The ELSE is read without the assumption that the condition is true.
       this.#readAll(operands.slice(2), place);
     } else if (name === "\\land" || name === "$ConjList")
       this.#readInTurn(operands, formula.context, place);
@@ -141,7 +157,10 @@ class Reads {
     }
   }
 
-  /** `[s \in S |-> e][x]` reads `e` only for `x`. */
+  /**
+   * Reads `applied[index]`. Only here can an `own` variable be allowed: `#judge` doubts any other
+   * use of it. `[s \in S |-> e][x]` reads `e` only for `x`.
+   */
   #readAt(applied: Formula, index: Formula, place: SourceLocation): void {
     const meant = this.#meanings.of(applied);
     const binder = FUNCTIONS.includes(builtinOf(meant)) ? binderOf(meant) : null;
@@ -158,8 +177,9 @@ class Reads {
       return;
     }
     const who = this.#meanings.who(index);
-    // The choice of the server may read something too.
-    if ("node" in this.#meanings.of(index)) this.read(index, place);
+    // The choice of the server may read something too. A bound variable is skipped, because reading
+    // it would mark it as tested.
+    if (isFormula(this.#meanings.of(index))) this.read(index, place);
     if (whole.includes(variable) || who === "own") return;
     if (who === "other") this.#accuse(`reads ${variable} of other servers`, place);
     else this.#doubt(variable, place);
@@ -167,7 +187,7 @@ class Reads {
 
   /** `x \in {s \in S : p}` reads `p` only for `x`. */
   #readMember(element: Meant, set: Formula, outer: SourceLocation): void {
-    const place = set.node.place.module === this.#spec.rootModule ? set.node.place : outer;
+    const place = this.#placeOf(set, outer);
     const meant = this.#meanings.of(set);
     const binder = builtinOf(meant) === "$SubsetOf" ? binderOf(meant) : null;
     if (binder !== null) {
@@ -177,12 +197,14 @@ class Reads {
     } else if (SET_OPERATORS.includes(builtinOf(meant))) {
       for (const part of operandsOf(meant)) this.#readMember(element, part, place);
     } else {
-      const isName = !("node" in this.#meanings.of(element));
+      // `s \in Server` rules out no server, so it must not mark `s` as tested.
+      const isName = !isFormula(this.#meanings.of(element));
       const rulesOutNone = isName && this.#meanings.declarationOf(meant) === "Server";
       if (!rulesOutNone) this.#readAll([element, set], place);
     }
   }
 
+  /** Reads the body of a definition, or else the operands. A parameter may stand for an operator. */
   #readCall(
     operator: Operator,
     operands: readonly Formula[],
@@ -192,15 +214,13 @@ class Reads {
     this.#judge(operator, place);
     const bound = operator.kind === "parameter" ? context.bindings.get(operator.id) : undefined;
     const definition = this.#meanings.definitionOf(operator);
-    if (bound !== undefined && "node" in bound && bound.node.kind === "operator")
+    if (bound !== undefined && isFormula(bound) && bound.node.kind === "operator")
       this.#readCall(bound.node.operator, operands, bound.context, place);
     else if (definition === undefined) this.#readAll([bound ?? UNKNOWN, ...operands], place);
     else if (definition.isRecursive) this.#readRecursive(definition, operands, context, place);
     else {
-      const inBody = definition.parameters.reduce(
-        (inner, id, position) => binding(inner, id, operands[position] ?? UNKNOWN),
-        context,
-      );
+      // An operand is read only where the body uses it, so that `LastTerm(v)` reads `log[v]`.
+      const inBody = contextOfCall(definition, operands, context);
       this.read({ node: definition.body, context: inBody }, place);
     }
   }
@@ -215,12 +235,13 @@ class Reads {
     const kinds = parameters.map((_, position) => this.#meanings.who(operands[position]));
     this.#readAll(operands, place);
     const inBody = parameters.reduce(
-      (inner, each, position) => binding(inner, each, whoOf(kinds[position] ?? "unknown")),
+      (inner, each, position) => binding(inner, each, untested(kinds[position] ?? "unknown")),
       context,
     );
     // A definition in a LET can also read the names around it.
     const own = [...inBody.bindings].filter(([, each]) => this.#meanings.who(each) === "own");
     const key = [id, ...kinds, ...own.map(([each]) => each).sort()].join();
+    // This call is already being read with the same own servers, so the recursion can end here.
     if (context.entered.includes(key)) return;
     this.read({ node: body, context: { ...inBody, entered: [...context.entered, key] } }, place);
   }
@@ -242,6 +263,7 @@ class Reads {
     if (BOUNDS.includes(name))
       this.#accuse(`uses ${name}`, place, "That is a bound of the model. A real server has none.");
     if (kind !== "variable" || whole.includes(name)) return;
+    // `#readAt` handles `log[s]` itself. So this is another use, such as `<<log>>[1][s]`.
     if (own.includes(name)) this.#doubt(name, place);
     else this.#accuse(`reads ${name}`, place);
   }
@@ -265,13 +287,13 @@ class Reads {
       const set = domain === null || isTuple ? UNKNOWN : { node: domain, context };
       const kind = this.#meanings.whoIsIn(set);
       for (const id of parameters)
-        inner = binding(inner, id, isFunction && kind !== "own" ? UNKNOWN : whoOf(kind));
+        inner = binding(inner, id, isFunction && kind !== "own" ? UNKNOWN : untested(kind));
     }
     return inner;
   }
 }
 
 /** For a bound variable, which no condition has tested yet. */
-function whoOf(kind: Who["kind"]): Who {
+function untested(kind: Who["kind"]): Who {
   return { kind, isTested: false };
 }

@@ -1,11 +1,17 @@
-/** The form of a question whose answer is TLA+, and the parts from which criteria.ts builds them. */
+/**
+ * The form of a question whose answer is TLA+, and the parts from which criteria.ts builds them.
+ * `textsOf` in judge-definition.ts turns these texts into a module and a configuration.
+ *
+ * Every name that they define must end in `_`. The judge hides such variables from the reader, and
+ * removes the `_` from the names of actions. So the reader sees `ClientWrites_` as `ClientWrites`.
+ */
 import type { Fault } from "./judgement.ts";
 import type { Knowledge } from "./knowledge.ts";
 
 /** One thing that must hold, in each of some small models. */
 export type Criterion = {
   readonly fault: Fault;
-  /** The `CONSTANTS` of each model. */
+  /** The `CONSTANTS` of each model, as `Name = value` with one space between two. */
   readonly models: readonly string[];
   /** The lines of a configuration that give the states. */
   readonly steps: string;
@@ -18,7 +24,12 @@ export type Criterion = {
   /** What a right answer is told. It claims no more than the models show. */
   readonly checked: string;
 } & (
-  | { readonly invariants: string; readonly says?: string }
+  | {
+      /** Their names, with one space between two. */
+      readonly invariants: string;
+      /** What a wrong answer is told. By default, that the invariant is violated. */
+      readonly says?: string;
+    }
   | { readonly property: string; readonly says: string }
   | {
       /** A set of tuples that must be empty in every state. */
@@ -33,8 +44,9 @@ export interface Question {
   readonly head: string;
   /** Whether it gives a number, and not TRUE or FALSE. */
   readonly isNumber?: boolean;
-  /** Null for an action, which is compared step by step. */
+  /** What the answer may read. Null for an action, which is compared step by step. */
   readonly knowledge: Knowledge | null;
+  /** TLA+ that all its criteria can use. */
   readonly definitions?: string;
   readonly criteria: readonly Criterion[];
 }

@@ -12,6 +12,7 @@ export interface Design {
   readonly shared: string;
   /** A conjunct that keeps the variables which Acks.tla does not have. */
   readonly keepsOthers: string;
+  /** The design's own names of its initial predicate and of two actions. */
   readonly init: string;
   readonly elect: string;
   readonly commit: string;
@@ -40,7 +41,9 @@ export const READS: Design = {
  * servers that are alike, it tries only the first ones. And it skips a request that changes nothing.
  * The view `Alike_` counts the servers that are alike.
  *
- * `Code_` has the variables of a server as the digits of a number, which is fast to compare.
+ * `Code_` has the variables of a server as the digits of a number, which is fast to compare. The
+ * base is 8, and the ASSUME rejects a model in which servers that differ could get one code.
+ * `Twins_` gives each server the earlier ones with its code. `Firsts_` are those that have none.
  *
  * @param lastCommitted the last index that a leader commits by Raft's own rule
  */
@@ -80,6 +83,12 @@ Steps_ ==
 /**
  * Chosen runs reach more servers, terms and entries than a search of all states can. `PlanInit_`
  * chooses one of `plans`, and `Planned_` takes its next step. Plans name servers by their numbers.
+ *
+ * A plan is a sequence of steps, and `\o` joins its parts. A step that is not enabled ends its plan
+ * without an error. `Most_` is the size of a majority, and `LastMost_` has the last servers that
+ * form one. `Store_` makes the servers `from_` to `to_` store the entry `i_` of the leader `l_`.
+ *
+ * @param plans TLA+ that defines the set `Plans_`
  */
 export function plannedSteps({ keepsOthers, ...names }: Design, plans: string): string {
   return String.raw`${SERVER_LIST}

@@ -18,6 +18,7 @@ export function checksumOf(file: string, text: string): number {
         .map(({ text, place }) => (["/\\", "\\/"].includes(text) ? text + place.column : text))
         .join(" ")
     : text.replaceAll(/\s/g, "");
+  // The hash is FNV-1a.
   let sum = 0x811c9dc5;
   for (let at = 0; at < meaning.length; at++)
     sum = Math.imul(sum ^ meaning.charCodeAt(at), 0x01000193);
@@ -60,10 +61,12 @@ export function originalModules(
 ): Record<string, string> {
   const modules: Record<string, string> = {};
   const names = new Set([root]);
+  // The loop also visits the names that it adds.
   for (const name of names) {
     const text = original(files, `${name}.tla`);
     modules[name] = text;
     for (const { text: word } of tokensOf(name, splitExercise(text)?.before ?? text)) {
+      // EXTENDS comes before the first definition. A later word may only look like a module.
       if (word === "==") break;
       if (Object.hasOwn(CHECKSUMS, `${word}.tla`)) names.add(word);
     }
@@ -71,9 +74,10 @@ export function originalModules(
   return modules;
 }
 
+/** The keywords that begin something other than a definition, and the line that ends a module. */
 const DECLARING = /^(CONSTANTS?|VARIABLES?|ASSUME|ASSUMPTION|AXIOM|INSTANCE|EXTENDS|LOCAL|={4,})$/;
 
-/** An answer may only define operators. Anything else could change the model around it. */
+/** An answer may only define operators. Anything else could change the model. Null if it is fine. */
 export function changeOfModel(module: string, parts: ExerciseParts): Judgement | null {
   const found = tokensOfAnswer(module, parts).find(({ text }) => DECLARING.test(text));
   if (found === undefined) return null;
