@@ -89,6 +89,11 @@ export class Committed {
     return this.#slots.length + MAX_UNSHOWN_ENTRIES;
   }
 
+  /** No log of a real run reaches past this index. */
+  get lastPlausible(): number {
+    return this.#slots.length + MAX_GAP;
+  }
+
   /** What is known about the entry at an index. It has no content if no line has shown any. */
   at(index: number): LoggedEntry {
     const slot = this.#slots[index];
@@ -325,7 +330,7 @@ export class Committed {
 
   /** Creates the slot of an index. Undefined for an index that no log can have. */
   #add(index: number, entry: LoggedEntry, { file, line, server }: Call): Slot | undefined {
-    if (index < 1 || index > this.#slots.length + MAX_GAP) return undefined;
+    if (index < 1 || index > this.lastPlausible) return undefined;
     const slot = {
       file,
       line,

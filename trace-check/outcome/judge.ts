@@ -54,7 +54,9 @@ class LogView implements KnownLog {
   }
 
   get lastCommand(): number {
-    return Math.max(this.#committed.lastCommand, this.#log.end);
+    // A wrong snapshotIndex can put a line's entries at any index, and searches walk up to here.
+    const ownEnd = Math.min(this.#log.end, this.#committed.lastPlausible);
+    return Math.max(this.#committed.lastCommand, ownEnd);
   }
 
   get shift(): number {

@@ -167,8 +167,15 @@ function shown({ term = UNKNOWN_TERM, command: commandJson, fields }: LoggedEntr
   return { term, command: text === "null" ? null : withoutQuotes(text) };
 }
 
-/** A JSON string loses its quotes, unless it has more of them inside. Any other text stays. */
+/** A JSON string whose content looks like a JSON value of another type. */
+const OTHER_VALUE = /^"(-?\d[\d.e+-]*"$|true"$|false"$|null"$|[[{])/;
+
+/**
+ * A JSON string loses its quotes, unless it has more of them inside, or would then read as another
+ * value: `"1"` is not `1`. Any other text stays.
+ */
 function withoutQuotes(json: string): string {
+  if (OTHER_VALUE.test(json)) return json;
   return json.replace(/^"([^"]*)"$/, "$1");
 }
 

@@ -15,12 +15,9 @@ export interface Dot {
   readonly text: string;
   /** Its position in the trace, from 0. */
   readonly position: number;
-  /**
-   * The term of its server after the event. It is 0 until an event changes it, whatever the
-   * server's initial state is. Null if the header's variables do not include the term.
-   */
+  /** The term of its server after the event. Null if the header's variables do not include it. */
   readonly term: number | null;
-  /** The role of its server after the event. It is "Follower" until an event changes it. */
+  /** The role of its server after the event. */
   readonly role: string;
 }
 
@@ -41,18 +38,10 @@ export function timelineOf(trace: TraceToCheck, divergence: number): Timeline {
   const positions = [...causes, divergence];
   const dots = positions.map((position, row): Dot => {
     const event = trace.events[position] as TraceEvent;
-    // An event logs only what it changes. So a value comes from the latest event that has it.
-    const latestChangesWith = (name: "currentTerm" | "role") =>
-      trace.events.findLast(
-        (it, at) =>
-          at <= position && it.server === event.server && it.changed?.[name] !== undefined,
-      )?.changed;
-    const term = variables.includes("currentTerm")
-      ? (latestChangesWith("currentTerm")?.currentTerm ?? 0)
-      : null;
+    const { currentTerm, role } = standingAfter(trace, position);
+    const term = variables.includes("currentTerm") ? currentTerm : null;
     const column = servers.indexOf(event.server);
     const text = summaryAt(trace, position);
-    const role = latestChangesWith("role")?.role ?? "Follower";
     return { row, column, event, text, position, term, role };
   });
   const arrows = dots.flatMap((to) =>
@@ -62,4 +51,23 @@ export function timelineOf(trace: TraceToCheck, divergence: number): Timeline {
     }),
   );
   return { servers, dots, arrows };
+}
+
+/** The term and role of an event's server after that event. */
+function standingAfter({ header, events, before }: TraceToCheck, position: number) {
+  const { server, changed } = events[position] as TraceEvent;
+  // An event logs only what it changes. So a value comes from the latest event that has it.
+  const latestChangesWith = (name: "currentTerm" | "role") =>
+    events.findLast(
+      (it, at) => at <= position && it.server === server && it.changed?.[name] !== undefined,
+    )?.changed;
+  const shown = before?.[position];
+  const currentTerm =
+    changed?.currentTerm ??
+    shown?.currentTerm ??
+    latestChangesWith("currentTerm")?.currentTerm ??
+    header.initial?.[server]?.currentTerm ??
+    0;
+  const role = changed?.role ?? shown?.role ?? latestChangesWith("role")?.role ?? "Follower";
+  return { currentTerm, role };
 }

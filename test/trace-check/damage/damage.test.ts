@@ -46,3 +46,15 @@ test.each([
   expect(harmsIn([HEADER, ...calls])).toEqual(harms);
   expect(verdictOf(await reportOn(calls))).toBe(verdict);
 });
+
+// A search through every index below it would take minutes.
+test("a snapshotIndex in the billions is rejected", async () => {
+  const state = { log: LOG, commitIndex: 3, lastApplied: 3 };
+  const applied = LOG.map(({ command }) => command);
+  const calls = [
+    ...committed,
+    { server: "n1", state, applied },
+    { server: "n1", state: { ...state, snapshotIndex: 2 ** 31 - 1 }, applied: [] },
+  ];
+  expect(await reportOn(calls)).toMatchObject({ passed: false });
+});

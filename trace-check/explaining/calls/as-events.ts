@@ -139,7 +139,8 @@ export function asEvents(judge: CallJudge): LoadedTrace {
   // For a listed variable, `causesOf` looks for an event that has it in `changed`. For any other
   // variable, it goes by the actions that may write it. `changesOf` never writes votesGranted, and
   // writes matchIndex only if the lines show it. Listing them would hide the votes and the
-  // acknowledgements that led to a failure.
+  // acknowledgements that led to a failure. nextIndex is listed and never written: no rule for
+  // calls reads it, so a change of it is no cause.
   const variables = VARIABLES.filter(
     (it) => it !== "votesGranted" && (it !== "matchIndex" || hasMatches),
   );
@@ -156,7 +157,9 @@ export function asEvents(judge: CallJudge): LoadedTrace {
         events,
       )
     : undefined;
-  const trace = { name: judge.name, header, events, summaries: calls.map(callText), causes };
+  const before = calls.map(({ shown }) => shown);
+  const summaries = calls.map(callText);
+  const trace = { name: judge.name, header, events, summaries, causes, before };
   return { trace, locationOf: (event) => (calls[event] as JudgedCall).call };
 }
 
