@@ -85,8 +85,13 @@ export class CorpusFolder {
   /** Writes atomically, because another search may read the folder at any time. */
   #write(name: string, text: string): void {
     const temporary = join(this.#folder, `.${name}.${process.pid}.tmp`);
-    writeFileSync(temporary, text);
-    renameSync(temporary, join(this.#folder, name));
+    try {
+      writeFileSync(temporary, text);
+      renameSync(temporary, join(this.#folder, name));
+    } catch (error) {
+      rmSync(temporary, { force: true });
+      throw error;
+    }
   }
 
   #readFile(name: string): Schedule | null {

@@ -1,5 +1,5 @@
 /** The files of a failure, for our own core and for another Raft. */
-import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { makeFolder } from "../../support/folders.ts";
@@ -124,6 +124,9 @@ function writeWithFreeName(folder: string, name: string, filesOf: FilesOf): stri
   for (let number = 1; ; number++) {
     const stem = join(folder, number === 1 ? name : `${name}-${number}`);
     const files = Object.entries(filesOf(stem));
+    // Existing files come first, so that no new one is left beside a file of another failure.
+    const exists = (extension: string) => Number(existsSync(`${stem}${extension}`));
+    files.sort(([one], [other]) => exists(other) - exists(one));
     if (files.every(([extension, text]) => writeUnlessDifferent(`${stem}${extension}`, text)))
       return stem;
   }
