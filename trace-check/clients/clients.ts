@@ -68,10 +68,12 @@ export class Clients {
   readonly #gaps = new Set<keyof typeof GAPS>(["reads", "commands"]);
   #isInOrder = true;
   #calls = 0;
-  #line = 0;
+  #lastLine = 0;
+  /** Whether any line has sent a message. If tracking begins later, it has missed some. */
   #hasSent = false;
   /** The commands that were appended before the first request for one. No request can have them. */
   #beforeClients: ReadonlySet<string | undefined> | undefined;
+  /** How many requests were answered. All count as undecided if the order proves to be wrong. */
   #answers = 0;
 
   constructor(cluster: Cluster, undecided: Undecided, options: ClientOptions) {
@@ -125,6 +127,7 @@ export class Clients {
     if (asked?.some(({ command }) => command === null) === true) this.#trackMessages();
   }
 
+  /** The send that a call must wait for. Null if it can be judged now. */
   waitOf(call: Call): Wait | null {
     return this.#isInOrder ? null : this.#trackMessages().waitOf(call);
   }
@@ -136,8 +139,8 @@ export class Clients {
    */
   beginCall(server: Server, call: Call): void {
     this.#calls++;
-    if (this.#isInOrder && call.line <= this.#line) this.leaveOrder();
-    this.#line = call.line;
+    if (this.#isInOrder && call.line <= this.#lastLine) this.leaveOrder();
+    this.#lastLine = call.line;
     if (this.#isInOrder) this.#earlyReceipts.take(call);
     if (call.asked !== undefined) this.admit(call);
     const deliveries = this.#deliveries;

@@ -127,14 +127,14 @@ export class Deliveries {
     const names = namedOrAll(message.from, this.#servers);
     const all = names.map((from) => this.#channels.of(from, server.name, message).receive(message));
     // Without a named sender every server counts, unless the id shows which one it was.
-    const isNamed = all.length === 1 || all.filter((each) => each?.isExact).length === 1;
+    const isSenderKnown = all.length === 1 || all.filter((each) => each?.isExact).length === 1;
     for (let position = 0; position < all.length; position++) {
       const found = all[position];
-      if (isNamed && all.length > 1 && !found?.isExact) continue;
+      if (isSenderKnown && all.length > 1 && !found?.isExact) continue;
       const sender = this.#cluster.server(names[position] as string);
       const sources = found ?? this.#unknownSources(sender, server, message);
       const { last } = sources;
-      const certain = isNamed ? sources.first : undefined;
+      const certain = isSenderKnown ? sources.first : undefined;
       const known = this.#knownBy(server.id);
       // The spec gets the latest clock that the message may carry. If that is not certain, it is a guess.
       if (last !== undefined && hear(last.clock) && certain?.clock !== last.clock) {

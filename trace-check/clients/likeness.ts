@@ -33,7 +33,10 @@ export class Likeness {
     this.#undecided = undecided;
   }
 
-  /** Returns false if no line has shown the entry's content yet. */
+  /**
+   * Compares an acknowledged command with its entry. Returns false if no line has shown the entry's
+   * content yet. The comparison is then repeated at the end, or when too many are waiting.
+   */
   take(acknowledgement: Acknowledgement): boolean {
     if (this.#compare(acknowledgement)) return true;
     const unshown = this.#unshown;

@@ -111,7 +111,9 @@ export function lastOfSameState(server: Server, index: number): number {
   return last;
 }
 
-/** Whether these servers are a quorum by a configuration in a leader's status. */
+/**
+ * Whether these servers are a quorum of the latest or of the previous configuration in a status.
+ */
 export function hasQuorum(
   spec: ClientSpec,
   server: Server,

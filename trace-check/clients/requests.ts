@@ -22,6 +22,7 @@ export interface Carrier {
   readonly number: number;
   readonly index: number;
   readonly term: number;
+  /** When it was appended. Null if no moment was recorded, as in the order of time. */
   readonly appended: CausalMoment | null;
   /** Whether it counts as the request's only because no other known request had its command. */
   readonly isInferred: boolean;
@@ -30,8 +31,9 @@ export interface Carrier {
 /** The attempts of one request at one server. */
 export interface Attempts {
   readonly server: number;
-  /** The line of the first one, and of the first since none was open. */
+  /** The line of the first attempt. */
   readonly line: number;
+  /** The line of the last attempt that came while none was open. */
   openSince: number;
   /** How many are not refused. */
   open: number;
@@ -80,7 +82,10 @@ export class Requests {
   readonly #flat = new Map<string, string>();
   readonly #release: (read: Read) => void;
   #count = 0;
-  /** A new iterator must pass over all that was deleted. An idle one keeps all that in memory. */
+  /**
+   * An iterator over `#answered`, at its oldest request. It is kept, because a new one must pass
+   * over all deleted items. An iterator that does not advance keeps those items in memory.
+   */
   #oldest: Iterator<Request> | undefined;
 
   /** @param release is called for each read of a request that is dropped from memory */
@@ -109,7 +114,10 @@ export class Requests {
     return this.#flat.size === 0 ? undefined : this.#flat.get(flatNameOf(entry));
   }
 
-  /** The requests with a command that no earlier call of this method has returned. */
+  /**
+   * The requests with this command, but each only once: the next call returns only newer ones. So
+   * many entries with one command do not each visit all its requests.
+   */
   takeFresh(command: string): ReadonlySet<Request> {
     const all = this.#byCommand.get(command);
     if (all === undefined) return NONE;

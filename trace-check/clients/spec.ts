@@ -47,7 +47,7 @@ export function specFor(size: number): CompiledSpec {
 
 export class ClientSpec {
   readonly #cluster: Cluster;
-  /** Each step sets it first. So a trace without clients never builds it. */
+  /** `#now` sets it at the first step. So a trace without clients never builds it. */
   #spec!: CompiledSpec;
   #clock = tuple([]) as FunctionValue;
   #answeredUpTo: Value = 0;

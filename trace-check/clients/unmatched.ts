@@ -14,7 +14,7 @@ const ABOUT_MEMBERS = /voter|learner|member|peer|conf|server|node/i;
 export class UnmatchedEntries {
   readonly #undecided: Undecided;
   /** The number of the last such entry. */
-  #last = 0;
+  #lastNumber = 0;
   /** The ids of the last refused requests that are not counted. */
   readonly #refused = new Set<string>();
   /** The commands of the last such entries. A line may log a request after its entry. */
@@ -30,7 +30,7 @@ export class UnmatchedEntries {
    * @param number the number of its command in the spec
    */
   add(number: number, command?: string): void {
-    this.#last = number;
+    this.#lastNumber = number;
     if (command !== undefined) this.#commands.add(command);
     if (this.#refused.size === 0) return;
     for (const id of this.#refused) this.#undecided.add(id, "rewordedCommand");
@@ -50,7 +50,9 @@ export class UnmatchedEntries {
   refuse({ id, command, lastEntry }: Request, isInTimeOrder: boolean): void {
     const refused = this.#refused;
     if (this.#commands.hasForgotten) this.#undecided.note("forgottenRequests");
-    if (this.#last > (isInTimeOrder ? lastEntry : 0)) this.#undecided.add(id, "rewordedCommand");
+    // In the order of time, only an entry after the request counts. In separate files, any does.
+    if (this.#lastNumber > (isInTimeOrder ? lastEntry : 0))
+      this.#undecided.add(id, "rewordedCommand");
     else if (this.#commands.has(command as string)) this.#undecided.add(id, "equalCommands");
     else if (refused.add(id).size > REMEMBERED_REQUESTS)
       refused.delete(refused.values().next().value as string);

@@ -41,16 +41,19 @@ export class Writes {
   readonly suspects: Suspects<CausalMoment>;
   /** Whether a refused command equals that of an entry which may be another request's. */
   hasEqualRefusals = false;
-  /** The request of the last step about an entry, and that entry's index. */
+  /**
+   * The request and the index of the last step Carry, for the report if that step fails.
+   * `Clients.subject` prefers it to its own subject, so `Clients` resets it before each answer.
+   */
   carried: { readonly request: Request; readonly index: number } | null = null;
   /** The numbers of the entries that may be skipped, and that have a client's command. */
   readonly askedAndEmpty = new Set<number>();
   readonly #spec: ClientSpec;
   readonly #requests: Requests;
   readonly #undecided: Undecided;
-  /** By the number of an entry's command. Like the next two, it is empty in the order of time. */
+  /** When each entry was appended, by the number of its command. Empty in the order of time. */
   readonly #appended: CausalMoment[] = [];
-  /** By command, when it was appended for no known request. */
+  /** By command, when it was appended and given to no request. Empty in the order of time. */
   readonly #unassigned = new Map<string, CausalMoment | typeof SEVERAL>();
   readonly #unmatched: UnmatchedEntries;
   /** Changes of the members are often logged without a request, so they are kept apart. */
@@ -151,7 +154,7 @@ export class Writes {
         if (each !== undefined) this.#leaveUnassigned(line, each, { mayBeOthers: true });
       return;
     }
-    if (isFlat) this.#assign(line, index, flat, { isOnlyReading: !isAsked });
+    if (isFlat) this.#assign(line, index, flat, { fitsNoOtherCommand: !isAsked });
     // Whether requests explain the whole entry. If not, it may be a refused command, reworded.
     const isMatched =
       isFlat || (isAsked ? !hasMoreThanCommand(entry.fields) : this.#hasAskedParts(command));
@@ -159,10 +162,10 @@ export class Writes {
     if (!isMatched && (entry.configuration === undefined || mayHideCommand(entry)))
       this.#unmatched.add(number, command);
     if (command === undefined) return;
-    this.#assign(line, index, command, { isOnlyReading: !isFlat });
+    this.#assign(line, index, command, { fitsNoOtherCommand: !isFlat });
     // If a client requested the whole list, it may be one command and not a batch.
     for (const part of partsOf(command))
-      this.#assign(line, index, part, { isOnlyReading: !isAsked });
+      this.#assign(line, index, part, { fitsNoOtherCommand: !isAsked });
   }
 
   /**
@@ -185,9 +188,10 @@ export class Writes {
         : hasCommand(server, index, command);
     // For another command than the entry's, the spec gets another number, and refuses.
     answerAt(this.#spec, server, index, numberAt(server, index) + (isOwn ? 0 : 1));
+    // The spec has refused such an index, unless `--allow` waives the rule.
     if (index < 1 || index > server.lastIndex) return shown !== undefined;
     this.#carry(line, request, index, { isInferred: false });
-    if (!this.#isNewEntry(request, numberAt(server, index), moment === null))
+    if (!this.#isAppendedAfterAsk(request, numberAt(server, index), moment === null))
       this.#undecided.add(request.id, moment === null ? "entryBeforeRequest" : "appendOrder");
     return this.#likeness.take({ request, index, entry: server.entryAt(index) });
   }
@@ -202,7 +206,7 @@ export class Writes {
    */
   refuse(line: ClientLine, request: Request): boolean {
     const { server, call, moment } = line;
-    if (request.relayed?.mayRepeat(call.server)) return false;
+    if (request.relayed?.takeAndMayRepeat(call.server)) return false;
     const open = request.attempts.filter(isOpen);
     const refused = open.find((each) => each.server === server.id) ?? open[0];
     if (refused !== undefined) refused.open--;
@@ -210,7 +214,8 @@ export class Writes {
     const { id, command } = request;
     if (command === null) return isLast;
     request.wasRefused = true;
-    // A server that refuses a later attempt need not know that these entries are lost.
+    // Drop each entry that this server knows to be lost. The server that refuses the last attempt
+    // need not know that, so the step is tried at each refusal.
     request.carriers = request.carriers.filter(
       (each) => !this.#spec.tryStep(refusal(server, each)),
     );
@@ -241,7 +246,7 @@ export class Writes {
     if (mayChangeMembers(command, server.cluster))
       this.#unmatchedChanges.refuse(request, moment === null);
     const moments = [moment, ...request.carriers.map(({ appended }) => appended)];
-    if (request.carriers.length > 0 && this.#suspect(line, request, moments)) return;
+    if (request.carriers.length > 0 && this.#deferAsSuspect(line, request, moments)) return;
     for (const each of request.carriers) this.#spec.requireStep(refusal(server, each));
     this.#spec.requireStep(refusal(server, request));
     request.carriers = [];
@@ -251,20 +256,20 @@ export class Writes {
   /**
    * Gives an entry to a request, but only if no other request can be meant.
    *
-   * @param isOnlyReading false if the entry also fits a request with another command
+   * @param fitsNoOtherCommand false if the entry also fits a request with another command
    */
   #assign(
     line: ClientLine,
     index: number,
     command: string,
-    { isOnlyReading }: { isOnlyReading: boolean },
+    { fitsNoOtherCommand }: { fitsNoOtherCommand: boolean },
   ): void {
     const { call, moment } = line;
     const all = this.#requests.withCommand(command);
     // If several requests have this command, only those of this call are candidates.
     const [request, rival] = all.size <= 1 ? all : this.#askedIn(call, command);
     if (
-      isOnlyReading &&
+      fitsNoOtherCommand &&
       request !== undefined &&
       rival === undefined &&
       wasAsked(request, moment)
@@ -279,7 +284,7 @@ export class Writes {
       this.#undecided.note("appendOrder");
     if (moment !== null)
       this.#unassigned.set(command, this.#unassigned.has(command) ? SEVERAL : moment);
-    this.#leaveUnassigned(line, command, { mayBeOthers: all.size > 1 || !isOnlyReading });
+    this.#leaveUnassigned(line, command, { mayBeOthers: all.size > 1 || !fitsNoOtherCommand });
   }
 
   /**
@@ -319,7 +324,11 @@ export class Writes {
       .flatMap(({ id }) => this.#requests.get(id) ?? []);
   }
 
-  /** Records that an entry holds the command of a request. @throws LineFails */
+  /**
+   * Takes the step Carry: an entry holds the command of a request.
+   *
+   * @throws LineFails if all attempts of the request were refused (RefusedStaysOut)
+   */
   #carry(
     line: ClientLine,
     request: Request,
@@ -328,18 +337,23 @@ export class Writes {
   ): void {
     const { server, moment } = line;
     const term = server.termAt(index) as number;
+    // Both the append and each acknowledgement come here. One entry must count only once.
     if (request.carriers.some((each) => each.index === index && each.term === term)) return;
     const { number, refusal: refused } = request;
+    // In separate files, the entry may come from a retry whose line is not read yet.
     if (refused !== null && moment !== null) {
       const at = { server: server.cluster.idOf(refused.server), line: refused.line };
-      if (this.#suspect(line, request, [moment, at])) return;
+      if (this.#deferAsSuspect(line, request, [moment, at])) return;
     }
+    // This must come before the step, which may throw.
     this.carried = { request, index };
     const members = { refused: setOf(refused === null ? [] : [number]) };
     const step = { action: "Carry", server: server.id, operands: [number, index], members };
     const value = (this.#spec.requireStep(step).carriers as SetValue).list()[0] as Value;
     const appended = this.#appended[numberAt(server, index)] ?? null;
     request.carriers.push({ value, number, index, term, appended, isInferred });
+    // The next entry gets a number of its own, so that a refusal can be about this entry alone. A
+    // refused request gets here only by `--allow`. It keeps its refused number until a retry.
     if (refused === null) request.number = this.#requests.nextNumber();
   }
 
@@ -348,7 +362,7 @@ export class Writes {
    * That attempt clears it, unless it certainly came after all of these moments. Returns false if
    * the line must be judged now.
    */
-  #suspect(
+  #deferAsSuspect(
     { call, moment }: ClientLine,
     { id, command }: Request,
     moments: readonly (ServerLine | null)[],
@@ -363,7 +377,7 @@ export class Writes {
    *
    * @param number the number of its command in the spec
    */
-  #isNewEntry(request: Request, number: number, isInTimeOrder: boolean): boolean {
+  #isAppendedAfterAsk(request: Request, number: number, isInTimeOrder: boolean): boolean {
     const appended = this.#appended[number];
     const follows = (each: Request) =>
       isInTimeOrder ? number > each.lastEntry : appended !== undefined && wasAsked(each, appended);

@@ -60,7 +60,9 @@ export class Channel<Stamp> {
   readonly #recent: Sendings<Stamp>[] = [];
   #byId = new Map<string, Sendings<Stamp>>();
   #olderById = new Map<string, Sendings<Stamp>>();
+  /** The stamp of the last message in `#olderById`. It becomes `forgottenById` with that map. */
   #lastOlder: Stamp | undefined;
+  /** How far the messages reach that `#recent` has dropped. One beyond that is none of them. */
   #forgottenReach: MessageReach;
   readonly #keptById: number;
   /** Whether each message has had an id, and no two different ones the same. */
@@ -141,7 +143,10 @@ export class Channel<Stamp> {
     this.#byId = new Map();
   }
 
-  /** Finds the sources of a received message. Undefined if no remembered line has sent it. */
+  /**
+   * Counts a receipt, and finds the sources of its message. Undefined if no remembered line has
+   * sent it.
+   */
   receive(message: AnyMessage): Sources<Stamp> | undefined {
     const parts = partsOfAny(message);
     const found = this.#lookedUp === message ? this.#found : this.#find(message, parts);
@@ -178,6 +183,7 @@ export class Channel<Stamp> {
     for (let position = this.#recent.length - 1; position >= 0; position--) {
       const sendings = this.#recent[position] as Sendings<Stamp>;
       if (looksLike(sendings, message, parts)) return sendings;
+      // The reach covers all earlier messages too, so none of them can match.
       if (isBeyond(message, sendings)) break;
     }
     return undefined;

@@ -1,6 +1,12 @@
 /**
  * Which entries change no state machine. Programs log a leader's empty entry with all their usual
  * fields, and many commands have an empty field too. So the other fields decide.
+ *
+ * The tests of fields look alike, and serve three questions:
+ * - `hasKnownContent` and `hasAnyContent` decide whether an entry counts as empty. The first is for
+ *   an entry with an empty `command`, and the second for an entry without that field.
+ * - `mayHaveContent` decides whether that was a guess, which a pass must mention.
+ * - `hasMoreThanCommand` decides whether an entry may do more than the command of a request.
  */
 
 /** Commands that programs put into a leader's first entry. */
@@ -12,7 +18,7 @@ const ZERO = /^(0|false)$/;
 
 /** Fields that say which kind of entry it is, and their values that name no operation. */
 const KIND = /^((entry|log|record|value)?(type|kind)|op|operation)$/;
-const PLAIN_KIND =
+const NEUTRAL_KIND =
   /^"(entry|log)?_?(normal|blank|empty|barrier|command|data|application|metadata|none|nop|dummy|conf(ig|iguration)?_?(change)?(v2)?)_?(entry)?"$/i;
 
 const EMPTY_KIND = /^"(entry|log)?_?(blank|empty|barrier|dummy)_?(entry)?"$/i;
@@ -54,7 +60,7 @@ export function isPartOfCommand(name: string, json: string): boolean {
     return false;
   if (CONTENT.test(name)) return !isEmptyCommand(json);
   if (isEmptyCommand(json) || ZERO.test(json)) return false;
-  return !KIND.test(name) || !(PLAIN_KIND.test(json) || /^\d+$/.test(json));
+  return !KIND.test(name) || !(NEUTRAL_KIND.test(json) || /^\d+$/.test(json));
 }
 
 /** Whether an entry may do more than its command says. */
@@ -69,7 +75,7 @@ export function mayHaveContent(fields: EntryFields): boolean {
   const isCalledEmpty = isCalledNoOp(fields);
   return [...fields].some(([name, json]) => {
     if (BOOKKEEPING.test(name) || json === "null") return false;
-    if (KIND.test(name) && (NO_OP.test(json) || PLAIN_KIND.test(json))) return false;
+    if (KIND.test(name) && (NO_OP.test(json) || NEUTRAL_KIND.test(json))) return false;
     if (isCalledEmpty) return !ZERO.test(json) && isPartOfCommand(name, json);
     // An empty value or a 0 may be an operand too. It is harmless only where it names a request.
     return !(isEmptyCommand(json) || ZERO.test(json)) || !REQUEST.test(name);
@@ -88,7 +94,7 @@ export function hasAnyContent(fields: EntryFields): boolean {
     if (isEmptyCommand(json) || BOOKKEEPING.test(name)) continue;
     if (ZERO.test(json) && (isZeroed || REQUEST.test(name))) continue;
     const isNumberedKind = !CONTENT.test(name) && /^\d+$/.test(json);
-    if (!KIND.test(name) || !(isNumberedKind || PLAIN_KIND.test(json))) return true;
+    if (!KIND.test(name) || !(isNumberedKind || NEUTRAL_KIND.test(json))) return true;
   }
   return false;
 }

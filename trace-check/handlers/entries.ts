@@ -19,7 +19,10 @@ export function hasNoContent({ command, fields, configuration }: LoggedEntry): b
   return fields === undefined || fields.size === (fields.has("index") ? 1 : 0);
 }
 
-/** Whether a program may skip this entry, and not give it to its state machine. */
+/**
+ * Whether a program may skip this entry, and not give it to its state machine. That is true of a
+ * change of the members, of an empty entry, and also of one whose content no line has shown.
+ */
 export function maySkip(entry: LoggedEntry): boolean {
   return entry.configuration !== undefined || hasNoContent(entry) || isEmptyEntry(entry);
 }
@@ -70,6 +73,11 @@ export function wordsOf(command: string): readonly string[] {
   return command.split(/[\s"',=:()[\]{}+\\]+/);
 }
 
+/** Whether two entries have the same term. A term that is not logged agrees with any. */
+export function termsAgree(one: LoggedEntry, other: LoggedEntry): boolean {
+  return (one.term ?? other.term) === (other.term ?? one.term);
+}
+
 /** Whether two entries have the same values in the fields that both show, apart from the term. */
 export function agrees(one: LoggedEntry, other: LoggedEntry): boolean {
   if (other.command !== undefined && (one.command ?? other.command) !== other.command) return false;
@@ -102,8 +110,7 @@ export function carries(entry: LoggedEntry, { json, entry: whole }: AppliedValue
   );
   if (entry.command === undefined && fields.some(([, value]) => value === json)) return true;
   // Otherwise the value must be the entry as an object: they agree, and have some content in common.
-  if (whole === undefined || (whole.term ?? entry.term) !== (entry.term ?? whole.term))
-    return false;
+  if (whole === undefined || !termsAgree(whole, entry)) return false;
   const addsMembers = whole.configuration !== undefined && entry.configuration === undefined;
   if (addsMembers || !agrees(entry, whole)) return false;
   if (entry.command !== undefined) return whole.command !== undefined;

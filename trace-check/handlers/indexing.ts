@@ -22,16 +22,21 @@ const PROGRESS_FIELDS = ["commitIndex", "lastApplied", "leaderCommit", "commit",
 export class Indexing {
   /** Whether a log has shown a placeholder, or entries before it. */
   hasSkippedEntries = false;
+  /** Whether a line has had a -1, or a log from 0. Each -1 must go, also if nothing is shifted. */
   #needsConverting = false;
+  /** Whether any index was -1, and whether one of PROGRESS_FIELDS was. */
   #hasMinusOne = false;
   #hasMinusOneProgress = false;
+  /** Whether an empty log was said to end at index 0. A -1 elsewhere then shifts no position. */
   #hasPositionsFromOne = false;
   #hasLogFromZero = false;
   /** Whether the first log begins with a placeholder; null before the first log. */
   #hasPlaceholder: boolean | null = null;
+  /** Whether the program gives its placeholder the index 1, so that each index is one too high. */
   #isPlaceholderAtOne = false;
-  /** Once entries are committed, the numbering no longer changes. */
+  /** After a commitIndex above 1, the numbering no longer changes. 1 may be the placeholder. */
   #isFixed = false;
+  /** A call is converted once, by the numbering that is known then. */
   readonly #converted = new WeakMap<Call, Call>();
 
   /** Records that the field of this name was -1. */

@@ -19,7 +19,7 @@ const MAY_NAME_ENTRY_FIELD = new RegExp(
  *
  * @param position its index, as the program counts
  */
-export function isPlainEntry(entry: LoggedEntry, position: number): boolean {
+export function isUnambiguousEntry(entry: LoggedEntry, position: number): boolean {
   const { command, fields, names } = entry;
   if (names !== undefined) return false;
   if (fields !== undefined && (fields.size > 1 || namedIndexOf(entry) !== position)) return false;
@@ -27,7 +27,10 @@ export function isPlainEntry(entry: LoggedEntry, position: number): boolean {
 }
 
 /** Whether an applied value that matches an entry is its command, or the whole entry. */
-export function isPlainValue({ json, entry: whole }: AppliedValue, entry: LoggedEntry): boolean {
+export function isUnambiguousValue(
+  { json, entry: whole }: AppliedValue,
+  entry: LoggedEntry,
+): boolean {
   if (json === (entry.command ?? "null")) return true;
   return whole?.term !== undefined && whole.names === undefined;
 }

@@ -111,6 +111,7 @@ export class MessageReader {
 
   /** Adds a name to the notices. */
   ignore(what: string): void {
+    // One "…" stands for all names past the limit.
     this.#ignored.add(this.#ignored.size < MAX_IGNORED || this.#ignored.has(what) ? what : "…");
   }
 

@@ -10,8 +10,11 @@ export class RelayedRefusals {
     this.#open.set(server, Math.max(0, this.#open.get(server) ?? 0) + 1);
   }
 
-  /** Takes a refusal, and returns whether it may be a copy of the server's last one. */
-  mayRepeat(server: string): boolean {
+  /**
+   * Counts a refusal, and returns whether it may be a copy of the server's last one. The first
+   * refusal without an attempt at that server is no copy: it answers a forwarded attempt.
+   */
+  takeAndMayRepeat(server: string): boolean {
     const open = this.#open.get(server) ?? 0;
     this.#open.set(server, open - 1);
     return open < 0;

@@ -92,7 +92,10 @@ export class Undecided {
     this.count += count;
   }
 
-  /** Says that this reason holds for all of `count` requests. */
+  /**
+   * Says that this reason holds for all of `count` requests. They may include those that are
+   * counted already, so the counts are not added.
+   */
   addAll(count: number, reason: UndecidedReason): void {
     if (count === 0) return;
     this.#reasons.add(reason);

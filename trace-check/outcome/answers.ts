@@ -77,7 +77,7 @@ export class Answers {
   #hasTime = true;
   /** Whether all lines so far also came in that order. */
   #isInTimeOrder = true;
-  #line = 0;
+  #lastLine = 0;
   readonly #committed: Committed;
   readonly #order: AnsweredBefore;
   readonly #reads: Reads;
@@ -149,8 +149,8 @@ export class Answers {
   takeRequests(call: Call, hasTime: boolean): void {
     if (call.isInitial) return;
     this.#hasTime = hasTime;
-    this.#isInTimeOrder &&= hasTime && call.line > this.#line;
-    this.#line = call.line;
+    this.#isInTimeOrder &&= hasTime && call.line > this.#lastLine;
+    this.#lastLine = call.line;
     this.#order.receive(call, this.#isInTimeOrder);
     if (call.asked === undefined) return;
     this.hasRequests ||= call.asked.length > 0;
@@ -275,7 +275,7 @@ export class Answers {
     if (request !== undefined) {
       if (command === null) this.#serve(request, answer, call, machine);
       else this.#acknowledgeOrAwait(request, command, answer, call);
-      this.#requireOneAnswer(request, id, call);
+      this.#requireNotBothAnswers(request, id, call);
       request.isAnswered = true;
       this.#requests.close(id, request);
     }
@@ -288,10 +288,11 @@ export class Answers {
    * @throws Violation if that was the last, and the command has run
    */
   #refuse(request: AskedRequest, id: string, call: Call): void {
-    if (request.relayed?.mayRepeat(call.server)) {
+    if (request.relayed?.takeAndMayRepeat(call.server)) {
       this.#undecided.add(id, "retryOrder");
       return;
     }
+    // No attempt is left to refuse. `#answer` has noted that there are more answers than attempts.
     if (request.attempts === 0) return;
     if (--request.attempts === 0 || request.isAnswered) this.#requests.close(id, request);
     const { command } = request;
@@ -299,7 +300,7 @@ export class Answers {
       this.#copies.refuse(command.json);
       this.#refusals.refuse(command, id, call);
     }
-    this.#requireOneAnswer(request, id, call);
+    this.#requireNotBothAnswers(request, id, call);
   }
 
   /**
@@ -341,6 +342,7 @@ export class Answers {
     } catch (violation) {
       if (!mayBeBatch || !(violation instanceof Violation)) throw violation;
       if (violation.property !== "AcknowledgedIsCommitted") throw violation;
+      // Take the index back. Otherwise `repeat` would treat it as checked already.
       request.indexes.length = known;
       const all = this.#awaitingBatch.get(index) ?? [];
       all.push({ violation, repeat: () => this.#acknowledge(request, command, answer, call) });
@@ -402,7 +404,11 @@ export class Answers {
   }
 
   /** A command must not be acknowledged if all its attempts were refused. */
-  #requireOneAnswer({ command, attempts, indexes }: AskedRequest, id: string, call: Call): void {
+  #requireNotBothAnswers(
+    { command, attempts, indexes }: AskedRequest,
+    id: string,
+    call: Call,
+  ): void {
     if (command === null || attempts > 0 || indexes[0] === undefined) return;
     this.#refusals.reportBothAnswers(command, id, indexes[0], call);
   }

@@ -1,7 +1,7 @@
 /** Where a list of applied commands matches the log only by a guess. A pass names each of these. */
 import type { AppliedValue, LoggedEntry } from "../handlers/call.ts";
 import { carries, hasNoContent, isEmptyCommand, looksEmpty, maySkip } from "../handlers/entries.ts";
-import { isPlainValue } from "../handlers/plain-spelling.ts";
+import { isUnambiguousValue } from "../handlers/plain-spelling.ts";
 import { type KnownLog, LOOKAHEAD } from "./applied-list.ts";
 import type { Committed } from "./committed.ts";
 
@@ -47,7 +47,12 @@ export class AppliedGaps {
 
   /** How many entries a state machine may have skipped. */
   get count(): number {
-    const indexes = new Set([...this.#doubtful, ...this.#shownLate, ...this.#lost, ...this.#short]);
+    const indexes = new Set([
+      ...this.#doubtful,
+      ...this.#shownLate,
+      ...this.#unlistedGaps,
+      ...this.#snapshotGaps,
+    ]);
     return this.#resumedAt + [...indexes].filter((index) => index > this.#resumedAt).length;
   }
 
@@ -56,8 +61,8 @@ export class AppliedGaps {
       this.#doubtful.length > 0 && APPLIED_GAPS.leftOut,
       this.#resumedAt > 0 && APPLIED_GAPS.resumed,
       this.#shownLate.length > 0 && APPLIED_GAPS.shownLate,
-      this.#lost.length > 0 && APPLIED_GAPS.unlisted,
-      this.#short.length > 0 && APPLIED_GAPS.short,
+      this.#unlistedGaps.length > 0 && APPLIED_GAPS.unlisted,
+      this.#snapshotGaps.length > 0 && APPLIED_GAPS.short,
       this.#hasPartial && APPLIED_GAPS.partial,
       this.#hasExtras && APPLIED_GAPS.extras,
     ].filter((what) => what !== false);
@@ -123,14 +128,16 @@ export class AppliedGaps {
   noteFields(value: AppliedValue, entry: LoggedEntry): void {
     this.#hasExtras ||= hasExtras(value, entry);
     this.#hasPartial ||= isPartial(value, entry) || lacksMembers(value, entry);
-    this.hasOtherSpelling ||= !isPlainValue(value, entry) && carries(entry, value);
+    this.hasOtherSpelling ||= !isUnambiguousValue(value, entry) && carries(entry, value);
   }
 
-  get #lost(): readonly number[] {
+  /** Without any list, the report already says that applied commands are not compared. */
+  get #unlistedGaps(): readonly number[] {
     return this.hasListed ? [...this.#unlisted] : [];
   }
 
-  get #short(): readonly number[] {
+  /** If no line shows applying, each snapshot would seem to be ahead of its state machine. */
+  get #snapshotGaps(): readonly number[] {
     return this.hasListed || this.hasCounted ? [...this.#notInSnapshot] : [];
   }
 

@@ -45,7 +45,7 @@ export interface NoMatch extends Disagreement {
 /** In place of an applied value: the list has no more. */
 const LIST_ENDED = null;
 
-/** The search for a command skips at most this many empty or unknown entries. */
+/** Bounds a search near an index: for the next command, or for an earlier copy of one. */
 export const LOOKAHEAD = 1000;
 
 /** The first index in (after, last] whose command a state machine must get; null for none. */
@@ -178,6 +178,7 @@ export function isMatch(result: Match | NoMatch): result is Match {
   return "ends" in result;
 }
 
+/** Also true if both points are unknown. */
 export function isSamePoint({ point: one }: Position, { point: other }: Position): boolean {
   return one?.sequence === other?.sequence && one?.count === other?.count;
 }
@@ -215,7 +216,7 @@ export function noMatchViolation(call: Call, results: readonly NoMatch[]): Viola
   const { index, expected, actual } = results.reduce((best, each) =>
     each.count > best.count ? each : best,
   );
-  const offset = index === null ? "Like the other servers" : `As entry ${index}`;
-  const facts = `${offset}, ${call.server} had to apply ${valueText(expected)}. It applied ${valueText(actual)}.`;
+  const where = index === null ? "Like the other servers" : `As entry ${index}`;
+  const facts = `${where}, ${call.server} had to apply ${valueText(expected)}. It applied ${valueText(actual)}.`;
   return new Violation("AppliedInOrder", call, facts, [expected, actual]);
 }

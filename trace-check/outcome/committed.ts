@@ -19,6 +19,7 @@ import {
   mayHideCommand,
   maySkip,
   namedIndexOf,
+  termsAgree,
 } from "../handlers/entries.ts";
 import { haveSameTypes, joinedTypes } from "../handlers/entry-types.ts";
 import { lineText, type Origin, originOf, Violation, valueText } from "./violation.ts";
@@ -78,7 +79,7 @@ export class Committed {
   onListedShown: ((value: AppliedValue, entry: LoggedEntry) => void) | null = null;
   readonly #slots: (Slot | undefined)[] = [undefined];
   /** The indexes whose content a check needed before a log or a message showed it. */
-  readonly #missed = new Set<number>();
+  readonly #neededBeforeShown = new Set<number>();
   /** The highest index that any line calls committed. */
   #highest = 0;
   /** The entries up to this index were in a snapshot before the trace began. */
@@ -126,7 +127,7 @@ export class Committed {
 
   /** A check needed the content of this index. A later line may still show it. */
   noteNeeded(index: number): void {
-    if (!this.isShown(index)) this.#missed.add(index);
+    if (!this.isShown(index)) this.#neededBeforeShown.add(index);
   }
 
   /** A line calls an index committed, in whatever way. */
@@ -140,21 +141,22 @@ export class Committed {
   }
 
   /**
-   * Whether no line has shown a committed entry, or some content that a check needed.
+   * Whether there is an entry whose content no log or message has shown, although it is committed
+   * or a check needed it.
    *
    * @param areLogsWhole whether an entry without content in a log is known to be empty
    */
-  lacksEntries(areLogsWhole: boolean): boolean {
+  hasUnshownEntry(areLogsWhole: boolean): boolean {
     for (let index = this.#beforeTrace + 1; index <= this.#highest; index++) {
       const isEmpty = areLogsWhole && this.#slots[index]?.inLog !== undefined;
       if (!isEmpty && !this.isShown(index)) return true;
     }
-    return [...this.#missed].some((index) => !this.isShown(index));
+    return [...this.#neededBeforeShown].some((index) => !this.isShown(index));
   }
 
   /** Whether a check needed an entry that only a later line showed. Not every check is repeated. */
   get hasLateEntry(): boolean {
-    return [...this.#missed].some((index) => this.isShown(index));
+    return [...this.#neededBeforeShown].some((index) => this.isShown(index));
   }
 
   /** Whether any line has called an index committed. */
@@ -168,7 +170,10 @@ export class Committed {
     return slot && hasNoContent(slot.entry) ? slot.claimed : slot;
   }
 
-  /** Whether a command is also at another index, or a client was told that it is at this one. */
+  /**
+   * Whether the entry at an index may be another request's: a client was told that its command is
+   * there, or the same command is also at another index.
+   */
   isExplained(value: AppliedValue, index: number): boolean {
     const told = this.#slots[index]?.acknowledged ?? 0;
     if (typeof told === "number" ? told > 0 : told.has(value.json)) return true;
@@ -210,7 +215,8 @@ export class Committed {
   }
 
   /**
-   * Gives one copy of a command in an entry to a request. False if other requests have them all.
+   * Gives one copy of a command in an entry to a request. False if other requests have them all. It
+   * counts the request in either case, so call it once for each request and index.
    */
   takeCopy(index: number, json: string): boolean {
     const slot = this.#slots[index];
@@ -263,7 +269,7 @@ export class Committed {
     const known = slot.entry;
     // Only two logs must have the same fields. A message may have others.
     const inLog = place === "log" ? slot.inLog : undefined;
-    const isSameTerm = (entry.term ?? known.term) === (known.term ?? entry.term);
+    const isSameTerm = termsAgree(entry, known);
     if (!isSameTerm || !agrees(known, entry) || (inLog && !haveSameFields(inLog, entry))) {
       const [first, second] = [entryJson(inLog ?? known), entryJson(entry)];
       const facts = `${slot.server} shows ${valueText(first)} as committed at index ${index} (${lineText(slot, call)}). ${call.server} shows ${valueText(second)} there.`;
@@ -288,7 +294,7 @@ export class Committed {
       return;
     slot.entry = joined(known, entry);
     if (hasNoContent(entry)) return;
-    if (claimed !== undefined && !holds(slot.entry, claimed))
+    if (claimed !== undefined && !fitsClaim(slot.entry, claimed))
       throw wrongCommandAt(index, claimed, entryJson(entry), call, call);
     if (claimed?.isAnswer === false) this.onListedShown?.(claimed.value, slot.entry);
     if (!hasNoContent(known)) {
@@ -320,7 +326,7 @@ export class Committed {
     const claimed = { file: call.file, line: call.line, server: call.server, value, isAnswer };
     const known = this.at(index);
     const origin = this.originAt(index) as Origin;
-    if (!holds(known, claimed) && slot.claimed?.value.json !== value.json)
+    if (!fitsClaim(known, claimed) && slot.claimed?.value.json !== value.json)
       throw wrongCommandAt(index, claimed, entryJson(known), origin, call);
     slot.isAsked ||= isAnswer;
     slot.isWrite ||= isAnswer && !isEmptyCommand(value.json) && !mentionsNoOp(value.entry);
@@ -359,7 +365,8 @@ function mentionsNoOp(command: LoggedEntry | undefined): boolean {
   return command !== undefined && /"no.?op"/i.test(entryJson(command));
 }
 
-function holds(entry: LoggedEntry, { value, isAnswer }: ClaimedCommand): boolean {
+/** An answer may name one command of a batch. An applied value must stand for the whole entry. */
+function fitsClaim(entry: LoggedEntry, { value, isAnswer }: ClaimedCommand): boolean {
   return carries(entry, value) || (isAnswer && isInBatch(entry, value.json));
 }
 

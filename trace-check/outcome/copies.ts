@@ -55,7 +55,7 @@ export class Copies {
    * it.
    */
   ask(command: string, { id, serial }: Asked, { state }: Call): void {
-    const tally = this.#of(command);
+    const tally = this.#tallyOf(command);
     if (tally.id !== null || (serial && this.#serials.has(serial)))
       this.#inferences.add("repeatedRequest");
     if (serial) this.#serials.add(serial);
@@ -134,13 +134,13 @@ export class Copies {
 
   /** Counts entries with a command. A request that comes after the commit is not their cause. */
   #count(command: string, copies = 1): void {
-    const tally = this.#of(command);
+    const tally = this.#tallyOf(command);
     tally.copies += copies;
     if (tally.id === null) this.#inferences.add("entryWithoutRequest");
   }
 
   /** The count of a command. It is created on first use. */
-  #of(command: string): CommandCount {
+  #tallyOf(command: string): CommandCount {
     const known = this.#tallies.get(command);
     if (known !== undefined) return known;
     const tally = { id: null, hasSerial: false, isForwarded: false, attempts: 0, copies: 0 };

@@ -6,7 +6,7 @@ import type { LoggedEntry } from "../handlers/call.ts";
 import { namedIndexOf } from "../handlers/entries.ts";
 import { type EntryTypes, haveSameTypes } from "../handlers/entry-types.ts";
 import type { Indexing } from "../handlers/indexing.ts";
-import { isPlainEntry } from "../handlers/plain-spelling.ts";
+import { isUnambiguousEntry } from "../handlers/plain-spelling.ts";
 
 export class EntryShapes {
   /** Whether an entry had fields in one line that it lacked in another. */
@@ -39,7 +39,7 @@ export class EntryShapes {
       const entry = entries[offset] as LoggedEntry;
       this.hasTypes ||= entry.types !== undefined;
       const position = from + offset - this.#indexing.shift;
-      this.hasOtherSpelling ||= !isPlainEntry(entry, position);
+      this.hasOtherSpelling ||= !isUnambiguousEntry(entry, position);
       if (entry.fields?.has("index")) this.hasOtherIndex ||= namedIndexOf(entry) !== position;
       const shapes = this.#ofTerm(entry.term);
       const shape = this.#shapeOf(entry);

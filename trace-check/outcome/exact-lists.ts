@@ -76,7 +76,10 @@ export class ExactLists {
     return isEntry ? index : undefined;
   }
 
-  /** Whether the values are the entries in (start, end], with or without those that are empty. */
+  /**
+   * Whether the values are the entries in (start, end], with or without those that are empty. It
+   * also notes, for the report, each guess that the match rests on.
+   */
   #isExact(start: number, end: number, values: readonly AppliedValue[]): boolean {
     const isOneEach = end - start === values.length;
     const skipped: number[] = [];

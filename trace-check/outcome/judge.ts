@@ -172,7 +172,7 @@ export class OutcomeJudge {
     return this.#shared.gaps.count;
   }
 
-  /** What a pass has not looked at. @param hasLists whether any line had the field `applied` */
+  /** What a pass has not looked at. `hasLists` says whether any line had the field `applied`. */
   notCompared(hasLists: boolean): readonly string[] {
     const { hasUnlisted, gaps } = this.#shared;
     const machines = [...this.#servers.values()].map(({ machine }) => machine);
@@ -196,7 +196,8 @@ export class OutcomeJudge {
     if (this.#shared.gaps.hasOtherSpelling || (comparesValues && this.#shapes.hasOtherSpelling))
       this.#inferences.add("matchedByNames");
     if (this.#committed.hasRenamed) this.#inferences.add("unevenFields");
-    if (this.#committed.lacksEntries(!this.#shapes.areUneven)) this.#inferences.add("unshownEntry");
+    if (this.#committed.hasUnshownEntry(!this.#shapes.areUneven))
+      this.#inferences.add("unshownEntry");
     if (this.#committed.hasLateEntry) this.#inferences.add("entryShownLate");
     if ((this.#numbering ?? this.#indexing.numbering) !== this.#indexing.numbering)
       this.#inferences.add("renumbered");
@@ -246,18 +247,18 @@ export class OutcomeJudge {
     server.committedUpTo = Math.max(server.committedUpTo, commitIndex);
     if (call.isInitial && call.applied?.length) this.#inferences.add("appliedInInitialLine");
     server.term = currentTerm ?? termByMessages(call, server.term);
-    if (role === "Leader" && server.term !== undefined) this.#leads(server.term, call);
+    if (role === "Leader" && server.term !== undefined) this.#requireOnlyLeader(server.term, call);
   }
 
   /** Messages show committed entries. A sent request also shows a leader, and a part of its log. */
   #takeMessages(log: ShownLog, call: Call): void {
-    if (call.received !== null) this.#message(call.received, call);
-    if (call.otherReceived) this.#otherMessage(call.otherReceived, call);
-    if (call.otherSent) for (const message of call.otherSent) this.#otherMessage(message, call);
+    if (call.received !== null) this.#takeMessage(call.received, call);
+    if (call.otherReceived) this.#takeOtherMessage(call.otherReceived, call);
+    if (call.otherSent) for (const message of call.otherSent) this.#takeOtherMessage(message, call);
     for (const message of call.sent) {
-      this.#message(message, call);
+      this.#takeMessage(message, call);
       if (message.type !== "AppendEntriesRequest") continue;
-      if (call.state.role === undefined) this.#leads(message.term, call);
+      if (call.state.role === undefined) this.#requireOnlyLeader(message.term, call);
       log.takeSent(this.#hasContents(message) ? message : { ...message, entries: undefined }, call);
     }
   }
@@ -312,7 +313,7 @@ export class OutcomeJudge {
    *
    * @throws Violation
    */
-  #leads(term: number, call: Call): void {
+  #requireOnlyLeader(term: number, call: Call): void {
     const first = this.#leaders.get(term);
     if (first === undefined) this.#leaders.set(term, originOf(call));
     if (first === undefined || first.server === call.server) return;
@@ -320,12 +321,13 @@ export class OutcomeJudge {
     throw new Violation("OneLeaderPerTerm", call, facts, [first.server, call.server]);
   }
 
+  /** Of the entries in a message from or to a witness, only the terms count. */
   #hasContents({ from, to }: LoggedMessage): boolean {
     return this.#witnesses.size === 0 || !(this.#witnesses.has(to) || this.#witnesses.has(from));
   }
 
   /** A message of an unknown type may name one committed entry. */
-  #otherMessage({ commit, commitTerm }: OtherMessage, call: Call): void {
+  #takeOtherMessage({ commit, commitTerm }: OtherMessage, call: Call): void {
     if (!commit || !commitTerm) return;
     this.#committed.show(commit, { term: commitTerm }, "message", call);
     this.#committed.noteCommitted(commit);
@@ -335,7 +337,7 @@ export class OutcomeJudge {
    * Gives `Committed` the entries that a message shows as committed: those up to leaderCommit, or
    * the last one of a snapshot.
    */
-  #message(message: LoggedMessage, call: Call): void {
+  #takeMessage(message: LoggedMessage, call: Call): void {
     const { prevLogIndex, entries, leaderCommit = 0 } = message;
     const index = message.lastIncludedIndex ?? message.commit;
     const term = message.lastIncludedTerm ?? message.commitTerm;

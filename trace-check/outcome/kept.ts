@@ -28,9 +28,8 @@ export class Kept {
   }
 
   /**
-   * Returns a violation if the entry is lost with this line.
-   *
-   * @param write the acknowledgement with the highest index
+   * Returns a violation only for the line with which the entry is lost. `violation` keeps it until
+   * some server may have the entry again. `write` is the acknowledgement with the highest index.
    */
   take(call: Call, write: Answer | null): Violation | null {
     if (write === null) return null;

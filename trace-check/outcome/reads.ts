@@ -30,10 +30,13 @@ export class Reads {
   /** By server, the highest read at an index that no line has shown its state machine to have. */
   readonly #early = new Map<string, Answer>();
   /** How many reads were served early before any line showed applying. */
-  #unproved = 0;
+  #doubtsBeforeApplying = 0;
   /** Whether a line has had a list of applied commands, or a lastApplied above 0. */
   #showsApplying = false;
-  /** Until then a lastApplied of 0 may be a field that the program never sets. This read waits. */
+  /**
+   * The first read that is ahead of a lastApplied of 0. The program may never set that field, so
+   * the read fails only once `#showsApplying` is true.
+   */
   #readAtZero: EarlyRead | null = null;
 
   constructor(committed: Committed, undecided: Undecided) {
@@ -49,8 +52,8 @@ export class Reads {
   end(): void {
     for (const { id } of this.#missed.values()) this.#undecided.add(id, "readLacksUnloggedEntry");
     if (this.#showsApplying || this.#readAtZero !== null)
-      this.#undecided.addMore(this.#unproved, "readMayBeUnapplied");
-    this.#unproved = 0;
+      this.#undecided.addMore(this.#doubtsBeforeApplying, "readMayBeUnapplied");
+    this.#doubtsBeforeApplying = 0;
   }
 
   /** An entry that looked empty may turn out to be a client's write. */
@@ -169,7 +172,7 @@ export class Reads {
    */
   #doubt({ id }: Answer): void {
     if (this.#showsApplying) this.#undecided.add(id, "readMayBeUnapplied");
-    else this.#unproved++;
+    else this.#doubtsBeforeApplying++;
   }
 
   /**

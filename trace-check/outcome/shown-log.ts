@@ -9,7 +9,7 @@ import {
   type LoggedMessage,
   loggedEnd,
 } from "../handlers/call.ts";
-import { agrees, hasNoContent } from "../handlers/entries.ts";
+import { agrees, hasNoContent, termsAgree } from "../handlers/entries.ts";
 import type { Committed } from "./committed.ts";
 
 /** Entries by index, with gaps. */
@@ -55,19 +55,19 @@ export class ShownLog {
   hasGuessed = false;
   readonly #committed: Committed;
   readonly #hasContents: boolean;
-  /**
-   * The entries that are not known to be committed: from its log, and from what it sent as leader.
-   */
+  /** The entries of its log that are not known to be committed. */
   readonly #stored = new EntriesByIndex();
+  /** The same for the entries that it has sent as the leader of its present term. */
   readonly #sent = new EntriesByIndex();
   /** The entries that it may still have, or that another leader may have replaced unseen. */
-  readonly #dropped = new EntriesByIndex();
+  readonly #doubtful = new EntriesByIndex();
   /** The highest index that it has shown as committed or applied since its last start. */
   #decided = 0;
   /** The highest term in its lines since its last start. */
   #term = 0;
   /** The last term in which a line showed its log while it led; -1 if there is none. */
   #ledTerm = -1;
+  /** The highest snapshotIndex since its last start. `#compact` has handled it. */
   #snapshotIndex = 0;
   /** The last snapshotIndex that a line showed, also before a restart. */
   #compacted = 0;
@@ -117,7 +117,7 @@ export class ShownLog {
     const own = this.#stored.get(index);
     if (own === undefined) return index <= this.#shownEnd;
     const committed = this.#committed.at(index);
-    return (own.term ?? committed.term) === (committed.term ?? own.term) && agrees(committed, own);
+    return termsAgree(own, committed) && agrees(committed, own);
   }
 
   /**
@@ -126,7 +126,7 @@ export class ShownLog {
    * @param mayBreakRules whether the log may have changed in any way in a line that leaves it out
    */
   isKnown(index: number, mayBreakRules: boolean): boolean {
-    if (index > this.#absorbed && this.#dropped.get(index) !== undefined) return false;
+    if (index > this.#absorbed && this.#doubtful.get(index) !== undefined) return false;
     if (mayBreakRules) return this.#showsEntries;
     // The end of a log alone does not show which entry it has at the index.
     const hasHeld = index <= this.#decided || this.#stored.get(index) !== undefined;
@@ -144,7 +144,7 @@ export class ShownLog {
     if (this.#saysNothingNew(call)) return;
     this.#noteEnd(call);
     const { log, commitIndex = 0, lastApplied = 0, snapshotIndex = 0 } = call.state;
-    this.#forgetStale(call);
+    this.#followTermAndDoubtStale(call);
     if (snapshotIndex > this.#snapshotIndex) this.#compact(snapshotIndex, call);
     const decided = Math.max(this.#decided, commitIndex, lastApplied);
     if (log !== undefined) this.#takeEntries(log, decided, call);
@@ -157,7 +157,7 @@ export class ShownLog {
   #takeEntries({ from, entries }: LoggedLog, decided: number, call: Call): void {
     const { role, snapshotIndex = 0 } = call.state;
     if (role === "Leader") this.#ledTerm = this.#term;
-    this.#dropped.remove(from, LAST);
+    this.#doubtful.remove(from, LAST);
     // A snapshot may have replaced the entries before these, although the line does not say so.
     if (from - 1 === this.#received) this.#replaceUpTo(from - 1, snapshotIndex);
     const end = from + entries.length - 1;
@@ -202,7 +202,7 @@ export class ShownLog {
     const committed = this.#committed;
     this.#stored.remove(first, index, (at, entry) => this.#showStored(at, entry, call));
     this.#sent.remove(first, index, (at, entry) => committed.show(at, entry, "message", call));
-    this.#dropped.remove(first, index, (at, entry) => {
+    this.#doubtful.remove(first, index, (at, entry) => {
       if (this.#hasContents && !hasNoContent(entry)) committed.noteNeeded(at);
       this.hasGuessed ||= entry.term !== committed.at(at).term;
     });
@@ -245,8 +245,11 @@ export class ShownLog {
     else this.#committed.show(index, { term: entry.term }, "message", call);
   }
 
-  /** Drops the entries of earlier lines if another leader may have replaced them since. */
-  #forgetStale({ state, received, sent, isRestart }: Call): void {
+  /**
+   * Follows the term, a restart and a received snapshot. The entries of earlier lines then no
+   * longer count as stored if another leader may have replaced them since.
+   */
+  #followTermAndDoubtStale({ state, received, sent, isRestart }: Call): void {
     let term = Math.max(isRestart ? 0 : this.#term, state.currentTerm ?? received?.term ?? 0);
     if (state.currentTerm === undefined) for (const each of sent) term = Math.max(term, each.term);
     if (term !== this.#term || isRestart) this.#sent.remove(FIRST, LAST);
@@ -263,7 +266,7 @@ export class ShownLog {
     const lastTerm = this.#stored.get(this.#stored.end)?.term ?? 0;
     // The line hides the log. A crash may have lost entries. A leader of a later term than the last
     // entry's may have replaced them, unless this server is that leader.
-    if (isRestart || (lastTerm < term && this.#ledTerm < term)) this.#dropUpTo(LAST);
+    if (isRestart || (lastTerm < term && this.#ledTerm < term)) this.#doubtUpTo(LAST);
   }
 
   /** Takes a received snapshot to replace the entries up to its index. */
@@ -284,8 +287,8 @@ export class ShownLog {
     this.#compacted = snapshotIndex;
   }
 
-  #dropUpTo(last: number): void {
-    this.#stored.remove(FIRST, last, (index, entry) => this.#dropped.set(index, entry));
+  #doubtUpTo(last: number): void {
+    this.#stored.remove(FIRST, last, (index, entry) => this.#doubtful.set(index, entry));
   }
 
   /**
@@ -300,7 +303,7 @@ export class ShownLog {
     // The same index and term name the same log. And no leader replaces an entry of its own term.
     const isUnchanged = last?.term === snapshotTerm || last?.term === this.#term;
     if (last === undefined || !(isUnchanged || (stillLeads && !snapshotTerm)))
-      this.#dropUpTo(index);
+      this.#doubtUpTo(index);
     this.#snapshotIndex = index;
     this.decide(index, call);
     if (snapshotTerm) this.#committed.show(index, { term: snapshotTerm }, "message", call);

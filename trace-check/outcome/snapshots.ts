@@ -17,12 +17,18 @@ interface Incomplete {
 export class Snapshots {
   /** The last snapshotIndex that a line showed. */
   own = 0;
+  /** The indexes of the last whole snapshots that it received, the oldest first. */
   received: readonly number[] = [];
+  /** Null unless its own last snapshot covers a command that it had not applied. */
   incomplete: Incomplete | null = null;
-  /** The lowest one that it received since a line last showed where its state machine is. */
+  /**
+   * The lowest snapshot that it received since a line last showed where its state machine is.
+   * Infinity if there is none, and 0 if the index of one is not logged.
+   */
   lowestUnseen = Number.POSITIVE_INFINITY;
   /** Whether a line has shown snapshotIndex since the last start. */
   #isShown = true;
+  /** The snapshotIndex at its last start: the first that a line has shown since, if any has. */
   #atStart = 0;
   /** Whether it received a snapshot whose index is not logged, and has not shown it yet. */
   #isAwaiting = false;
@@ -92,10 +98,10 @@ export class Snapshots {
   }
 
   /**
-   * Call it last for each line. Returns whether the line shows a new snapshot that the server made
-   * itself.
+   * Sets `own` to the line's snapshotIndex. Call it last for each line. Returns whether the line
+   * shows a new snapshot that the server made itself.
    */
-  isCompacted({ state: { snapshotIndex } }: Call): boolean {
+  takeSnapshotIndex({ state: { snapshotIndex } }: Call): boolean {
     if (snapshotIndex === undefined) return false;
     // A snapshot that is first shown after a start may be from a call that was not logged.
     const isNew = this.#isShown && snapshotIndex > this.own;

@@ -2,6 +2,11 @@
  * Checks AppliedInOrder for one server's state machine. The lines do not always show its position:
  * after a restart it may be empty or on disk, and it may load a snapshot at any time. So this keeps
  * every possible position, and a list fails only if it matches none.
+ *
+ * A position is an index of the log, and a point in a sequence of `sequences.ts`. The index
+ * compares a list with the log. The point compares it with the lists of other servers, which also
+ * works if no line shows the log. `reached` is the line's lastApplied if that has grown, and is
+ * otherwise undefined.
  */
 import type { AppliedValue, Call } from "../handlers/call.ts";
 import { hasNoContent } from "../handlers/entries.ts";
@@ -65,7 +70,7 @@ export class StateMachine {
   /** The possible positions according to its lists, the lowest first. */
   #positions: readonly Position[];
   #lastApplied = 0;
-  /** The last `lastApplied` of a line that had no list of applied commands. */
+  /** The last new `lastApplied` of a line without `applied`. A list may begin there. 0 for none. */
   #unlistedUpTo = 0;
   #hasListed = false;
   /** The last index that `#noteLeftOut` has looked at. */
@@ -134,7 +139,7 @@ export class StateMachine {
     if (applied === undefined) {
       if (reached !== undefined) this.#unlistedUpTo = reached;
     } else {
-      if (reached !== undefined) this.#requireEntry(call, reached);
+      if (reached !== undefined) this.#requireWithinLog(call, reached);
       if (applied.length > 0) this.#takeList(call, applied, reached);
       else if (reached !== undefined) this.#passWithEmptyList(call, reached);
     }
@@ -159,7 +164,7 @@ export class StateMachine {
     const before = snapshots.own;
     if (call.state.lastApplied !== undefined || call.applied?.length)
       snapshots.lowestUnseen = Number.POSITIVE_INFINITY;
-    if (snapshots.isCompacted(call)) this.#compact(call);
+    if (snapshots.takeSnapshotIndex(call)) this.#compact(call);
     const { own, lowestUnseen } = snapshots;
     // It has kept an old snapshot that it received, and no line says whether it loaded that.
     if (own !== before && own === lowestUnseen && own < this.listedUpTo)
@@ -195,7 +200,7 @@ export class StateMachine {
   }
 
   /** lastApplied must be within the log. No later list can correct that. */
-  #requireEntry(call: Call, reached: number): void {
+  #requireWithinLog(call: Call, reached: number): void {
     const end = endOfLog(call);
     if (reached > Math.max(end, this.#keptOnDisk ?? 0) && !this.#snapshots.covers(reached))
       throw beyondLogViolation(call, reached);

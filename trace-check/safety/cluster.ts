@@ -48,6 +48,7 @@ export interface PastTerm {
   end?: Moment;
   /** By sender, the index that it had taken and not acknowledged. */
   owed?: ReadonlyMap<number, number>;
+  /** What it received in the term. A restart that returns to the term restores this. */
   heard?: ReceivedInTerm;
   /** The moment after it began its election. */
   asCandidate?: Moment;
@@ -80,6 +81,9 @@ export class Server extends ServerView {
   readonly name: string;
   readonly inbox = new Inbox();
   readonly isWitness: boolean;
+  /**
+   * Its calls so far, with the current one. Once it has any, `Cluster` keeps its state in `#begin`.
+   */
   calls = 0;
   /** Whether it took steps before its first call, to follow or be the leader at the start. */
   hasJoinedStart = false;
@@ -94,10 +98,13 @@ export class Server extends ServerView {
   /** Whether the server may also have begun an election in such a later term. */
   mayHaveCampaigned = false;
   /**
-   * An allowed loss of a term has undone its campaigns after this term. The spec still has them.
+   * Its campaigns after this term do not count, because an allowed loss of a term has undone them.
+   * The spec still has them. Infinity if all count.
    */
   keepsCampaignsUpTo = Number.POSITIVE_INFINITY;
+  /** What it has received in its present term. */
   heard = new ReceivedInTerm();
+  /** By term, also the present one. `pastOf` adds and drops the records. */
   readonly past = new Map<number, PastTerm>();
   /** Messages of a term that the server has not reached yet. */
   early: { readonly message: Message; readonly from: number }[] = [];
@@ -139,7 +146,7 @@ export class Server extends ServerView {
 
   /**
    * Whether a logged entry matches this entry of the spec. It is in this server's log, or in a
-   * message to it.
+   * message to it. A match also records what the line is the first to show: see `Commands.shows`.
    */
   isShownAs(entry: Value, logged: LoggedEntry, place: EntryPlace): boolean {
     if (this.isWitness) return (logged.term ?? termOf(entry)) === termOf(entry);
@@ -165,7 +172,7 @@ export class Server extends ServerView {
     };
   }
 
-  /** The latest configuration in its log. */
+  /** The latest configuration in its log up to an index. */
   configuration(index = this.lastIndex): Value {
     return index === 0 ? this.cluster.start.configuration : configurationOf(this.entryAt(index));
   }
@@ -224,7 +231,7 @@ export class Cluster {
   readonly notes = new Notes();
   readonly harmless = new HarmlessValues();
   readonly servers: Server[] = [];
-  /** How many elections were won. A leader at the start counts as one. */
+  /** How many elections were won. A leader at the start counts as one. See `#isStartFixed`. */
   leaders = 0;
   /** How many entries were appended by calls that do not log them. */
   unshownEntries = 0;
@@ -279,6 +286,7 @@ export class Cluster {
     return this.server(name).id;
   }
 
+  /** Null for NOBODY, as in a logged votedFor. */
   nameOf(id: number): string | null {
     return this.servers[id - 1]?.name ?? null;
   }
@@ -287,12 +295,20 @@ export class Cluster {
   beginWith(calls: readonly Call[]): void {
     const servers = calls.map((call) => this.server(call.server));
     const begun = this.servers.filter((server) => server.calls > 0).map(({ name }) => name);
-    this.start.add(calls, this.leaders > 0, begun);
+    this.start.add(calls, this.#isStartFixed, begun);
     this.#begin();
     calls.forEach(({ state }, position) => {
       const server = servers[position] as Server;
       server.shown = { ...state, log: undefined };
     });
+  }
+
+  /**
+   * The first leader relies on what was committed at the start, and on the first term. An initial
+   * state that is read later must change neither, and must not reset the history of the spec.
+   */
+  get #isStartFixed(): boolean {
+    return this.leaders > 0;
   }
 
   /**
@@ -323,7 +339,7 @@ export class Cluster {
   #begin(): void {
     const start = this.start.value(this.servers.map(({ name }) => name));
     const hasBegun = this.servers.map(({ calls, hasJoinedStart }) => calls > 0 || hasJoinedStart);
-    if (this.spec.begin(start, hasBegun, this.leaders > 0)) return;
+    if (this.spec.begin(start, hasBegun, this.#isStartFixed)) return;
     throw new FormatError(
       "initial",
       "no execution of Raft leads to these initial states (IsStart in spec/SafeRaft.tla)",

@@ -120,6 +120,7 @@ function hasFieldsOfFirstLog(logged: LoggedEntry, content: EntryContent): boolea
 
 /** Records the parts of an entry that this line is the first to show. */
 function addShownParts(content: EntryContent, logged: LoggedEntry): void {
+  // `hasMore` is asked twice: first a new command counts too, and then only new fields do.
   if (hasMore(logged, content)) content.names = logged.names;
   content.command ??= logged.command;
   content.types = joinedTypes(content.types, logged.types);

@@ -8,15 +8,19 @@ import { indexOf, type Message } from "./state.ts";
 /** Takes the steps by which a server learns that an index is committed. @throws LineFails */
 export function reachCommit(server: Server, index: number): void {
   if (index <= server.commitIndex) return;
+  // No step can commit this index now. ClaimCommit is refused, and so names the rule.
   if (server.role !== "Leader" || index > server.lastIndex) {
     server.take("ClaimCommit", index);
     return;
   }
   const ownTermIndex = firstOfOwnTerm(server, index);
+  // One step Commit may not do. An entry of an earlier term needs a later entry of this term. And a
+  // change of the voters may have to be committed first.
   if (ownTermIndex > index || indexOf(server.configuration()) > server.commitIndex) {
     commitUpTo(server, ownTermIndex);
   }
   commitOnAll(server, index);
+  // This is the usual step. If no quorum has the entry, the line fails here.
   if (index > server.commitIndex) commit(server, index);
 }
 
@@ -31,8 +35,8 @@ export function firstOfOwnTerm(server: Server, from: number): number {
 }
 
 /**
- * Commits an index that a line treats as committed, if the spec allows it. If not, the caller's
- * step fails.
+ * Commits an index that a line treats as committed, if the spec allows it. Unlike `reachCommit`, it
+ * takes no step to report that the index is not committed. The caller's own step then fails.
  */
 export function commitThrough(server: Server, index: number): void {
   if (index <= server.commitIndex) return;
@@ -104,6 +108,7 @@ export function learnCommits(server: Server): void {
   if (leaderCommit > server.commitIndex)
     server.use("LearnCommit", server.highestCommitRequest as Message, leaderCommit);
   if (server.commits.length === 0) return;
+  // Keep a message only if its entry is still not committed here, and does not match the log yet.
   server.commits = server.commits.filter(
     (message) =>
       message.index > server.commitIndex &&

@@ -5,7 +5,10 @@ import { type Message, NOBODY } from "./state.ts";
 /** At most this many received and unused requests or snapshots are kept for a server. */
 const MAX_UNUSED = 1000;
 
-/** Receives a message. It takes only steps that enable more actions, and never forbid one. */
+/**
+ * Receives a message. It takes only steps that enable more actions, and never forbid one. `from` is
+ * NOBODY for a message of an unlogged call: its sender is then not noted as the leader.
+ */
 export function hear(server: Server, message: Message, from: number): void {
   const { type, term } = message;
   // A snapshot has only committed entries, so it counts in any term.
@@ -48,12 +51,13 @@ function compareLogs(server: Server, request: Message): void {
   const end = Math.min(last, server.lastIndex);
   let index = Math.max(previous, server.agreed);
   while (index <= end && request.termAt(index) === server.termAt(index)) index++;
+  // `index` is now the first conflict, or is past `end`. If it is `previous`, nothing agrees.
   if (index > previous && index - 1 > server.agreed) server.use("Agree", request, index - 1);
   if (index <= end) server.use("Release", request, index);
   if (last > Math.max(previous, server.agreed)) keep(server.heard.requests, request);
 }
 
-/** Adds an item to a list of bounded length. The oldest item goes first. */
+/** Adds an item to a list of bounded length, unless it is the last one. The oldest is dropped. */
 function keep<Item>(unused: Item[], item: Item): void {
   if (unused.at(-1) === item) return;
   unused.push(item);

@@ -86,7 +86,7 @@ export class Route {
    * The only vote, or request for a vote, on this route. It is set once a line sends or receives
    * it.
    */
-  ready: Message | undefined;
+  ballot: Message | undefined;
 
   /** The last message added. Messages that differ only in their ids share this object. */
   latest: Sent | undefined;
@@ -114,7 +114,10 @@ export class Route {
     return this.#tables.get(mask)?.get(mask)?.get(key);
   }
 
-  /** The messages that were logged with other fields, and agree in those that both have. */
+  /**
+   * The messages that agree with this one in the fields that both lines log, the highest index
+   * first. For each set of fields that the sender has logged, it has only the highest such message.
+   */
   findCompatible(logged: LoggedMessage): readonly Sent[] {
     const parts = partsOf(logged);
     const found: Sent[] = [];

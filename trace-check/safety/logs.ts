@@ -186,6 +186,7 @@ function releaseBySnapshot(server: Server, snapshot: Message): void {
 
 /** The steps of one call that change a server's log. */
 class LogEditor {
+  /** Whether the call has put an entry of a request into the log. */
   hasTaken = false;
   readonly #server: Server;
   readonly #call: Call;
@@ -207,7 +208,7 @@ class LogEditor {
       )
       .sort((a, b) => b.index - a.index);
     if (snapshot === undefined) return;
-    this.#becomeFollower();
+    this.#stepDownUnlessShownAsLeader();
     releaseBySnapshot(server, snapshot);
     server.use("InstallSnapshot", snapshot);
     server.snapshotInstalled = snapshot.index;
@@ -251,6 +252,7 @@ class LogEditor {
       const entry = entries[position] as LoggedEntry;
       if (index <= server.lastIndex && server.isShownAs(server.entryAt(index), entry, "log"))
         continue;
+      // The same index and term name the same entry, and this one differs. So the line fails.
       if (index <= server.lastIndex && server.termAt(index) === entry.term)
         requireEntry(server, index, entry);
       const request = this.#requestWith(index);
@@ -270,10 +272,11 @@ class LogEditor {
    */
   drop(kept: number): void {
     if (kept >= this.#server.lastIndex) return;
-    this.#becomeFollower();
+    this.#stepDownUnlessShownAsLeader();
     this.#server.take("Drop", kept);
   }
 
+  /** The last kept request that carries an entry for this index. */
   #requestWith(index: number): Message | undefined {
     return this.#server.heard.requests.findLast((each) => each.index < index && index <= each.last);
   }
@@ -281,16 +284,16 @@ class LogEditor {
   /** Puts the entry of a request at an index, in place of the server's entries from there on. */
   #take(index: number, request: Message): void {
     this.drop(index - 1);
-    this.#becomeFollower();
+    this.#stepDownUnlessShownAsLeader();
     this.#server.use("Take", request);
     this.hasTaken = true;
   }
 
   /**
-   * A server that accepts entries from another has stepped down, unless the line says that it
-   * leads.
+   * A server that accepts or drops entries is a follower. A leader that the line still shows as one
+   * keeps its role, so that the spec judges the change as a leader's.
    */
-  #becomeFollower(): void {
+  #stepDownUnlessShownAsLeader(): void {
     const server = this.#server;
     if (server.role === "Candidate" || this.#call.state.role !== "Leader") stepDown(server);
   }

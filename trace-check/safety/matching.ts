@@ -59,7 +59,11 @@ export function requireNoMismatch(
   if (difference !== null) mismatch({ name: "sent", message, ...difference });
 }
 
-/** The server, which must be in the term of the message. */
+/**
+ * Returns the server, and fails the line unless it is in the term of the message.
+ *
+ * @throws LineFails
+ */
 export function inTerm(server: Server, logged: LoggedMessage): Server {
   requireNoMismatch(logged, differs("term", server.term, logged.term));
   return server;

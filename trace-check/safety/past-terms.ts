@@ -44,24 +44,31 @@ export function recordHiddenVote(server: Server, vote: number, term: number): vo
   past.asVoter = (past.asVoter ?? new Map()).set(vote, { ...voted, ask: moment.ask });
 }
 
-/** Sends a request for a vote, dated back to the moment when the server began that election. */
+/**
+ * Sends a request for a vote, dated back to the moment when the server began that election.
+ * Undefined if no such moment is kept, or if the spec refuses the step.
+ */
 export function voteRequestOf(server: Server, to: Server, term: number): Message | undefined {
   const route = to.inbox.route("RequestVoteRequest", server.id, term);
   const moment = server.past.get(term)?.asCandidate;
-  route.ready ??= server.cluster.spec.sendAt(moment, "AskForVote", server.id, [to.id]) ?? undefined;
-  return route.ready;
+  route.ballot ??=
+    server.cluster.spec.sendAt(moment, "AskForVote", server.id, [to.id]) ?? undefined;
+  return route.ballot;
 }
 
-/** Sends a vote, dated back to the moment when the server recorded it. */
+/**
+ * Sends a vote, dated back to the moment when the server recorded it. Undefined if no such moment
+ * is kept, or if the spec refuses the step.
+ */
 export function grantedVoteOf(server: Server, to: Server, term: number): Message | undefined {
   const route = to.inbox.route("RequestVoteResponse", server.id, term);
   recordHiddenVote(server, to.id, term);
   const moment = server.past.get(term)?.asVoter?.get(to.id);
-  if (route.ready !== undefined || moment === undefined) return route.ready;
+  if (route.ballot !== undefined || moment === undefined) return route.ballot;
   const ask = moment.ask ?? voteRequestOf(server, server, term);
-  route.ready =
+  route.ballot =
     (ask && server.cluster.spec.sendAt(moment, "GrantVote", server.id, [], ask)) ?? undefined;
-  return route.ready;
+  return route.ballot;
 }
 
 /**

@@ -92,6 +92,7 @@ export class SafeSpec {
   readonly #truncations = new Map<number, (Moment & { readonly step: SpecStep })[]>();
   #next: State = {};
   #result: State | null = null;
+  /** A compiled action calls this if it is enabled. The next action overwrites `#next`. */
   readonly #keep = (): void => {
     this.#result = this.#spec.copy(this.#next);
   };
@@ -195,6 +196,7 @@ export class SafeSpec {
     const step = { action: "RecordVote", server, message: null, args: [vote] };
     const state = this.#after(moment.state, step) as State;
     this.steps?.push({ ...step, sent: null, time: moment.time });
+    // If the server is still in that term, it has the vote now too.
     if (new ServerView(moment, server).term === new ServerView(this, server).term) {
       const votedFor = replaced(this.state.votedFor as FunctionValue, server - 1, vote);
       this.state = Object.assign(this.#spec.copy(this.state), { votedFor });
@@ -218,6 +220,7 @@ export class SafeSpec {
    */
   #carryPromise(server: number, promise: number, since: number): boolean {
     const truncations = this.#truncations.get(server) ?? [];
+    // Steps since that moment may have been dropped from the list, so they cannot be replayed.
     if (truncations.length === MAX_TRUNCATIONS && (truncations[0]?.time ?? 0) >= since)
       return false;
     let index = promise;

@@ -118,7 +118,7 @@ export class ServerView {
       voteOf(this.#valueIn<Value>(this.#holder.state.shown)) !== NOBODY
     );
   }
-  /** Whether it has led its present term, and stepped down. */
+  /** Whether it has led its present term, has stepped down, and has not resumed. */
   get hasLed(): boolean {
     return this.term > 0 && termOf(this.#valueIn<Value>(this.#holder.state.lastLed)) === this.term;
   }
@@ -131,9 +131,11 @@ export class ServerView {
   get lastApplied(): number {
     return this.#valueIn(this.#holder.state.lastApplied);
   }
+  /** The index up to which requests of its present term have shown that it has the leader's log. */
   get agreed(): number {
     return this.#valueIn(this.#holder.state.agreed);
   }
+  /** The index up to which it must keep its log, because it has acknowledged those entries. */
   get promised(): number {
     return this.#valueIn(this.#holder.state.promised);
   }

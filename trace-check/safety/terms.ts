@@ -39,6 +39,7 @@ export function stepDown(server: Server, kept = server.lastIndex): void {
 /** Makes `vote` the server's vote. The spec refuses a second vote in a term. */
 export function recordVote(server: Server, vote: number): void {
   if (vote !== server.vote) recordHiddenVote(server, vote, server.term);
+  // Compare again: `recordHiddenVote` may just have set the vote.
   const isNew = vote !== server.vote;
   // Some programs write the leader of the term into votedFor. The vote itself stays.
   if (isNew && server.vote !== NOBODY && vote === server.heard.leader?.from) {

@@ -32,7 +32,7 @@ function applyUpTo(server: Server, index: number): void {
 }
 
 /**
- * The last entry of the log and of the snapshot must be those of the spec. No step checks these
+ * Compares lastLogIndex, lastLogTerm and snapshotTerm with the spec's log. No step checks these
  * fields.
  */
 function compareEnds(server: Server, state: LoggedState): void {

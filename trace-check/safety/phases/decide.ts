@@ -117,8 +117,8 @@ function voteOf(server: Server, call: Call): number {
 }
 
 /**
- * Whether the server leads after this call. Without a role in the line, a candidate or a former
- * leader leads once it does what only leaders do.
+ * Whether the server must lead after this call. Without a role in the line, a candidate or a former
+ * leader leads once it does what only leaders do. False does not make a leader step down.
  */
 function leads(server: Server, { state, sent }: Call, ownEntries: readonly LoggedEntry[]): boolean {
   if (state.role !== undefined) return state.role === "Leader";

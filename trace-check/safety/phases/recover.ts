@@ -167,6 +167,7 @@ function rollBackTerm(server: Server, { state, sent }: Call, term: number): void
 function loseTerm(server: Server, term: number): void {
   if (server.role === "Leader") stepDown(server);
   server.take("RaiseTerm", term);
+  // If it has not campaigned in this term, it may still do so.
   const kept = server.past.get(term)?.asCandidate === undefined ? Math.max(0, term - 1) : term;
   server.keepsCampaignsUpTo = Math.min(server.keepsCampaignsUpTo, kept);
   forgetLostTerms(server);

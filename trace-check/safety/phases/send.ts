@@ -101,6 +101,7 @@ function sendVote({ server, logged, to }: Sending, request: Message | null): Mes
     mismatch({ name: "sent", message: logged, part, expected: null, actual: "a vote" });
   }
   const granted = server.use("GrantVote", ask);
+  // This only compares the term. It comes after the step, so that a false rule is reported first.
   inTerm(server, logged);
   return granted;
 }
