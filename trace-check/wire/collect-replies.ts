@@ -113,7 +113,7 @@ function recordVote(facts: Facts, { message: { from, to }, at, term }: Yes): voi
 function grant(facts: Facts, server: WireServer, yes: Yes): void {
   const { message, at, requests, term } = yes;
   if (term === undefined) return;
-  showTerm(facts, server, yes, term);
+  checkAndShowTerm(facts, server, yes, term);
   if (requests.length === 0) return;
   const request = requests.reduce((best, each) => (isBetter(each, best) ? each : best));
   server.tenure(term).ballots.push({ request, at, candidate: message.to });
@@ -131,8 +131,14 @@ function countVote(server: WireServer, { message, at, requests }: Yes): void {
 
 /**
  * Checks KeepsShownTerm: a server that had shown a later term when the request came must refuse it.
+ * Then records that the yes shows this term.
  */
-function showTerm(facts: Facts, server: WireServer, { at, requests }: Yes, term: number): void {
+function checkAndShowTerm(
+  facts: Facts,
+  server: WireServer,
+  { at, requests }: Yes,
+  term: number,
+): void {
   const [request] = requests;
   const shown = request?.shownBefore;
   if (request && shown && requests.every((it) => (it.shownBefore?.term ?? 0) > term)) {
@@ -147,7 +153,7 @@ function showTerm(facts: Facts, server: WireServer, { at, requests }: Yes, term:
  * Whether a server may have the entry that a request names: from a snapshot, from its own
  * leadership, or from a request.
  */
-function mayHave(server: WireServer, { index, indexTerm }: WireRequest): boolean {
+function mayHaveNamedEntry(server: WireServer, { index, indexTerm }: WireRequest): boolean {
   if (indexTerm === 0 || index <= server.highestSnapshot) return true;
   const mayHaveLed = (server.tenures.get(indexTerm)?.voters.size ?? 0) > 0;
   return mayHaveLed || server.entries.get(indexTerm)?.has(index) === true;
@@ -159,7 +165,8 @@ function mayHave(server: WireServer, { index, indexTerm }: WireRequest): boolean
 function acknowledge(facts: Facts, server: WireServer, yes: Yes): void {
   const { message, at, requests, term } = yes;
   const { id, matchIndex, to } = message;
-  const isFounded = () => requests.some((it) => it.kind === "snapshot" || mayHave(server, it));
+  const isFounded = () =>
+    requests.some((it) => it.kind === "snapshot" || mayHaveNamedEntry(server, it));
   // Some Rafts say yes to a heartbeat without a look at their log. So only entries are promised.
   const hasEntries = id !== undefined && requests.every((it) => it.count > 0);
   if (id !== undefined && !hasEntries && matchIndex === undefined) {
@@ -172,7 +179,7 @@ function acknowledge(facts: Facts, server: WireServer, yes: Yes): void {
   // Without matchIndex, the server is held only to the shortest request that it may answer.
   const index = matchIndex ?? requests.reduce((low, it) => Math.min(low, endOf(it)), Infinity);
   // As in SafeRaft, an acknowledgement of 0 does not bind its sender to the term.
-  if (index > 0) showTerm(facts, server, yes, term);
+  if (index > 0) checkAndShowTerm(facts, server, yes, term);
   // A matchIndex below the entry that a request names does not claim to have that entry.
   if (hasEntries && !isFounded() && requests.every((it) => index >= it.index)) {
     const request = requests.reduce((low, each) => (each.index < low.index ? each : low));
@@ -211,6 +218,7 @@ function countAcknowledgement(server: WireServer, { message, at, requests }: Yes
     server.mayKnow = Math.max(server.mayKnow, index);
     if (index <= (credited.get(from) ?? NO_INDEX)) return;
     credits.push({ from, index, at, request, heartbeat });
+    // A credit that may be withdrawn must not hide a later one for the same or a lower index.
     if (heartbeat === undefined) credited.set(from, index);
   };
   if (id === undefined && matchIndex !== undefined) credit(message.term, matchIndex);

@@ -21,7 +21,7 @@ export function collectRequest(facts: Facts, server: WireServer, event: MessageE
   server.route(isSent, isSent ? message.to : message.from).add(request, message.id);
   facts.firstTerm = Math.min(facts.firstTerm, message.term);
   facts.lastTerm = Math.max(facts.lastTerm, message.term);
-  if (isSent && request.kind !== "snapshot") showTerm(facts, server, request);
+  if (isSent && request.kind !== "snapshot") checkAndShowTerm(facts, server, request);
   if (request.kind === "vote") {
     if (request.indexTerm === 0) facts.numbering.sawEmptyCandidate(request.index);
     if (request.indexTerm < request.term) {
@@ -64,10 +64,10 @@ function requestOf(
 }
 
 /**
- * Checks KeepsShownTerm for a sent request. A thread may send an old request late, but no thread
- * survives a restart.
+ * Checks KeepsShownTerm for a sent request, and records that it shows its term. A thread may send
+ * an old request late, but no thread survives a restart.
  */
-function showTerm(facts: Facts, server: WireServer, { term, at }: WireRequest): void {
+function checkAndShowTerm(facts: Facts, server: WireServer, { term, at }: WireRequest): void {
   const { restart } = server;
   if (restart !== undefined && term < restart.shown.term) {
     const text = `${server.name} showed term ${restart.shown.term}, restarted, and sends a request of term ${term}`;

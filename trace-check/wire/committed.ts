@@ -47,7 +47,11 @@ export class Commits {
   readonly #ended: Ended;
   readonly #reaches: TermReach[] = [];
 
-  /** Judges every leader. */
+  /**
+   * Judges the leader of each term, the earliest first. It carries two values from term to term.
+   * `reach` is the most that may be committed, and excuses later commits up to there. `mustStay` is
+   * the highest entry that a leader has called committed, which each later leader must have.
+   */
   constructor(ended: Ended) {
     this.#ended = ended;
     const { leaders, logs } = ended.facts;
@@ -77,7 +81,7 @@ export class Commits {
   }
 
   /** How much may be committed when a term ends. */
-  by(term: number): number {
+  committedBy(term: number): number {
     const position = firstPosition(this.#reaches, (it) => it.term > term);
     return this.#reaches[position - 1]?.index ?? this.#ended.start;
   }
@@ -105,7 +109,7 @@ export class Commits {
     for (const server of facts.servers.values()) {
       for (const [term, { commits }] of server.tenures) {
         const claim = commits.findLast(({ isSnapshot }) => isSnapshot);
-        if (!claim || claim.index <= this.by(term)) continue;
+        if (!claim || claim.index <= this.committedBy(term)) continue;
         const text = `${server.name} sends a snapshot up to index ${claim.index} in term ${term}, but no leader can have committed that index`;
         const finding = { term, at: claim.at, evidence: [], text };
         const lacksMajority = this.#hasLed(server.name);

@@ -49,7 +49,10 @@ export class Tenure {
   readonly credits: Credit[] = [];
   /** By follower: the highest of the credits that always count. */
   readonly credited = new Map<string, number>();
-  /** What it has called committed, each higher than the one before. */
+  /**
+   * What it has called committed, in rising order. An index comes twice if a snapshot repeats a
+   * leaderCommit.
+   */
   readonly commits: (Claim & { readonly isSnapshot: boolean })[] = [];
   /** The highest leaderCommit and the highest snapshot that others have received from it. */
   heardCommit: Claim | undefined;
@@ -80,13 +83,16 @@ export class WireServer {
   hasLines = false;
   readonly tenures = new Map<number, Tenure>();
   readonly restarts: At[] = [];
-  /** The highest index that a message to it has called committed, or has acknowledged. */
+  /**
+   * The highest index that a message to it has called committed, or has acknowledged. Infinity
+   * after a message of an unknown type, which may name any commit.
+   */
   mayKnow = NO_INDEX;
   readonly sent = new Map<string, RequestRoute>();
   readonly received = new Map<string, RequestRoute>();
   /** The highest term that it has shown to others. Undefined until it shows one. */
   shown: Shown | undefined;
-  /** Its last restart, and what it had shown before that. */
+  /** Its last restart, and what it had shown before that. Undefined if it had shown no term. */
   restart: { readonly at: At; readonly shown: Shown } | undefined;
   /** By term: the indexes of the entries that it has received. */
   readonly entries = new Map<number, Set<number>>();
@@ -139,7 +145,9 @@ export class Facts {
   readonly servers = new Map<string, WireServer>();
   /** By term: who sends entries, and where first. */
   readonly leaders = new Map<number, { readonly server: WireServer; readonly at: At }>();
-  /** By index: the servers that applied it, if they differ from the first in what they logged. */
+  /**
+   * By index: who applied it. A server has one record for each different command, up to a limit.
+   */
   readonly applied = new Map<number, Applied[]>();
   /** By term: the highest lastLogIndex of a request for votes, with an entry of an earlier term. */
   readonly longestCandidate = new Map<number, number>();

@@ -103,6 +103,7 @@ function termsTakenBack({ restarts, tenures }: WireServer, { request, at }: Ball
   );
 }
 
+/** Whether the log that a ballot claims is at least as up to date as the promised entry. */
 function isKept({ facts, start }: Ended, { request }: Ballot, kept: PromisedEntry): boolean {
   const claimed = { index: request.index + facts.numbering.voteShift, term: request.indexTerm };
   return kept.index <= start || !isLater(kept, claimed);

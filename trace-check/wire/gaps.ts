@@ -57,7 +57,7 @@ const RESTING_ON: Partial<Record<Field, readonly WireRuleName[]>> = {
 export class Gaps {
   readonly #isByHandler: boolean;
   readonly #logged = new Set<Field>();
-  /** By field: the first message without it. */
+  /** By field: the first message without it. It is a gap only if no other message has the field. */
   readonly #missing = new Map<Field, FileLocation>();
   /** By type: the first message that is logged as sent. */
   readonly #sent = new Map<string, FileLocation>();
@@ -84,7 +84,7 @@ export class Gaps {
 
   /**
    * Notes a missing field. In a wire trace it counts as 0. In a trace by handler it is unknown, so
-   * a field that the rules need is an error.
+   * it is an error, except in a heartbeat and for leaderCommit.
    */
   #lack(field: Field, event: MessageEvent): void {
     if (!this.#missing.has(field)) this.#missing.set(field, event);

@@ -5,6 +5,14 @@
  * handler. So the judge orders two decisions only by their terms, or by the lines of one server. It
  * never compares lines of different servers, and so the layout of the files cannot change a
  * verdict.
+ *
+ * It works in two stages. `take` adds each event to `Facts`, through the files `collect-*.ts`, and
+ * checks the rules that need no later line. `end` checks the others: `leaders.ts` for each leader,
+ * `committed.ts` across the terms, and `followers.ts` for each server. A rule does not throw. It
+ * adds a finding, and `check.ts` reports the first one that is not allowed.
+ *
+ * Two words recur. A server's *tenure* is what it did in one term, in any role. An *admission* says
+ * that a rule holds only because no message can rule something out. A pass lists the admissions.
  */
 import { noActions, type TraceAction } from "../../src/trace/format.ts";
 import type { LoggedMessage, OtherMessage } from "../handlers/call.ts";
@@ -122,7 +130,7 @@ export class WireJudge {
     committed.judgeSnapshots();
     committed.judgeApplied();
     for (const server of facts.servers.values()) {
-      judgeAcknowledgements(ended, server, (term) => committed.by(term));
+      judgeAcknowledgements(ended, server, (term) => committed.committedBy(term));
       judgePromises(ended, server);
     }
     this.#countDecisions(ended);

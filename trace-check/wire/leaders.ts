@@ -69,8 +69,8 @@ export class Leadership {
    */
   judge(): number {
     this.#judgeElection();
-    const needs = [...this.#commits(), ...this.#changes()].sort((a, b) => a.at - b.at);
-    const credits = this.#tenure.credits.filter((credit) => this.#counts(credit));
+    const needs = [...this.#commitChecks(), ...this.#changeChecks()].sort((a, b) => a.at - b.at);
+    const credits = this.#tenure.credits.filter((credit) => this.#isValidCredit(credit));
     let taken = 0;
     const takeCreditsBefore = (at: At) => {
       for (; taken < credits.length && (credits[taken] as Credit).at < at; taken++) {
@@ -85,7 +85,7 @@ export class Leadership {
     }
     takeCreditsBefore(Number.POSITIVE_INFINITY);
     const claimed = highestClaim(this.#ended, this.#tenure)?.index ?? NO_INDEX;
-    return Math.max(this.#inherited, this.#reach(), claimed);
+    return Math.max(this.#inherited, this.#highestCommittable(), claimed);
   }
 
   #accuse(finding: Omit<WireFinding, "term">): void {
@@ -104,7 +104,7 @@ export class Leadership {
     const given = vote?.to === name ? undefined : vote;
     const names = [...(given === undefined ? [name] : []), ...received.map(([voter]) => voter)];
     const { members } = this.#ended;
-    if (members.elect(names, this.#term)) return;
+    if (members.canElect(names, this.#term)) return;
     const votes = names.length === 0 ? "no vote" : `the votes of ${joined(names)} only`;
     const own = given === undefined ? "" : `, and it voted for ${given.to} itself`;
     const text = `${name} leads term ${this.#term} with ${votes}${own}${votersOf(members.atElection(this.#term))}`;
@@ -113,7 +113,7 @@ export class Leadership {
   }
 
   /** A yes to a heartbeat does not count if its sender cannot have had the entry. */
-  #counts({ from, index, heartbeat }: Credit): boolean {
+  #isValidCredit({ from, index, heartbeat }: Credit): boolean {
     const { facts, members, start } = this.#ended;
     if (heartbeat === undefined || index <= start) return true;
     if (facts.server(from).heartbeats.get(heartbeatKey(this.#server.name, heartbeat)) !== false)
@@ -139,7 +139,7 @@ export class Leadership {
   }
 
   #hasQuorum(index: number): boolean {
-    return this.#ended.members.commit(this.#holders(index), this.#term, index);
+    return this.#ended.members.canCommit(this.#holders(index), this.#term, index);
   }
 
   /** Whether the leader can know by now that an index is committed. */
@@ -150,7 +150,7 @@ export class Leadership {
   }
 
   /** The highest acknowledged index that the leader could commit. */
-  #reach(): number {
+  #highestCommittable(): number {
     const { facts, members } = this.#ended;
     const shown = facts.logs.endOf(this.#term)?.index ?? NO_INDEX;
     const indexes = [...this.#acknowledged.values()].map(({ index }) => Math.min(index, shown));
@@ -172,7 +172,7 @@ export class Leadership {
   }
 
   /** One check for each index that the leader has called committed. */
-  #commits(): Need[] {
+  #commitChecks(): Need[] {
     const { commitShift } = this.#ended.facts.numbering;
     return this.#tenure.commits.map(({ index: logged, at, isSnapshot }) => {
       const index = logged + (isSnapshot ? 0 : commitShift);
@@ -193,7 +193,7 @@ export class Leadership {
     const term = this.#term;
     const tenure = this.#tenure;
     const own = this.#ownFrom(index);
-    const needsItself = !members.commit(this.#followersWith(own), term, own, LEADERS_OWN_COPY);
+    const needsItself = !members.canCommit(this.#followersWith(own), term, own, LEADERS_OWN_COPY);
     if (needsItself && index > (tenure.promise?.index ?? NO_INDEX)) tenure.promise = { index, at };
   }
 
@@ -236,7 +236,7 @@ export class Leadership {
   }
 
   /** One check for each change of the voters that the leader has sent. */
-  #changes(): Need[] {
+  #changeChecks(): Need[] {
     return this.#ended.members.changesOf(this.#term).flatMap((phase) => {
       const at = phase.shown?.firstSent;
       if (at === undefined) return [];

@@ -32,6 +32,7 @@ export interface Stretch {
   /** The entry before the stretch, if a message shows both. */
   base: (LogPoint & { readonly at: At }) | undefined;
   readonly entries: Map<number, CarriedEntry>;
+  /** The stretch of `base`. `close` sets this field and the next two. */
   parent?: Stretch | undefined;
   /** A distant ancestor, so that a search takes a logarithmic number of steps. */
   jump?: Stretch;
@@ -52,6 +53,7 @@ export class Logs {
   readonly #findings: Findings;
   /** By the term of the messages, and then by the term of the entries. */
   readonly #tips = new Map<number, Map<number, Tip>>();
+  /** The same, by rising term. It is empty until `close`, so a query before that finds no log. */
   readonly #sortedTips = new Map<number, readonly Tip[]>();
 
   constructor(findings: Findings) {

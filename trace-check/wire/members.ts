@@ -85,13 +85,13 @@ export class Members {
    */
   #addPhases({ term, low, base, entries }: Stretch): void {
     const inherited = low - 1 <= this.#start ? this.#first : base && this.at(base);
-    const before = inherited ?? this.#after(this.#first, low - 1, UNKNOWN_VOTERS);
+    const before = inherited ?? this.#phaseAfter(this.#first, low - 1, UNKNOWN_VOTERS);
     const own: Phase[] = [];
     let now = before;
     let next = Math.max(low, this.#start + 1);
     const begin = (index: number, members: Voters | null, shown?: CarriedEntry) => {
       if (isSameVoters(now.members, members)) return;
-      now = this.#after(now, index, members, shown);
+      now = this.#phaseAfter(now, index, members, shown);
       own.push(now);
     };
     for (const [index, shown] of byKey(entries)) {
@@ -100,11 +100,12 @@ export class Members {
       if (shown.entry.configuration !== undefined) begin(index, shown.entry.configuration, shown);
       next = index + 1;
     }
+    // The leader may have written more entries than messages carry.
     begin(next, UNKNOWN_VOTERS);
     this.#phases.set(term, { before, own });
   }
 
-  #after(previous: Phase, index: number, members: Voters | null, shown?: CarriedEntry): Phase {
+  #phaseAfter(previous: Phase, index: number, members: Voters | null, shown?: CarriedEntry): Phase {
     const aloneUpTo = this.#mayBeAlone(previous) ? index : previous.aloneUpTo;
     return { index, members, previous, shown, aloneUpTo };
   }
@@ -153,8 +154,9 @@ export class Members {
   }
 
   /** Whether these servers can elect the leader of a term. */
-  elect(servers: readonly string[], term: number): boolean {
+  canElect(servers: readonly string[], term: number): boolean {
     const { voters, commitQuorum } = this.#facts.header;
+    // The quorum must intersect every other election quorum, and every commit quorum.
     if (commitQuorum !== null)
       return (
         countIn(servers, voters) >
@@ -174,13 +176,14 @@ export class Members {
    *
    * @param admission what a pass says if they can only after a change that no message shows
    */
-  commit(
+  canCommit(
     servers: readonly string[],
     term: number,
     index: number,
     admission = BY_UNSENT_CHANGE,
   ): boolean {
     const { voters, commitQuorum, goesByApplied } = this.#facts.header;
+    // `judgeEvents` refuses a trace that has both a commitQuorum and changes of the voters.
     if (commitQuorum !== null) return countIn(servers, voters) >= commitQuorum;
     const phase = this.inLog(term, index - 1);
     if (this.#isQuorum(servers, phase)) return true;
@@ -189,6 +192,7 @@ export class Members {
     const changes = this.changesOf(term);
     const next = changes[firstPosition(changes, (it) => it.index >= index)];
     if (next?.members) return isQuorumOf(servers, next.members);
+    // The voters are known here: `#isQuorum` accepts any servers if they are not.
     if (!isQuorumOfNext(servers, phase?.members as Voters)) return false;
     this.#facts.admissions.add(admission);
     return true;

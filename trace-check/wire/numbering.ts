@@ -2,6 +2,8 @@
  * How a program numbers its log, and which entries all servers begin with. Some count from 0, some
  * begin with a placeholder of term 0, and some send a length where others send an index. Where that
  * is not certain, each rule gets the reading that accuses less, and a pass says so.
+ *
+ * Indexes stay as the program writes them. So the empty log ends at -1, 0 or 1: see `empty`.
  */
 
 export class Numbering {

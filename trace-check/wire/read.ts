@@ -93,6 +93,7 @@ class LineReader {
     this.#file = file;
     this.#header = header;
     this.#shared = shared;
+    // A -1 stays as it is. `Numbering` sees it in the messages.
     this.parts = new MessageReader(file, header, () => {});
   }
 
