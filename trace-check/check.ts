@@ -359,6 +359,9 @@ class Check {
     return await work().catch((error: unknown) => void this.#fail(error, name));
   }
 
+  /**
+   * A fault of the environment ends the check. The engine's first few are blamed on their traces.
+   */
   #isFatal(error: unknown): boolean {
     const isCausedByTrace = error instanceof EngineError && this.#engineFaults < MAX_ENGINE_FAULTS;
     return error instanceof EnvironmentError && !isCausedByTrace;

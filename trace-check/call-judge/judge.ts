@@ -75,7 +75,7 @@ export class CallJudge {
   calls = 0;
   /** The actions of Raft that the calls stand for. A call that stands for none counts as one. */
   events = 0;
-  /** How many messages and lists of applied commands the calls had. */
+  /** How many messages the calls had, and how many received successes had no matchIndex or id. */
   readonly seen = { messages: 0, bareReplies: 0 };
   readonly #options: JudgeOptions;
   readonly #history: History;
@@ -87,6 +87,7 @@ export class CallJudge {
   /** The call that is being judged. */
   #current: Omit<Failure, "fault"> | null = null;
   #initialCallsTaken = 0;
+  /** Whether the lines so far may be in the order of time. Once false, it stays false. */
   #isInOrder: boolean;
   /** A cache: the call that `#waitOf` saw last, and the message that it found for that call. */
   #lookedUpCall: Call | null = null;
@@ -319,6 +320,7 @@ export class CallJudge {
   #firstUnsent(failure: Failure): Failure {
     const first = failure.call;
     let call = first;
+    // The servers may wait for each other in a circle, so this takes at most one turn for each.
     for (const _ of this.cluster.servers) {
       const received = call.received as LoggedMessage;
       const later = [
@@ -327,6 +329,7 @@ export class CallJudge {
       ];
       if (!later.some(({ sent }) => sent.some((each) => isSameMessage(each, received)))) {
         const server = this.cluster.server(call.server);
+        // The report numbers the failing call by `server.calls`, and this call was never begun.
         if (call !== first) server.calls++;
         return { fault: { kind: "notSent" }, call, server, before: server.frozen() };
       }

@@ -111,6 +111,8 @@ const HEADER = recordShape(["dialect", "start"]);
 
 /** The steps that were taken, and the one that was refused, for spec/traces/TraceSafeRaft.tla. */
 export function runOf({ name, cluster: { spec, servers }, failure }: CallJudge): SafeRun {
+  // A back-dated step has the time of the step that it follows. The sort is stable, so it stays
+  // behind that step.
   const taken = (spec.steps ?? []).sort((a, b) => a.time - b.time);
   const refused =
     failure?.fault.kind === "notEnabled"

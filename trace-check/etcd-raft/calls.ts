@@ -14,10 +14,12 @@ const UNKNOWN: LoggedEntry = {};
 
 /** What a server's earlier lines leave to its next one. */
 interface Pending {
+  /** The message of its last line. The next line has the state after that message. */
   received: LoggedMessage | null;
   /** The entries that the server is about to append. */
   announced: LoggedEntry[];
   lastIndex: number;
+  /** Its restarts so far. This is also the position of its present incarnation. */
   restarts: number;
 }
 
@@ -61,7 +63,7 @@ export class EtcdCalls {
       role: event.role,
       commitIndex: event.commit,
       lastLogIndex: lastIndex,
-      log: changeOfVoters(event, pending),
+      log: appendedEntries(event, pending),
     };
     const logged = this.#messageIn(event, incarnation);
     const received = isRestart ? null : pending.received;
@@ -133,8 +135,11 @@ export class EtcdCalls {
   }
 }
 
-/** The entries that a leader has just appended, if one of them changes the voters. */
-function changeOfVoters(event: EtcdEvent, { announced, lastIndex }: Pending): LoggedState["log"] {
+/**
+ * The entries that a leader has just appended, with the configuration of each that changes the
+ * voters. Undefined if there are none, or if the earlier lines have not announced them all.
+ */
+function appendedEntries(event: EtcdEvent, { announced, lastIndex }: Pending): LoggedState["log"] {
   const added = event.lastIndex - lastIndex;
   if (event.role !== "Leader" || added <= 0) return undefined;
   // No line announces the entry that ends a joint phase.

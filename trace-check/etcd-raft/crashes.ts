@@ -11,7 +11,7 @@ const MAX_UNSTORED = 64;
 /** The steps up to a Ready. */
 interface Batch {
   readonly incarnation: Incarnation;
-  /** The line of that Ready. */
+  /** The line of that Ready, or the last line before a crash. Infinite while the batch is open. */
   end: number;
 }
 
@@ -22,7 +22,7 @@ export class Incarnation {
   /** The line that shows what the next start found. Null if no start follows. */
   restart: number | null = null;
   batch: Batch = { incarnation: this, end: Number.POSITIVE_INFINITY };
-  /** The last batch with a message that was received. */
+  /** The last batch with a message that was received, and that could leave only after the write. */
   received: Batch | undefined;
   #readys: EtcdEvent[] = [];
 

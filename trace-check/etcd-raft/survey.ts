@@ -27,7 +27,7 @@ export class Survey {
   readonly deliveries = new SentMessages();
   /**
    * The lines of changes that left the voters as they were. A program may cancel a change when it
-   * applies it.
+   * applies it. A change is found here only once a later one is proposed.
    */
   readonly withoutEffect = new Set<number>();
   readonly #openChanges = new Set<EtcdEvent>();

@@ -24,7 +24,7 @@ export class Network {
   readonly #receipts: Receipts | undefined;
   #byId = new Map<string, { readonly content: MessageContent; outstanding: number }>();
   #byHash = new Map<number, readonly MessageContent[]>();
-  #age = 0;
+  #eventsSinceCopy = 0;
 
   /** @param receipts the counts for the whole trace. Without them, every message is kept. */
   constructor(names: Names, receipts?: Receipts) {
@@ -37,13 +37,14 @@ export class Network {
    * received later.
    */
   take(event: TraceEvent): MessagesOfEvent {
-    this.#age++;
-    if (this.#age > EVENTS_PER_MAP + EVENTS_PER_ITEM * this.#byId.size) {
+    this.#eventsSinceCopy++;
+    if (this.#eventsSinceCopy > EVENTS_PER_MAP + EVENTS_PER_ITEM * this.#byId.size) {
       this.#byId = new Map(this.#byId);
       this.#byHash = new Map(this.#byHash);
-      this.#age = 0;
+      this.#eventsSinceCopy = 0;
     }
     const content = event.received === undefined ? undefined : this.#receive(event.received);
+    // This must come before the sends. One with the same content would raise the count again.
     const isLast = content?.outstanding === 0;
     const sent: Value[] = [];
     const kept: Value[] = [];

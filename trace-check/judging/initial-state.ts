@@ -49,6 +49,7 @@ export function initialVariables({ servers, initial }: TraceHeader, names: Names
  */
 function knownEntries(states: readonly InitialState[]): readonly TraceEntry[] {
   const known: TraceEntry[] = [];
+  // A shorter snapshot overwrites a longer one, so that each ends with an entry of its own term.
   const largestFirst = states.toSorted((a, b) => (b.snapshotIndex ?? 0) - (a.snapshotIndex ?? 0));
   for (const { snapshotIndex = 0, snapshotTerm = 0 } of largestFirst) {
     for (let index = 1; index <= snapshotIndex; index++)

@@ -100,7 +100,10 @@ export class TraceWalk {
     }
   }
 
-  /** Selects an event of this trace, and returns the spec's operators for it. */
+  /**
+   * Selects an event of this trace, and returns the spec's operators for it. Walks share the spec,
+   * so the operators are valid only until the next call of `on` on any walk.
+   */
   on(event: Value): Operators {
     if (this.spec === shared?.spec && shared.constants !== this.#constants) {
       shared.constants = this.#constants;

@@ -19,7 +19,7 @@ export class References {
   /** By index and term: the first value seen for each extra field, and whether it was in a log. */
   readonly #first = new Map<string, Map<string, { json: string; isInLog: boolean }>>();
   /** By term, the highest index of an entry that a log has shown. */
-  readonly #logged = new Map<number, number>();
+  readonly #highestInLog = new Map<number, number>();
   #hasFields = false;
 
   /**
@@ -84,8 +84,9 @@ export class References {
    */
   #compare(index: number, entry: TraceEntry, place: "log" | "message"): void {
     const isInLog = place === "log";
-    const wasInLog = isInLog && index <= (this.#logged.get(entry.term) ?? 0);
-    if (isInLog && !wasInLog) this.#logged.set(entry.term, index);
+    // This is followed before any entry has extra fields, because a later log may add some.
+    const wasInLog = isInLog && index <= (this.#highestInLog.get(entry.term) ?? 0);
+    if (isInLog && !wasInLog) this.#highestInLog.set(entry.term, index);
     if (!this.#hasFields) return;
     const key = `${index} ${entry.term}`;
     const own = this.#fields.get(entry) ?? new Map<string, string>();

@@ -20,7 +20,10 @@ export class Spelling {
   readonly #closest: (name: string) => string | null;
   readonly #names = new Map<string, string>();
   readonly #aliases: ReadonlyMap<string, string>;
-  /** A program writes its fields in a fixed order, so most keys need no look-up. */
+  /**
+   * By position, a key that was exact. A program writes its fields in a fixed order, so most keys
+   * need no look-up.
+   */
   readonly #lastExactKeys: string[] = [];
 
   /**
@@ -40,7 +43,8 @@ export class Spelling {
   }
 
   /**
-   * Returns the known fields under the format's names, and the names of the unknown fields.
+   * Returns the known fields under the format's names, and the names of the unknown fields. If no
+   * name needs a change, `fields` is the value itself and not a copy.
    *
    * @throws FormatError if a field appears twice, or looks like a misspelling of a known field
    */

@@ -82,14 +82,15 @@ function partsOf(
     ...splitter.advance("snapshotIndex", "CompactLog"),
   );
   const others = sent.filter((each) => !requests.some((request) => request === each));
+  // The calls above have moved their changes out of `splitter.left`.
   const named = { ...fields, action, sent: others, changed: splitter.left };
   const all = action === "SendAppendEntries" ? [...parts, named] : [...before, named, ...parts];
   return all.map((part) => (part.action === "Apply" && applied ? { ...part, applied } : part));
 }
 
 /**
- * Moves the changes of an event to the further steps that made them. Each method returns such
- * steps.
+ * Moves the changes of an event to the further steps that made them. Each public method returns
+ * such steps. All but `send` also remove their changes from `left`, so call each of those once.
  */
 class EventSplitter {
   /** The changes that are left for the action that the event names. */
@@ -177,6 +178,7 @@ class EventSplitter {
     return Object.fromEntries(peers);
   }
 
+  /** Whether the event changes a variable that its named action does not write. */
   #isOfAnotherAction(name: keyof TraceChanges): boolean {
     return name in this.left && !ACTION[this.#event.action].writes.includes(name);
   }

@@ -146,6 +146,7 @@ export class StepReader {
     try {
       if (this.#isExact) events = [checkEvent(value, this.#form)];
     } catch {
+      // If the line is really invalid, the check after the conversion reports that.
       this.#isExact = false;
     }
     if (events === undefined) {
@@ -338,11 +339,11 @@ function oneForEachMessage(event: MutableFields): readonly MutableFields[] {
   return sent.map((message, position) => {
     const next = fieldsOf(nextIndex)[message.to];
     const moved = next !== undefined && { nextIndex: { [message.to]: next } };
-    const fieldValue = { ...(position === 0 && others), ...moved };
+    const ownChanges = { ...(position === 0 && others), ...moved };
     return {
       ...rest,
       sent: [message],
-      ...(Object.keys(fieldValue).length > 0 && { changed: fieldValue }),
+      ...(Object.keys(ownChanges).length > 0 && { changed: ownChanges }),
     };
   });
 }

@@ -8,6 +8,7 @@ import { asArray, describeValue } from "../../src/trace/shape.ts";
 import { canonicalJson, largeInteger } from "../reading/json.ts";
 import { normalizeName } from "./spelling.ts";
 
+/** The role that a name ends with, as in `StateLeader`. @throws FormatError */
 export function roleNamed(value: unknown): Role {
   const role = ROLES.find((each) => normalizeName(String(value)).endsWith(normalizeName(each)));
   return role ?? throwExpected(value, "a role", "Write Follower, Candidate or Leader");

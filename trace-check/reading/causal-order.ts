@@ -59,11 +59,11 @@ export class CausalOrder<Line extends { readonly server: string }> {
    */
   take(mayContinue = (_server: string | null) => false): Line | undefined {
     for (const queue of this.#queues.values()) queue.wait = null;
-    let best = this.#lowest();
+    let best = this.#lowestNotWaiting();
     while (best !== undefined) {
       best.wait = this.#ordering.waitOf(best.lines[best.next] as Line);
       if (best.wait === null) break;
-      best = this.#lowest();
+      best = this.#lowestNotWaiting();
     }
     best ??= this.#findStuck(mayContinue);
     if (best === undefined) return undefined;
@@ -79,7 +79,7 @@ export class CausalOrder<Line extends { readonly server: string }> {
   }
 
   /** Among the servers that are not known to wait, the one whose next line has the lowest rank. */
-  #lowest(): Queue<Line> | undefined {
+  #lowestNotWaiting(): Queue<Line> | undefined {
     let best: Queue<Line> | undefined;
     let lowest = Number.POSITIVE_INFINITY;
     for (const queue of this.#queues.values()) {

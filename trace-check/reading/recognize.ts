@@ -4,7 +4,10 @@ import { fieldsOf } from "./fields.ts";
 import { firstValueOf } from "./sections.ts";
 import type { Source } from "./source.ts";
 
-/** Whether a file may be a trace. Only `.ndjson` is certain: other files have the others too. */
+/**
+ * Whether a file may be a trace. Only `.ndjson` is certain: other programs use the other endings
+ * too.
+ */
 export function hasTraceExtension(file: string): boolean {
   return /\.(ndjson|jsonl|log|gz)$/.test(file);
 }

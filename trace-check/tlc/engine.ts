@@ -78,6 +78,7 @@ export function createTlcEngine(
     async confirm(runs) {
       const withSteps = runs.filter(({ steps }) => steps.length > 0);
       const taken = await answers(withSteps.map(prepareRun), stepsTaken);
+      // TLC does not get a run without steps. Its position is -1, so it counts as 0 steps taken.
       return runs.map((run) => (taken[withSteps.indexOf(run)] ?? 0) === run.allowed);
     },
   };

@@ -53,6 +53,7 @@ export async function compileTraceData(installation: TlcInstallation): Promise<s
     await compiling.catch(({ stderr, message }) => {
       throw new EngineError(`${source} does not compile: ${(stderr || message).slice(0, 300)}`);
     });
+    // The rename fails if another process has finished first. Its folder is as good.
     await rename(unfinished, folder).catch((error) => isThere() || Promise.reject(error));
     return folder;
   } finally {

@@ -43,6 +43,7 @@ export async function fillWorkspace(
   const lines = (await readFile(specFile(shared), "utf8")).split("\n");
   await write("Check.cfg", [
     "INIT TraceInit NEXT TraceNext VIEW Place",
+    // An override below takes the place of the shared configuration's line for that operator.
     ...lines.filter((line) => !Object.hasOwn(overrides, line.trim().split(" ")[0] ?? "")),
     `CONSTANTS ${constants}`,
     ...Object.entries(overrides).map(([operator, other]) => `${operator} <- ${other}`),
