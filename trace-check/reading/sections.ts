@@ -38,11 +38,10 @@ export interface Section {
   read(onError?: OnLineError): AsyncGenerator<readonly ParsedLine[]>;
 }
 
-/**
- * Finds the keys `format`, `initial` and `group` by their ends, so that a capital letter does not
- * matter. Most lines have none of them.
- */
-const RARE_KEYS = /(?:rmat|tial|roup)"/;
+/** Finds the keys `format`, `initial` and `group`, also in capitals. Most lines have none. */
+const RARE_KEYS = /(?:rmat|tial|roup)"/i;
+
+const GROUP_KEY = /group"/i;
 
 const READ_KEY = /read"/i;
 
@@ -54,7 +53,7 @@ const ESCAPED_LETTER = /\\u00[4-7]/;
  * only lines that RARE_KEYS matches, so a new key must be added there too.
  */
 const mayBeHeaderOrInitial = (text: string) =>
-  text.includes('format"') || (text.includes('nitial"') && /nitial"\s*:\s*true/.test(text));
+  text.includes('format"') || /initial"\s*:\s*true/i.test(text);
 
 /** A program may write at most this many lines of text before the header. */
 const MAX_BANNER_LINES = 1000;
@@ -152,7 +151,7 @@ class HeaderFinder {
     const mustParse = mayHaveAnyKey || this.begun.length === 0;
     this.mayHaveReads ||= mayHaveAnyKey || READ_KEY.test(text);
     if (!mustParse && !RARE_KEYS.test(text)) return;
-    this.mayHaveGroups ||= mayHaveAnyKey || text.includes('roup"');
+    this.mayHaveGroups ||= mayHaveAnyKey || GROUP_KEY.test(text);
     if (mustParse || mayBeHeaderOrInitial(text)) this.#parse(each);
   }
 
@@ -163,7 +162,7 @@ class HeaderFinder {
     const { text, line } = each;
     const last = this.begun.at(-1);
     const value = atLine(this.#file, line, () => objectIn(text));
-    const { initial, Initial, execution } = fieldsOf(value);
+    const { execution } = fieldsOf(value);
     // A server that restarts may write its header again: its execution continues.
     const isRepeated =
       execution !== undefined && isHeader(value) && isSameJson(value, last?.header.value);
@@ -171,7 +170,7 @@ class HeaderFinder {
       if (value !== undefined) this.begun.push({ header: { value, line }, initial: [] });
       else if (text.startsWith("{")) refuseText(this.#file, each);
       else if (++this.banner > MAX_BANNER_LINES) refuseText(this.#file, this.first ?? each);
-    } else if ((initial ?? Initial) === true) last.initial.push({ value, line });
+    } else if (isInitial(value)) last.initial.push({ value, line });
     else if (isHeader(value) && !isRepeated)
       this.begun.push({ header: { value, line }, initial: [] });
   }
@@ -256,6 +255,11 @@ function objectIn(text: string): unknown {
 
 function isSameJson(one: unknown, other: unknown): boolean {
   return canonicalJson(one) === canonicalJson(other);
+}
+
+function isInitial(value: unknown): boolean {
+  const fields = Object.entries(fieldsOf(value));
+  return fields.some(([key, each]) => each === true && key.toLowerCase() === "initial");
 }
 
 function isHeader(value: unknown): boolean {

@@ -16,7 +16,10 @@ export interface TraceToCheck {
   /** The positions of the causes of the last event, if its variables do not show them. */
   readonly causes?: readonly number[] | undefined;
   /** If the events stand for some of the calls: the server's term and role before each of them. */
-  readonly before?: readonly { readonly currentTerm?: number; readonly role?: string }[];
+  readonly before?: readonly {
+    readonly currentTerm?: number | undefined;
+    readonly role?: string | undefined;
+  }[];
   /** The variables that each server logs, if they differ. By default, those of the header. */
   readonly loggedBy?: ReadonlyMap<string, readonly TraceVariable[]>;
 }
