@@ -5,6 +5,7 @@ import type { World } from "./world.ts";
 /** After this many failed starts in a row, the advice counts as useless. */
 const MAX_STARTS = 4;
 
+// These patterns match the messages of src/server. If one is reworded, change its pattern too.
 const REPLACE = /lockstep client replace/;
 const REMOVE_LOCK = /^(\S+) does not say .* remove that file/;
 /** To the system's error `lockstep serve` adds: make room on the disk and start it again. */

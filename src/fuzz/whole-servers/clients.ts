@@ -18,6 +18,7 @@ export class Clients {
   readonly #servers: () => Record<string, string>;
   readonly #open = new Set<StoreClient>();
   #history: HistoryOperation[] = [];
+  /** The logical time of the history. It also makes each key and each value unique. */
   #moments = 0;
   #working: Promise<unknown> = Promise.resolve();
   #isStopped = true;
@@ -37,7 +38,7 @@ export class Clients {
     );
   }
 
-  /** Stops the clients, and checks their history. */
+  /** Stops the clients, and checks their history since `start`. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     for (const client of this.#open) client.close();
@@ -56,6 +57,7 @@ export class Clients {
     this.#world.fail("NoAcknowledgedWriteIsLost", what);
   }
 
+  /** Asks until `stop`. After an error it makes a new client, which gets the current addresses. */
   async #work(number: number, key: string): Promise<void> {
     while (!this.#isStopped) {
       const servers = this.#servers();
@@ -78,6 +80,9 @@ export class Clients {
     }
   }
 
+  /**
+   * Makes one request. If it throws, the operation stays in the history with an unknown outcome.
+   */
   async #ask(store: StoreClient, client: number, shared: string): Promise<void> {
     const { random } = this.#world;
     const invoked = this.#moments++;
@@ -85,7 +90,7 @@ export class Clients {
     // The first client only reads, so it does not wait behind a slow state machine's writes.
     const operation: Operation =
       client === 0
-        ? { type: "get", key: random.pick([shared, this.#lastKey ?? shared]) }
+        ? { type: "get", key: random.pick([shared, this.#lastWrittenKey ?? shared]) }
         : { type: "put", key: random.pick([shared, value]), value };
     const seen: HistoryOperation = { client, operation, invoked, answered: null, answer: null };
     this.#history.push(seen);
@@ -94,10 +99,11 @@ export class Clients {
     seen.answer = { status: "done", value: found };
     seen.answered = this.#moments++;
     this.answered++;
+    // A key that is its own value is written only once, so `holds` can check it later.
     if (key === value) this.acknowledged.push(key);
   }
 
-  get #lastKey(): string | undefined {
+  get #lastWrittenKey(): string | undefined {
     const last = this.#history.findLast(
       ({ operation, answer }) => operation.type === "put" && answer !== null,
     );

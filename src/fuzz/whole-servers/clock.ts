@@ -9,7 +9,7 @@ export class Process {
   readonly name: string;
   readonly descriptors = new DescriptorTable();
   isAlive = true;
-  /** While it is frozen, as by SIGSTOP: the events that have become due. */
+  /** Null unless it is frozen, as by SIGSTOP. Then it has the events that have become due. */
   held: (() => void)[] | null = null;
 
   constructor(name: string) {
@@ -65,12 +65,16 @@ export class Clock {
 
   /** Resumes a frozen process. Its missed events run before all others. */
   thaw(process: Process): void {
+    // The queue is taken from its end, so the oldest event must be pushed last.
     for (const act of process.held?.reverse() ?? [])
       this.#queue.push({ at: this.now, process, act });
     process.held = null;
   }
 
-  /** Runs events until `isOver` returns true, or none is left. */
+  /**
+   * Runs events until `isOver` returns true, or none is left. Each event gets a turn of the real
+   * event loop. So the promises that it settles continue while `current` is still its process.
+   */
   run(isOver: () => boolean): Promise<void> {
     return new Promise((resolve) => {
       const next = (): void => {

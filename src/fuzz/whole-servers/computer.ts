@@ -15,7 +15,10 @@ import { messageOf, type World } from "./world.ts";
 export const CLUSTER = "demo";
 export const SEGMENT_BYTES = 4096;
 
-/** What a server logs when it has written a file again from memory. */
+/**
+ * What a server logs when it has written a file again from memory. These texts and TORN must equal
+ * those in src/server. Otherwise their counts stay 0.
+ */
 const REPAIRS = ["replaced the damaged snapshot", "server.json was damaged or missing"];
 
 const TORN = "cut the torn end of the log";
@@ -37,18 +40,22 @@ export class Computer {
   isInContainer = false;
   /** The limit of open files of its next process. */
   descriptorLimit = 1024;
+  /** Null before the first start, and after a kill, a stop or a loss of power. */
   process: Process | null = null;
+  /**
+   * Null while none runs. That includes a start in progress, and a server that stopped by itself.
+   */
   server: NodeServer | null = null;
   store = new KeyValueMachine();
   /** The longest time of a call of the state machine, in milliseconds. */
   machineMilliseconds = 0;
   /** Returns a promise for a call of the state machine that must wait for it; otherwise null. */
   holdCall: (method: "apply" | "snapshot" | "restore") => Promise<void> | null = () => null;
-  /** The last advice in the server's log. */
+  /** The last advice that the server has logged since its start; empty for none. */
   remedy = "";
   /** When its server last became the leader; null if it never has. */
   electedAt: number | null = null;
-  /** Whether its disk gives the server a reason to stop by itself. */
+  /** Whether the server may stop by itself, because of a bad disk or a lost lock. */
   mayFail = false;
   /** Whether its files have damage that no server can notice, as the manual says. */
   hasHiddenDamage: () => boolean = () => false;
@@ -91,7 +98,11 @@ export class Computer {
       this.#world.fail("ServersKeepRunning", `${this.id} does not start: ${refusal}`);
   }
 
-  /** @returns why the server refuses to start; null if it runs */
+  /**
+   * Kills the present process, if there is one, and starts a new one.
+   *
+   * @returns why the server refuses to start; null if it runs
+   */
   async tryToStart(): Promise<string | null> {
     const world = this.#world;
     const { id, folder, files, address: listen } = this;
@@ -117,7 +128,7 @@ export class Computer {
       folder,
       files,
       listen,
-      machine: this.#slow(this.store, life),
+      machine: this.#machineOf(this.store, life),
       segmentBytes: SEGMENT_BYTES,
       limits: { snapshotBytes: world.random.pick([1000, 1000, 4000, 100_000]) },
       onEvent: (event) => {
@@ -198,8 +209,11 @@ export class Computer {
     this.server = null;
   }
 
-  /** The store, which is asynchronous while `machineMilliseconds` is set. */
-  #slow(store: KeyValueMachine, life: Life): AnyStateMachine {
+  /**
+   * The store as a state machine that reports to the monitor. A call is asynchronous only if
+   * `holdCall` holds it, or `machineMilliseconds` is above 0. A query never is.
+   */
+  #machineOf(store: KeyValueMachine, life: Life): AnyStateMachine {
     const later = <Value>(method: "apply" | "snapshot" | "restore", act: () => Value) =>
       this.holdCall(method)?.then(act) ??
       (this.machineMilliseconds === 0

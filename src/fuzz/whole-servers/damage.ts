@@ -46,7 +46,10 @@ const PREFERENCE = 900;
 /** The approximate size of a log's last record. */
 const LAST_RECORD_BYTES = 60;
 
-/** Damages a file or a folder of the computer. It chooses again until something really changes. */
+/**
+ * Damages a file or a folder of the computer. It chooses again until something really changes. If
+ * the disk is empty, the result has no paths.
+ */
 export function damage(
   world: World,
   computer: Computer,

@@ -40,7 +40,10 @@ export class Disk {
   stalls: "flushes" | "flushes and writes" | null = null;
   /** Since when a call has been stalled; null if none is. */
   stalledSince: number | null = null;
-  /** The free bytes. */
+  /**
+   * How many more bytes may be allocated. Writes use it up, but removing or truncating a file gives
+   * nothing back. So a server cannot free space itself, and a full disk stays full until `heal`.
+   */
   room = Number.POSITIVE_INFINITY;
   /** Whether overwriting needs room too, as on ZFS and Btrfs. */
   copiesOnWrite = false;
@@ -52,7 +55,10 @@ export class Disk {
     this.#world = world;
   }
 
-  /** The files for a process that starts now. */
+  /**
+   * The files for a process that starts now. They stay bound to the present `stored`, which a loss
+   * of power or a wipe replaces. So get them again for each process.
+   */
   get files(): Files {
     const { stored } = this;
     const descriptors = () => this.#world.clock.current.descriptors;
@@ -106,6 +112,7 @@ export class Disk {
     };
   }
 
+  /** On a full disk, it writes the bytes that fit and then throws ENOSPC. */
   async #writeWhatFits(file: OpenFile, bytes: Uint8Array, position: number): Promise<void> {
     if (this.room === Number.POSITIVE_INFINITY) return await file.write(bytes, position);
     const allocated = this.copiesOnWrite ? 0 : Math.max(0, (await file.size()) - position);
@@ -129,6 +136,10 @@ export class Disk {
     while (this.stalls !== null) await clock.sleep(STALL_STEP_MILLISECONDS);
   }
 
+  /**
+   * Fails the run if a process writes again after another one has taken the disk over. Lock files
+   * do not count, because a process that is refused writes them too.
+   */
   #noteWriter(path: string): void {
     const { current, outside } = this.#world.clock;
     if (current === this.#writer || isLockFile(path)) return;

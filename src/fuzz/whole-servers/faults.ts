@@ -64,7 +64,10 @@ const FAULTS: Readonly<Record<string, Fault>> = {
   "has a bad disk": (computer, world) => world.random.pick([fillDisk, stallDisk])(computer, world),
 };
 
-/** Slows the disk down, so that batches grow. Resolves when a write of the log may tear, or late. */
+/**
+ * Slows the disk down, so that batches grow. Resolves when a write of the log may tear, or after
+ * TEARING_MILLISECONDS.
+ */
 async function untilWriteMayTear({ disk }: Computer, { clock }: World): Promise<void> {
   const before = disk.flushMilliseconds;
   const deadline = clock.now + TEARING_MILLISECONDS;

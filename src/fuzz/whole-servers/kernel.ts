@@ -91,6 +91,7 @@ export class Kernel {
 
   #syncCalls(): Calls {
     return {
+      // These descriptors do not count against the limit of the process.
       openSync: (path: string, flags: string) => {
         if (flags === "wx") this.#diskOf(path).stored.create(path);
         this.#descriptors.set(--this.#lastDescriptor, this.#fileAt(path));
@@ -111,6 +112,7 @@ export class Kernel {
         this.#touchedAt.set(this.#fileOf(descriptor), this.#clock.now);
         this.#clock.after(0, done);
       },
+      // The next three calls know only paths below /proc.
       existsSync: (path: string) => this.#processAt(path) !== undefined,
       readlinkSync: () => `pid:[${this.#current.namespace}]`,
       readFileSync: (path: string) => {
@@ -137,7 +139,11 @@ export class Kernel {
     };
   }
 
-  /** The result of the program `flock -n`. */
+  /**
+   * The result of the program `flock -n`. The status is 0 if it gets the lock, 1 if a living
+   * process has it, and null if the program is not installed. A shared lock is only a test, and is
+   * not kept.
+   */
   #flock(isExclusive: boolean, descriptor: number): { status: number | null; stderr: string } {
     if (!this.hasFlock) return { status: null, stderr: "" };
     const file = this.#fileOf(descriptor);
@@ -172,6 +178,7 @@ export class Kernel {
     return this.#entryOf(this.#clock.current);
   }
 
+  /** A process that was not put in a container gets an id on the host at its first use. */
   #entryOf(process: Process): ProcessEntry {
     const start = this.#processes.size + 1;
     const onHost = { process, namespace: HOST_NAMESPACE, pid: 100 + start, start };

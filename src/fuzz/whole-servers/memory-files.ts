@@ -60,7 +60,7 @@ type FolderChange =
   | { readonly type: "rename"; readonly from: string; readonly to: string }
   | { readonly type: "remove"; readonly path: string };
 
-/** Which fault to show at the next call of a kind. */
+/** For each kind of call: the code of the error that it throws, for as long as the field is set. */
 export interface Faults {
   write?: string;
   sync?: string;
@@ -75,7 +75,10 @@ export class MemoryFiles implements Files {
   opened = 0;
   /** Called before each operation. A test throws here to simulate a crash. */
   beforeCall: () => void = () => {};
-  /** The path of each fault of `lose` and `corrupt`. After a loss of power it is the same array. */
+  /**
+   * The path of each fault of `lose` and `corrupt`. After a loss of power it is the same array.
+   * `Monitor` recognizes a folder by this array, so never copy it.
+   */
   damaged: string[] = [];
   #now = new Map<string, MemoryFile>();
   #durable = new Map<string, MemoryFile>();
@@ -111,6 +114,7 @@ export class MemoryFiles implements Files {
   /** The files after a power loss that erases a random part of the unflushed data. */
   afterPowerLoss(random: Random): MemoryFiles {
     const paths = new Map(this.#durable);
+    // Changes of names reach the disk in their order, so a prefix of them survives.
     const survive = random.below(this.#pending.length + 1);
     for (const change of this.#pending.slice(0, survive)) applyTo(paths, change);
     const contents = new Map<string, Buffer>();
@@ -130,14 +134,19 @@ export class MemoryFiles implements Files {
     return file;
   }
 
-  /** A fault: the file is removed durably. Open handles still work. */
+  /**
+   * A fault: the file is removed durably. Open handles still work. All other names become durable.
+   */
   lose(path: string): void {
     this.damaged.push(path);
     this.#change({ type: "remove", path });
     this.#commitFolder();
   }
 
-  /** A fault: the bytes of a file change, both in the cache and on the disk. */
+  /**
+   * A fault: the bytes of a file change, both in the cache and on the disk. A missing file is
+   * created. `change` is called twice, so it must draw no random number. All names become durable.
+   */
   corrupt(path: string, change: (bytes: Buffer) => Buffer): void {
     this.damaged.push(path);
     const file = this.#now.get(path) ?? this.create(path);

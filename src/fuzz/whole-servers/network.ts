@@ -25,7 +25,7 @@ export class Network {
     this.random = random;
   }
 
-  /** From now on nothing passes between the processes with such names. */
+  /** From now on nothing passes between the processes with such names. It replaces the last cut. */
   cut(isCut: (from: string, to: string) => boolean): void {
     this.#isCut = isCut;
   }
@@ -34,6 +34,7 @@ export class Network {
     return this.#isCut(from.name, to.name);
   }
 
+  /** Stands in for `net.connect`. The dialling end gets "connect" after one round trip. */
   connect(address: Address): Socket {
     this.onDial(address);
     const socket = new Socket(this, this.clock.current, address.port);
@@ -107,6 +108,7 @@ class Socket extends EventEmitter {
   readonly process: Process;
   readonly writable = true;
   destroyed = false;
+  /** The other end; null if the connection was refused at once. */
   other: Socket | null = null;
   hasDialled = false;
   /** While it is set, nothing that this end sends arrives, not even that it has closed. */
@@ -136,6 +138,7 @@ class Socket extends EventEmitter {
     if (other === null || this.destroyed) return;
     const { filter, random, clock } = this.#network;
     const bytes = filter(Buffer.from(given), this.process, other.process);
+    // TCP keeps no boundaries, so some writes arrive in two parts.
     const split = random.happens(30) ? random.below(bytes.length) : 0;
     if (split > 0) this.transmit(() => other.emit("data", bytes.subarray(0, split)));
     this.transmit(() => other.emit("data", bytes.subarray(split)));
@@ -165,9 +168,11 @@ class Socket extends EventEmitter {
 
   /** Runs `arrive` at the other end, after everything that was sent before. */
   transmit(arrive: () => void): void {
+    // If others are in flight, their delivery is already planned, and takes this one along.
     if (this.#inFlight.push(arrive) === 1) this.#deliverAfter(0);
   }
 
+  /** Delivers all that is in flight, after this time and a random delay. A cut link is retried. */
   #deliverAfter(milliseconds: number): void {
     const { other } = this;
     if (other === null || other.destroyed) return;

@@ -7,7 +7,7 @@ import { Cluster } from "./contract/cluster.ts";
 import { disturb } from "./faults.ts";
 import type { World } from "./world.ts";
 
-/** A backup, and the writes that the command promised to be in it. */
+/** A backup, and the acknowledged writes that are in it. */
 export interface TakenBackup {
   readonly index: number;
   readonly term: number;
@@ -74,7 +74,9 @@ export class Operator {
     for (const computer of this.#all) if (!this.members.includes(computer)) computer.kill();
   }
 
-  /** Runs `act` while faults are injected into the members and these computers. */
+  /**
+   * Runs `act` while faults hit some of the members and of `more`. It waits for the end of both.
+   */
   async underFaults(act: () => Promise<unknown>, more: readonly Computer[] = []): Promise<void> {
     await Promise.all([disturb(this.world, [...this.members, ...more]), act()]);
   }
@@ -128,7 +130,12 @@ export class Operator {
     await this.change({ type: "replace", old: old.id, id: fresh.id, address: fresh.address });
   }
 
-  /** Takes a backup, or a copy of one server, and checks it. */
+  /**
+   * Takes a backup, which must have every write that was acknowledged before the command. With
+   * `copyOf` it copies that server, which may lag, so no write is demanded.
+   *
+   * @returns false if the command fails
+   */
   backup(computers?: readonly Computer[], copyOf?: string): Promise<TakenBackup | false> {
     const promised = copyOf === undefined ? [...this.clients.acknowledged] : [];
     const take = async (client: StoreClient): Promise<TakenBackup> => {
@@ -152,7 +159,10 @@ export class Operator {
     );
   }
 
-  /** Without faults the cluster takes a write, and each member gets it and all earlier ones. */
+  /**
+   * Without faults the cluster must take a write. Each of `members` must get it and all earlier
+   * ones, and become ready. No server of another history may get it.
+   */
   async expectService(members: readonly Computer[] = this.members): Promise<void> {
     const { world, clients, strangers } = this;
     const earlier = [...clients.acknowledged];
@@ -177,7 +187,11 @@ export class Operator {
   }
 }
 
-/** Gives the computers the flags of the first servers of a cluster. */
+/**
+ * Gives the computers the flags of the first servers of a new cluster.
+ *
+ * @param others are listed as first servers too, but keep their own flags
+ */
 export function asFounders(computers: Computer[], others: readonly Computer[] = []): Computer[] {
   const servers = addressesOf([...computers, ...others]);
   const cluster = new Cluster();

@@ -57,10 +57,12 @@ export class World {
     };
   }
 
+  /** Adds a line to the story and to the log. Tasks use the story's length to make new keys. */
   narrate(text: string): void {
     this.story.push(this.note(text));
   }
 
+  /** Adds a line to the log only. @returns the line, with its time */
   note(text: string): string {
     const line = `${(this.clock.now / 1000).toFixed(3).padStart(8)} s  ${text}`;
     this.log.push(line);
@@ -75,12 +77,15 @@ export class World {
     this.outcomes[outcome] = (this.outcomes[outcome] ?? 0) + 1;
   }
 
-  /** Ends the run before its next event. */
+  /**
+   * Ends the run before its next event. It does not throw, so the caller continues until it waits
+   * for the clock. Only the first violation is kept.
+   */
   fail(property: Property, what: string): void {
     this.violation ??= { property, what };
   }
 
-  /** Waits for a random time. */
+  /** Waits for a random time, from `min` to `max` milliseconds. */
   pause(min: number, max: number): Promise<void> {
     return this.clock.sleep(this.random.between(min, max));
   }
@@ -92,8 +97,10 @@ export class World {
   }
 
   /**
-   * Retries until an attempt neither throws nor returns false. The run fails if that takes too
-   * long.
+   * Retries until an attempt neither throws nor returns false. Null and undefined count as success.
+   * If that takes too long, the run fails, and the clock stops while this waits.
+   *
+   * @param what the failure in words, such as "s1 does not catch up"
    */
   async retry<Value>(what: string, attempt: () => Promise<Value | false>): Promise<Value> {
     const deadline = this.clock.now + RECOVERY_MILLISECONDS;

@@ -38,6 +38,8 @@ export class DurableLog {
     }
     const { snapshotIndex: index = 0, snapshotTerm: term = 0 } = this.#summary ?? {};
     const snapshot = files.get(`${this.#folder}/snapshots/${snapshotName({ index, term })}`);
+    // A log that begins after a snapshot is useless until the name and the bytes of that are
+    // durable.
     return index === 0 || snapshot?.pending.length === 0 ? this.#summary : null;
   }
 }

@@ -34,17 +34,20 @@ export class Executions {
   readonly #report: Report;
   readonly #cluster: Cluster;
   readonly #given: GivenStates;
-  /** In order. */
+  /** The work that the core has asked for and the machine has not done, in order. */
   readonly #due: Work[] = [];
+  /** The server's own commits, in order. One is dropped when a later command is applied. */
   readonly #commits: OwnCommit[] = [];
   /** The indexes of the commands that the machine has. Of a snapshot, only the last is known. */
   readonly #executed: Index[] = [0];
+  /** The core's lastApplied. The machine may be behind it. */
   #lastApplied: Index = 0;
   /** What the machine has restored before there was a server. */
   #restoredFirst: string | null = null;
   #isStarted = false;
   /** The results of `requestRead`, in order. */
   readonly #requests: { readonly name: string; readonly index: Index }[] = [];
+  /** The reads that the core has answered, by `nameOf`. */
   readonly #answered = new Set<string>();
 
   constructor(report: Report, cluster: Cluster, given: GivenStates) {
@@ -70,7 +73,12 @@ export class Executions {
     else if (action === "Apply") this.#noteApplied(server);
   }
 
-  /** The machine executes a command. @returns the server's own step that has committed it */
+  /**
+   * The machine executes a command.
+   *
+   * @returns the server's own step that has committed it. Undefined if it learned of the commit
+   * from a leader, or if the command was not due
+   */
   noteApply(command: Command, index: Index): OwnCommit | undefined {
     const work = this.#due.shift();
     this.#executed.push(index);
@@ -121,6 +129,7 @@ export class Executions {
   noteQuery(): () => void {
     const earlier = this.#requests.length;
     return () => {
+      // A read that was requested before the query came may miss a write that the client has seen.
       const confirmed = this.#requests.slice(earlier).find(({ name }) => this.#answered.has(name));
       if (confirmed === undefined) {
         this.#report.breaks(
@@ -178,6 +187,7 @@ export class Executions {
   }
 }
 
+/** The key by which a result of `requestRead` is matched with its step AnswerRead. */
 function nameOf({ currentTerm }: Server, { round, index }: Read): string {
   return `${currentTerm} ${round} ${index}`;
 }

@@ -7,6 +7,7 @@ const FREE_IN_OUTPUT = new Set(HOST_WRITES.map((path) => path.split(".")[1]));
 
 type See = (name: string, value: unknown) => void;
 
+/** Visits a value, and the size and the elements of a collection. It goes no deeper. */
 function visitValue(name: string, value: unknown, see: See): void {
   see(name, value);
   if (typeof value !== "object") return;
@@ -66,6 +67,7 @@ export class Fields {
     }
   }
 
+  /** Remembers the values in the order of `visit`. `changed` compares them by that position. */
   keep(server: Server): void {
     this.#isLogWritten = false;
     let count = 0;

@@ -50,10 +50,12 @@ export class Life {
   readonly #fields = new Fields();
   /** The messages that the core has made, each with the first state in which it did. */
   readonly #made = new Map<string, number>();
-  /** The last state that was seen to be durable. */
+  /** The number of the last state that was seen to be durable; -1 for none. */
   #durable = -1;
+  /** The commit index before the present step. `#noteCommit` needs it. */
   #commitIndex: Index = 0;
   #isInCall = false;
+  /** Whether it was seen to act after a later server started on its folder. */
   #isReplaced = false;
   /** The host's callbacks, as the core gets them. */
   #observer: Observer | null = null;
@@ -67,7 +69,7 @@ export class Life {
     this.executions = new Executions(report, place.cluster, given);
   }
 
-  /** `createServer`, or with `stored` a `restart`. `make` does it with other options. */
+  /** `createServer`, or with `stored` a `restart`. `make` is the real call. */
   start(
     options: ServerOptions,
     stored: PersistentState | undefined,
@@ -84,6 +86,7 @@ export class Life {
     });
     this.#fields.watchLog(server.log);
     this.#place.folder.states = this.#states;
+    // State 0 has the whole log, so the log counts as changed from index 1.
     this.#states.note(server, 1);
     this.#commitIndex = server.commitIndex;
     this.executions.start(server);
@@ -203,7 +206,10 @@ export class Life {
     this.#report.breaks(rule, `${what}, which needs ${needed}. Its disk has flushed ${durable}`);
   }
 
-  /** It says yes where it cannot see: a damaged disk, or another process, has changed the log. */
+  /**
+   * Whether the disk has flushed this state or a later one. It is also true if damage or another
+   * process has changed the files, so that the host is not blamed for that.
+   */
   #isDurable(state: number): boolean {
     if (state <= this.#durable) return true;
     const summary = this.#isBlind ? null : this.#log.read();
@@ -254,7 +260,11 @@ export class Life {
     return entries;
   }
 
-  /** The host may set its callbacks at any time. */
+  /**
+   * Wraps each callback that is not our wrapper yet. The host may set its callbacks at any time, so
+   * this runs before each call. A server without an observer gets one, because it reports the
+   * steps.
+   */
   #wrapCallbacks(server: Server): void {
     const { observer, getsSnapshot } = server;
     if (observer === null || observer !== this.#observer) {

@@ -28,7 +28,10 @@ export class Monitor {
   readonly outside: Record<string, number> = {};
   readonly #world: World;
   readonly #lives = new WeakMap<Process, Life>();
-  /** By `MemoryFiles.damaged`, which a loss of power keeps. */
+  /**
+   * The key is the array `MemoryFiles.damaged` itself. A loss of power makes new `MemoryFiles` with
+   * the same array, and a wipe makes them with a new one.
+   */
   readonly #folders = new WeakMap<readonly string[], Folder>();
   readonly #given: GivenStates = new Map();
 
@@ -80,6 +83,7 @@ export class Monitor {
   }
 }
 
+/** Taken before `tap` replaces them, so that a later run does not wrap the wrappers of the last. */
 const REAL = {
   calls: { ...calls },
   transport: {

@@ -50,6 +50,7 @@ export class States {
       before.votedFor === votedFor &&
       before.snapshotIndex === snapshotIndex;
     if (isSame && logChangedFrom === 0) return;
+    // The new state shares the entries before `from` with the state before it.
     const from = logChangedFrom === 0 ? lastIndex + 1 : logChangedFrom;
     let last = before?.last ?? null;
     while (last !== null && last.index >= from) last = last.previous;

@@ -75,6 +75,10 @@ async function serveBeside(
   return true;
 }
 
+/**
+ * Runs `serve` or `recover` on the folder of a member. It may get the lock only if the member looks
+ * dead or its lock was deleted. The member must then stop.
+ */
 async function startSecondProcess(operator: Operator): Promise<void> {
   const { world } = operator;
   const { random, kernel } = world;
@@ -82,6 +86,7 @@ async function startSecondProcess(operator: Operator): Promise<void> {
   const { id, folder, disk } = first;
   const second = first.besideIt(operator.newAddress());
   second.isInContainer = random.happens(700);
+  // Only `recover` runs in it. For `serve` it stands in for the second server in `canTellAbout`.
   const process = new Process(id);
   if (second.isInContainer) kernel.putInContainer(process);
   const command = random.pick(["serve", "serve", "recover"]);

@@ -59,6 +59,7 @@ async function connectedClient({ world, members }: Operator): Promise<StoreClien
   return client;
 }
 
+/** A crowd must not take the descriptors that a server needs for its files and its peers. */
 async function exhaustDescriptors(operator: Operator): Promise<void> {
   const { world, members } = operator;
   const limit = world.random.pick(LIMITS);

@@ -51,8 +51,8 @@ class Victim {
   readonly #damages: Damage[] = [];
   /** A loss of power has set the flush mark back. That file says how far the log was flushed. */
   #isFlushMarkBehind = false;
-  /** The process that ran during the damage. It has not read its folder since. */
-  #struck: Computer["process"] = null;
+  /** The process that ran during the damage; null if the server was down. */
+  #processAtDamage: Computer["process"] = null;
 
   constructor(world: World, computer: Computer) {
     this.#world = world;
@@ -87,7 +87,7 @@ class Victim {
   async damage(preferred: PreferredTarget | null): Promise<void> {
     const { computer } = this;
     const vital = vitalFilesOf(computer);
-    this.#struck = computer.server === null ? null : computer.process;
+    this.#processAtDamage = computer.server === null ? null : computer.process;
     const more = Array.from({ length: this.#world.random.pick([0, 0, 0, 1, 2]) }, () => null);
     for (const target of [preferred, ...more]) {
       this.#damages.push(damage(this.#world, computer, this.#older, target));
@@ -115,7 +115,7 @@ class Victim {
 
   /** Damage that a running server has not noticed shows at its next start. */
   async endIfNotStartedSince(): Promise<void> {
-    if (this.computer.process === this.#struck) await this.end();
+    if (this.computer.process === this.#processAtDamage) await this.end();
   }
 }
 
@@ -206,6 +206,7 @@ async function damageMinority(operator: Operator): Promise<void> {
     await world.pause(0, 1000);
     await victim.end();
   });
+  // Without the witnesses, the victims are the only running servers that had the last writes.
   const isHard = plan.hasLagging && plan.losesWitnesses;
   if (isHard) world.countFault("damage while no other server with the last writes answers");
   const bringBack = takeAway(world, isHard ? witnesses : []);

@@ -44,7 +44,12 @@ async function restore(
   }
 }
 
-/** All but one member begin again, under the same names and addresses. The last one is out of reach. */
+/**
+ * All but one member begin again, under the same names and addresses. The last one is out of reach,
+ * and returns later.
+ *
+ * @param backup what they restore; null if they begin with empty folders
+ */
 async function beginAgain(operator: Operator, backup: TakenBackup | null): Promise<void> {
   const { world, clients } = operator;
   await clients.stop();
@@ -127,6 +132,11 @@ async function recoverOnFullDisk(world: World, computer: Computer, members: read
   }
 }
 
+/**
+ * All members lose power, and only some survive. The operator runs `recover` on their folders, also
+ * in careless ways, and follows the servers' advice. No acknowledged write that a survivor had
+ * executed may be lost. At the end the other servers return, and must stay apart.
+ */
 async function recover(operator: Operator): Promise<void> {
   const { world, clients } = operator;
   const { random } = world;
