@@ -88,6 +88,8 @@ export async function runCampaign(options: CampaignOptions): Promise<readonly Ju
       const servers = sizes[started++ % sizes.length] ?? 3;
       const plan = { servers, deadline, electionTimeout, sharesFolder };
       let run = await runOnce(options, plan);
+      // The command may start only in the current folder. So worker 0 tries again there, and each
+      // other worker gives its run back and ends.
       if (run.nodeFault?.kind === "endsAtStart" && !plan.sharesFolder && !signal.aborted) {
         sharesFolder = true;
         rmSync(run.folder, { recursive: true, force: true });

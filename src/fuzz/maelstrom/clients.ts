@@ -18,13 +18,15 @@ interface Key {
   readonly name: number;
   /** Each write has a new value, so a read shows which one it saw. */
   writes: number;
+  /** The writes that have no answer, or whose outcome is unknown. */
   openWrites: number;
+  /** The value that a cas expects: the last that an answer has shown, and at first 1. */
   lastSeen: number;
 }
 
 /** Each request has a client of its own, so no client ever has two requests open. */
 export class Clients {
-  /** How many operations have taken effect, or have read a value. */
+  /** How many operations have a definite result. That includes a cas that found another value. */
   served = 0;
   /** The number of the latest request that has written a value. */
   lastWritten = 0;
@@ -63,7 +65,9 @@ export class Clients {
     for (const key of this.#writtenKeys(count)) this.#request(server, key, "read");
   }
 
-  /** Takes a message that is not for a node. Only the first answer to a request counts. */
+  /**
+   * Takes a message that is not for a node. Only the first answer that names its request counts.
+   */
   answer({ dest, body }: Envelope): void {
     const open = this.#open.get(dest);
     if (open === undefined) return;

@@ -28,7 +28,10 @@ export class TimeoutMeter {
     this.#lastElection.set(from, { at, term });
   }
 
-  /** @returns the milliseconds; null if no node has sent anything */
+  /**
+   * The median time between two elections of a node, in milliseconds. If no node has campaigned
+   * twice, it is the time until the first message. Null if no node has sent anything.
+   */
   async measure(): Promise<number | null> {
     const timers = this.#timers;
     const began = timers.now;

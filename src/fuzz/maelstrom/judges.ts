@@ -23,6 +23,7 @@ export interface WireJudgement extends Judgement {
   readonly allowed: CheckResult["allowed"];
 }
 
+/** A correct node seems to break these rules if one of its acknowledgements was not read. */
 const COUNTS_ACKNOWLEDGEMENTS = ["IsCommitted", "EntryIsOfThisTerm"];
 
 /** A guess about a field must never become an accusation, or a pass. So a doubt leaves it undecided. */
@@ -44,6 +45,7 @@ export async function judgeMessages(
   const [divergence] = result.divergences;
   const judged = { ...nothing, notes, allowed: result.allowed };
   if (failure !== undefined) {
+    // A failure without a divergence is a fault of the trace, and not of a node.
     if (divergence === undefined) return unread(failure.text);
     const rule = divergence.property ?? failure.kind;
     if (COUNTS_ACKNOWLEDGEMENTS.includes(rule) && reading.unreadPromise !== null)

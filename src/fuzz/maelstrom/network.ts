@@ -116,6 +116,7 @@ export class Network {
     this.#timers.after(latency, () => this.#arrive(queue.shift() ?? packet));
   }
 
+  /** Lets a packet arrive after a random delay. It is lost if MAX_DELAY leaves no time for that. */
   #arriveLate(packet: Packet): void {
     const left = packet.sentAt + MAX_DELAY * this.timeout - this.#timers.now;
     const most = Math.min(left, this.timeout * this.#random.pick([0.1, 0.3, 1, MAX_DELAY]));
@@ -123,6 +124,7 @@ export class Network {
       this.#timers.after(1 + this.#random.below(Math.floor(most)), () => this.#arrive(packet));
   }
 
+  /** A hold comes before a block. A blocked packet is lost, unless it tries again. */
   #arrive(packet: Packet): void {
     if (this.#holds(packet)) this.#held.push(packet);
     else if (!this.blocks(packet)) this.#deliver(packet);

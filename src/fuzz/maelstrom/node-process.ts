@@ -21,6 +21,7 @@ export interface ProcessOptions {
   onStderr(bytes: Buffer): void;
 }
 
+/** The `kill` of each node that has not been killed yet. */
 const running = new Set<() => void>();
 
 function killAll(): void {
@@ -34,6 +35,7 @@ export function startProcess(options: ProcessOptions, events: NodeEvents): Runni
   const { pid } = child;
   const guard = pid !== undefined && CAN_PAUSE ? startGuard(pid) : null;
   const family = pid === undefined ? null : new ProcessFamily(pid);
+  // Also gives the groups to the guard. After the kill it finds none, since ids are used again.
   const findGroups = () => {
     const groups = running.has(kill) ? (family?.groups() ?? []) : [];
     if (groups.length > 0) guard?.stdin.write(`${groups.join(" ")}\n`);

@@ -53,6 +53,7 @@ interface Life {
   readonly process: RunningNode;
   state: "starting" | "running" | "paused" | "killed";
   onReady(): void;
+  /** The second of the run in which it last wrote a line. */
   second: number;
   linesInSecond: number;
 }
@@ -107,7 +108,10 @@ export class Nodes {
     });
   }
 
-  /** Gives a node a message, now or when it runs again. It calls `before` just before that. */
+  /**
+   * Gives a node a message, now or when it runs again. It calls `before` just before that. The
+   * message is lost, without that call, if the node's input is full or MAX_WAITING messages wait.
+   */
   deliver(envelope: Envelope, before: () => void = () => {}): void {
     const life = this.#lives.get(envelope.dest);
     if (life?.state !== "running") {
@@ -178,6 +182,9 @@ export class Nodes {
     }
   }
 
+  /**
+   * Passes a message on. One for INIT_CLIENT is the answer to `init`, and only the first counts.
+   */
   #take(server: string, life: Life, envelope: Envelope, size: number): void {
     const { dest, body } = envelope;
     if (SERVICES.includes(dest)) {

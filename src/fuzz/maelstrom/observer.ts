@@ -29,8 +29,11 @@ export interface Moment extends Gist {
 /** What a server's messages have shown. */
 interface Shown {
   term: number;
-  /** The newest term and last index of the requests that it has received. */
+  /**
+   * The AppendEntries request that reached furthest in the newest term. `end` is its last index.
+   */
   heard: { term: number; end: number; id: number };
+  /** The last vote request that it got, other than of an old term. */
   asked: { term: number; by: string };
 }
 
@@ -39,8 +42,9 @@ export class Observer {
     HardCase,
     number
   >;
-  /** The sender of entries with the largest term, and the one before it. */
+  /** The sender of the AppendEntries request with the largest term; null before the first. */
   leader: { readonly server: string; readonly term: number } | null = null;
+  /** The last other server that led before it; null if there is none. */
   formerLeader: string | null = null;
   /** When a leader last went further back in its log, to bring a follower up to date. */
   lastCatchUp = Number.NEGATIVE_INFINITY;
@@ -50,6 +54,7 @@ export class Observer {
   slowAfter = Number.POSITIVE_INFINITY;
   readonly #timers: Timers;
   readonly #shown = new Map<string, Shown>();
+  /** By server: when it got the first request since its last reply. */
   readonly #askedAt = new Map<string, number>();
   /** For each follower, the least `prevLogIndex` that the leader has sent it. */
   readonly #leastIndex = new Map<string, number>();

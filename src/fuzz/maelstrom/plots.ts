@@ -261,6 +261,7 @@ export class Plots {
     stage.isQuiet = false;
   }
 
+  /** Before a leader was seen, each use draws another random server. */
   get #leader(): string {
     const { observer, random, nodes } = this.#stage;
     return observer.leader?.server ?? random.pick(nodes.names);
@@ -279,6 +280,7 @@ export class Plots {
     return followers;
   }
 
+  /** Draws a rate in thousandths for each fault of messages that is allowed. Losses get half. */
   #setRates(choices: readonly number[]): void {
     const { network, faults, random } = this.#stage;
     const rate = (fault: Fault) => (faults.has(fault) ? random.pick(choices) : 0);
@@ -312,7 +314,10 @@ export class Plots {
     return this.#stage.nodes.restart(server);
   }
 
-  /** Gives the leader a write, and waits until a follower says yes to a request with entries. */
+  /**
+   * Gives the leader a write, and waits until a follower that has got entries from it says yes.
+   * Null if none does in time.
+   */
   async #entriesAcknowledged(leader: string): Promise<Moment | null> {
     this.#stage.write(leader);
     const reached = new Set<string>();
@@ -326,7 +331,7 @@ export class Plots {
     );
   }
 
-  /** The first request of the next leader. */
+  /** The first request of the next leader; null if none comes in time. */
   #newLeader(): Promise<Moment | null> {
     const old = this.#stage.observer.leader?.term ?? -1;
     return this.#next(({ kind, term }) => kind === "AppendEntriesRequest" && term > old, {

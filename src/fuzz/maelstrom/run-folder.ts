@@ -125,7 +125,10 @@ export class StderrFile {
   }
 }
 
-/** Makes each word that names a file absolute, so that the command also runs in another folder. */
+/**
+ * Makes each word that names a file absolute, so that the command also runs in another folder. A
+ * word without a dot or a slash stays, because it may be a program that the shell finds.
+ */
 export function withAbsolutePaths(command: string): string {
   return command.replace(/(?<=^|[\s=])[\w.@+][\w.@+/-]*(?=[\s;]|$)/g, (word) => {
     if (!/[./]/.test(word) || !isFile(word)) return word;

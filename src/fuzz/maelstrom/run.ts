@@ -57,10 +57,16 @@ export function runNodes(options: RunOptions): Promise<RunOutcome> {
   return new Run(options).run();
 }
 
+/** Whether it is a vote request that shows a log beyond index 1. A new node cannot have one. */
+function campaignsWithEntries(gist: Packet["gist"]): boolean {
+  return gist?.kind === "RequestVoteRequest" && gist.logTerm > 0 && gist.index > 1;
+}
+
 class Run {
   readonly #options: RunOptions;
   readonly #stage: Stage;
   readonly #clients: Clients;
+  /** Null if the election timeout was given, and once it is measured. */
   #meter: TimeoutMeter | null;
   #nodeFault: NodeFault | null = null;
   #messages = 0;
@@ -178,6 +184,7 @@ class Run {
     timers.after(random.below(Math.ceil(2 * mean)), () => this.#keepAsking());
   }
 
+  /** The share of MAX_CHARACTERS or MAX_MESSAGES that is used, whichever is larger. */
   get #fullness(): number {
     return Math.max(this.#characters / MAX_CHARACTERS, this.#messages / MAX_MESSAGES);
   }
@@ -200,12 +207,7 @@ class Run {
       const amount = `${id} messages with ${Math.round(this.#characters / 2 ** 20)} MiB`;
       const message = `the nodes sent ${amount} in one run. The last was ${packet.type} from ${from}`;
       this.#fail({ kind: "NeverFloods", server: from, message });
-    } else if (
-      id === 1 &&
-      gist?.kind === "RequestVoteRequest" &&
-      gist.logTerm > 0 &&
-      gist.index > 1
-    ) {
+    } else if (id === 1 && campaignsWithEntries(gist)) {
       const message = `${from} began with the log of an earlier run. Let it store its files in its working folder, or in $LOCKSTEP_NODE_DIR`;
       this.#fail({ kind: "protocol", server: from, message });
     }

@@ -46,7 +46,7 @@ export class Dialect {
     this.entries = new EntryReader(corrections);
   }
 
-  /** Learns from a message between two nodes. */
+  /** Learns from a message between two nodes. Its `gist` is null unless it is one of Raft's. */
   learn(from: string, to: string, body: Body): { type: string; gist: Gist | null } {
     const leaves = fieldsOf(body);
     const request = this.#recent.get(`${to} ${from} ${body.in_reply_to}`);
@@ -72,6 +72,7 @@ export class Dialect {
     return { type: name, gist: { kind, term, isYes, index: Number(index ?? 0), logTerm, entries } };
   }
 
+  /** Finds or makes a type. Beyond MAX_TYPES, all new names share one type, to bound the memory. */
   #typeNamed(wanted: string): MessageType {
     const name = this.types.has(wanted) || this.types.size < MAX_TYPES ? wanted : "(more types)";
     const type = this.types.get(name) ?? new MessageType(name, this.#corrections);

@@ -22,6 +22,7 @@ export class EntryReader {
   /** For each path: whether all its values could be the entry's term. */
   readonly #paths = new Map<string, boolean>();
   readonly #compared = new Set<string>();
+  /** Undefined before `settle`, and if no path or several paths may be the term. */
   #termPath: string | undefined;
   #hasEntries = false;
 
@@ -56,13 +57,17 @@ export class EntryReader {
     this.#termPath = this.#toldTerm ?? (found.length === 1 ? found[0] : undefined);
   }
 
-  /** Whether the first entry is the placeholder of term 0, with which many logs begin. */
+  /**
+   * Whether the first entry is the placeholder with which many logs begin. The path of the term is
+   * not settled yet. So every field must be empty: 0, false, "", null or an empty list.
+   */
   beginsWithPlaceholder(entries: unknown): boolean {
     const [first] = listOf(entries);
     if (typeof first !== "object" || first === null) return false;
     return leavesOf(first).every(([, value]) => !value || (Array.isArray(value) && !value.length));
   }
 
+  /** Call `settle` first. A missing term counts as 0, because Go leaves out a field that is 0. */
   read(entries: unknown): WireEntry[] {
     return listOf(entries).map((entry) => {
       const term = valueAt(entry, this.#termPath ?? "");

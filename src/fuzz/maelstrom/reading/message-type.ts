@@ -63,6 +63,7 @@ export function typeNameOf(
   const asks = has("prevLogTerm") || has("lastLogTerm");
   // A body with the fields of both a request and a reply is a reply only if it names a request.
   const answers = (has("success") || has("voteGranted")) && (!asks || Boolean(body.in_reply_to));
+  // A reply with a name such as "ok" gets the name of its request, so that each kind has a type.
   if (topicOf(parts.join()) === null && request?.isRequest && !isForClient && !asks)
     parts.push(request.name, "reply");
   else if (answers && !REPLY.test(plain(parts.join()))) parts.push("reply");
@@ -162,6 +163,7 @@ export class MessageType {
     }
   }
 
+  /** The text for `sourceOf` that reads a field from this path. */
   #guess(field: Field, path: string): string {
     if (field === "entries" && this.#skipsFirstEntry) return `${path}+1`;
     return /reject(ed)?$/.test(lastName(path)) ? `!${path}` : path;
@@ -171,6 +173,7 @@ export class MessageType {
     return this.kind === null ? [] : FIELDS_OF[this.kind];
   }
 
+  /** The user's `--read` for a field. One for this type comes before one for all types. */
   #told(field: Field): string | undefined {
     const { fields } = this.#corrections;
     return fields.get(`${this.name}:${field}`) ?? fields.get(field);

@@ -11,7 +11,10 @@ export interface Asked {
   readonly isJudged: boolean;
 }
 
-/** The requests since the last moment at which all were answered. */
+/**
+ * The requests since the last moment at which all were answered. A reply removes none, because it
+ * is not known which one it answers.
+ */
 class Open {
   readonly requests = new Map<string, Asked>();
   #unanswered = 0;
@@ -46,7 +49,11 @@ export class Pairing {
     return isId(id) && !this.#open.has(`${channel} ${id}`);
   }
 
-  /** An id may name several requests too: some nodes give all the same one, or restart at 1. */
+  /**
+   * Counts a reply, and gives the requests that it may answer: those with its `in_reply_to`, or
+   * else all open ones. An id may name several too: some nodes give all the same one, or restart at
+   * 1.
+   */
   replied(channel: string, body: Body): { requests: readonly Asked[]; isById: boolean } {
     const all = this.#open.get(channel);
     const { in_reply_to: id } = body;

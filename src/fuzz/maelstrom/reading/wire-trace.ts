@@ -54,6 +54,8 @@ export async function writeWireTrace(
   write: (line: object) => void,
 ): Promise<Reading> {
   dialect.entries.settle();
+  // One reply can show that the terms or the ids of its type pair nothing. That must also hold for
+  // the replies before it, so a first pass only collects such types.
   const trial = new Translation(dialect);
   for await (const line of lines()) trial.take(line);
   const translation = new Translation(dialect, trial);
@@ -91,6 +93,7 @@ class Translation {
     this.typesWithOtherIds = new Set(trial?.typesWithOtherIds);
   }
 
+  /** The line of the wire trace for a logged line; null if it has none. Call it in their order. */
   take(line: LoggedLine): object | null {
     const { server, t, event } = line;
     if (event === "restarted") {
@@ -125,6 +128,8 @@ class Translation {
     if (type.isRequest) {
       const term = Number(fields.term ?? 0);
       const entries = Array.isArray(fields.entries) ? fields.entries.length : 0;
+      // A reply claims nothing about the commit index, so requests that differ only in it are
+      // alike.
       const content = JSON.stringify({ ...fields, entries, leaderCommit: 0 });
       if (event === "received")
         pairing.received(channel, body, { id, term, content, isJudged: true });
@@ -133,6 +138,7 @@ class Translation {
     if (event === "sent") {
       const isYes = (fields.success ?? fields.voteGranted) === true;
       if (isYes && pairing.isStray(channel, body)) this.typesWithOtherIds.add(type.name);
+      // An empty body has no `in_reply_to`, so the reply is paired with all open requests.
       const ids = this.typesWithOtherIds.has(type.name) ? {} : body;
       this.#pair(type, id, fields, pairing.replied(channel, ids));
     }
