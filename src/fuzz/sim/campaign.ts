@@ -135,6 +135,7 @@ export function coreTarget<Divergence extends JudgedDivergence>(
       if (divergence !== null) return { ...origin, violation: null, divergence };
       if (violation !== null) return { ...origin, violation, divergence: null };
       await options.betweenRuns?.();
+      // Only a sampled run keeps its events.
       if (events.length > 0) {
         const header = executionHeader(origin.parameters, { seed, forgotten });
         toJudge.push({ ...origin, trace: { name: `run of seed ${seed}`, header, events } });
@@ -172,6 +173,7 @@ class Totals {
   readonly faults = noFaults();
   readonly actions = noActions();
 
+  /** @param isJudged whether a watch has judged it. `judgeBatch` counts the other judged runs */
   add(seed: number, result: RunResult, isJudged: boolean): void {
     this.runs++;
     this.events += result.steps;

@@ -14,7 +14,10 @@ export class ClientBehaviour {
   readonly #faults: FaultCounts;
   readonly #queue: EventQueue<ScheduledEvent>;
   readonly #drawDelay: () => number;
-  /** By client: how often it has begun to wait. */
+  /**
+   * By client: the number of its latest timeout. Events cannot be cancelled, so `retry` skips older
+   * ones.
+   */
   readonly #attempts: number[];
   /** By client: whom it believes to be the leader. */
   readonly #presumedLeaders: number[];
@@ -117,6 +120,7 @@ export class ClientBehaviour {
     if (gathered === undefined || gathered.includes(client)) return;
     if (this.#stopsWhenServed && (this.#answersLeft[client] ?? 0) <= 0) return;
     gathered.push(client);
+    // The first request has already planned the proposal.
     if (gathered.length > 1) return;
     const { proposalDelay } = this.#parameters;
     const delay = proposalDelay === 0 ? 0 : this.#random.between(1, proposalDelay);

@@ -43,12 +43,14 @@ interface Request {
 }
 
 interface Client {
+  /** Null until it has registered, and after the store has dropped its session. */
   session: number | null;
   /** The secret of its session. It need not be random, because nobody guesses in a simulation. */
   secret: string;
   sequence: number;
   requests: number;
   operations: number;
+  /** The request that waits for its answer; null between two requests. */
   current: Request | null;
   /** The last answer that a server gave to the current request; it may get lost on its way. */
   pendingAnswer: { readonly request: number; readonly answer: StoreAnswer } | null;
@@ -86,7 +88,9 @@ export class Clients {
     return this.#clients.length;
   }
 
-  /** What the client asks for now: its current request again, or its next one. */
+  /**
+   * What the client asks for: its current request again, or its next. Null for an unknown client.
+   */
   ask(clientIndex: number): Request | null {
     const client = this.#clients[clientIndex];
     if (client === undefined) return null;
@@ -117,7 +121,11 @@ export class Clients {
     return (this.#clients[clientIndex]?.current ?? null) !== null;
   }
 
-  /** A server sends an answer. It may be lost before the client receives it. */
+  /**
+   * A server sends an answer. It may be lost before the client receives it.
+   *
+   * @returns false if the client no longer waits for that request
+   */
   post(clientIndex: number, request: number, answer: StoreAnswer): boolean {
     const client = this.#clients[clientIndex];
     if (client?.current?.number !== request) return false;

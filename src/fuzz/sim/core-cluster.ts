@@ -26,6 +26,7 @@ export function makePlannedMoves(
   const { scheduler } = cluster;
   const isRunning = () => world.violation === null && !isStopped();
   for (const move of plan.start.moves) if (isRunning()) cluster.repeat(move);
+  // The schedule has its own `answer` moves. The answers that it has not delivered are lost.
   world.takeAnswered();
   scheduler.addMoves(plan.newMoves);
   while (isRunning() && scheduler.round()) cluster.answerClients();
@@ -47,6 +48,7 @@ class CoreCluster implements ScheduledCluster<Message> {
     const { parameters } = start;
     this.#world = world;
     this.#parameters = parameters;
+    // Another seed than the scheduler's, so that the two do not draw the same numbers.
     this.#random = new Random(~choices);
     this.#record = record;
     this.hasLateWrites = parameters.persistDelay > 0;
@@ -102,6 +104,7 @@ class CoreCluster implements ScheduledCluster<Message> {
       received = world.messages?.find(move.from, move.to, move.message, move.age) ?? undefined;
       server = move.to;
     }
+    // The message was looked up first, because the move may send others and so change its age.
     this.#record(move);
     const isMade = world.apply(move);
     this.scheduler.observe({

@@ -53,6 +53,7 @@ export function coreFailureOf(
   for (const each of run.violation === null ? [host] : [unwatched, host]) {
     for (const schedule of schedules) {
       const { kind } = replayOn(each, schedule);
+      // With a watch, any failure will do, and its kind becomes the one to keep.
       const isShown = each.watch ? kind !== undefined : kind === kindOf(run);
       if (isShown) return failureOf(each, schedule, kind);
     }
@@ -112,6 +113,7 @@ function failureOf(host: ShrinkHost, found: Schedule, wanted: string | undefined
       const cost = result ? costOf(result.steps, host) : COST_OF_AN_ENDLESS_RUN;
       const schedules = kindOf(failed) === wanted ? schedulesOf(failed, forgotten, attempt) : [];
       const trial = schedules.map((each) => trialOf(each)).find(({ failsAlike }) => failsAlike);
+      // If no run fails alike, an empty one stands in for it, so that the cost is still counted.
       return { ...(trial ?? trialOf({ parameters, forgotten, moves: [] })), cost };
     },
   };
@@ -127,7 +129,7 @@ function replayOn({ watch, attempt }: ShrinkHost, schedule: Schedule, script?: S
   return { ...result, kind: kindOf({ ...result, divergence: watching?.divergence ?? null }) };
 }
 
-/** Two failures of one kind are taken for the same bug. */
+/** Two failures of one kind are taken for the same bug. Undefined if the run has not failed. */
 function kindOf({ violation, divergence }: Pick<FailedRun, "violation" | "divergence">) {
   if (divergence === null) return violation?.property;
   return `${divergence.kind} ${divergence.action} ${divergence.findings[0]?.name}`;

@@ -102,8 +102,10 @@ class RunProgress<Divergence extends JudgedDivergence> {
   readonly watch: Watch<Divergence> | null;
   readonly events: TraceEvent[] = [];
   readonly recorded: Move[] = [];
+  /** How many of `recorded` were made before the faults ended. */
   faultyMoves = 0;
   reached = NOTHING_REACHED;
+  /** It stays null if the time limit ends the run. */
   result: RunResult | null = null;
 
   constructor(watch: Watch<Divergence> | null) {

@@ -66,6 +66,7 @@ export class Crashes {
     const { servers, downForGood } = parameters;
     const first = random.below(servers);
     for (const { serverIndex, pending } of world.hosts) {
+      // These are `downForGood` servers in a row, from `first` on.
       const staysDown = (serverIndex - first + servers) % servers < downForGood;
       this.#staysDown[serverIndex] = staysDown;
       if (staysDown) this.#kill(serverIndex, pending.length);

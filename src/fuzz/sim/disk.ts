@@ -22,7 +22,7 @@ export class Disk {
     this.#entriesOf = entriesOf;
   }
 
-  /** The durable log, whole; the entry of index i is at i - 1. */
+  /** The durable log, whole; the entry of index i is at i - 1. It is always the same array. */
   get log(): readonly Entry[] {
     return this.#log;
   }
@@ -64,6 +64,8 @@ export class Disk {
       data,
       ...(configuration === null ? {} : { configuration }),
     };
+    // A compaction keeps the entries that are here. A leader's snapshot covers entries that this
+    // disk may lack. The array is changed in place, because the invariants hold it.
     if (record.action !== "HandleInstallSnapshotRequest") return;
     this.#log.splice(0, this.#log.length, ...this.#entriesOf(this.#snapshot));
   }

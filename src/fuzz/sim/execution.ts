@@ -34,6 +34,7 @@ export class Execution {
       const waiting = host.waiting.get(index);
       if (waiting === undefined) continue;
       host.waiting.delete(index);
+      // Another leader may have put its own entry at this index. The client then gets no answer.
       if (answer === null || waiting.command !== entry.command) continue;
       this.#reportIf(this.acknowledged.add(index, entry));
       this.#answer(waiting.client, waiting.request, answer);
@@ -43,7 +44,10 @@ export class Execution {
     }
   }
 
-  /** A restored state machine must equal every other one at the same index. */
+  /**
+   * Call it when a state machine is restored, or gives a snapshot. It must equal every other one at
+   * the same index.
+   */
   checkRestored(host: Host): void {
     this.#reportIf(this.#replicas.checkState(host.id, host.executed, host.machine.describe()));
   }

@@ -68,6 +68,7 @@ export class Host {
   /** The `seq` of the last event that reached the trace. */
   #tracedSeq = 0;
   #recorder: Recorder | null = null;
+  /** The recorder's event for the last step; null if the run is not traced. */
   #event: TraceEvent | null = null;
 
   constructor(options: HostOptions, createServer: (options: ServerOptions) => Server) {
@@ -122,6 +123,7 @@ export class Host {
 
   #serverOptions(): ServerOptions {
     const observer = (server: Server, step: Step): void => {
+      // This sets `#event`. It goes into the trace only when the step is durable.
       this.#recorder?.observe(server, step);
       this.pending.push(recordStep(this.serverIndex, server, step, this.#event));
       if (this.pending.length >= MAX_PENDING) {
@@ -131,6 +133,7 @@ export class Host {
     return Object.assign({}, this.#options.server, { observer });
   }
 
+  /** After a crash, a new recorder continues from the last event that reached the trace. */
   #newRecorder(): void {
     if (!this.#options.isTraced) return;
     this.#recorder = createRecorder({

@@ -46,7 +46,9 @@ export class Random {
     return low + this.below(high - low + 1);
   }
 
-  /** True `rate` times in a thousand. */
+  /**
+   * True `rate` times in a thousand. A rate of 0 draws no number, and every other rate draws one.
+   */
   happens(rate: number): boolean {
     return rate > 0 && this.next() % 1000 < rate;
   }

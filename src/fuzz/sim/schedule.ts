@@ -91,6 +91,7 @@ export function replaySchedule(
       const received =
         move.type === "deliver" ? messages.find(move.from, move.to, move.message, move.age) : null;
       if (!world.apply(move)) continue;
+      // Only an `answer` move delivers an answer, so this list is just emptied.
       world.takeAnswered();
       records.push({ move, received: received ?? undefined, sent: [...world.takeSent()] });
     }

@@ -161,6 +161,7 @@ export class SeededRun {
 
   /** Like `heal`, in a world whose moves so far were not made by this run. */
   takeOverAndHeal(): void {
+    // The messages and the answers of the earlier moves are lost.
     this.world.takeSent();
     this.world.takeAnswered();
     this.heal();
@@ -255,12 +256,17 @@ export class SeededRun {
     if (this.#transport.isLate(order)) this.steadyState.late++;
     const from = serverIndexOf(message.from);
     const to = serverIndexOf(message.to);
+    // Only a recorded move needs the age, and finding it takes time.
     const age = this.#record === null ? 0 : (this.world.messages?.ageOf(message) ?? 0);
     const held = this.#holdsSteps(to);
     this.#record?.({ type: "deliver", from, to, message: message.type, age, held });
     if (this.world.deliver(message, held)) this.#afterStep(to, held);
   }
 
+  /**
+   * A server's timer has elapsed, and is set again. A leader has only its heartbeat timer. So its
+   * election timeout is checked at each heartbeat, and replaces that heartbeat if it is due.
+   */
   #onTimer(serverIndex: number): void {
     const server = this.world.hosts[serverIndex]?.server ?? null;
     if (server === null) return;
@@ -351,6 +357,7 @@ export class SeededRun {
     }
   }
 
+  /** Plans one write for all steps that the server takes until then. */
   #planPersist(serverIndex: number): void {
     if (this.#isPersistPlanned[serverIndex] === true) return;
     this.#isPersistPlanned[serverIndex] = true;
@@ -384,6 +391,7 @@ export class SeededRun {
     const host = this.world.hosts[serverIndex];
     if (host === undefined || !host.isBehind) return;
     const behind = host.applied - host.executed;
+    // `behind` is 0 if only reads wait, and a move must name at least one entry.
     const entries = this.#isHealed ? behind + 1 : this.#random.between(1, behind + 1);
     if (!this.#makeMove({ type: "execute", server: serverIndex, entries })) return;
     this.#takeEffects();

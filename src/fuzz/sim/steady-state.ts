@@ -65,7 +65,11 @@ function longestLog({ world }: SeededRun): number {
   return Math.max(...world.hosts.map(({ server }) => server?.log.lastIndex ?? 0));
 }
 
-/** Runs until a condition holds. @returns whether it did so before the deadline */
+/**
+ * Runs until a condition holds, at most to the first event after the deadline.
+ *
+ * @returns whether it holds
+ */
 function runUntil(run: SeededRun, deadline: number, condition: () => boolean): boolean {
   while (!condition() && run.now <= deadline && run.step()) {
     // `step` does the work.

@@ -85,7 +85,11 @@ export class Timers {
     this.#set(serverIndex, this.#heartbeatEvery);
   }
 
-  /** Restarts a server's timer if it became leader, stepped down, or heard from a leader. */
+  /**
+   * Call it after a server's steps. A change of role starts the timer of the new role.
+   *
+   * @param isReset whether the core has reset its election timer. That does not move a heartbeat
+   */
   update(serverIndex: number, leads: boolean, isReset: boolean): void {
     const hasChangedRole = leads !== this.#leads[serverIndex];
     if (!hasChangedRole && !isReset) return;
@@ -112,7 +116,12 @@ export class Timers {
     this.#clocks[serverIndex]?.stopTimer();
   }
 
-  /** Checks a timer. @returns whether it has elapsed */
+  /**
+   * Handles the check that was planned for the tick `at`. Events cannot be cancelled, so a check
+   * that an earlier one has replaced does nothing.
+   *
+   * @returns whether the timer has elapsed
+   */
   hasElapsed(serverIndex: number, at: number): boolean {
     const clock = this.#clocks[serverIndex];
     if (clock === undefined || clock.checkAt !== at) return false;

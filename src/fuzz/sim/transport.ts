@@ -83,7 +83,11 @@ export class Transport {
     this.#queue.schedule(delay, { type: "deliver", message, order });
   }
 
-  /** Whether a due message arrives. It is lost if a partition cuts its link. */
+  /**
+   * Call it once for each due delivery.
+   *
+   * @returns false if a partition cuts its link, so it is lost
+   */
   getsThrough(message: Message, order: number): boolean {
     this.#inFlight--;
     const from = serverIndexOf(message.from);
@@ -104,6 +108,7 @@ export class Transport {
     this.#faults[this.#links.partition(this.#random, alone)]++;
   }
 
+  /** After `heal` it does nothing, so that a link that must stay broken is not repaired. */
   healPartition(): void {
     if (!this.#isHealed) this.#links.heal();
   }
@@ -118,7 +123,11 @@ export class Transport {
       this.#links.breakOne(this.#random, { isOneWay: brokenLink === BROKEN_ONE_WAY });
   }
 
-  /** From now on messages keep their order. @returns how many are in flight */
+  /**
+   * From now on all delays are the shortest, so new messages keep their order.
+   *
+   * @returns how many are in flight
+   */
   beginSteadyState(): number {
     this.#isSteady = true;
     return this.#inFlight;

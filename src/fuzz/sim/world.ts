@@ -128,7 +128,12 @@ export class World {
     return this.#verdict.violation;
   }
 
-  /** Makes a move. @returns false if it is not possible; then nothing has changed */
+  /**
+   * Makes a move.
+   *
+   * @returns false if it is not possible, or the server ignores it. An `ask` that no server takes
+   * still begins its clients' requests
+   */
   apply(move: Move): boolean {
     switch (move.type) {
       case "timeout":
@@ -167,6 +172,9 @@ export class World {
     }
   }
 
+  /**
+   * A leader's timeout counts as made even without a step: it ends a transfer, and clears `heard`.
+   */
   timeout(serverIndex: number, held: boolean): boolean {
     const server = this.#running(serverIndex);
     if (server === null) return false;
@@ -214,9 +222,9 @@ export class World {
     if (host === undefined || server === null) return false;
     const { lastIndex } = server.log;
     // A snapshot can cover only executed entries. Only a forgotten MayCompact allows more.
-    const isAhead =
+    const coversWholeLog =
       host.executed === server.lastApplied && server.rules.mayCompact(server, lastIndex);
-    const index = isAhead ? lastIndex : host.executed;
+    const index = coversWholeLog ? lastIndex : host.executed;
     if (!canCompactLog(server, index)) return false;
     const data = [...host.machine.snapshot()].join("");
     this.execution.checkRestored(host);
@@ -345,13 +353,17 @@ export class World {
     this.#verdict.fail(violation.property, violation.explanation);
   }
 
+  /** Null if the server is down. After a violation it is null for all, so no move is possible. */
   #running(serverIndex: number): Server | null {
     return this.violation === null ? (this.hosts[serverIndex]?.server ?? null) : null;
   }
 
   /**
    * Calls the core. Its steps are persisted at once, unless they are held for a group commit.
-   * Returns whether anything has happened.
+   *
+   * @param input the timer or the message behind the call, if a hypothesis of `OwnSteps` is about
+   * it
+   * @returns whether the call took a step or caused a violation
    */
   #callCore(serverIndex: number, held: boolean, step: () => unknown, input?: Input): boolean {
     const host = this.hosts[serverIndex];
@@ -361,6 +373,8 @@ export class World {
       step();
     } catch (error) {
       this.persist(serverIndex);
+      // Only the first violation is kept. So a wrong step before the throw is reported in its
+      // place.
       this.#verdict.fail("CoreNeverThrows", error instanceof Error ? error.message : String(error));
       return true;
     }
@@ -381,7 +395,12 @@ export class World {
     return true;
   }
 
-  /** @returns false where the step breaks an invariant */
+  /**
+   * Writes a step to the disk, traces it and checks it. The invariants read the disk, so it comes
+   * first. The trace also gets a step that breaks one.
+   *
+   * @returns false if the step breaks an invariant
+   */
   #makeDurable(host: Host, record: StepRecord): boolean {
     host.disk.write(record);
     this.steps++;

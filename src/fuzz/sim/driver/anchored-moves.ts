@@ -13,6 +13,7 @@ export interface AnchoredMove {
   readonly move: Move;
   /** For a delivery: the id of the sender, and which of its messages of that link and type it is. */
   readonly sender?: { readonly id: number; readonly rank: number } | undefined;
+  /** Whether it sent a message. `calmInputsOf` takes a tick that did for a timeout. */
   readonly hasSent: boolean;
   /** If present, every message arrives after the move, and every write ends. */
   readonly calm?: Calm;

@@ -56,6 +56,7 @@ export async function shortestFailure(
   if (clusterOf === undefined) return (await new Shrinker(trials, found).shrink()).schedule;
   const random = new Random(scatter(lengthOf(found)));
   let best = found;
+  // Makes one new run. Null unless it fails alike, with fewer than `maxMoves` moves.
   const otherFailure = async (maxMoves: number) => {
     const isNear = lengthOf(best) > READABLE_MOVES && random.happens(NEAR_RATE);
     const seed = random.below(2 ** SEED_BITS);
@@ -154,6 +155,7 @@ class Shrinker {
     const trials = this.#trials;
     let certain = this.#best;
     const { schedule } = certain;
+    // Find the least patience with which the unchanged run fails alike.
     while (certain.waitsForProgress && !(await trials.play(schedule, () => schedule.moves)))
       if (trials.isSpent || !trials.beMorePatient()) break;
     for (;;) {
@@ -177,6 +179,7 @@ class Shrinker {
    */
   async #makePasses(): Promise<void> {
     const before = this.#moves.length;
+    // A lack of progress has no last move to blame, and may need no move at all.
     await this.#tryFewer(this.#best.waitsForProgress ? [] : causesOfLast(this.#moves), "skip");
     await this.#dropServers();
     await this.#dropEarlyFaults();
@@ -228,6 +231,7 @@ class Shrinker {
       tail < moves.length * LONGEST_TAIL;
       tail = Math.max(SHORTEST_TAIL, 2 * tail)
     ) {
+      // The first calm network with which the run still fails is the only one that is shrunk.
       const cut = moves.length - tail;
       for (const calm of [{}, ...this.#servers().map((cutOff) => ({ cutOff }))]) {
         let list = [...calmInputsOf(moves.slice(0, cut), calm), ...moves.slice(cut)];

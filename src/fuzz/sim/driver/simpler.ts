@@ -26,6 +26,8 @@ export function sizeOf({ moves, parameters }: Schedule): number {
 
 /** The moves that may have affected the last one. */
 export function causesOfLast(moves: readonly AnchoredMove[]): AnchoredMove[] {
+  // Going back from the last move: a move is a cause if its server later makes a cause, or if it
+  // sent the message of one.
   const actorOf = (move: Move) => (move.type === "deliver" ? move.to : serversOf(move)[0]);
   const actors = new Set(moves.slice(-1).map(({ move }) => actorOf(move)));
   const senders = new Set<number | undefined>();

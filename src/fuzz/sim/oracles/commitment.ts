@@ -41,6 +41,7 @@ function recordCommit(view: ClusterView, before: ServerView, after: StepRecord):
   }
   const from = before.commitIndex + 1;
   for (let index = from; index <= after.commitIndex; index++) checkOnMajority(view, index);
+  // A leader of a later term may be elected already. Its election could not check these entries.
   for (let serverIndex = 0; serverIndex < view.servers.length; serverIndex++) {
     const server = view.servers[serverIndex];
     if (

@@ -31,6 +31,7 @@ export class OwnSteps {
 
   /** Checks one call, with the server as it is afterwards. */
   check(server: Server, input: Input | undefined, steps: readonly StepRecord[]): Violation | null {
+    // This needs nextIndex from before the call, which `#checkNextIndex` overwrites.
     const unsent = input === "heartbeat" ? this.#checkSends(server, steps) : null;
     for (const step of steps) {
       const violation = this.#checkNextIndex(server, step);

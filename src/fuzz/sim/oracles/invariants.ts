@@ -12,9 +12,9 @@ import { Verdict, type Violation } from "./violation.ts";
 
 /**
  * Checks the properties of `spec/RaftProperties.tla` and its extensions on every step of a
- * simulated cluster. Each check looks only at what the step changed, so its cost does not grow with
- * the execution. The checks share no code with the core. They see only the disks and the records of
- * the steps.
+ * simulated cluster. Most checks look only at what the step changed, so their cost does not grow
+ * with the execution. The checks share no code with the core. They see only the disks and the
+ * records of the steps.
  */
 export class Invariants {
   readonly #view: ClusterView;
@@ -52,11 +52,13 @@ export class Invariants {
     if (before === undefined) return view.verdict.violation;
     checkElections(view, before, record);
     if (record.logChangedFrom > 0) checkLogs(view, this.#known, before, record);
+    // This extends `view.committed`, which the checks below read.
     checkCommitment(view, before, record);
     if (view.firstVoters !== null) checkMembers(view, record);
     checkProgress(view, before, record);
     if (record.snapshotIndex > 0 || before.snapshotIndex > 0) checkSnapshots(view, before, record);
     if (record.round > 0) checkReads(view, this.#reads, record);
+    // This overwrites `before`, so it must come last.
     updateView(view, before, record);
     return view.verdict.violation;
   }

@@ -13,6 +13,7 @@ interface IndexedMembers extends Members {
   readonly index: number;
 }
 
+/** How the core begins the command of a configuration. The oracles share no code with it. */
 const PREFIX = "§members ";
 
 /**
@@ -113,6 +114,7 @@ function checkCandidate(view: ClusterView, after: StepRecord): void {
     view.logs[after.serverIndex] ?? [],
   )) {
     if (voters.includes(name) || newVoters.includes(name)) return;
+    // A server may campaign until it knows that its removal is committed.
     if (index <= after.commitIndex) break;
   }
   view.verdict.fail("CandidatesVote", `${name} begins an election in which it has no vote`);

@@ -33,6 +33,7 @@ function checkPeer(view: ClusterView, after: StepRecord): void {
   }
   if (matchIndex === matchBefore) return;
   const server = view.servers[peer];
+  // A peer in a later term may have replaced the entries that it once acknowledged.
   if (server?.currentTerm === after.currentTerm) checkMatch(view, serverIndex, peer, matchIndex);
 }
 

@@ -29,7 +29,7 @@ const AT_LEADER: Partial<Record<Decision, number>> = {
 const MOSTLY_AT_LEADER = 500;
 /** In thousandths: how often a timeout goes to a server that could win, while none leads. */
 const LIKELY_WINNER_RATE = 600;
-/** The weight of a timeout while no server leads the latest term. */
+/** The weight of a timeout while there is no `workingLeader`. */
 const ELECTION_WEIGHT = 25;
 
 /**
@@ -59,7 +59,10 @@ export function actAtRandom(run: RunState, target = run.pickServer()): void {
   run.chained = random.happens(run.style.chainRate) ? target : null;
 }
 
-/** A server that could win an election: a voter that is up and linked, with the longest log. */
+/**
+ * A server that could win an election: a voter that is up and does not lead. One with a link is
+ * preferred, and then the longest log. If there is no such voter, it is any server.
+ */
 function likelyWinner(run: RunState): number {
   const score = (server: number) => {
     const { isUp, role, membership, lastIndex } = run.view(server);
@@ -78,7 +81,7 @@ export function workingLeader(run: RunState): number | undefined {
   return run.leaders().find((server) => canLead(run, server));
 }
 
-/** Whether a leader has the latest term among those that it can reach, and reaches most voters. */
+/** Whether a majority of the leader's voters is up, gets its messages, and has no later term. */
 function canLead(run: RunState, leader: number): boolean {
   const { term, voters } = run.view(leader);
   const followers = run.servers.filter((server) => {

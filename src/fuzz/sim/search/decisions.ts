@@ -38,6 +38,7 @@ export function act(run: RunState, decision: Decision, server: number, length?: 
     case "crash":
     case "restart":
       run.makeMove({ type: "crash", server, survive: 0 });
+      // `flow` restarts the server when its downtime has ended, which for 0 is at once.
       run.downtimeEnds[server] = decision === "crash" ? run.endOfFault(length) : 0;
       break;
     case "isolate":
@@ -160,7 +161,7 @@ function changeAny(run: RunState): void {
   });
 }
 
-/** Time passes for a leader, or for all servers. */
+/** Time passes for a leader, or for all servers. Without ticks, the leader gets some timeouts. */
 function wait(run: RunState, leader: number): void {
   const { electionTicks } = run.cluster;
   const random = run.random;
@@ -175,7 +176,7 @@ function wait(run: RunState, leader: number): void {
   }
 }
 
-/** Ends the partition, or one kind of fault of all servers. */
+/** Ends the partition, or all downtimes, or all stalls of writes. It ends no stall of applies. */
 export function endOneFault(run: RunState): void {
   const lists = [run.downtimeEnds, run.writesResume].filter((ends) =>
     ends.some((end) => !run.hasEnded(end)),

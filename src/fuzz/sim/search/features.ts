@@ -135,6 +135,7 @@ export class Features {
     );
   }
 
+  /** The first starts of the servers are no moves, and what they reach is not counted. */
   #note(feature: number): void {
     const slot = slotOf(feature);
     if (this.moves > 0 && !this.#firstAfter.has(slot)) this.#firstAfter.set(slot, this.moves);
@@ -167,6 +168,7 @@ function clusterClass(servers: readonly Classified[]): number {
       isJoint,
       view.membership === "voter",
     );
+    // A sum does not depend on the order of the servers.
     sum = (sum + combine(view.role === "Leader" ? 1 : 2, position)) | 0;
   }
   return combine(CLUSTER, sum);

@@ -59,6 +59,7 @@ function work(run: RunState, server: number): boolean {
   const type = writes && (!applies || run.random.happens(700)) ? "flush" : "apply";
   const pending = type === "flush" ? pendingWrites : pendingApplies;
   // In a run without lag, nothing comes between two writes.
+  // With lag, there is one piece of work in this round, or none.
   const count = run.style.lagRate === 0 ? pending : Number(isNow());
   let made = 0;
   while (made < count && run.cluster.makeMove({ type, server })) made++;

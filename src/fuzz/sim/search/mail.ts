@@ -21,7 +21,7 @@ export interface TrackedMessage<Message> {
   hasArrived: boolean;
   /** For how many more rounds it is delayed; null until the scheduler has decided that. */
   delay: number | null;
-  /** Whether it was taken out of the normal flow. */
+  /** Whether it has arrived or is held back. `flow` then skips it, even if it is in `inFlight`. */
   isKept: boolean;
 }
 
@@ -129,7 +129,10 @@ export class Mail<Message extends Envelope> {
     this.keep(tracked);
   }
 
-  /** Keeps a message for later. The caller removes it from `inFlight`. */
+  /**
+   * Keeps a message for later. The caller removes it from `inFlight`. If its kind has too many, a
+   * random older one is dropped.
+   */
   keep(tracked: TrackedMessage<Message>): void {
     if (tracked.isKept) return;
     tracked.isKept = true;
@@ -153,6 +156,7 @@ export class Mail<Message extends Envelope> {
     for (const kept of this.#kept[server]?.values() ?? []) {
       if (!random.happens(rate)) continue;
       const tracked = random.pick(kept);
+      // A second draw favours the messages that have not arrived yet.
       samples.push(tracked.hasArrived ? random.pick(kept) : tracked);
     }
     return samples;

@@ -31,7 +31,10 @@ export class RunState {
   readonly mail: Mail<Envelope>;
   readonly links: Links;
   readonly servers: readonly number[];
-  /** Faults last for a number of decisions. These say with which decision each one ends. */
+  /**
+   * Faults last for a number of decisions. These say with which decision each one ends; 0 means
+   * that there is no such fault. The lists are by server.
+   */
   partitionEnds = 0;
   readonly downtimeEnds: number[];
   readonly writesResume: number[];
@@ -43,7 +46,7 @@ export class RunState {
   focus = 0;
   /** The decisions in a row that found no working leader. */
   outage = 0;
-  /** The server that gets another decision soon. */
+  /** The server that gets another decision soon; null for none. */
   chained: number | null = null;
   /** The servers that have a move in this round. */
   readonly busy = new Set<number>();
@@ -80,6 +83,7 @@ export class RunState {
     this.#commandsAllowed = this.style.spareCommands;
     this.plot = [];
     this.ending = null;
+    // The messages that the plot held back are lost.
     this.mail.releaseRareKinds();
   }
 
@@ -106,7 +110,11 @@ export class RunState {
     return this.random.happens(this.style.focusRate) ? this.focus : this.random.pick(this.servers);
   }
 
-  /** Makes a move now, or in a later round if it depends on one of this round. @returns false if it is not possible */
+  /**
+   * Makes a move now, or in a later round if it depends on one of this round.
+   *
+   * @returns false if it is not possible. A move that waits gives true, and may still be skipped
+   */
   makeMove(move: ServerMove): boolean {
     if (this.busy.has(move.server) && !INDEPENDENT.includes(move.type)) {
       this.agenda.push(move);

@@ -37,7 +37,8 @@ export class Scheduler<Message extends Envelope> {
   /** The servers whose class changed in the last round. */
   #changed: number[] = [];
   readonly #reactions: Reactions;
-  #lastMove = 0;
+  /** The number of moves of the run at which this stretch of faults ends. */
+  #moveLimit = 0;
   #roundsLeft = 0;
 
   constructor(cluster: ScheduledCluster<Message>, parameters: SchedulerParameters, seed: number) {
@@ -69,20 +70,26 @@ export class Scheduler<Message extends Envelope> {
       if (move.type === "crash" || move.type === "restart" || move.type === "handover")
         this.#run.faults[move.type]++;
     }
+    // The mark passes from a read to its messages, and from those to their replies.
     const followsRead = tracked?.followsRead ?? move?.type === "read";
     for (const message of sent)
       this.#run.mail.send(message, this.#run.cluster.fieldsOf(message), followsRead);
     for (const name of coverage) features.noteCoverage(name);
+    // `noteState` replaces this view.
     const before = features.viewOf(server);
     if (features.noteState(made, this.#run.cluster.view(server))) this.#changed.push(server);
     this.#reactions.note(server, before, tracked !== undefined);
   }
 
-  /** Makes or queues the moves of one round, which may have none. @returns false once the run is long enough */
+  /**
+   * Makes or queues the moves of one round, which may have none.
+   *
+   * @returns false once this stretch of faults is over. `addMoves` begins the next
+   */
   round(): boolean {
     const isInPlot = this.#run.plot.length > 0;
     if (this.#run.ending !== null || this.#roundsLeft-- <= 0) return false;
-    if (this.#run.features.moves >= this.#lastMove + (isInPlot ? MOVES_TO_END_A_PLOT : 0))
+    if (this.#run.features.moves >= this.#moveLimit + (isInPlot ? MOVES_TO_END_A_PLOT : 0))
       return false;
     const random = this.#run.random;
     const calm = isInPlot ? CALM_IN_A_PLOT : 1;
@@ -91,6 +98,7 @@ export class Scheduler<Message extends Envelope> {
     this.#changed = [];
     this.#run.busy.clear();
     for (const move of this.#run.agenda.splice(0)) this.#run.makeMove(move);
+    // A move that must wait again is back on the agenda. No new decision may overtake it.
     if (this.#run.agenda.length > 0) return true;
     this.#reactions.act();
     const { chained } = this.#run;
@@ -132,9 +140,11 @@ export class Scheduler<Message extends Envelope> {
     this.#run.changeStyle();
     const { isPlotted } = this.#run.style;
     if (wasInPlot || isPlotted) endPartition(this.#run);
-    this.#lastMove = this.#run.features.moves + (isPlotted ? 2 * count : count);
+    this.#moveLimit = this.#run.features.moves + (isPlotted ? 2 * count : count);
     this.#roundsLeft = MAX_ROUNDS_PER_MOVE * count;
     const mail = this.#run.mail;
+    // Moves that the scheduler did not choose leave all their messages in `inFlight`, and all their
+    // changes in `#changed`. Only the latest are still of interest.
     const recent = mail.inFlight.slice(-STILL_IN_FLIGHT).filter(({ hasArrived }) => !hasArrived);
     for (const tracked of mail.inFlight) if (!recent.includes(tracked)) mail.keep(tracked);
     mail.inFlight = recent;
@@ -165,8 +175,8 @@ export class Scheduler<Message extends Envelope> {
   }
 
   /**
-   * Chooses which servers stay down when the faults end. Only a plot chooses a minority that has had
-   * its phase.
+   * Chooses which servers stay down when the faults end. It takes one of the `untried` minorities,
+   * unless a plot asks for an ending that only another one of `all` gives.
    */
   chooseDown(untried: readonly Minority[], all: readonly Minority[]): Minority {
     const { random, ending } = this.#run;

@@ -139,6 +139,7 @@ async function* runInOrder<Result>(
   };
   try {
     runners.forEach(startNext);
+    // `started[index]` is there by then: each result starts the next plan before it is given out.
     for (const [index, plan] of plans.entries())
       yield [plan, await (started[index] as Promise<Result>)];
   } finally {

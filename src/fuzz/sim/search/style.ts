@@ -90,7 +90,7 @@ export interface Style {
   readonly burstRate: number;
   /** How often another decision on the same server follows soon after one. */
   readonly chainRate: number;
-  /** After so many decisions without a working leader, the faults so far end. Little happens without one. */
+  /** After so many decisions without a working leader, each further one ends a kind of fault. */
   readonly longestOutage: number;
   /** How often the faults end early, just after a server has entered a new state. */
   readonly endingRate: number;
