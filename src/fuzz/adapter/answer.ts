@@ -95,7 +95,10 @@ function spellingsOf(names: readonly string[]): ReadonlyMap<string, string> {
   return new Map(names.flatMap((name) => [name, name.toLowerCase()].map((each) => [each, name])));
 }
 
-/** The same fields, with the known ones spelled as in `names`. Most objects need no copy for that. */
+/**
+ * The known fields, spelled as in `names`. Unknown fields are dropped. If all fields are known and
+ * spelled so, it returns `value` itself, and `readAnswer` relies on that.
+ */
 function respelled(value: Fields, names: ReadonlyMap<string, string>): Fields {
   let isExact = true;
   for (const name in value) isExact &&= names.get(name) === name;
@@ -182,7 +185,7 @@ export function readNote(value: unknown): string | null {
 
 /**
  * Whether an answer says that nothing has happened, so that it needs no state. It may have the
- * fields that an adapter writes in every answer, if they are empty.
+ * fields that an adapter writes in every answer, if they are empty. If one is not, this throws.
  */
 export function showsNothing(answer: Fields): boolean {
   if (answer.state !== undefined && answer.state !== null) return false;

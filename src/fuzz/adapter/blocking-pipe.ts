@@ -37,7 +37,12 @@ export class BlockingPipe {
   readonly writingEnd: number;
   /** Writes to the adapter through the event loop. */
   readonly calls: Socket;
-  readonly #writingEnd: number;
+  /** Our end of the adapter's input. `calls` owns it, and closes it. */
+  readonly #callsEnd: number;
+  /**
+   * Our two ends of the adapter's output. A read of the first waits for text, and one of the second
+   * never does.
+   */
   readonly #blockingEnd: number;
   readonly #pollingEnd: number;
   readonly #waker: Worker;
@@ -69,10 +74,10 @@ export class BlockingPipe {
   private constructor(calls: string, answers: string) {
     // In this order, no end waits for another one to be opened.
     const firstReader = openSync(calls, constants.O_RDONLY | constants.O_NONBLOCK);
-    this.#writingEnd = openSync(calls, constants.O_WRONLY | constants.O_NONBLOCK);
+    this.#callsEnd = openSync(calls, constants.O_WRONLY | constants.O_NONBLOCK);
     this.readingEnd = openSync(calls, constants.O_RDONLY);
     closeSync(firstReader);
-    this.calls = new Socket({ fd: this.#writingEnd, readable: false });
+    this.calls = new Socket({ fd: this.#callsEnd, readable: false });
     this.#pollingEnd = openSync(answers, constants.O_RDONLY | constants.O_NONBLOCK);
     this.writingEnd = openSync(answers, constants.O_WRONLY);
     this.#blockingEnd = openSync(answers, constants.O_RDONLY);
@@ -87,7 +92,7 @@ export class BlockingPipe {
     const { calls } = this;
     let written = 0;
     try {
-      if (calls.writable && calls.writableLength === 0) written = writeSync(this.#writingEnd, text);
+      if (calls.writable && calls.writableLength === 0) written = writeSync(this.#callsEnd, text);
     } catch {
       // The pipe is full.
     }

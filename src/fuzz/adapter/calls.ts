@@ -6,6 +6,7 @@ import type { Subject } from "./subject.ts";
 /** Calls in one write. Their answers are in memory together. */
 const MAX_BATCH_SIZE = 32;
 
+/** What an answer shows: the server did something, did nothing, or must get no further call. */
 export type CallResult = "acted" | "idle" | "ended";
 
 /** Calls an adapter for queued moves. A round trip is costly, so several calls go in one write. */
@@ -21,7 +22,7 @@ export class Calls {
     this.#queue = queue;
   }
 
-  /** The answer to a move of one call, if it came with an earlier batch. It replaces `make`. */
+  /** The answer to a move of one call, if it came with an earlier batch. If null, call `make`. */
   takeReady(record: MoveRecord): string | null {
     const [line] = this.#buffered;
     if (typeof line !== "string" || this.#callCount(record) !== 1) return null;

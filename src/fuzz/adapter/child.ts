@@ -11,7 +11,10 @@ const MAX_LINE_LENGTH = 16 * 1024 * 1024;
 const MAX_OUTPUT_LENGTH = 8000;
 const MAX_OUTPUT_LINES = 50;
 const TRIAL_CALLS = 3;
-/** After so much output, a wait for the answer would keep the adapter waiting for us to read on. */
+/**
+ * After so much text on standard error, we poll for the answer. While we block, nobody reads that
+ * pipe, and the adapter would wait once it is full.
+ */
 const LOUD_LENGTH = 4096;
 const TRIAL_SECONDS = 2;
 /** How long an adapter may take to clean up, once its input has ended. */
@@ -213,6 +216,10 @@ export class ChildAdapter implements Adapter {
     return child;
   }
 
+  /**
+   * Sets the time limit for an answer. The one timer is refreshed at each write and each part of a
+   * batch.
+   */
   #setTimeout(seconds: number): void {
     clearTimeout(this.#timer);
     this.#timer = setTimeout(async () => {
@@ -288,9 +295,14 @@ export class ChildAdapter implements Adapter {
     return lines;
   }
 
+  /**
+   * Kills the adapter. The waiting batch gets the error after its answers, or else the next call
+   * does.
+   */
   #fail(message: string, property: AdapterError["property"] = null): void {
     const error = new AdapterError(message, property);
     this.close();
+    // `close` clears `#pendingError`, so it must come first.
     if (this.#waiting === null) this.#pendingError = error;
     else this.#waiting.resolve([...this.#waiting.answers, error]);
     this.#waiting = null;

@@ -124,7 +124,12 @@ export class ClusterRecord {
     this.#observer.beforeMove(record);
   }
 
-  /** Records and judges an answer. @returns whether the server did anything visible */
+  /**
+   * Records and judges an answer. A move may have several, such as the ticks of a timeout.
+   *
+   * @returns whether the server acted: it sent or answered something, changed its term or role, or
+   * began a write. A timeout by ticks gets more ticks if it has not
+   */
   protected takeAnswer(record: MoveRecord, answer: Fields): boolean {
     const { host } = record;
     if (answer.coverage !== undefined && answer.coverage !== null)
@@ -164,6 +169,8 @@ export class ClusterRecord {
     if (answered.length > 0) record.answered = concatenated(record.answered, answered);
     this.#judge(record, answer, sent, answered);
     const { call } = this.trace;
+    // There is no call if judging is off. A first start is held back until all servers have
+    // started.
     if (call?.server === host.id) {
       record.lines = concatenated(record.lines, [call]);
       record.log = call.state.log;
@@ -256,6 +263,7 @@ export class ClusterRecord {
     sent: readonly Packet[],
     answered: readonly ClientAnswer[],
   ): void {
+    // A Raft may begin in a term above 0. The judge must get that as its initial state.
     if (move === null && host.state.role === "Follower" && host.state.term > 0) {
       this.violation ??= this.trace.add({ server: host.id, initial: true, state });
     }
@@ -274,6 +282,7 @@ export class ClusterRecord {
     else this.violation ??= this.trace.add(line);
   }
 
+  /** A request for the trace. A command is left out if the adapter does not offer to answer it. */
   #askedOf({ id, command }: ClientRequest): readonly object[] | undefined {
     if (command === null) return [{ id, read: true }];
     return this.offers.answers ? [{ id, command }] : undefined;

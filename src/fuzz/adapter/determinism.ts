@@ -9,6 +9,9 @@ const BE_DETERMINISTIC =
 /** The warning for a failure that a replay does not show. */
 export const DID_NOT_REPEAT = `The adapter is not deterministic: the failure did not repeat.\n${BE_DETERMINISTIC}`;
 
+/**
+ * Two runs are compared by this text. So a difference that a story does not show is not noticed.
+ */
 function resultOf(record: MoveRecord | undefined): string {
   if (record === undefined) return "no answer";
   // Here the count may be our own, and it depends on how many flushes were queued behind the move.

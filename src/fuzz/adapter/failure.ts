@@ -62,10 +62,12 @@ function kindOf({ violation, trace }: AdapterWorld): string | undefined {
 
 /**
  * The kinds of messages that a cluster without progress still exchanges at the end, such as a refused
- * vote, and the adapter's `coverage` of their arrival. Many bugs stop progress. A run that ends with other kinds of messages may have another bug.
+ * vote, and the adapter's `coverage` of their arrival. Many bugs stop progress. A run that ends
+ * with other kinds of messages may have another bug.
  */
 function symptomsOf({ violation, records, healedAt }: AdapterWorld): readonly string[] {
   if (healedAt === null || !PROGRESS_PROPERTIES.includes(violation?.property ?? "")) return [];
+  // The last third of the phase without faults.
   const ending = records.slice(Math.ceil((healedAt + 2 * records.length) / 3));
   return ending.flatMap(({ received, coverage = [] }) => {
     if (received === undefined) return [];
@@ -75,6 +77,7 @@ function symptomsOf({ violation, records, healedAt }: AdapterWorld): readonly st
 }
 
 function costOf({ records, violation }: AdapterWorld): number {
+  // A hang takes the whole timeout. This cost spends the budget, so shrinking ends.
   if (violation?.property === "NeverHangs") return Number.POSITIVE_INFINITY;
   let cost = COST_OF_A_RUN + (violation?.property === "NeverExits" ? COST_OF_A_NEW_PROCESS : 0);
   for (const { state } of records)

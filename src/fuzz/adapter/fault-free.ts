@@ -6,7 +6,7 @@ import type { AdapterHost } from "./host.ts";
 import { electionTicksOf } from "./offers.ts";
 import type { AdapterWorld, Packet } from "./world.ts";
 
-/** The time between two heartbeats or ticks. In one unit of time, one message is delivered. */
+/** The time between two heartbeats or ticks. A message takes one unit of time. */
 export const HEARTBEAT = 8;
 /** For an adapter without ticks: the shortest election timeout, in heartbeats. */
 const ELECTION_HEARTBEATS = 4;
@@ -24,7 +24,10 @@ const LINK_CAPACITY = 4;
  */
 export class FaultFreeRun {
   now = 0;
-  /** When an election timer last elapsed. With ticks: when a server last began an election. */
+  /**
+   * When a member's election timer last elapsed. With ticks: when a member last acted as a
+   * candidate.
+   */
   lastElectionAt = 0;
   /** When the servers had sent so many messages that the links began to drop some; null before. */
   stormSince: number | null = null;
@@ -172,6 +175,10 @@ export class FaultFreeRun {
     return { type: host.leads ? "heartbeat" : "timeout", server, held: false };
   }
 
+  /**
+   * A leader need not send to a server outside the committed members, so its elections prove
+   * nothing.
+   */
   #expectsHeartbeats({ id }: AdapterHost): boolean {
     return this.#world.members.committed.members.includes(id);
   }

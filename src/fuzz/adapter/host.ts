@@ -6,6 +6,7 @@ export class AdapterHost {
   readonly serverIndex: number;
   isUp = true;
   state: Summary = NEW_SERVER;
+  /** The last `disk` that it gave, which its next start gets; null before the first. */
   disk: unknown = null;
   pendingWrites = 0;
   pendingApplies = 0;
@@ -31,6 +32,7 @@ export class AdapterHost {
     return this.storageFaults > 0;
   }
 
+  /** If the adapter does not show `lastApplied`, all committed entries count as applied. */
   get applied(): number {
     return this.state.lastApplied ?? this.state.commitIndex;
   }

@@ -20,28 +20,30 @@ export class Members {
   readonly #takesEffect: "append" | "apply";
   /** In the order of the log. */
   readonly #committed: Configuration[];
-  #latest: Configuration;
+  #lastCommitted: Configuration;
+  /** The highest commit index that any server has shown. */
   #commitIndex = 0;
   #hasSeenChange = false;
-  /** By server: the changes in its log above `#commitIndex`, when it was last called. */
+  /** By server: the changes in its log above its own commit index, after its last call. */
   readonly #uncommitted: (readonly Configuration[])[] = [];
   /** By server: the term of each entry, by index. */
   readonly #terms: number[][] = [];
 
   constructor(voters: readonly string[], takesEffect: "append" | "apply") {
     this.#takesEffect = takesEffect;
-    this.#latest = { index: 0, voterSets: [voters], learners: [], members: voters };
-    this.#committed = [this.#latest];
+    this.#lastCommitted = { index: 0, voterSets: [voters], learners: [], members: voters };
+    this.#committed = [this.#lastCommitted];
   }
 
   /** The last configuration that any server has committed. */
   get committed(): Configuration {
-    return this.#latest;
+    return this.#lastCommitted;
   }
 
   /** Records the state that a call has logged. */
   note(host: AdapterHost, { log, snapshotTerm }: Call["state"]): void {
     const { serverIndex, state } = host;
+    // The log is replaced from the index `from` on. Without `log`, it has not changed.
     const { from = Infinity, entries = [] } = log ?? {};
     const terms = this.#terms[serverIndex] ?? [];
     this.#terms[serverIndex] = terms;
@@ -61,7 +63,7 @@ export class Members {
     for (const change of changes) {
       if (change.index <= this.#commitIndex || change.index > commitIndex) continue;
       this.#committed.push(change);
-      this.#latest = change;
+      this.#lastCommitted = change;
     }
     this.#commitIndex = Math.max(this.#commitIndex, commitIndex);
     this.#uncommitted[serverIndex] = changes.filter(({ index }) => index > commitIndex);
@@ -77,7 +79,7 @@ export class Members {
     return this.#takesEffect === "append" ? this.lastInLog(host) : this.#committedAt(host.applied);
   }
 
-  /** Whether a server's log has a change that it has not applied yet. */
+  /** Whether a server's log has a change that it has not applied yet, or ends in a joint phase. */
   isChanging(host: AdapterHost): boolean {
     const { index, voterSets } = this.lastInLog(host);
     return index > host.applied || voterSets.length > 1;
@@ -93,7 +95,7 @@ export class Members {
 
   /** Whether a server has applied the last committed change. */
   isUpToDate(host: AdapterHost): boolean {
-    return host.applied >= this.#latest.index;
+    return host.applied >= this.#lastCommitted.index;
   }
 
   /**
@@ -103,9 +105,9 @@ export class Members {
   canChange(hosts: readonly AdapterHost[]): boolean {
     const earlier = this.#committed.flatMap(({ members }) => members);
     const hasNewcomer = hosts.some(({ id }) => !earlier.includes(id));
-    const hasRemoved = earlier.some((id) => !this.#latest.members.includes(id));
-    const voters = this.#latest.voterSets.at(-1) ?? [];
-    const isJoint = this.#latest.voterSets.length > 1;
+    const hasRemoved = earlier.some((id) => !this.#lastCommitted.members.includes(id));
+    const voters = this.#lastCommitted.voterSets.at(-1) ?? [];
+    const isJoint = this.#lastCommitted.voterSets.length > 1;
     return this.#hasSeenChange && (isJoint || hasNewcomer || (hasRemoved && voters.length > 1));
   }
 
@@ -115,7 +117,8 @@ export class Members {
       changes.some(({ index, members }) => index > this.#commitIndex && members.includes(id));
     return hosts.filter(
       ({ id }) =>
-        this.#latest.members.includes(id) || this.#uncommitted.some((each) => joinsIn(each, id)),
+        this.#lastCommitted.members.includes(id) ||
+        this.#uncommitted.some((each) => joinsIn(each, id)),
     );
   }
 
@@ -127,7 +130,7 @@ export class Members {
   voterSetsOf(hosts: readonly AdapterHost[]): readonly (readonly string[])[] {
     const contenders = hosts.filter(({ state }) => state.role !== "Follower");
     const oldest = Math.min(
-      this.#latest.index,
+      this.#lastCommitted.index,
       ...contenders.map((host) => this.inUse(host).index),
     );
     const uncommitted = hosts.flatMap(({ serverIndex }) => this.#uncommitted[serverIndex] ?? []);
@@ -155,9 +158,12 @@ export class Members {
     return candidate.state.lastIndex >= voter.state.lastIndex;
   }
 
+  /** The last committed configuration up to the index `last`. */
   #committedAt(last: number): Configuration {
-    if (this.#latest.index <= last) return this.#latest;
-    return this.#committed.findLast(({ index }) => index <= Math.max(0, last)) ?? this.#latest;
+    if (this.#lastCommitted.index <= last) return this.#lastCommitted;
+    return (
+      this.#committed.findLast(({ index }) => index <= Math.max(0, last)) ?? this.#lastCommitted
+    );
   }
 }
 

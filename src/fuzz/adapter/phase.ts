@@ -35,11 +35,11 @@ export class Phase {
   readonly commands: ClientRequest[] = [];
   readonly #limits: ProgressLimits;
   readonly #duration: number;
-  readonly #up: readonly AdapterHost[];
-  #start = 0;
+  readonly #upAtStart: readonly AdapterHost[];
+  #deadlineFrom = 0;
   #proposedAt = Number.NEGATIVE_INFINITY;
   #proposedInTerm = -1;
-  #isOver = false;
+  #hasMetLastProperty = false;
   /** The faults of the storage that may still strike, and that nothing was blamed on yet. */
   #storageFaults: number;
 
@@ -47,8 +47,8 @@ export class Phase {
     this.world = world;
     this.#limits = limits;
     this.run = new FaultFreeRun(world, limits.calls);
-    this.#up = world.hosts.filter(({ isUp }) => isUp);
-    this.#storageFaults = this.#up.reduce((sum, host) => sum + host.storageFaults, 0);
+    this.#upAtStart = world.hosts.filter(({ isUp }) => isUp);
+    this.#storageFaults = this.#upAtStart.reduce((sum, host) => sum + host.storageFaults, 0);
     // A leader may go back by one entry a heartbeat, and then send one entry a heartbeat.
     const entries = Math.max(...world.hosts.map(({ state }) => state.lastIndex));
     this.#duration = limits.timeouts * this.run.electionTimeout + 4 * entries * HEARTBEAT;
@@ -56,7 +56,11 @@ export class Phase {
 
   /** False after a failure, after a server has stopped, and after the last property. */
   get goesOn(): boolean {
-    return !this.#isOver && canJudgeProgress(this.world) && this.#up.every(({ isUp }) => isUp);
+    return (
+      !this.#hasMetLastProperty &&
+      canJudgeProgress(this.world) &&
+      this.#upAtStart.every(({ isUp }) => isUp)
+    );
   }
 
   /** Whether every message arrives. In a storm, a link may drop that of a single request. */
@@ -82,7 +86,7 @@ export class Phase {
 
   /** Gives the cluster its whole time again. */
   renewDeadline(): void {
-    this.#start = this.run.now;
+    this.#deadlineFrom = this.run.now;
   }
 
   /**
@@ -102,14 +106,19 @@ export class Phase {
     if (problem !== null) this.failLate(property, problem);
   }
 
-  /** The same, but it does not fail. @returns what is still missing at the deadline, or null */
+  /**
+   * The same, but it does not fail. All demands of a phase share one deadline, until
+   * `renewDeadline`.
+   *
+   * @returns what is still missing at the deadline. Null if nothing is, or if the phase has ended
+   */
   async runUntil(property: string, missing: () => string | null, ask?: () => void) {
     const { run } = this;
     while (this.goesOn) {
       const problem = missing();
-      this.#isOver = problem === null && property === this.#limits.lastProperty;
+      this.#hasMetLastProperty = problem === null && property === this.#limits.lastProperty;
       if (problem === null) return null;
-      const deadline = Math.max(this.#start, run.stormSince ?? 0) + this.#duration;
+      const deadline = Math.max(this.#deadlineFrom, run.stormSince ?? 0) + this.#duration;
       if (run.now > deadline || run.isOverworked) return problem;
       ask?.();
       await run.step();
@@ -185,7 +194,10 @@ export class Phase {
     this.commands.push(this.world.propose(leader));
   }
 
-  /** Ends the run, because something is still missing at the deadline. */
+  /**
+   * Fails the run, because something is still missing at the deadline. If no correct Raft of this
+   * kind could elect a leader, it only records that progress cannot be demanded.
+   */
   failLate(property: string, problem: string): void {
     const { world, run } = this;
     const hasChanged = world.members.committed.index > 0;

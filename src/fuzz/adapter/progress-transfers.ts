@@ -9,7 +9,11 @@ const MAX_MISSES = 6;
 /** A request that a follower has forwarded ends the leader's term within this time. */
 const TIME_TO_FORWARD = 2 * HEARTBEAT;
 
-/** Makes one attempt. @returns how it missed its target; null if it did not */
+/**
+ * Makes one attempt.
+ *
+ * @returns how it missed its target; null if it did not, or no transfer began
+ */
 type Attempt = (phase: Phase, number: number) => Promise<string | null>;
 
 /** A leader may refuse transfers. But those that it begins must be able to elect their target. */

@@ -33,6 +33,7 @@ export class ClientRequests {
     return this.#add(`c${number}`, command ?? `x${number}`);
   }
 
+  /** `SituationObserver` recognizes a read by the "r" of its id. */
   newRead(client: number): ClientRequest {
     const read = this.#add(`r${++this.#reads}`, null);
     this.#lastReads.set(client, read);

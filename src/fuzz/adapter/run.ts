@@ -91,6 +91,7 @@ export async function runPlan(subject: Subject, plan: Plan, short?: ShortRun): P
       hasAnswered: answered !== undefined,
     });
   world.onMove = observe;
+  // Another seed than the scheduler's, so that the two do not draw the same numbers.
   const random = new Random(~plan.choices);
   const injectFaults = async (count: number) => {
     scheduler.addMoves(count);
@@ -148,6 +149,7 @@ async function makeMoves(world: AdapterWorld, moves: readonly Move[]): Promise<v
   await world.flush();
   for (const move of moves) {
     if (move.type === "answer") continue;
+    // A delivery finds its message among those of its sender, so it waits for the sender's moves.
     if (busy.has(move.type === "deliver" ? move.from : move.server)) {
       await world.flush();
       busy.clear();

@@ -54,6 +54,7 @@ type Pending = Pick<AdapterHost, "pendingWrites" | "pendingApplies">;
 
 /** What the observer remembers of one server. */
 interface ServerHistory {
+  /** The term of the last entry that its last change of the log has shown; undefined for none. */
   lastTerm: number | undefined;
   /** The length of its log before it won its last election. */
   lastIndexAtElection: number;
@@ -202,6 +203,7 @@ export class SituationObserver {
   /** Notes whether a move has replaced or removed entries. */
   #noteLog({ host, log }: MoveRecord, before: Summary): void {
     const history = this.#historyOf(host.serverIndex);
+    // The term that is now at the old last index, if this move has written that index.
     const termNow = log?.entries[before.lastIndex - log.from]?.term;
     const isReplaced =
       host.state !== before && termNow !== undefined && termNow !== (history.lastTerm ?? termNow);

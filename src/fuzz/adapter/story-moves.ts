@@ -60,7 +60,7 @@ function deliveryText({ from, to, type, logged }: Packet): string {
 
 /**
  * The server's state after a move, and what it has sent and answered. Empty if the move had no
- * answer.
+ * answer. `determinism.ts` compares this text, so it must be the same in a repeated run.
  */
 function resultText({
   move,

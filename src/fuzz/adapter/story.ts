@@ -229,6 +229,7 @@ function finalRepeatOf(
   moves: readonly StoryMove[],
 ): readonly MoveRecord[] {
   const last = repeatsIn(moves.map(keyOf)).at(-1);
+  // Less than one round may follow it, because `times` leaves out an incomplete last round.
   const isFinal =
     last !== undefined && last.start + last.length * (last.times + 1) > records.length;
   return isFinal ? records.slice(last.start) : [];

@@ -110,6 +110,8 @@ export class AdapterWorld extends ClusterRecord {
       );
     switch (move.type) {
       case "timeout":
+        // With leases the ticks are single moves, so that `#tick` keeps the clocks together.
+        // Otherwise `Calls` repeats the one tick of a timeout.
         if (host.leads) this.apply({ ...move, type: "heartbeat" });
         else if (this.offers.reads === "lease") this.#tick(host, electionTicksOf(this.offers));
         else queue({ do: this.offers.ticks ? "tick" : "timeout", server });
@@ -148,6 +150,7 @@ export class AdapterWorld extends ClusterRecord {
       case "crash":
       case "restart":
         host.isUp = move.type === "restart";
+        // A server that was down must not get the ticks that it has missed.
         this.#clocks[host.serverIndex] = Math.max(...this.#clocks);
         queue(host.isUp ? this.#startCall(host) : null);
         break;
@@ -234,6 +237,7 @@ export class AdapterWorld extends ClusterRecord {
     host.pendingWrites = 0;
     host.pendingApplies = 0;
     const others = this.#queue.filter((record) => record.host !== host);
+    // In place, because `Calls` holds this array.
     this.#queue.splice(0, this.#queue.length, ...others);
   }
 
