@@ -174,6 +174,7 @@ class Run {
     await this.#readAll(cluster, workload.keys);
     await cluster.stop();
     const { voters = [] } = changes ?? {};
+    // If the members never changed, all servers are voters.
     const ids = voters.length === 0 ? cluster.everybody : voters;
     const disks = await readDisks(cluster, ids, (reason) => this.#failures.push(reason));
     const difference = findDifference(disks, this.#acknowledged.highestIndex);
@@ -222,6 +223,7 @@ class Run {
     return problem === null;
   }
 
+  /** Reads every key once more, unless the run has already failed. */
   async #readAll(cluster: LocalCluster, keys: readonly string[]): Promise<void> {
     if (this.#failures.length > 0) return;
     const client = connectClient(cluster, "reader");

@@ -109,13 +109,16 @@ export function checkKey(
  */
 function withoutUnseen(operations: readonly HistoryOperation[]): readonly HistoryOperation[] {
   const seen = new Set<string | null>([null]);
+  // The time of the last answer that depends on the key's value, but does not show it.
   let lastBare = Number.NEGATIVE_INFINITY;
   for (const { answer, answered, operation } of operations) {
     if (answer !== null && "value" in answer) seen.add(answer.value);
     else if (answered !== null && operation.type !== "put") lastBare = Math.max(lastBare, answered);
+    // It may have run on that value, and a client may have seen what it wrote.
     if (answer === null && operation.type === "compareAndSet") seen.add(operation.expected);
   }
   return operations.filter(({ answer, invoked, operation }) => {
+    // A delete writes null, which always counts as seen.
     if (answer !== null || operation.type === "delete") return true;
     return operation.type !== "get" && (seen.has(operation.value) || invoked <= lastBare);
   });
@@ -142,6 +145,7 @@ class Search {
   /** The indexes of the operations that are requested and not yet answered. */
   readonly #pending = new Set<number>();
   #configurations: readonly Configuration[];
+  /** How many operations have been made pending so far. */
   #requested = 0;
   #explored = 0;
 
@@ -160,7 +164,11 @@ class Search {
     return [...new Set(this.#configurations.map(({ value }) => value))];
   }
 
-  /** Handles the answer of an operation, which must have run by now. */
+  /**
+   * Handles the answer of an operation, which must have run by now. From each configuration, it
+   * runs pending operations in every order until this one has run. Call it in the order of the
+   * answers.
+   */
   answer(index: number): "possible" | "impossible" | "undecided" {
     const moment = this.#at(index).answered ?? Number.POSITIVE_INFINITY;
     while ((this.#operations[this.#requested]?.invoked ?? Number.POSITIVE_INFINITY) <= moment) {
@@ -181,6 +189,7 @@ class Search {
         stack.push(this.#withReads(this.#after(next, candidate)));
       }
     }
+    // The old configurations stay, because `explain` describes them.
     if (after.all.length === 0) return "impossible";
     this.#pending.delete(index);
     this.#configurations = after.all;
@@ -215,7 +224,8 @@ class Search {
   }
 
   /**
-   * Runs all pending reads that fit the value. That excludes no order, and avoids trying theirs.
+   * Runs each pending operation that changes nothing and fits the value. Running it now excludes no
+   * order of the others, and the search need not try these in every order.
    */
   #withReads(configuration: Configuration): Configuration {
     let next = configuration;
@@ -243,10 +253,8 @@ class Configurations {
   }
 }
 
-/**
- * A model of one key of the store. It is separate from the real store, so that the two cannot share
- * a bug.
- */
+// The rest is a model of one key of the store. It is separate from the real store, so that the two
+// cannot share a bug.
 
 type ValueAnswer = Extract<StoreAnswer, { readonly value: string | null }>;
 

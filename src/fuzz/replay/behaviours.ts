@@ -16,7 +16,9 @@ export interface BehaviourState {
   /** The messages that the step sent. */
   readonly sent: readonly MessageContent[];
   readonly servers: readonly string[];
-  /** Values that did not change from one state to the next are the same objects. */
+  /**
+   * The same object in two states means the same value. An equal value may still be a new object.
+   */
   readonly variables: ServerVariables;
 }
 
@@ -65,6 +67,7 @@ export class BehaviourReader {
     return { number: written.number, line: written.line, step, sent, servers, variables };
   }
 
+  /** One variable of a state, converted. The same text gives the same object while it is cached. */
   #value<T>(
     file: string,
     written: WrittenState,

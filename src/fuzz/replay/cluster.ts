@@ -95,6 +95,7 @@ export class ReplayCluster {
     }
     const server = this.#running.get(step.server);
     if (server === undefined) return notEnabled(step, `there is no server ${step.server}`);
+    // These two need the server as it is before the step, which changes it in place.
     const peer = peerWithChoice(server, step);
     const read = step.action === "ReadRequest" ? readDifference(server, step) : [];
     const after =

@@ -64,9 +64,11 @@ export async function* readStates(file: string): AsyncGenerator<WrittenState> {
 class StateReader {
   readonly #file: string;
   #line = 0;
-  #last = 0;
+  #lastStateNumber = 0;
   #isModuleOpen = false;
+  /** The state that is being read; null between two states. */
   #open: { number: number; line: number; variables: Map<string, string> } | null = null;
+  /** The variable whose lines `#value` collects; empty before the first of a state. */
   #name = "";
   #value: string[] = [];
 
@@ -74,6 +76,7 @@ class StateReader {
     this.#file = file;
   }
 
+  /** @returns the state that this line ends; null if it ends none */
   take(written: string): WrittenState | null {
     this.#line++;
     const line = written.endsWith("\r") ? written.slice(0, -1) : written;
@@ -109,21 +112,25 @@ class StateReader {
     if (MODULE.test(line)) this.#isModuleOpen = true;
     if (MODULE_END.test(line)) this.#isModuleOpen = false;
     const start = STATE.exec(line);
+    // A blank line before the first variable does not end the state.
     const finished = line.trim() === "" && this.#name === "" ? null : this.#close();
     if (start !== null) this.#begin(Number(start[1] ?? start[2] ?? start[3]));
     return finished;
   }
 
   #begin(number: number): void {
-    if (number !== 1 && number !== this.#last + 1) {
-      const before = this.#last === 0 ? "no state before it" : `state ${this.#last} before it`;
+    if (number !== 1 && number !== this.#lastStateNumber + 1) {
+      const before =
+        this.#lastStateNumber === 0
+          ? "no state before it"
+          : `state ${this.#lastStateNumber} before it`;
       throw new ReplayInputError(
         this.#file,
         this.#line,
         `state ${number} has ${before}: a behaviour has all its states, from 1. Let TLC write it anew`,
       );
     }
-    this.#last = number;
+    this.#lastStateNumber = number;
     this.#open = { number, line: this.#line, variables: new Map() };
   }
 

@@ -92,6 +92,7 @@ export class Injector {
         await this.#options.untilRecovered(round);
       }
       const delay = begin + scheduled.at - performance.now();
+      // A late fault moves all later ones by as much.
       if (delay < 0) begin -= delay;
       await this.#wait(Math.max(0, delay));
       if (this.#options.signal.aborted) break;
@@ -179,6 +180,7 @@ export class Injector {
     const detail = this.#countDisturbance(fault);
     this.#report(fault.kind, affected, detail);
     await this.#wait(milliseconds);
+    // `heal` may have ended it already.
     if (!this.#conditions.delete(conditions)) return;
     this.#imposeConditions();
     this.#report(`${fault.kind} over`, affected);
@@ -226,7 +228,8 @@ export class Injector {
   /** Afterwards the server is killed, unless it has ended, and restarts with a good disk. */
   async #failDisk(server: ServerProcess, fault: DiskFault, milliseconds: number): Promise<void> {
     if (!server.isUp || !server.isReady || this.#down.has(server)) return;
-    // If a power loss follows, the time is divided among the three phases.
+    // "fsyncThenStart" has three phases: a failing disk, a good one, and the downtime after a power
+    // loss.
     const part = fault === "fsyncThenStart" ? milliseconds / 3 : milliseconds;
     this.#down.add(server);
     server.failDisk(fault === "full" ? "full" : "fsync");

@@ -32,8 +32,8 @@ const KINDS = ["replace", "add", "move", "remove"] as const;
 /** The mean pause between two changes. */
 const PAUSE_MILLISECONDS = 700;
 
-/** A removed server keeps running for this many changes. It must not disturb the others. */
-const CHANGES_AFTER_REMOVAL = 2;
+/** So many of the last removed servers keep running. They must not disturb the others. */
+const MAX_REMOVED_RUNNING = 2;
 
 /** Changes the members of a running cluster, one change after another, during other faults. */
 export class MemberChanges {
@@ -57,7 +57,7 @@ export class MemberChanges {
     return added + removed + replaced + moved;
   }
 
-  /** The voters after the last change. */
+  /** The voters in the cluster's last answer; empty before the first. */
   get voters(): readonly string[] {
     const { members = [] } = this.#members ?? {};
     return members.filter(({ role }) => role === "voter").map(({ id }) => id);
@@ -93,7 +93,10 @@ export class MemberChanges {
     }
   }
 
-  /** Chooses the next change, and prepares its server. */
+  /**
+   * Chooses the next change, and prepares its server. It is a move in place of `kind` if no more
+   * servers may join, or if a removal would leave fewer than three.
+   */
   async #next(kind: (typeof KINDS)[number]): Promise<MemberChange> {
     const { cluster } = this.#options;
     const { id } = this.#random.pick(cluster.servers);
@@ -108,6 +111,7 @@ export class MemberChanges {
     return { type: "move", id, address: cluster.addressOf(id) };
   }
 
+  /** Asks for the pending change. @returns the problem; null if the change is done */
   async #tryOnce(change: MemberChange): Promise<string | null> {
     const options = { patienceMilliseconds: 5000 };
     const problem = await this.#ask((client) => client.changeMembers(change, options));
@@ -138,7 +142,7 @@ export class MemberChanges {
       cluster.leave(gone);
       this.#removed.push(gone);
     }
-    if (this.#removed.length > CHANGES_AFTER_REMOVAL) cluster.end(this.#removed.shift() ?? "");
+    if (this.#removed.length > MAX_REMOVED_RUNNING) cluster.end(this.#removed.shift() ?? "");
     if (change.type === "add") counts.added++;
     if (change.type === "remove") counts.removed++;
     if (change.type === "replace") counts.replaced++;

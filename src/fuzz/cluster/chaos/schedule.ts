@@ -13,7 +13,9 @@ export type Fault =
   | { readonly kind: "pause"; readonly target: Target }
   /** Nothing passes between this side and all others. */
   | { readonly kind: "partition"; readonly side: readonly Target[] }
-  /** The server receives nothing, or its messages are lost. The other direction still works. */
+  /**
+   * Nothing reaches the server ("deaf"), or nothing leaves it ("mute"). The other direction works.
+   */
   | { readonly kind: "oneWay"; readonly target: Target; readonly direction: "deaf" | "mute" }
   /** Everything to and from the server takes longer. */
   | { readonly kind: "delay"; readonly target: Target; readonly by: number }

@@ -131,6 +131,7 @@ export class Acknowledged {
     return highest;
   }
 
+  /** Records an acknowledged write. `findLost` reports it if its index already has another one. */
   add(index: number, operation: Operation): void {
     const sum = checksum(operation);
     if ((this.#writes.get(index) ?? sum) !== sum) {
@@ -144,6 +145,7 @@ export class Acknowledged {
 
   /** Records a refusal: the cluster says that the operation will never be executed. */
   refuse(operation: Operation): void {
+    // Only these have a value that no other operation has. An equal delete may rightly be in a log.
     if (operation.type === "put" || operation.type === "compareAndSet") {
       this.#refused.set(checksum(operation), operation);
     }

@@ -61,7 +61,12 @@ function undoChange({ undo }: UnflushedChange): void {
   }
 }
 
-/** Returns the number of lost bytes. */
+/**
+ * Puts overwritten bytes back, from the latest write to the first. Then it cuts off some or all of
+ * what was appended.
+ *
+ * @returns the number of lost bytes
+ */
 function undoBytes(path: string, file: TrackedFile, extent: Extent, random: Random): number {
   const descriptor = openSync(path, "r+");
   let lost = 0;

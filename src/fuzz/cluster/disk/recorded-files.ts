@@ -89,12 +89,13 @@ export class RecordedFiles implements Files {
     });
   }
 
-  /** Wraps a file, so that each operation is noted before it is done. */
+  /** Wraps a file, so that its old bytes are noted before each change, and each fsync after it. */
   #recorded(inner: OpenFile, handle: { readonly file: string }): OpenFile {
     const { file } = handle;
     const log = this.#log;
     const noteBytes = async (position: number, length: number): Promise<void> => {
       const before = bufferOf(await inner.read(position, length)).toString("base64");
+      // An append needs no note: `losePower` may cut all that follows the durable size.
       if (before !== "") log.add({ what: "write", file, position, before });
     };
     return {
@@ -107,6 +108,7 @@ export class RecordedFiles implements Files {
       },
       sync: async () => {
         await this.#syncing(async () => {
+          // Taken before the fsync, because it may not cover what is written while it runs.
           const upTo = log.unsafe.lines;
           const size = await inner.size();
           await inner.sync().catch((error: unknown) => {

@@ -153,8 +153,9 @@ function without(write: UnflushedWrite, over: UnflushedWrite): readonly Unflushe
 }
 
 /**
- * The file of `Undo`s. Each is appended before its operation is done. The file is never flushed:
- * the power loss is only simulated, so the system's cache survives the killed process.
+ * The file of `Undo`s. A change is appended before it is made, and an fsync after it has ended. So
+ * a kill never hides a change, and never makes one look durable. The file is never flushed: the
+ * power loss is only simulated, so the system's cache survives the killed process.
  */
 export class UndoLog {
   /** What may be lost now, including the changes of an earlier process that was killed. */

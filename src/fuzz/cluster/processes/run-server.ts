@@ -52,6 +52,7 @@ export async function runServer(seams: Seams): Promise<void> {
 }
 
 const logLine: Log = (level, message, fields = {}) => {
+  // The parent learns who leads only from this line of the server's log.
   if (message === "role") sendToParent({ role: String(fields.role), term: Number(fields.term) });
   const time = new Date().toISOString();
   process.stderr.write(`${JSON.stringify({ time, level, message, ...fields })}\n`);

@@ -69,7 +69,7 @@ interface Key {
 
 /** Clients that send one operation after another until they are stopped. */
 export class Workload {
-  /** The number of operations with an unknown outcome, by reason. */
+  /** The number of operations that were refused or have an unknown outcome, by reason. */
   readonly failures = new Map<string, number>();
   readonly #options: WorkloadOptions;
   readonly #keys: Key[];
@@ -119,7 +119,7 @@ export class Workload {
       const client = this.#options.connect(`client${clientIndex + 1}.${life}`);
       this.#connected.add(client);
       try {
-        await this.#runOne(client, clientIndex, life, random);
+        await this.#askUntilError(client, clientIndex, life, random);
       } catch (error) {
         const reason = error instanceof Error ? error.message : String(error);
         this.failures.set(reason, (this.failures.get(reason) ?? 0) + 1);
@@ -130,7 +130,7 @@ export class Workload {
     }
   }
 
-  async #runOne(
+  async #askUntilError(
     client: WorkloadClient,
     clientIndex: number,
     life: number,
@@ -186,7 +186,7 @@ export class Workload {
 /** How many reads are in flight at a time. */
 const CONCURRENT_READS = 16;
 
-/** A client number that no other client has. */
+/** The clients of the workload have the numbers from 1. */
 const READER = 0;
 
 /**
@@ -200,6 +200,7 @@ export async function readAll(
   keys: readonly string[],
   history: History,
 ): Promise<void> {
+  // The readers share one iterator, so each key is read once.
   const left = keys.values();
   const readRemaining = async () => {
     for (const key of left) await history.read(READER, key, () => client.read(key));

@@ -139,6 +139,7 @@ export class History {
     if (isClosed && open === 0 && !operations.some(mayStillRun)) this.#judge(history);
   }
 
+  /** Writes out the key's operations, checks them from the values in `before`, and drops them. */
   #judge(history: KeyHistory): void {
     const { key, operations, before } = history;
     for (const operation of operations) this.#write(`${JSON.stringify(operation)}\n`);
