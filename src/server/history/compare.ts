@@ -25,7 +25,10 @@ export function conflictOf(one: Introduction, other: Introduction): Conflict | n
   return behind.term < ahead.term ? null : "otherHistory";
 }
 
-/** What a server stores after it has met a peer without a conflict. */
+/**
+ * What a server stores after it has met a peer without a conflict. It is `own` itself if nothing
+ * changes: the keeper saves every other object.
+ */
 export function merged(own: History, peer: History): History {
   if (own.isSettled && peer.isSettled) {
     const more = peer.voters.filter((voter) => !own.voters.includes(voter));

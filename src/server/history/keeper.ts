@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
 import type { Server, ServerId } from "../../core/index.ts";
+import { hasMajority } from "../majority.ts";
 import { replaceAdvice } from "../members/advice.ts";
 import { type Log, type QuietLog, quietLog } from "../monitoring/log.ts";
 import type { ServerStatus } from "../running-server.ts";
@@ -42,7 +43,11 @@ export class HistoryKeeper implements Admission {
   readonly #peers = new Map<ServerId, Introduction | null>();
   /** When each peer was last refused, and whether that was for a better log than the recovered one. */
   readonly #refused = new Map<ServerId, { readonly at: number; readonly isBetter: boolean }>();
+  /**
+   * The core's configuration at the last `#advance`. The core makes a new object for each change.
+   */
   #followed: Server["configuration"] | null = null;
+  /** A peer has shown that this server's folder was emptied. From then on it admits nobody. */
   #isEmptied = false;
   #isClosed = false;
 
@@ -136,6 +141,7 @@ export class HistoryKeeper implements Admission {
       peer === null
         ? this.#conflictOfOlderRelease(server, hasSameFounders)
         : this.#conflictOf(peer);
+    // `#conflictOf` may have set this just now, and has logged it then.
     if (this.#isEmptied) return false;
     if (conflict !== null) {
       this.#report(server, conflict, peer);
@@ -191,6 +197,9 @@ export class HistoryKeeper implements Admission {
     return belongs ? null : "otherHistory";
   }
 
+  /**
+   * Takes the next step towards a settled history, or keeps the voters of a settled one up to date.
+   */
   #advance(): void {
     const { core } = this.#options;
     this.#followed = core.configuration;
@@ -200,18 +209,21 @@ export class HistoryKeeper implements Admission {
 
   /** One round of Paxos. The election was its first phase: each vote came after an introduction. */
   #propose(): void {
-    const { id: self, currentTerm: term, voterSets, servers } = this.#options.core;
+    const { core } = this.#options;
+    const { id: self, currentTerm: term } = core;
     if (this.#history.term < term) {
+      // `admits` has merged the voters' introductions, so this is the latest id that any of them
+      // had.
       const id = this.#history.id ?? randomBytes(8).toString("hex");
       this.#change({ ...this.#history, id, term });
     }
     const hasAccepted = (voter: ServerId): boolean => {
       const known = voter === self ? this.#introduce(this.#history) : this.#peers.get(voter);
+      // A voter in a later term does not count: it may have voted for another leader before it
+      // stored this id.
       return known?.id === this.#history.id && known.term === term && known.currentTerm <= term;
     };
-    const isMajority = (voters: readonly ServerId[]): boolean =>
-      2 * voters.filter(hasAccepted).length > voters.length;
-    if (!(voterSets ?? [servers]).every(isMajority)) return;
+    if (!hasMajority(core, hasAccepted)) return;
     this.#change({ ...this.#history, isSettled: true });
   }
 
@@ -272,9 +284,11 @@ export class HistoryKeeper implements Admission {
     };
   }
 
+  /** Remembers and logs that a peer was refused. `peer` is null if it has not introduced itself. */
   #report(server: ServerId, conflict: Conflict, peer: Introduction | null): void {
     this.#forgetGone();
     const own = this.#history;
+    // Both sides see the conflict `betterLog`. The side that was recovered has the worse log.
     const isBetter = conflict === "betterLog" && peer !== null && isAhead(own, peer);
     this.#refused.set(server, { at: performance.now(), isBetter });
     if (conflict === "betterLog" && peer !== null) {
@@ -298,6 +312,10 @@ export class HistoryKeeper implements Admission {
   }
 }
 
+/**
+ * A snapshot counts as commands. A leader's empty entry does not: it is appended before the history
+ * is settled.
+ */
 function hasCommands({ log }: Server): boolean {
   if (log.snapshotIndex > 0) return true;
   for (let index = 1; index <= log.lastIndex; index++) {

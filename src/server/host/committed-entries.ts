@@ -33,6 +33,7 @@ export function assertKeepsCommitted(core: Server, message: Message): void {
   }
 }
 
+/** Throws if this server has committed an entry at `index` whose term is not `sent`. */
 function assertSame(core: Server, { from, term }: Message, index: Index, sent: Term): void {
   // Inside the snapshot, only the term of the last entry is known.
   if (index < core.snapshotIndex || index > core.commitIndex) return;

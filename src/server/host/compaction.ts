@@ -72,8 +72,11 @@ export class Compaction {
   #bytesSince = 0;
   /** The size of the earlier entries that the snapshot has not replaced yet. */
   #bytesBefore = 0;
+  /** `#size`, as it was when the log got its present snapshot. */
   #lastSize = 0;
+  /** See FIRST_BOUND_BYTES. */
   #growingBound: number;
+  /** Only one snapshot is under way at a time. `compact` ends the phase `saved`. */
   #phase: "idle" | "saving" | "saved" = "idle";
   /** The last index of a saved snapshot that has not replaced its entries yet; 0 for none. */
   #saved: Index = 0;
@@ -143,10 +146,13 @@ export class Compaction {
     this.#phase = "idle";
     this.#growingBound = Math.min(BOUND_GROWTH * this.#growingBound, this.#options.snapshotBytes);
     this.#bytesBefore = 0;
+    // A leader's snapshot may have overtaken this one, and a repair may have the same index. The
+    // core's `data` stays empty: see `Snapshots`.
     if (canCompactLog(core, index)) calls.compactLog(core, index, "");
     this.#lastSize = this.#size;
   }
 
+  /** Only damage in the snapshot that the log begins after needs a repair. It is reported once. */
   #noteDamage({ index }: LogBase, { file, reason }: SnapshotDamage): void {
     const { core, log, onProgress } = this.#options;
     if (index !== core.snapshotIndex || this.needsRepair) return;
@@ -175,6 +181,8 @@ export class Compaction {
     try {
       for await (const _ of snapshots.textOf({ index, term })?.pieces() ?? []);
     } catch (error) {
+      // The error does not matter if a repair follows, or if a newer snapshot has replaced this
+      // one.
       if (!this.needsRepair && index === core.snapshotIndex) throw error;
     }
   }
@@ -231,6 +239,7 @@ export class Compaction {
     await this.#cleaning?.catch(() => {});
   }
 
+  /** How much the log grows between two snapshots. */
   get #bound(): number {
     const { snapshotBytes, trace } = this.#options;
     const bound = Math.max(this.#growingBound, this.#lastSize);
@@ -264,7 +273,10 @@ export class Compaction {
     this.#options.onProgress();
   }
 
-  /** Yields the pieces at a limited rate. Stops if a newer snapshot of the leader has arrived. */
+  /**
+   * Yields the pieces at a limited rate. Stops if the server has stopped, or a newer snapshot of
+   * the leader has arrived.
+   */
   async *#paced(pieces: Iterable<string>, index: Index): AsyncGenerator<string> {
     const pace = new Pace();
     for (const piece of pieces) {
@@ -278,6 +290,7 @@ export class Compaction {
   #postpone(warning: string, error: Error): void {
     const { log, retryMilliseconds = RETRY_MILLISECONDS } = this.#options;
     this.#notBefore = performance.now() + retryMilliseconds;
+    // The entries count as new again, so the retry does not wait for the log to grow.
     this.#bytesSince += this.#bytesBefore;
     this.#bytesBefore = 0;
     this.#phase = "idle";

@@ -13,6 +13,7 @@ export class ElectionTimer {
   readonly #elapsed: () => void;
   #deadline = 0;
   #timer: NodeJS.Timeout | null = null;
+  /** The deadline for which the system's timer was set. `#deadline` may have moved since. */
   #timerAt = 0;
 
   constructor(timing: Timing, elapsed: () => void) {

@@ -51,7 +51,7 @@ export class Execution {
 
   /** Whether the state machine is idle after an async `apply`. The next one would occupy it again. */
   get isBetweenCalls(): boolean {
-    return this.#hasAwaited && this.#isFree;
+    return this.#hasAwaited && this.#mayExecute;
   }
 
   /**
@@ -63,8 +63,8 @@ export class Execution {
   executeUpTo(index: Index, budget: TurnBudget): boolean {
     this.#hasAwaited = false;
     this.#restore();
-    while (this.#isFree && this.#executed < index && !budget.isSpent) this.#executeNext(budget);
-    return this.#isFree && this.#executed < index;
+    while (this.#mayExecute && this.#executed < index && !budget.isSpent) this.#executeNext(budget);
+    return this.#mayExecute && this.#executed < index;
   }
 
   /**
@@ -75,13 +75,15 @@ export class Execution {
    */
   install(snapshot: Snapshot): boolean {
     const last = this.#installed?.lastIncludedIndex ?? this.#executed;
+    // The host calls this after each step, for as long as the snapshot is in the core's output.
     if (snapshot.lastIncludedIndex === last) return false;
     this.#installed = snapshot;
     this.#restore();
     return true;
   }
 
-  get #isFree(): boolean {
+  /** An installed snapshot comes first: the entries before it are no longer in the log. */
+  get #mayExecute(): boolean {
     return this.#installed === null && !this.#options.turns.isBusy;
   }
 

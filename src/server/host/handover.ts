@@ -21,7 +21,10 @@ export class Handover {
   readonly #options: HandoverOptions;
   #transport: Transport | null = null;
   #successor: ServerId | null = null;
-  /** The voters that did not take over when they were last asked, the latest one last. */
+  /**
+   * The voters that were asked and did not take over, the latest one last. `follow` empties the
+   * list when a transfer finds that this server no longer leads.
+   */
   #failed: ServerId[] = [];
   #waiting: ((answer: HandoverAnswer) => void)[] = [];
   #timer: NodeJS.Timeout | null = null;
@@ -52,6 +55,7 @@ export class Handover {
     const successor = to ?? this.#bestSuccessor();
     const refusal = successor === null ? "no other voter answers" : this.#refusalOf(successor);
     if (successor === null || refusal !== null) {
+      // `refusal` is never null here. The `??` is for the compiler.
       return Promise.resolve({ refusal: refusal ?? "" });
     }
     this.#successor = successor;
@@ -75,8 +79,10 @@ export class Handover {
       if (core.knownLeader !== null) this.#end({ refusal: null, leader: core.knownLeader });
       return;
     }
+    // The core would wait a whole election timeout for a successor that is no longer connected.
     const hasGone = this.#transport?.peer?.(successor)?.isConnected === false;
     if (hasGone) core.successor = null;
+    // The core clears its `successor` when it gives up the transfer.
     if (core.successor !== null) return;
     this.#failed = [...this.#failed.filter((voter) => voter !== successor), successor];
     this.#end({ refusal: `${successor} did not take over within an election timeout` });
@@ -115,6 +121,7 @@ export class Handover {
       members.gate.answers(voter) ? (core.matchIndex.get(voter) ?? 0) : -1;
     const ready = core.configuration.voters.filter((voter) => this.#refusalOf(voter) === null);
     // A voter whose state machine hangs has all entries, and still does not take over.
+    // The rank is -1 without a failure, then the oldest failure first, and last for a silent voter.
     const failureOf = (voter: ServerId): number =>
       members.gate.answers(voter) ? this.#failed.indexOf(voter) : this.#failed.length;
     ready.sort(
@@ -123,6 +130,7 @@ export class Handover {
     return ready[0] ?? null;
   }
 
+  /** Why `successor` cannot take over; null if it can. */
   #refusalOf(successor: ServerId): string | null {
     const { core, members } = this.#options;
     const { voters, newVoters } = core.configuration;

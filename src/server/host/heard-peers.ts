@@ -1,7 +1,11 @@
 import { performance } from "node:perf_hooks";
 import type { Server, ServerId } from "../../core/index.ts";
+import { hasMajority } from "../majority.ts";
 
-/** When this server last heard from each peer. A leader uses it to check that it has a majority. */
+/**
+ * When this server last heard from each peer, by the clock. The core keeps a record of its own, by
+ * which a leader without a majority steps down.
+ */
 export class HeardPeers {
   readonly #core: Server;
   readonly #milliseconds: number;
@@ -24,10 +28,7 @@ export class HeardPeers {
 
   /** Whether this server and the peers that it hears are a majority of each set of voters. */
   get areMajority(): boolean {
-    const { id, servers, voterSets } = this.#core;
-    return (voterSets ?? [servers]).every((voters) => {
-      const heard = voters.filter((voter) => voter === id || this.hears(voter));
-      return 2 * heard.length > voters.length;
-    });
+    const core = this.#core;
+    return hasMajority(core, (voter) => voter === core.id || this.hears(voter));
   }
 }

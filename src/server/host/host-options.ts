@@ -23,7 +23,7 @@ export interface HostOptions {
   readonly log: Log;
   /** The configured addresses of the other servers, by id. */
   readonly addresses: Readonly<Record<ServerId, string>>;
-  /** The address that this server listens on; null if the others reach it at the same address. */
+  /** The option `listen`; null if the server listens on its entry in `addresses`. */
   readonly listen: string | null;
   readonly traceable: Traceable | null;
   /** Both are absent with a transport of the user's, which carries only Raft's messages. */

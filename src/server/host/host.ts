@@ -50,6 +50,10 @@ export class Host implements RunningServer {
   readonly #parts: HostParts;
   readonly #followerPace = new FollowerPace(() => this.#turn());
   #heartbeatTimer: NodeJS.Timeout | null = null;
+  /**
+   * A stopping server refuses new requests, but still takes steps to finish the accepted ones. A
+   * server that has failed is stopped at once.
+   */
   #state: "starting" | "running" | "stopping" | "stopped" = "starting";
   #isScheduled = false;
   /** Whether the last turn deferred the state machine's work to this one. */
@@ -97,7 +101,7 @@ export class Host implements RunningServer {
   }
 
   receive(message: Message): void {
-    if (this.#state !== "running" && this.#state !== "stopping") return;
+    if (!this.#takesSteps) return;
     if (message.type === "TimeoutNow" && !this.#mayTakeOver) return;
     this.#parts.peerTraces.note(message);
     const rival = rivalOf(this.#core, message);
@@ -108,6 +112,10 @@ export class Host implements RunningServer {
       this.#parts.members.note(message);
       calls.receive(this.#core, message);
     });
+  }
+
+  get #takesSteps(): boolean {
+    return this.#state === "running" || this.#state === "stopping";
   }
 
   get #mayTakeOver(): boolean {
@@ -166,6 +174,7 @@ export class Host implements RunningServer {
     // While the servers were asked, the same step of another client may have given them entries.
     if (refused) return refusalOf(members.gate, step) ?? refused;
     if (this.#state !== "running") return { refusal: "the server is stopping" };
+    // `#step` runs the action at once. This answer stays only if the action throws.
     let answer: MembersStepAnswer = { refusal: "the server has failed" };
     this.#step(() => {
       answer = members.change(step);
@@ -175,6 +184,7 @@ export class Host implements RunningServer {
 
   async handOver(to: ServerId | null): Promise<HandoverAnswer> {
     if (this.#state !== "running") return { refusal: "the server is stopping" };
+    // `#step` runs the action at once. This stays null only if the action throws.
     let answer: Promise<HandoverAnswer> | null = null;
     this.#step(() => {
       answer = this.#parts.handover.begin(to);
@@ -205,8 +215,9 @@ export class Host implements RunningServer {
   }
 
   /**
-   * Transfers leadership if this server leads, and accepts no more commands. Resolves when all
-   * accepted commands are answered, or after `timeoutMs`. Afterwards nothing is persisted or sent.
+   * Transfers leadership if this server leads, and then accepts no more commands. It waits for the
+   * transfer and the accepted commands for `timeoutMs` in all, and for its writes without a limit.
+   * Afterwards nothing is persisted or sent.
    *
    * @param checkFolder if given, a lost snapshot is written again first, however long that takes
    */
@@ -218,6 +229,7 @@ export class Host implements RunningServer {
       handOver: () => this.handOver(null),
       follow: () => this.#step(() => {}),
     };
+    // The transfer comes first, because `handOver` refuses once the server is stopping.
     if (timeoutMs > 0) await handOverBeforeStop(leader, end);
     if (this.#state === "running") this.#state = "stopping";
     const isWaiting = () => this.#state === "stopping" && !this.#parts.proposals.isEmpty;
@@ -261,12 +273,13 @@ export class Host implements RunningServer {
 
   /** Runs steps of the core, and schedules a turn to handle their output. */
   #step(action: () => unknown): void {
-    if (this.#state !== "running" && this.#state !== "stopping") return;
+    if (!this.#takesSteps) return;
     this.#guarded(() => {
       const core = this.#core;
       const { role, currentTerm } = core;
       action();
       this.#restoreInstalled();
+      // The timer is reset now. The rest of the output may wait for a long write.
       if (core.output.electionTimerReset) {
         core.output.electionTimerReset = false;
         this.#parts.preVote.stop();
@@ -326,11 +339,12 @@ export class Host implements RunningServer {
   }
 
   #turn(): void {
-    if (this.#state !== "running" && this.#state !== "stopping") return;
+    if (!this.#takesSteps) return;
     this.#guarded(() => {
       const hasBegunBatch = this.#beginBatch();
       // The leader waits for a follower's flush, and nobody waits for a follower's state machine.
       // So that work waits for the next turn, which comes at the latest when the batch is durable.
+      // It never waits twice in a row, or a steady stream of batches would starve it.
       this.#isDeferred = hasBegunBatch && this.#core.role === "Follower" && !this.#isDeferred;
       if (!this.#isDeferred) this.#execute();
     });
@@ -341,8 +355,10 @@ export class Host implements RunningServer {
     const { history, persistence, intake, reads } = this.#parts;
     if (persistence.isWriting || history?.isSaving === true) return false;
     this.#compact();
-    const isHeld = this.#core.role === "Leader" && history?.takesCommands === false;
-    if (!isHeld) intake.appendQueued();
+    // Only a leader holds its queue back. On any other server, `appendQueued` redirects the
+    // clients.
+    const waitsForHistory = this.#core.role === "Leader" && history?.takesCommands === false;
+    if (!waitsForHistory) intake.appendQueued();
     reads.request();
     persistence.flush(this.#isAnswerUntraced);
     return persistence.isWriting;

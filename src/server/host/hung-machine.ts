@@ -56,6 +56,8 @@ export class HungMachine {
    * ends if nobody wins: this server may have the best log, which it must pass on as a leader.
    */
   skipsElection(): boolean {
+    // The caller forgets the leader after each timeout. So a known leader means that this is the
+    // first timeout of a row.
     if (this.#options.core.knownLeader !== null) this.#skippedTimeouts = 0;
     return this.isUnfitToLead && this.#skippedTimeouts++ < SKIPPED_TIMEOUTS;
   }

@@ -16,7 +16,8 @@ export async function freeAfterLastCall(
   free: () => Promise<void>,
   log: Log,
 ): Promise<Error | null> {
-  const reason = turns.overdue(Number.NEGATIVE_INFINITY);
+  const anyDuration = Number.NEGATIVE_INFINITY;
+  const reason = turns.overdue(anyDuration);
   if (reason !== null) log("warn", `the stop waits, because ${reason}`);
   let timer: NodeJS.Timeout | undefined;
   const isLate = new Promise<boolean>((resolve) => {

@@ -27,6 +27,7 @@ interface LastRepairOptions {
 export async function repairBeforeStop(options: LastRepairOptions): Promise<Error | null> {
   const { compaction, persistence, turns } = options.parts;
   for (let repairs = 0; !options.hasFailed(); repairs++) {
+    // Read before `hurry`, which clears it.
     const { failure } = compaction;
     compaction.hurry();
     const error = await lookForLoss(options);

@@ -1,6 +1,11 @@
 import type { Server, ServerId, Term } from "../../core/index.ts";
 import type { ServerEvent } from "../running-server.ts";
 
+/** The leader as this server knows it, which may be the server itself; null if it knows none. */
+export function leaderOf(core: Server): ServerId | null {
+  return core.role === "Leader" ? core.id : core.knownLeader;
+}
+
 /** Tracks the known leader and since when it leads. Notifies the program of changes. */
 export class LeadershipWatch {
   readonly #core: Server;
@@ -28,10 +33,11 @@ export class LeadershipWatch {
 
   /** Called after the core has taken steps. */
   follow(): void {
-    const { id, role, knownLeader, currentTerm: term, configuration } = this.#core;
-    const leader = role === "Leader" ? id : knownLeader;
+    const { id, currentTerm: term, configuration } = this.#core;
+    const leader = leaderOf(this.#core);
     // The same leader in a new term is a change. A new term without a leader is not.
     if (leader === this.#leader && (leader === null || term === this.#term)) return;
+    // In a later term, another server has deposed this one. In the same term, it gave up by itself.
     const hasSteppedDown = this.#leader === id && leader === null && term === this.#term;
     this.#leader = leader;
     this.#term = term;

@@ -53,6 +53,7 @@ export class LogIntake {
     const reason = isSameTerm
       ? "the leader lost its majority before the command was known to be committed"
       : "another leader took over before the command was known to be committed";
+    // The commands up to `lastApplied` are committed, so their clients still get the answers.
     proposals.abandonAfter(core.lastApplied, reason);
   }
 }

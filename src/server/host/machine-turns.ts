@@ -47,7 +47,10 @@ export class MachineTurns {
     return this.#ended;
   }
 
-  /** Describes the async call that has taken longer than `milliseconds`; null if there is none. */
+  /**
+   * Describes the async call that has taken longer than `milliseconds`; null if there is none.
+   * Clients may get this text as a reason, and `isFinal` in codec/client.ts reads its beginning.
+   */
   overdue(milliseconds: number): string | null {
     const call = this.#call;
     if (call === null || performance.now() - call.begin <= milliseconds) return null;

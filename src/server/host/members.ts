@@ -7,6 +7,7 @@ import {
   type Server,
   type ServerId,
 } from "../../core/index.ts";
+import { hasMajority } from "../majority.ts";
 import { replaceAdvice } from "../members/advice.ts";
 import { type Gate, refusalOf, type Traceable } from "../members/gate.ts";
 import type { ClusterMembers, Member, MembersStep, MembersStepAnswer } from "../members/types.ts";
@@ -15,6 +16,7 @@ import type { ServerStatus } from "../running-server.ts";
 import type { Transport } from "../transport/transport.ts";
 import { calls } from "./core-calls.ts";
 import type { HeardPeers } from "./heard-peers.ts";
+import { leaderOf } from "./leadership.ts";
 
 export interface MembersOptions {
   readonly core: Server;
@@ -22,7 +24,7 @@ export interface MembersOptions {
    * The configured addresses of the other servers. Those in a configuration entry have priority.
    */
   readonly configured: Readonly<Record<ServerId, string>>;
-  /** The address that this server listens on; null if the others reach it at the same address. */
+  /** The option `listen`; null if the server listens on its configured address. */
   readonly listen: string | null;
   readonly heard: HeardPeers;
   readonly electionTimeoutMs: number;
@@ -30,16 +32,21 @@ export interface MembersOptions {
   readonly log: Log;
 }
 
+/** An address to listen on that leaves the host or the port open. No peer can dial it. */
+const ANY_HOST_OR_PORT = /^(0\.0\.0\.0|\[::\]):|:0$/;
+
 /** The cluster's membership (§6). Follows the core's configuration, and changes it on a leader. */
 export class Members {
   readonly gate: Gate;
   readonly #options: MembersOptions;
   #transport: Transport | null = null;
+  /** What `follow` saw last: the core's own object, and whether it was committed. */
   #followed: Configuration | null = null;
-  #isCommitted = true;
+  #wasCommitted = true;
   /** Members that lack what they had acknowledged to this leader. */
   readonly #lost = new Set<ServerId>();
-  #hasLoggedRemoval = false;
+  /** The last result of `checkLeftOut`, which runs only at an election timeout. */
+  #wasLeftOut = false;
 
   constructor(options: MembersOptions) {
     this.#options = options;
@@ -58,7 +65,7 @@ export class Members {
   /** The transport follows the members from now on. */
   start(transport: Transport): void {
     this.#transport = transport;
-    if (this.#index > 0) this.follow();
+    if (this.#configurationIndex > 0) this.follow();
   }
 
   /** Called after the core has taken steps. Connects to new members, and drops those that left. */
@@ -66,19 +73,21 @@ export class Members {
     const { core, log } = this.#options;
     const { configuration } = core;
     const isCommitted = core.rules.latestChangeIsCommitted(core);
-    if (configuration === this.#followed && isCommitted === this.#isCommitted) return;
-    const isNew = this.#followed !== null || this.#index > 0;
+    if (configuration === this.#followed && isCommitted === this.#wasCommitted) return;
+    // The first call finds no change if the log has no configuration: the transport began with
+    // these members.
+    const isChange = this.#followed !== null || this.#configurationIndex > 0;
     this.#followed = configuration;
-    this.#isCommitted = isCommitted;
-    if (!isNew) return;
+    this.#wasCommitted = isCommitted;
+    if (!isChange) return;
     for (const id of this.#lost) if (!core.peers.includes(id)) this.#lost.delete(id);
     const addresses = membersOf(configuration).map((id) => [id, this.#addressesOf(id)]);
     this.#transport?.follow?.({
       addresses: Object.fromEntries(addresses.filter(([, known = []]) => known.length > 0)),
-      announced: this.#index === 0 ? null : this.#ownAddress,
+      announced: this.#configurationIndex === 0 ? null : this.#ownAddress,
     });
     log("info", "members", {
-      index: this.#index,
+      index: this.#configurationIndex,
       isCommitted,
       voters: configuration.voters.join(", "),
       newVoters: configuration.newVoters.join(", "),
@@ -86,37 +95,44 @@ export class Members {
     });
   }
 
-  /** Whether a server is outside the cluster: it is in no configuration, and a leader is known. */
+  /**
+   * Whether a server is outside the cluster: the latest configuration is committed, and lacks it.
+   */
   isOutsider(server: ServerId): boolean {
     const { core } = this.#options;
-    const leader = core.role === "Leader" ? core.id : core.knownLeader;
-    if (this.#index === 0 || leader === null || leader === server) return false;
+    const leader = leaderOf(core);
+    // Without a leader, this server's configuration may be out of date. A leader that it does not
+    // list may have been added by an entry that is still to come.
+    if (this.#configurationIndex === 0 || leader === null || leader === server) return false;
     return (
       core.rules.latestChangeIsCommitted(core) && !membersOf(core.configuration).includes(server)
     );
   }
 
-  /** Whether the others have removed this server. Its elections would only increase the term. */
-  get isLeftOut(): boolean {
+  /**
+   * Whether the others have removed this server. Its elections would only increase the term. The
+   * result is kept for the status, and a removal is logged once.
+   */
+  checkLeftOut(): boolean {
     const { core } = this.#options;
     const isShutOut = core.peers.some((peer) => this.#transport?.peer?.(peer)?.isShutOut === true);
-    const isLeftOut = isShutOut && !this.#canBeElected;
-    if (isLeftOut && !this.#hasLoggedRemoval) {
+    // A peer that refuses it may only lack the entry that added it. So it still campaigns while it
+    // could win.
+    const isLeftOut = isShutOut && !this.#reachesMajority;
+    if (isLeftOut && !this.#wasLeftOut) {
       const advice = "stop it; its folder is of no use any more";
       this.#options.log("warn", "this server was removed from the cluster", { advice });
     }
-    this.#hasLoggedRemoval = isLeftOut;
+    this.#wasLeftOut = isLeftOut;
     return isLeftOut;
   }
 
-  get #canBeElected(): boolean {
-    const { id, servers, voterSets } = this.#options.core;
-    return (voterSets ?? [servers]).every((voters) => {
-      const reached = voters.filter(
-        (voter) => voter === id || this.#transport?.peer?.(voter)?.isConnected === true,
-      );
-      return 2 * reached.length > voters.length;
-    });
+  get #reachesMajority(): boolean {
+    const { core } = this.#options;
+    return hasMajority(
+      core,
+      (voter) => voter === core.id || this.#transport?.peer?.(voter)?.isConnected === true,
+    );
   }
 
   /** The additional status fields, which a voter in a healthy cluster does not have. */
@@ -128,10 +144,14 @@ export class Members {
     };
   }
 
+  /** This server's place in the cluster; null for a voter. */
   get #standing(): "learner" | "joining" | "removed" | null {
     const { id, configuration, knownLeader } = this.#options.core;
-    if (this.#hasLoggedRemoval && knownLeader === null) return "removed";
+    // A removed server may never get the entry that removes it, so its own configuration can still
+    // name it. If it has heard a leader since the last check, that check is out of date.
+    if (this.#wasLeftOut && knownLeader === null) return "removed";
     if (configuration.learners.includes(id)) return "learner";
+    // A server that joins knows no voters until it gets a configuration from the leader.
     if (configuration.voters.length === 0) return "joining";
     return membersOf(configuration).includes(id) ? null : "removed";
   }
@@ -147,12 +167,12 @@ export class Members {
 
   view(): ClusterMembers {
     const { core } = this.#options;
-    const { configuration, role } = core;
+    const { configuration } = core;
     return {
       id: core.id,
-      leader: role === "Leader" ? core.id : core.knownLeader,
+      leader: leaderOf(core),
       members: membersOf(configuration).map((id) => this.#memberOf(id)),
-      index: this.#index,
+      index: this.#configurationIndex,
       isChanging: isJoint(configuration) || !core.rules.latestChangeIsCommitted(core),
       lastIndex: core.log.lastIndex,
       left: configuration.left ?? [],
@@ -166,6 +186,7 @@ export class Members {
     const refused = refusalOf(this.gate, step);
     if (refused !== null) return refused;
     const { voters, learners, addresses } = step;
+    // A server that was removed in this term, and of which the core still has a matchIndex.
     const returning = [...voters, ...learners].find(
       (id) => !core.peers.includes(id) && (core.matchIndex.get(id) ?? 0) > 0,
     );
@@ -206,7 +227,7 @@ export class Members {
     if (lastLogIndex < acknowledged) this.noteLost(from, { acknowledged, lastIndex: lastLogIndex });
   }
 
-  /** A peer has lost data. A leader reports it, and takes its vote away. */
+  /** A peer has lost data. A leader reports it, and `demoteLost` later takes its vote away. */
   noteLost(peer: ServerId, fields: LogFields = {}): void {
     const { core, log } = this.#options;
     if (core.role !== "Leader" || !core.peers.includes(peer) || this.#lost.has(peer)) return;
@@ -229,7 +250,7 @@ export class Members {
     if (!core.rules.ownTermIsCommitted(core) || configuration.voters.length === 1) return;
     const addresses = membersOf(configuration).map((id) => [id, this.addressOf(id) ?? ""]);
     this.change({
-      after: this.#index,
+      after: this.#configurationIndex,
       voters: configuration.voters.filter((voter) => voter !== lost),
       learners: [...configuration.learners, lost],
       addresses: Object.fromEntries(addresses),
@@ -237,10 +258,11 @@ export class Members {
   }
 
   /** The index of the latest configuration entry; 0 for the initial configuration. */
-  get #index(): Index {
+  get #configurationIndex(): Index {
     return this.#options.core.log.configurations.at(-1)?.index ?? 0;
   }
 
+  /** The known addresses of a server: first the one in the log, then the configured one. */
   #addressesOf(server: ServerId): readonly string[] {
     const { core, configured } = this.#options;
     const known = [
@@ -253,8 +275,8 @@ export class Members {
   /** Prefers the listen address, since this server may have moved. Peers also try the old one. */
   get #ownAddress(): string {
     const { core, listen } = this.#options;
-    const isAddressed = listen !== null && !/^(0\.0\.0\.0|\[::\]):|:0$/.test(listen);
-    return isAddressed ? listen : (this.addressOf(core.id) ?? "");
+    const canBeDialled = listen !== null && !ANY_HOST_OR_PORT.test(listen);
+    return canBeDialled ? listen : (this.addressOf(core.id) ?? "");
   }
 
   #memberOf(id: ServerId): Member {

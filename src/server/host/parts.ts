@@ -33,6 +33,9 @@ export interface HostCalls {
   /** Runs other work. An error in it stops the server. */
   guarded(act: () => void): void;
   fail(error: unknown): void;
+  /**
+   * Whether the server accepts requests. While it is stopping, this and `hasEnded` are both false.
+   */
   isOpen(): boolean;
   hasEnded(): boolean;
   isLogFull(): boolean;
@@ -132,7 +135,8 @@ export function createParts(options: HostOptions, host: HostCalls) {
     else {
       host.guarded(() => {
         // A stopping server would refuse all commands as a leader, and its last repair may be long.
-        const mayLead = host.isOpen() && !members.isLeftOut && history?.mayLead !== false;
+        const mayLead = host.isOpen() && !members.checkLeftOut() && history?.mayLead !== false;
+        // A server that does not campaign still forgets its silent leader, as `preVote.begin` does.
         if (!mayLead || hungMachine.skipsElection()) core.knownLeader = null;
         else preVote.begin();
         leadership.follow();

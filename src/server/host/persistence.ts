@@ -73,10 +73,14 @@ export class Persistence {
     this.#ledTerm = this.#options.core.currentTerm;
   }
 
-  /** The last index that is committed, and whose entry in memory is also durable here. */
+  /**
+   * The last index that may go to the state machine: it stays committed after a crash, and its
+   * entry in memory is also durable here. Reading it also brings `#committed` up to date.
+   */
   get executable(): Index {
     const { commitIndex, lastApplied, output } = this.#options.core;
     const { logChangedFrom } = output;
+    // Steps that are in no batch yet may have replaced entries that `#durableIndex` still counts.
     const unchanged = logChangedFrom === 0 ? this.#durableIndex : logChangedFrom - 1;
     const durable = Math.min(unchanged, this.#durableIndex);
     if (this.#staysCommitted(durable)) this.#committed = commitIndex;
@@ -84,12 +88,17 @@ export class Persistence {
   }
 
   /**
-   * Whether the commit index need not wait for the batch of its step: rule 6 of the host's contract.
-   * Another leader has set it, or the term, the entries and the members that it rests on are durable.
+   * Whether the commit index need not wait for the batch of its step: rule 6 in
+   * docs/host-contract.md.
    */
   #staysCommitted(durable: Index): boolean {
     const { role, currentTerm, commitIndex, log } = this.#options.core;
+    // Another leader has set it, or this server did in a term whose steps are all durable by now.
+    // The role alone is not enough: a leader that has just stepped down may have commits that are
+    // not durable.
     if (role !== "Leader" && this.#ledTerm < this.#durableTerm) return true;
+    // This server may have counted for it. Then the term, the entries and the members of that count
+    // must be durable.
     const counted = Math.max(commitIndex, log.configurations.at(-1)?.index ?? 0);
     return currentTerm === this.#durableTerm && counted <= durable;
   }
@@ -125,7 +134,7 @@ export class Persistence {
     await this.#persisting?.catch(() => {});
   }
 
-  /** Nothing is sent any more, and no further batch begins. */
+  /** Nothing is sent any more. A batch that is being written ends without its messages. */
   close(): void {
     this.#isClosed = true;
     this.#outbox?.close();
@@ -145,6 +154,8 @@ export class Persistence {
     const { currentTerm, votedFor, commitIndex, log } = core;
     const { logChangedFrom, snapshot } = output;
     const { lastIndex } = log;
+    // `takeOutput` has cleared the core's `logChangedFrom`. Without this line, `executable` would
+    // take the replaced entries for durable during the write.
     if (logChangedFrom > 0) this.#durableIndex = Math.min(this.#durableIndex, logChangedFrom - 1);
     const base = snapshot === null ? null : baseOf(snapshot);
     const entries = logChangedFrom === 0 ? [] : log.slice(logChangedFrom, lastIndex);
@@ -162,6 +173,7 @@ export class Persistence {
     let { messages } = output;
     const sendEarly = () => {
       this.#outbox?.send(messages, null);
+      // So that they are not sent again after the write.
       messages = [];
     };
     const persisted = storage.persist(
@@ -176,6 +188,8 @@ export class Persistence {
     this.#options.onFlushed?.(milliseconds);
     this.#persisting = null;
     if (this.#isClosed) return;
+    // These values are from before the `await`s. The core has moved on, and its later steps are not
+    // durable.
     this.#durableIndex = lastIndex;
     this.#durableTerm = currentTerm;
     this.#committed = Math.max(this.#committed, commitIndex);
@@ -187,12 +201,16 @@ export class Persistence {
 
   /**
    * Whether the messages acknowledge nothing of this batch. They must then wait for the flush, but
-   * not for the mark. Clients still wait for the mark, because `executable` does.
+   * not for the flush mark (see the README). Clients still wait for the mark, because `executable`
+   * does.
    */
   #onlyOffersEntries({ voteChanged, snapshot, messages }: Output): boolean {
     const { core, trace } = this.#options;
+    // A traced message waits for its line in the trace, which is written after the whole batch.
     if (trace !== null || voteChanged || snapshot !== null) return false;
     const areRequests = messages.every(({ type }) => type === "AppendEntriesRequest");
+    // A request carries the commit index. Above `#durableIndex`, that would acknowledge entries of
+    // this batch.
     return areRequests && messages.length > 0 && core.commitIndex <= this.#durableIndex;
   }
 

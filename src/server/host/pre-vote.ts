@@ -1,4 +1,5 @@
 import type { Server, ServerId } from "../../core/index.ts";
+import { hasMajority } from "../majority.ts";
 import type { HostCounters } from "../monitoring/metrics.ts";
 import type { LogEnd, Transport } from "../transport/transport.ts";
 import type { HeardPeers } from "./heard-peers.ts";
@@ -41,6 +42,8 @@ export class PreVote {
       onWinnable();
       return;
     }
+    // The leader was silent for a whole timeout. The core would forget it only in an election,
+    // which may never come.
     core.knownLeader = null;
     counters.preVotes++;
     const { lastIndex, lastTerm } = core.log;
@@ -61,7 +64,10 @@ export class PreVote {
     this.#count();
   }
 
-  /** Ends the pre-vote, because a leader was heard or this server has voted for another one. */
+  /**
+   * Ends the pre-vote. Called whenever the core resets the election timer, as after a leader's
+   * message or a vote.
+   */
   stop(): void {
     this.#votes = null;
   }
@@ -79,6 +85,7 @@ export class PreVote {
     if (role === "Candidate" && performance.now() < this.#waitsUntil) return false;
     const isUpToDate =
       lastTerm > log.lastTerm || (lastTerm === log.lastTerm && lastIndex >= log.lastIndex);
+    // Gives way: the server with the larger id ends its own pre-vote.
     if (isUpToDate && peer < core.id) this.#votes = null;
     return isUpToDate;
   }
@@ -90,9 +97,7 @@ export class PreVote {
   #count(): void {
     const { core, electionTimeoutMs, onWinnable } = this.#options;
     const votes = this.#votes;
-    const isMajority = (core.voterSets ?? [core.servers]).every(
-      (voters) => 2 * voters.filter((voter) => votes?.has(voter)).length > voters.length,
-    );
+    const isMajority = hasMajority(core, (voter) => votes?.has(voter) === true);
     if (votes === null || !isMajority) return;
     this.#votes = null;
     this.#waitsUntil = performance.now() + electionTimeoutMs / 2;

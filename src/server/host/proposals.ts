@@ -95,7 +95,10 @@ export class Proposals {
     return batch !== undefined && (batch.proposals[index - batch.first] ?? null) !== null;
   }
 
-  /** The entry at `index` was executed, and so were those before it. */
+  /**
+   * The entry at `index` was executed, and so were those before it. So only the first batch can
+   * have it. No client waits here for an entry before that batch.
+   */
   answer(index: Index, answer: string): void {
     const [batch] = this.#batches;
     if (batch === undefined || index < batch.first) return;
@@ -132,10 +135,7 @@ export class Proposals {
     this.#abandon(reason, (entryIndex) => entryIndex <= index);
   }
 
-  /**
-   * Ends the chosen commands in the log with the outcome "unknown": another leader may still commit
-   * them.
-   */
+  /** Ends the chosen commands in the log with the outcome "unknown". */
   #abandon(reason: string, isAbandoned: (index: Index) => boolean): void {
     for (const batch of this.#batches) {
       for (const offset of batch.proposals.keys()) {

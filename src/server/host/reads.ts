@@ -21,11 +21,16 @@ export class Reads {
   readonly #core: Server;
   readonly #limits: ReadLimits;
   #queue: Query[] = [];
+  /**
+   * The queries of each read that the core has accepted. The key is the core's own object, which
+   * comes back in its output.
+   */
   readonly #waiting = new Map<Read, Query[]>();
   /** Reads that are confirmed, and wait until their index is executed. */
   #answerable: Read[] = [];
   /** Reads whose index is executed, and that wait for their turn. */
   #ready: Query[] = [];
+  /** The queries in `#queue`, `#waiting` and `#ready` together, and their characters. */
   #count = 0;
   #characters = 0;
 
@@ -151,6 +156,7 @@ export class Reads {
     this.#queue = [];
   }
 
+  /** Removes and returns the queries that wait for a read. */
   #take(read: Read): readonly Query[] {
     const queries = this.#waiting.get(read) ?? [];
     this.#waiting.delete(read);

@@ -118,7 +118,10 @@ export class Requests {
   }
 }
 
-/** A client may send a timestamp of its own. The state machine then gets what follows it. */
+/**
+ * Whether the state machine would get too long a session key. A client may put a timestamp of its
+ * own before its command, and the state machine gets only what follows that.
+ */
 function bringsLongKey(command: Command): boolean {
   return command.length > MAX_KEY_LENGTH && hasLongKey(timeOf(command)[0]);
 }

@@ -2,6 +2,7 @@ import type { Server, ServerId } from "../../core/index.ts";
 import type { ServerStatus } from "../running-server.ts";
 import { stallMilliseconds } from "./disk-stall.ts";
 import type { HostOptions } from "./host-options.ts";
+import { leaderOf } from "./leadership.ts";
 import type { HostParts } from "./parts.ts";
 
 /** The status that a server reports. */
@@ -9,14 +10,14 @@ export function statusOf(options: HostOptions, parts: HostParts): ServerStatus {
   const { core, clusterId, trace } = options;
   const { execution, heard, history, leadership, members, peerTraces } = parts;
   const notReady = whyNotReady(options, parts);
-  const { id, role, knownLeader } = core;
+  const { id, role } = core;
   const isLeader = role === "Leader";
   return {
     id,
     clusterId,
     role,
     currentTerm: core.currentTerm,
-    knownLeader: isLeader ? id : knownLeader,
+    knownLeader: leaderOf(core),
     leaderSince: leadership.since,
     lastIndex: core.log.lastIndex,
     commitIndex: core.commitIndex,
@@ -31,7 +32,10 @@ export function statusOf(options: HostOptions, parts: HostParts): ServerStatus {
   };
 }
 
-/** A call of the state machine that takes this many election timeouts counts as hung. */
+/**
+ * A server is not ready while a call of its state machine has taken this many election timeouts.
+ * `HungMachine` has a limit of its own for giving up the leadership.
+ */
 const HUNG_TIMEOUTS = 4;
 
 /** Why a server cannot serve, whether there is a leader or not; null if it can. */

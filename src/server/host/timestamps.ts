@@ -2,6 +2,7 @@ import type { Command } from "../../core/index.ts";
 
 /** A command with a timestamp is this mark, the time, a space and the command. */
 const MARK = "§time ";
+const FIRST_CODE_OF_MARK = 0xa7;
 
 /** The command as the log stores it, with the time at which the leader accepted it. */
 export function withTime(command: Command, time: number): Command {
@@ -11,7 +12,8 @@ export function withTime(command: Command, time: number): Command {
 /** The command as it was sent, and its time; 0 if it has none. */
 export function timeOf(command: Command): readonly [command: Command, time: number] {
   // Every command passes here, and one comparison is enough for most.
-  if (command.charCodeAt(0) !== 0xa7 || !command.startsWith(MARK)) return [command, 0];
+  if (command.charCodeAt(0) !== FIRST_CODE_OF_MARK || !command.startsWith(MARK))
+    return [command, 0];
   const end = command.indexOf(" ", MARK.length);
   const time = Number(command.slice(MARK.length, end));
   return Number.isSafeInteger(time) && time > 0 ? [command.slice(end + 1), time] : [command, 0];

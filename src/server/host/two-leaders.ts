@@ -1,4 +1,5 @@
 import type { Message, Server, ServerId } from "../../core/index.ts";
+import { leaderOf } from "./leadership.ts";
 
 /** The messages that only a leader sends. */
 const LEADER_MESSAGES: readonly Message["type"][] = [
@@ -14,6 +15,6 @@ const LEADER_MESSAGES: readonly Message["type"][] = [
  */
 export function rivalOf(core: Server, { type, from, term }: Message): ServerId | null {
   if (term !== core.currentTerm || !LEADER_MESSAGES.includes(type)) return null;
-  const leader = core.role === "Leader" ? core.id : core.knownLeader;
+  const leader = leaderOf(core);
   return leader === from ? null : leader;
 }

@@ -81,6 +81,7 @@ export async function carryOut(
   let caughtUpTo: Index = Number.POSITIVE_INFINITY;
   const begunAt = performance.now();
   const deadline = begunAt + (options.timeoutMilliseconds ?? Number.POSITIVE_INFINITY);
+  // When the server was last seen to lead. If it never was, the change does not wait for it.
   let ledAt = Number.NEGATIVE_INFINITY;
   // `hasBegun` says that a step was sent, and `hasChanged` that the leader has accepted one.
   let hasChanged = false;
@@ -88,6 +89,7 @@ export async function carryOut(
     const members = await leader.members();
     const now = performance.now();
     if (members.leader !== members.id) {
+      // The change itself may have ended the leadership, as when a leader removes itself.
       if (hasBegun && nextStep(members, change, caughtUpTo, { hasBegun: true }).type === "done")
         return members;
       if (now < Math.min(deadline, ledAt + ELECTION_MILLISECONDS)) continue;
@@ -106,18 +108,16 @@ export async function carryOut(
       // Even after a refusal: the step may have been sent twice, and accepted the first time.
       hasBegun = true;
       hasChanged ||= refusal === null;
-      const isOver = !hasChanged && now - begunAt > refusedMilliseconds;
-      if (refusal !== null && (answer.isFinal === true || isOver)) throw new MembersError(refusal);
+      const isRefusedTooLong = !hasChanged && now - begunAt > refusedMilliseconds;
+      if (refusal !== null && (answer.isFinal === true || isRefusedTooLong))
+        throw new MembersError(refusal);
     }
     const text = refusal ?? next.text;
     // The text without its numbers also measures progress: another text means another phase.
     const kind = text.replaceAll(/ \d+/g, "");
-    if (kind !== reported.kind || (next.type === "wait" && next.reached !== reached))
-      progressedAt = now;
-    if (
-      kind !== reported.kind ||
-      (text !== reported.text && now - reported.at > REPORT_MILLISECONDS)
-    ) {
+    const isNewPhase = kind !== reported.kind;
+    if (isNewPhase || (next.type === "wait" && next.reached !== reached)) progressedAt = now;
+    if (isNewPhase || (text !== reported.text && now - reported.at > REPORT_MILLISECONDS)) {
       reported = { kind, text, at: now };
       onProgress?.({ text, members });
     }

@@ -41,7 +41,7 @@ export function refusalOf(gate: Gate, step: MembersStep): MembersStepAnswer | nu
  * Asks each server that joins, gets a vote or moves, at the address in the step. A new learner may be
  * started later, since nobody depends on it.
  *
- * @param history the leader's
+ * @param history the id of the leader's history; undefined until that is settled
  * @returns why the step is refused; null if it is not
  */
 export async function refusalAtAddresses(
@@ -101,6 +101,7 @@ function traceFaultOf({ core, traceable }: Gate, { voters, learners }: MembersSt
     return `the trace cannot show ${unknown}: --trace-later or traceMembers did not name it at the first start. ${advice}`;
   }
   const now = core.configuration;
+  // Only addresses change.
   const isMove = isSameSet(voters, now.voters) && isSameSet(learners, now.learners);
   if (traceable.hasChanges || isMove) return null;
   return `the trace has version 1, which cannot show a change of the members. ${advice}`;
@@ -118,6 +119,7 @@ function obstacleOf({ core, answers, isTooOld }: Gate, step: MembersStep): strin
   }
   const silent = step.voters.find((id) => !before.includes(id) && !answers(id));
   if (silent !== undefined) return `${silent} does not answer, so it gets no vote`;
+  // The change is committed only by a majority of the old voters and one of the new voters.
   for (const voters of [before, step.voters]) {
     const ready = voters.filter(answers);
     if (2 * ready.length > voters.length) continue;

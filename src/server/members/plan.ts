@@ -19,6 +19,7 @@ export type NextStep =
       readonly type: "wait";
       readonly text: string;
       readonly reached: Index;
+      /** The awaited server is connected. `carryOut` then waits longer for progress. */
       readonly isAlive: boolean;
     }
   | { readonly type: "step"; readonly text: string; readonly step: MembersStep };
@@ -44,9 +45,9 @@ export function nextStep(
   }
   switch (change.type) {
     case "add":
-      return nextStepToAdd(current, change, null, caughtUpTo);
+      return nextStepToAdd(current, change, null, caughtUpTo, { hasBegun: false });
     case "replace":
-      return nextStepToAdd(current, change, change.old, caughtUpTo, hasBegun);
+      return nextStepToAdd(current, change, change.old, caughtUpTo, { hasBegun });
     case "remove":
       return nextStepToRemove(current, change.id, { hasBegun });
     case "move":
@@ -65,7 +66,7 @@ function nextStepToAdd(
   { id, address, ...rest }: Extract<MemberChange, { readonly type: "add" | "replace" }>,
   old: ServerId | null,
   caughtUpTo: Index,
-  hasBegun = false,
+  { hasBegun }: { hasBegun: boolean },
 ): NextStep {
   const member = memberOf(current, id);
   const leaving = old === null ? undefined : memberOf(current, old);

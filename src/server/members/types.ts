@@ -14,7 +14,7 @@ export interface Member {
   readonly change?: "joins" | "leaves";
   /** The last index in its log, as the leader knows it; null if another server answers. */
   readonly lastIndex: Index | null;
-  /** Whether the leader heard it recently; null if another server answers. */
+  /** Whether the leader is connected to it; null if another server answers. */
   readonly isUp: boolean | null;
   /** It lacks entries that it had acknowledged, because its disk was emptied or is an old copy. */
   readonly hasLostData?: true;
