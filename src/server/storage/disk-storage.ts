@@ -53,7 +53,7 @@ export async function openDisk(
     const snapshot: Snapshot | null =
       base.index === 0 ? null : { ...(await snapshots.open(base)), data: "" };
     await snapshots.keepOnly(base);
-    // Only now is it certain that the snapshot replaces them.
+    // The old segments before a gap go only now that the snapshot which replaces them is verified.
     for (const path of leftovers) await files.remove(path);
     return {
       snapshots,

@@ -8,7 +8,7 @@ import type { OpenedStorage } from "./storage.ts";
 import { recoverLog } from "./wal/recover.ts";
 
 export interface Claim {
-  /** For the files of the log. */
+  /** For the files of the log; null for a user's storage. */
   readonly stamp: Stamp | null;
   /** Called after the log has been created. Throws a SettingError if that log was used before. */
   finish(opened: OpenedStorage): Promise<void>;
@@ -44,6 +44,7 @@ export async function beginClaim(
   return { stamp, finish };
 }
 
+/** A server that has voted or has entries is in a term above 0. */
 async function hasUsedLog(files: Files, folder: string): Promise<boolean> {
   const found = await stampedFilesOf(files, folder);
   if (!found.some(({ name }) => name.startsWith("wal/"))) return false;

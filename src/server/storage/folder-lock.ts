@@ -88,6 +88,7 @@ export class FolderLock {
     try {
       // On SMB the kernel's lock forbids writes through another descriptor, so the text comes first.
       await writeThrough(draft, ownText({ hasKernelLock: true }));
+      // Both texts have the same length, so the second one overwrites the first completely.
       if (lockInKernel(descriptor, "-x") !== "taken")
         await writeThrough(draft, ownText({ hasKernelLock: false }));
       await new Attempt(folder, draft).run();
@@ -145,6 +146,7 @@ export class FolderLock {
   }
 }
 
+/** One call of `acquire`: it gives the draft the name `lock`, or throws. */
 class Attempt {
   readonly #folder: string;
   readonly #path: string;
@@ -161,6 +163,7 @@ class Attempt {
     for (let attempts = 0; attempts < MAX_ATTEMPTS; attempts++) {
       if (await this.#link(this.#path)) return;
       const owner = await ownerIn(this.#path);
+      // Without an owner, the lock was released just now, and the next link may succeed.
       if (owner !== null && (await this.#takeOverFrom(owner))) return;
     }
     throw new FolderInUse(this.#folder, "several processes in turn");

@@ -29,7 +29,10 @@ export class FolderWatch {
     if (shortage !== null) throw shortage;
   }
 
-  /** Resolves to the error for which the check could not be made; otherwise to null. */
+  /**
+   * Begins a check, unless one is running. Resolves to the error if the check lacked descriptors,
+   * and otherwise to null. Any other error goes to `onFailure`.
+   */
   #begin(): Promise<Error | null> {
     this.#runningSince ??= performance.now();
     this.#running ??= this.#check()

@@ -30,6 +30,7 @@ export async function foundFolder(options: FoundingOptions): Promise<void> {
   const { folder, own, snapshot, pieces, segmentBytes } = options;
   assertUsable(own, snapshot);
   await options.files.makeFolder(folder);
+  // Refuses a folder that is in use for something else, before a lock is written into it.
   await leftoversIn(options.files, folder);
   const lock = await FolderLock.acquire(folder);
   const files = lockedFiles(options.files, lock);
@@ -39,6 +40,7 @@ export async function foundFolder(options: FoundingOptions): Promise<void> {
     throw error;
   });
   try {
+    // Either way the folder has the file RESTORING from here on, so no server starts from it.
     if (names.length > 0) await removeLeftovers(files, folder, names);
     else await (await files.open(`${folder}/${RESTORING}`, "new")).close();
     await files.syncFolder(folder);

@@ -51,6 +51,8 @@ export async function openHistory(
     const revision = revisionOf(fields) + 1;
     await writeIdentity(files, folder, { ...next, revision });
     fields = { ...next, revision };
+    // The mark comes second. After a crash it must not be ahead, or the file would look like an
+    // older copy.
     await storage.noteRevision?.(revision);
   }
 
@@ -63,6 +65,7 @@ export async function openHistory(
   }
 
   return {
+    // A server that joined later does not know the first servers. It gets the origin from a peer.
     history: servers.length === 0 ? history : { ...history, origin: serversDigest(founders) },
     save: (next: History) => afterLast(() => write({ ...fields, history: next })),
     repair: () =>

@@ -68,10 +68,11 @@ export async function isClaimed(
   for (const key of ["clusterId", "id", "servers"] as const) {
     const [actual, expected] = [JSON.stringify(found[key]), JSON.stringify(own[key])];
     if (actual === expected || (key === "servers" && areServers(found[key], own[key]))) continue;
-    // The given servers may be the current members, if the folder itself stores the members.
-    const isKnown =
+    // The given servers need not be the first ones if this server has joined, or is told to join.
+    // They may also be the current members, if the folder itself stores the members.
+    const mayNameOthers =
       hasJoined || own.servers.length === 0 || (await hasStoredConfiguration(files, folder));
-    if (key === "servers" && isKnown) continue;
+    if (key === "servers" && mayNameOthers) continue;
     const verb = key === "servers" ? "are" : "is";
     throw new SettingError(
       `${folder} is the folder of another server: its ${key} ${verb} ${actual}, and this server's ${expected}. ` +
@@ -115,7 +116,7 @@ export async function restoredBackupOf(files: Files, folder: string): Promise<st
   return typeof restoredFrom === "string" ? restoredFrom : null;
 }
 
-/** How often this release has rewritten the file. */
+/** How often the file was rewritten; 0 if it does not say. */
 export function revisionOf({ revision }: IdentityFields): number {
   return typeof revision === "number" ? revision : 0;
 }

@@ -48,6 +48,7 @@ export function parseOwner(text: string): Owner | null {
  * file. A process may also outlive its server, if that ran in a worker thread.
  */
 export async function livingOwner(owner: Owner, path: string): Promise<string | null> {
+  // An earlier release names no namespace, and counts as a process of this one.
   const [, namespace = ownNamespace(), kernelLock] = TOKEN.exec(owner.token) ?? [];
   const isLocal = namespace === ownNamespace();
   // Null if the owner took no kernel lock, or if the kernel cannot be asked.
@@ -57,6 +58,7 @@ export async function livingOwner(owner: Owner, path: string): Promise<string | 
     const hasEnded = isLocked === false && !(await isTouched(path));
     return hasEnded ? null : `process ${owner.pid}`;
   }
+  // The named process has ended, so only the kernel's lock can still show an owner.
   if (isLocal) return isLocked === true ? "another process" : null;
   const isAlive = isLocked ?? (await isTouched(path));
   return isAlive ? `process ${owner.pid} of another container or machine` : null;
@@ -65,6 +67,9 @@ export async function livingOwner(owner: Owner, path: string): Promise<string | 
 /**
  * Takes the kernel's lock on an open file, which lasts until the file is closed or this process ends.
  * Node has no call for it, so the program `flock` makes the call on a descriptor that it inherits.
+ *
+ * @param kind the option of `flock`: exclusive or shared
+ * @returns `busy` if another process has the lock; `unknown` if the kernel cannot be asked
  */
 export function lockInKernel(descriptor: number, kind: "-x" | "-s"): "taken" | "busy" | "unknown" {
   if (process.platform !== "linux") return "unknown";
@@ -125,6 +130,7 @@ function isRunning({ pid, start }: Owner): boolean {
     // The signal 0 is not sent. It only asks whether the process exists.
     process.kill(pid, 0);
   } catch (error) {
+    // EPERM means that the process exists, and belongs to another user.
     if (codeOf(error) !== "EPERM") return false;
   }
   if (isZombie(pid)) return false;

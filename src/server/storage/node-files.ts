@@ -126,6 +126,7 @@ class NodeFile implements OpenFile {
   readonly path: string;
   readonly #descriptor: number;
   #id: FileId | null = null;
+  /** When `isAt` last found that the path names this file. */
   #comparedAt = -Infinity;
 
   constructor(path: string, descriptor: number) {

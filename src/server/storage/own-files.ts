@@ -53,6 +53,7 @@ export async function checkStamps(files: Files, folder: string): Promise<Checked
   const checked = { files, folder, fields, stamp, found, unknown, wasRolledBack };
   const foreign = unknown.filter((file) => file.stamp !== null && file.stamp.id !== stamp?.id);
   const markStamp = foreign.find(({ name }) => name === FLUSH_MARK)?.stamp ?? null;
+  // If `server.json` is an older copy, this throws first, so that the error blames the right file.
   if (markStamp !== null && mayBeLater(markStamp, checked)) await assertMarkMatches(files, folder);
   refuse(checked, foreign);
   return checked;
@@ -64,7 +65,11 @@ function mayBeLater(later: Stamp, { stamp, fields }: CheckedFolder): boolean {
   return later.cluster === fields.clusterId && later.server === fields.id;
 }
 
-/** `server.json` gets a history before any file does. So only an older copy of it can lack theirs. */
+/**
+ * Whether a file has the folder's stamp: the same id, and the same history if the folder's stamp
+ * has one. `server.json` gets a history before any file does. So only an older copy of it can lack
+ * theirs.
+ */
 function hasStamp(file: StampedFile, own: Stamp | null): boolean {
   if (own === null || file.stamp?.id !== own.id) return false;
   return own.history === null || own.history === file.stamp.history;
@@ -99,6 +104,7 @@ export async function checkUnknownFiles(checked: CheckedFolder): Promise<void> {
   );
 }
 
+/** Throws a ForeignFile, unless `foreign` is empty. */
 function refuse({ folder, stamp, found }: CheckedFolder, foreign: readonly StampedFile[]): void {
   const [first, ...more] = foreign;
   const areAll = foreign.length === found.length;
@@ -133,6 +139,8 @@ async function readIntactFolder(files: Files, folder: string): Promise<ReadFolde
   const numbers = segments.map(({ segment }) => segment);
   const nameOf = (segment: number): string => `wal/${segmentName(segment)}`;
   // The segments before the first entry that the snapshot lacks may be removed at any time.
+  // If no segment has such an entry, this is -1, and `slice` below keeps the last segment, which
+  // always stays.
   const firstNeeded = segments.findIndex(({ highestIndex }) => highestIndex > base.index);
   const laterSegments = numbers.filter((one) => mark !== null && one > mark.segment);
   // A power loss also leaves the mark behind. So later records alone do not explain a snapshot.
@@ -140,6 +148,7 @@ async function readIntactFolder(files: Files, folder: string): Promise<ReadFolde
   return {
     needed: [...numbers.slice(firstNeeded).map(nameOf), snapshot, FLUSH_MARK],
     afterMark: [...laterSegments.map(nameOf), ...(isSnapshotLater ? [snapshot] : [])],
+    // `recoverLog` has thrown if the mark's segment is there and lacks that record.
     hasMarkedRecord: mark !== null && numbers.includes(mark.segment),
   };
 }

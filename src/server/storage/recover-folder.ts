@@ -109,6 +109,7 @@ async function assertRoom(files: Files, folder: string): Promise<void> {
   await files.remove(`${folder}/${name}`);
 }
 
+/** Changes the folder: a new stamp, a new history, and then the entry with the new members. */
 async function rewrite(files: Files, folder: string, found: Found, segmentBytes: number) {
   await renewStamp(await checkStamps(files, folder));
   // The operator has accepted the loss that the mark shows. The log gets a new mark when it is opened.
@@ -126,7 +127,10 @@ async function rewrite(files: Files, folder: string, found: Found, segmentBytes:
   }
 }
 
-/** Appends the entry that names the new members. */
+/**
+ * The batch that appends the entry with the new members. It replaces the entry of an earlier
+ * `recover`, if `inspect` has left that out.
+ */
 function batchOf(found: Found): Batch {
   const { id, configuration, before, members, lastIndex, lastTerm, currentTerm } = found;
   const left = before.filter((voter) => !members.includes(voter));
@@ -181,12 +185,14 @@ async function readLog(
     return { state, damage: null };
   } catch (error) {
     if (!(error instanceof LogDamage)) throw error;
+    // Without the mark, a lost end passes for a torn one. Any other damage throws again.
     const { state, segments } = await recoverLog(files, wal, () => {});
     if (segments.length === 0) throw error;
     return { state, damage: `${error.file}: ${error.reason}` };
   }
 }
 
+/** Reads and checks the folder, and changes nothing. `planRecovery` lists what it throws. */
 async function inspect(files: Files, folder: string, members: readonly ServerId[]): Promise<Found> {
   const { id, servers } = await ownerOf(files, folder);
   if (!members.includes(id)) {
@@ -231,6 +237,7 @@ async function inspect(files: Files, folder: string, members: readonly ServerId[
   };
 }
 
+/** A history without an id, which continues the old one. The first leader proposes its id. */
 function historyAfter(before: History, { members, lastIndex, lastTerm }: Found): History {
   const { id, recovery } = before;
   const ancestors = [...(recovery?.ancestors ?? []), ...(id === null ? [] : [id])];

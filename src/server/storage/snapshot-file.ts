@@ -30,6 +30,7 @@ import {
 } from "./verified-blocks.ts";
 
 const MAGIC = Buffer.from("locksnap", "latin1");
+/** The version of a file is 1 plus these flags. */
 const HAS_MEMBERS = 1;
 const IS_IN_PARTS = 2;
 const NEWEST_VERSION = 1 + HAS_MEMBERS + IS_IN_PARTS;
@@ -65,6 +66,7 @@ export function stampOfSnapshot(bytes: Buffer): Stamp | null {
     const stamp = Buffer.alloc(MAX_STAMP_BYTES);
     for (let bit = 0; bit < 8 * stamp.length && reader.remaining > 0; bit++) {
       const part = reader.byte();
+      // The first part that is not empty begins the text.
       if (part > 1) break;
       stamp[bit >> 3] = (stamp[bit >> 3] ?? 0) | (part << (bit % 8));
     }
@@ -283,6 +285,7 @@ async function* piecesIn(
     let at = 0;
     while (at < block.length) {
       if (left === 0) {
+        // The length of the next part may continue in the next block.
         if (position < layout.end && block.length - at < INTEGER_BYTES) break;
         const reader = new ByteReader(block, at);
         ({ encoding, bytes: left } = readPartHeader(reader));
@@ -291,8 +294,10 @@ async function* piecesIn(
       }
       const part = block.subarray(at, at + left);
       const length = part.length === left ? left : wholeCharacters(part, encoding);
+      // Only the beginning of a character is left in this block.
       if (length === 0) break;
       const piece = part.subarray(0, length);
+      // Each part has its own encoding. The whole text is UTF-16 if any part is.
       yield encoding === layout.encoding
         ? piece
         : Buffer.from(piece.toString(encoding), layout.encoding);

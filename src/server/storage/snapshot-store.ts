@@ -54,6 +54,7 @@ export class SnapshotStore implements Snapshots {
       if (verified === undefined) continue;
       const path = `${this.#folder}/${name}`;
       const problem = await problemOfFile(this.#files, path, verified.bytes);
+      // This store may have removed or replaced the file during the `await`.
       if (problem === null || this.#texts.get(name) !== text) continue;
       this.#onDamage(verified.base, new SnapshotDamage(path, `the snapshot ${problem}`));
     }
@@ -74,6 +75,7 @@ export class SnapshotStore implements Snapshots {
         await writer.flush();
         await nextTurn();
       }
+      // A stamp is a row of empty parts, so a stamped file is always in parts.
       const isInParts = parts > 1 || this.#stamp !== null;
       const end = isUtf8 ? trailerOf("utf8", bytes) : trailerOf("utf16le", 2 * characters);
       if (isInParts) writer.next.bytes(end);
@@ -102,6 +104,7 @@ export class SnapshotStore implements Snapshots {
         const isInParts = this.#stamp !== null;
         if (isInParts) writer.next.bytes(trailerOf(encoding, bytes));
         await draft.end(isInParts);
+        // The text is on the disk, so the message has no data.
         return "";
       },
       abandon: () => draft.abandon(),
@@ -126,6 +129,7 @@ export class SnapshotStore implements Snapshots {
     }
   }
 
+  /** Reads and verifies a snapshot's file. Only after this does `textOf` know the snapshot. */
   async #verify(base: LogBase): Promise<SnapshotInfo> {
     const name = snapshotName(base);
     const { info, text, bytes } = await readSnapshotFile(this.#files, `${this.#folder}/${name}`);
@@ -173,6 +177,7 @@ export class SnapshotStore implements Snapshots {
 
   /** Removes the snapshots before the one that the log begins after. */
   async removeOlder(base: LogBase): Promise<void> {
+    // A file that is not a finished snapshot stays: it may be a draft that is being written.
     await this.#remove((name) => Number(NAME.exec(name)?.[1] ?? base.index) < base.index);
   }
 

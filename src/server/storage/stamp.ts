@@ -46,7 +46,7 @@ export function stampAfterRecovery(before: Stamp): Stamp {
   return { ...stamp, id: before.id.slice(0, KEPT_CHARACTERS) + stamp.id.slice(KEPT_CHARACTERS) };
 }
 
-/** Whether two stamps began as one. */
+/** Whether two stamps are of the same folder, perhaps with a `recover` between them. */
 export function areRelated(one: Stamp, other: Stamp): boolean {
   return one.id.startsWith(other.id.slice(0, KEPT_CHARACTERS));
 }

@@ -16,7 +16,10 @@ export interface StampedFile {
   readonly name: string;
   /** Null if an earlier release wrote the file, or the stamp is damaged. */
   readonly stamp: Stamp | null;
-  /** Tells the file from others of its name: the salt of a segment, otherwise a checksum. */
+  /**
+   * Tells the file from others of its name: the salt of a segment, otherwise a checksum. It is 0
+   * for a segment whose header is damaged.
+   */
   readonly fingerprint: number;
   /** Whether damage is ruled out as the cause of a missing stamp. It may read the whole file. */
   isIntact(): Promise<boolean>;

@@ -30,14 +30,15 @@ const HASHED_BYTES = commandJson("x".repeat(MAX_TRACED_COMMAND_CHARACTERS + 1)).
 function commandJsonBytes(command: string | null): number {
   if (command === null) return "null".length;
   if (command.length > MAX_TRACED_COMMAND_CHARACTERS) return HASHED_BYTES;
-  if (NOT_PLAIN.test(command)) return Buffer.byteLength(commandJson(command));
+  if (MAY_NEED_MORE_BYTES.test(command)) return Buffer.byteLength(commandJson(command));
+  // Two quotes around it, and a backslash for each quote in it.
   let bytes = command.length + 2;
   for (let at = command.indexOf('"'); at >= 0; at = command.indexOf('"', at + 1)) bytes++;
   return bytes;
 }
 
 /** Characters that need more than one byte in JSON. Quotes are counted separately. */
-const NOT_PLAIN = /[^ -[\]-\x7f]/;
+const MAY_NEED_MORE_BYTES = /[^ -[\]-\x7f]/;
 
 /** The JSON of an entry. `json` is the JSON of its command. */
 export function entryJson(term: number, json: string): string {

@@ -54,6 +54,10 @@ export class EventText {
     });
   }
 
+  /**
+   * Appends the line of an event. It writes each field by name, so a new field of TraceEvent must
+   * be added here.
+   */
   add(event: TraceEvent): void {
     const { command, configuration, changed, sent, index, round, received, note } = event;
     this.#text(`{"server":"${event.server}","seq":${event.seq},"action":"${event.action}"`);
@@ -74,6 +78,7 @@ export class EventText {
     this.#common += text;
   }
 
+  /** Appends `text` to the whole form, and `reference` in its place to the abbreviated one. */
   #abbreviate(text: string, reference: string): void {
     this.#whole += this.#common + text;
     this.#abbreviated += this.#common + reference;

@@ -34,7 +34,12 @@ export class TraceFile {
   #bytes: number;
   /** Lines that wait for the previous write. */
   #pending: Uint8Array[] = [];
+  /**
+   * The async write that is running; null for none. After a failure it stays, so later writes fail
+   * too.
+   */
   #writing: Promise<void> | null = null;
+  /** The write of `#pending`, which begins after `#writing`; null if no lines wait. */
   #next: Promise<void> | null = null;
 
   private constructor(path: string, descriptor: number, lastSeq: number, bytes: number) {
@@ -70,7 +75,7 @@ export class TraceFile {
       return new TraceFile(path, descriptor, 0, line.length);
     }
     checkHeader(path, descriptor, header);
-    const { seq, end } = lastSeqBefore(path, descriptor, lastWholeLine(descriptor, size));
+    const { seq, end } = lastSeqBefore(path, descriptor, endOfLastLine(descriptor, size));
     if (end < size) fs.ftruncateSync(descriptor, end);
     return new TraceFile(path, descriptor, seq, end);
   }
@@ -104,6 +109,7 @@ export class TraceFile {
         `it ends with event ${this.#lastSeq}, but the server's log begins with event ${firstSeq}`,
       );
     }
+    // A negative `missing` is the number of these lines that the file has already.
     const lines = afterLines(trace.lines, -missing);
     this.#bytes += lines.length;
     this.#lastSeq = lastSeq;
@@ -137,6 +143,7 @@ export class TraceFile {
 
   /** Waits for the current write, and then writes all lines that are pending. */
   async #writeNext(before: Promise<void> | null): Promise<void> {
+    // This waits even for null, so the caller has stored this call's promise in `#next` by then.
     await before;
     const lines = this.#pending;
     this.#pending = [];
@@ -188,7 +195,7 @@ const CHUNK_BYTES = 64 * 1024;
 const MAX_READ_BYTES = 16 * MAX_LINE_BYTES;
 
 /** The offset after the last newline; 0 if there is none. */
-function lastWholeLine(descriptor: number, size: number): number {
+function endOfLastLine(descriptor: number, size: number): number {
   for (let end = size; end > 0; ) {
     const begin = Math.max(0, end - CHUNK_BYTES);
     const at = readAt(descriptor, begin, end - begin).lastIndexOf(NEWLINE);
@@ -205,7 +212,7 @@ function lastSeqBefore(
   end: number,
 ): { readonly seq: number; readonly end: number } {
   for (let lineEnd = end; lineEnd > 0; ) {
-    const begin = lastWholeLine(descriptor, lineEnd - 1);
+    const begin = endOfLastLine(descriptor, lineEnd - 1);
     if (lineEnd - begin > MAX_READ_BYTES) break;
     const line = parse(readAt(descriptor, begin, lineEnd - begin).toString("utf8"));
     if (line !== null && typeof line.seq === "number") return { seq: line.seq, end: lineEnd };

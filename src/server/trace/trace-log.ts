@@ -80,7 +80,7 @@ export class TraceLog {
     return { lastSeq, text, own };
   }
 
-  /** The lines for the record that makes these events durable. */
+  /** The lines for the record that makes these events durable. It takes the carried lines too. */
   forRecord({ lastSeq, text }: TakenEvents): CarriedLines {
     const lines = Buffer.from(this.#carried.join("") + text.abbreviated);
     const firstSeq = this.#carriedFrom;
@@ -146,6 +146,8 @@ export class TraceLog {
     this.#isSyncing = true;
     try {
       await this.#file.sync();
+      // If a record has taken the lines during the flush, `#carried` has only later ones, which
+      // must stay.
       const isUnchanged = this.#carriedFrom <= lastSeq;
       if (isUnchanged) this.#carry(this.#carried.slice(count), lastSeq + 1);
     } catch {

@@ -83,6 +83,7 @@ export class FlushMark {
   readonly #stamp: Buffer;
   #record: FlushedRecord;
   #revision: number;
+  /** Whether the file was written since its last flush began. */
   #hasMoved = false;
   #lastFlush: Promise<void> = Promise.resolve();
 
@@ -127,6 +128,7 @@ export class FlushMark {
     this.#record = record;
     encode(this.#bytes, record, this.#revision);
     await this.#file.write(this.#bytes, 0);
+    // Only after the write. A flush during it would clear the flag, and miss these bytes.
     this.#hasMoved = true;
   }
 

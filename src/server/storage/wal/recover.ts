@@ -23,7 +23,7 @@ export interface FoundSegment {
   readonly salt: number;
   readonly hasMembers: boolean;
   readonly path: string;
-  /** The highest index of an entry in it; 0 for none. */
+  /** The highest index at which one of its changes of the log ends; 0 for none. */
   readonly highestIndex: Index;
   /** Where its valid records end. */
   readonly end: number;
@@ -88,7 +88,9 @@ export async function recoverLog(
       return { ...found, leftovers: names.slice(0, first).map((name) => `${folder}/${name}`) };
     } catch (error) {
       if (!(error instanceof LogDamage)) throw error;
+      // If the segments after a gap are not a whole log, the gap is the damage to report.
       if (!(error instanceof Gap)) throw gap ?? error;
+      // The segments before the gap must not include that of the flushed record.
       if (flushed?.isStamped !== true || error.before > flushed.segment) throw error;
       gap = error;
       first = names.findIndex((name) => name >= segmentName(error.before));
@@ -141,6 +143,7 @@ async function readSegments(
   return { state, segments, lastNumber, lastChecksum, baseNumber, lastBytes };
 }
 
+/** Checks a segment's header against the file's name, and against the segment before it. */
 function headerOf(
   path: string,
   name: string,
@@ -166,7 +169,7 @@ interface SegmentToScan {
   readonly salt: number;
   /** The number of the last record before it; null for the first segment. */
   readonly before: number | null;
-  /** A record that it must have. */
+  /** The flushed record, if the mark says that it is in this segment. */
   readonly expected: FlushedRecord | null;
 }
 
@@ -212,6 +215,7 @@ function scan(
     if (problem !== null) throw new LogDamage(path, at, problem);
     if (record.kind === "batch" && !isStampBatch(record.batch)) {
       const { logChangedFrom, entries } = record.batch;
+      // A batch that does not change the log gives -1 here, and so has no effect.
       highestIndex = Math.max(highestIndex, logChangedFrom + entries.length - 1);
       if (record.batch.base !== null) baseNumber = found.number;
       const lines = linesOf(record.batch, path, at);
@@ -273,6 +277,7 @@ function checkEnd(segment: number, path: string, bytes: Buffer, end: number): vo
   throw new Gap(path, end, "there is no valid record, but another segment follows", segment + 1);
 }
 
+/** The offset after the last byte that is not zero, and at least `end`. */
 function endOfUse(bytes: Buffer, end: number): number {
   let used = bytes.length;
   while (used > end && bytes[used - 1] === 0) used--;

@@ -22,6 +22,7 @@ export class Replay {
   /** The index of the first of #entries. They may include entries up to #base. */
   #first: Index = 1;
   #isTraced = true;
+  /** Whether the first checkpoint was applied. */
   #hasBegun = false;
 
   /** Applies the next record. Returns a description of its fault, or null. */
@@ -69,6 +70,7 @@ export class Replay {
     this.#votedFor = votedFor;
     this.#base = base;
     this.#isTraced = isTraced;
+    // The entries up to here were in removed segments. `state` checks that a snapshot covers them.
     this.#first = lastIndex + 1;
     return null;
   }
@@ -98,6 +100,7 @@ export class Replay {
     if (from > this.lastIndex + 1) {
       return `entries from index ${from} on follow a log that ends at ${this.lastIndex}`;
     }
+    // No known entry stays: all are replaced, or a snapshot reaches beyond the last one.
     if (from <= this.#first || from > last + 1) {
       // A snapshot must cover the entries before these. `state` checks that.
       this.#entries = batch.entries.slice();

@@ -31,10 +31,11 @@ const MAX_RETIRED = 4;
 export class SpareSegment {
   readonly #options: SpareOptions;
   #counter = 0;
+  /** The file that is being filled, or is ready; null if none is, or if filling it has failed. */
   #next: Promise<Spare> | null = null;
   /** Paths of files that can be used again. */
   #retired: string[] = [];
-  /** Whether the log is waiting for the next segment. */
+  /** Whether someone waits for the next segment. It is then filled without pauses. */
   #isAwaited = false;
 
   constructor(options: SpareOptions) {

@@ -142,8 +142,9 @@ export class WriteAheadLog {
   #mark: FlushMark | null = null;
   /** The checkpoint that a new segment would begin with. */
   #state: Checkpoint;
+  /** The error of the first `append` that failed. All later ones throw it too. */
   #failure: Error | null = null;
-  #isPreparing = false;
+  #hasPreparedFirst = false;
 
   constructor(options: LogOptions, state: DurableState, point: WritePoint) {
     this.#options = options;
@@ -288,14 +289,17 @@ export class WriteAheadLog {
     const isRolling = !fits || (hasMembers && !segment.hasMembers);
     if (isRolling) {
       this.#assertInPlace();
+      // This encodes the batch again: in the new segment it has another number and another salt.
       await this.#rollWith(batch, hasMembers);
     } else {
       await this.#write(writer.written());
       onFlushed?.();
-      // What it has sent reaches the sockets at the end of this tick.
+      // The messages that `onFlushed` has sent reach the sockets at the end of this tick. The work
+      // below must not delay them.
       if (onFlushed !== undefined) await new Promise((resolve) => process.nextTick(resolve));
       this.#prepareFirst();
     }
+    // After the flush, so that no batch is acknowledged from a file that was removed before it.
     this.#assertInPlace();
     this.#lastNumber++;
     this.#state = after;
@@ -313,11 +317,15 @@ export class WriteAheadLog {
    * election when several servers begin a segment at once, for a membership change.
    */
   #prepareFirst(): void {
-    if (this.#isPreparing) return;
-    this.#isPreparing = true;
+    if (this.#hasPreparedFirst) return;
+    this.#hasPreparedFirst = true;
     this.#spare.prepare();
   }
 
+  /**
+   * Encodes the next record into the writer, with the current salt. It sets `#lastChecksum`, but
+   * the caller advances `#lastNumber`.
+   */
   #encode(batch: Batch): void {
     const at = beginRecord(this.#writer);
     encodeBatch(this.#writer, batch);
@@ -346,6 +354,7 @@ export class WriteAheadLog {
     await this.#finishRoll({ hasMembers });
   }
 
+  /** Begins the first segment of a new log. The writer is still empty. */
   async #roll(): Promise<void> {
     this.#salt = randomInt(MAX_SALT);
     this.#beginSegment();
