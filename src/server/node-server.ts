@@ -209,14 +209,19 @@ export class NodeServer implements RunningServer {
     await this.#end(error, 0);
   }
 
+  /** Only the first call closes the parts. `error` is null for a clean stop. */
   #end(error: Error | null, timeoutMs: number): Promise<void> {
-    // The first error counts, also if it comes during a stop.
     // The first error counts, also if it comes during a `stop()`.
     this.#stop = { error: this.#stop?.error ?? error };
     this.#ending ??= this.#close(error, timeoutMs);
     return this.#ending;
   }
 
+  /**
+   * Stops the host before it closes what the host uses. The lock goes last, so that no other server
+   * starts on a folder that is still in use. `fail` is not awaited here, because it waits for this
+   * method.
+   */
   async #close(error: Error | null, timeoutMs: number): Promise<void> {
     const { host, transport, endpoints, storage, trace, lock, log } = this.#parts;
     const { folderWatch } = this.#parts;

@@ -50,7 +50,10 @@ export function decodeSessionCommand(text: string): SessionCommand | null {
 /** Clients of all releases take a reason with this beginning for final. */
 export const KEY_TOO_LONG = `the state machine's sessions take a key or a secret of at most ${MAX_KEY_LENGTH} characters`;
 
-/** Found in each command that has a key or secret to remember, however its JSON is escaped. */
+/**
+ * Found in each command that has a key or secret to remember, however its JSON is escaped: `\u006`
+ * and `\u007` begin the escapes of the letters. Other commands need not be parsed.
+ */
 const MAY_BE_REMEMBERED = /"keyed"|"register"|\\u00[67]/;
 
 /**

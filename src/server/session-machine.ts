@@ -78,6 +78,8 @@ export class SessionMachine implements AnyStateMachine {
       this.#sessions.open(index, command.secret);
       return answerText({ status: "registered", session: index });
     }
+    // `#find` stores this very object if the command is new. `remember` fills it in later, because
+    // `apply` may be async.
     const fresh = { answer: "" };
     const known = this.#find(command, fresh);
     if (typeof known === "string") return answerText({ status: known });
@@ -116,6 +118,7 @@ export class SessionMachine implements AnyStateMachine {
   /** Restores the sessions from the start of a snapshot, and returns the rest. */
   #restoreSessions(snapshot: string): string {
     const isMarked = snapshot.startsWith(MARK);
+    // A snapshot from before the state machine had sessions has no mark, and is returned whole.
     const end = isMarked ? snapshot.indexOf("\n") : -1;
     const { sessions, answered }: SessionState = isMarked
       ? JSON.parse(snapshot.slice(MARK.length, end))
@@ -128,6 +131,7 @@ export class SessionMachine implements AnyStateMachine {
 
   /** Restores the sessions from the first parts of a snapshot, and yields the rest. */
   async *#restoreSessionsFrom(parts: AsyncIterable<string>): AsyncGenerator<string> {
+    // The text so far, until the line of the sessions is complete; null after that.
     let head: string | null = "";
     for await (const part of parts) {
       if (head === null) {
@@ -135,8 +139,9 @@ export class SessionMachine implements AnyStateMachine {
         continue;
       }
       head += part;
-      const isMarked = head.startsWith(MARK) || MARK.startsWith(head);
-      if (isMarked && !part.includes("\n")) continue;
+      // A part may end inside the mark.
+      const mayBeMarked = head.startsWith(MARK) || MARK.startsWith(head);
+      if (mayBeMarked && !part.includes("\n")) continue;
       yield this.#restoreSessions(head);
       head = null;
     }

@@ -72,8 +72,8 @@ export async function startServer(given: NodeServerOptions): Promise<NodeServer>
   const lock = await FolderLock.acquire(options.folder);
   try {
     const { id, clusterId, folder, joins = false } = options;
-    const given = Object.keys(options.servers);
-    const own = { clusterId, id, servers: joins ? [] : given };
+    const named = Object.keys(options.servers);
+    const own = { clusterId, id, servers: joins ? [] : named };
     const hasRunBefore = await isClaimed(files, folder, own, ownFilesIn(folder, options));
     if (!hasRunBefore && !joins && options.founding === false) {
       throw new SettingError(
@@ -84,10 +84,10 @@ export async function startServer(given: NodeServerOptions): Promise<NodeServer>
     if (hasRunBefore) await checkFiles(locked.files, folder);
     const founders = hasRunBefore ? (await ownerOf(files, folder)).servers : own.servers;
     // Keeps the given order of the servers if possible, because a trace's header has it.
-    const areFoundersGiven = sameServers(founders, given);
+    const areFoundersGiven = sameServers(founders, named);
     const isOwnStorage = options.openStorage === undefined;
     const claim = hasRunBefore ? null : await beginClaim(files, folder, own, isOwnStorage);
-    return await startFromFolder(locked, areFoundersGiven ? given : founders, lock, claim);
+    return await startFromFolder(locked, areFoundersGiven ? named : founders, lock, claim);
   } catch (error) {
     await lock.release();
     throw error;
@@ -108,7 +108,7 @@ function absolute(path: string): string {
   return resolve(path) + (path.endsWith("/") || path.endsWith(sep) ? sep : "");
 }
 
-/** The trace file may be inside the folder. */
+/** The names that a first start may find in the folder: the trace may be inside it. */
 function ownFilesIn(folder: string, { traceFile = null }: NodeServerOptions): readonly string[] {
   if (traceFile === null) return [];
   const [name = ""] = relative(folder, traceFile).split(sep);
@@ -118,6 +118,9 @@ function ownFilesIn(folder: string, { traceFile = null }: NodeServerOptions): re
 /**
  * Starts a server whose folder is locked: recovers the log and the state machine, makes the core
  * and its host, and only then listens. If a step fails, it closes what it has opened.
+ *
+ * @param servers the first servers of the cluster; empty if this server joined later
+ * @param claim null unless this is the first start from the folder
  */
 async function startFromFolder(
   given: NodeServerOptions & { readonly tls: RenewableTls | null },
@@ -160,6 +163,7 @@ async function startFromFolder(
     };
     let folderWatch: FolderWatch | undefined;
     const diskWaits = () => [folderWatch?.runningSince ?? null, options.files.waitingSince()];
+    // The callbacks here and below use `server` and `folderWatch`, which are made further down.
     const host = createHost(
       options,
       core,

@@ -38,7 +38,7 @@ import {
 /** The text of a request that needs only its kind. */
 const NO_TEXT = "";
 
-/** The state of a request. */
+/** The state of a request, which its retries share with the caller and with its abort. */
 interface Progress {
   /** It was sent, and its outcome is unknown, or not known yet. */
   mayHaveRun: boolean;
@@ -68,8 +68,8 @@ const QUICK_REDIRECTS = 2;
  */
 export class ClusterClient {
   readonly #options: ClusterClientOptions;
-  readonly #timeout: number;
-  readonly #attempt: number;
+  readonly #timeoutMilliseconds: number;
+  readonly #attemptMilliseconds: number;
   readonly #servers: KnownServers;
   readonly #connections = new Map<string, Promise<ServerConnection>>();
   /** The number of backups begun, by server. */
@@ -91,8 +91,8 @@ export class ClusterClient {
     if (tls !== null) secureContextOf(tls);
     this.#options = options;
     this.#servers = new KnownServers(addresses, first);
-    this.#timeout = options.timeoutMilliseconds ?? 10_000;
-    this.#attempt = options.attemptMilliseconds ?? 2000;
+    this.#timeoutMilliseconds = options.timeoutMilliseconds ?? 10_000;
+    this.#attemptMilliseconds = options.attemptMilliseconds ?? 2000;
   }
 
   /**
@@ -121,7 +121,7 @@ export class ClusterClient {
    * release that does not know changes of members.
    */
   async members(): Promise<ClusterMembers> {
-    const { answer } = await this.#send("members", "", { mayRepeat: true });
+    const { answer } = await this.#send("members", NO_TEXT, { mayRepeat: true });
     return JSON.parse(answer);
   }
 
@@ -153,6 +153,7 @@ export class ClusterClient {
    * @returns the new leader
    */
   async transferLeadership(to?: string): Promise<string> {
+    // Without a name, a repetition would make the new leader hand over too.
     const { answer } = await this.#send("handover", to ?? "", { mayRepeat: to !== undefined });
     const { refusal, leader } = JSON.parse(answer);
     if (refusal !== null) throw notExecuted("refused", refusal);
@@ -161,7 +162,7 @@ export class ClusterClient {
 
   /** The status of one server. Rejects with a ClientError. */
   async status(server: string): Promise<ServerStatus> {
-    const answer = await this.#ask(server, "status", NO_TEXT, this.#attempt);
+    const answer = await this.#ask(server, "status", NO_TEXT, this.#attemptMilliseconds);
     if (answer.status === "executed") return JSON.parse(answer.answer);
     const reason = "reason" in answer ? answer.reason : answer.status;
     throw notExecuted("timeout", `${this.#nameOf(server)}: ${reason}`);
@@ -191,6 +192,7 @@ export class ClusterClient {
         : await this.#sendWithRetries("read", NO_TEXT, { mayRepeat: true }, progress);
     const { server: leader = "" } = progress;
     const backup = await this.#copyOf(leader);
+    // A server that has restarted since the confirmation may have applied less again.
     if (backup.index >= index) return backup;
     throw notExecuted("timeout", `${this.#nameOf(leader)} has restarted: try again`);
   }
@@ -205,7 +207,7 @@ export class ClusterClient {
         const reason = "this client began another backup: read one to its end before the next";
         throw notExecuted("refused", reason);
       }
-      const answer = await this.#ask(server, "backup", text, this.#timeout);
+      const answer = await this.#ask(server, "backup", text, this.#timeoutMilliseconds);
       if (answer.status === "executed") return answer.answer;
       const reason = "reason" in answer ? answer.reason : answer.status;
       throw notExecuted("timeout", `${this.#nameOf(server)}: ${reason}`);
@@ -249,19 +251,21 @@ export class ClusterClient {
     progress: Progress,
   ): Promise<Executed> {
     this.#refuseUnsendable(text);
-    const deadline = performance.now() + this.#timeout;
+    const deadline = performance.now() + this.#timeoutMilliseconds;
     const faults = new Faults();
+    // Whether an earlier attempt had an unknown outcome. `progress.mayHaveRun` also counts the
+    // attempt in flight, because an abort does not wait for its answer.
     let mayHaveRun = false;
     for (let pauses = 0, redirects = 0; ; ) {
       const left = deadline - performance.now();
       if (progress.isAborted) throw failure("aborted", "the request was aborted", mayHaveRun);
       if (this.#isClosed) throw new ClientError("closed", "the client was closed", mayHaveRun);
-      if (left < Math.min(MIN_ATTEMPT_MILLISECONDS, this.#timeout / 4))
-        throw timeout(this.#timeout, faults, mayHaveRun);
+      if (left < Math.min(MIN_ATTEMPT_MILLISECONDS, this.#timeoutMilliseconds / 4))
+        throw timeout(this.#timeoutMilliseconds, faults, mayHaveRun);
       const server = this.#servers.preferred;
       progress.server = server;
       progress.mayHaveRun = kind !== "read";
-      const answer = await this.#ask(server, kind, text, Math.min(left, this.#attempt));
+      const answer = await this.#ask(server, kind, text, Math.min(left, this.#attemptMilliseconds));
       progress.mayHaveRun = mayHaveRun;
       if (answer.status === "executed") {
         return { index: answer.index, answer: answer.answer, wasRepeated: mayHaveRun };
@@ -269,6 +273,7 @@ export class ClusterClient {
       const fault = faults.note(server, this.#nameOf(server), answer);
       switch (answer.status) {
         case "notLeader":
+          // `continue` skips the pause at the end of the loop, and each `break` takes it.
           if (this.#servers.follow(server, answer) && ++redirects % (QUICK_REDIRECTS + 1) !== 0)
             continue;
           break;
@@ -289,6 +294,7 @@ export class ClusterClient {
           if (answer.status === "lost") this.#avoid(server);
           else this.#servers.preferOther(server);
           if (isFinal(answer.reason)) throw maybeExecuted("refused", answer.reason);
+          // These change nothing, so they may always be sent again.
           if (kind === "read" || kind === "backup") break;
           mayHaveRun = true;
           progress.mayHaveRun = true;
@@ -334,7 +340,7 @@ export class ClusterClient {
     const now = performance.now();
     if (now - this.#refreshedAt < REFRESH_MILLISECONDS) return;
     this.#refreshedAt = now;
-    connection.request("status", WITH_ADDRESSES, this.#attempt).then((answer) => {
+    connection.request("status", WITH_ADDRESSES, this.#attemptMilliseconds).then((answer) => {
       if (answer.status !== "executed") return;
       const { addresses = {} } = JSON.parse(answer.answer);
       this.#servers.learn(
@@ -359,7 +365,7 @@ export class ClusterClient {
       name: this.#options.name ?? "client",
       tls: this.#options.tls ?? null,
       connectMilliseconds: milliseconds,
-      probeMilliseconds: this.#attempt,
+      probeMilliseconds: this.#attemptMilliseconds,
     });
     this.#connections.set(server, opening);
     opening.catch(() => {

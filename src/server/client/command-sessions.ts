@@ -70,6 +70,8 @@ export class CommandSessions<Answer extends AnyAnswer> {
         if (executed.answer.status !== "noSession") return executed;
         // Another command may have opened a new session already.
         if (this.#session === opening) this.#session = null;
+        // A command that was sent only once has not run, so the loop sends it in a new session. An
+        // earlier attempt may have run while the old session still existed.
         if (executed.wasRepeated) {
           const fault = "the session was dropped before the outcome was known";
           throw maybeExecuted("unknown", `${fault}: it may have been executed`);

@@ -35,7 +35,10 @@ export class KnownServers {
     return this.#addresses.get(server) ?? "";
   }
 
-  /** Records the addresses that a server reports. An address that works is kept. */
+  /**
+   * Records the addresses that a server reports. A known address is kept until it fails: see
+   * `avoid`.
+   */
   learn(members: readonly NamedServer[]): void {
     for (const { id, address } of members) {
       if (address === null) continue;
@@ -55,11 +58,15 @@ export class KnownServers {
       this.preferOther(server);
       return false;
     }
+    // Another request may have switched already, and its choice stays.
     if (this.#preferred === server) this.#preferred = leader;
     return true;
   }
 
-  /** Prefers the other servers. Returns whether this server's address has changed. */
+  /**
+   * Prefers the other servers. If another address was reported for this one, the two change places,
+   * so that repeated failures try both. Returns whether the address has changed.
+   */
   avoid(server: string): boolean {
     this.#avoided.set(server, performance.now() + AVOIDED_MILLISECONDS);
     this.preferOther(server);

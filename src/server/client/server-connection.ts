@@ -60,13 +60,20 @@ export class ServerConnection {
   readonly #waiting = new Map<number, (answer: Answer) => void>();
   readonly #probeMilliseconds: number;
   #lastNumber = 0;
+  /** Counts the arrivals of bytes. If it has not changed, the server has been silent. */
   #piecesReceived = 0;
   /** The latest time at which a request times out. */
   #lastDeadline = 0;
   #isProbing = false;
+  /** The server has welcomed this client. It stays true after the end. */
   #isOpen = false;
-  #isRefused = false;
+  /**
+   * The handshake has failed in a way that a retry would repeat, so `open` rejects with a Refusal.
+   */
+  #isRefusedForGood = false;
+  /** Null until the connection has ended. */
   #endReason: string | null = null;
+  #stopConnectTimer: () => void = () => {};
 
   private constructor(socket: Socket, probeMilliseconds: number) {
     this.#probeMilliseconds = probeMilliseconds;
@@ -94,13 +101,15 @@ export class ServerConnection {
       );
       socket.on("data", (piece) => connection.#receive(piece, resolve));
       socket.on("error", (error) => connection.end(connectionFault(error)));
+      // Every failure ends here, because `end` destroys the socket. After a welcome, `reject` does
+      // nothing.
       socket.on("close", () => {
         clearTimeout(timer);
         connection.end(`the server ended the connection${connection.#hint(options)}`);
         const reason = connection.#endReason ?? "it ended";
-        reject(connection.#isRefused ? new Refusal(reason) : new Error(reason));
+        reject(connection.#isRefusedForGood ? new Refusal(reason) : new Error(reason));
       });
-      connection.#onOpen = () => clearTimeout(timer);
+      connection.#stopConnectTimer = () => clearTimeout(timer);
     });
     return connection;
   }
@@ -143,8 +152,6 @@ export class ServerConnection {
     for (const resolve of this.#waiting.values()) resolve({ status: "lost", reason });
     this.#waiting.clear();
   }
-
-  #onOpen: () => void = () => {};
 
   /**
    * Ends the connection if it is silent. A server gives its status at once, also while a request is
@@ -191,7 +198,7 @@ export class ServerConnection {
         else this.#open(body, onOpen);
       }
     } catch (error) {
-      this.#isRefused = !this.#isOpen;
+      this.#isRefusedForGood = !this.#isOpen;
       this.end(error instanceof Error ? error.message : String(error));
     }
   }
@@ -199,13 +206,13 @@ export class ServerConnection {
   #open(body: Buffer, onOpen: () => void): void {
     const answer = readHelloAnswer(body);
     if (answer.status === "refused") {
-      this.#isRefused = ![NO_CLIENTS_YET, TOO_MANY_CLIENTS].includes(answer.reason);
+      this.#isRefusedForGood = ![NO_CLIENTS_YET, TOO_MANY_CLIENTS].includes(answer.reason);
       this.end(`the server refuses: ${answer.reason}`);
       return;
     }
     this.#isOpen = true;
     this.#reader.maxFrameBytes = MAX_RESPONSE_BYTES;
-    this.#onOpen();
+    this.#stopConnectTimer();
     onOpen();
   }
 

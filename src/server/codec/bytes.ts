@@ -16,6 +16,7 @@ const MAX_INTEGER_BYTES = 8;
 /** Longer texts are measured before they are written. */
 const SHORT_CHARACTERS = 4096;
 
+/** The longest character in UTF-8. */
 const MAX_CHARACTER_BYTES = 4;
 
 /** A buffer that grows as it is written to. What was written is `buffer[0 .. length - 1]`. */
@@ -67,7 +68,8 @@ export class ByteWriter {
 
   /**
    * Writes a text, preceded by its length. The encoding is UTF-8, or UTF-16 if the text has a lone
-   * surrogate, which UTF-8 would change.
+   * surrogate, which UTF-8 would change. The length is twice the number of bytes, plus 1 for UTF-16.
+   * `longSnapshot` and the files of snapshots write such a length themselves.
    */
   text(value: string): void {
     if (value.length <= SHORT_CHARACTERS && this.#asciiText(value)) return;
@@ -166,6 +168,7 @@ export class ByteReader {
     throw new DecodeError("an integer is larger than 2^53 - 1");
   }
 
+  /** Reads what `ByteWriter.text` writes. Each text has only one valid form. */
   text(): string {
     const header = this.integer();
     if (header % 2 === 0) return this.#utf8(header / 2);
@@ -179,6 +182,7 @@ export class ByteReader {
   #utf8(length: number): string {
     const begin = this.#skip(length);
     const text = this.#buffer.toString("utf8", begin, this.#offset);
+    // Node decodes invalid bytes as U+FFFD, but a valid text may have that character too.
     if (text.includes("\ufffd") && !this.#equalsBytesFrom(begin, Buffer.from(text))) {
       throw new DecodeError("a text is not valid UTF-8");
     }

@@ -47,9 +47,15 @@ export const ANSWERS_TOO_LONG = {
 /** The text of the request that begins a backup. */
 export const BEGIN_BACKUP = "";
 
+/**
+ * The beginnings of the reasons after which a client does not retry. Released clients compare these
+ * texts too, so a server must keep them. Any other reason with such a beginning is final as well.
+ */
 const FINAL = [
   ...Object.values(ANSWERS_TOO_LONG),
+  // From `commandTooLong`.
   "the command is longer than",
+  // From a failed query (`answerOf` in host/machine-calls.ts), and from KEY_TOO_LONG.
   "the state machine's",
   NO_BACKUP_BEGUN,
 ];

@@ -2,7 +2,10 @@ import type { Configuration } from "../../core/index.ts";
 import { DecodeError } from "./bytes.ts";
 import type { Field } from "./field.ts";
 
-/** The members of a cluster. It is JSON because it is rarely written and may get more fields. */
+/**
+ * The members of a cluster. It is JSON because it is rarely written and may get more fields.
+ * Undefined is written as no bytes at all, so a flag elsewhere must say whether to call `read`.
+ */
 export const configuration: Field<Configuration | undefined> = {
   write: (writer, value) => {
     if (value !== undefined) writer.text(JSON.stringify(value));

@@ -64,7 +64,8 @@ const entryList = list(entry);
 
 /**
  * A list of log entries. A leader writes the same list to its disk and to each follower, so the
- * bytes of the last list are cached.
+ * bytes of the last list are cached. The cache compares the entries by identity, and keeps the
+ * caller's array. So neither an entry nor that array may change after a write.
  */
 class Entries implements Field<readonly Entry[]> {
   #last: readonly Entry[] = [];

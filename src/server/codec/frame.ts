@@ -93,6 +93,7 @@ export class FrameReader {
   /** An overlong frame of up to this size is skipped. After a longer one, nothing more is read. */
   maxSkippedBytes = 0;
   #buffer: Buffer = Buffer.alloc(0);
+  /** The bytes of the buffer from `#start` up to `#end` have not been read yet. */
   #start = 0;
   #end = 0;
   /** Whether the reader allocated the buffer itself, so that it may append to it. */
@@ -146,6 +147,9 @@ export class FrameReader {
     return piece.subarray(part.length);
   }
 
+  /**
+   * Always makes a new buffer, because the bodies that `next` has returned point into the old one.
+   */
   #makeRoom(piece: Buffer): void {
     const kept = this.#end - this.#start;
     const larger = Buffer.allocUnsafe(Math.max(2 * (kept + piece.length), this.#expectedBytes()));

@@ -169,6 +169,8 @@ function readFields(
   const id = reader.text();
   const term = reader.integer();
   const message: Record<string, unknown> = { type, id, from, to, term, ...snapshotFields };
+  // A type may have several forms, such as a success and a refusal. Reading begins with the fields
+  // of the first form.
   const [first = {}] = formsOf(type);
   let body = BODIES.get(first) ?? [];
   for (let at = 0; at < body.length; at++) {
@@ -179,6 +181,7 @@ function readFields(
       body = BODIES.get(formOf(type, message)) ?? [];
     }
   }
+  // This also refuses a message that has members and lacks the tag.
   if (isTaggedWithMembers !== hasMembers(message as unknown as Message)) {
     throw new DecodeError("the message claims to have members, but has none");
   }

@@ -1,4 +1,4 @@
-/** In slices of the usual length. */
+/** The last slice of a text may be this many times as long as the others. */
 const LONGEST_LAST_SLICE = 1.25;
 
 const MAX_UTF8_BYTES = 4;
@@ -60,8 +60,10 @@ export async function* evenParts(
     // Only short pieces are joined, because joining copies them.
     const slices = [...slicesOf(gathered + piece, characters)];
     const last = slices.at(-1) ?? "";
-    const isWhole = last.length >= characters / 2 && last.isWellFormed();
-    gathered = isWhole ? "" : (slices.pop() ?? "");
+    // A short last slice waits for the next piece. So does one that may end inside a surrogate
+    // pair.
+    const isLastReady = last.length >= characters / 2 && last.isWellFormed();
+    gathered = isLastReady ? "" : (slices.pop() ?? "");
     for (const slice of slices) {
       isFirst = false;
       yield slice;

@@ -24,7 +24,8 @@ export interface BackupsInProgress {
 
 /**
  * Sends a backup to one client, part by part on request. A request with an empty text captures the
- * state. Each further request gets the next part. An empty part marks the end.
+ * state. LATEST only confirms an index. Any other request gets the next part. An empty part marks the
+ * end.
  */
 export class BackupParts {
   readonly #server: RunningServer;
@@ -33,6 +34,7 @@ export class BackupParts {
   /** Whether `#parts` is counted in `#inProgress`: it has not been read to its end. */
   #isCounted = false;
   #askedAt = 0;
+  /** The refusal for a request of a part while `#parts` is null. */
   #whyNone = NO_BACKUP_BEGUN;
   #isClosed = false;
 
@@ -70,6 +72,7 @@ export class BackupParts {
       if (parts === null) return { status: "refused", reason: this.#whyNone };
       this.#askedAt = performance.now();
       const { value = "", done } = await parts.next();
+      // A new backup may have replaced this one during the `await`, and stays counted.
       if (done === true && parts === this.#parts) this.#uncount();
       return { status: "executed", index: 0, answer: value };
     } catch (error) {
@@ -85,11 +88,13 @@ export class BackupParts {
     if (this.#inProgress.count >= MAX_BACKUPS) {
       return { status: "refused", reason: `${MAX_BACKUPS} backups are in progress: try again` };
     }
+    // Counted while the state is captured too, or any number of captures could pass the limit.
     this.#inProgress.count++;
     const { index, term, texts } = await this.#server.backup().finally(() => {
       this.#inProgress.count--;
     });
     if (this.#isClosed) return { status: "refused", reason: "the client has gone" };
+    // Another request of this client may have begun a backup during the `await`.
     this.#abandon();
     this.#inProgress.count++;
     this.#isCounted = true;

@@ -62,6 +62,9 @@ const DEFAULT_BOUNDS = {
 /** The buffers of a connection are counted again when their size has changed by this much. */
 const NOTED_BYTES = 8 * 1024;
 
+/** Room for the fields of a response beside its answer. */
+const ENVELOPE_BYTES = 64;
+
 /** Counters for the metrics. */
 export interface ClientListenerCounters {
   readonly connections: number;
@@ -142,6 +145,7 @@ class ClientConnection implements Holder {
   readonly #socket: Socket;
   readonly #sender: FrameSender;
   readonly #backup: BackupParts;
+  /** The size of its buffers, as last reported to `ClientMemory`. */
   #heldBytes = 0;
   #inFlight = 0;
   #isEnded = false;
@@ -234,6 +238,10 @@ class ClientConnection implements Holder {
     this.#readRequests();
   }
 
+  /**
+   * `tooLong` for a request that was refused already: others may follow it. Null if no request is
+   * complete, or if an invalid frame has ended the connection.
+   */
   #nextRequest(): Request | "tooLong" | null {
     try {
       const body = this.#options.accepted.reader.next();
@@ -307,6 +315,7 @@ class ClientConnection implements Holder {
   /** Limits the size of answers: many short requests at once can have very long answers. */
   #bounded(kind: "propose" | "read", outcome: ResponseOutcome): ResponseOutcome {
     if (outcome.status !== "executed") return outcome;
+    // The command was executed, so its client must not get `refused`, which promises the opposite.
     const status = kind === "read" ? "refused" : "unknown";
     if (isTooLong(outcome.answer)) return { status, reason: ANSWERS_TOO_LONG[kind] };
     const isTooMuch = this.#sender.bufferedBytes > this.#options.maxGatheredBytes;
@@ -323,7 +332,8 @@ class ClientConnection implements Holder {
 
 /** Whether the answer exceeds the client's frame limit, so that the client would disconnect. */
 function isTooLong(answer: string): boolean {
-  const max = MAX_RESPONSE_BYTES - 64;
+  const max = MAX_RESPONSE_BYTES - ENVELOPE_BYTES;
+  // A character has at most three bytes, so a short answer need not be measured.
   return 3 * answer.length > max && Buffer.byteLength(answer) > max;
 }
 

@@ -21,6 +21,7 @@ export class ClientMemory {
   readonly #maxBytes: number;
   readonly #bytes = new Map<Holder, number>();
   #total = 0;
+  /** `shrink` and `drop` call `note` again, which must not begin a second `#free`. */
   #isFreeing = false;
 
   constructor(maxBytes: number) {
@@ -35,7 +36,7 @@ export class ClientMemory {
     if (this.#total > this.#maxBytes && !this.#isFreeing) this.#free();
   }
 
-  /** Frees a quarter, so that this is rare. */
+  /** Frees memory down to three quarters of the limit, so that this is rare. */
   #free(): void {
     this.#isFreeing = true;
     for (const holder of this.#bytes.keys()) holder.shrink?.();

@@ -54,6 +54,8 @@ export class HealthApi {
       const reply = healthReply(path, running);
       sendReply(response, reply ?? errorReply(404, "there is /live, /ready and /leading"));
     });
+    // Each connection counts as a handshake until it closes, which limits their number and their
+    // time.
     const probes = new Handshakes({
       most: MAX_PROBES,
       milliseconds: PROBE_MILLISECONDS,
@@ -61,6 +63,7 @@ export class HealthApi {
       onEnded: () => {},
     });
     server.on("connection", (socket) => probes.begin(socket));
+    // It has no TLS. `hasTls` only lets it listen beyond loopback.
     const bound = await bindTo(server, parseAddress(listen), { hasTls: true });
     return new HealthApi(server, addressText(bound));
   }

@@ -255,7 +255,9 @@ class Requests {
   #refuseBrowsers({ headers }: IncomingMessage): void {
     if (headers.origin !== undefined)
       throw new HttpError(403, "requests from web pages are refused");
+    // With TLS the server may have any name, and each client needs a certificate.
     if (this.#options.tls !== null) return;
+    // The header without its port, and without the brackets of an IPv6 address.
     const host = /^\[?([^\]]*?)\]?(?::\d+)?$/.exec(headers.host ?? "")?.[1] ?? "";
     if (isLoopback(host)) return;
     throw new HttpError(403, "the Host header must be a loopback address, such as 127.0.0.1");
@@ -322,8 +324,8 @@ class Requests {
 }
 
 /**
- * The path and query as the client wrote them. `URL` would turn `a\\b` into `a/b`, and drop `.` and
- * `..`.
+ * The path and query as the client wrote them. `URL` would turn `a\b` into `a/b`, and drop `.` and
+ * `..`. The query keeps its `?`.
  */
 function targetOf({ url = "/" }: IncomingMessage): {
   readonly path: string;

@@ -48,9 +48,11 @@ export class HttpConnections {
     const connection = this.#connections.get(socket) ?? this.#open(socket);
     if (connection.waiting.size >= MAX_UNANSWERED) return null;
     const exchange = { request, response };
+    // The size of this answer. It counts from when it is sent until the response closes.
     let bytes = 0;
     const hold = (more: number): void => {
       connection.bytes += more;
+      // A closed socket was noted with 0 bytes, and must not be counted again.
       if (!socket.destroyed) this.#memory.note(connection, connection.bytes);
     };
     connection.waiting.add(exchange);

@@ -107,7 +107,10 @@ export class Bodies {
     this.#limits = limits;
   }
 
-  /** The whole body. Rejects with an HttpError. */
+  /**
+   * The whole body. It throws an HttpError at once if the declared length is too long, and rejects
+   * with one for any later fault. So call it with `await`.
+   */
   read(request: IncomingMessage): Promise<string> {
     const { maxBodyBytes } = this.#limits;
     const tooLong = new HttpError(413, `the body is longer than ${maxBodyBytes} bytes`);
@@ -144,6 +147,7 @@ export class Bodies {
         if (isUtf8(body)) resolve(body.toString("utf8"));
         else reject(new HttpError(400, "the body is not UTF-8"));
       });
+      // This also comes after `end`. Then nothing is left to release, and the promise is settled.
       request.on("close", () => {
         release();
         reject(new HttpError(400, "the request was cut off"));

@@ -26,7 +26,7 @@ export async function handoverOutcome(server: RunningServer, text: string): Prom
   return { status: "executed", index: 0, answer: JSON.stringify(answer) };
 }
 
-/** Throws an HttpError. */
+/** The server that the body names; null for any voter. Throws an HttpError. */
 function successorIn(body: string): string | null {
   if (body.trim() === "") return null;
   let named: unknown;

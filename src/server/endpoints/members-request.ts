@@ -20,6 +20,7 @@ function executed(answer: object): Outcome {
   return { status: "executed", index: 0, answer: JSON.stringify(answer) };
 }
 
+/** Null if the text does not have the form of a step. The gate checks its content. */
 function stepIn(text: string): MembersStep | null {
   try {
     const step: unknown = JSON.parse(text);

@@ -42,6 +42,7 @@ export async function changeReply(server: RunningServer, body: string): Promise<
       return errorReply(409, error.message);
     },
   );
+  // If this reply comes first, the change still goes on.
   const inProgressReply = wait(MAX_WAIT_MILLISECONDS, null, { ref: false }).then(() =>
     membersReply(server, 202),
   );

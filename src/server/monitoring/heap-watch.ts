@@ -24,7 +24,7 @@ export class HeapWatch {
   constructor(onCollected: (alive: AliveMemory) => void = () => {}) {
     this.#onCollected = onCollected;
     this.#observer = new PerformanceObserver((list) => {
-      const full = list.getEntries().filter(isFull).length;
+      const full = list.getEntries().filter(isFullCollection).length;
       if (full > 0) this.#measure(full);
     });
     this.#observer.observe({ entryTypes: ["gc"] });
@@ -46,7 +46,7 @@ export class HeapWatch {
   }
 }
 
-function isFull(entry: PerformanceEntry): boolean {
+function isFullCollection(entry: PerformanceEntry): boolean {
   const detail: unknown = "detail" in entry ? entry.detail : null;
   if (typeof detail !== "object" || detail === null || !("kind" in detail)) return false;
   return detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR;

@@ -187,6 +187,7 @@ function clientMetrics({ connections, requests }: ClientListenerCounters): reado
   ];
 }
 
+/** The metrics that show whether there are too many clients. */
 function crowdMetrics({ transport, refusedOverHttp }: MetricSources): readonly Metric[] {
   const { clientsRefused = 0, descriptorLimit = Number.POSITIVE_INFINITY } = transport ?? {};
   const limitHelp = "The most files and connections that the process may have open.";

@@ -156,6 +156,12 @@ function shorten(text: string): string {
   return text.length > MAX_QUOTED ? `${text.slice(0, MAX_QUOTED)}…` : text;
 }
 
+/**
+ * The first fault in a group; null if there is none.
+ *
+ * @param root all settings, in which a misplaced name is looked up
+ * @param at the path of the group with its final dot, such as `timing.`; empty at the top
+ */
 function faultInGroup(root: Settings, settings: Settings, given: Values, at: string) {
   const unknown = unknownNameIn(root, settings, given, at);
   if (unknown !== null) return unknown;

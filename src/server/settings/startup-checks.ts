@@ -99,6 +99,7 @@ async function fileInPath(files: Files, path: string): Promise<string | null> {
   let file: string | null = null;
   for (let at = path; ; at = dirname(at)) {
     const code = await files.list(at).then(() => null, codeOf);
+    // Each path below a file gives ENOTDIR too, so the highest such path is the file.
     if (code === "ENOTDIR") file = at;
     else if (code !== "ENOENT") return file;
     if (dirname(at) === at) return file;

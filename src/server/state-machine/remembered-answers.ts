@@ -17,6 +17,7 @@ const KEPT_CHARACTERS = (MAX_ANSWERED_CHARACTERS / 4) * 3;
 export interface Answers<Answer> {
   /** The oldest first. */
   list(): readonly Remembered<Answer>[];
+  /** Puts FORGOTTEN in the place of these answers, which are the very objects from `list`. */
   forget(answers: ReadonlySet<Remembered<Answer>>): void;
 }
 
@@ -37,6 +38,7 @@ export class AnswerLimit<Answer extends object> {
 
   /** A snapshot has replaced the answers. */
   noteRestored(): void {
+    // The size is unknown, so the next `noteAdded` counts all answers.
     this.#atMost = Number.POSITIVE_INFINITY;
   }
 

@@ -87,6 +87,7 @@ export class StoreReader {
     return { sessions, answered: state.answered ?? [] };
   }
 
+  /** `writeStore` begins each line of values with `[` or `,[`, and no other line. */
   #readLine(line: string): void {
     if (line.startsWith("[")) this.#addValues(JSON.parse(`[${line}]`));
     else if (line.startsWith(",[")) this.#addValues(JSON.parse(`[${line.slice(1)}]`));

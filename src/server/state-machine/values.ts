@@ -60,10 +60,15 @@ class Frozen {
     if (this.isOpen && !this.#before.has(key)) this.#before.set(key, value);
   }
 
+  /**
+   * First the keys that have not changed, and then the old values of the others. A key that changes
+   * after it was yielded comes again, with the same value.
+   */
   *pairs(): Generator<Pair> {
     try {
       for (const pair of this.#values) if (!this.#before.has(pair[0])) yield pair;
     } finally {
+      // The live map has been read, so later changes need no copy.
       this.isOpen = false;
     }
     for (const [key, value] of this.#before) if (value !== null) yield [key, value];

@@ -45,7 +45,10 @@ class CertificateWatch {
   readonly #watched = new Set<Watched>();
   #authority: string;
   #trusted: Certificates;
-  /** A handshake may have begun before the authority changed. */
+  /**
+   * All certificates of earlier authorities. A handshake may have begun before the authority
+   * changed.
+   */
   #trustedBefore: Certificates = [];
   #timer: NodeJS.Timeout | undefined;
 
@@ -70,6 +73,7 @@ class CertificateWatch {
     // If TLS has found a chain that we do not find, the connection depends on the whole file.
     const needs = this.#trusted.map(({ fingerprint256 }) => fingerprint256);
     const watched: Watched = { shown, needs, expiresAt: expiryOf([own]), end };
+    // Only a former authority vouches for it: the handshake began before the renewal.
     if (!this.#verify(watched) && validChainOf(shown, this.#trustedBefore) !== null) {
       end(faultOf(watched));
       return;

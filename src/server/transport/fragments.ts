@@ -52,7 +52,7 @@ export class OutgoingFragments {
   /**
    * Queues a message, given as the body of its frame.
    *
-   * @param name its name for `has`
+   * @param name its name for `has`; empty if nobody asks for it
    * @param maxBytes the limit of all waiting bytes, including this message
    * @returns false if it would exceed the limit
    */
@@ -133,7 +133,9 @@ const MIN_RESEND_MILLISECONDS = 500;
  */
 export class SnapshotPacing {
   #index: Index = 0;
+  /** When the last transfer began; 0 before the first. */
   #begun = 0;
+  /** When the same snapshot may be sent again; 0 until the last transfer has arrived. */
   #pausedUntil = 0;
 
   /** Whether one is on its way. */
@@ -153,7 +155,10 @@ export class SnapshotPacing {
     this.#pausedUntil = 0;
   }
 
-  /** Called when the receiver's transport has acknowledged all fragments. */
+  /**
+   * Called when the receiver's transport has acknowledged all fragments, also those of another long
+   * message. Only the first call after `begin` counts.
+   */
   arrived(now: number): void {
     if (this.#pausedUntil > 0) return;
     this.#pausedUntil = now + Math.max(MIN_RESEND_MILLISECONDS, now - this.#begun);

@@ -40,6 +40,8 @@ export class Handshakes {
     const isScarce = descriptors.isScarce(socket);
     this.#open.set(keyOf(socket), { socket, timer, isScarce });
     socket.on("close", () => this.end(socket));
+    // When descriptors are scarce, any handshake makes room. The second limit below counts only
+    // those that hold a scarce one.
     if (this.#open.size > (isScarce ? MAX_SCARCE : most)) this.#dropOneOf([...this.#open.values()]);
     if (!isScarce) return;
     const scarce = [...this.#open.values()].filter((handshake) => handshake.isScarce);

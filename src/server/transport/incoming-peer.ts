@@ -51,6 +51,10 @@ export class IncomingPeer {
   #storing: Promise<void> = Promise.resolve();
   #heardAt = performance.now();
   #isEnded = false;
+  /**
+   * Whether the peer has this server's history; `unknown` until its first frame. A refusal is final
+   * for this connection.
+   */
   #standing: "unknown" | "admitted" | "refused" = "unknown";
   /** From the peer's last ping. Null before the first, and for a peer of an earlier release. */
   #introduction: Introduction | null = null;
@@ -73,7 +77,10 @@ export class IncomingPeer {
     this.#readFrames();
   }
 
-  /** The address that the peer has announced; null or empty if there is none. */
+  /**
+   * The address that the peer has announced. Null if its hello has the digest of the founders
+   * instead; empty if the peer does not know its address.
+   */
   get announced(): string | null {
     return announcedIn(this.#options.accepted.hello);
   }
@@ -87,8 +94,11 @@ export class IncomingPeer {
   #checkAdmission(): boolean {
     if (this.#standing === "refused") return false;
     const { admission, accepted, onAdmitted } = this.#options;
+    // A hello without an address has the digest of the founders. `#refuses` in tcp.ts has compared
+    // it, if this server knows them.
+    const hasSameFounders = this.announced === null;
     const isAdmitted =
-      admission?.admits(accepted.hello.from, this.#introduction, this.announced === null) ?? true;
+      admission?.admits(accepted.hello.from, this.#introduction, hasSameFounders) ?? true;
     const isFirst = this.#standing === "unknown";
     this.#standing = isAdmitted ? "admitted" : "refused";
     if (isAdmitted && isFirst) onAdmitted();
@@ -154,9 +164,12 @@ export class IncomingPeer {
     }
   }
 
+  /** Handles one frame. Null unless it completes a message that can be delivered now. */
   #messageOf(body: Buffer): Message | null {
     const reader = new ByteReader(body);
     const kind = reader.byte();
+    // A peer introduces itself in a ping before any other frame. One that does not is judged as an
+    // earlier release.
     if (kind !== FRAME.ping && this.#standing !== "admitted" && !this.#checkAdmission())
       return null;
     switch (kind) {
@@ -178,6 +191,10 @@ export class IncomingPeer {
     }
   }
 
+  /**
+   * Returns a long message with its last fragment. A snapshot is delivered later, when it is
+   * stored.
+   */
   #handleFragment({ bytes, total, isFirst, isLast }: ArrivedFragment): Message | null {
     const { receiveSnapshot, limits, accepted, id } = this.#options;
     const { maxMessageBytes } = limits;

@@ -131,10 +131,12 @@ export class Listener {
     socket.on("error", () => socket.destroy());
     socket.on("close", () => this.#sockets.delete(socket));
     this.#handshakes.begin(socket);
+    // With TLS, the hello is read only after the event `secureConnection`.
     if (this.#tlsServer === null) this.#handshake(socket);
     else this.#tlsServer.emit("connection", socket);
   }
 
+  /** Reads the hello, which is the first frame, and answers it. */
   #handshake(socket: Socket): void {
     const reader = new FrameReader(MAX_HANDSHAKE_BYTES);
     const onData = (piece: Buffer): void => {

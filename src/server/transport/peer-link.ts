@@ -81,6 +81,7 @@ export class PeerLink implements PeerState {
   hasOtherHistory = false;
   readonly #options: PeerLinkOptions;
   #connection: Connection | null = null;
+  /** The failures in a row. They decide the delay, and which address is dialled next. */
   #failures = 0;
   #redial: NodeJS.Timeout | null = null;
   #isClosed = false;
@@ -141,7 +142,7 @@ export class PeerLink implements PeerState {
 
   /**
    * Begins to send a snapshot in fragments. Returns false if it is dropped: another one is under
-   * way or has just arrived, or the peer cannot take it.
+   * way or has just arrived, another long message is under way, or the peer cannot take it.
    */
   #writeSnapshot(
     connection: Connection,
@@ -165,6 +166,7 @@ export class PeerLink implements PeerState {
         this.#end(connection, `the snapshot cannot be read: ${reason}`);
       },
     });
+    // The limit is for messages in memory. A snapshot is read piece by piece.
     return fragments.add(reading, "", Number.POSITIVE_INFINITY);
   }
 
@@ -283,6 +285,7 @@ export class PeerLink implements PeerState {
     try {
       connection.reader.push(piece);
       for (;;) {
+        // The previous frame may have ended this connection.
         const body = this.#connection === connection ? connection.reader.next() : null;
         if (body === null) return;
         if (connection.isWelcome) this.#handleFrame(connection, body);
@@ -333,15 +336,14 @@ export class PeerLink implements PeerState {
     const { admission, peer, servers } = this.#options;
     this.followsChanges = body[1] === FOLLOWS_CHANGES;
     if (admission === undefined) return;
+    // The introduction follows the kind of the frame and FOLLOWS_CHANGES.
     const reader = new ByteReader(body.subarray(2));
     const introduction = readIntroduction(reader, peer);
     // An earlier release sends neither an introduction nor a verdict on this server.
     const isAdmitted = introduction === null || reader.boolean();
-    const admits = admission.admits(
-      peer,
-      introduction,
-      announcedIn({ servers: servers() }) === null,
-    );
+    // A hello without an address has the digest of the founders, and the peer has accepted it.
+    const hasSameFounders = announcedIn({ servers: servers() }) === null;
+    const admits = admission.admits(peer, introduction, hasSameFounders);
     if (admits && !isAdmitted) admission.noteRefusal(peer);
     this.hasOtherHistory = !admits || !isAdmitted;
     if (this.hasOtherHistory) this.#end(connection, "the two servers do not have the same history");

@@ -23,6 +23,7 @@ export class ReadAhead implements LongMessage {
   readonly length: number;
   #piece: Buffer | null = null;
   #isClosed = false;
+  /** Wakes `#read`, which waits until its piece is taken. */
   #continue: () => void = () => {};
 
   constructor(options: ReadAheadOptions) {

@@ -55,6 +55,7 @@ export class RenewableTls implements TlsOptions {
     // The first check notes the old authority, for handshakes that are in progress.
     checkConnections(this);
     this.#current = options;
+    // `setSecureContext` ignores the timeout of the handshake, so the 0 has no effect.
     for (const server of this.#accepting) server.setSecureContext(serverTlsOf(options, 0));
     checkConnections(this);
   }

@@ -71,6 +71,7 @@ export class SnapshotArrival {
   /** Collects the fields before the text. Returns the bytes of the text that have arrived. */
   async #begin(bytes: Buffer): Promise<Buffer> {
     this.#head = Buffer.concat([this.#head, bytes]);
+    // The first byte is the kind of the frame, which `isSnapshot` has checked.
     const reader = new ByteReader(this.#head, 1);
     try {
       const { message, encoding, bytes: length } = readSnapshotHead(reader, ...this.#servers);
@@ -86,6 +87,7 @@ export class SnapshotArrival {
       const isIncomplete =
         error instanceof DecodeError && this.#text === null && this.#message === null;
       if (!isIncomplete || this.#head.length > MAX_HEAD_BYTES) throw error;
+      // No bytes of the text yet. The next fragment tries again.
       return this.#head.subarray(this.#head.length);
     }
   }

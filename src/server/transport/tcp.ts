@@ -97,6 +97,7 @@ export class TcpTransport implements Transport {
 
   /** Begins to listen and to dial. Throws a SettingError for invalid options. */
   static async open(options: TcpTransportOptions): Promise<TcpTransport> {
+    // Called for its checks of all addresses.
     addressOf(options);
     const connections = new Connections(options);
     const address = addressText(await connections.listener.listen());
@@ -150,6 +151,7 @@ class Connections {
   /** The first servers of the cluster, sorted; empty if this server joined later. */
   readonly #founders: readonly ServerId[];
   readonly #foundersDigest: string;
+  /** The admitted connections that peers have dialled. `links` has those that this server dials. */
   readonly #incoming = new Map<ServerId, IncomingPeer>();
   /** Connections that are not admitted. They must not displace a member of the same name. */
   readonly #unadmitted = new Set<IncomingPeer>();
@@ -186,6 +188,7 @@ class Connections {
     });
   }
 
+  /** This server's history has changed: it checks its peers again, and sends them the new one. */
   #introduce(): void {
     for (const peer of this.#incoming.values()) peer.recheckAdmission();
     for (const link of this.links.values()) link.introduce();
@@ -217,6 +220,9 @@ class Connections {
     }
   }
 
+  /**
+   * Makes sure that a link dials these addresses. An existing link stays if it has the same ones.
+   */
   #link(peer: ServerId, texts: readonly string[]): void {
     const { id, clusterId, tls, admission, through = (address) => address } = this.#options;
     const addresses = [...new Set(texts.map(through))].map(parseAddress);
@@ -312,6 +318,7 @@ class Connections {
     return { kind: "other servers", reason };
   }
 
+  /** Whether a server may be a member. A server that joined later cannot tell, and accepts any. */
   #knows(server: ServerId): boolean {
     if (this.#founders.length === 0 || this.#founders.includes(server)) return true;
     return Object.hasOwn(this.#members.addresses, server);
@@ -344,6 +351,7 @@ class Connections {
       wouldVote: (logEnd) => this.#options.wouldVote?.(from, logEnd) ?? true,
       onEnd: (reason) => {
         this.#unadmitted.delete(peer);
+        // Another connection of the same name may be the admitted one.
         if (this.#incoming.get(from) === peer) {
           this.#incoming.delete(from);
           if (!Object.hasOwn(this.#members.addresses, from)) this.#unlink(from);

@@ -65,7 +65,10 @@ export interface TransportLimits {
   readonly maxFrameBytes: number;
   /** The longest request of a client; a longer one is refused, and not kept. */
   readonly maxRequestBytes: number;
-  /** The longest message in fragments: a snapshot. */
+  /**
+   * The longest message in fragments that is kept in memory. A snapshot that goes from file to file
+   * may be longer.
+   */
   readonly maxMessageBytes: number;
   /** The limit of the queued bytes for one receiver. Above it, messages are dropped. */
   readonly maxQueueBytes: number;
