@@ -19,6 +19,7 @@ export function renameAction(event: TraceEvent, action: TraceAction, received?: 
   const { changed = {}, sent } = event;
   const { receives, writes } = ACTION[action];
   const message = messageToPeer(action);
+  // The action must handle the message that the event received, and send the one that it sent.
   if ((receives && receives !== received?.type) || (message && sent?.[0]?.type !== message))
     return null;
   // A restart shows what it found on disk. Without that, every event would match a restart.
@@ -27,6 +28,7 @@ export function renameAction(event: TraceEvent, action: TraceAction, received?: 
   // An event of another action has no command or index. They are taken from its changes.
   const reached: unknown = Reflect.get(changed, writes[0] ?? "");
   const command = changed.log?.[1].at(-1)?.command ?? undefined;
+  // `event` comes last, so its own command and index win.
   const reported: object = {
     command,
     index: typeof reached === "number" ? reached : undefined,

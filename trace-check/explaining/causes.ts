@@ -84,6 +84,7 @@ export function directCauses(
       // An action that begins no role has undefined here, and a variable of no role has null. These
       // two must not compare as equal.
       const isBegun = isRestart || ROLE_BEGUN_BY[cause.action] === ROLE_OF[variable];
+      // Nothing before a restart, or before the start of a role, matters for its variables.
       if (isBegun || (isWritten && !isAccumulated(variable))) pending.delete(variable);
       isCause ||= isWritten;
     }

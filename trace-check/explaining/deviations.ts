@@ -69,6 +69,7 @@ function comparerOf({ before, server, names, state, recordOf }: StepContext) {
     const { result, failed } = failedConjuncts.during(() => ifDefined(differing), {
       waivesGuards: true,
     });
+    // Undoes the change above, because later comparisons use the same walk.
     walk.logged.set(server, logged);
     const all = result
       ?.list()
@@ -108,6 +109,9 @@ function rowDescriber({ names, state }: Pick<StepContext, "names" | "state">) {
   };
 }
 
+/**
+ * How far an event is from an action: 1 for each false guard, and the weights of the differences.
+ */
 function sizeOf({ guards, differences }: Deviation): number {
   return guards.length + weightOf(differences);
 }

@@ -61,6 +61,7 @@ function falseGuard({ walk, before, names, recordOf }: StepContext): ExplainedCo
     if (guard?.kind !== "guard") continue;
     const { comparison, operands = [] } = guard;
     const texts = failed.values
+      // The spec calls the servers s1, s2 and so on. The report has the names of the trace.
       .map((value) => show(value).replace(/"(s\d+)"/g, (all, it) => names.serverNamed(it) ?? all))
       .map((text) => truncate(text, MAX_VALUE_LENGTH));
     const values =
@@ -83,6 +84,7 @@ function assigningConjunct(
 ): ExplainedConjunct | null {
   const { module, line: start } = ACTION[action];
   const starts = MODULE[module].actions.map((other) => ACTION[other].line);
+  // An action reaches to the next one in its module. For the last one, this is Infinity.
   const end = Math.min(...starts.filter((line) => line > start));
   const [first] = walk.spec.conjuncts
     .filter(({ kind, name }) => kind === "variable" && name === findings[0]?.name)

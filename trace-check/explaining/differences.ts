@@ -20,7 +20,10 @@ import {
 export interface EventDifference {
   /** The guard, the variable, "sent", or the field of the event. */
   readonly name: string;
-  /** The peer, or the field of the message. Empty if the whole value differs. */
+  /**
+   * The peer, or the field of the message. Empty if the whole value differs. It is never shown:
+   * with `name`, it identifies the same difference under another set of rules.
+   */
   readonly part: string;
   /** What the spec has and what the trace says, as a sentence. */
   readonly text: string;
@@ -56,9 +59,9 @@ export function differencesIn(
   isPossible: boolean,
 ): readonly EventDifference[] {
   const verbs = isPossible ? INDICATIVE : CONDITIONAL;
-  const one = (text: string, part = "") => [{ name, part, text, weight: 1 }];
+  const single = (text: string, part = "") => [{ name, part, text, weight: 1 }];
   const both = (own: string, other: string, start = "The") =>
-    one(`${start} spec ${verbs.have} ${own}, the trace ${other}.`);
+    single(`${start} spec ${verbs.have} ${own}, the trace ${other}.`);
   const values = (own: Value, other: Value, before: unknown) => {
     const verb = JSON.stringify(own) === JSON.stringify(before) ? verbs.keep : verbs.give;
     return `spec ${verb} ${quoteValue(own)}, the trace says ${quoteValue(other)}.`;
@@ -69,10 +72,10 @@ export function differencesIn(
   if (name === "votesGranted") return both(joined(right) || "nobody", joined(wrong) || "nobody");
   if (isByPeer(name)) {
     return differingFields(expected, actual).flatMap(([peer, own, other]) =>
-      one(`Of ${peer} the ${values(own, other, recordOf(before)[peer])}`, peer),
+      single(`Of ${peer} the ${values(own, other, recordOf(before)[peer])}`, peer),
     );
   }
-  if (name !== "log") return one(`The ${values(expected, actual, before)}`);
+  if (name !== "log") return single(`The ${values(expected, actual, before)}`);
   const position = firstDifference(right, wrong);
   const [own, other] = [right[position], wrong[position]];
   if (own && other) return both(entryText(own), entryText(other), `At index ${position + 1} the`);
@@ -81,6 +84,7 @@ export function differencesIn(
   return both(size(right), size(wrong));
 }
 
+/** Sorts by ORDER. A name that it lacks comes first. */
 export function inOrder(differences: readonly EventDifference[]): readonly EventDifference[] {
   return differences.toSorted((a, b) => ORDER.indexOf(a.name) - ORDER.indexOf(b.name));
 }
@@ -92,6 +96,8 @@ function messageDifferences(expected: readonly Value[], actual: readonly Value[]
     const position = extra.findIndex((other) => hasSameFields(fields, message, other));
     return position < 0 ? undefined : extra.splice(position, 1)[0];
   };
+  // Two passes: all messages are paired by type and receiver, before any is paired by type alone.
+  // `takeExtra` removes the partner from `extra`, so what stays there has none.
   const pairs = without(expected, actual).map((it) => [it, takeExtra(it, "type", "to")] as const);
   const ofExpected = pairs.flatMap(([message, other = takeExtra(message, "type")]) =>
     other === undefined

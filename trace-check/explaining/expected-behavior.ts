@@ -80,6 +80,7 @@ function instead(
   if (name === "sent") return expectedMessages(list(expected), list(actual));
   if (name === "log") return expectedLog(list(expected), list(actual));
   const peers = isByPeer(name) ? differingFields(expected, actual) : [];
+  // Peers with the same expected value share one phrase.
   const having = (index: Value) =>
     joined(peers.flatMap(([peer, own]) => (own === index ? peer : [])));
   if (peers.length > 0)

@@ -74,6 +74,7 @@ export function explain(loaded: LoadedTrace, divergence: Divergence, words: Word
   const context = contextAt(trace, event);
   const state = context?.state ?? null;
   const base = baseExplanation(loaded, divergence, state, (name) => words.get(name));
+  // A mistake of the logger explains everything, so no rule is blamed.
   const [mistake, remedy = ""] = loaded.mistake ?? idOfBroadcast(divergence, trace) ?? [];
   if (mistake) return { ...base, because: [reasonOf("the logging", mistake)], instead: remedy };
   const { looksLike, conjunct } = diagnose(trace, divergence, rulesIn(words), context);
@@ -102,6 +103,7 @@ export function baseExplanation(
   state: ServerState | null,
   meaningOf: (name: string) => Meaning | undefined,
 ): Explanation {
+  // The number in the user's file, if the location has one, and otherwise that of the judged event.
   const { file, line, seq = own } = locationOf(position);
   const { name: property = null, expected = null, actual = null } = findings[0] ?? {};
   const causes =

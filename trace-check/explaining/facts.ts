@@ -113,24 +113,26 @@ export function majority({ event, trace, state }: StepContext): string {
   const { action, server: who, index = 0, round = 0 } = event;
   const reaching = (of: Readonly<Record<string, number>>, bound: number) =>
     servers.filter((server) => server === who || (of[server] ?? 0) >= bound);
-  let there = state.votesGranted;
+  let agreeing = state.votesGranted;
   let what = "voted for it";
   if (action === "AnswerRead") {
-    there = reaching(state.confirmedRound, round);
+    agreeing = reaching(state.confirmedRound, round);
     what = `confirmed round ${round}, or a later one`;
   }
   if (action === "AdvanceCommitIndex") {
-    there = reaching(state.matchIndex, index);
-    what = `${there.length < 2 ? "holds" : "hold"} entry ${index}, as far as ${who} knows`;
+    agreeing = reaching(state.matchIndex, index);
+    what = `${agreeing.length < 2 ? "holds" : "hold"} entry ${index}, as far as ${who} knows`;
   }
   // The current voters are not known here. The guard VoterSets reports their count.
   const { voters = servers } = trace.header;
   const hasChanges = trace.events.some((each) => each.action === "ChangeConfiguration");
-  if (voters.length < servers.length || hasChanges) return `${joined(there) || "None"} ${what}.`;
+  if (voters.length < servers.length || hasChanges) return `${joined(agreeing) || "None"} ${what}.`;
   const needed = Math.floor(servers.length / 2) + 1;
   const names =
-    there.length === 0 ? "None" : `${there.length < needed ? "Only " : ""}${joined(there)}`;
-  return `${names} ${what}: ${there.length} of ${counted(servers.length, "server")}, and it takes ${needed}.`;
+    agreeing.length === 0
+      ? "None"
+      : `${agreeing.length < needed ? "Only " : ""}${joined(agreeing)}`;
+  return `${names} ${what}: ${agreeing.length} of ${counted(servers.length, "server")}, and it takes ${needed}.`;
 }
 
 function endText(index: number, term: number): string {

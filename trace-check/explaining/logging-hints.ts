@@ -91,6 +91,8 @@ function valueHint(
   if (name === "sent" || name === "applied") return false;
   const logged: unknown = fieldsOf(changed)[name];
   if (logged === undefined) return notLogged(name);
+  // The hint needs a logged value that is the old one, and is wrong. `!==` compares scalars only,
+  // so a log never gets it.
   if (logged !== fieldsOf(state)[name] || logged === expected) return false;
   return `The event logs ${name} as it was before the step. What changed is logged as it is after the step.`;
 }

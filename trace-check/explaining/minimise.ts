@@ -96,9 +96,11 @@ async function obstacleIn(
   const found = watch.divergence;
   const namesIn = ({ findings }: Divergence) => findings.map(({ name }) => name);
   const outline = (each: Divergence) => [each.kind, ...namesIn(each)].join();
+  // If nothing diverges, the last event itself is the obstacle.
   if (found === null) return { position: wanted.event, names: [] };
   if (found.event < positions.length - 1 || outline(found) !== outline(wanted))
     return { position: positions[found.event] as number, names: namesIn(found) };
+  // The result is written to a file, so the reader must accept it too.
   try {
     parseTrace(traceText(part.header, part.events), part.name);
     return null;
@@ -147,7 +149,11 @@ async function causesOf(
   return null;
 }
 
-/** The events that happened before the last one, in Lamport's sense. */
+/**
+ * The events that happened before the last one, in Lamport's sense, and that one itself.
+ *
+ * @param positions all positions from 0 up to the last event
+ */
 function causalPast({ events }: TraceToCheck, positions: Positions): Positions {
   const servers = new Set([events[positions.length - 1]?.server]);
   const receipts = new Set<string | undefined>();

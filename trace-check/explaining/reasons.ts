@@ -59,6 +59,8 @@ export function reasonsFor(divergence: Divergence, evidence: ReasonInputs): Reas
     combinations.flatMap(({ rules }) => rules),
     divergence,
   );
+  // For an action that is not enabled, its false guards are named already, so `looksLike` is not
+  // added.
   const helpful = divergence.kind === "mismatch" ? [...looksLike, ...nearest] : nearest;
   const rules = rulesAgainst(divergence, helpful, evidence);
   const isExplained = looksLike.length > 0 && rules.length > 0;

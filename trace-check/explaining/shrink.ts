@@ -1,7 +1,7 @@
 /** Shrinks a failing trace. Traces of steps and traces by handler share this search. */
 import { setImmediate as nextTurn } from "node:timers/promises";
 
-/** The search gives up after it has judged this many lines. */
+/** The search gives up after it has judged this many lines. Other work is counted as lines too. */
 const MAX_WORK = 500_000;
 /** After this many lines, the search yields to the event loop, so that signals are handled. */
 const WORK_PER_YIELD = 2_000;
@@ -69,6 +69,7 @@ export async function removeKinds<Line>(
     const removed = new Set([first]);
     while (effort.mayContinue()) {
       const fewer = kept.filter((line) => !removed.has(kinds.get(line)));
+      // These kinds are gone already.
       if (fewer.length === kept.length) break;
       const result = await attempt(fewer);
       if (result.left !== null) kept = result.left;

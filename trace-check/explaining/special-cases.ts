@@ -19,7 +19,10 @@ export interface SpecialCase {
   readonly isOnlyReason?: boolean;
 }
 
-/** By action and finding. Only the first that matches the divergence is tried. */
+/**
+ * By action and finding, with a space between them. Only the first that matches the divergence is
+ * tried.
+ */
 const SPECIAL_CASES: Record<
   string,
   (context: StepContext, finding: Finding) => SpecialCase | null
@@ -140,7 +143,12 @@ function wrongPrevious({ trace, position, event }: StepContext, { name }: Findin
   return { name, text, instead };
 }
 
-/** The facts and the remedy, if the entries of a request are off by one from its prevLogIndex. */
+/**
+ * The facts and the remedy, if the entries of a request are off by one from its prevLogIndex. Null
+ * if they fit there, or at neither neighbour.
+ *
+ * @param fits whether the entries are those of the sender's log after an index
+ */
 export function entriesAfter(index: number, fits: (index: number) => boolean) {
   const intended = [index, index + 1, index - 1].find((other) => other >= 0 && fits(other));
   if (intended === undefined || intended === index) return null;

@@ -20,6 +20,7 @@ export function readWords(): Words {
   for (const module of MODULES) {
     const lines = readPackageFile(`spec/${module}`).split("\n");
     for (const [line, text] of lines.entries()) {
+      // A definition at the start of a line: `Name ==` or `Name(parameters) ==`.
       const name = /^([A-Z]\w*)(?:\([^)]*\))?\s*==/.exec(text)?.[1] ?? "";
       const meaning = words.get(name);
       if (meaning !== undefined)

@@ -16,6 +16,7 @@ export function githubReport({ failures, warning, summary }: Outline): string {
   const all = distinctKindsFirst(failures);
   const shown = all.length > MAX_ANNOTATIONS ? all.slice(0, MAX_ANNOTATIONS - 1) : all;
   const others = all.slice(shown.length);
+  // One annotation for all the others, at the place of the first; none if there are no others.
   const more = others.slice(0, 1).map((first) => ({
     ...first,
     title: `and ${others.length} more`,

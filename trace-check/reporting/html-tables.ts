@@ -20,7 +20,8 @@ type Row = readonly (string | number)[];
  * A table that scrolls sideways. Cells are HTML or numbers. In each row, the first cell that is not
  * a number is the row header.
  *
- * @param name what a screen reader calls it
+ * @param heads HTML. An empty one leaves its column without a header.
+ * @param name what a screen reader calls it, or NO_REGION
  */
 export function table(
   caption: string,

@@ -21,7 +21,10 @@ import { legendHtml, timelineSvg } from "./timeline-svg.ts";
 export interface PicturedDivergence {
   readonly divergence: Explanation;
   readonly timeline: Timeline;
-  /** For a trace by handler: the table of the logs, from `logsHtml`. */
+  /**
+   * For a trace by handler: the result of `lastLogsHtml`, which may be empty. If it is absent, the
+   * logs come from the findings.
+   */
   readonly logs?: string;
 }
 
@@ -151,6 +154,7 @@ function sectionsHtml(divergence: Explanation): string {
     const all = sentences.map((each) =>
       each.reason ? reasonHtml(each.reason, spec) : text(each.text),
     );
+    // Each sentence of that section begins with the name of a rule. `$&` stands for that name.
     const marked = divergence.looksLike.length > 0 ? "<strong>$&</strong>" : "$&";
     if (label === "looks like")
       looks = `<p class="looks">This looks like ${all.map((it) => it.replace(/^\w+/, marked)).join(" Or like ")}</p>`;

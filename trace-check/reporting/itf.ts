@@ -122,6 +122,7 @@ function itfValue(value: Value | undefined, names: Names): unknown {
   if (value instanceof ModelValue) return value.name;
   const values = value.list().map((each) => itfValue(each, names));
   if (value instanceof SetValue) return { "#set": values };
+  // The rest are functions: a sequence, a function on servers, or a record.
   if (value.domain.kind === "tuple") return values;
   const keys = value.domain.keys().map(String);
   if (keys.every((key) => names.serverNamed(key)))

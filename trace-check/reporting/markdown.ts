@@ -28,6 +28,7 @@ export function markdownReport({ command, verdict, failures, warning, notes }: O
 
 /** Text from a trace must not become a link, a picture or HTML. */
 function inline(text: string): string {
+  // Escapes the marks of Markdown, and the `:` of `://` and the dot of `www.`, which make a link.
   return printable(text.slice(0, MAX_INLINE_CHARACTERS)).replace(
     /[\\`*_[\]<>&~$@]|:(?=\/\/)|\.(?<=www\.)/gi,
     "\\$&",

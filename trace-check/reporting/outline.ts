@@ -88,10 +88,14 @@ export function distinctKindsFirst(
 ): readonly ReportedFailure[] {
   const first = new Map<string, ReportedFailure>();
   for (const each of failures) if (!first.has(each.kind)) first.set(each.kind, each);
+  // A Set keeps each failure at its first place.
   return [...new Set([...first.values(), ...failures])];
 }
 
-/** The text up to the last line that fits. */
+/**
+ * The text up to the last line that fits, and then `…`. It cuts inside a line if it would otherwise
+ * keep less than half of `maxLength`.
+ */
 export function cutAtLine(text: string, maxLength: number): string {
   if (text.length <= maxLength) return text;
   const shown = text.slice(0, maxLength - 2);

@@ -55,6 +55,8 @@ export function recordingOf(
   judge: CallJudge,
   explanation: Explanation | null,
 ): Recording {
+  // By server, the length of the log that the changes so far have built. A server's first change
+  // finds 0 here, and so brings its whole log.
   const lengths = new Map<string, number>();
   const changes = judge.history.map(({ call, after, kept: unchanged }): ServerChange => {
     // A line may show only a part of the log. The spec has all of it.

@@ -124,6 +124,7 @@ export class Tally {
     if (part.allowed?.length) this.#allowed = joinAllowed(this.#allowed, part.allowed);
     if (part.basis !== undefined) this.#basis = joinBases(this.#basis, part.basis);
     const sums = this.#notComparedIn;
+    // A single trace has no counts of its own, and counts once.
     for (const what of part.basis?.notCompared ?? [])
       sums[what] = (sums[what] ?? 0) + (part.notComparedIn?.[what] ?? 1);
   }
@@ -164,7 +165,10 @@ export function notesOf({ notes, differences }: CheckResult): readonly string[] 
 
 const MAX_SERVERS_LENGTH = 60;
 
-/** What the verdict rests on. */
+/**
+ * What the verdict rests on. The last lines are those of `warningsOf`: `summary` in text.ts finds
+ * them by their text, and prints them after the verdict.
+ */
 export function basisLines(result: CheckResult): readonly string[] {
   const { basis, traces, notComparedIn } = result;
   if (traces === 0) return [];

@@ -11,6 +11,10 @@ import { headlineOf } from "./text.ts";
 const HELP =
   "The message says what the server did, why the specification does not have that, and what it should have done. lockstep check --open shows the steps that led there.";
 
+/**
+ * The ids are the kinds of divergences and of other failures, and two more. `resultOf` looks them
+ * up, so a new kind must be added here.
+ */
 const RULES = Object.entries({
   notEnabled: "The spec does not allow the action where the event takes it.",
   mismatch: "The action does something else in the spec than the event says.",
@@ -109,6 +113,7 @@ function messageOf(text: string) {
  */
 function locationOf({ file, line }: FileLocation) {
   const path = pathInRepository(file).split(/[/\\]/).map(encodeURIComponent).join("/");
+  // An absolute path becomes a file URI: `/a`, or `C:/a`, whose colon was encoded above.
   const uri = path.replace(/^\//, "file:///").replace(/^([A-Za-z])%3A\//, "file:///$1:/");
   const region = { startLine: Math.max(1, line) };
   return { physicalLocation: { artifactLocation: { uri }, region } };

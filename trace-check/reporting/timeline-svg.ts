@@ -6,6 +6,7 @@ import { escapeXml } from "../../src/support/xml.ts";
 import { truncate, wrapped } from "../explaining/text.ts";
 import type { Dot, Timeline } from "./timeline.ts";
 
+/** The sizes are in pixels: the width of a server's column, and the least height of a row. */
 const COLUMN = 108;
 const ROW = 38;
 const TOP = 52;
@@ -152,6 +153,8 @@ function lineSvg([x1, y1]: number[], [x2, y2]: number[], name: string, more = ""
 
 /**
  * The shape shows the role: a full dot is a leader, a half dot a candidate, and a ring a follower.
+ *
+ * @param mark a role, or `wrong` for the cross of the diverging event
  */
 function markSvg([cx, cy]: readonly [number, number], mark: string): string {
   const disc = (name: string, size = RADIUS) =>

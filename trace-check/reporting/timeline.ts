@@ -61,6 +61,8 @@ function standingAfter({ header, events, before }: TraceToCheck, position: numbe
     events.findLast(
       (it, at) => at <= position && it.server === server && it.changed?.[name] !== undefined,
     )?.changed;
+  // A trace by handler has the state before each call, because its earlier calls may not be among
+  // the events.
   const shown = before?.[position];
   const currentTerm =
     changed?.currentTerm ??

@@ -31,6 +31,7 @@ function messageJson({ entries, ...fields }: LoggedMessage): string {
   return objectJson(fields, { entries: entries && `[${entries.map(entryJson)}]` });
 }
 
+/** A message as plain data, with the fields that a line of a trace would have. */
 export function messageData(message: LoggedMessage): Record<string, unknown> {
   return JSON.parse(messageJson(message));
 }

@@ -9,7 +9,10 @@ import { voterSets } from "../../safety/state.ts";
 import { shortened } from "../text.ts";
 import { type CallContext, type Diagnosers, type Diagnosis, namesOf } from "./context.ts";
 
-/** Only AnswerIsCommitted can be false without a request. */
+/**
+ * The answer that was rejected, with its request. Only AnswerIsCommitted can be false without a
+ * request, so its diagnoser does not call this.
+ */
 function subjectOf({ clients }: CallContext) {
   return clients.subject as Subject & { readonly request: Request };
 }

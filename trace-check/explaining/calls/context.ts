@@ -8,14 +8,22 @@ import type { SpecStep } from "../../safety/faults.ts";
 import { voterSets } from "../../safety/state.ts";
 import { joined } from "../text.ts";
 
+/**
+ * What a diagnoser reads. `before` is the server in the spec before the call. `server` is the same
+ * server after those steps of the call that the spec has allowed. `call` has what the line shows.
+ */
 export interface CallContext extends Failure {
   readonly cluster: Cluster;
   readonly clients: Clients;
   readonly received: LoggedMessage | null;
   /** The server's name. */
   readonly who: string;
-  /** The step that was refused, and its parameters after the server and the message. */
+  /** The step that was refused; null if a logged value differs instead. */
   readonly step: SpecStep | null;
+  /**
+   * Its parameters after the server and the message, in the order of its action in the spec. A
+   * server is its number, from 1.
+   */
   readonly args: readonly number[];
   /** The last calls of the server before the one that failed. */
   readonly earlier: readonly Call[];
@@ -23,10 +31,12 @@ export interface CallContext extends Failure {
 
 /**
  * The broken rule, the facts, and the remedy. The rule has its name in Raft.tla, if there is one.
- * The remedy is a whole sentence, or the words after "It should".
+ * The remedy is a whole sentence if it ends with a full stop, and otherwise the words after "It
+ * should". `--allow` takes the rule, and `minimiseCalls` compares all three texts.
  */
 export type Diagnosis = readonly [rule: string, facts: string, remedy: string];
 
+/** Null if the mistake that it looks for is not the cause. */
 type Diagnoser = (context: CallContext) => Diagnosis | null;
 
 /**
@@ -39,7 +49,10 @@ export function namesOf({ cluster }: CallContext, ids: readonly number[]): strin
   return joined(ids.map((id) => cluster.nameOf(id) ?? "nobody")) || "nobody";
 }
 
-/** The voters of the server's latest configuration, and the rule by which they decide. */
+/**
+ * A sentence about the voters of the server's latest configuration, and the rule that is broken if
+ * the servers in `counted` are taken for a quorum.
+ */
 export function votersOf(
   context: CallContext,
   counted: readonly number[],

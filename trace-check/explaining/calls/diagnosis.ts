@@ -111,6 +111,7 @@ function diagnoseMismatch(
     return [name, facts, `send ${part} ${right}`];
   }
   const unasked = `${who} has received no request of ${message.to} in term ${server.term}.`;
+  // The spec expects no value if the server has no request to answer.
   if (expected === null) return [name, unasked, "send its vote to the candidate that asked"];
   const known = sentAfterLeading(context, message, part) ?? shiftedEntries(context, message, name);
   if (known !== null) return known;

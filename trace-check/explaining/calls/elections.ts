@@ -98,12 +98,10 @@ function tooFewVotes(context: CallContext): Diagnosis {
     return ["LeaderVotedForItself", own, "record its own vote before it counts it"];
   const voter = received?.voteGranted === true ? received.from : null;
   const twice = `${facts} ${who} heard ${voter}'s vote twice: a voter counts once.`;
-  if (
-    earlier.some(
-      ({ received: it }) => it?.voteGranted && it.from === voter && it.term === server.term,
-    )
-  )
-    return [rule, twice, `count ${voter}'s vote once`];
+  const wasHeardBefore = earlier.some(
+    ({ received: it }) => it?.voteGranted && it.from === voter && it.term === server.term,
+  );
+  if (wasHeardBefore) return [rule, twice, `count ${voter}'s vote once`];
   return miscountedVote(context) ?? [rule, facts, "lead only when a majority has voted for it"];
 }
 

@@ -23,12 +23,15 @@ export function* statesBefore(judge: CallJudge, count: number): Generator<readon
   const views = cluster.servers
     .map(({ id, name }) => ({ name, view: new ServerView({ state: last.after }, id) }))
     .filter(({ view }) => view.role !== undefined);
+  // A server that has committed nothing is left out, or no log could be shortened.
   const lowestCommit = Math.min(
     ...views.map(({ view }) => view.commitIndex).filter((it) => it > 0),
   );
   for (const hidden of [lowestCommit - ENTRIES_SHOWN, 0]) {
     yield views.map(({ name: server, view }) => {
       const own = earlier.findLast((it) => it.server === server && it.state.snapshotIndex);
+      // The snapshot has only committed entries. Within those, it is no shorter than the server's
+      // own.
       const index = Math.min(view.commitIndex, Math.max(hidden, own?.state.snapshotIndex ?? 0));
       const state = stateOf(cluster, view, index);
       return {

@@ -27,6 +27,7 @@ const LOG_UNCHANGED =
 export function neverSent(judge: CallJudge, call: Call): LoggingMistake {
   const received = call.received as LoggedMessage;
   const { from, to, type } = received;
+  // The sender's calls that were read, and are not judged yet.
   const later = judge.waiting(from);
   if (later.length === 0 && judge.cluster.server(from).calls === 0) {
     const remedy = `Log the calls of every server. If each server writes a file of its own, give all files of a run the same "execution" in their headers, and check them together.`;

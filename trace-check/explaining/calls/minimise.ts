@@ -48,6 +48,7 @@ async function laterStart(judge: CallJudge, failure: Failure, limit: number) {
   const effort = new Effort();
   const searchFrom = searcher(judge, failure, effort);
   const history = judge.history.map(({ call }) => call);
+  // Keeps the last `count` calls, and about half as many again in each round.
   for (let count = 0; count < limit && effort.mayContinue(); count += 1 + Math.floor(count / 2)) {
     const start = history.length - count;
     for (const initial of statesBefore(judge, start)) {
@@ -86,6 +87,7 @@ function searcher(judge: CallJudge, failure: Failure, effort: Effort) {
         }
         again.end();
       } catch (error) {
+        // Without some calls the trace may be malformed. That is only an attempt that has failed.
         if (!(error instanceof TraceFormatError)) throw error;
       }
       await effort.spend(1 + Math.floor(calls.length / PER_CALL.copiedCalls));
@@ -104,6 +106,7 @@ function weightOf({ state: { log, snapshotIndex = 0 } }: Call): number {
   return 1 + shown + Math.floor(snapshotIndex / PER_CALL.entriesInSnapshot);
 }
 
+/** Equal for calls of one server with the same kinds of messages: see `Search.kindOf`. */
 function kindOf({ server, isRestart, received, sent, state }: Call): string {
   const messages = [received, ...sent].map((it) => it && [it.type, it.to, !it.entries?.length]);
   return JSON.stringify([server, isRestart, messages, !state.log?.entries.length]);

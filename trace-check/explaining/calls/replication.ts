@@ -9,6 +9,7 @@ import { requestOfOtherTerm } from "./elections.ts";
 export function wronglyAccepted(context: CallContext): Diagnosis | null {
   const { who, before, call } = context;
   const { type, prevLogIndex = 0, prevLogTerm } = call.received ?? {};
+  // The server has refused the request.
   if (call.sent.some(({ success }) => success === false)) return null;
   const stale = type === "RequestVoteRequest" ? null : requestOfOtherTerm(context);
   if (stale !== null || type !== "AppendEntriesRequest") return stale;
@@ -16,15 +17,19 @@ export function wronglyAccepted(context: CallContext): Diagnosis | null {
   const ended = `The request follows on index ${prevLogIndex}, and ${who}'s log ended at index ${before.lastIndex}.`;
   if (own === undefined) return ["PreviousEntryExists", ended, "refuse the request"];
   const facts = `${who}'s entry ${prevLogIndex} is of term ${own}, and prevLogTerm is ${prevLogTerm}.`;
+  // A request that does not show its prevLogTerm counts as matching.
   return own === (prevLogTerm ?? own) ? null : ["PreviousTermMatches", facts, "refuse the request"];
 }
 
 /** Applies if the server kept an entry that conflicts with the request of this call. */
 export function keptConflict({ who, server, before, received }: CallContext): Diagnosis | null {
   const { lastIncludedIndex = 0, lastIncludedTerm = 0, prevLogIndex = 0, from } = received ?? {};
+  // Without a snapshot, the index and the term are 0, which agrees with every log.
   const kept = `${who}'s entry ${lastIncludedIndex} conflicts with the snapshot, and it kept entries after it.`;
   if (lastIncludedIndex < before.lastIndex && before.termAt(lastIncludedIndex) !== lastIncludedTerm)
     return ["SnapshotMatchesLog", kept, "discard its whole log (Figure 13)"];
+  // The first entry that is not known to be the leader's. It must be in the request and in the log,
+  // with different terms.
   const index = server.agreed + 1;
   const receivedTerm = received?.entries?.[index - 1 - prevLogIndex]?.term;
   if (receivedTerm === undefined || (server.termAt(index) ?? receivedTerm) === receivedTerm)
@@ -34,6 +39,7 @@ export function keptConflict({ who, server, before, received }: CallContext): Di
   return ["LogBeforeConflict", facts, should];
 }
 
+/** By the type of the received message: the rule that forbids it to erase matching entries. */
 const ERASED_BY: Readonly<Record<string, string>> = {
   InstallSnapshotRequest: "SnapshotMatchesLog",
   AppendEntriesRequest: "EntriesAgree",
@@ -126,6 +132,7 @@ function tooFewHolders(context: CallContext): Diagnosis {
     match >= index ? [position + 1] : [],
   );
   const { rule, text } = votersOf(context, holders);
+  // The line's own commitIndex is lower, so the index comes from a message that it sent.
   const isOnlySent = index > (call.state.commitIndex ?? index);
   const claim = isOnlySent ? `${who} sent index ${index} as committed. ` : "";
   const facts = `${claim}By the replies that ${who} received in term ${server.term}, entry ${index} is on ${namesOf(context, holders)}. ${text}`;
@@ -214,6 +221,8 @@ function invalidChange(context: CallContext): Diagnosis {
   const [old, joint] = voterSets(server.configuration());
   const facts = `${votersOf(context, []).text} The new entry names ${namesOf(context, voters)}.`;
   const order = "In a joint configuration, voters should be the old set and newVoters the new one.";
+  // The new entry leaves a joint phase, for the old voters or the new ones. The lists are compared
+  // as texts.
   const isExit = [old, joint].some((each) => joint.length > 0 && `${each}` === `${voters}`);
   if (isExit) return conflictingJointExit(context, { goesBack: `${joint}` !== `${voters}` });
   if (joint.length + newVoters.length > 0) return ["MayFollow", facts, order];
@@ -244,6 +253,7 @@ function snapshotUnderOldTerm({ who, received, step }: CallContext): Diagnosis |
   return ["CommitIsNotAhead", facts, remedy];
 }
 
+/** For an entry that the spec cannot append. The last diagnoser always has a result. */
 const STRAY_ENTRY = [entryFromDisk, wronglyAccepted, keptConflict, entryNeverReceived];
 
 export const REPLICATION_DIAGNOSERS: Diagnosers = {
