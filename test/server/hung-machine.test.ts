@@ -1,6 +1,7 @@
 /** A state machine whose async call does not return. `fuzz --whole-servers` has the long cases. */
 import { setTimeout as pause } from "node:timers/promises";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
+import { isFinal } from "../../src/server/codec/client.ts";
 import { CALL_MILLISECONDS } from "../../src/server/host/last-call.ts";
 import { FolderInUse, FolderLock } from "../../src/server/storage/folder-lock.ts";
 import { nightly } from "../nightly.ts";
@@ -85,6 +86,8 @@ nightly("a hung leader hands over, and gives up its clients; the traces pass", a
   const call = hang(cluster.machines.get(id) as Register, "apply");
   const outcome = await old.execute("during");
   expect(outcome).toMatchObject({ status: "unknown", reason: expect.stringContaining("apply") });
+  // A client must try another server after this reason.
+  expect(outcome.status === "unknown" && isFinal(outcome.reason)).toBe(false);
   await cluster.execute("after");
   await expect((await cluster.leader()).transferLeadership(id)).rejects.toThrow("not take over");
   call.end();

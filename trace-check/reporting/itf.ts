@@ -104,9 +104,10 @@ function* afterCalls({ summaries }: TraceToCheck, { cluster, history }: CallJudg
   ];
   for (const [position, { after: state }] of history.entries()) {
     const views = cluster.servers.map(({ id }) => new ServerView({ state }, id));
-    const all = views.filter((server) => server.role !== undefined).map(valuesOf);
-    const mapOf = (column: number) =>
-      all.map((values, at) => [cluster.nameOf(at + 1), values[column]]);
+    const all = views
+      .filter((server) => server.role !== undefined)
+      .map((server) => ({ name: cluster.nameOf(server.id), values: valuesOf(server) }));
+    const mapOf = (column: number) => all.map(({ name, values }) => [name, values[column]]);
     yield [
       summaries?.[position],
       HANDLER_VARIABLES.map((_, column) => ({ "#map": mapOf(column) })),

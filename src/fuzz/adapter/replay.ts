@@ -30,6 +30,7 @@ export async function replay(
   }
   if (adapter.staysDown) {
     await judgeProgressAsLeft(world, limits);
+    world.finish();
     return world;
   }
   // An older schedule says only how many servers stay down. So try each set of that size, from the
@@ -45,6 +46,7 @@ export async function replay(
       limits,
     );
   }
+  world.finish();
   return world;
 }
 

@@ -181,9 +181,12 @@ function readFields(
       body = BODIES.get(formOf(type, message)) ?? [];
     }
   }
-  // This also refuses a message that has members and lacks the tag.
   if (isTaggedWithMembers !== hasMembers(message as unknown as Message)) {
-    throw new DecodeError("the message claims to have members, but has none");
+    throw new DecodeError(
+      isTaggedWithMembers
+        ? "the message claims to have members, but has none"
+        : "the message has members, but its tag does not say so",
+    );
   }
   return message as unknown as Message;
 }

@@ -41,6 +41,14 @@ test("a command that is never listed as applied fails the run at its end", async
   expect(failures[0]?.property).toBe("applied");
   const again = await reportOf(fuzzRaft(listsOnce, { replay: failures[0]?.schedule ?? "" }));
   expect(again.failures[0]?.property).toBe("applied");
+  // A schedule that ends by judging progress gets the last verdicts too.
+  const schedule = JSON.parse(failures[0]?.schedule ?? "");
+  for (const staysDown of [true, undefined]) {
+    const adapter = { ...schedule.adapter, heals: true, staysDown };
+    const replay = JSON.stringify({ ...schedule, adapter });
+    const healed = await reportOf(fuzzRaft(listsOnce, { replay }));
+    expect(healed.failures[0]?.property).toBe("applied");
+  }
 });
 
 test("the printed command keeps the option, and the report says what is not proved", async () => {
