@@ -47,7 +47,7 @@ const BENCHMARKS: readonly Benchmark[] = [
 const DEFAULT_RUNS = 5;
 
 /** The help lines of the benchmarks that run by default, or only on request. */
-function listOf(isOnRequest: boolean): string {
+function listOf({ isOnRequest }: { readonly isOnRequest: boolean }): string {
   return BENCHMARKS.filter((benchmark) => (benchmark.isOnRequest === true) === isOnRequest)
     .map(({ name, summary }) => `  ${name.padEnd(10)}  ${summary}`)
     .join("\n");
@@ -71,10 +71,10 @@ On a busy machine the ratios are reliable, the times are not.
 
 Usage: lockstep bench [NAME...] [OPTIONS]
 
-${listOf(false)}
+${listOf({ isOnRequest: false })}
 
 Only if you name them:
-${listOf(true)}
+${listOf({ isOnRequest: true })}
 
 Options:
 ${optionsHelp(OPTIONS)}
@@ -95,7 +95,7 @@ export const benchCommand: Command = {
   choices: () => ({ words: [{ choices: BENCHMARKS.map(({ name }) => name), repeats: true }] }),
   run: async (args, io) => {
     const { values, positionals } = parseWords(args, OPTIONS);
-    const extent: BenchSettings = {
+    const settings: BenchSettings = {
       runs: integerOption("--runs", values.runs, 1, 999) ?? DEFAULT_RUNS,
       commands: integerOption("--commands", values.commands, 1, 1e9),
       seconds: integerOption("--seconds", values.seconds, 1, 1e6),
@@ -117,12 +117,12 @@ export const benchCommand: Command = {
     for (const benchmark of benchmarks) {
       const { name } = benchmark;
       const say = (line: string): void => io.stderr(`${name}: ${line}\n`);
-      const measured = await runBenchmark(benchmark, extent, say);
+      const measured = await runBenchmark(benchmark, settings, say);
       const figures = measured.map((figure) => ({ ...figure, reached: isReached(figure) }));
       results.push({ name, figures });
       if (!values.json) io.stdout(`${name}\n${figuresText(figures)}\n`);
     }
-    if (values.json) io.stdout(jsonText({ runs: extent.runs, benchmarks: results }));
+    if (values.json) io.stdout(jsonText({ runs: settings.runs, benchmarks: results }));
     return EXIT.holds;
   },
 };

@@ -25,6 +25,7 @@ export async function dispatch(
   commands: readonly ListedCommand[],
   streams: CommandIo,
 ): Promise<ExitCode> {
+  // Output may quote a trace or an adapter, and a CI runner must not obey such text.
   const io: CommandIo = {
     ...streams,
     stdout: (text) => streams.stdout(withoutRunnerCommands(text)),
@@ -164,10 +165,13 @@ function valueHint(
   message: string,
 ): string {
   const found = args.find((arg) => arg.startsWith(name)) ?? "";
+  // The messages are those of util.parseArgs. The first is for `--flag=value`, where the flag takes
+  // no value. The second is for an unknown option of a command that has positional arguments.
   const isJoined = message.includes("does not take an argument");
   const value = isJoined ? found.slice(name.length + 1) : found;
   const isValue = isJoined || message.includes("To specify a positional");
-  // `--name` is probably a misspelled option, unless the command takes any text as a value.
+  // `--name` is probably a misspelled option, unless the command takes any text as a value. The
+  // help of such a command has the words "after --".
   const isName = value.startsWith("--") && !command.help.includes("after --");
   if (!isValue || isName || !value.startsWith("-")) return "";
   return ` A value that begins with a dash goes to the end, after --, as in: -- ${value}.`;

@@ -42,6 +42,7 @@ Exit codes: 0 everything needed is here; 3 something is missing.
 /** One thing that was looked for. */
 interface Finding {
   readonly name: string;
+  /** Something "missing" is needed, and fails the command. Something "absent" is optional. */
   readonly state: "here" | "missing" | "absent";
   /** Its version and path, or the consequence of not having it. */
   readonly text: string;
@@ -64,7 +65,6 @@ export const doctorCommand: Command = {
   },
 };
 
-/** `missing`: Lockstep needs it. `absent`: it is optional. */
 async function examine(env: Environment): Promise<readonly Finding[]> {
   return [
     here("Node", `${process.versions.node}, ${process.execPath}`),

@@ -64,6 +64,7 @@ export function optionsHelp(table: OptionTable, only?: readonly string[]): strin
   const options = optionsIn(table).filter(({ name }) => only?.includes(name) ?? true);
   const widths = options.map(({ usage }) => `  ${usage}  `.length);
   const column = Math.max(...widths.filter((width) => width <= MAX_COLUMN));
+  // Matches as many whole words as fit into the rest of a line.
   const line = new RegExp(`\\S.{0,${WIDTH - column - 1}}(?= |$)`, "g");
   const rows = options.map(({ usage, help }) => {
     const name = `  ${usage}  `;

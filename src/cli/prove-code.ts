@@ -107,13 +107,16 @@ function lostOf({ functions }: CodeResult) {
   return functions.flatMap(({ name, lost }) => lost.map((each) => ({ ...each, of: name })));
 }
 
-/** Code that is not understood is bad input, unless something else is lost too. */
+/** Code that is not understood is bad input, even if other obligations are not proved either. */
 export function exitCodeOfCode(proof: CodeResult): ExitCode {
   if (proof.holds) return EXIT.holds;
   return lostOf(proof).some(({ isRefusal }) => isRefusal) ? EXIT.badInput : EXIT.violated;
 }
 
-/** Whether this run has proved all of the theorem. */
+/**
+ * Whether this run has proved all of the theorem. `isComplete` is false if functions were left out.
+ * A cached function was proved by an earlier run, and not by this one.
+ */
 export function isWhole(proof: CodeResult): boolean {
   return proof.holds && proof.isComplete && proof.functions.every(({ isCached }) => !isCached);
 }
@@ -151,6 +154,7 @@ export function codeFailures(
       const about = explanation?.variables[name]?.join(" and ");
       return `${verdict} ${name}${about ? `, about ${about}` : ""} (${place})`;
     });
+    // `--only` takes a regular expression, in which the parentheses of a name would form a group.
     const only = quoted(`^${of.replace(/[()]/g, ".")}$`);
     return [
       ...new Set(claims),

@@ -148,6 +148,8 @@ async function run(args: readonly string[], io: CommandIo): Promise<ExitCode> {
       onOutcome: observer(name, tree.rootModule, flags, io),
     });
     const seconds = (performance.now() - begin) / 1000;
+    // A false axiom proves anything. One from another Counting.tla counts only if cvc5 has proved
+    // it.
     const uncheckedAxioms = statement.axioms
       .filter((axiom) => !axiom.isOurs && !result.recheck?.axioms.includes(axiom.name ?? ""))
       .map((axiom) => axiom.name ?? "");
@@ -156,6 +158,7 @@ async function run(args: readonly string[], io: CommandIo): Promise<ExitCode> {
   }
   // All proofs were skipped, because none has the rule of --forget.
   if (proofs.length === 0) throw unknownRule(flags.forget ?? "", "the spec", [...rules]);
+  // A run without any obligation has no failure, and would pass.
   const isEmpty = ({ obligations, recheck }: NamedProof) =>
     obligations + (recheck ? recheck.axioms.length + recheck.notConfirmed.length : 0) === 0;
   if (proofs.every(isEmpty)) {
@@ -244,6 +247,7 @@ function optionsOf(flags: Flags, io: CommandIo) {
     only: read("only", (text) => new RegExp(text)),
     cache: read(
       "cache",
+      // The flag "a+" creates the file if it is missing.
       (file) => new Set(readFileSync(file, { encoding: "utf8", flag: "a+" }).split("\n")),
     ),
     z3: locateZ3(flags.z3 ?? io.env.LOCKSTEP_Z3),

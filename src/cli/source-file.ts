@@ -29,13 +29,15 @@ export function printSourceFile({ folder, files, otherwise }: SourceFiles): Comm
         `Name one language${suggestion(language, languages)}: ${languages.join(", ")}. ${otherwise}`,
       );
     }
-    const stored = file.replace(/\.ts$/, ".mjs");
-    const source = readPackageFile(`${folder}/${stored}`).replaceAll(
+    const storedFile = file.replace(/\.ts$/, ".mjs");
+    const source = readPackageFile(`${folder}/${storedFile}`).replaceAll(
       "npx lockstep",
       () => LOCKSTEP,
     );
     const text =
-      stored === file ? source : asTypeScript(source).replace(`node ${stored}`, `npx tsx ${file}`);
+      storedFile === file
+        ? source
+        : asTypeScript(source).replace(`node ${storedFile}`, `npx tsx ${file}`);
     io.stdout(values.json ? jsonText({ language, file, text }) : text);
     return EXIT.holds;
   };

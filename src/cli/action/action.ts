@@ -31,10 +31,16 @@ export function runAction(): void {
   }
   if (process.exitCode === EXIT.holds || inputs.artifact === "") return;
   const artifact = takeArtifactName(inputs.artifact, temporary);
+  // `action.yml` uploads under this name if GitHub refuses the first one.
   const spare = `${artifact}-${randomUUID().slice(0, 8)}`;
   tellRunner("GITHUB_OUTPUT", [`artifact=${artifact}`, `spare-artifact=${spare}`]);
 }
 
+/**
+ * Runs the command, and publishes its reports. Exit code 0 needs both a pass and a written verdict.
+ *
+ * @returns the exit code of the step
+ */
 function runStep(inputs: Inputs, temporary: string): number {
   prepareReports(inputs);
   tellRunner("GITHUB_OUTPUT", [`reports=${realpathSync(inputs.reports)}`]);
@@ -55,6 +61,8 @@ function runStep(inputs: Inputs, temporary: string): number {
   else announceNoVerdict();
   if (status === EXIT.holds && hasVerdict) return EXIT.holds;
   tellRunner("GITHUB_STEP_SUMMARY", keepEvidence());
+  // A command can exit with 0 and judge nothing, as with `--help` among the options. The status is
+  // null if a signal has ended the command.
   return status === EXIT.holds ? EXIT.badInput : (status ?? EXIT.environment);
 }
 

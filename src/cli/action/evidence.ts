@@ -14,7 +14,7 @@ interface Report {
 }
 
 /** Runs of a node for Maelstrom, and schedules. No report names them if the command breaks off. */
-const SAVED_AT_ONCE = /^run-\d+$|\.schedule\.json$/;
+const SAVED_DURING_RUNS = /^run-\d+$|\.schedule\.json$/;
 
 /**
  * Call it before the command runs.
@@ -59,6 +59,7 @@ function isVisibleIn(folder: string, file: string): boolean {
   return isInside(folder, file) && !names.some((name) => name.startsWith("."));
 }
 
+/** The runs and schedules that are now in the folder of `--out`, or in the default folder. */
 function savedFiles({ job, options }: Inputs): readonly string[] {
   if (job === "check") return [];
   const known = { out: { type: "string" } } as const;
@@ -66,9 +67,10 @@ function savedFiles({ job, options }: Inputs): readonly string[] {
   const byDefault = job === "exec" ? FAILURE_FOLDER : MAELSTROM_FOLDER;
   const folder = typeof out === "string" ? out : byDefault;
   const names = statsOf(folder)?.isDirectory() ? readdirSync(folder) : [];
-  return names.filter((name) => SAVED_AT_ONCE.test(name)).map((name) => join(folder, name));
+  return names.filter((name) => SAVED_DURING_RUNS.test(name)).map((name) => join(folder, name));
 }
 
+/** The files that the JSON report names. None if the report is missing or empty. */
 function namedFiles(reportFile: string): readonly string[] {
   if (!statsOf(reportFile)?.size) return [];
   const { divergences = [], failures = [] }: Report = JSON.parse(readFileSync(reportFile, "utf8"));

@@ -16,12 +16,14 @@ export const SARIF = "report.sarif";
 export interface Inputs {
   readonly job: "check" | "exec" | "maelstrom";
   readonly traces: readonly string[];
+  /** The commands of `fuzz --exec` and `fuzz --maelstrom`. Each is empty if it is not given. */
   readonly exec: string;
   readonly maelstrom: string;
   readonly options: readonly string[];
   readonly minimises: boolean;
   /** The folder that is uploaded. The user and other steps may have files in it too. */
   readonly reports: string;
+  /** The name under which the reports of a failure are uploaded. Empty for no upload. */
   readonly artifact: string;
 }
 

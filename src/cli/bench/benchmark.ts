@@ -63,7 +63,7 @@ export interface Benchmark {
 /** Runs a benchmark, and leaves no process or file of it behind. */
 export function runBenchmark(
   { name, measure }: Benchmark,
-  extent: BenchSettings,
+  settings: BenchSettings,
   progress: Bench["progress"],
 ): Promise<readonly Figure[]> {
   const opened: { close(): unknown }[] = [];
@@ -73,7 +73,7 @@ export function runBenchmark(
   };
   return withScratchFolder(`lockstep-bench-${name}-`, async (folder) => {
     try {
-      return await measure({ ...extent, folder, progress, closeAtEnd });
+      return await measure({ ...settings, folder, progress, closeAtEnd });
     } finally {
       for (const open of opened) await open.close();
     }

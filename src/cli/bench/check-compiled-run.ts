@@ -45,6 +45,7 @@ async function secondsOf(work: () => Promise<void>): Promise<number> {
 const [folder = "", runs, warmUps] = process.argv.slice(2);
 const files = readdirSync(folder).map((name) => join(folder, name));
 for (let run = 0; run < Number(warmUps); run++) await checkAll(files);
+// Taken now, because `secondsOfParsing` loads whole files and would raise the peak.
 const peak = process.resourceUsage().maxRSS;
 for (let run = 0; run < Number(warmUps); run++) await readAll(files);
 const checking: number[] = [];

@@ -36,6 +36,7 @@ export const clusterBenchmark: Benchmark = {
       const validated: Figure[] = [];
       const results = await alternating(bench, who, peers, (peer, run) =>
         drive(bench, { peer, load, clients, seconds: SECONDS }, async (traces, seconds) => {
+          // Only the traces of the last run with this number of clients are checked.
           if (peer !== traced || clients !== VALIDATED_CLIENTS || run < bench.runs) return;
           validated.push(...validationFigures(await measureValidation(traces, { seconds }), who));
         }),
@@ -74,6 +75,7 @@ export class Results {
       );
   }
 
+  /** The median ratio of two clusters. No figure if `other` did not run. */
   ratio(
     one: string,
     other: string,

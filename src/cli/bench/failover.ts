@@ -80,13 +80,15 @@ export const failoverBenchmark: Benchmark = {
     const stopped = await pausesAfter("SIGTERM");
     const killed = await pausesAfter("SIGKILL");
     await makeFollowerUnreachable(ours.cluster, ours.client);
-    const beside = await repeat(bench, "cut link", () => pauseAfter(ours.client, () => undefined));
+    const withCutLink = await repeat(bench, "cut link", () =>
+      pauseAfter(ours.client, () => undefined),
+    );
     return [
       ...figuresOf("after SIGTERM of the leader", stopped.ours, { most: 200 }, { most: 50 }),
       ...figuresOf("the same, hashicorp/raft", stopped.theirs),
       ...figuresOf("after kill -9 of the leader", killed.ours, { most: 3 * ELECTION_MILLISECONDS }),
       ...figuresOf("the same, hashicorp/raft", killed.theirs),
-      ...figuresOf("beside a half-reachable server", beside, { most: ELECTION_MILLISECONDS }),
+      ...figuresOf("beside a half-reachable server", withCutLink, { most: ELECTION_MILLISECONDS }),
     ];
   },
 };

@@ -70,8 +70,8 @@ function startSampling(
       samples.push(sample);
       writeRow(Object.values(sample));
     }
-    const last = samples.slice(-founders.length);
-    const mebibytes = (column: Column): number => Math.round(maximum(last, column) / MIB);
+    const latestSamples = samples.slice(-founders.length);
+    const mebibytes = (column: Column): number => Math.round(maximum(latestSamples, column) / MIB);
     progress(
       `${Math.round(at.seconds)} s of ${seconds}, ${load.executed} commands, ` +
         `memory ${mebibytes("rssBytes")} MiB, alive ${mebibytes("aliveBytes")} MiB, ` +

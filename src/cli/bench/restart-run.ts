@@ -1,8 +1,10 @@
 /**
  * A cluster of one server, in a process of its own, for `restart.ts`. It runs until it is killed.
  *
- * It executes this many commands as the leader. Then it prints a line of JSON with the length of
- * the log, and its peak memory and disk use.
+ * It answers one read, and executes the commands as the leader. Then it prints a `RestartRun` as a
+ * line of JSON. With 0 commands, the time until that line is the time of a restart.
+ *
+ * Usage: node restart-run.js FOLDER COMMANDS
  */
 
 import type { Outcome } from "../../server/running-server.ts";

@@ -40,7 +40,7 @@ export const restartBenchmark: Benchmark = {
   },
 };
 
-/** Runs a server until it says that it is ready, and kills it. */
+/** Runs a server until it has executed the commands and printed its result. Then kills it. */
 async function run(folder: string, commands: number): Promise<RestartRun> {
   const program = builtProgram(import.meta.url, "restart-run");
   const child = spawn(process.execPath, [program, folder, String(commands)], {

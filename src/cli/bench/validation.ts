@@ -42,23 +42,25 @@ async function measureOnce(bench: Bench, load: Load): Promise<Measured> {
   const { folder, seconds = LONG_SECONDS, progress } = bench;
   const common = { peer: lockstepPeer({ isTraced: true }), load, clients: CLIENTS };
   const cores = availableParallelism();
-  const { left: short } = await drive(bench, { ...common, seconds: SHORT_SECONDS }, (traces, all) =>
-    measureValidation(traces, { seconds: all }),
+  const { inspected: short } = await drive(
+    bench,
+    { ...common, seconds: SHORT_SECONDS },
+    (traces, underLoad) => measureValidation(traces, { seconds: underLoad }),
   );
   progress(`short, ${text(short)}`);
   const disturbed = { ...common, seconds, disturb: pauseFollowers };
-  const { left } = await drive(bench, disturbed, async (traces, all) => {
-    const long = await measureValidation(traces, { seconds: all });
+  const { inspected } = await drive(bench, disturbed, async (traces, underLoad) => {
+    const long = await measureValidation(traces, { seconds: underLoad });
     progress(`long, ${text(long)}`);
     const copies = join(folder, "copies");
     await copyExecution(traces, copies, cores);
-    const parallel = { seconds: all, executions: cores, workers: cores };
+    const parallel = { seconds: underLoad, executions: cores, workers: cores };
     const together = await measureValidation(copies, parallel);
     await rm(copies, { recursive: true });
     return { long, together };
   });
-  progress(`${counted(cores, "execution")} at once, ${text(left.together)}`);
-  return { short, ...left };
+  progress(`${counted(cores, "execution")} at once, ${text(inspected.together)}`);
+  return { short, ...inspected };
 }
 
 function text(of: Validation): string {

@@ -32,6 +32,8 @@ export const wireBenchmark: Benchmark = {
       const what = `wire, file to verdict: ${withCommas(lines)} lines of 5 servers`;
       return figure(what, lines / medianOf(all), "lines a CPU s", { least: 100_000 });
     };
+    // Ten times the steps give only about ten times the lines, so the ratio is scaled to exactly
+    // ten.
     const growth = (10 * medianRatio(seconds.long, seconds.short) * short.lines) / long.lines;
     return [
       speed(short.lines, seconds.short),

@@ -43,6 +43,7 @@ import { type Report, reportTo } from "./reports.ts";
 import { checkResumably, filesOf, type ResumedResult, specDigest } from "./resumable.ts";
 
 const SECONDS_BETWEEN_PROGRESS = 1;
+/** A check of fewer bytes is too short to gain from `tuneV8`. */
 const SMALL_BYTES = 32 * 1024;
 
 const OPTIONS = { ...CHECK_OPTIONS, ...HISTORY_OPTION };
@@ -97,6 +98,10 @@ export const checkCommand: Command = {
   },
 };
 
+/**
+ * Checks the traces, and finishes every report. After an error, the reports say why the check has
+ * stopped, so that their files do not stay empty.
+ */
 async function checkAndReport(
   options: CheckArguments,
   files: ReportFiles,
@@ -128,8 +133,8 @@ async function checkAndReport(
     const stopped = stoppedResult(options.engine ?? "none", firstPath, messageOf(error));
     // `dispatch` prints the error as text, and as the document of --json.
     // The first report is the one for standard output, so it is skipped in those cases.
-    const isPrinted = format === "text" || options.isJson;
-    for (const report of reports.slice(isPrinted ? 1 : 0)) report.finish?.(stopped, []);
+    const isPrintedByDispatch = format === "text" || options.isJson;
+    for (const report of reports.slice(isPrintedByDispatch ? 1 : 0)) report.finish?.(stopped, []);
     throw error;
   }
   const result = options.requireCoverage
@@ -196,6 +201,7 @@ async function judge(
 
   const judgedBy = {
     version: version(),
+    // These options change verdicts, so a journal that was written with others must be refused.
     spec: specDigest() + (strict ? " strict" : "") + allowText(allow.toSorted()),
     engine,
     countRules,
@@ -211,8 +217,8 @@ async function judge(
 }
 
 /**
- * After a flag of V8 has changed, Node's own modules load slowly. That would slow a short check
- * down.
+ * Whether the check is so short that V8 should stay as it is. After a flag of V8 has changed,
+ * Node's own modules load slowly. A pipe has no size, so it counts as large.
  */
 function areSmall(files: readonly string[]): boolean {
   let bytes = 0;

@@ -18,8 +18,8 @@ import { styled } from "../io.ts";
 import type { EngineName } from "../options.ts";
 
 /**
- * TLC, or the compiled spec if there is no Java. The single file downloads nothing unless it is
- * asked to.
+ * TLC, or the compiled spec if there is no Java. The single file always takes the compiled spec, so
+ * that it downloads nothing unless it is asked to.
  */
 export async function defaultEngine(io: CommandIo): Promise<EngineName> {
   if (SINGLE_FILE !== null) return "compiled";

@@ -63,7 +63,7 @@ async function readHistory(file: string): Promise<readonly HistoryOperation[]> {
     throw error;
   }
   if (operations.length === 0) throw badInput(`${file} has no operation: ${EXPECTED}.`);
-  // The file is sorted by key.
+  // The file is sorted by key, but `checkLinearizability` needs the order of the requests.
   return operations.sort((one, other) => one.invoked - other.invoked);
 }
 

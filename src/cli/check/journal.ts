@@ -17,7 +17,7 @@ const JOURNAL_VERSION = 1;
 export interface JudgedBy {
   /** The version of Lockstep. */
   readonly version: string;
-  /** The SHA-256 of the spec's modules. */
+  /** The digest of the spec, followed by the options that change verdicts: strict and allow. */
   readonly spec: string;
   readonly engine: string;
   readonly countRules: boolean;
@@ -51,7 +51,8 @@ export function openJournal(file: string, judgedBy: JudgedBy): readonly Part[] {
         "remove it, or name another file with --resume.",
     );
   }
-  // What follows the last newline was being written when the check was interrupted.
+  // What follows the last newline was being written when the check was interrupted. It is cut
+  // off, or the next part would be appended to that broken line.
   if (!text.endsWith("\n")) write(file, lines.map((line) => `${line}\n`).join(""));
   return parts.map((part, index) => asPart(file, index + 2, part));
 }

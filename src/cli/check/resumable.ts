@@ -1,4 +1,10 @@
-/** A check in parts. Each part is recorded in a journal, so an interrupted check can continue. */
+/**
+ * A check in parts. Each part is recorded in a journal, so an interrupted check can continue.
+ *
+ * - A unit is a set of files that can only be judged together, because they share an execution.
+ * - A group is the units that one call of `checkPaths` gets.
+ * - A part is a group with its result. It is one line of the journal.
+ */
 import { createHash } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
 import {
@@ -48,12 +54,12 @@ export async function checkResumably(
   const done = withoutRepeats(
     known.filter((part) => hasUnchangedFiles(part, digests) && hasWholeExecutions(part, units)),
   );
-  const isDone = new Set(done.flatMap((part) => Object.keys(part.files)));
-  options.onProgress?.(isDone.size, files.length);
+  const doneFiles = new Set(done.flatMap((part) => Object.keys(part.files)));
+  options.onProgress?.(doneFiles.size, files.length);
   const parts = [...done];
-  let judged = isDone.size;
+  let judged = doneFiles.size;
   let canWriteJournal = true;
-  for (const group of groupsOf(units.filter((unit) => !unit.some((file) => isDone.has(file))))) {
+  for (const group of groupsOf(units.filter((unit) => !unit.some((file) => doneFiles.has(file))))) {
     const part = await checkPart(group, digests, options.check);
     try {
       if (canWriteJournal) addPart(options.journal, part);
@@ -183,9 +189,11 @@ function combinedResult(
 ): CheckResult {
   const results = parts.map(({ result }) => result);
   const rules = countRules ? emptyRuleCounts(Object.keys(results[0]?.rules ?? {})) : null;
+  // A result of two engines names them as "tlc and compiled". Each name must appear only once.
   const engines = new Set(results.flatMap((each) => each.engine.split(" and ")));
   const tally = new Tally([...engines].join(" and ") || engine, rules);
   for (const part of [{ malformed, notes }, ...results]) tally.add(part);
+  // A result has only its speed, so its time is computed from that. A speed of 0 counts as no time.
   const seconds = results.map(({ events, eventsPerSecond: rate }) => rate && events / rate);
   const result = tally.result(seconds.reduce((sum, each) => sum + each, 0));
   return {
@@ -195,6 +203,7 @@ function combinedResult(
   };
 }
 
+/** Sorts by index. Items without an index come first. */
 function inOrder<T>(items: readonly T[], indexOf: (item: T) => number | undefined): readonly T[] {
   return [...items].sort((a, b) => (indexOf(a) ?? -1) - (indexOf(b) ?? -1));
 }

@@ -39,6 +39,7 @@ export type ClientAction =
   | {
       readonly type: "cas";
       readonly key: string;
+      /** Null if the key must have no value. */
       readonly expected: string | null;
       readonly value: string;
     }
@@ -55,7 +56,7 @@ export type ClientArguments = Readonly<ReturnType<typeof parseClientArguments>>;
 export function parseClientArguments(args: readonly string[], env: Environment) {
   const { values, positionals } = parseWords(args, CLIENT_OPTIONS);
   const { servers, clusterId, tls } = clusterSettings(values, env);
-  const action = actionOf(positionals, values.absent, values.learner);
+  const action = actionOf(positionals, { isAbsent: values.absent, isLearner: values.learner });
   const copyOf = values["copy-of"];
   if (copyOf !== undefined && action.type !== "backup")
     throw badInput("--copy-of goes with backup only.");
@@ -96,54 +97,54 @@ export const ACTIONS = [
 
 function actionOf(
   positionals: readonly string[],
-  isAbsent: boolean,
-  isLearner: boolean,
+  { isAbsent, isLearner }: { readonly isAbsent: boolean; readonly isLearner: boolean },
 ): ClientAction {
   const [type = "", ...rest] = positionals;
+  // For the actions on members and for a backup, `key` is a server or a file.
   const [key = "", first = "", second = ""] = rest;
   if (isLearner && type !== "add") throw badInput("--learner goes with add only.");
   if (isAbsent && type !== "cas") throw badInput("--absent goes with cas only.");
-  const take = (count: number, usage: string): void => {
+  const requireOperands = (count: number, usage: string): void => {
     if (rest.length === count) return;
     throw badInput(`${type} takes ${count === 0 ? "nothing" : usage}: ${rest.length} given.`);
   };
   switch (type) {
     case "get":
     case "delete":
-      take(1, "KEY");
+      requireOperands(1, "KEY");
       requireKey(key);
       return { type, key };
     case "put":
-      take(2, "KEY VALUE");
+      requireOperands(2, "KEY VALUE");
       requireKey(key);
       return { type, key, value: first };
     case "cas":
-      take(isAbsent ? 2 : 3, isAbsent ? "KEY --absent VALUE" : "KEY EXPECTED VALUE");
+      requireOperands(isAbsent ? 2 : 3, isAbsent ? "KEY --absent VALUE" : "KEY EXPECTED VALUE");
       requireKey(key);
       return isAbsent
         ? { type, key, expected: null, value: first }
         : { type, key, expected: first, value: second };
     case "status":
     case "members":
-      take(0, "");
+      requireOperands(0, "");
       return { type };
     case "add":
-      take(1, "ID=HOST:PORT");
+      requireOperands(1, "ID=HOST:PORT");
       return { type: "change", change: { type, ...memberIn(key), learner: isLearner } };
     case "move":
-      take(1, "ID=HOST:PORT");
+      requireOperands(1, "ID=HOST:PORT");
       return { type: "change", change: { type, ...memberIn(key) } };
     case "remove":
-      take(1, "ID");
+      requireOperands(1, "ID");
       return { type: "change", change: { type, id: key } };
     case "replace":
-      take(2, "OLD NEW=HOST:PORT");
+      requireOperands(2, "OLD NEW=HOST:PORT");
       return { type: "change", change: { type, old: key, ...memberIn(first) } };
     case "transfer":
-      if (rest.length > 1) take(1, "ID, or nothing");
+      if (rest.length > 1) requireOperands(1, "ID, or nothing");
       return { type, to: rest[0] ?? null };
     case "backup":
-      take(1, "FILE");
+      requireOperands(1, "FILE");
       if (existsSync(key)) throw badInput(`${key} already exists: name another file.`);
       return { type, file: key };
     case "":

@@ -37,6 +37,7 @@ export async function writeBackup(path: string, backup: ClusterBackup): Promise<
   const file = await open(draft, "w", 0o600);
   try {
     const hash = createHash("sha256");
+    // The digest is not known yet. A header with the digest of nothing keeps its place.
     let position = await writeAll(file, headOf(backup, createHash("sha256")), 0);
     for await (const text of backup.texts) {
       const bytes = Buffer.from(text);
@@ -94,6 +95,7 @@ async function verifyBackup(path: string): Promise<BackupFile> {
   for await (const bytes of createReadStream(path, { start })) hash.update(bytes);
   const digest = hash.digest("hex");
   if (digest !== sha256) throw badInput(`${path} is damaged: its checksum is wrong.`);
+  // The checksum covers only the state, so the header is checked here. Index 0 needs no term.
   if (!(isPositiveInteger(index) && isPositiveInteger(term)) && index !== 0) {
     throw badInput(`${path} is damaged: its first line has no valid index and term.`);
   }
@@ -118,6 +120,7 @@ async function* verifiedState(path: string, start: number, digest: string): Asyn
   yield decoder.end();
 }
 
+/** The first line without its newline. Empty if the first `MAX_HEAD_BYTES` have no newline. */
 async function firstLine(path: string): Promise<Buffer> {
   const file = await open(path);
   try {

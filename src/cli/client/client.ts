@@ -65,7 +65,10 @@ not answer (the message says whether the command may have been executed), or a c
 makes no progress.
 `;
 
-/** The time limit of a single request comes first, because its error names the servers. */
+/**
+ * The deadline comes this much after the time limit of a single request. That request's error is
+ * better, because it names the servers.
+ */
 const GRACE_MILLISECONDS = 200;
 
 export const clientCommand: Command = {
@@ -87,6 +90,8 @@ export const clientCommand: Command = {
         throw new CommandError(EXIT.environment, `${error.message}.`);
       if (error instanceof MembersError) throw badInput(`${error.message}.`);
       if (!(error instanceof ClientError)) throw error;
+      // Only the deadline above closes the client early, so the user is told of a timeout. The
+      // replaced words must be those of src/server/client/cluster-client.ts.
       const doubt =
         error.code === "closed" && error.mayHaveBeenExecuted ? ": it may have been executed" : "";
       const message = error.message.replace(
@@ -104,6 +109,7 @@ export const clientCommand: Command = {
   },
 };
 
+/** Only for a failure after which the command is known not to have been executed. */
 function adviceAfterFailure({ type }: ClientArguments["action"]): string {
   if (type === "change") return " Run the same command again to continue.";
   if (type === "backup")

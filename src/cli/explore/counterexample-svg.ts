@@ -49,6 +49,7 @@ const CELL_COLOURS = ["#d9dce3", "#a9d3f0", "#f7c79a", "#a8e0c8", "#e9bcd9"];
 /** Every state, with the step that led to it. The values that the step changed are marked. */
 export function counterexampleSvg(printed: readonly PrintedState[], verdict: string): string {
   const states: State[] = [];
+  // Stuttering and a loop have no text. They repeat the state before.
   for (const { text } of printed)
     states.push(text === "" ? (states.at(-1) ?? new Map()) : parseState(text));
   const actions = explain(printed).map(({ action }) => action);
@@ -61,6 +62,8 @@ export function counterexampleSvg(printed: readonly PrintedState[], verdict: str
   const panelHeight = panels.reduce((lowest, { bottom }) => Math.max(lowest, bottom), 0) + 24;
   const width = Math.min(panels.length, PANELS_IN_A_ROW) * (PANEL_WIDTH + GAP) - GAP;
   const height = Math.ceil(panels.length / PANELS_IN_A_ROW) * (panelHeight + GAP) - GAP;
+  // src/support/page.mjs removes the panels from the book. It needs each on one line that begins
+  // with `<svg x=`.
   const lines = panels.map(({ svg }, index) => {
     const x = (index % PANELS_IN_A_ROW) * (PANEL_WIDTH + GAP);
     const y = Math.floor(index / PANELS_IN_A_ROW) * (panelHeight + GAP);
@@ -78,7 +81,10 @@ export function counterexampleSvg(printed: readonly PrintedState[], verdict: str
   ].join("\n");
 }
 
-/** Each step as its action, and the value of each variable in TLA+. */
+/**
+ * Each step as its action, and the value of each variable in TLA+.
+ * src/teach/explorer/page/book/figure.tsx reads it.
+ */
 function dataOf(actions: readonly string[], states: readonly State[]) {
   return states.map((state, index) => [
     actions[index],

@@ -79,8 +79,8 @@ function boxOf(paragraphs: readonly string[], x: number, y: number, width: numbe
 }
 
 /**
- * An event is drawn below the earlier events of its server, of its sender, and of the servers
- * between them.
+ * An event is drawn below the earlier events of its server and of its sender. Its arrow passes
+ * below the boxes of the servers between them. The last event is drawn below all others.
  */
 function layOut({ servers, dots, arrows }: Timeline, top: number): ReadonlyMap<Dot, Box> {
   const boxes = new Map<Dot, Box>();

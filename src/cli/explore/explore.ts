@@ -93,6 +93,7 @@ function withLastOfOpposites(args: readonly string[]): readonly string[] {
   return args.filter((arg, index) => arg !== "--no-json" && !isUndone(arg, index));
 }
 
+/** The port to listen on; 0 for a free one. */
 function portOf(text: string | undefined, file: string | undefined): number {
   if (text !== undefined && file !== undefined) {
     throw badInput(
@@ -157,12 +158,14 @@ async function serve(
   { json: isJson, open }: { readonly json: boolean; readonly open: boolean },
   io: CommandIo,
 ): Promise<void> {
+  // Before the address is printed, so that a signal right after it still ends the command normally.
   const signalled = stopSignal();
   const server = await servePage(page, port);
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
   const document = { url, malformed: malformed.map(malformedJson) };
   io.stdout(isJson ? `${JSON.stringify(document)}\n` : `${url}\n`);
   if (!isJson) io.stderr("Ctrl-C ends it.\n");
+  // `io.color` stands in for "the output is a terminal", so a script opens no browser.
   if (open && io.color) await openAddress(url, io.env);
   await signalled;
   server.close();

@@ -21,6 +21,7 @@ import { emptyPage, withTrace } from "./page-text.ts";
 
 /** A page, and the errors at which its traces were cut. */
 export interface PageOfTraces {
+  /** The HTML of the page, or the SVG of a picture. */
   readonly page: string;
   readonly malformed: readonly MalformedTrace[];
 }

@@ -62,14 +62,16 @@ async function searchWith<Run extends SearchedRun, Found>(
   const earlier =
     folder?.read((each) => sizes.includes(each.parameters.servers) && fits(each)) ?? [];
   const save = () => folder?.save(corpus);
+  // One worker would gain nothing, so this process then makes the runs itself.
   const workerCount = options.workers > 1 ? options.workers : 0;
   const workers = Array.from({ length: workerCount }, () => new WorkerProcess<Run>(job));
   const closeWorkers = () => {
     for (const worker of workers) worker.close();
   };
-  let checkpoint = started;
+  let lastCheckpoint = started;
   const onRun = (result: Run, plan: Plan) => {
     setup.onRun?.(result, plan);
+    // The runs come in the order of their seeds, also with several workers.
     const done = plan.seed - seed + 1;
     const now = performance.now();
     if (result.hasFailed) closeWorkers();
@@ -77,8 +79,8 @@ async function searchWith<Run extends SearchedRun, Found>(
       folder?.noteRepeated(plan.start, done);
     if (duration === null && done % PROGRESS_EVERY_RUNS === 0)
       io.stderr(`${done} of ${counted(earlier.length + runs, "run")}\n`);
-    if (now - checkpoint < CHECKPOINT_MILLISECONDS) return;
-    checkpoint = now;
+    if (now - lastCheckpoint < CHECKPOINT_MILLISECONDS) return;
+    lastCheckpoint = now;
     save();
     if (duration === null) return;
     const time = `${Math.round((now - started) / 1000)} of ${duration} s`;

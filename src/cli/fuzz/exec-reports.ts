@@ -27,7 +27,10 @@ export interface SavedStory {
   readonly json: { readonly traceFile: string | null };
 }
 
-/** The runs and their failure, or the error that stopped them. */
+/**
+ * The runs and their failure, or the error that stopped them. Without a failure, `saved` is
+ * undefined.
+ */
 export type ExecResult =
   | { readonly report: FuzzReport; readonly saved: SavedStory | undefined }
   | { readonly error: unknown };

@@ -137,6 +137,7 @@ async function searchAdapter(
     {
       target,
       job: { kind: "adapter", child, judge, runner },
+      // A schedule with `firstVoters` above 0 changes the members, which the adapter must offer.
       fits: ({ adapter, parameters }) =>
         adapter !== undefined && (parameters.firstVoters === 0 || offers.members !== undefined),
       onRun: ({ trace }, plan) => {

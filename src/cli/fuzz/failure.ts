@@ -60,7 +60,14 @@ export function coreStoryOf(schedule: Schedule): CoreStory {
   return { servers, run, schedule: formatSchedule(schedule), trace: traceTextOf(schedule, run) };
 }
 
-/** A failed run of a campaign. */
+/**
+ * A failed run of a campaign, with the way to repeat it. `repeat` has three cases:
+ *
+ * 1. A schedule repeats the failure. It is shrunk.
+ * 2. The run has a schedule, but its replay does not fail in the same way. It is reported whole.
+ * 3. The run was in virtual time, and its recorded moves do not repeat the failure. It is run again
+ *    by its seed, only for its trace.
+ */
 export function coreFindOf(
   found: FailedRun<Divergence>,
   forgotten: string | null,
@@ -73,14 +80,14 @@ export function coreFindOf(
   });
   const whole = failure?.found.schedule ?? schedules[0];
   const origin = { seed, movesBefore: whole?.moves.length ?? 0 };
-  const tell = async (short: Schedule) => ({ ...origin, ...coreStoryOf(short) });
+  const storyOf = async (short: Schedule) => ({ ...origin, ...coreStoryOf(short) });
   return {
     seed,
     property: violation?.property ?? `a wrong step of ${divergence?.action}`,
     schedule: whole === undefined ? null : formatSchedule(whole),
     repeat: async () => {
-      if (failure !== null) return { failure, tell };
-      if (whole !== undefined) return { story: await tell(whole) };
+      if (failure !== null) return { failure, tell: storyOf };
+      if (whole !== undefined) return { story: await storyOf(whole) };
       const run = { violation, undecided: [], applied: [], events: eventsOf(found, forgotten) };
       const trace = traceTextOf({ parameters, forgotten }, run, seed);
       return { story: { ...origin, servers: parameters.servers, run, schedule: null, trace } };

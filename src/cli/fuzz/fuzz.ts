@@ -253,6 +253,7 @@ async function runAll(
     runs: options.runs,
     sizes: options.sizes,
     forgotten: options.forgotten,
+    // The compiled spec watches each step during the run. Only TLC needs whole traces afterwards.
     judge: options.engine === "compiled" ? null : judge,
     ...(options.engine === "compiled" ? { watch } : {}),
     judgeEvery: options.checkEvery,
@@ -336,7 +337,10 @@ function traceWriter(options: FuzzOptions, io: CommandIo) {
   };
 }
 
-/** The last line of a campaign that has found no failure, unless it is a plain pass. */
+/**
+ * The last line of a campaign that has found no failure. Undefined for a plain pass, which gets the
+ * default of `reportText`.
+ */
 function noPassLine(options: FuzzOptions, verdict: RunVerdict, io: CommandIo): string | undefined {
   if (verdict === "undecided") {
     return `${verdictWord(io, verdict)}  nothing wrong was found, but some histories are too large to check`;

@@ -8,7 +8,10 @@ const PAIRED: Readonly<Record<keyof Paired, string>> = {
   amongSeveral: "with several requests that they may answer",
 };
 
-/** The readings of all runs as one. A run may not have met every type or field. */
+/**
+ * The readings of all runs as one. A run may not have met every type or field. A reading says what
+ * Lockstep took each type of message and each field for: see `Reading`.
+ */
 export function readingLines(readings: readonly Reading[]): readonly string[] {
   const all = readings.flatMap(({ types }) => types);
   const lines = [...new Set(all.map(({ type }) => type))].sort().flatMap((name) => {
@@ -16,6 +19,7 @@ export function readingLines(readings: readonly Reading[]): readonly string[] {
     const meaning = same.at(-1)?.as ?? "";
     if (meaning === "unknown") return [`${name}: not understood`];
     if (meaning === "ignore") return [`${name}: not judged, as --read says`];
+    // A meaning such as "pre-vote" or "client traffic" names no message of the spec.
     if (!/Request|Response/.test(meaning)) return [`${name}: ${meaning}, not judged`];
     const fields = Object.entries(Object.assign({}, ...same.map((each) => each.fields)));
     const pairs = Object.entries(PAIRED).flatMap(([how, text]) => {
@@ -30,8 +34,8 @@ export function readingLines(readings: readonly Reading[]): readonly string[] {
   });
   const entries = readings.flatMap((reading) => reading.entries ?? []);
   const compared = new Set(entries.flatMap((each) => each.compared));
-  const others = new Set(entries.flatMap((each) => each.notCompared));
-  const ignored = [...others].filter((path) => !compared.has(path));
+  const notComparedInSomeRun = new Set(entries.flatMap((each) => each.notCompared));
+  const ignored = [...notComparedInSomeRun].filter((path) => !compared.has(path));
   if (entries.length > 0) {
     lines.push(
       `entry.term=${entries[0]?.term ?? "?"} entry.command=${[...compared].join(",") || "(nothing)"}`,

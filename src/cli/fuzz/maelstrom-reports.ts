@@ -28,7 +28,10 @@ const WORDS = { holds: "passed", violated: "FAILED", undecided: "undecided" } as
 const PASS_NOTE =
   "Messages show less than handlers: a pass covers only these runs, and no state that stayed inside a node.";
 
-/** The user has written no logger, so this section of a failure does not apply. */
+/**
+ * The section "or logged" of a failure, as trace-check/reporting lays it out. The user has written
+ * no logger, so `otherCauses` takes its place.
+ */
 const HINT_FOR_LOGGERS = /^ {2}or logged .*(?:\n {13}.*)*/m;
 
 /** The report in one format. @param io decides whether it has colours */

@@ -29,6 +29,7 @@ export async function fuzzMaelstrom(
   );
   const verdict = verdictOf(result);
   const isUnread = result.runs.some(({ messages }) => messages.isUnread);
+  // The user can correct unread messages with --read, so they count as bad input.
   if (verdict === "undecided" && isUnread && !result.isInterrupted) return EXIT.badInput;
   return verdict === "holds" ? (writeError?.exitCode ?? EXIT.holds) : exitCodeOfVerdict(verdict);
 }

@@ -25,7 +25,10 @@ export const FAILURE_FOLDER = "fuzz-failures";
 const DEFAULT_RUNS = 200;
 /** More runs with a forgotten rule, because the failure may be rare. */
 const DEFAULT_RUNS_WITH_FORGET = 500;
-/** All sizes, the usual ones more often. */
+/**
+ * All sizes, the usual ones more often. whole-servers.ts tells by the identity of this array that
+ * --servers was not given.
+ */
 export const DEFAULT_SIZES: readonly number[] = [1, 2, 3, 3, 3, 3, 4, 4, 5, 5, 5, 6, 7];
 
 /** With more runs than this, TLC checks a sample of so many traces and not every one. */
@@ -96,6 +99,7 @@ export function parseOptions(args: readonly string[]) {
   }
   const engine = oneOf("--engine", values.engine ?? "compiled", ENGINES);
   if (values.maelstrom === undefined) checkExec(values, engine);
+  // The first option that only the simulator of the core takes, such as an --engine with TLC.
   const [coreOption] =
     engine === "compiled"
       ? given(values, [...SEARCH_OPTIONS, "forget", "replay", "check-every", "list-rules"])
@@ -141,7 +145,9 @@ export function parseOptions(args: readonly string[]) {
       out,
       initSeconds: 6 * seconds,
     }),
+    /** How long an adapter may take for an answer. */
     seconds,
+    /** After a broken rule, how many moves are searched for a second failure; 0 for no search. */
     harmMoves:
       integerOption("--harm-moves", values["harm-moves"], 0, 2 ** 31 - 1) ??
       (values.replay === undefined ? HARM_MOVES : 0),
@@ -179,6 +185,7 @@ function parseDuration(text: string | undefined): number | null {
   throw badInput(`--for ${text}: expected a duration, such as 90s, 10m or 1h30m.`);
 }
 
+/** Refuses the options that need --exec without it, and those that do not go with it. */
 function checkExec(values: Readonly<Record<string, unknown>>, engine: string): void {
   if (values.exec === undefined) {
     const [option] = given(values, [

@@ -3,6 +3,7 @@ import { createContext, Script } from "node:vm";
 
 const SIGNALS = ["SIGHUP", "SIGINT", "SIGQUIT", "SIGTERM"] as const;
 
+// Only `node:vm` can end a running loop on this thread. So a script calls the function.
 const context: { run: () => void } = { run: () => {} };
 createContext(context);
 const script = new Script("run()");

@@ -115,6 +115,7 @@ async function checkTraces(traces: string, summary: Summary): Promise<Violation 
   const result = await checkPaths([traces], { engine: createCompiledEngine(), words });
   summary.tracedRuns++;
   summary.checkedEvents += result.events;
+  // The files of all servers are one execution. A count of 0 would mean that nothing was checked.
   if (result.valid === 1 && result.invalid === 0 && result.malformed.length === 0) return null;
   return { property: "TraceIsOfTheSpec", what: `\n${textReport(result)}` };
 }

@@ -18,7 +18,12 @@ function workerProgram(): string | URL {
 
 export class WorkerProcess<Result> {
   readonly #child: ChildProcess;
+  /**
+   * The promise of the latest run. It stays after it is settled, because settling it again does
+   * nothing.
+   */
   #waiting: { resolve(result: Result): void; reject(error: Error): void } | null = null;
+  /** The first failure. Every later run is rejected with it. */
   #error: Error | null = null;
   readonly #hasAdapter: boolean;
 
@@ -43,6 +48,7 @@ export class WorkerProcess<Result> {
     this.#send({ job });
   }
 
+  /** Makes one run. Wait for its result before the next call. */
   readonly run: Runner<Result> = (plan) =>
     new Promise((resolve, reject) => {
       if (this.#error !== null) return reject(this.#error);

@@ -38,6 +38,8 @@ export function parseTest(args: readonly string[]) {
   const found = Object.values<Language>(LANGUAGES).find(({ file }) =>
     existsSync(join(folder, file)),
   );
+  // With --exec the folder needs no file of a skeleton, but it must exist. The slash refuses a
+  // file.
   if ((values.exec ?? found) === undefined || !existsSync(`${folder}/`)) {
     throw badInput(
       `The folder ${folder} has no raft.ts, raft.py or raft.go. Name the folder of your lab, or make one: lockstep lab new python my-raft`,

@@ -10,6 +10,7 @@ import { withProgram } from "./program.ts";
 import type { Solution } from "./submissions.ts";
 
 const MAX_MESSAGE_LENGTH = 2000;
+/** `withFileNotes` recognizes such a failure by these words. */
 const NOT_STARTED = "The program does not start";
 
 /** After these failures the process is gone, and each further test might cost a timeout. */
@@ -35,24 +36,27 @@ export async function resultsOf(
   const options = { folder, language, strict, seconds, exec: undefined };
   const results = new Map<LabTest, LabResult>();
   for (const stage of new Set(tests.map((each) => each.stage))) {
-    const own = tests.filter((each) => each.stage === stage);
+    const ofStage = tests.filter((each) => each.stage === stage);
     let hasStarted = false;
     try {
       await withProgram(options, io, async (program) => {
         hasStarted = true;
         const limited = withDeadline(program, grading.stageSeconds);
-        for (const test of own) {
+        for (const test of ofStage) {
           const { property, message } = await outcomeOf(test, limited, language, grading);
           results.set(test, resultOf(test, property === null ? "passed" : "failed", message));
           if (ENDS_STAGE.includes(property ?? "")) return;
         }
       });
     } catch (error) {
+      // Bad input is the student's fault. Any other error is the machine's, and must cost no
+      // points.
       if (exitCodeOf(error) !== EXIT.badInput) throw error;
       // The name of the temporary folder would make two runs differ.
       const message = (error as CommandError).message.replaceAll(folder, ".");
+      // Code that has never started is not tried again for each stage.
       if (!hasStarted && results.size === 0) return withoutProgram(tests, notStarted(message));
-      const stopped = own.find((test) => !results.has(test));
+      const stopped = ofStage.find((test) => !results.has(test));
       if (stopped !== undefined) results.set(stopped, resultOf(stopped, "failed", message));
     }
   }

@@ -47,6 +47,11 @@ export async function withProgram<Result>(
   }
 }
 
+/**
+ * The command for the first process, which also compiles, and the command for each restart.
+ *
+ * @param build the folder for the compiled program; only Go has one
+ */
 function commandsOf(
   { exec, language, folder }: ProgramOptions,
   build: string | undefined,

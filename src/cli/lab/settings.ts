@@ -31,8 +31,8 @@ export function readSettings(folder: string): Settings {
 /** The last two parameters hold if the file does not name them, or does not exist. */
 export function readSettingsFile(
   file: string,
-  unnamed: readonly Stage[],
-  unnamedEdition: number,
+  defaultStages: readonly Stage[],
+  defaultEdition: number,
 ): Settings {
   const wrong = (what: string) =>
     badInput(`${file}: ${what}. Write it like this: {"stages":["elections"],"hints":true}`);
@@ -44,10 +44,10 @@ export function readSettingsFile(
   }
   if (!isObject(value)) throw wrong("it is not a JSON object");
   const {
-    stages = unnamed.map(({ name }) => name),
+    stages = defaultStages.map(({ name }) => name),
     hints = true,
     points = {},
-    edition = unnamedEdition,
+    edition = defaultEdition,
     ...others
   } = value;
   const [other] = Object.keys(others);

@@ -85,6 +85,8 @@ export function readSubmission(folder: string): Submission {
   try {
     const all = raftFilesIn(folder, MAX_DEPTH);
     const written = all.filter((each) => !isUntouched(each));
+    // An untouched skeleton beside the work is no second solution. If there is nothing else, it is
+    // graded.
     const [first = all[0]] = written;
     if (first === undefined) return { name, problem: NO_SOLUTION };
     if (written.length > 1) return several(written.map(({ path }) => path));

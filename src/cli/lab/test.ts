@@ -65,6 +65,8 @@ export async function testLab(options: TestOptions, io: CommandIo): Promise<Exit
     }
     return null;
   };
+  // An error outside a test, such as a program that does not start, fails the next test in the
+  // JUnit file.
   const failure = await withProgram(options, io, runTests).catch((error: unknown) => {
     const at = results.findIndex(({ status }) => status === "not run");
     const stopped = results[at];

@@ -28,11 +28,11 @@ export async function checkCustomModel(options: ModelArguments, io: CommandIo): 
   for (const engine of engines) {
     const workers = options.workers ?? 1;
     const onProgress = modelProgressReporter(custom.model, workers, io);
-    const behaviours = options.simulate === null ? undefined : (options.out ?? undefined);
+    const behavioursFolder = options.simulate === null ? undefined : (options.out ?? undefined);
     const onPrint = (line: string) => io.stderr(`${line}\n`);
     const searched = await searchCustomModel(
       custom,
-      { engine, workers, onProgress, onPrint, behaviours },
+      { engine, workers, onProgress, onPrint, behaviours: behavioursFolder },
       io,
     );
     const isFirst = verdicts.length === 0;
@@ -104,6 +104,8 @@ async function verdictOf(
   const { expected, expectedStates, out } = options;
   const { model, folder, configuration } = custom;
   const neverTaken = [...report.actions].flatMap(([name, taken]) => (taken === 0 ? [name] : []));
+  // An action that is never taken fails a model of the manifest. A custom model only gets a note,
+  // so all such actions are declared as expected.
   const modelWithExpectation = { ...model, expected: expected ?? "pass", notTaken: neverTaken };
   const counterexample = await withNamedSteps(custom, report, io);
   const judged = judge(modelWithExpectation, {
@@ -143,7 +145,9 @@ async function verdictOf(
 }
 
 /**
- * Counts are compared only after a complete search, because the engines search in different orders.
+ * How TLC's verdict differs from the compiled engine's, which comes second. Null if they agree, or
+ * only one has run. Counts are compared only after a complete search, because the engines search in
+ * different orders.
  */
 function disagreementOf([one, other]: readonly CustomVerdict[]): string | null {
   if (one === undefined || other === undefined) return null;

@@ -131,6 +131,8 @@ async function withMistake(report: TlcReport, custom: CustomModel): Promise<TlcR
   const folders = foldersOf(custom);
   const { module } = custom.model;
   try {
+    // src/tla/model-check/error-text.ts writes these words. Our own parser reads the spec only for
+    // the MistakeError that it throws, which explains the mistake better.
     if (report.problem.startsWith("The spec is not correct TLA+")) await readTree(module, folders);
     const modules = [...readModules(module, folders).keys()];
     const primed = primedPartIn(report.problem, modules, textsIn(folders));

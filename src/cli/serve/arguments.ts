@@ -136,6 +136,9 @@ export function clusterSettings(
   });
 }
 
+/**
+ * The settings, with each flag in place of its setting. A flag that is undefined changes nothing.
+ */
 function overridden(settings: object, flags: object): Readonly<Record<string, unknown>> {
   const given = Object.entries(flags).filter(([, value]) => value !== undefined);
   return { ...settings, ...Object.fromEntries(given) };
@@ -144,6 +147,7 @@ function overridden(settings: object, flags: object): Readonly<Record<string, un
 /** Throws a CommandError: what is wrong, where, and what to do. */
 export function parseServeArguments(args: readonly string[], env: Environment) {
   const values = parseFlags(args, SERVE_OPTIONS);
+  // A flag that is not given must be undefined here. As false, it would override the file.
   const settings = overridden(clusterSettings(values, env), {
     id: values.id,
     folder: values.folder,
@@ -195,6 +199,7 @@ function addressesOf(
     const [, name = "", address = ""] = /^([^=]+)=(.+)$/.exec(text) ?? [];
     if (name === "") throw badInput(`${flag} ${text}: NAME=HOST:PORT is expected.`);
     if (Object.hasOwn(addresses, name)) throw badInput(`${flag} ${name} is given twice.`);
+    // Only the environment variable lists several servers with commas.
     if (flag.startsWith("--") && address.includes(",")) {
       throw badInput(
         `${flag} ${text}: give it once for each server: ${flag} ${text.split(",").join(` ${flag} `)}.`,

@@ -29,6 +29,10 @@ function isToFile(): boolean {
   return !stats.isFIFO() && !stats.isSocket() && process.stderr.isTTY !== true;
 }
 
+/**
+ * Writes to standard error if that is a file. It counts the lines that find no room, and reports
+ * them later.
+ */
 class FileLineWriter {
   readonly #id: string;
   #lost = 0;
@@ -47,6 +51,7 @@ class FileLineWriter {
     else this.#lost++;
   };
 
+  /** @returns whether all of the text was written */
   #append(text: string): boolean {
     const bytes = Buffer.from(text);
     let done = 0;

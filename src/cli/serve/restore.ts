@@ -66,6 +66,7 @@ export const restoreCommand: Command = {
       await foundFolder({ files: nodeFiles, folder, own, snapshot, pieces, segmentBytes });
     } catch (error) {
       if (error instanceof Unfinished) {
+        // The cause is a CommandError if the backup has changed while it was read.
         const exitCode = error.cause instanceof CommandError ? EXIT.badInput : EXIT.environment;
         throw new CommandError(exitCode, error.message);
       }

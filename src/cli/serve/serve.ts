@@ -51,6 +51,7 @@ export const serveCommand: Command = {
     const { settings, json } = parseServeArguments(args, io.env);
     boundHeap();
     optimiseSooner();
+    // Before the start, so that a signal during the start also stops the server in order.
     const signalled = stopSignal();
     const log = logTo(io, settings.id, settings.logLevel);
     const server = await start(settings, log);

@@ -49,7 +49,7 @@ export interface ModelEngine {
 /** One engine's results for the traces that it was given. */
 export interface EngineResult {
   readonly engine: string;
-  /** False if it skipped a trace, or a part of one. */
+  /** False if it has not checked every event of the traces that it was given. */
   isComplete: boolean;
   traces: number;
   events: number;
@@ -87,16 +87,18 @@ export async function runLoop(options: LoopOptions): Promise<LoopResult> {
   const { faults, actions } = fuzzed.campaign;
   const faultsNotSeen = FAULT_KINDS.filter((kind) => faults[kind] === 0);
   const actionsNotTaken = ACTIONS.filter((action) => actions[action] === 0);
-  const isComplete = faultsNotSeen.length === 0 && actionsNotTaken.length === 0;
+  const coversEverything = faultsNotSeen.length === 0 && actionsNotTaken.length === 0;
   const everyEventJudged = fuzzed.engines.every(
     ({ isComplete, invalid }) => isComplete && invalid === 0,
   );
+  // A stage that was left out is null, and fails nothing: the summary names it. The last two
+  // clauses prevent a pass of runs that met too little, and of events that no engine has checked.
   const isFaultless =
     (model?.ok ?? true) &&
     (proof === null || proof.notProved.length === 0) &&
     (code?.holds ?? true) &&
     fuzzed.campaign.failure === null &&
-    isComplete &&
+    coversEverything &&
     everyEventJudged;
   const verdict = runVerdict(isFaultless, fuzzed.campaign.undecided);
   return { model, proof, code, ...fuzzed, faultsNotSeen, actionsNotTaken, verdict };
@@ -134,12 +136,13 @@ async function fuzz(options: LoopOptions) {
     return { ...judge, result };
   });
   const begin = performance.now();
-  let seen = 0;
+  // The traces come in batches. This count makes `oneIn` apply across them.
+  let tracesBefore = 0;
   // A trace passes if every engine passes it. Otherwise the first divergence is reported.
   const judge = async (traces: readonly ExecutionTrace[]) => {
     const first = new Map<ExecutionTrace, Divergence | null>();
     for (const { engine, oneIn, result } of tallies) {
-      const chosen = traces.filter((_, index) => (seen + index) % oneIn === 0);
+      const chosen = traces.filter((_, index) => (tracesBefore + index) % oneIn === 0);
       onStage(
         `check: ${engine.name} compares ${counted(eventsOf(chosen), "event")} of ${counted(chosen.length, "execution")} with the spec`,
       );
@@ -147,7 +150,7 @@ async function fuzz(options: LoopOptions) {
         first.set(trace, first.get(trace) ?? divergence);
       }
     }
-    seen += traces.length;
+    tracesBefore += traces.length;
     return traces.map((trace) => ({ divergence: first.get(trace) ?? null }));
   };
   const campaign = await runCampaign<Divergence>({

@@ -96,7 +96,9 @@ export const startCommand: Command = {
 interface Tools extends Pick<LoopOptions, "prover" | "codeProver"> {
   readonly modelEngine: ModelEngine | null;
   readonly judges: readonly Judge[];
-  /** The proof of the code may add to it while it runs. */
+  /**
+   * The proof of the code may add to this very array while it runs, so do not copy it before then.
+   */
   readonly leftOut: readonly string[];
 }
 
@@ -176,6 +178,8 @@ function tlcOn(checker: ModelChecker): ModelEngine {
 
 /** The compiled spec. Null if the spec has changed, because parsing it again needs Java. */
 async function compiledEngine(why: EnvironmentError): Promise<ModelEngine | null> {
+  // The compiler asks for Java only if it must parse. It then gets `why`, which is recognized
+  // below.
   const compiler = new ModelCompiler(() => Promise.reject(why));
   const model = readManifest().find(({ name }) => name === SMOKE_MODEL);
   try {

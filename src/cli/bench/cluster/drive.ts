@@ -57,20 +57,20 @@ const WARMUP_SECONDS = 6;
  * @returns what the load measured, and the result of `inspect`
  * @throws EnvironmentError if the folder is in memory
  */
-export async function drive<Left>(
+export async function drive<Inspected>(
   bench: Bench,
   { peer, load, clients, seconds, disturb }: DriveOptions,
-  inspect: (folder: string, seconds: number) => Promise<Left>,
-): Promise<LoadResult & { readonly left: Left }> {
+  inspect: (folder: string, seconds: number) => Promise<Inspected>,
+): Promise<LoadResult & { readonly inspected: Inspected }> {
   const cluster = await Cluster.of(peer, bench);
   cluster.startAll();
-  const all = WARMUP_SECONDS + seconds;
+  const secondsUnderLoad = WARMUP_SECONDS + seconds;
   const [result] = await Promise.all([
     load(cluster, { clients, seconds, warmup: WARMUP_SECONDS }),
-    disturb?.(cluster, all),
+    disturb?.(cluster, secondsUnderLoad),
   ]);
   await cluster.stop("SIGTERM");
-  const left = await inspect(cluster.folder, all);
+  const inspected = await inspect(cluster.folder, secondsUnderLoad);
   await cluster.close();
-  return { ...result, left };
+  return { ...result, inspected };
 }

@@ -14,10 +14,10 @@ export async function pauseFollowers(cluster: Cluster, seconds: number): Promise
   const { servers, founders } = cluster;
   const client = new StoreClient({ servers });
   const end = performance.now() + 1000 * seconds;
-  const isTime = (more: number): boolean => performance.now() + 1000 * more < end;
+  const hasTimeFor = (more: number): boolean => performance.now() + 1000 * more < end;
   try {
     await wait(1000 * BETWEEN_SECONDS);
-    for (let turn = 0; isTime(AWAY_SECONDS + BETWEEN_SECONDS); turn++) {
+    for (let turn = 0; hasTimeFor(AWAY_SECONDS + BETWEEN_SECONDS); turn++) {
       const statuses = await Promise.all(founders.map(({ id }) => client.status(id)));
       const followers = statuses.filter(({ role }) => role === "Follower");
       const away = followers[turn % followers.length];

@@ -11,6 +11,9 @@ import type { Member, Peer } from "./peers.ts";
 /** How long a process may take to stop before it is killed. */
 const STOP_TIMEOUT_MILLISECONDS = 5000;
 
+/** Two for each of the three founders, and two for the spare server. */
+const PORTS = 8;
+
 /** What Linux calls a file system that is in memory. */
 const TMPFS = 0x01021994;
 
@@ -38,7 +41,7 @@ export class Cluster {
         `${folder} is in memory, where an fsync costs nothing: set TMPDIR to a folder on a disk.`,
       );
     }
-    return closeAtEnd(new Cluster(peer, folder, await freePorts(8)));
+    return closeAtEnd(new Cluster(peer, folder, await freePorts(PORTS)));
   }
 
   private constructor(peer: Peer, within: string, ports: readonly number[]) {

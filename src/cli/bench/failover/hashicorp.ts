@@ -23,6 +23,8 @@ class Connection {
 
   /** @returns the status of the answer, or null if the connection closed */
   ask(command: Buffer): Promise<number | null> {
+    // Four bytes for the length of the rest, four for the request's number, and then the command.
+    // The number stays 0, because only one request is open.
     const frame = Buffer.alloc(8 + command.length);
     frame.writeUInt32BE(4 + command.length);
     command.copy(frame, 8);
@@ -45,8 +47,10 @@ class Connection {
       read += bytes.length;
       if (read < ANSWER_BYTES) return;
       read = 0;
+      // The status is the last byte of an answer.
       this.#answer(bytes.at(-1) ?? null);
     });
+    // "close" follows every error, and ends the open request.
     socket.on("error", () => undefined);
     socket.on("close", () => {
       this.#socket = null;
@@ -59,7 +63,8 @@ class Connection {
 /** A cluster of hashicorp/raft. */
 export class HashicorpCluster implements ClusterWriter {
   readonly #connections: readonly Connection[];
-  #last = 0;
+  /** The index of the server to ask first. After `#askLeader` it is that of the leader. */
+  #leaderGuess = 0;
 
   constructor({ founders }: Cluster) {
     this.#connections = founders.map(({ address }) => new Connection(address));
@@ -75,7 +80,7 @@ export class HashicorpCluster implements ClusterWriter {
   /** A request without a command asks whether this is the leader. */
   async leader(): Promise<number> {
     await this.#askLeader(Buffer.alloc(0));
-    return this.#last;
+    return this.#leaderGuess;
   }
 
   async isBack(server: number): Promise<boolean> {
@@ -92,8 +97,8 @@ export class HashicorpCluster implements ClusterWriter {
   async #askLeader(command: Buffer): Promise<void> {
     for (let times = 0; times < MAX_RETRIES; times++) {
       for (const _ of this.#connections) {
-        if ((await this.#connections[this.#last]?.ask(command)) === EXECUTED) return;
-        this.#last = (this.#last + 1) % this.#connections.length;
+        if ((await this.#connections[this.#leaderGuess]?.ask(command)) === EXECUTED) return;
+        this.#leaderGuess = (this.#leaderGuess + 1) % this.#connections.length;
       }
       await wait(RETRY_MILLISECONDS);
     }
