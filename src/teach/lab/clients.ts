@@ -89,6 +89,7 @@ export class ServiceClients implements ExtraClients {
   noteReply(from: AdapterHost, reply: Reply): void {
     this.#waiting = this.#waiting.filter(({ host, client, number, asked }) => {
       if (client !== reply.client) return true;
+      // Another attempt of this client keeps waiting, unless it has an earlier request.
       if (host !== from || number !== reply.number) return number >= reply.number;
       asked.answer = { id: asked.id, index: host.applied };
       this.#answered.set(client, number);

@@ -1,4 +1,10 @@
-/** The words in which the lab's scenarios are written. They fit any correct Raft. */
+/**
+ * The words in which the lab's scenarios are written. They fit any correct Raft.
+ *
+ * No message arrives by itself. It waits in the world until `takeSent` removes it, and is lost
+ * unless the script then delivers it. So a `takeSent()` whose result is unused empties the network.
+ * The judges check every move, and a scenario without an expectation fails only by them.
+ */
 import type { Summary } from "../../fuzz/adapter/answer.ts";
 import type { AdapterHost } from "../../fuzz/adapter/host.ts";
 import type { ClientRequest } from "../../fuzz/adapter/requests.ts";
@@ -74,7 +80,10 @@ export class Script {
     }
   }
 
-  /** Delivers the messages among these servers until none is left. All others are lost. */
+  /**
+   * Delivers the messages of these types among these servers until none is left. All others are
+   * lost.
+   */
   async exchange(servers: readonly string[], types = /./): Promise<void> {
     const limit = this.delivered.length + MOST_MESSAGES;
     for (let sent = this.world.takeSent(); sent.length > 0; sent = this.world.takeSent()) {

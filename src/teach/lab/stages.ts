@@ -25,7 +25,10 @@ export interface Stage {
   readonly edition?: number;
 }
 
-/** The edition of a new folder. */
+/**
+ * The edition of a new folder. A later edition adds scenarios and judges. A folder keeps its
+ * edition, so that an update of Lockstep changes no grade.
+ */
 export const EDITION = 2;
 
 const NO_CRASHES = { crashEvery: 0, downForGood: 0, compactEvery: 0 };

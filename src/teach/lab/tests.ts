@@ -19,6 +19,7 @@ export interface Program {
   readonly shrinks: boolean;
 }
 
+/** The result of a test. It has passed if there is no failure. */
 export interface Outcome {
   readonly failures: readonly Story[];
   readonly notes: readonly string[];

@@ -44,6 +44,7 @@ export interface Lesson {
   readonly title: string;
   /** One sentence for the list of lessons. */
   readonly about: string;
+  /** The sections of the Raft paper. */
   readonly section: string;
   readonly servers: number;
   /** How many of them vote at first, in a lesson on changes of the members. */

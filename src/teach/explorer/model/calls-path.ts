@@ -22,6 +22,7 @@ export class CallsPath extends Path {
     this.recording = recording;
     this.spec = new SpecSide(servers);
     this.length = calls.length + 1;
+    // A recording that fails ends with the call or the move that fails.
     this.divergesAt = explanation === null && failure === undefined ? null : calls.length;
     this.#initial = this.spec.initial();
     this.#flights = flightsOf(calls.map(({ event }) => event));
@@ -63,6 +64,9 @@ export class CallsPath extends Path {
     return new Set(this.recording.servers.filter(isDown));
   }
 
+  /**
+   * Replays the logged changes from the beginning. It changes new copies of the servers in place.
+   */
   #viewAt(position: number): ClusterView {
     const { initial, calls } = this.recording;
     const empty = viewOf(this.#initial, this.spec.servers, this.spec.names).servers;

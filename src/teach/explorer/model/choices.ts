@@ -103,18 +103,25 @@ function leaderChoices(
   ];
 }
 
-/** Sends of what the peer lacks by nextIndex, even if it is compacted; and a heartbeat. */
+/**
+ * The sends to offer: what the peer lacks by nextIndex, and a heartbeat. If some of those entries
+ * are compacted, that send is listed too, so that the page can explain it.
+ */
 function sendChoices(server: ServerId, state: ViewedServer, peer: ServerId): readonly Choice[] {
   const { log, role, snapshotIndex } = state;
-  const wanted = Math.min((state.nextIndex[peer] ?? 1) - 1, log.length);
-  const kept = Math.max(wanted, snapshotIndex);
+  const prevByNextIndex = Math.min((state.nextIndex[peer] ?? 1) - 1, log.length);
+  const prevAfterSnapshot = Math.max(prevByNextIndex, snapshotIndex);
   const send = (prevLogIndex: number, count: number): Choice =>
     choice("SendAppendEntries", server, { slice: { peer, prevLogIndex, count } });
-  if (role !== "Leader") return [send(kept, 0)];
+  if (role !== "Leader") return [send(prevAfterSnapshot, 0)];
   return [
-    ...(wanted < snapshotIndex ? [send(wanted, log.length - wanted)] : []),
-    ...(kept < log.length ? [send(kept, log.length - kept)] : []),
-    send(kept, 0),
+    ...(prevByNextIndex < snapshotIndex
+      ? [send(prevByNextIndex, log.length - prevByNextIndex)]
+      : []),
+    ...(prevAfterSnapshot < log.length
+      ? [send(prevAfterSnapshot, log.length - prevAfterSnapshot)]
+      : []),
+    send(prevAfterSnapshot, 0),
   ];
 }
 
@@ -129,7 +136,10 @@ export function nextCommand(view: ClusterView): string {
   return `x${number}`;
 }
 
-/** The event for a choice, with its parameters but without its results. */
+/**
+ * The event for a choice, with its parameters but without its results. It only asks the spec
+ * whether the step is possible, so its `seq` and the id of its message are placeholders.
+ */
 export function eventOfChoice(chosen: Choice, view: ClusterView): TraceEvent {
   const { action, server, command, index, received, slice, round, peer } = chosen;
   const to = slice?.peer ?? peer;
@@ -147,6 +157,7 @@ export function eventOfChoice(chosen: Choice, view: ClusterView): TraceEvent {
   };
 }
 
+/** The message of a send. The spec reads the parameters of such an action from its message. */
 function messageTo(to: ServerId, chosen: Choice, view: ClusterView): TraceMessage {
   const { action, server, slice } = chosen;
   const {
@@ -167,6 +178,8 @@ function messageTo(to: ServerId, chosen: Choice, view: ClusterView): TraceMessag
       lastIncludedTerm: term,
     };
   }
+  // The spec takes `count` from the number of entries, so a slice past the end of the log is filled
+  // up.
   const filler = { term: 1, command: null };
   return {
     ...header,

@@ -68,6 +68,8 @@ export function takeInCore(
   const observer = (_server: Server, each: Step): void => void seen.push(each);
   const { id, servers } = before;
   const options = { id, servers, joins: !servers.includes(id), rules, observer };
+  // `restart` takes the step itself, and calls the observer of `options`. Any other step is taken
+  // on a copy, because earlier frames still have the server.
   const server =
     step.action === "Restart" ? restart(options, storedOf(before)) : copyOf(before, rules);
   server.observer = observer;
@@ -127,6 +129,7 @@ export function eventOf(
   const recorder = createRecorder({
     servers,
     write: (event) => void events.push(event),
+    // The first observation takes the number before `seq`. Its event is thrown away.
     lastSeq: { [before.id]: seq - 2 },
   });
   const emptyStep = { received: null, sent: [], logChangedFrom: 0, command: null, index: 0 };
@@ -143,6 +146,10 @@ function copyOfLog(log: Log): Log {
   return new Log(entries, snapshotIndex, snapshotTerm, undefined, snapshotConfiguration);
 }
 
+/**
+ * A server that a step may change. Every field that the core changes in place must be copied here,
+ * or the step would also change earlier frames.
+ */
 function copyOf(server: Server, rules: Rules): Server {
   const copy = {
     ...server,
@@ -170,6 +177,7 @@ function recordingRules(forgotten: string | null, calls: RuleCall[]): Rules {
     name,
     (...operands: unknown[]): unknown => {
       const answer: unknown = Reflect.apply(rule, rules, operands);
+      // The core names a rule `voteIsFree`, and the spec `VoteIsFree`.
       calls.push({ rule: name.charAt(0).toUpperCase() + name.slice(1), answer });
       return answer;
     },

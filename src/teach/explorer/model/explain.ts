@@ -50,7 +50,10 @@ export interface Asked extends StepAsked {
  */
 const VARIANTS = ["", "ByVoters", "FromSnapshot"] as const;
 
-/** Explains the action of an event: the result of each conjunct, and of the whole action. */
+/**
+ * Explains the action of an event: the result of each conjunct, and of the whole action. Null if
+ * the page lacks the text of that action.
+ */
 export function explainAction(
   asked: Asked,
   event: TraceEvent,
@@ -59,8 +62,8 @@ export function explainAction(
   const report = asked.spec.reportStep(asked, event, received);
   const wrapper = explain(asked, report, text.actions[event.action] ?? "", event.server);
   // The trace spec wraps each action of Raft. Show the wrapper only if one of its guards is false.
-  const own = VARIANTS.map((form) => {
-    return explain(asked, report, `${event.action}${form}`, event.server);
+  const own = VARIANTS.map((suffix) => {
+    return explain(asked, report, `${event.action}${suffix}`, event.server);
   }).find((each) => each?.marks.some(wasEvaluated));
   const shown = own == null || wrapper?.marks.some(isFalseGuard) ? wrapper : own;
   return shown === null ? null : { ...shown, truth: report.truth };
@@ -129,7 +132,8 @@ export function explainFalseGuard(
 }
 
 function partsOf(name: string): readonly Part[] {
-  return text.definitions[name]?.[3] ?? [];
+  const [, , , parts = []] = text.definitions[name] ?? [];
+  return parts;
 }
 
 /** The offsets of a formula in the text of its definition. */
@@ -138,9 +142,12 @@ function offsetsIn(
   [, ...range]: Part,
 ): Pick<Mark, "start" | "end"> {
   const [line, column, endLine, endColumn] = range;
-  const before = (count: number): number =>
+  const lengthOfLines = (count: number): number =>
     lines.split("\n", count).reduce((sum, each) => sum + each.length + 1, 0);
-  return { start: before(line - first) + column - 1, end: before(endLine - first) + endColumn };
+  return {
+    start: lengthOfLines(line - first) + column - 1,
+    end: lengthOfLines(endLine - first) + endColumn,
+  };
 }
 
 /** @param server the server that takes the step; null for a property */
@@ -179,6 +186,7 @@ function noteOf(formula: string, { truth, comparison }: Finding, names: Names): 
   }
   const [left, right] = [comparison.left, comparison.right].map((each) => show(each, names));
   if (comparison.sign === "=" && left === right) return "";
+  // The formula may negate its comparison, as `~(a = b)` does.
   const not = comparison.truth === truth ? "" : "not ";
   const note = `${not}${left} ${SIGNS[comparison.sign] ?? comparison.sign} ${right}`;
   return note.length <= MAX_NOTE_LENGTH ? note : "";

@@ -1,6 +1,6 @@
 /**
  * One moment of an execution: the states of spec and code, the network, and the step that led
- * there.
+ * there. ../README.md explains moves, frames and paths.
  */
 
 import type { Divergence, TraceToCheck } from "../../../../trace-check/browser.ts";
@@ -48,13 +48,16 @@ export interface Timer {
 export interface Frame {
   /** What to draw in place of `state`. Only a trace by handler has it. */
   readonly view?: ClusterView;
+  /** The spec's state. If the spec has no result for the step, it is the state before. */
   readonly state: State;
   /** The servers of the implementation; null in a recorded trace. */
   readonly cluster: Cluster | null;
   readonly network: Network;
   readonly timers: ReadonlyMap<ServerId, Timer>;
+  /** By server, the `seq` of its last step. Message ids contain it. */
   readonly seqs: ReadonlyMap<ServerId, number>;
   readonly forgotten: Forgotten | null;
+  /** The move that led here; null in the first moment. */
   readonly move: Move | null;
   /** Null in the first moment, and after a move that is not an action of the spec. */
   readonly step: TakenStep | null;
@@ -106,6 +109,7 @@ export function nextFrame(frame: Frame, move: Move, spec: SpecSide): Frame | str
   }
 }
 
+/** Who really forgets a rule: the code alone, if the spec cannot. */
 function forgottenBy(spec: SpecSide, forgotten: Forgotten | null): Forgotten | null {
   if (forgotten === null || whySpecKeeps(forgotten.rule, spec) === null) return forgotten;
   return { ...forgotten, where: "code" };
@@ -128,6 +132,7 @@ export function obstacle(frame: Frame, choice: Choice): string | null {
   const { network, cluster } = frame;
   if (network.down.has(server) && action !== "Restart") return `${server} is down`;
   const to = choice.slice?.peer ?? choice.peer;
+  // The spec lets a leader send to any server. The code has a matchIndex only for members.
   if (to !== null && cluster?.get(server)?.matchIndex.has(to) === false) {
     return `${server} does not count ${to} among the members`;
   }
@@ -171,6 +176,9 @@ function takeStep(frame: Frame, choice: Choice, spec: SpecSide): Frame | string 
   };
 }
 
+/**
+ * The spec's verdict on a step of the code. If the spec cannot be evaluated, that is a divergence.
+ */
 function judge(spec: SpecSide, frame: Frame, event: TraceEvent, received: TraceMessage | null) {
   try {
     return spec.judge(frame.state, event, received, forgottenBySpec(frame.forgotten));

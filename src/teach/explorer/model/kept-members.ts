@@ -74,6 +74,10 @@ function historyOf({ configurations = EMPTY_SET }: State): Value {
   return configurations;
 }
 
+/**
+ * The name under which a state has what a server keeps. It is no variable of the spec, so
+ * `withKept` must write it after each of that server's steps.
+ */
 function keptBy(server: string): string {
   return `kept by ${server}`;
 }

@@ -1,4 +1,11 @@
-/** A compact notation for moves, so that an execution fits in the address of the page. */
+/**
+ * A compact notation for moves, so that an execution fits in the address of the page.
+ *
+ * `n=3&s=T1.RV2-1-1-1.k1` has three servers and three moves, with dots between them. A move begins
+ * with letters: the `mark` of an action in capitals, or a small letter for any other move. Then
+ * come the number of its server and its parameters, with dashes between them. The message `s1:1:1`
+ * is written `1-1-1`. Users keep links, so no letter may change its meaning.
+ */
 import { commandOf, configurationIn, type ServerId } from "../../../core/index.ts";
 import { ACTION_WORDS, ACTIONS } from "../../../trace/protocol/index.ts";
 import { formatMembers, parseMembers } from "./members.ts";
@@ -138,6 +145,7 @@ function parseStep(mark: string, server: ServerId, rest: readonly string[]): Mov
         ? commandOf(parseMembers((rest[0] ?? "").replaceAll(/\d/g, "s$&")))
         : decodeURIComponent(rest.join("-")),
     index: () => first,
+    // `formatChoice` leaves out a round or an index of 0.
     read: () => (rest.length === 2 ? { round: first, index: second } : { round: 0, index: first }),
     slice: () => ({ peer, prevLogIndex: second, count: third }),
     peer: () => peer,

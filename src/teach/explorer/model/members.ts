@@ -58,6 +58,7 @@ export function roleLabelOf(
   const current = [
     ...committed.slice(-1),
     ...[...view.servers.values()].flatMap(({ log }) =>
+      // An entry is not committed if no committed entry of its term has its index.
       changesIn(log.filter(({ term }, k) => term !== view.committed[k]?.term)),
     ),
   ];

@@ -39,7 +39,7 @@ export type Move =
   | { readonly kind: "heal" }
   | { readonly kind: "forget"; readonly forgotten: Forgotten | null };
 
-/** A choice without parameters. */
+/** A choice. A parameter that its action does not have is null, or 0 if it is a number. */
 export function choice(action: Action, server: ServerId, rest: Partial<Choice> = {}): Choice {
   const none = { received: null, command: null, index: 0, round: 0, slice: null, peer: null };
   return { action, server, ...none, ...rest };
@@ -55,7 +55,10 @@ interface Readers {
   peer(): ServerId;
 }
 
-/** Reads the parameters that an action has. */
+/**
+ * Reads the parameters that an action has. The order matters: a read also has an index, and a slice
+ * also has a peer, which the spec calls `p`.
+ */
 export function parametersBy(action: Action, readers: Readers): Partial<Choice> {
   const { received, command, round, index } = EVENT_FIELDS[action];
   const { parameters } = ACTION[action];

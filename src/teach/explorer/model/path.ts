@@ -6,14 +6,16 @@ import type { Frame, TakenStep } from "./frame.ts";
 export type Violations = ReadonlyMap<string, number>;
 
 export abstract class Path {
-  /** How many moments there are: one more than steps. Never 0. */
+  /** How many moments there are: one more than moves. Never 0. */
   abstract readonly length: number;
   /** The position of the step at which spec and code diverge; null if they do not. */
   abstract readonly divergesAt: number | null;
   /** The properties that are violated anywhere on it. */
   abstract readonly violated: Violations;
   abstract at(position: number): Frame;
-  /** The step that led to a moment. It is cheaper to get than the moment. */
+  /**
+   * The step that led to a moment; null after another move. It is cheaper to get than the moment.
+   */
   abstract stepAt(position: number): TakenStep | null;
   /** The term of a server at a moment. */
   abstract termAt(position: number, server: ServerId): number;

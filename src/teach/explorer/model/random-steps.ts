@@ -7,6 +7,7 @@ import type { ClusterView } from "./view.ts";
 
 /** The next state of a xorshift generator. The state is also the random number. */
 export function nextRandom(state: number): number {
+  // A xorshift generator never leaves the state 0, so another number takes its place.
   let x = state | 0 || 0x9e3779b9;
   x ^= x << 13;
   x ^= x >>> 17;
@@ -36,9 +37,11 @@ export function stepAtRandom(
     left -= weight;
     if (left < 0) return option;
   }
+  // Rounding may leave a rest. Without any possible step, the result is null.
   return weighted.at(-1)?.option ?? null;
 }
 
+/** How likely a step is, relative to the others. A step of weight 0 is never picked. */
 function weightOf({ choice }: Option, frame: Frame, view: ClusterView): number {
   const { action, server, slice } = choice;
   switch (action) {

@@ -27,7 +27,9 @@ export function choiceOf(event: TraceEvent): Choice {
   return configuration === undefined ? chosen : { ...chosen, command: commandOf(configuration) };
 }
 
-/** The positions at which a message was sent, and last received. -1 means never. */
+const NEVER = -1;
+
+/** The positions at which a message was sent, and last received. The latter may be `NEVER`. */
 interface Flight {
   readonly message: TraceMessage;
   readonly sent: number;
@@ -44,6 +46,7 @@ export class RecordedPath extends Path {
   readonly length: number;
   readonly divergesAt: number | null;
   readonly violated = new Map<string, number>();
+  /** By position. The step of a divergence has none, so its moment shows the state before it. */
   readonly #states: State[] = [];
   readonly #divergence: Divergence | null;
   readonly #flights: ReadonlyMap<string, Flight>;
@@ -99,8 +102,9 @@ export class RecordedPath extends Path {
   }
 
   /**
-   * Judges like the checker, but continues after a violated property. Only the first violating step
-   * is recorded, since later ones begin in a wrong state.
+   * Fills `#states` and `violated`, and returns the divergence. It judges like the checker, but
+   * continues after a violated property. Only the first violating step is recorded, since later
+   * ones begin in a wrong state.
    */
   #judge(): Divergence | null {
     const { trace, spec, violated } = this;
@@ -113,6 +117,7 @@ export class RecordedPath extends Path {
       if (typeof step === "string") return evaluationFailure(event, position, step);
       if ("kind" in step && step.kind !== "VIOLATED")
         return divergenceOf(step, event, position, spec.names);
+      // The checker gives no state after a violation, so the spec takes that step again.
       const after = "kind" in step ? spec.afterRecorded(now, events.at(position)) : step.after;
       if (after === null) break;
       if ("kind" in step && violated.size === 0) {
@@ -132,10 +137,11 @@ export function networkAt(
 ): Network {
   const inFlight: Envelope[] = [];
   for (const { message, sent, landed } of flights.values()) {
+    // The flights are in the order of their sending.
     if (sent > position) break;
-    const isInFlight = landed >= 0 ? landed > position : position - sent < LOST_MESSAGE_STEPS;
+    const isInFlight = landed !== NEVER ? landed > position : position - sent < LOST_MESSAGE_STEPS;
     // What is sent shortly before a trace ends had no time to arrive.
-    const isLost = landed < 0 && sent + LOST_MESSAGE_STEPS <= steps;
+    const isLost = landed === NEVER && sent + LOST_MESSAGE_STEPS <= steps;
     if (isInFlight) inFlight.push({ message, copies: 1, isHeld: false, isLost });
   }
   return { inFlight, down: new Set(), groups: null };
@@ -148,12 +154,16 @@ export function flightsOf(events: readonly TraceEvent[]): ReadonlyMap<string, Fl
     const flight = event.received === undefined ? undefined : flights.get(event.received);
     if (flight !== undefined) flight.landed = i + 1;
     for (const message of event.sent ?? []) {
-      flights.set(message.id, { message, sent: i + 1, landed: -1 });
+      flights.set(message.id, { message, sent: i + 1, landed: NEVER });
     }
   }
   return flights;
 }
 
+/**
+ * The checker's result: the next state, a failure with its `kind`, or the text of an evaluation
+ * error.
+ */
 function stepOf(walk: TraceWalk, now: State, event: Value) {
   try {
     return walk.step(now, event);

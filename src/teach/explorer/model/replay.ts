@@ -43,6 +43,8 @@ export function replayRecorded({ trace, divergesAt }: RecordedPath, step: number
   if (divergesAt !== null || !isAlike) return null;
   const session = replayEvents(fresh, events, null);
   if (typeof session === "string" || session.path.divergesAt !== null) return null;
+  // The replay adds moves that duplicate messages, so the position of a step may be larger than its
+  // number.
   return goTo(session, stepsOf(session.path, 1, session.position)[step - 1]?.position ?? 0);
 }
 

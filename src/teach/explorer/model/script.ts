@@ -1,6 +1,12 @@
 /**
- * Parses and plays the lessons' notation for moves, such as `s2 HandleRequestVoteRequest s1` or
- * `drop s1 s3 ...`.
+ * Parses and plays the lessons' notation for moves. Each line is one of these:
+ *
+ * - `s1 Timeout`, `s1 Apply 2`: a server, an action, and its parameters.
+ * - `s2 HandleRequestVoteRequest s1`: s2 receives the newest such message from s1.
+ * - `s1 SendAppendEntries s2 2+1`: see `sliceOf`.
+ * - `drop s1 s3 RequestVoteRequest`: sender, receiver and type. Likewise `duplicate`, `hold` and
+ *   `release`.
+ * - `drop all`, `crash s1`, `partition s1 s2 | s3`, `heal`, `forget RULE`, `forget nothing`.
  */
 import { type Action, commandOf } from "../../../core/index.ts";
 import type { TraceMessage } from "../../../trace/format.ts";

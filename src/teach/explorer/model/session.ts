@@ -40,8 +40,9 @@ export function frameOf({ path, position }: Session): Frame {
 export function makeMove(session: Session, move: Move): Session | string {
   const { path, position, spec, branches } = session;
   if (!(path instanceof LivePath)) return "a recorded trace is only looked at";
-  const known = position + 1 < path.length ? path.at(position + 1) : null;
-  if (known !== null && JSON.stringify(known.move) === JSON.stringify(move)) {
+  const existingNext = position + 1 < path.length ? path.at(position + 1) : null;
+  // The same move again only goes forward, so the rest of the path stays.
+  if (existingNext !== null && JSON.stringify(existingNext.move) === JSON.stringify(move)) {
     return { ...session, position: position + 1 };
   }
   const next = nextFrame(frameOf(session), move, spec);
@@ -50,7 +51,7 @@ export function makeMove(session: Session, move: Move): Session | string {
     ...session,
     path: path.with(position, next),
     position: position + 1,
-    branches: known === null ? branches : withBranch(branches, path),
+    branches: existingNext === null ? branches : withBranch(branches, path),
   };
 }
 
@@ -87,7 +88,10 @@ export function takeBranch(session: Session, branch: LivePath): Session {
   };
 }
 
-/** The last position at which two paths are the same. */
+/**
+ * The last position at which two paths have the very same frame object. Both must be live paths,
+ * because the other kinds make their frames anew.
+ */
 export function forkOf(path: Path, branch: Path): number {
   const last = Math.min(path.length, branch.length) - 1;
   let shared = 0;

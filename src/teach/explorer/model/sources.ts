@@ -21,7 +21,9 @@ export interface RuleWords {
   readonly kind: "safety" | "liveness" | "cost";
   readonly section: string;
   readonly sentence: string;
+  /** What a server does without it, in a sentence. */
   readonly forgotten: string;
+  /** The property that is violated without it; null if only progress or speed is lost. */
   readonly lost: string | null;
   /** The model that forgets it. Its counterexample has the same name. */
   readonly model: string;

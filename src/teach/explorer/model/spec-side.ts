@@ -66,8 +66,10 @@ export class SpecSide {
   readonly names: Names;
   /** The first voters; null if the members cannot change. */
   readonly voters: readonly string[] | null;
+  /** Both maps are by the forgotten rule. The key "" stands for none. */
   readonly #specs = new Map<string, CompiledSpec>();
   readonly #explained = new Map<string, ExplainedSpec>();
+  // The compiled spec reads these two through `#foreign`. Set both before it evaluates an action.
   #event: Value = false;
   #isLogged = false;
   readonly #foreign: Foreign = {
@@ -100,7 +102,9 @@ export class SpecSide {
   ): State | null {
     const known = asKeptBy(this.names.server(event.server), now, forgotten);
     try {
-      return this.#take(this.#spec(forgotten), known, this.#valueOf(event, received), false);
+      return this.#take(this.#spec(forgotten), known, this.#valueOf(event, received), {
+        isLogged: false,
+      });
     } catch (error) {
       if (error instanceof EvaluationError) return null;
       throw error;
@@ -111,7 +115,7 @@ export class SpecSide {
    * The state after a recorded event. Like the checker, it drops messages after their last receipt.
    */
   afterRecorded(now: State, value: Value): State | null {
-    return this.#take(this.#spec(null), now, value, true);
+    return this.#take(this.#spec(null), now, value, { isLogged: true });
   }
 
   /** Checks an event, and all values that it logged, against the spec. */
@@ -126,7 +130,7 @@ export class SpecSide {
     const value = this.#valueOf(event, received);
     const server = this.names.server(event.server);
     const now = asKeptBy(server, before, forgotten);
-    const after = this.#take(spec, now, value, true);
+    const after = this.#take(spec, now, value, { isLogged: true });
     if (after === null) {
       const guards = plainRows(Guards(now, value, server));
       return { after, divergence: this.#divergence("NOT_ENABLED", event, guards, []), broken: [] };
@@ -159,6 +163,8 @@ export class SpecSide {
 
   /** A message as the spec has it. */
   messageValue(message: TraceMessage): Value {
+    // Only events can be converted. So the message goes into the receipt of any action, and is
+    // taken out again.
     const action: TraceEvent["action"] = "HandleRequestVoteRequest";
     const event = { server: message.to, seq: 1, action, received: message.id };
     return apply(apply(this.#valueOf(event, message), "received"), 1);
@@ -234,7 +240,12 @@ export class SpecSide {
    *
    * @param isLogged whether the event counts as logging every variable, or none
    */
-  #take(spec: CompiledSpec, now: State, event: Value, isLogged: boolean): State | null {
+  #take(
+    spec: CompiledSpec,
+    now: State,
+    event: Value,
+    { isLogged }: { readonly isLogged: boolean },
+  ): State | null {
     this.#event = event;
     this.#isLogged = isLogged;
     const next = spec.blank();
@@ -270,11 +281,13 @@ export class SpecSide {
 
   /** The event as a record of the spec, in which no message is ever forgotten. */
   #valueOf(event: TraceEvent, received: TraceMessage | null): Value {
+    // `Events` finds a received message among the sent ones, so a made-up event sends it first.
     const send: TraceEvent[] =
       received === null
         ? []
         : [{ server: received.from, seq: 0, action: "SendAppendEntries", sent: [received] }];
     const value = new Events([...send, event], this.names).at(send.length);
+    // The user may duplicate any message. See SendAndForget in spec/traces/TraceOperators.tla.
     return withField(withField(value, "isLast", false), "kept", apply(value, "sent"));
   }
 }

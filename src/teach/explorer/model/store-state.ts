@@ -24,6 +24,7 @@ export function storeAfter(entries: readonly Entry[]): ReadonlyMap<string, strin
     const [, name, number, key, value] = PUT.exec(command ?? "") ?? [];
     let encoded: StoreCommand | null = null;
     if (opened !== undefined) {
+      // A session's number is the index of the entry that opens it.
       sessions.set(opened, offset + 1);
       encoded = { type: "register", secret: opened };
     } else if (key !== undefined && value !== undefined) {

@@ -46,7 +46,11 @@ function linkOf({ path, position, spec }: Session, seed: number | null): string 
   });
 }
 
-/** Shows what an address encodes. @returns false if it encodes nothing */
+/**
+ * Shows what an address encodes.
+ *
+ * @returns false if it encodes nothing that can be shown
+ */
 export function openAddress(hash: string): boolean {
   const text = decoded(hash.replace(/^#/, ""));
   const book = placeOf(text);
@@ -91,6 +95,7 @@ function decoded(text: string): string {
 function placeOf(text: string): PageState["book"] {
   if (text === "home" || (text === "" && !hasEmbedded())) return "front";
   if (text.startsWith("work=")) return { file: CONTENTS, heading: null, work: text.slice(5) };
+  // `book`, `book=FILE` or `manual=PATH`, each with an optional `&at=HEADING`.
   const [, part, file, heading = null] =
     /^(book|manual)(?:=([\w./-]+))?(?:&at=([\w-]+))?$/.exec(text) ?? [];
   if (part === undefined) return null;

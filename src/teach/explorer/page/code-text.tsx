@@ -26,6 +26,8 @@ export function CodeText({ text, facts }: Props) {
     const occurrence = occurrences.get(rule) ?? 0;
     occurrences.set(rule, occurrence + 1);
     const answers = facts.calls.filter((each) => each.rule === rule);
+    // The nth call in the text gets the nth answer of its rule. If there are fewer, it gets the
+    // last.
     const answer = answers[Math.min(occurrence, answers.length - 1)];
     if (answer === undefined) return { start, end, kind: "unasked", chip: null };
     const kind = facts.against.has(rule) ? "false" : "asked";

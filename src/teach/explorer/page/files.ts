@@ -29,26 +29,31 @@ function noteUnreadable(error: unknown): void {
   showNote(`The browser cannot read this file or folder (${error}). ${remedy}`);
 }
 
+/**
+ * Shows one of the traces. The page's own reader of steps tries first. If it refuses a file, the
+ * whole checker judges all files in a worker.
+ */
 async function openSources(sources: readonly Source[]): Promise<void> {
   const steps = await loadReadableSteps(sources);
   // Other kinds of traces need all of the checker, which is loaded only now.
-  const other = steps.malformed.length === 0 ? null : await judgeInWorker(sources);
+  const checked = steps.malformed.length === 0 ? null : await judgeInWorker(sources);
   // Only `steps` has the beginning of a malformed trace of steps.
-  const isOther = other?.shown && ("calls" in other.shown || other.malformed.length === 0);
-  const shown = isOther ? other.shown : steps.trace && embeddedSteps(steps.trace);
+  const showsChecked =
+    checked?.shown && ("calls" in checked.shown || checked.malformed.length === 0);
+  const shown = showsChecked ? checked.shown : steps.trace && embeddedSteps(steps.trace);
   if (!shown) {
     showNote(
-      (other ?? steps).malformed[0]?.message ?? "There is no trace (*.ndjson) in this folder.",
+      (checked ?? steps).malformed[0]?.message ?? "There is no trace (*.ndjson) in this folder.",
     );
     return;
   }
-  const { notes } = isOther ? other : steps;
+  const { notes } = showsChecked ? checked : steps;
   // The reader of steps also refuses good traces of other kinds, so the checker has the last word.
-  const { traces: readable, malformed } = other ?? steps;
+  const { traces: readable, malformed } = checked ?? steps;
   const traces = readable + new Set(malformed.map(({ file }) => file)).size;
   const all = [
     ...(traces > 1 ? [`Of ${traces} traces, the page shows ${shown.name}.`] : []),
-    ...(isOther || traces > 1 ? messagesOf(malformed) : errorNotes(malformed)),
+    ...(showsChecked || traces > 1 ? messagesOf(malformed) : errorNotes(malformed)),
     ...notes.slice(0, MAX_NOTES).map((note) => `${note}.`),
   ];
   leaveAddress();

@@ -33,18 +33,22 @@ export function differsAt({ findings }: Divergence): number | null {
  * @param moved by how many indexes the user has scrolled back from there; negative for forward
  */
 export function logWindow(step: TakenStep | null, longest: number, moved: number): LogWindow {
-  const last = Math.max(1, longest - MAX_COLUMNS + 1);
+  const maxFirst = Math.max(1, longest - MAX_COLUMNS + 1);
   const focus = indexOfInterest(step);
-  const home = focus === null ? last : Math.min(last, Math.max(1, focus - 2));
-  const first = Math.max(1, Math.min(last, home - moved));
+  const firstUnmoved = focus === null ? maxFirst : Math.min(maxFirst, Math.max(1, focus - 2));
+  const first = Math.max(1, Math.min(maxFirst, firstUnmoved - moved));
   const columns = Math.max(MIN_COLUMNS, Math.min(MAX_COLUMNS, longest));
   return {
     indexes: Array.from({ length: columns }, (_, i) => first + i),
     hasEarlier: first > 1,
-    hasLater: first < last,
+    hasLater: first < maxFirst,
   };
 }
 
+/**
+ * Where the log differs from the spec, or where the step changed it. A Restart logs the whole log,
+ * so it has no such index.
+ */
 function indexOfInterest(step: TakenStep | null): number | null {
   const differs = step?.divergence == null ? null : differsAt(step.divergence);
   if (differs !== null) return differs;

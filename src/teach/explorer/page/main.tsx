@@ -14,6 +14,7 @@ if (root !== null) {
   window.addEventListener("hashchange", () => openAddress(window.location.hash));
   window.addEventListener("resize", () => {
     fitStage();
+    // Nothing changes, but the page is rendered again.
     store.set({});
   });
   acceptDrops();

@@ -94,6 +94,7 @@ function freeSpot(
 const SHIFTS: readonly { readonly along: number; readonly aside: number }[] = (() => {
   const steps = Array.from({ length: 2 * MAX_STEPS + 1 }, (_, i) => (i - MAX_STEPS) * STEP);
   const all = steps.flatMap((along) => steps.map((aside) => ({ along, aside })));
+  // The two small terms only break ties: first for the lane, then for its right side.
   const distance = ({ along, aside }: (typeof all)[number]): number =>
     Math.hypot(along, aside) + Math.abs(aside) / 100 + (aside < 0 ? 0.001 : 0);
   return all.sort((a, b) => distance(a) - distance(b));

@@ -42,11 +42,13 @@ export function startPlaying(to = Number.POSITIVE_INFINITY, onArrival = () => {}
       return;
     }
     const received = path.stepAt(session.position + 1)?.event.received ?? null;
-    const moves = received !== null && received !== arriving && !reducesMotion;
-    if (moves) store.set({ arriving: received });
+    // A step that receives a message takes two ticks: first the message travels, then the step
+    // shows.
+    const movesMessage = received !== null && received !== arriving && !reducesMotion;
+    if (movesMessage) store.set({ arriving: received });
     else store.goTo(session.position + 1);
     if (store.state.session.position < last) {
-      timer = window.setTimeout(playOn, moves ? MOVE_MS : STEP_MS);
+      timer = window.setTimeout(playOn, movesMessage ? MOVE_MS : STEP_MS);
       return;
     }
     stopPlaying();
@@ -96,6 +98,7 @@ export function playTrace(
   const session = replayEvents(newSession(header.servers.length), events, rule);
   if (typeof session === "string") return session;
   const note = header.note ?? null;
+  // The first move only forgets the rule, so the playing begins after it.
   store.show(goTo(session, rule === null ? 0 : 1), { note, reading, showsSource: false });
   startPlaying();
   return null;

@@ -38,6 +38,7 @@ export async function findViolation(rule: RuleWords): Promise<void> {
   store.set({ searching: { walks: 0, steps: 0 }, note: null });
   const { found, walks } = await search({ session, rule, seed: 1, yieldControl });
   store.set({ searching: null });
+  // The user has moved on, so the result no longer continues what is shown.
   if (store.state.session !== session) return;
   if (found === null) store.set({ note: nothingFound(rule, walks) });
   else show(found, walks);
@@ -51,12 +52,13 @@ function show({ session, from, broken }: Found, walks: number): void {
   const names = broken.map(spaced).join(", ");
   const verb = byNumber(broken.length, "is", "are");
   const steps = counted(session.position - from, "step");
-  const isSame = session.spec === store.state.session.spec;
-  const size = isSame ? "" : ` It takes ${counted(session.spec.servers.length, "server")}.`;
+  // The search may have tried a new, larger cluster. That has its own spec.
+  const isSameCluster = session.spec === store.state.session.spec;
+  const size = isSameCluster ? "" : ` It takes ${counted(session.spec.servers.length, "server")}.`;
   const note = `${names} ${verb} violated after ${steps}: found among ${executions(walks)}, and shrunk.${size} Go back step by step, or to the start and play, to see how it comes.`;
   const change = { note, announcement: `${names} ${verb} violated.`, tab: "step" as const };
   const shown = goTo(session, session.position);
-  if (isSame) store.set({ session: shown, ...change });
+  if (isSameCluster) store.set({ session: shown, ...change });
   else store.show(shown, change);
 }
 

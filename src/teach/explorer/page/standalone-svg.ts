@@ -98,5 +98,6 @@ function portable(value: string | number): string {
   if (value === "rgba(0, 0, 0, 0)") return "none";
   const mixed = /^color\(srgb (.*)\)$/.exec(String(value))?.[1]?.split(" ");
   if (mixed !== undefined) return `rgb(${mixed.map((part) => Math.round(255 * Number(part)))})`;
+  // Drops the unit px, and all decimals after the second.
   return escapeXml(String(value).replaceAll(/px\b|(?<=\.\d\d)\d+/g, ""));
 }

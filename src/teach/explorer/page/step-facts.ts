@@ -45,7 +45,7 @@ export function factsOf(session: Session, frame: Frame): StepFacts | null {
   const after = tracedOf(viewedAfter);
   const explained = withLosses(
     explainAction(askedOf(session, previous, frame), step.event, step.received),
-    session.spec.voters !== null && step.divergence === null,
+    { mayLoseMessages: session.spec.voters !== null && step.divergence === null },
   );
   const { forgotten } = previous;
   const facts = {
@@ -65,6 +65,8 @@ export function factsOf(session: Session, frame: Frame): StepFacts | null {
       calls: step.calls ?? [],
     };
   }
+  // A recorded trace has no servers of the code. So one is built from the state before, and takes
+  // the step.
   const again = takeInCore(
     new Map([[server, serverOf(server, session.spec.servers, viewed)]]),
     { ...choiceOf(step.event), received: step.received },
@@ -77,10 +79,13 @@ export function factsOf(session: Session, frame: Frame): StepFacts | null {
 
 /**
  * If the members can change, the spec sends to every server, and messages to non-members are
- * dropped. So an effect that is false only for that reason is marked as true.
+ * dropped. Without a divergence, only that can make an effect false. So it is marked as true.
  */
-function withLosses(explained: Explained | null, areLost: boolean): Explained | null {
-  if (explained === null || !areLost) return explained;
+function withLosses(
+  explained: Explained | null,
+  { mayLoseMessages }: { readonly mayLoseMessages: boolean },
+): Explained | null {
+  if (explained === null || !mayLoseMessages) return explained;
   const marks = explained.marks.map((mark) =>
     mark.kind === "effect" && mark.truth === false ? { ...mark, truth: true, note: "" } : mark,
   );

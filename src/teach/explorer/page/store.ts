@@ -35,6 +35,9 @@ export interface Reading {
   readonly page: number;
   /** The position of each of its pages in the execution. */
   readonly positions: readonly number[];
+  /**
+   * The lesson's own execution. The reader follows it while the page's session has this very path.
+   */
   readonly session: Session;
   /** For each page with a question, the answer that was given. */
   readonly answers: ReadonlyMap<number, number>;
@@ -53,10 +56,13 @@ export interface PageState {
   /** A server or a message that was picked on the stage; null for none. */
   readonly picked: Picked | null;
   readonly tab: Tab;
-  /** The selected property. */
+  /** The selected property; null before the user has selected one. */
   readonly property: string | null;
   readonly reading: Reading | null;
-  /** What is shown in place of the cluster: the front page, or a page of the book or the manual. */
+  /**
+   * What is shown in place of the cluster: the front page, or a page of the book or the manual.
+   * Null shows the cluster.
+   */
   readonly book: BookPlace | "front" | null;
   readonly showsLessons: boolean;
   /** Whether a lesson has spec and code beside it. */

@@ -15,7 +15,10 @@ export class LabJudge implements ExtraJudge {
   readonly clients: ServiceClients | undefined;
   readonly causeOf = causeOfWrongRead;
   readonly #service: ServiceJudge | undefined;
-  /** By server and index: the commands that its log has or had, also those in its snapshot. */
+  /**
+   * By server and index: the commands that its log has or had, also those in its snapshot.
+   * Undefined for an empty entry, and for one that the server has only got within a snapshot.
+   */
   readonly #commands: (string | undefined)[][] = [];
   readonly #repeats = new RepeatsJudge();
   readonly #edition: number;
@@ -26,6 +29,14 @@ export class LabJudge implements ExtraJudge {
     this.#service = this.clients && new ServiceJudge(this.clients);
   }
 
+  /**
+   * The first fault of a move. Several judges remember earlier moves, so each move must come here
+   * once, in order.
+   *
+   * @param before the state of the server before the move
+   * @param answer what the adapter has answered. Without `applied`, `timerReset` or
+   * `sentBeforeSave`, the judge of that field is skipped.
+   */
   judge(record: MoveRecord, before: Summary, answer: Fields): AdvisedViolation | null {
     const { applied, timerReset: isReset, service, sentBeforeSave } = answer;
     const commands = this.#followLog(record);

@@ -37,6 +37,7 @@ export class RepeatsJudge {
   }
 
   #noteResponse(term: number, { from, content }: Packet): void {
+    // `withNormalizedNames` gives the names in lower case, however the language spells them.
     const { term: itsTerm, success, matchindex } = withNormalizedNames(content);
     const key = `${term} ${from}`;
     const acknowledged = this.#progress.get(key)?.acknowledged ?? 0;

@@ -15,7 +15,9 @@ export class ServiceJudge {
   readonly #results = new Map<string, string[]>();
   /** The indexes of the entries whose request had run before. */
   readonly #repeats = new Set<number>();
-  /** By client: an entry with an earlier request, behind its last one. */
+  /**
+   * By client: the latest entry with an earlier request, if it comes after its last new request.
+   */
   readonly #lateCopies = new Map<string, { readonly index: number; readonly number: number }>();
   /** By server: its applied index when its data was last compared. */
   readonly #checked: number[] = [];

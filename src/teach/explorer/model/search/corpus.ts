@@ -9,21 +9,28 @@ type Prefix = readonly TrialStep[];
 
 const MAX_ENTRIES = 32;
 
+/** Chances in thousandths, as `Random.happens` takes them. */
+const HALF = 500;
+const ONE_IN_TEN = 100;
+
 export class Corpus {
+  /** Prefixes that end where the forgotten rule first made a difference. */
   readonly #withMistake: Prefix[] = [];
-  /** Prefixes that violate a property which only restates the rule. */
+  /**
+   * Prefixes that violate a property which is not wanted, such as one that only restates the rule.
+   */
   readonly #withOtherViolation: Prefix[] = [];
   /** Prefixes in which a leader counts a wrong acknowledgement or confirmation. */
   readonly #withFalseMatch: Prefix[] = [];
 
-  /** The prefix for a new walk. Half of the walks have none. */
+  /** The prefix for a new walk. At least half of the walks have none. */
   prefix(random: Random): Prefix {
-    return random.happens(500) ? (this.#pick(random) ?? []) : [];
+    return random.happens(HALF) ? (this.#pick(random) ?? []) : [];
   }
 
   #pick(random: Random): Prefix | null {
     for (const rare of [this.#withFalseMatch, this.#withOtherViolation]) {
-      if (rare.length > 0 && random.happens(500)) return random.pick(rare);
+      if (rare.length > 0 && random.happens(HALF)) return random.pick(rare);
     }
     return this.#withMistake.length === 0 ? null : random.pick(this.#withMistake);
   }
@@ -46,7 +53,7 @@ function keep(entries: Prefix[], entry: Prefix, random: Random): void {
   }
   const index = random.below(MAX_ENTRIES);
   const isShorter = entry.length <= (entries[index]?.length ?? 0);
-  if (isShorter || random.happens(100)) entries[index] = entry;
+  if (isShorter || random.happens(ONE_IN_TEN)) entries[index] = entry;
 }
 
 /** Whether two prefixes have the identical choices, because one walk continued the other. */

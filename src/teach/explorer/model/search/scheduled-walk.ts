@@ -19,7 +19,9 @@ import { ACTION, RULE, type RuleName } from "../../../../trace/protocol/index.ts
 import { type Choice, choice } from "../move.ts";
 import type { Walk } from "./walk.ts";
 
-/** How many moves the scheduler adds for three servers. One number is drawn. */
+/**
+ * How many moves the scheduler adds for three servers. One number is drawn. More servers get more.
+ */
 const NEW_MOVES = [15, 30, 50, 80];
 
 /** Adds steps to a walk. Snapshots and reads are tried only for their own rules. */
@@ -34,6 +36,10 @@ export function continueWalk(walk: Walk, rule: RuleName, random: Random): void {
   }
 }
 
+/**
+ * A trial as the scheduler sees a cluster. The scheduler chooses coarse moves, such as a timeout or
+ * a delivery. This class adds the steps that a real server would take by itself, at random.
+ */
 class WalkCluster implements ScheduledCluster<TraceMessage> {
   readonly hasReads: boolean;
   readonly electionTicks = 0;
@@ -45,7 +51,12 @@ class WalkCluster implements ScheduledCluster<TraceMessage> {
   /** In thousandths: how often a leader sends to a peer when it could, and sends just what that lacks. */
   readonly #sendRate: number;
   readonly #exactRate: number;
+  /**
+   * The servers that crashed in this walk. The spec has no step for a crash, so the trial does not
+   * know them.
+   */
   readonly #crashed = new Set<ServerId>();
+  /** What the steps of the current move have sent. `#endMove` gives it to the scheduler. */
   #sent: TraceMessage[] = [];
 
   constructor(walk: Walk, rule: RuleName, random: Random) {
@@ -56,6 +67,7 @@ class WalkCluster implements ScheduledCluster<TraceMessage> {
     this.#sendRate = random.pick([300, 600, 900]);
     this.#exactRate = random.pick([200, 600, 900]);
     this.hasReads = module === "RaftReads";
+    // The fields that end in "Every" are only switches here: 1 turns a kind of move on, and 0 off.
     const parameters = {
       clients: 1,
       handoverEvery: 0,
@@ -95,6 +107,7 @@ class WalkCluster implements ScheduledCluster<TraceMessage> {
   makeMove(move: Move): boolean {
     if (!("server" in move)) return false;
     const server = this.#walk.trial.running[move.server] as Server;
+    // A server that is down can only restart, and one that is up cannot.
     if (this.view(move.server).isUp === (move.type === "restart")) return false;
     this.#takeStepsOf(move, server);
     this.#endMove(move, server.id);

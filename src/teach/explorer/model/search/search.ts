@@ -84,6 +84,7 @@ export async function search(options: SearchOptions): Promise<SearchResult> {
   let walks = 0;
   let steps = 0;
   let yields = 0;
+  // Asks the caller only once in `STEPS_BETWEEN_YIELDS` steps of walks.
   const yieldControl = async (): Promise<boolean> => {
     const before = yields;
     yields = Math.floor(steps / STEPS_BETWEEN_YIELDS);
@@ -100,6 +101,8 @@ export async function search(options: SearchOptions): Promise<SearchResult> {
     steps += taken.length;
     if (trial.violated === null) continue;
     const shrunk = await shrink(start, taken, rule.name, isWanted, yieldControl);
+    // The oracles have judged the shrinking. If the spec does not confirm its result, the whole
+    // walk is tried.
     const found = confirmed(start, shrunk, isWanted) ?? confirmed(start, taken, isWanted);
     if (found === null) continue;
     results.push(found);
@@ -128,6 +131,10 @@ function lengthOf({ session, from }: Found): number {
   return session.position - from;
 }
 
+/**
+ * A new cluster of `LARGER_CLUSTER` servers. Null if the user has taken steps, which a result must
+ * continue, or if the cluster is that large already.
+ */
 function largerThan(start: Start, rule: string): Start | null {
   if (start.steps.length > 0 || start.servers.length >= LARGER_CLUSTER) return null;
   const forget: Move = { kind: "forget", forgotten: { rule, where: "both" } };

@@ -41,11 +41,16 @@ export class Trial {
    * Whether a server has thrown an error, which can happen without the rule. The walk then ends.
    */
   hasThrown = false;
+  /** All servers share this object. `#forget` changes it in place, and so changes their rules. */
   readonly #rules: Rules = { ...raftRules };
   readonly #disks: readonly Disk[];
   readonly #invariants: Invariants;
   readonly #verdict: Verdict;
   readonly #observer: (server: Server, step: Step) => void;
+  /**
+   * True during a step. The scheduler also asks rules between steps, and those answers are no
+   * mistakes.
+   */
   #isTaking = false;
   #otherViolationsAtStart = 0;
 
@@ -67,6 +72,7 @@ export class Trial {
       this.#forget(forgotten);
       this.take(choice, message);
     }
+    // What happened before the start does not count for this trial.
     this.#forget(rule);
     this.mistakes = 0;
     this.falseMatches = 0;
@@ -161,6 +167,7 @@ export class Trial {
     return own?.term !== peerEntry?.term;
   }
 
+  /** The entries that a snapshot up to this index stands for. */
   #committed(lastIndex: number): readonly Entry[] {
     return this.#invariants.committed.slice(0, lastIndex).map(({ entry }) => entry);
   }
@@ -195,6 +202,10 @@ function namesOnlyKnownServers(
   return [server, slice?.peer ?? server, peer ?? server].every((id) => servers.includes(id));
 }
 
+/**
+ * Whether an answer is not the real rule's. Lists are compared only by their lengths. If the real
+ * rule reads an entry that does not exist, the answers differ.
+ */
 function differs(answer: unknown, correct: () => unknown): boolean {
   try {
     const expected = correct();

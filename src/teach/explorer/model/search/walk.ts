@@ -7,6 +7,7 @@ import type { Trial } from "./trial.ts";
 
 /**
  * A step of a trial. `age` is how many messages of the same type were sent later on the same link.
+ * It finds the message again in a replay that lacks some steps, where its contents may differ.
  */
 export interface TrialStep extends Planned {
   readonly age: number;
@@ -33,7 +34,7 @@ export class Walk {
     this.#byLink = new SentMessages(trial.start.servers.length);
     this.#send(trial.start.inFlight);
     for (const { choice, message, age } of prefix) {
-      const again =
+      const found =
         message &&
         this.#byLink.find(
           serverIndexOf(message.from),
@@ -41,7 +42,7 @@ export class Walk {
           message.type,
           age,
         );
-      if (message === null || again !== null) this.take(choice, again);
+      if (message === null || found !== null) this.take(choice, found);
     }
   }
 
@@ -55,13 +56,13 @@ export class Walk {
     const age = message === null ? 0 : this.#byLink.ageOf(message);
     const sent = this.trial.take(choice, message);
     if (sent === null) return null;
-    const taken = this.steps.push({ choice, message, age });
+    const stepCount = this.steps.push({ choice, message, age });
     if (message !== null) this.inFlight.delete(message);
     this.#send(sent);
     const { mistakes, otherViolations, falseMatches } = this.trial;
-    if (mistakes > 0) this.firstMistake ||= taken;
-    if (otherViolations > 0) this.firstOtherViolation ||= taken;
-    if (falseMatches > 0) this.firstFalseMatch ||= taken;
+    if (mistakes > 0) this.firstMistake ||= stepCount;
+    if (otherViolations > 0) this.firstOtherViolation ||= stepCount;
+    if (falseMatches > 0) this.firstFalseMatch ||= stepCount;
     return sent;
   }
 

@@ -31,17 +31,19 @@ export function Blocks({ blocks, file, files }: Props) {
         </div>
       );
     }
+    // A command that checks a trace which the page has.
     const traced = /^\$ npx lockstep check .* (\S+\.ndjson)$/m.exec(block.text)?.[1] ?? "";
     const trace = traced && files[pathFromBook(packagePathOf(traced, "specs/"))];
     if (trace) return <TraceCommand key={index} code={block} path={traced} trace={trace} />;
-    // The line above an excerpt links to its file. The next command with that file checks it.
+    // The line above an excerpt links to its file. The next command with that file checks it, or
+    // else the nearest one above.
     const above = blocks[index - 1];
     const label = above?.kind === "paragraph" ? above.text : "";
     const spec = /^\[[^\]]+\]\(specs\/([\w.]+)\)$/.exec(label)?.[1] ?? "";
     const nearest = [...tasks.slice(index), ...tasks.slice(0, index).reverse()];
-    const checked = nearest.find((each) => each?.given[spec] !== undefined);
-    if (!checked) return <Code key={index} {...block} />;
-    return <Excerpt key={index} {...block} spec={spec} task={checked} />;
+    const checkingTask = nearest.find((each) => each?.given[spec] !== undefined);
+    if (!checkingTask) return <Code key={index} {...block} />;
+    return <Excerpt key={index} {...block} spec={spec} task={checkingTask} />;
   });
   return <>{views}</>;
 }

@@ -16,6 +16,7 @@ export type Span =
 /** Code in an item of a list is indented. A comment is no block. */
 const BLOCK = /^( *)```([\w-]*)\n([\s\S]*?)\n\1```$|^(?!<!--).+(?:\n(?! *```|<!--).+)*/gm;
 const LIST_MARK = /^(-|\d+\.) /;
+/** Code, bold text, emphasis or a link. It must have exactly one group, for `spansOf`. */
 const SPAN = /(`[^`]+`|\*\*.+?\*\*|(?<![\w*])\*\w[^*`]*\*(?![\w*])|\[[^\]]+\]\([^)\s]+\))/;
 
 /** The blocks of a page, in their order. */
@@ -39,6 +40,7 @@ function blockOf(text: string): Block {
     return { kind: "list", start: text.startsWith("-") ? null : Number.parseInt(text, 10), items };
   }
   if (lines.every((line) => line.startsWith("|"))) {
+    // The second line has only dashes.
     return { kind: "table", rows: lines.filter((_line, index) => index !== 1).map(cellsOf) };
   }
   return { kind: "paragraph", text };
@@ -54,6 +56,7 @@ function cellsOf(row: string): readonly string[] {
 /** The pieces of a line: plain text, code, bold text and links. */
 export function spansOf(line: string): readonly Span[] {
   return line.split(SPAN).map((text, index): Span => {
+    // `split` puts the text between the matches at the even indexes.
     if (index % 2 === 0) return { kind: "text", text };
     if (text.startsWith("`")) return { kind: "code", text: text.slice(1, -1) };
     if (text.startsWith("**")) return { kind: "strong", text: text.slice(2, -2) };

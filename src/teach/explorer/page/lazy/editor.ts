@@ -37,6 +37,8 @@ const MISTAKE = Decoration.line({ class: "mistaken" });
 const mistake = StateField.define({
   create: () => Decoration.none,
   update: (marks, { effects, docChanged }) => {
+    // A number sets the mark, and null removes it. Undefined means that the update says nothing of
+    // it.
     const at = effects.find((effect) => effect.is(setMistake))?.value;
     if (typeof at === "number") return Decoration.set(MISTAKE.range(at));
     return at === null || docChanged ? Decoration.none : marks;
@@ -60,6 +62,7 @@ export function createEditor(options: EditorOptions): TextEditor {
     options.onCheck();
     return true;
   };
+  // True during `setText`. That change is not the reader's, so it is not reported.
   let isReplacing = false;
   const view = new EditorView({
     parent,

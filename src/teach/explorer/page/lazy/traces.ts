@@ -13,7 +13,7 @@ export interface JudgedDrop {
 
 async function judgeDrop(sources: readonly Source[]): Promise<JudgedDrop> {
   const asOurs = await judgeForViewer(sources, undefined);
-  // A page has no options, so it follows this advice itself.
+  // A page has no options, so it follows the advice of trace-check/executions.ts itself.
   const isOfEtcd = asOurs.result.malformed.some(({ message }) =>
     message.includes("--from etcd-raft"),
   );

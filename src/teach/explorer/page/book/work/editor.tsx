@@ -26,6 +26,8 @@ export function Editor(props: Props) {
   const { text, language, firstLine, mistake, opensAtLine } = props;
   const whole = useRef<HTMLDivElement>(null);
   const parent = useRef<HTMLDivElement>(null);
+  // The editor is made once, and loads late. Through this ref it gets the props of the latest
+  // render.
   const latest = useRef(props);
   latest.current = props;
   const [editor, setEditor] = useState<TextEditor | null>(null);
@@ -39,6 +41,7 @@ export function Editor(props: Props) {
     setEditor(opened);
   };
   useEffect(() => {
+    // "Try again" clears the error, which runs this effect again.
     if (error !== null) return undefined;
     const observer = new IntersectionObserver((entries) => {
       if (!entries.some(({ isIntersecting }) => isIntersecting)) return;

@@ -51,7 +51,10 @@ function Verdict({ outcome, seconds }: { readonly outcome: Outcome; readonly sec
   );
 }
 
-/** The class of the verdict, the verdict, and more sentences. */
+/**
+ * The CSS class of the verdict, the verdict, and more sentences. An empty or null sentence is not
+ * shown.
+ */
 function wordsOf(outcome: Outcome, time: string): readonly (string | null)[] {
   switch (outcome.result) {
     case "holds": {

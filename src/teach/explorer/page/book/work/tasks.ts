@@ -12,7 +12,10 @@ export type Texts = Readonly<Record<string, string>>;
 export const ANSWER = "answer";
 
 export interface Task {
-  /** Saved work and links have this name, so it must not change. */
+  /**
+   * Saved work and links have this name, so it must not change. For a model it is "ROOT.tla
+   * CONFIGURATION.cfg", which `tasksOf` and `taskOfFile` split again.
+   */
   readonly key: string;
   readonly title: string;
   /** The page of the book that has it. */
@@ -132,6 +135,7 @@ function specsOf(files: Files): Texts {
 function withExtended(file: string, specs: Texts): Texts {
   const texts: Record<string, string> = {};
   const names = new Set([file]);
+  // The loop also visits the names that it adds.
   for (const name of names) {
     const text = specs[name];
     if (text === undefined) continue;
@@ -142,7 +146,10 @@ function withExtended(file: string, specs: Texts): Texts {
   return texts;
 }
 
-/** Of data from a link or from storage, only the texts that the task has. */
+/**
+ * Of data from a link or from storage, only the texts that the task has and that differ from the
+ * book's.
+ */
 export function textsFor({ given }: Task, data: unknown): Texts {
   if (!isObject(data)) return {};
   const entries = Object.entries(data).flatMap(([name, text]) =>

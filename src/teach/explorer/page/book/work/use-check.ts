@@ -31,10 +31,12 @@ function run(job: Job, onReport: (report: Report) => void): () => void {
     worker.onerror = fail;
     worker.onmessage = ({ data }: MessageEvent<Report>) =>
       "outcome" in data ? finish(data.outcome) : isOver || onReport(data);
+    // The check may have been stopped while the worker was loading.
     if (isOver) worker.terminate();
     else worker.postMessage(job);
   };
   Promise.resolve(idle ?? startWorker("checker")).then(begin, fail);
+  // This check has taken the idle worker, so a second check must start its own.
   idle = null;
   return () => fail({ message: "You stopped it." });
 }
