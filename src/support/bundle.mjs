@@ -98,6 +98,7 @@ const separateSpecs = {
   setup({ onLoad }) {
     onLoad({ filter: /engine[\\/]generated[\\/]/ }, async ({ path }) => {
       const name = basename(path, ".ts");
+      // `runPart` runs the body of a function, which can have no import and no export.
       const body = readFileSync(path, "utf8").replace(/^import .*|^export /gm, "");
       const options = /** @type {const} */ ({ loader: "ts", minify: true });
       parts[name] ??= packed(`${(await transform(body, options)).code};return build`);

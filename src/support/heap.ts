@@ -42,7 +42,10 @@ function oldGenerationBytes(): number {
   return old.reduce((sum, space) => sum + space.space_used_size, 0);
 }
 
-/** V8 reports only the limit of both generations together. The young one has at most a fifth. */
+/**
+ * The limit of the flag, if there is one. V8 reports only the limit of both generations together.
+ * The young one has at most a fifth.
+ */
 function oldGenerationLimit(): number {
   const flags = [process.env.NODE_OPTIONS, ...process.execArgv].join(" ");
   const given = [...flags.matchAll(/--max[-_]old[-_]space[-_]size[= ](\d+)/g)].at(-1)?.[1];

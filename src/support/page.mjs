@@ -58,8 +58,10 @@ export async function buildPage() {
     ([name, text]) =>
       `<script id="part-${name}" type="text/plain">${gzipSync(text).toString("base64")}</script>`,
   );
+  // "</script" would end the element, even within a string.
   const script = textOf(main, ".js").replaceAll("</script", "<\\/script");
   mkdirSync(dirname(PAGE), { recursive: true });
+  // Each replacement is a function, because `$&` and the like are special in a replacing string.
   writeFileSync(
     PAGE,
     readFileSync(join(SOURCE, "shell.html"), "utf8")

@@ -98,6 +98,7 @@ function ignoreUnreachedDeclarations() {
   const { exports } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
   const entries = Object.values(exports).flatMap(({ types }) => types ?? []);
   const reached = new Set(entries.map((file) => join(ROOT, file)));
+  // The loop also visits the files that it adds.
   for (const file of reached) {
     const imports = readFileSync(file, "utf8").matchAll(/(?:from |import[ (])"(\.[^"]*)\.ts"/g);
     for (const [, module] of imports) reached.add(join(dirname(file), `${module}.d.ts`));
@@ -124,6 +125,7 @@ function arePackagesInstalled() {
   const installed = lockedPackages(join(ROOT, "node_modules", ".package-lock.json"));
   const wanted = lockedPackages(join(ROOT, "package-lock.json"));
   if (installed === undefined || wanted === undefined) return false;
+  // The empty path is the project itself. An optional package may be for another system.
   return Object.entries(wanted).every(
     ([path, { version, optional }]) =>
       path === "" || optional === true || installed[path]?.version === version,

@@ -57,6 +57,7 @@ function removeWithRetries(folder: string): void {
       rmSync(folder, { recursive: true, force: true });
       return;
     } catch {
+      // Sleeps for 10 ms. An exit handler cannot wait for a timer.
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
     }
   }

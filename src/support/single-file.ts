@@ -57,6 +57,8 @@ export function unpack(single: SingleFile, cache: string): string {
     }
     renameSync(unfinished, folder);
   } catch (error) {
+    // If the folder exists now, another process has been first, and the rename has failed for that
+    // reason.
     if (!existsSync(folder)) throw error;
   } finally {
     rmSync(unfinished, { recursive: true, force: true });

@@ -10,6 +10,7 @@ export function closestName(name: string, known: Iterable<string>): string | nul
   for (const candidate of known) {
     const plainCandidate = plainName(candidate);
     const distance = plain === plainCandidate ? 0 : editDistance(plain, plainCandidate);
+    // A short name is close to almost anything, so it gets fewer edits.
     const isClose = distance <= Math.floor(candidate.length / 3);
     if (isClose && distance < closestDistance) {
       closest = candidate;
@@ -31,23 +32,24 @@ function plainName(name: string): string {
 
 /** Letters to insert, drop, replace or swap with their neighbour (optimal string alignment). */
 function editDistance(a: string, b: string): number {
-  let before: number[] = [];
-  let last = Array.from({ length: b.length + 1 }, (_, j) => j);
+  // Row i has the distances between the first i letters of `a` and each beginning of `b`.
+  let twoRowsUp: number[] = [];
+  let rowAbove = Array.from({ length: b.length + 1 }, (_, j) => j);
   for (let i = 1; i <= a.length; i++) {
     const row = [i];
     for (let j = 1; j <= b.length; j++) {
       const isSame = a[i - 1] === b[j - 1];
       let distance = Math.min(
-        (last[j] ?? 0) + 1,
+        (rowAbove[j] ?? 0) + 1,
         (row[j - 1] ?? 0) + 1,
-        (last[j - 1] ?? 0) + (isSame ? 0 : 1),
+        (rowAbove[j - 1] ?? 0) + (isSame ? 0 : 1),
       );
       const isSwap = i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1];
-      if (isSwap) distance = Math.min(distance, (before[j - 2] ?? 0) + 1);
+      if (isSwap) distance = Math.min(distance, (twoRowsUp[j - 2] ?? 0) + 1);
       row.push(distance);
     }
-    before = last;
-    last = row;
+    twoRowsUp = rowAbove;
+    rowAbove = row;
   }
-  return last[b.length] ?? 0;
+  return rowAbove[b.length] ?? 0;
 }

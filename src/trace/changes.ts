@@ -105,7 +105,7 @@ export function changesSince(
   servers: readonly string[],
 ): TraceChanges | null {
   const { values } = shadow;
-  if (isAsLogged(server, values, servers)) {
+  if (isUnchangedLeader(server, values, servers)) {
     const log = logChange(server.log, logChangedFrom, shadow.lastIndex, server.snapshotIndex);
     if (log === null) return null;
     shadow.lastIndex = server.log.lastIndex;
@@ -120,6 +120,8 @@ export function changesSince(
       shadow.lastIndex = server.log.lastIndex;
     } else {
       if (value === undefined || value === values[variable]) continue;
+      // A new role begins with the first values of its variables, in the spec too. So only what
+      // differs from those is logged.
       if (variable === "role") beginRole(values, servers);
       values[variable] = value;
     }
@@ -135,6 +137,11 @@ export function changesSince(
   return changed;
 }
 
+/**
+ * The variables that `isUnchangedLeader` compares by name, and two that it need not compare. Its
+ * caller compares the log, and a leader logs no votesGranted. If a listed variable were not
+ * compared there, a step that changes only that variable would not log it.
+ */
 const BY_NAME = [
   "role",
   "currentTerm",
@@ -150,16 +157,14 @@ const BY_NAME = [
   "confirmedRound",
 ];
 
-/**
- * The variables that `isAsLogged` does not name. So a new variable of the spec is still recorded.
- */
+/** All other variables. So a new variable of the spec is still recorded. */
 const NOT_BY_NAME = VARIABLES.filter((name) => !BY_NAME.includes(name));
 
 /**
  * Whether a leader has changed nothing but its log. That holds for most steps, such as accepting a
  * command. Comparing each variable by its name is several times faster than the general loops.
  */
-function isAsLogged(
+function isUnchangedLeader(
   server: TracedServer,
   logged: Readonly<Record<string, unknown>>,
   servers: readonly string[],
@@ -180,6 +185,10 @@ function isAsLogged(
   );
 }
 
+/**
+ * A server without an index is skipped, as in `indexesChange`: the leader itself, or one that is no
+ * member.
+ */
 function areSameIndexes(
   indexes: ReadonlyMap<string, number> | undefined,
   logged: unknown,
@@ -197,7 +206,10 @@ function beginRole(values: Record<string, unknown>, servers: readonly string[]):
   for (const variable of ROLE_VARIABLES) values[variable] = firstValue(variable, servers.length);
 }
 
-/** The value to log for a variable that belongs to a role; null if it did not change. */
+/**
+ * The value to log for a variable that belongs to a role; null if it did not change. Also updates
+ * the shadow.
+ */
 function changeOfRole(
   server: TracedServer,
   variable: TraceVariable,
@@ -217,6 +229,8 @@ function changeOfRole(
   }
   const votes = value as ReadonlySet<string>;
   if (isSameSet(votes, before as ReadonlySet<string>)) return null;
+  // A copy, because the server changes its set in place. The same set would never differ from
+  // itself.
   values[variable] = new Set(votes);
   return servers.filter((voter) => votes.has(voter));
 }
@@ -224,6 +238,8 @@ function changeOfRole(
 /**
  * The change of the log for an event, or null. If the step reports no change but the length
  * differs, the whole log is written, so that the checker sees the difference.
+ *
+ * @param reportedFrom the first index that the step says it changed; 0 for none
  */
 function logChange(
   log: TracedLog,
@@ -232,6 +248,7 @@ function logChange(
   snapshotIndex = 0,
 ): TraceLogChange | null {
   if (reportedFrom > 0) {
+    // A change must leave no hole after the old end of the log. Nor can it begin in the snapshot.
     const from = Math.max(Math.min(reportedFrom, lastIndexBefore + 1), snapshotIndex + 1);
     return [from, log.slice(from, log.lastIndex)];
   }
@@ -246,7 +263,10 @@ function isSameSet(a: ReadonlySet<string>, b: ReadonlySet<string>): boolean {
   return true;
 }
 
-/** The peers whose index differs from the shadow; null for none. */
+/**
+ * The peers whose index differs from the shadow; null for none. Also updates `before`, which is the
+ * shadow's own array.
+ */
 function indexesChange(
   indexes: ReadonlyMap<string, number>,
   before: number[],

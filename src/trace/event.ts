@@ -90,7 +90,10 @@ function checkNoMembershipAction({ action }: TraceEvent): void {
   );
 }
 
-/** Checks that the fields of an event agree with each other and with the earlier events. */
+/**
+ * Checks that the fields of an event agree with each other and with the earlier events. Then it
+ * advances the server's `progress`.
+ */
 function checkConsistency(event: TraceEvent, progress: ServerProgress, form: TraceForm): void {
   if (event.action === "Restart") checkRestart(event, form);
   checkSentOne(event);
@@ -119,6 +122,7 @@ function eventShape(action: TraceAction): Shape<TraceForm> {
   return shape<TraceForm>(
     `an event ${action}`,
     {
+      // `checkServerAndSeq` and `shapeOfEvent` have checked these three.
       server: () => {},
       seq: () => {},
       action: () => {},
@@ -149,7 +153,10 @@ export function shapeOfEvent(action: unknown): Shape<TraceForm> {
   );
 }
 
-/** Checks that the server is in the cluster, and that this is its next event. */
+/**
+ * Checks that the server is in the cluster, and that this is its next event. It sets `form.server`
+ * and `form.seq`, which the checks of the other fields read, so it must run first.
+ */
 function checkServerAndSeq(
   fields: { readonly [field in "server" | "seq" | "format"]?: unknown },
   form: TraceForm,

@@ -43,11 +43,12 @@ const variableName: Check<unknown> = (value) => oneOf(value, VARIABLES, "a varia
 const headerShape: Shape<KeyCount> = shape<KeyCount>(
   "the header",
   {
+    // `checkFormat` has checked these two.
     format: () => {},
     version: () => {},
-    servers: (value, form) => checkNames(value, "servers", serverName, form, 1),
-    variables: (value, form) => checkNames(value, "variables", variableName, form, 0),
-    voters: (value, form) => checkNames(value, "voters", serverName, form, 1),
+    servers: (value, form) => checkNames(value, "servers", serverName, form, { minimum: 1 }),
+    variables: (value, form) => checkNames(value, "variables", variableName, form, { minimum: 0 }),
+    voters: (value, form) => checkNames(value, "voters", serverName, form, { minimum: 1 }),
     implementation: (value, form) => checkShape(value, implementationShape, form),
     // Checked below, after the servers that it names.
     initial: () => {},
@@ -195,7 +196,7 @@ function checkNames(
   what: string,
   check: Check<unknown>,
   form: KeyCount,
-  minimum: number,
+  { minimum }: { readonly minimum: number },
 ): void {
   const names = checkElements(value, what, check, form);
   if (names.length < minimum) {

@@ -33,6 +33,8 @@ const stateShape: Shape<TraceForm> = shape<TraceForm>(
  */
 export function checkInitial(value: unknown, header: TraceHeader): number {
   const { initial: _, ...others } = header;
+  // A state may have variables that the events do not log. `initial` is left out, because
+  // `traceForm` would read it before it is checked.
   const form = traceForm({ ...others, variables: VARIABLES });
   const states = asObject(value, "initial");
   for (const server in states) {
@@ -126,6 +128,9 @@ function checkSnapshots(states: Readonly<Record<string, InitialState>>): void {
       const termAt = (index: number) =>
         index < from ? state.snapshotTerm : entries[index - from]?.term;
       const committed = initiallyCommitted(state);
+      // The last entry within the snapshot that the other server has committed. Terms never fall,
+      // so it has the largest term. If the other's own snapshot ends later, that entry's term is
+      // not known, and `index` is past `snapshotIndex`.
       const index = Math.max(from - 1, Math.min(snapshotIndex, committed));
       const term = index === 0 ? undefined : termAt(index);
       if (term === undefined || index > snapshotIndex || term <= snapshotTerm) continue;

@@ -53,6 +53,7 @@ export class LineSplitter {
     if (bytes.length === 0) return;
     this.#partialBytes += bytes.length;
     if (this.#partialBytes > MAX_LINE_BYTES) throw tooLong();
+    // A copy, because the caller may use its chunk again.
     this.#partial.push(Buffer.from(bytes));
   }
 

@@ -20,7 +20,7 @@ const ALWAYS_CHANGED: Readonly<Partial<Record<TraceEvent["action"], TraceVariabl
  * For each variable, an action that implies a change of it. If that action occurs and the listed
  * variable is never logged, the logger has forgotten it.
  */
-const CHANGED_BEFORE: Readonly<Partial<Record<TraceVariable, TraceEvent["action"]>>> = {
+const CHANGE_IMPLIED_BY: Readonly<Partial<Record<TraceVariable, TraceEvent["action"]>>> = {
   votedFor: "Timeout",
   votesGranted: "Timeout",
   lastApplied: "AdvanceCommitIndex",
@@ -37,10 +37,11 @@ export class WarningCollector {
   readonly #header: TraceHeader;
   readonly #found = new Map<string, LintWarning>();
   readonly #messages: SentMessages;
-  readonly #servers = new Set<string>();
+  readonly #serversWithEvents = new Set<string>();
   /** The variables logged outside of a Restart, which has to log them anyway. */
   readonly #logged = new Set<TraceVariable>();
   readonly #unlogged = new Map<TraceVariable, Unlogged>();
+  /** By action, the line of its first event. */
   readonly #actionLines = new Map<TraceEvent["action"], number>();
   readonly #lastIndexes = new Map<string, number>();
 
@@ -50,14 +51,14 @@ export class WarningCollector {
   }
 
   take(event: TraceEvent, line: number): void {
-    if (!this.#servers.has(event.server) && recoversSomething(event)) {
+    if (!this.#serversWithEvents.has(event.server) && recoversSomething(event)) {
       this.#add(line, {
         rule: "restartAtFirst",
         problem: `the first event of ${event.server} is a Restart that recovers a term or a log`,
         remedy: "Trace from the beginning: every server starts at term 0 with an empty log",
       });
     }
-    this.#servers.add(event.server);
+    this.#serversWithEvents.add(event.server);
     if (!this.#actionLines.has(event.action)) this.#actionLines.set(event.action, line);
     this.#takeVariables(event, line);
     for (const what of stepWarnings(event, this.#header)) this.#add(line, what);
@@ -113,7 +114,8 @@ export class WarningCollector {
   #wholeTraceWarnings(): readonly LintWarning[] {
     const { variables, server, servers } = this.#header;
     const unlisted = WORTH_LISTING.filter((variable) => !variables.includes(variable));
-    const silent = server === undefined ? servers.filter((each) => !this.#servers.has(each)) : [];
+    const silent =
+      server === undefined ? servers.filter((each) => !this.#serversWithEvents.has(each)) : [];
     return [
       ...this.#neverLogged(),
       ...unlisted.map((variable) => ({
@@ -124,7 +126,7 @@ export class WarningCollector {
         remedy:
           "Log it if the implementation can show it: bugs are then found closer to their cause",
       })),
-      ...(this.#servers.size === 0 ? [] : silent).map((each) => ({
+      ...(this.#serversWithEvents.size === 0 ? [] : silent).map((each) => ({
         rule: "serverWithoutEvents" as const,
         line: 1,
         count: 1,
@@ -145,9 +147,10 @@ export class WarningCollector {
           ? [{ ...notLoggedBy(variable, action), line, count }]
           : [{ ...neverLogged(variable, `not even ${withArticle(action)}`), line, count: 1 }];
       }
-      const action = CHANGED_BEFORE[variable];
+      const action = CHANGE_IMPLIED_BY[variable];
       if (action === undefined) return [];
       const line = this.#actionLines.get(action);
+      // A single server has no peers, so it never logs nextIndex or matchIndex.
       const isAlone = this.#header.servers.length === 1 && variable.endsWith("Index");
       if (line === undefined || hasLogged || isAlone) return [];
       return [

@@ -18,7 +18,8 @@ export class SentMessages {
   /** False for the file of a single server, which has only one end of each message. */
   readonly #isWhole: boolean;
   readonly #sent = new Map<string, Sent>();
-  readonly #early: Received[] = [];
+  /** Receipts of ids that no earlier line has sent. A later line may still send them. */
+  readonly #receivedWhileUnsent: Received[] = [];
   readonly #misdelivered: (Received & { readonly problem: string })[] = [];
   #hasReceived = false;
 
@@ -33,26 +34,26 @@ export class SentMessages {
   }
 
   found(): readonly LintWarning[] {
-    const early = this.#early.filter(({ id }) => this.#sent.has(id));
-    const never = this.#early.filter(({ id }) => !this.#sent.has(id));
+    const early = this.#receivedWhileUnsent.filter(({ id }) => this.#sent.has(id));
+    const never = this.#receivedWhileUnsent.filter(({ id }) => !this.#sent.has(id));
     return [
-      ...counted(early, ({ id }) => ({
+      ...firstWithCount(early, ({ id }) => ({
         rule: "receivedBeforeSent",
         problem: `${id} is received before it is sent, on line ${this.#sent.get(id)?.line}`,
         remedy:
           "Write the events of all servers in the order of their steps, a message's sending before its receipt; or a file a server, which are put in order",
       })),
-      ...counted(never, ({ id }) => ({
+      ...firstWithCount(never, ({ id }) => ({
         rule: "neverSent",
         problem: `${id} is received, and no event sends it`,
         remedy: "Log every message in the event that sends it, and receive it under the same id",
       })),
-      ...counted(this.#misdelivered, ({ problem }) => ({
+      ...firstWithCount(this.#misdelivered, ({ problem }) => ({
         rule: "wrongReceiver",
         problem,
         remedy: "Receive a message by its own id, at the server it was sent to, in its own action",
       })),
-      ...counted(this.#hasReceived ? [] : [...this.#sent.values()], () => ({
+      ...firstWithCount(this.#hasReceived ? [] : [...this.#sent.values()], () => ({
         rule: "nothingReceived",
         problem: "messages are sent, and none is ever received",
         remedy:
@@ -65,7 +66,7 @@ export class SentMessages {
     this.#hasReceived = true;
     const sent = this.#sent.get(id);
     if (sent === undefined) {
-      this.#early.push({ line, id });
+      this.#receivedWhileUnsent.push({ line, id });
     } else if (sent.to !== server || action !== `Handle${sent.type}`) {
       const problem = `${id} is ${withArticle(sent.type)} to ${sent.to}, and ${server} takes it in ${withArticle(action)}`;
       this.#misdelivered.push({ line, id, problem });
@@ -73,7 +74,8 @@ export class SentMessages {
   }
 }
 
-function counted<Found extends { readonly line: number }>(
+/** One warning for all that was found: that of the first, with their number. */
+function firstWithCount<Found extends { readonly line: number }>(
   found: readonly Found[],
   describe: (first: Found) => Omit<LintWarning, "line" | "count">,
 ): readonly LintWarning[] {

@@ -32,23 +32,23 @@ function* stepsInOne(event: TraceEvent): Generator<LintProblem> {
   if (changed?.role === "Candidate" && !beginsElection(action)) {
     yield merged("makes a candidate", "Timeout");
   }
-  if (isForeign("log", event)) {
+  if (isWrittenByOtherAction("log", event)) {
     yield merged("changes the log", action === "BecomeLeader" ? "AppendNoOp" : "ClientRequest");
   }
-  if (isForeign("commitIndex", event) && action === "Apply") {
+  if (isWrittenByOtherAction("commitIndex", event) && action === "Apply") {
     yield {
       rule: "stepsInOne",
       problem: "Apply moves the commit index",
       remedy:
         "Log it after the event that moved the commit index: AdvanceCommitIndex on a leader, HandleAppendEntriesRequest on a follower",
     };
-  } else if (isForeign("commitIndex", event)) {
+  } else if (isWrittenByOtherAction("commitIndex", event)) {
     yield merged("moves the commit index", "AdvanceCommitIndex");
   }
-  if (isForeign("lastApplied", event)) {
+  if (isWrittenByOtherAction("lastApplied", event)) {
     yield merged("applies entries", "Apply");
   }
-  if (isForeign("snapshotIndex", event)) {
+  if (isWrittenByOtherAction("snapshotIndex", event)) {
     yield merged("compacts the log", "CompactLog");
   }
   const isRequest = (message: TraceMessage) => message.type === "AppendEntriesRequest";
@@ -63,12 +63,12 @@ function beginsElection(action: TraceAction): boolean {
 }
 
 /** Whether the event changes a variable that its action never changes in the spec. */
-function isForeign(variable: TraceVariable, { action, changed }: TraceEvent): boolean {
+function isWrittenByOtherAction(variable: TraceVariable, { action, changed }: TraceEvent): boolean {
   return changed?.[variable] !== undefined && !ACTION[action].writes.includes(variable);
 }
 
 /** A request that is handled is answered in the same step. */
-function isAnswer(action: TraceAction): boolean {
+function mustAnswer(action: TraceAction): boolean {
   return ACTION[action].sends.some((type) => type.endsWith("Response"));
 }
 
@@ -98,7 +98,7 @@ function* incompleteStep(event: TraceEvent, header: TraceHeader): Generator<Lint
       remedy: "Log the questions to all others in that event, also those that do not get through",
     };
   }
-  if (isAnswer(action) && sent.length === 0) {
+  if (mustAnswer(action) && sent.length === 0) {
     yield {
       rule: "incompleteStep",
       problem: `${withArticle(action)} sends no answer`,

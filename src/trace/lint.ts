@@ -98,6 +98,8 @@ class Linter {
         new FormatError(WHOLE_VALUE, "the file is empty", "Write a header and events"),
       );
     }
+    // The file of a single server may have no events, because that server may never have taken a
+    // step.
     if (this.#line === 1 && this.#header !== null && this.#header.server === undefined) {
       this.#fault(
         1,
@@ -122,6 +124,7 @@ class Linter {
     this.#line++;
     try {
       const value = parseLine(line, isWhole);
+      // After a malformed header there is no form, so the other lines are only checked to be JSON.
       if (this.#line === 1) this.#takeHeader(value, line);
       else if (this.#form !== null) this.#takeEvent(value, line, this.#form);
     } catch (error) {

@@ -27,16 +27,17 @@ const shapes: ReadonlyMap<Form, Shape<TraceForm>> = new Map(
 
 function shapeOfForm(type: MessageName, form: Form): Shape<TraceForm> {
   const checks = Object.entries(form).map(([name, domain]) => [name, checkOf(name, domain)]);
+  // `checkMessage` checks the id and the type itself.
   const fields = { id: () => {}, type: () => {}, ...Object.fromEntries(checks) };
   const others = formsOf(type).filter((each) => each !== form);
   const elsewhere = others.flatMap((other) =>
     Object.keys(other).map((name) => [
       name,
-      `Only ${withArticle(type)} with ${choice(other)} has it`,
+      `Only ${withArticle(type)} with ${fixedFieldsText(other)} has it`,
     ]),
   );
   return shape<TraceForm>(
-    others.length === 0 ? withArticle(type) : `${withArticle(type)} with ${choice(form)}`,
+    others.length === 0 ? withArticle(type) : `${withArticle(type)} with ${fixedFieldsText(form)}`,
     fields,
     Object.keys(fields),
     { ...MISPLACED, ...Object.fromEntries(elsewhere) },
@@ -44,7 +45,7 @@ function shapeOfForm(type: MessageName, form: Form): Shape<TraceForm> {
 }
 
 /** The fields that distinguish a form from the others of its type, such as `"success":false`. */
-function choice(form: Form): string {
+function fixedFieldsText(form: Form): string {
   const fixed = Object.entries(form).filter(
     ([, domain]) => domain === "true" || domain === "false",
   );

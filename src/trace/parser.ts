@@ -56,6 +56,8 @@ export class TraceParser {
       throw this.#located(error);
     }
     const { server } = this.header;
+    // The file of a single server may have no events, because that server may never have taken a
+    // step.
     if (this.#line === 1 && server === undefined) throw this.#error(1, noEvents());
     return this.#takeBatch();
   }
@@ -92,7 +94,10 @@ export class TraceParser {
     this.#events.push(event);
   }
 
-  /** A fault outside of `takeLine` is on the line after the last that was taken. */
+  /**
+   * Gives a fault its line. `#takeLine` does so itself. Any other fault is the splitter's, on the
+   * line after the last that was taken.
+   */
   #located(error: unknown): unknown {
     return error instanceof FormatError ? this.#error(this.#line + 1, error) : error;
   }
@@ -142,7 +147,12 @@ function notJson(line: string, isWhole: boolean, error: unknown): FormatError {
   );
 }
 
-/** Throws a FormatError if an object in the line has the same key twice. */
+/**
+ * Throws a FormatError if an object in the line has the same key twice.
+ *
+ * @param keys how many keys the parsed value has. If the line has as many, the slow search is
+ * skipped.
+ */
 export function checkDuplicates(line: string, keys: number): void {
   if (countKeys(line) === keys) return;
   const key = duplicateKey(line);

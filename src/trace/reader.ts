@@ -51,6 +51,7 @@ export async function readHeader(source: TraceSource, file = nameOf(source)): Pr
   const batches = readBatches(source, file);
   const first = await batches.next();
   if (first.done === true) return first.value;
+  // This closes the file.
   await batches.return(first.value.header);
   return first.value.header;
 }
@@ -86,6 +87,7 @@ interface HeadedBatch {
   readonly batch: EventBatch;
 }
 
+/** Yields only batches that have events. It also returns the header, for a file that has none. */
 async function* readBatches(
   source: TraceSource,
   file: string,

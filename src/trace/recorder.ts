@@ -96,6 +96,7 @@ export function createRecorder(options: RecorderOptions): Recorder {
       if (step.command !== null) event.command = step.command;
       if (step.configuration) event.configuration = step.configuration;
       const fields = EVENT_FIELDS[step.action];
+      // 0 usually means no index. But a read may wait for index 0, and must log that.
       if (step.index !== 0 || fields.index !== undefined) event.index = step.index;
       if (fields.round !== undefined) event.round = step.round ?? 0;
       if (step.received !== null) event.received = step.received.id;

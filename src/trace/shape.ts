@@ -54,6 +54,7 @@ export function checkShape<Form extends KeyCount>(
       throw error instanceof FormatError ? error.inside(key) : error;
     }
   }
+  // Only for speed: an object with all fields lacks no required one.
   if (given === expected.fields.size) return;
   for (const key of expected.required) {
     if (object[key] === undefined) throw missingField(key, expected);
