@@ -42,7 +42,10 @@ export function symmetryOf(permutations: Value, threshold: number): Value {
 /** Insertion sort, as in TLC. The order of calls matters if the test is not a total order. */
 export function SortSeq(given: Value, isBefore: (a: Value, b: Value) => Value): Value {
   const sorted: Value[] = [];
-  for (const element of sequence(given, "SortSeq").list()) {
+  const { values, domain } = sequence(given, "SortSeq");
+  // The test may append to the shared array, so only the domain says where the sequence ends.
+  for (let i = 0; i < domain.size; i++) {
+    const element = values[i] as Value;
     let at = sorted.length;
     while (at > 0 && truth(isBefore(element, sorted[at - 1] as Value))) at--;
     sorted.splice(at, 0, element);

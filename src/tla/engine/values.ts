@@ -94,7 +94,10 @@ export class FunctionValue implements Hashed {
     this.permuted = null;
   }
 
-  /** One value for each key. It may be the shared array, which a later `Append` makes longer. */
+  /**
+   * One value for each key. It may be the shared array, which a later `Append` makes longer. So a
+   * loop that evaluates a part of the spec must count up to `domain.size` instead.
+   */
   list(): readonly Value[] {
     const { values } = this;
     const { size } = this.domain;
