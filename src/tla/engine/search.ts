@@ -5,8 +5,8 @@
  * Whole states are kept only for two levels. Of the others, the search keeps a fingerprint and a
  * parent, both by the state's number. A counterexample is generated again from those.
  *
- * Compiled code cannot be told to stop generating states. So after a violation, the callbacks ignore
- * the remaining ones.
+ * TLC stops at the first violation, and so meets no error in a later successor. The callbacks of
+ * this search therefore throw `Stop` through the compiled code.
  */
 
 import { EvaluationError, RefusedError } from "./errors.ts";
@@ -18,6 +18,9 @@ import type { CompiledSpec, State, StepPredicate } from "./spec.ts";
 
 /** In place of the number of a state: an initial state has none before it. */
 const NO_STATE = -1;
+
+/** Ends the generation of states. Compiled code has no other way to stop early. */
+class Stop extends Error {}
 
 export interface ExploreOptions {
   readonly onProgress?: (progress: Progress) => void;
@@ -61,8 +64,11 @@ interface Found {
   readonly name: string;
   /** The number of the state that was being explored, or `NO_STATE`. */
   readonly from: number;
-  /** The violating state. Null if the trace ends at `from`: a deadlock, an error, an assumption. */
-  readonly state: State | null;
+  /**
+   * The violating step. It is kept, because under a view or a symmetry a harmless step may have the
+   * same fingerprint. Null if the trace ends at `from`: a deadlock, an error, an assumption.
+   */
+  readonly step: TakenStep | null;
 }
 
 /** Progress is reported after exploring this many states. */
@@ -147,7 +153,7 @@ class Search {
     if (broken < 0) return;
     const location = this.#spec.places[`ASSUME ${broken + 1}`] ?? `number ${broken + 1}`;
     const name = `An ASSUME or AXIOM is false (${location}): change it, or the constants in the configuration.`;
-    this.#found = { kind: "assumption", name, from: NO_STATE, state: null };
+    this.#found = { kind: "assumption", name, from: NO_STATE, step: null };
   }
 
   #progress(): Progress {
@@ -176,10 +182,9 @@ class Search {
       );
     this.#guarded(NO_STATE, () => {
       spec.init?.(spec.blank(), (generated) => {
-        if (this.#found !== null) return;
         this.#generated++;
         const state = this.#complete(generated);
-        const inModel = spec.constraints.every((each) => this.#holds(each, state));
+        const inModel = this.#isInModel(null, state);
         // A state outside the constraints is not remembered, so it is judged each time.
         const isNew = !inModel || this.#addIfNew(state, NO_STATE);
         this.#evaluating = null;
@@ -226,10 +231,16 @@ class Search {
     return holds(state, next);
   }
 
-  /**
-   * Records the first predicate that is false of a state or its step, unless a violation is already
-   * known.
-   */
+  /** Whether a state and its step meet the constraints. `before` is null for an initial state. */
+  #isInModel(before: State | null, state: State): boolean {
+    const { constraints, actionConstraints } = this.#spec;
+    return (
+      constraints.every((each) => this.#holds(each, state)) &&
+      (before === null || actionConstraints.every((each) => this.#holds(each, before, state)))
+    );
+  }
+
+  /** Records the first predicate that is false of a state or its step, and then throws `Stop`. */
   #judge(
     kind: "invariant" | "property",
     predicates: readonly StepPredicate[],
@@ -237,11 +248,11 @@ class Search {
     state: State,
     before = state,
   ): void {
-    if (this.#found !== null) return;
     for (const each of predicates) {
       if (this.#holds(each, before, state)) continue;
-      this.#found = { kind, name: each.name, from, state };
-      return;
+      const action = from === NO_STATE ? null : currentStep.action;
+      this.#found = { kind, name: each.name, from, step: { action, state } };
+      throw new Stop();
     }
   }
 
@@ -251,7 +262,6 @@ class Search {
     let hasNext = false;
     this.#guarded(number, () => {
       spec.next?.(state, spec.blank(), (generated) => {
-        if (this.#found !== null) return;
         hasNext = true;
         this.#generated++;
         this.#actions.set(currentStep.action, (this.#actions.get(currentStep.action) ?? 0) + 1);
@@ -260,7 +270,7 @@ class Search {
       });
     });
     if (!hasNext && spec.checkDeadlock && this.#found === null) {
-      this.#found = { kind: "deadlock", name: "deadlock", from: number, state: null };
+      this.#found = { kind: "deadlock", name: "deadlock", from: number, step: null };
     }
   }
 
@@ -269,14 +279,12 @@ class Search {
    */
   #addSuccessor(before: State, state: State, number: number, frontier: State[]): void {
     const spec = this.#spec;
-    const inModel =
-      spec.constraints.every((each) => this.#holds(each, state)) &&
-      spec.actionConstraints.every((each) => this.#holds(each, before, state));
+    const inModel = this.#isInModel(before, state);
     const isNew = !inModel || this.#addIfNew(state, number);
     if (isNew) this.#judge("invariant", spec.invariants, number, state);
     // A step to a known state may still be a new step, and violate a property.
     this.#judge("property", spec.stepProperties, number, state, before);
-    if (inModel && isNew && this.#found === null) frontier.push(state);
+    if (inModel && isNew) frontier.push(state);
   }
 
   /** Records an evaluation error as a result, as TLC does. An uncertain one becomes a refusal. */
@@ -284,6 +292,7 @@ class Search {
     try {
       work();
     } catch (error) {
+      if (error instanceof Stop) return;
       const isTooDeep = error instanceof RangeError && error.message.includes("call stack");
       if (!isTooDeep && !(error instanceof EvaluationError)) throw error;
       if (error instanceof EvaluationError && !error.isCertain)
@@ -297,7 +306,7 @@ class Search {
         kind: "error",
         name: `${why}\nIt is met in ${this.#where()}.`,
         from,
-        state: null,
+        step: null,
       };
     }
   }
@@ -312,22 +321,9 @@ class Search {
     const steps: TakenStep[] = [];
     for (const number of path) {
       const before = steps[steps.length - 1]?.state ?? null;
-      steps.push(this.#regenerateStep(before, (state) => this.#numberOf(state) === number));
+      steps.push(this.#regenerateStep(before, number));
     }
-    if (found.state === null) return steps;
-    const before = steps[steps.length - 1]?.state ?? null;
-    const last = found.state;
-    const same = (state: State): boolean =>
-      this.#spec.variables.every((name) => state[name] === last[name]) ||
-      this.#sameFingerprint(state, last);
-    return [...steps, this.#regenerateStep(before, same)];
-  }
-
-  #sameFingerprint(a: State, b: State): boolean {
-    this.#identity.compute(a);
-    const { lane1, lane2 } = this.#identity;
-    this.#identity.compute(b);
-    return lane1 === this.#identity.lane1 && lane2 === this.#identity.lane2;
+    return found.step === null ? steps : [...steps, found.step];
   }
 
   #numberOf(state: State): number {
@@ -337,21 +333,23 @@ class Search {
 
   /**
    * Finds a state of a counterexample again among the successors of `before`, because the search
-   * keeps only hashes. If `before` is null, it looks among the initial states.
+   * keeps only hashes. If `before` is null, it looks among the initial states. Several may have
+   * the same fingerprint. The search explored the first of those that meet the constraints.
    */
-  #regenerateStep(before: State | null, isWanted: (state: State) => boolean): TakenStep {
+  #regenerateStep(before: State | null, number: number): TakenStep {
     let step: TakenStep | null = null;
     const offer = (generated: State): void => {
-      if (step !== null) return;
       const state = this.#complete(generated);
-      if (isWanted(state)) step = { action: before === null ? null : currentStep.action, state };
+      if (!this.#isInModel(before, state) || this.#numberOf(state) !== number) return;
+      step = { action: before === null ? null : currentStep.action, state };
+      throw new Stop();
     };
     const spec = this.#spec;
     try {
       if (before === null) spec.init?.(spec.blank(), offer);
       else spec.next?.(before, spec.blank(), offer);
     } catch (error) {
-      if (!(error instanceof EvaluationError) || step === null) throw error;
+      if (!(error instanceof Stop)) throw error;
     }
     if (step === null) throw new Error("A state of a counterexample was not found again.");
     return step;
