@@ -3,6 +3,7 @@
  * engine compares domains with `===`, so a second copy would make equal functions differ.
  */
 import { equal, find } from "./compare.ts";
+import { EvaluationError } from "./errors.ts";
 import { hashLane } from "./hash.ts";
 import { Domain, type Value } from "./values.ts";
 
@@ -134,7 +135,10 @@ export function recordDomain(names: readonly string[]): Domain {
   return domain;
 }
 
-/** By a hash of the keys. Different domains may have the same hash. */
+/**
+ * By a hash of the keys. Different domains may have the same hash. That is usual for two models in
+ * one process, because a model value is hashed by its index.
+ */
 const functionDomains = new Map<number, Domain[]>();
 
 /** The domain with these sorted, distinct keys. Equal domains are the same object. */
@@ -150,7 +154,8 @@ export function domainOf(keys: readonly Value[]): Domain {
   const domain = keys.some(isCompound)
     ? new SortedDomain(keys)
     : new SimpleDomain("function", keys);
-  functionDomains.set(hash, [...others, domain]);
+  // The newest comes first, so that a model finds its own domain before those of earlier models.
+  functionDomains.set(hash, [domain, ...others]);
   return domain;
 }
 
@@ -161,9 +166,11 @@ function isCompound(key: Value): boolean {
 
 function sameKeys(domain: Domain, keys: readonly Value[]): boolean {
   if (domain.size !== keys.length) return false;
-  return keys.every((key, position) => {
-    const other = domain.key(position);
-    // An unrelated domain may have the same hash, and `equal` throws for a number and a string.
-    return typeof key === typeof other && equal(key, other);
-  });
+  try {
+    return keys.every((key, position) => equal(key, domain.key(position)));
+  } catch (error) {
+    // The spec did not ask for this comparison. Keys that cannot be compared are just different.
+    if (error instanceof EvaluationError) return false;
+    throw error;
+  }
 }
