@@ -5,13 +5,14 @@
  */
 import type { Definitions } from "./definitions.ts";
 import { builtinOperator, formOf } from "./operators.ts";
-import { type Application, type Argument, type Expression, type Id, parts } from "./tree.ts";
-
-/**
- * How often the strict parameters of a definition are computed again from the last result. Nothing
- * checks that the result is stable by then.
- */
-const ROUNDS = 4;
+import {
+  type Application,
+  type Argument,
+  type Definition,
+  type Expression,
+  type Id,
+  parts,
+} from "./tree.ts";
 
 /** The count of a use that may repeat. Callers only ask whether there is more than one. */
 const MANY = 2;
@@ -19,6 +20,8 @@ const MANY = 2;
 export class Evaluation {
   readonly #definitions: Definitions;
   readonly #strict = new Map<Id, ReadonlySet<Id>>();
+  /** The definitions whose entry in `#strict` may still have too many parameters. */
+  readonly #unsettled: Definition[] = [];
 
   constructor(definitions: Definitions) {
     this.#definitions = definitions;
@@ -33,14 +36,31 @@ export class Evaluation {
     const all = new Set(definition.parameters);
     this.#strict.set(definition.id, all);
     if (this.#definitions.isStandard(definition)) return all;
-    let strict: ReadonlySet<Id> = all;
-    // A recursive definition depends on its own result. So start with all parameters, and iterate.
-    for (let round = 0; round < ROUNDS; round++) {
-      const evaluated = this.evaluated(definition.body);
-      strict = new Set(definition.parameters.filter((parameter) => evaluated.has(parameter)));
-      this.#strict.set(definition.id, strict);
+    this.#unsettled.push(definition);
+    // An outer call is settling its own definition, and will settle this one with it.
+    if (this.#unsettled.length > 1) return all;
+    this.#settle();
+    return this.strictParameters(id);
+  }
+
+  /**
+   * Removes parameters from the unsettled definitions until nothing changes. They are settled
+   * together, because in a recursion the result of each depends on the others.
+   */
+  #settle(): void {
+    let hasChanged = true;
+    while (hasChanged) {
+      hasChanged = false;
+      // The loop also visits the definitions that `evaluated` adds.
+      for (const { id, body } of this.#unsettled) {
+        const evaluated = this.evaluated(body);
+        const before = this.#strict.get(id) as ReadonlySet<Id>;
+        const strict = new Set([...before].filter((parameter) => evaluated.has(parameter)));
+        this.#strict.set(id, strict);
+        if (strict.size < before.size) hasChanged = true;
+      }
     }
-    return strict;
+    this.#unsettled.length = 0;
   }
 
   /** The parameters and LET definitions that an expression always evaluates. */
