@@ -2,14 +2,22 @@
  * Compiles a call of a definition that generates states. It becomes a function call, or is inlined.
  */
 import type { Assigned } from "./assigned.ts";
+import { type Code, code } from "./code.ts";
 import type { Conjuncts, Then } from "./conjuncts.ts";
-import { expandLocal, expandOnce, mustExpand, primesOperand } from "./expansion.ts";
+import { expandLocal, expandOnce, mayBranch, mustExpand, primesOperand } from "./expansion.ts";
 import { indent } from "./output.ts";
-import { callArguments, nameParameters } from "./parameters.ts";
+import { callArguments, isLazy, nameParameters } from "./parameters.ts";
 import { argumentCode } from "./references.ts";
 import { instanceOf, mayAssign, readsNext } from "./rigidity.ts";
 import { type Context, localOf, TOP } from "./scope.ts";
-import type { Application, Argument, Definition, Expression, Id } from "./tree.ts";
+import {
+  type Application,
+  type Argument,
+  type Definition,
+  type Expression,
+  type Id,
+  refuse,
+} from "./tree.ts";
 import { showType, type Type } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
@@ -83,6 +91,16 @@ export class ActionCalls {
         context,
         write,
       );
+    // A LET's recursive operator is a function of values. It can neither assign nor branch.
+    if (
+      local !== undefined &&
+      definition.isRecursive &&
+      this.#generatesStates(definition, expression, context)
+    )
+      return refuse(
+        `the recursive ${definition.name} of a LET as an action or with alternatives`,
+        expression.place,
+      );
     // These calls assign no variable, so their value is only tested.
     if (
       // lets.ts binds a definition as "local" if it may generate states. Any other gives a value.
@@ -104,7 +122,9 @@ export class ActionCalls {
       );
       return [...preparations.map((each) => `${each};`), body].join("\n");
     }
-    const operands = expression.operands.map((each) => argumentCode(this.#writer, each, context));
+    const operands = expression.operands.map((each, i) =>
+      this.#operandCode(definition, definition.parameters[i] as Id, each, context),
+    );
     const { js, types } = callArguments(this.#writer, definition, operands);
     const name = this.sharedFunction(definition, context, types, extent);
     this.#assigned.add(this.#assignedBy.get(name) ?? []);
@@ -112,6 +132,29 @@ export class ActionCalls {
     // A continuation that only calls another one is replaced by that one.
     const next = /^(\w+)\(\);$/.exec(following)?.[1] ?? `() => {\n${indent(following)}\n}`;
     return `${name}(${[...statesOf(context), ...js, next].join(", ")});`;
+  }
+
+  /**
+   * An operand of a shared function, as a value. A recursive definition cannot be inlined, so it
+   * also gets the operands that TLC would not simply evaluate before the call.
+   */
+  #operandCode(definition: Definition, parameter: Id, operand: Argument, context: Context): Code {
+    const { analysis, output } = this.#writer;
+    const value = () => argumentCode(this.#writer, operand, context);
+    if (!definition.isRecursive) return value();
+    // TLC generates a state for each true disjunct, and a value has none.
+    if (
+      mayBranch(analysis, operand, context) &&
+      analysis.isUsedAsFormula(parameter, definition.body)
+    )
+      return refuse(
+        `a formula with alternatives that is passed to the recursive ${definition.name}`,
+        operand.place,
+      );
+    // TLC may skip the operand, or assign the variable that it reads. So an error is uncertain.
+    if (isLazy(analysis, definition, parameter) || mayAssign(analysis, operand, context))
+      return code(`R.speculate(${output.arrow([], () => value().js)})`);
+    return value();
   }
 
   /** Runs `write`. An action that starts in it gets the name of this definition. */
@@ -171,11 +214,8 @@ export class ActionCalls {
     if (definition.isRecursive) return false;
     return call.operands.some((operand) => {
       if (operand.kind === "operator" || this.#isActionParameter(operand, context)) return true;
-      if (mayAssign(analysis, operand, context)) return true;
-      // TLC splits a formula with disjuncts if it is used as a conjunct. `hasBranches` is true of
-      // every parameter, so without this exception each call that passes one on would be inlined.
-      const isParameter = operand.kind === "apply" && operand.operator.kind === "parameter";
-      return !isParameter && analysis.hasBranches(operand);
+      // TLC splits a formula with disjuncts if it is used as a conjunct.
+      return mayAssign(analysis, operand, context) || mayBranch(analysis, operand, context);
     });
   }
 
@@ -199,7 +239,7 @@ export class ActionCalls {
   #generatesStates(definition: Definition, expression: Application, context: Context): boolean {
     const { analysis } = this.#writer;
     // Nothing is assigned under a prime. A definition with an alternative must be called for its
-    // value, because only that function switches to the alternative: see `alternative` in calls.ts.
+    // value, because only that switches to the alternative: see `switchingCall` in calls.ts.
     if (context.isPrimed || analysis.alternativeOf(definition) !== undefined) return false;
     const { operands } = expression;
     const instance = instanceOf(analysis, definition, context);

@@ -19,7 +19,7 @@ export class Analysis extends Definitions {
   /**
    * Whether a formula has branches that TLC tries one by one to generate states: see actions.ts.
    *
-   * @param seen the definitions that are being visited, at which a recursion stops
+   * @param seen the definitions and declarations that are being visited, at which a recursion stops
    */
   hasBranches(expression: Argument, seen: ReadonlySet<Id> = new Set()): boolean {
     if (expression.kind === "let" || expression.kind === "instantiated")
@@ -30,8 +30,14 @@ export class Analysis extends Definitions {
       // Its argument is not known here, and may have branches.
       case "parameter":
         return true;
+      // An INSTANCE may replace it by a formula. Which instance this is, is not known here.
       case "declaration":
-        return false;
+        return (
+          !seen.has(operator.id) &&
+          this.substitutesOf(operator.id).some((each) =>
+            this.hasBranches(each, new Set([...seen, operator.id])),
+          )
+        );
       case "definition": {
         const definition = this.definition(operator.id);
         if (seen.has(operator.id) || this.isStandard(definition)) return false;
@@ -48,9 +54,11 @@ export class Analysis extends Definitions {
 
   /**
    * Whether the parameter `id` may be used as a formula that TLC splits, and not only as a value.
-   * In doubt it is true, which at worst makes `expandOnce` refuse.
+   * In doubt it is true, which at worst makes the compiler refuse.
+   *
+   * @param seen the pairs of a definition and a parameter that are being visited
    */
-  isUsedAsFormula(id: Id, expression: Argument, seen: ReadonlySet<Id> = new Set()): boolean {
+  isUsedAsFormula(id: Id, expression: Argument, seen: ReadonlySet<string> = new Set()): boolean {
     if (expression.kind === "let") return this.isUsedAsFormula(id, expression.body, seen);
     if (expression.kind !== "apply") return this.parametersIn(expression).includes(id);
     const { operator, operands } = expression;
@@ -62,12 +70,14 @@ export class Analysis extends Definitions {
       return (isArm || builtinOperator(operator.name).branches !== null) && isUsedInAny(operands);
     }
     // This is the parameter itself, or an operator whose body is not followed.
-    if (operator.kind !== "definition" || seen.has(operator.id))
-      return operator.id === id || isUsedInAny(operands);
+    if (operator.kind !== "definition") return operator.id === id || isUsedInAny(operands);
     const definition = this.definition(operator.id);
     if (this.isStandard(definition)) return false;
-    const isInBody = (each: Id) =>
-      this.isUsedAsFormula(each, definition.body, new Set([...seen, operator.id]));
+    const isInBody = (each: Id): boolean => {
+      // A recursion that only passes a parameter on adds no use of it.
+      const key = `${operator.id}/${each}`;
+      return !seen.has(key) && this.isUsedAsFormula(each, definition.body, new Set([...seen, key]));
+    };
     return (
       // A definition of a LET sees the parameter itself.
       (this.parametersIn(expression).includes(id) && isInBody(id)) ||

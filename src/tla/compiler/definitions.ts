@@ -4,6 +4,7 @@
 import { type BuiltinOperator, builtinOperator, standardOperator } from "./operators.ts";
 import {
   type Argument,
+  applied,
   type Definition,
   type Expression,
   type Id,
@@ -24,6 +25,7 @@ export class Definitions {
   readonly #constants: ReadonlySet<Id>;
   readonly #alternatives: ReadonlyMap<Id, Id>;
   readonly #declarations = new Map<Id, ReadonlySet<Id>>();
+  #substitutes: ReadonlyMap<Id, readonly Expression[]> | null = null;
 
   /**
    * @param constants the definitions that the configuration replaces by a value
@@ -60,6 +62,12 @@ export class Definitions {
   alternativeOf(definition: Definition): Definition | undefined {
     const id = this.#alternatives.get(definition.id);
     return id === undefined ? undefined : this.definition(id);
+  }
+
+  /** What any INSTANCE of the spec substitutes for a declaration. An operator gets no operands. */
+  substitutesOf(id: Id): readonly Expression[] {
+    this.#substitutes ??= substitutesIn(this.spec);
+    return this.#substitutes.get(id) ?? [];
   }
 
   /** Whether a configuration replaces the definition by a value. */
@@ -154,4 +162,20 @@ export class Definitions {
     this.#declarations.set(id, found);
     return found;
   }
+}
+
+function substitutesIn({ definitions }: SpecTree): ReadonlyMap<Id, readonly Expression[]> {
+  // All definitions of one instance repeat its substitutions, so their text removes the repeats.
+  const found = new Map<Id, Map<string, Expression>>();
+  for (const { body } of definitions.values()) {
+    for (let each = body; each.kind === "instantiated"; each = each.body) {
+      for (const { declaration, argument } of each.substitutions) {
+        const substitute =
+          argument.kind === "operator" ? applied(argument.operator, argument.place) : argument;
+        const known = found.get(declaration) ?? new Map<string, Expression>();
+        found.set(declaration, known.set(JSON.stringify(substitute), substitute));
+      }
+    }
+  }
+  return new Map([...found].map(([id, byText]) => [id, [...byText.values()]]));
 }

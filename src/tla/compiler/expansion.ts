@@ -50,8 +50,8 @@ export function mustExpand(
       return !definition.isRecursive && analysis.reads.in(operand, context.instance).next;
     // TLC evaluates a strict parameter too. A recursive definition gets the others lazily: `isLazy`.
     if (strict.has(parameter) || definition.isRecursive) return false;
-    // Only the function switches to the alternative, so an inlined body would ignore it. An operand
-    // that is a parameter is therefore evaluated early.
+    // Inlining a definition with an alternative writes both bodies. To keep the code small, an
+    // operand that is a parameter is evaluated early.
     if (analysis.alternativeOf(definition) !== undefined && isParameter(operand)) return false;
     // The body may not need this operand, so evaluating it early must not be able to fail.
     // An example is `Or(s = <<>>, Head(s) = 1)`, with `Or(a, b) == a \/ b`.
@@ -139,7 +139,7 @@ export function expandOnce<T>(
 }
 
 /** Whether an operand, or the argument that a parameter is bound to, may have branches. */
-function mayBranch(analysis: Analysis, operand: Argument, context: Context): boolean {
+export function mayBranch(analysis: Analysis, operand: Argument, context: Context): boolean {
   if (operand.kind !== "apply" || operand.operator.kind !== "parameter")
     return analysis.hasBranches(operand);
   const binding = context.bindings.get(operand.operator.id);

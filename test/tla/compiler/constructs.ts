@@ -103,14 +103,16 @@ export const STEPS = items(String.raw`
   Fixed!Takes($1) ; Fixed!Stays \/ y' = $1 ; Over(b)!Takes($1) ; Leaves(<<y>>) \/ y' = $1 ; UNCHANGED ys /\ $1
   Does!Act($1) ; Either(y' = $1, y' = $2) ; Guarded($1 \/ $2) ; Checks($1 \/ $2) ; ChecksOn($1 \/ $2)
   Tested($1) ; ByResult(LAMBDA i : <<i, $1>>) ; (y' = 1 \/ y' = 2) /\ (LET k == $1 IN k = k)
-  ByAction(LAMBDA i : y' = i, $1) ; (y' = 1 \/ y' = $1) /\ (LET k == $2 IN k)`);
+  ByAction(LAMBDA i : y' = i, $1) ; (y' = 1 \/ y' = $1) /\ (LET k == $2 IN k)
+  Drops($1, $2) ; Drops($1, First($2, 0)) ; LET K(i) == Requires(i) IN K($1 \/ $2)
+  LET RECURSIVE K(_) K(i) == IF i < 1 THEN i = 0 ELSE K(i - 1) IN K($1) /\ y' = 1`);
 
 /** What the texts above name. */
 export const DEFINITIONS = lines(String.raw`
   First(u, v) == u
   IfTwice(u, v) == IF u THEN <<v, v>> ELSE 0
   Half[v \in 0 .. 2] == 2 \div v
-  RECURSIVE Count(_, _), OneOf(_)
+  RECURSIVE Count(_, _), OneOf(_), Drops(_, _)
   Count(u, v) == IF u < 1 THEN 0 ELSE IF u = 1 THEN v ELSE Count(u - 1, v)
   Apply(F(_), u) == F(u)
   Apply2(F(_, _), u, v) == F(u, v)
@@ -126,6 +128,8 @@ export const DEFINITIONS = lines(String.raw`
   Keeps(u) == u' = u
   Gets(u, v) == u' = v
   OneOf(u) == IF u < 1 THEN y' = 0 ELSE y' = u \/ OneOf(u - 1)
+  Drops(u, v) == IF u < 1 THEN y' = 0 ELSE IF u = 1 THEN y' = v ELSE Drops(u - 1, v)
+  Requires(u) == u /\ y' = 1
   2nd(u, v) == v
   Higher(F(_), u) == LET G(v) == F(v) IN Apply(G, u)
   Chosen(u, v) == IF v THEN SelectSeq(u, LAMBDA w : w # 1) ELSE <<>>
