@@ -24,7 +24,7 @@ import type { ExpressionWriter } from "./writer.ts";
 /**
  * The value of a call. The first case that fits decides: a definition of a LET, one that the
  * configuration replaces by a value, a standard operator, one that the caller of the spec supplies,
- * and a literal. Any other one is a shared function, or is inlined if an operand must be passed by
+ * one with an alternative, and a literal. Any other one is a shared function, or is inlined if an operand must be passed by
  * name.
  *
  * @param id the definition that `expression` applies
@@ -46,10 +46,22 @@ export function callValue(
   if (replaced !== undefined) return atom(replaced);
   if (analysis.isStandard(definition)) return standardCall(writer, definition, expression, context);
   if (foreign.has(definition.name)) return foreignCall(writer, definition, expression, context);
+  const other = analysis.alternativeOf(definition);
+  if (other !== undefined) return switchingCall(writer, [definition, other], expression, context);
   const { kind } = definition.body;
   if (kind === "number" || kind === "string") return writer.value(definition.body, TOP);
   if (!mustExpand(analysis, definition, expression, context))
     return sharedCall(writer, definition, expression, context);
+  return inlinedCall(writer, definition, expression, context);
+}
+
+function inlinedCall(
+  writer: ExpressionWriter,
+  definition: Definition,
+  expression: Application,
+  context: Context,
+): Code {
+  const write = (body: Expression, inner: Context) => writer.value(body, inner);
   const expanded = expandOnce(writer, definition, expression, context, "value", write);
   return withPreparations(expanded.preparations, expanded.body);
 }
@@ -95,6 +107,27 @@ function standardCall(
   if (selected !== null) return selected;
   const operands = operandsOf(writer, expression, context);
   return withTypes(runtime, operands, code(`R.${runtime}(${argumentList(operands)})`, type));
+}
+
+/**
+ * A call of a definition that has an alternative. Usually its function switches between the two.
+ * An inlined call must do that itself. So must a constant, whose function only keeps its value.
+ */
+function switchingCall(
+  writer: ExpressionWriter,
+  [definition, other]: readonly [Definition, Definition],
+  expression: Application,
+  context: Context,
+): Code {
+  const { analysis } = writer;
+  const { state, next } = analysis.reads.in(definition.body, context.instance);
+  const isConstant = definition.parameters.length === 0 && !state && !next;
+  if (!isConstant && !mustExpand(analysis, definition, expression, context))
+    return sharedCall(writer, definition, expression, context);
+  const replaced = inlinedCall(writer, other, expression, context);
+  const own = inlinedCall(writer, definition, expression, context);
+  const js = `(${isReplacedCode(writer, definition)} ? ${replaced.js} : ${own.js})`;
+  return code(js, join(replaced.type, own.type));
 }
 
 /** A call of the definition's function. Under a prime it gets the next state as its current one. */
@@ -186,9 +219,13 @@ function alternative(
   const other = analysis.alternativeOf(definition);
   if (other === undefined) return code("", "nothing");
   const { name, states } = sharedFunction(writer, other, scope, types);
-  // `C` has that choice with the constants. It is read once, so the test costs nothing in a step.
-  const test = `R.isReplaced(C, ${JSON.stringify(definition.name)})`;
-  const isReplaced = output.constant(`isReplaced_${definition.name}`, test);
+  const isReplaced = isReplacedCode(writer, definition);
   const call = `${name}(${[...states, ...names].join(", ")})`;
   return code(`  if (${isReplaced}) return ${call};\n`, output.results.get(name));
+}
+
+/** JavaScript for whether the caller of the spec chose the definition's alternative. */
+function isReplacedCode({ output }: ExpressionWriter, { name }: Definition): string {
+  // `C` has that choice with the constants. It is read once, so the test costs nothing in a step.
+  return output.constant(`isReplaced_${name}`, `R.isReplaced(C, ${JSON.stringify(name)})`);
 }

@@ -99,7 +99,7 @@ function inlinableDefinition(
     definition.isRecursive ||
     // The configuration gives its value, whatever its body is.
     analysis.isConstant(id) ||
-    // Only its function switches to the alternative.
+    // Only calls.ts switches to the alternative.
     analysis.alternativeOf(definition) !== undefined ||
     // The runtime implements it, and its body may be only a placeholder.
     analysis.isStandard(definition) ||
