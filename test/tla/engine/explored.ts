@@ -88,7 +88,7 @@ export async function exploredByEngine(model: Model): Promise<Explored> {
   return summary(explore(await compiled(model)));
 }
 
-function summary(exploration: Exploration): Explored {
+export function summary(exploration: Exploration): Explored {
   const { violation, depth, distinctStates, generatedStates } = exploration;
   if (violation === null) return { result: "pass", depth, distinctStates, generatedStates };
   const named = violation.kind === "invariant" || violation.kind === "property";

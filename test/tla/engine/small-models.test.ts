@@ -1,0 +1,278 @@
+/** Models of a few lines, in which the order and the time of evaluation decide the result. */
+import { describe, expect, test } from "vitest";
+import { RefusedError } from "../../../src/tla/engine/errors.ts";
+import { explore } from "../../../src/tla/engine/search.ts";
+import { show } from "../../../src/tla/engine/show.ts";
+import { ALTERNATIVE } from "../../../src/tla/engine/spec.ts";
+import type { Value } from "../../../src/tla/engine/values.ts";
+import { nightly } from "../../nightly.ts";
+import { type Explored, summary } from "./explored.ts";
+import { type SmallModel, smallByTlc, smallSpec } from "./small-models.ts";
+
+interface Case extends SmallModel {
+  readonly name: string;
+  /** TLC's result. For a pass, it includes the number of generated states. */
+  readonly tlc: string;
+  /** The message, if the engine refuses the model. */
+  readonly refusal?: RegExp;
+}
+
+const INV = "INVARIANT Inv";
+const ZERO = "Init == x = 0\n";
+const STILL = `${ZERO}Next == x' = x\n`;
+const INNER = "Inner(B) == B /\\ x' = 1\n";
+const BOTH = "x = 0 \\/ x < 5";
+
+const CASES: readonly Case[] = [
+  {
+    name: "the test of a SortSeq appends to the sequence",
+    text: String.raw`Init == x = Append(<<2>>, 1)
+      Next == x' = x
+      Inv == SortSeq(x, LAMBDA a, b : Len(Append(x, 0)) > 0 /\ a < b) = <<1, 2>>`,
+    settings: INV,
+    tlc: "pass 2",
+  },
+  {
+    name: "the test of a SelectSeq appends to the sequence",
+    text: `Init == x = Append(<<2>>, 1)
+      Next == x' = x
+      Inv == SelectSeq(x, LAMBDA a : Len(Append(x, 0)) > 0) = <<2, 1>>`,
+    settings: INV,
+    tlc: "pass 2",
+  },
+  ...[
+    ["an error", String.raw`x' = 1 \div x`],
+    ["an error that TLC may not meet", String.raw`x' = [i \in {0} |-> 1 \div x]`],
+    ["a refusal", String.raw`Nat # Int /\ x' = 2`],
+    ["an endless recursion", "x' = Endless(x)"],
+  ].map(([what, later]) => ({
+    name: `${what} follows a violation in the same action`,
+    text: String.raw`${ZERO}RECURSIVE Endless(_)
+      Endless(n) == 1 + Endless(n)
+      Next == x = 0 /\ (x' = 1 \/ (${later}))
+      Inv == x = 0`,
+    settings: INV,
+    tlc: "invariant Inv",
+  })),
+  {
+    name: "an error follows a violation in the next action",
+    text: String.raw`${ZERO}Next == x' = 1 \/ x' = 1 \div x
+      Inv == x = 0`,
+    settings: INV,
+    tlc: "invariant Inv",
+  },
+  {
+    name: "an error follows a violation in the initial states",
+    text: String.raw`Init == \E i \in {0, 1} : x = 1 \div (1 - i)
+      Next == x' = x
+      Inv == x = 0`,
+    settings: INV,
+    tlc: "invariant Inv",
+  },
+  {
+    name: "a recursion drops an operand after five calls",
+    text: String.raw`${STILL}RECURSIVE F(_, _, _, _, _, _)
+      F(n, a, b, c, d, e) == IF n = 0 THEN a + b + c + d + e ELSE F(n - 1, 0, a, b, c, d)
+      Inv == F(5, 1 \div x, 0, 0, 0, 0) = 0`,
+    settings: INV,
+    tlc: "pass 2",
+  },
+  {
+    name: "a mutual recursion drops an operand",
+    text: String.raw`${STILL}RECURSIVE F(_, _), G(_, _)
+      F(n, a) == IF n = 0 THEN 0 ELSE G(n - 1, a)
+      G(n, a) == F(n, a)
+      Inv == F(1, 0) = 0 /\ G(1, 1 \div x) = 0`,
+    settings: INV,
+    tlc: "pass 2",
+  },
+  {
+    name: "a recursion drops the operand of its own LET",
+    text: String.raw`${STILL}RECURSIVE F(_, _)
+      F(n, a) == LET G(b) == F(n - 1, b) IN IF n = 0 THEN 0 ELSE G(1 \div x)
+      Inv == F(1, 0) = 0`,
+    settings: INV,
+    tlc: "pass 2",
+  },
+  {
+    name: "a recursive action drops an operand",
+    text: String.raw`${ZERO}RECURSIVE Step(_, _)
+      Step(n, a) == IF n = 0 THEN x' = 0 ELSE Step(n - 1, a)
+      Next == Step(1, 1 \div x)`,
+    tlc: "pass 2",
+    refusal: /not certain that TLC meets this error/,
+  },
+  {
+    name: "a definition passes disjuncts on",
+    text: `${ZERO}${INNER}Outer(A) == Inner(A)\nNext == Outer(${BOTH})`,
+    tlc: "pass 4",
+    refusal: /alternatives that Outer uses more than once/,
+  },
+  {
+    name: "a LET passes disjuncts on",
+    text: `${ZERO}${INNER}Next == LET Outer(A) == Inner(A) IN Outer(${BOTH})`,
+    tlc: "pass 4",
+  },
+  {
+    name: "a LAMBDA passes disjuncts on",
+    text: `${ZERO}${INNER}Do(Op(_)) == Op(${BOTH})\nNext == Do(LAMBDA A : Inner(A))`,
+    tlc: "pass 4",
+  },
+  {
+    name: "an initial predicate passes disjuncts on",
+    text: String.raw`Inner(B) == B /\ x = 0
+      Outer(A) == Inner(A)
+      Init == Outer(1 = 1 \/ 2 = 2)
+      Next == x' = x`,
+    tlc: "pass 3",
+  },
+  {
+    name: "a recursive action gets disjuncts",
+    text: String.raw`${ZERO}RECURSIVE Step(_, _)
+      Step(n, A) == IF n = 0 THEN A /\ x' = 1 ELSE Step(n - 1, A)
+      Next == Step(1, ${BOTH})`,
+    tlc: "pass 4",
+    refusal: /alternatives that is passed to the recursive Step/,
+  },
+  {
+    name: "a recursive action gets an action",
+    text: `${ZERO}RECURSIVE Step(_, _)
+      Step(n, A) == IF n = 0 THEN A ELSE Step(n - 1, A)
+      Next == Step(1, x' = 1)`,
+    tlc: "pass 3",
+    refusal: /not certain that TLC meets this error/,
+  },
+  {
+    name: "a recursive action gets a value that a definition chooses",
+    text: `${ZERO}Max(a, b) == IF a > b THEN a ELSE b
+      RECURSIVE Step(_, _)
+      Step(n, a) == IF n = 0 THEN x' = a ELSE Step(n - 1, Max(a, n))
+      Next == Step(2, 0)`,
+    tlc: "pass 3",
+  },
+  {
+    name: "a LET has a recursive action",
+    text: `${ZERO}Next == LET RECURSIVE Step(_) Step(n) == IF n = 0 THEN x' = 1 ELSE Step(n - 1) IN Step(1)`,
+    tlc: "pass 3",
+    refusal: /the recursive Step of a LET/,
+  },
+  {
+    name: "a LET has a recursive guard with disjuncts",
+    text: String.raw`${ZERO}Next == LET RECURSIVE Some(_) Some(n) == n >= 0 /\ (x < 5 \/ Some(n - 1)) IN Some(1) /\ x' = 1`,
+    tlc: "pass 5",
+    refusal: /the recursive Some of a LET/,
+  },
+  {
+    name: "an instance replaces an operator by disjuncts",
+    text: `${ZERO}I == INSTANCE Inner WITH G <- LAMBDA i : i = 1 \\/ i < 5\nNext == I!Step`,
+    inner: "CONSTANT G(_)\nNamed == G(1)\nStep == Named /\\ x' = 1",
+    tlc: "pass 5",
+  },
+  ...[
+    ["passes on", "Inner(G)", "pass 4"],
+    ["names", String.raw`Named /\ x' = 1`, "pass 4"],
+    ["tests last", String.raw`x' = 1 /\ G`, "pass 3"],
+    ["quantifies", String.raw`(\A i \in {1} : G) /\ x' = 1`, "pass 4"],
+  ].map(([what, step, tlc = ""]) => ({
+    name: `an instance ${what} the disjuncts that replace its variable`,
+    text: `${ZERO}I == INSTANCE Inner WITH G <- (${BOTH})\nNext == I!Step`,
+    inner: `VARIABLE G\n${INNER}Named == G\nStep == ${step}`,
+    tlc,
+  })),
+];
+
+function textOf({ result, generatedStates }: Explored): string {
+  return result === "pass" ? `pass ${generatedStates}` : result;
+}
+
+describe.each(CASES)("$name", (model) => {
+  test("the engine has TLC's result, or refuses", async () => {
+    const result = smallSpec(model).then((spec) => textOf(summary(explore(spec))));
+    if (model.refusal === undefined) return expect(await result).toBe(model.tlc);
+    await expect(result).rejects.toThrow(RefusedError);
+    await expect(result).rejects.toThrow(model.refusal);
+  });
+
+  // `npm test` trusts the results in the list.
+  nightly("TLC has the listed result", async () => {
+    expect(textOf(await smallByTlc(model))).toBe(model.tlc);
+  });
+});
+
+describe("a counterexample has the states that the search met", () => {
+  async function traceOf(text: string, settings: string): Promise<string[] | undefined> {
+    const { violation } = explore(await smallSpec({ text, settings }));
+    return violation?.trace.map(({ action, state }) => `${action} ${show(state.x as Value)}`);
+  }
+
+  const VIEWED = "Init == x = <<0, 0>>\nView == x[1]\n";
+
+  test("its last step violates the property, also if an earlier one has the same view", async () => {
+    const text = String.raw`${VIEWED}Good == x' = <<1, 0>>
+      Bad == x' = <<1, 1>>
+      Next == Good \/ Bad
+      Keeps == [][x'[2] = x[2]]_x`;
+    expect(await traceOf(text, "VIEW View PROPERTY Keeps")).toEqual([
+      "null <<0, 0>>",
+      "Bad <<1, 1>>",
+    ]);
+  });
+
+  test("its last step violates the property, also if an earlier one is symmetric", async () => {
+    const text = String.raw`CONSTANT S
+      Init == x \in S
+      Stay == x' = x
+      Move == x' \in S \ {x}
+      Next == Stay \/ Move
+      Keeps == [][FALSE]_x
+      Symmetry == Permutations(S)`;
+    const settings = "CONSTANT S = {s1, s2} SYMMETRY Symmetry PROPERTY Keeps";
+    expect(await traceOf(text, settings)).toEqual(["null s1", "Move s2"]);
+  });
+
+  test.each(["CONSTRAINT Within", "ACTION_CONSTRAINT StaysWithin"])(
+    "it does not pass through a state with the same view that %s excludes",
+    async (constraint) => {
+      const text = String.raw`${VIEWED}Next == \E i \in {0, 1} : x' = <<x[1] + 1, x[2] + i>>
+        Within == x # <<1, 0>>
+        StaysWithin == Within'
+        Inv == x[1] < 2`;
+      expect(await traceOf(text, `VIEW View ${INV} ${constraint}`)).toEqual([
+        "null <<0, 0>>",
+        "Next <<1, 1>>",
+        "Next <<2, 1>>",
+      ]);
+    },
+  );
+});
+
+test.each(["S", "{<<s>> : s \\in S}", "{{s} : s \\in S}"])(
+  "a function on %s does not depend on the model values of an earlier model",
+  async (domain) => {
+    const text = `CONSTANT S\nInit == x = [k \\in ${domain} |-> 0]\nNext == x' = x`;
+    for (const name of ["a_1", "b_1", "a_1"]) {
+      const spec = await smallSpec({ text, settings: `CONSTANT S = {${name}}` });
+      expect(explore(spec).violation).toBe(null);
+    }
+  },
+);
+
+describe("a definition with an alternative", () => {
+  async function violated(definitions: string, replaced: string): Promise<string | undefined> {
+    const model = { text: `${STILL}${definitions}`, settings: INV };
+    const spec = await smallSpec(model, { alternatives: "Forgotten" }, [[ALTERNATIVE, replaced]]);
+    return explore(spec).violation?.name;
+  }
+
+  const RULE = "Rule(a, b) == a = 0 \\/ b = 0\nForgottenRule(a, b) == FALSE\n";
+
+  test.each([
+    ["is called", `${RULE}Inv == Rule(x, 1)`],
+    ["gets an operand that it skips", `${RULE}Inv == Rule(x, 1 \\div x)`],
+    ["is a literal", "Rule == 0\nForgottenRule == 1\nInv == Rule = x"],
+    ["is a constant", "Rule == {0}\nForgottenRule == {}\nInv == x \\in Rule"],
+  ])("is replaced on request if it %s", async (_, definitions) => {
+    expect(await violated(definitions, "")).toBe(undefined);
+    expect(await violated(definitions, "Rule")).toBe("Inv");
+  });
+});
