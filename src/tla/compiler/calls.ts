@@ -24,8 +24,8 @@ import type { ExpressionWriter } from "./writer.ts";
 /**
  * The value of a call. The first case that fits decides: a definition of a LET, one that the
  * configuration replaces by a value, a standard operator, one that the caller of the spec supplies,
- * one with an alternative, and a literal. Any other one is a shared function, or is inlined if an operand must be passed by
- * name.
+ * one with an alternative, and a literal. Any other one is a shared function, or is inlined if an
+ * operand must be passed by name.
  *
  * @param id the definition that `expression` applies
  */
