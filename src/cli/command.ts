@@ -30,6 +30,8 @@ export interface CommandIo {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Whether to colour: a terminal, and NO_COLOR not set. */
   readonly color: boolean;
+  /** Whether standard output is a terminal. By default, as `color`. */
+  readonly isTerminal?: boolean;
 }
 
 /** What a shell offers, besides the values that the table of options spells out. */

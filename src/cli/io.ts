@@ -14,6 +14,7 @@ export function processIo(): CommandIo {
     stderr: writerTo(process.stderr),
     env: process.env,
     color: mayColor(process.env, process.stdout.isTTY === true),
+    isTerminal: process.stdout.isTTY === true,
   };
 }
 

@@ -107,10 +107,12 @@ function lostOf({ functions }: CodeResult) {
   return functions.flatMap(({ name, lost }) => lost.map((each) => ({ ...each, of: name })));
 }
 
-/** Code that is not understood is bad input, even if other obligations are not proved either. */
+/** Code that is not understood is bad input, unless something else is lost too. */
 export function exitCodeOfCode(proof: CodeResult): ExitCode {
   if (proof.holds) return EXIT.holds;
-  return lostOf(proof).some(({ isRefusal }) => isRefusal) ? EXIT.badInput : EXIT.violated;
+  const lost = lostOf(proof);
+  const areAllRefusals = lost.length > 0 && lost.every(({ isRefusal }) => isRefusal);
+  return areAllRefusals ? EXIT.badInput : EXIT.violated;
 }
 
 /**

@@ -124,8 +124,9 @@ function checkVoters({ version, servers, voters }: TraceHeader): void {
       `Write "version":${TRACE_VERSION_OF_CHANGES} and voters where the members may change, and neither where they may not`,
     );
   }
-  const first = servers.slice(0, voters?.length);
-  if (voters === undefined || first.every((server) => voters.includes(server))) return;
+  if (voters === undefined) return;
+  const first = servers.slice(0, voters.length);
+  if (first.length === voters.length && first.every((server) => voters.includes(server))) return;
   throw new FormatError(
     "voters",
     "these are not the first of servers",

@@ -1,5 +1,7 @@
 /** The loop of `lockstep start`; `npm run test:long` runs the command itself, as `npm start` does. */
 import { expect, test } from "vitest";
+import { EXIT } from "../../src/cli/command.ts";
+import { exitCodeOfCode } from "../../src/cli/prove-code.ts";
 import { runLoop } from "../../src/cli/start/loop.ts";
 import { summaryText } from "../../src/cli/start/summary.ts";
 import { FALSE } from "../../src/tla/code-proof/logic.ts";
@@ -21,6 +23,25 @@ test("each engine checks its share of the executions to their end", {
     { engine: "tlc", traces: 2, invalid: 0, isComplete: true },
     { engine: "compiled", traces: 5, invalid: 0, isComplete: true, events: campaign.events },
   ]);
+});
+
+test.each([
+  [[true], EXIT.badInput],
+  [[false], EXIT.violated],
+  [[true, false], EXIT.violated],
+])("a proof of the code that loses obligations, refused: %j, exits with %i", (refusals, code) => {
+  const place = "commitment.ts:85";
+  const lost = refusals.map((isRefusal) => ({
+    name: "",
+    place,
+    isRefusal,
+    given: [],
+    goal: FALSE,
+  }));
+  const proof = { obligations: 16, digest: "", isCached: false, lost };
+  const functions = [{ name: "apply", kind: "action" as const, place, ...proof }];
+  const result = { holds: false, isComplete: true, trusted: [], missed: [], functions };
+  expect(exitCodeOfCode(result)).toBe(code);
 });
 
 test.each([

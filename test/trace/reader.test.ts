@@ -183,3 +183,14 @@ describe("a line has a stated maximum length", () => {
     expect(taken * chunk.length).toBe(MAX_LINE_BYTES);
   });
 });
+
+test.each([
+  [["s1", "s2"], true],
+  [["s2", "s3"], false],
+  [["s1", "s2", "s3", "s4", "s5"], false],
+])("the voters %j fit the servers s1 to s3: %s", (voters, fit) => {
+  const servers = ["s1", "s2", "s3"];
+  const read = () => parseTrace(`${JSON.stringify({ ...header, version: 2, servers, voters })}\n`);
+  if (fit) expect(read().header.voters).toEqual(voters);
+  else expect(refusalOf(read).message).toContain("these are not the first of servers");
+});

@@ -165,8 +165,8 @@ async function serve(
   const document = { url, malformed: malformed.map(malformedJson) };
   io.stdout(isJson ? `${JSON.stringify(document)}\n` : `${url}\n`);
   if (!isJson) io.stderr("Ctrl-C ends it.\n");
-  // `io.color` stands in for "the output is a terminal", so a script opens no browser.
-  if (open && io.color) await openAddress(url, io.env);
+  // A script opens no browser.
+  if (open && (io.isTerminal ?? io.color)) await openAddress(url, io.env);
   await signalled;
   server.close();
   server.closeAllConnections();

@@ -69,7 +69,8 @@ test("a link gives back the moves that it was made of, and nonsense gives none",
     const view = viewOf(session.path.at(50).state, servers, names);
     expect(viewOf(again.path.at(50).state, servers, again.spec.names)).toEqual(view);
   }
-  for (const nonsense of ["", "n=0", "n=3&v=4", "n=3&s=T1.??", "n=3&s=W9", "whatever"]) {
+  const cutOff = "n=3&s=C1-%";
+  for (const nonsense of ["", "n=0", "n=3&v=4", "n=3&s=T1.??", "n=3&s=W9", "whatever", cutOff]) {
     expect(parseLink(nonsense), nonsense).toBeNull();
   }
 });

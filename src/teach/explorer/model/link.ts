@@ -55,6 +55,7 @@ export function parseLink(text: string): Link | null {
   if (voters !== null && !(Number.isInteger(voters) && voters > 0 && voters <= servers))
     return null;
   const words = (fields.get("s") ?? "").split(".").filter((word) => word !== "");
+  if (!words.every(isDecodable)) return null;
   const moves = words.map((word) => parseMove(word));
   if (moves.some((move) => move === null)) return null;
   const position = fields.has("at") ? Number(fields.get("at")) : moves.length;
@@ -66,6 +67,16 @@ export function parseLink(text: string): Link | null {
     position: Number.isInteger(position) ? position : moves.length,
     seed: seed === null || !Number.isInteger(seed) ? null : seed,
   };
+}
+
+/** False for a link that was cut off inside an escape, such as `%2`. */
+function isDecodable(word: string): boolean {
+  try {
+    decodeURIComponent(word);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 function formatMove(move: Move): string {

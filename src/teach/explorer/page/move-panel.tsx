@@ -18,7 +18,7 @@ export function MovePanel({
       {move?.output && <pre class="printed">{move.output}</pre>}
       {position === path.divergesAt && (
         <div class="divergence" role="group" aria-label="Failure">
-          <p class="verdict parts">✗ {failure?.title}</p>
+          <p class="verdict fails">✗ {failure?.title}</p>
           {failure?.lines.map((line) => (
             <p key={line}>{line}</p>
           ))}

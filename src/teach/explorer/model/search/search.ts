@@ -100,7 +100,9 @@ export async function search(options: SearchOptions): Promise<SearchResult> {
     walks++;
     steps += taken.length;
     if (trial.violated === null) continue;
-    const shrunk = await shrink(start, taken, rule.name, isWanted, yieldControl);
+    // Shrinking counts no steps, so it asks the caller before each attempt.
+    const beforeAttempt = async () => await options.yieldControl({ walks, steps });
+    const shrunk = await shrink(start, taken, rule.name, isWanted, beforeAttempt);
     // The oracles have judged the shrinking. If the spec does not confirm its result, the whole
     // walk is tried.
     const found = confirmed(start, shrunk, isWanted) ?? confirmed(start, taken, isWanted);
