@@ -190,7 +190,10 @@ test.each([
   [["s1", "s2", "s3", "s4", "s5"], false],
 ])("the voters %j fit the servers s1 to s3: %s", (voters, fit) => {
   const servers = ["s1", "s2", "s3"];
-  const lines = [{ ...header, version: 2, servers, voters }, timeout];
+  const lines = [
+    { ...header, version: 2, servers, voters },
+    { ...timeout, server: "s1" },
+  ];
   const read = () =>
     parseTrace(lines.map((line) => `${JSON.stringify(line)}\n`).join(""), "voters");
   if (fit) expect(read().header.voters).toEqual(voters);

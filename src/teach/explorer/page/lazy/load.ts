@@ -72,19 +72,21 @@ export type Files = Readonly<Record<string, string>>;
 
 const loaded = new Map<PartName, Files>();
 
-/** The files of the book or the manual. Null while they load. */
+/** The files of the book or the manual. Null while they load, and an error if they cannot. */
 export function useFiles(name: "book" | "manual"): Files | Error | null {
   const [, setLoaded] = useState<Files | null>(null);
   const [error, setError] = useState<Error | null>(null);
   useEffect(() => {
     if (loaded.has(name)) return;
     setError(null);
-    loadPart(name).then((text) => {
-      // Without a prototype, a name from the address can only find a file.
-      const files: Files = Object.assign(Object.create(null), JSON.parse(text));
-      loaded.set(name, files);
-      setLoaded(files);
-    }, setError);
+    loadPart(name)
+      .then((text) => {
+        // Without a prototype, a name from the address can only find a file.
+        const files: Files = Object.assign(Object.create(null), JSON.parse(text));
+        loaded.set(name, files);
+        setLoaded(files);
+      })
+      .catch(setError);
   }, [name]);
   return loaded.get(name) ?? error;
 }
