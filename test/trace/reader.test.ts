@@ -185,17 +185,13 @@ describe("a line has a stated maximum length", () => {
 });
 
 test.each([
-  [["s1", "s2"], true],
-  [["s2", "s3"], false],
-  [["s1", "s2", "s3", "s4", "s5"], false],
-])("the voters %j fit the servers s1 to s3: %s", (voters, fit) => {
-  const servers = ["s1", "s2", "s3"];
-  const lines = [
-    { ...header, version: 2, servers, voters },
-    { ...timeout, server: "s1" },
-  ];
-  const read = () =>
-    parseTrace(lines.map((line) => `${JSON.stringify(line)}\n`).join(""), "voters");
+  [["a", "b"], true],
+  [["b", "c"], false],
+  [["a", "b", "c", "d", "e"], false],
+])("the voters %j fit the servers a, b and c: %s", (voters, fit) => {
+  const lines = [{ ...header, version: 2, servers: ["a", "b", "c"], voters }, timeout];
+  const text = lines.map((line) => `${JSON.stringify(line)}\n`).join("");
+  const read = () => parseTrace(text, "voters");
   if (fit) expect(read().header.voters).toEqual(voters);
   else expect(refusalOf(read).message).toContain("these are not the first of servers");
 });
