@@ -107,12 +107,13 @@ function lostOf({ functions }: CodeResult) {
   return functions.flatMap(({ name, lost }) => lost.map((each) => ({ ...each, of: name })));
 }
 
-/** Code that is not understood is bad input, unless something else is lost too. */
+/** Code that is not understood is bad input, unless another function is not proved either. */
 export function exitCodeOfCode(proof: CodeResult): ExitCode {
   if (proof.holds) return EXIT.holds;
-  const lost = lostOf(proof);
-  const areAllRefusals = lost.length > 0 && lost.every(({ isRefusal }) => isRefusal);
-  return areAllRefusals ? EXIT.badInput : EXIT.violated;
+  // A refusal drops its paths, so other obligations of that function are lost with it.
+  const unproved = proof.functions.filter(({ lost }) => lost.length > 0);
+  const areAllRefused = unproved.every(({ lost }) => lost.some(({ isRefusal }) => isRefusal));
+  return unproved.length > 0 && areAllRefused ? EXIT.badInput : EXIT.violated;
 }
 
 /**

@@ -26,20 +26,18 @@ test("each engine checks its share of the executions to their end", {
 });
 
 test.each([
-  [[true], EXIT.badInput],
-  [[false], EXIT.violated],
-  [[true, false], EXIT.violated],
-])("a proof of the code that loses obligations, refused: %j, exits with %i", (refusals, code) => {
+  [[["refused", "lost"]], EXIT.badInput],
+  [[["lost"]], EXIT.violated],
+  [[["refused"], ["lost"]], EXIT.violated],
+])("functions with the obligations %j give the exit code %i", (losses, code) => {
   const place = "commitment.ts:85";
-  const lost = refusals.map((isRefusal) => ({
-    name: "",
-    place,
-    isRefusal,
-    given: [],
-    goal: FALSE,
+  const obligation = { name: "", place, given: [], goal: FALSE };
+  const proof = { name: "apply", place, obligations: 16, digest: "", isCached: false };
+  const functions = losses.map((kinds) => ({
+    ...proof,
+    kind: "action" as const,
+    lost: kinds.map((kind) => ({ ...obligation, isRefusal: kind === "refused" })),
   }));
-  const proof = { obligations: 16, digest: "", isCached: false, lost };
-  const functions = [{ name: "apply", kind: "action" as const, place, ...proof }];
   const result = { holds: false, isComplete: true, trusted: [], missed: [], functions };
   expect(exitCodeOfCode(result)).toBe(code);
 });

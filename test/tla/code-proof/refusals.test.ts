@@ -1,8 +1,8 @@
 /** Each of these cores is wrong when it runs, and only a refusal keeps the proof from passing it. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { CommandIo } from "../../../src/cli/command.ts";
-import { codeDocument, codeReport } from "../../../src/cli/prove-code.ts";
+import { type CommandIo, EXIT } from "../../../src/cli/command.ts";
+import { codeDocument, codeReport, exitCodeOfCode } from "../../../src/cli/prove-code.ts";
 import {
   becomeLeader,
   createServer,
@@ -184,9 +184,12 @@ nightly.each(WHERE_REACHED)(
   { timeout: 600_000 },
   async (_, only, refusal, edits) => {
     const tree = await treeOf(join(packageFolder(), "spec", "proofs", "CodeLemmas.tla"));
-    const { holds, functions } = await proveCode(edited(edits), tree, { ...Z3, only, attempts: 1 });
-    const refused = functions.flatMap(({ lost }) => lost).filter(({ isRefusal }) => isRefusal);
-    expect(holds).toBe(false);
+    const proof = await proveCode(edited(edits), tree, { ...Z3, only, attempts: 1 });
+    const refused = proof.functions
+      .flatMap(({ lost }) => lost)
+      .filter(({ isRefusal }) => isRefusal);
+    expect(proof.holds).toBe(false);
+    expect(exitCodeOfCode(proof)).toBe(EXIT.badInput);
     expect(refused.map(({ name }) => name).join("\n")).toMatch(refusal);
   },
 );
