@@ -103,10 +103,6 @@ export async function runCodeProof(
   return { ...result, explanations, core: folder, seconds: (performance.now() - begin) / 1000 };
 }
 
-function lostOf({ functions }: CodeResult) {
-  return functions.flatMap(({ name, lost }) => lost.map((each) => ({ ...each, of: name })));
-}
-
 /** Code that is not understood is bad input, unless another function is not proved either. */
 export function exitCodeOfCode(proof: CodeResult): ExitCode {
   if (proof.holds) return EXIT.holds;
