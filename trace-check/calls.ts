@@ -51,6 +51,7 @@ export async function judgeCalls(
   options: Omit<JudgeOptions, "name"> & { readonly from?: "etcd-raft" | undefined },
 ): Promise<{ readonly judge: CallJudge; readonly notes: string[] }> {
   const first = sections[0] as Section;
+  // A file of etcd's raft has no header. `decodeEtcd` makes one, and also decodes the calls.
   const etcd = options.from && (await decodeEtcd(sections));
   const headers = etcd ? [] : sections.map(withHeader);
   requireSame(headers, SHARED_OPTIONS);
@@ -71,6 +72,7 @@ export async function judgeCalls(
       const batches = etcd?.calls ?? handlerCalls(section, judge.indexing);
       for await (const calls of batches) {
         memory.beforeAdmitting(calls);
+        // `admit` registers every line, and returns false for an initial state.
         yield calls.filter((call) => judge.admit(call));
       }
     }
@@ -82,6 +84,7 @@ export async function judgeCalls(
   const { suspects } = judge.clients;
   // A report needs the state at the failing line, and that is gone when the line is known to fail.
   if (judge.failure === null && suspects.length > 0) {
+    // A convicted line fails at once, and is never a suspect again. So the recursion ends.
     const convicted = new Set([...(options.convicted ?? []), ...suspects]);
     return await judgeCalls(sections, { ...options, convicted });
   }

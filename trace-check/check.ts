@@ -231,6 +231,8 @@ class Check {
       replayed = await judgeCalls(sections, { ...options, ...keeps, rules: this.#rules });
     } catch (error) {
       if (!(error instanceof TraceFormatError)) throw error;
+      // The replay has refused the trace. If it shows no state, its messages may still be enough
+      // for a verdict. Null means that the refusal stands.
       const byMessages = await judgeIfStateless(sections, options, error.message);
       if (byMessages === null) throw error;
       return await this.#reportWire(byMessages);
@@ -248,6 +250,7 @@ class Check {
     const calls = { name: judge.name, judge, group: groupOf(sections[0]?.header.value) };
     if (engine.confirm && options.isDefaultEngine && hidesManyEntries(judge))
       return await this.#reportWithoutTlc(calls);
+    // The verdict is known, but `endBatch` reports it only after the engine has confirmed it.
     this.#calls.push(calls);
     this.#eventsWaiting += judge.cluster.spec.steps?.length ?? 0;
   }

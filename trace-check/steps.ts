@@ -17,8 +17,10 @@ import type { FileLocation, LoadedTrace } from "./reading/traces.ts";
 export function openSteps(sections: readonly Section[]) {
   const references = new References();
   const readers = sections.map((section) => new StepReader(section, references));
+  // The second spread gives each file the `line` of its header, for errors.
   const files = readers.map(({ section, header }) => ({ ...section, ...section.header, header }));
   const { file, name, header } = files[0] as (typeof files)[number];
+  // A file that is a whole trace needs no merging, so its `order` is null.
   const alone = { trace: { name, header }, order: null, notes: [] };
   const { trace, order, notes } = isOfExecution(header) ? executionOf(files) : alone;
   /**
@@ -33,6 +35,7 @@ export function openSteps(sections: readonly Section[]) {
     let isEmpty = true;
     const takeLine = (line: StepLine) => {
       isEmpty = false;
+      // This may change the command of an entry, so it must come before the events are judged.
       references.compareEntries(line.events);
       return line.events.every((event) => take(event, line) !== false);
     };
@@ -116,6 +119,7 @@ export async function loadSteps(
   sections: readonly Section[],
 ): Promise<LoadedTrace & { notes: string[] }> {
   const { trace: head, readers, references, read } = openSteps(sections);
+  // All lines are read first, because a receipt may have a logger's id from another file.
   const streams = (await readAllLines(readers, references)).map(asOneBatch);
   const events: TraceEvent[] = [];
   const locations: FileLocation[] = [];
@@ -128,14 +132,20 @@ export async function loadSteps(
     locationOf: (at: number) => locations[at] as FileLocation,
     notes,
   };
+  // This run only decides whether to split. The caller's engine gives the verdict.
   const divergence = events.some(isSeveralSteps) ? judge(loaded.trace).divergence : null;
   if (divergence === null || !isSeveralSteps(events[divergence.event] as TraceEvent)) return loaded;
+  // There are now two traces. `loaded.trace` has the logged events, and `trace` has their steps.
+  // `origins` maps each position in `trace` to one in `loaded.trace`.
   const { origins, ...split } = splitSteps(loaded.trace);
   const trace = { ...head, ...split };
-  const origin = origins[judge(trace).divergence?.event ?? -1];
+  // The split trace may pass, or diverge at another event. So it is judged again.
+  const divergingStep = judge(trace).divergence?.event;
+  const origin = divergingStep === undefined ? undefined : origins[divergingStep];
   const mistake = origin === undefined ? null : mistakeAt(loaded, origin);
   notes.push(
     `${head.name}: events that are several steps of the spec were taken apart. One event for each step is checked faster (spec/TRACE.md, The actions)`,
   );
+  // Every position in `trace` has an origin. The 0 only satisfies the type.
   return { trace, mistake, notes, locationOf: (at) => loaded.locationOf(origins[at] ?? 0) };
 }

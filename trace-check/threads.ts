@@ -44,6 +44,7 @@ export function inThreads(
   const bytes = stats.reduce((sum, each) => sum + (each?.size ?? 0), 0);
   // A pipe can be read only once.
   if (bytes < MIN_BYTES_FOR_THREADS || stats.some((each) => each?.isFIFO())) return [];
+  // All threads take their tasks from this one queue. The answers keep the order of `tasks`.
   const waiting: WaitingTask[] = [];
   const answers = tasks.map(
     (task) => new Promise<TaskResult>((resolve) => waiting.push({ task, resolve })),

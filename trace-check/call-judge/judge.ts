@@ -259,7 +259,9 @@ export class CallJudge {
   #beginCall(server: Server, call: Call): void {
     server.calls++;
     this.calls++;
+    // `#count` adds the other actions of the call, if it passes.
     this.events++;
+    // `#rankOf` reads this count to choose the file that goes next.
     if (this.#options.isMerged === true && !isIdle(call))
       this.#busyCalls.set(server.name, (this.#busyCalls.get(server.name) ?? 0) + 1);
     if (!this.#isInOrder) this.clients.leaveOrder();
@@ -353,6 +355,7 @@ export class CallJudge {
     if (received?.success === true && (received.matchIndex ?? received.id) === undefined)
       this.seen.bareReplies++;
     const actions = actionsOf(taken);
+    // `#beginCall` has counted one event already.
     this.events += Math.max(0, actions.length - 1);
     for (const action of actions) {
       this.coverage[action]++;

@@ -55,6 +55,7 @@ export function basisOf(judge: CallJudge): Basis {
     leaders: cluster.leaders,
     committed: Len(cluster.spec.state.committed as Value),
     restarts: coverage.Restart,
+    // These three fields say what a pass leaves open, so a failure has none of them.
     notCompared: failure === null ? [...new Set(notCompared)] : [],
     ...(failure === null && undecided.count > 0 && { undecided: undecided.count }),
     ...(failure === null && undecidedEntries > 0 && { undecidedEntries }),
@@ -67,6 +68,7 @@ export function basisOf(judge: CallJudge): Basis {
  * @throws TraceFormatError if the execution shows nothing to compare
  */
 export function notesAtEnd(file: string, judge: CallJudge, notices: readonly string[]): string[] {
+  // This may still set `failure`, so it comes before that is read.
   judge.end();
   const { name, cluster, indexing, failure } = judge;
   if (failure === null) requireEvidence(file, judge, notices);
@@ -76,6 +78,7 @@ export function notesAtEnd(file: string, judge: CallJudge, notices: readonly str
   const silent = servers.filter(
     (server) => server.calls === 0 && header.voters.includes(server.name),
   );
+  // `Cluster` adds the header's servers first, and any other when a line names it.
   const unlisted = servers.slice(header.servers.length);
   const own = [
     indexing.shift > 0 && "its indexes count from 0: they are one more in this report",

@@ -139,9 +139,11 @@ export class Clients {
    */
   beginCall(server: Server, call: Call): void {
     this.#calls++;
+    // A line that is judged after a later one had to wait. So the file is not in the order of time.
     if (this.#isInOrder && call.line <= this.#lastLine) this.leaveOrder();
     this.#lastLine = call.line;
     if (this.#isInOrder) this.#earlyReceipts.take(call);
+    // A first read may start the tracking of messages, so `#deliveries` is read after this.
     if (call.asked !== undefined) this.admit(call);
     const deliveries = this.#deliveries;
     if (deliveries !== null && (call.received ?? call.otherReceived) !== undefined) {
@@ -150,6 +152,7 @@ export class Clients {
       );
       this.#reordering.receive(deliveries, server, call);
     }
+    // The requests come after the receipt. So this message is no evidence for a read of this line.
     if (call.asked !== undefined) this.#ask(this.#lineOf(server, call));
   }
 
@@ -213,16 +216,20 @@ export class Clients {
     const { server, call, moment } = line;
     let read: Read | undefined;
     for (const asked of call.asked ?? []) {
+      // This must come before the request is recorded: `catchUp` acts only while no command is
+      // known.
       if (asked.command !== null) this.#noteEarlierEntries(server, asked.command);
       const request = this.#requests.ask(asked, call, this.#cluster.commands.last);
       const { reads, command } = request;
       this.#writes.ask(line, request);
+      // The rest collects evidence for a read. A read under a lease needs none.
       if (command !== null || this.#cluster.header.reads === "lease") continue;
       if (reads.length > 0) this.#gaps.add("retry");
       // A read that is asked again at one server is judged by its first attempt there.
       const isAgain = reads.some(({ start }) => start.server === server.id);
       if (isAgain && this.#isInOrder) continue;
       read ??= this.#evidence.begin(server, call, this.#calls, moment);
+      // Each request that keeps the read releases it later, through `Evidence.release`.
       read.requests++;
       if (isAgain) this.#askAgain(request, read);
       else reads.push(read);
@@ -256,6 +263,7 @@ export class Clients {
   #answer(line: ClientLine, { id, index }: Answered): void {
     const { server } = line;
     const request = this.#requests.get(id);
+    // Otherwise `subject` would name the request of an earlier step in the report on this answer.
     this.#writes.carried = null;
     if (request === undefined) {
       this.#answers++;
@@ -268,10 +276,13 @@ export class Clients {
     this.#subject = { id, request, index: index ?? 0 };
     if (request.command !== null) this.#gaps.delete("commands");
     if (index === null) {
+      // False means that the request stays open: another attempt may run, or this refusal is a
+      // copy.
       if (!this.#writes.refuse(line, request)) return;
     } else {
       commitFor(server, index);
       if (request.command === null) this.#serve(line, request, index);
+      // False means that no line has shown the entry's command. A wrong answer throws.
       else if (!this.#writes.acknowledge(line, request, index)) this.#gaps.add("unshown");
     }
     if (this.#requests.close(request)) this.#answers++;

@@ -125,15 +125,19 @@ export class Deliveries {
     const message = call.received ?? call.otherReceived;
     if (message === undefined) return;
     const names = namedOrAll(message.from, this.#servers);
+    // For each possible sender: the lines that may have sent the message, or undefined if none is
+    // remembered. `receive` also counts the receipt.
     const all = names.map((from) => this.#channels.of(from, server.name, message).receive(message));
     // Without a named sender every server counts, unless the id shows which one it was.
     const isSenderKnown = all.length === 1 || all.filter((each) => each?.isExact).length === 1;
     for (let position = 0; position < all.length; position++) {
       const found = all[position];
+      // The id has shown the sender, and it is another server.
       if (isSenderKnown && all.length > 1 && !found?.isExact) continue;
       const sender = this.#cluster.server(names[position] as string);
       const sources = found ?? this.#unknownSources(sender, server, message);
       const { last } = sources;
+      // The sender had come at least as far as the first line that may have sent the message.
       const certain = isSenderKnown ? sources.first : undefined;
       const known = this.#knownBy(server.id);
       // The spec gets the latest clock that the message may carry. If that is not certain, it is a guess.
@@ -141,6 +145,8 @@ export class Deliveries {
         const isOld = found === undefined && message.id !== undefined && last.line !== NOT_LOGGED;
         known.guess = { call: number, reason: isOld ? "oldMessage" : "alikeMessages" };
       } else if (last?.guess && last.guess.call > (known.guess?.call ?? 0))
+        // This receipt adds no guess, but the sender's clock rests on a later guess than the
+        // server's.
         known.guess = last.guess;
       if (!this.isInOrder)
         this.#learnOrder({ server: server.id, line: call.line }, sender.id, sources, certain);
@@ -161,7 +167,10 @@ export class Deliveries {
     const known = this.#knownBy(receipt.server);
     this.#receipts[receipt.server] ??= [];
     (this.#receipts[receipt.server] as number[])[sender] = receipt.line;
+    // The sending line, and all that came before it, came before this receipt.
     if (certain) known.earlier = joined(known.earlier, certain.earlier, certain);
+    // Unless an id names the line, a line that is not read yet may have sent the message. The
+    // server also inherits such receipts from the sender. `mayKnowMore` reads them.
     const inexact = isExact ? undefined : receipt;
     if (inexact || last?.inexact.length)
       known.inexact = joined(known.inexact, last?.inexact ?? NO_LINES, inexact);

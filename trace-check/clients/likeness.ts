@@ -81,6 +81,7 @@ export class Likeness {
     const list = entry.command as string;
     if (this.#lastBatch.index === index && this.#lastBatch.list === list) return true;
     for (const [part, copies] of batchOf(entry) ?? []) {
+      // A list may have one command several times, and each copy needs an attempt.
       let lacking = copies;
       for (const request of this.#requests.withCommand(part)) {
         lacking -= attemptsFor(request, index);

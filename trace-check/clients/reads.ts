@@ -103,10 +103,13 @@ export function lastOfSameState(server: Server, index: number): number {
   let doubtful = isInRun ? run.doubtful : 0;
   for (; last < server.commitIndex; last++) {
     const entry = server.entryAt(last + 1);
+    // `maySkip` also accepts an entry that no line has shown. That may be a command, so the run
+    // ends.
     const isShown = !hasNoContent(commands.logged(entry));
     if (!isShown || !commands.maySkip(entry)) break;
     if (mayHideCommand(commands.logged(entry))) doubtful = last + 1;
   }
+  // This is more than a cache: `lacksDoubtfulEntry` reads `doubtful` from it after this call.
   emptyRuns.set(server, { after: isInRun ? run.after : index, last, doubtful });
   return last;
 }

@@ -209,6 +209,7 @@ export class Requests {
     if (command === null) return;
     this.#fresh.get(command)?.delete(request);
     const equals = this.#byCommand.get(command);
+    // The tables below are by command. They keep it while another request has the same one.
     if (!equals?.delete(request) || equals.size > 0) return;
     this.#byCommand.delete(command);
     this.#fresh.delete(command);

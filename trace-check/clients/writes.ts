@@ -97,10 +97,13 @@ export class Writes {
    * entry that was read before a request may have been appended after it.
    */
   #doubtEarlierEntries(request: Request, command: string, moment: CausalMoment): void {
+    // These include the new request.
     const equals = this.#requests.withCommand(command);
     const appended = this.#unassigned.get(command);
     if (appended !== undefined) {
       if (equals.size === 1) this.#undecided.note("appendOrder");
+      // An entry that certainly came before the request is not its own. Of several, no moment is
+      // kept.
       if (appended === SEVERAL || !precedes(appended, moment)) request.mayBeCarried = true;
     }
     if (equals.size !== 2) return;
@@ -109,6 +112,8 @@ export class Writes {
       isInferred && at !== null && !precedes(at, moment);
     for (const other of equals) {
       if (other === request || !other.carriers.some(isOpenToDoubt)) continue;
+      // Neither request owns the entry now. So it makes a refusal of either undecided, and not
+      // wrong.
       other.carriers = other.carriers.filter((each) => !isOpenToDoubt(each));
       other.mayBeCarried = true;
       request.mayBeCarried = true;
@@ -142,6 +147,8 @@ export class Writes {
     if (moment !== null) this.#appended[number] = moment;
     const { command } = entry;
     const flat = this.#requests.flatCommand(entry);
+    // `isAsked`: a request has the entry's field `command`. `isFlat`: another command that was
+    // requested consists of all fields of the entry. If both hold, neither request gets the entry.
     const isAsked = command !== undefined && this.#isAsked(command);
     const isFlat = flat !== undefined && flat !== command;
     if ((isAsked || isFlat) && maySkip(entry)) this.askedAndEmpty.add(number);
@@ -241,15 +248,21 @@ export class Writes {
     this.hasEqualRefusals ||= equals.size > 1;
     // Under another id, a command with a serial number is one more attempt of the same request.
     if (request.serial && [...equals].some(({ attempts }) => attempts.some(isOpen))) return;
+    // In separate files, `refuse` has counted this doubt already.
     if (request.mayBeCarried && moment === null) this.#undecided.add(id, "equalCommands");
     this.#unmatched.refuse(request, moment === null);
     if (mayChangeMembers(command, server.cluster))
       this.#unmatchedChanges.refuse(request, moment === null);
+    // In separate files, an attempt that is not read yet may explain the entries. The request then
+    // does not count as refused.
     const moments = [moment, ...request.carriers.map(({ appended }) => appended)];
     if (request.carriers.length > 0 && this.#deferAsSuspect(line, request, moments)) return;
+    // `refuse` has dropped the carriers that are known to be lost. So the spec refuses the step for
+    // any that is left, unless `--allow` waives the rule.
     for (const each of request.carriers) this.#spec.requireStep(refusal(server, each));
     this.#spec.requireStep(refusal(server, request));
     request.carriers = [];
+    // From now on, `#carry` fails for a new entry of this request, until it is asked again.
     request.refusal = { server: call.server, file: call.file, line: call.line };
   }
 
@@ -274,14 +287,20 @@ export class Writes {
       rival === undefined &&
       wasAsked(request, moment)
     ) {
+      // It was refused and then asked again, but no message shows that the retry came before the
+      // entry.
       if (request.wasRefused && request.refusal === null && !hasOpenAttempt(request, moment))
         this.#undecided.add(request.id, "retryOrder");
+      // `#doubtEarlierEntries` may take an inferred entry back, if a second request has its
+      // command.
       const isInferred = call.asked?.some(({ id }) => id === request.id) !== true;
       this.#carry(line, request, index, { isInferred });
       return;
     }
+    // No request gets the entry. If it were given to the wrong one, a correct refusal could fail.
     if (all.size === 1 && !wasAsked(request as Request, moment))
       this.#undecided.note("appendOrder");
+    // In separate files its request may still come. `#doubtEarlierEntries` then looks here.
     if (moment !== null)
       this.#unassigned.set(command, this.#unassigned.has(command) ? SEVERAL : moment);
     this.#leaveUnassigned(line, command, { mayBeOthers: all.size > 1 || !fitsNoOtherCommand });

@@ -38,6 +38,7 @@ export function readEtcdEvent(value: unknown, line: number) {
     isJoint: outgoing.length > 0,
     server: serverName(nid),
     term: integer(term, "state.term"),
+    // In etcd's raft, the id 0 stands for no server.
     vote: vote === "0" || vote === 0 ? null : serverName(vote),
     commit: integer(commit, "state.commit"),
     role: inField("role", () => roleOfCall(role)),

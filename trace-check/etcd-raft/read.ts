@@ -23,6 +23,7 @@ async function* eventsOf(sections: readonly Section[]): AsyncGenerator<readonly 
 /** The cluster of one file, and its calls. @throws TraceFormatError for what raft does not write */
 export async function decodeEtcd(sections: readonly Section[]) {
   const { file, notices } = sections[0] as Section;
+  // The file is read twice. The header and the decoder need facts that only later lines show.
   const survey = new Survey();
   for await (const events of eventsOf(sections)) for (const event of events) survey.take(event);
   if (survey.servers.size === 0) {

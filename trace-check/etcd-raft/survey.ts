@@ -48,6 +48,8 @@ export class Survey {
     for (const each of [...event.voters, ...event.changes.map((change) => change.server)])
       this.names.add(each);
     const surveyed = this.servers.get(server);
+    // A server that starts again before it has done anything is treated as new, and not as
+    // restarted.
     if (surveyed === undefined || (name === "InitState" && isInFirstStart(surveyed))) {
       this.servers.set(server, {
         start: event,
@@ -65,6 +67,7 @@ export class Survey {
       incarnation.endBatch(event);
     } else if (name === "InitState") surveyed.crash ??= surveyed.last;
     else if (surveyed.crash !== null && name !== "ApplyConfChange") {
+      // This line shows what the disk had. The old incarnation ends, and a new one begins with it.
       incarnation.crash(surveyed.crash, event);
       surveyed.crash = null;
       surveyed.incarnations.push(new Incarnation());

@@ -130,6 +130,7 @@ function combinationsFor(context: StepContext, compare: Compare, own: Deviation)
   for (const rules of sets) {
     const isLarger = rules.length > (best[0]?.rules.length ?? MAX_RULES);
     if (lowestWeight === 0 && isLarger) break;
+    // A set grows only by rules after its last one, so each set is tried once.
     const later = asked.slice(asked.indexOf(rules.at(-1) ?? "") + 1);
     if (rules.length < MAX_RULES) sets.push(...later.map((rule) => [...rules, rule]));
     const without = compare(context.walkWithout(rules), context.event, {
@@ -138,6 +139,8 @@ function combinationsFor(context: StepContext, compare: Compare, own: Deviation)
     const left = remainingDifferences(own, without);
     if (left === null) continue;
     const weight = weightOf(left);
+    // A tie joins the best sets if it has their size. A tie with the unchanged spec explains
+    // nothing.
     const isAsGood = weight === lowestWeight && best.length > 0 && !isLarger;
     if (weight >= lowestWeight && !isAsGood) continue;
     if (weight < lowestWeight) best.length = 0;
@@ -178,6 +181,7 @@ function othersWithin({ walk, event, received }: StepContext, compare: Compare, 
     if (action === "Restart" && other.differences.some(isRecovered)) return [];
     return sizeOf(other) === 0 || 2 * sizeOf(other) < countDetails(event) ? other : [];
   });
+  // If every action differs by more than `limit`, none has this weight, and the result is empty.
   const lowestWeight = Math.min(limit, ...others.map(sizeOf));
   const nearest = others.filter((other) => sizeOf(other) === lowestWeight);
   return nearest.length > MAX_NEAR_ACTIONS ? [] : nearest;

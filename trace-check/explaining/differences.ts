@@ -62,6 +62,8 @@ export function differencesIn(
   const single = (text: string, part = "") => [{ name, part, text, weight: 1 }];
   const both = (own: string, other: string, start = "The") =>
     single(`${start} spec ${verbs.have} ${own}, the trace ${other}.`);
+  // `own` is the spec's value and `other` the trace's. The spec "keeps" a value that the step
+  // leaves as it was.
   const values = (own: Value, other: Value, before: unknown) => {
     const verb = JSON.stringify(own) === JSON.stringify(before) ? verbs.keep : verbs.give;
     return `spec ${verb} ${quoteValue(own)}, the trace says ${quoteValue(other)}.`;
@@ -79,6 +81,7 @@ export function differencesIn(
   const position = firstDifference(right, wrong);
   const [own, other] = [right[position], wrong[position]];
   if (own && other) return both(entryText(own), entryText(other), `At index ${position + 1} the`);
+  // No entry differs where both logs have one, so only their lengths do.
   const size = ({ length }: typeof right) =>
     length ? counted(length, "entry", "entries") : "none";
   return both(size(right), size(wrong));

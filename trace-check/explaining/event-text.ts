@@ -43,6 +43,7 @@ export function summarizeEvent(event: TraceEvent, received: TraceMessage | undef
     StepDown: () => "stepped down",
   };
   const sends = sent.map((each) => `${each.to} ${messageNoun(each)}`).join(", ");
+  // An action without a text above is described by what it receives, or else by what it sends.
   const other = sends === "" ? `took the step ${action}` : `sent ${sends}`;
   return `${server} ${texts[action]?.() ?? (ACTION[action].receives ? `heard ${message}${adopted}` : other)}`;
 }
@@ -81,6 +82,8 @@ function logText({ action, command, changed }: TraceEvent, received?: TraceMessa
   if (received?.type === "AppendEntriesRequest" && from > received.prevLogIndex)
     incoming = received.entries.slice(from - 1 - received.prevLogIndex);
   else if (action === "HandleAppendEntriesRequest") return `, and wrote ${which}`;
+  // Three cases remain: the log has other entries than came in, all of them, or only the first
+  // ones.
   if (!entries.every((entry, position) => isSameEntry(entry, incoming[position])))
     return `, and wrote ${which}, not as ${entries.length === 1 ? "it" : "they"} came`;
   return entries.length === incoming.length

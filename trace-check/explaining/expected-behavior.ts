@@ -62,6 +62,7 @@ export function expectedBehavior(
     return "It can only receive what a server sent before, under the id that the message was sent with.";
   if (kind === "mismatch")
     return `It should ${joined(findings.flatMap((it) => instead(it, state)))}.`;
+  // The action was not enabled. The advice is about the first guard that is false.
   const { name = "", expected, actual } = findings[0] ?? {};
   if (name === "NextIndexChoices")
     return `It should have a nextIndex of ${[...new Set(list(expected))].join(" to ")} for that server, and not of ${JSON.stringify(actual)}.`;

@@ -54,6 +54,7 @@ export function idOfBroadcast(
   { kind, findings, event: position }: Divergence,
   { events }: TraceToCheck,
 ): LoggingMistake | null {
+  // The guard `to` is false if the received id names a message to another server.
   if (kind !== "notEnabled" || !findings.some(({ name }) => name === "to")) return null;
   const { received, server } = events[position] as TraceEvent;
   const hasReceivedId = ({ id }: TraceMessage) => id === received;
@@ -109,10 +110,13 @@ function unsentIdHint(id: string, position: number, { events, header }: TraceToC
     .slice(position)
     .find(({ sent }) => sent?.some((message) => message.id === id));
   const sending = `${id} is sent by ${later?.server} #${later?.seq}`;
+  // One file is judged in the order of its lines. The files of an execution are merged so that a
+  // send comes first, and that fails only if servers wait for each other.
   if (later && header.execution === undefined)
     return `${sending}, later in the trace: the order of the events is not that of the steps.`;
   if (later)
     return `${sending}, which itself needs steps that come after this receipt: a file lacks steps whose messages have left, as after a crash (spec/TRACE.md, Crashes).`;
+  // An id is `server:seq:k`, and the name of the server may contain colons.
   const [server, seq] = [senderOf(id), id.split(":").at(-2)];
   const sender = events.find((event) => event.server === server && event.seq === Number(seq));
   if (sender === undefined) return `There is no event ${server} #${seq} that could have sent it.`;

@@ -132,7 +132,9 @@ function wrongPrevious({ trace, position, event }: StepContext, { name }: Findin
   }
   const fits = (index: number) => entries.every((it, at) => isSameEntry(it, log[index + 1 + at]));
   const [after, remedy] = entriesAfter(prevLogIndex, fits) ?? [];
+  // First case: the entries are those after a neighbouring index.
   if (!fits(prevLogIndex)) return after && remedy ? { name, text: after, instead: remedy } : null;
+  // Second case: the entries fit, but prevLogTerm is the term of a neighbouring entry.
   const own = log[prevLogIndex]?.term;
   const intended = [prevLogIndex + 1, prevLogIndex - 1].find(
     (index) => log[index]?.term === prevLogTerm,

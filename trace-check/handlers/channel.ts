@@ -86,6 +86,8 @@ export class Channel<Stamp> {
   add(message: AnyMessage, stamp: Stamp): void {
     const { id } = message;
     const parts = partsOfAny(message);
+    // `named` is the record with this id. `earlier` is the last record that looks like this
+    // message. `before` is the last record of all.
     const named = id === undefined ? undefined : this.#withId(id);
     // While all ids are unique, a new id shows a new message, and no search is needed.
     const isNewId = id !== undefined && named === undefined && this.#hasOwnIds;
@@ -93,6 +95,7 @@ export class Channel<Stamp> {
     const before = this.#recent.at(-1) ?? NOTHING;
     // `earlier` may agree only in the parts that both have. A repeat has exactly the same parts.
     const isSame = earlier?.parts.every((part, position) => part === parts[position]) === true;
+    // The new message may change the result of the cached search.
     this.#lookedUp = undefined;
     // A repeat of the last message, such as a heartbeat, needs no record of its own.
     if (isSame && earlier === before) {
@@ -113,6 +116,8 @@ export class Channel<Stamp> {
     const sendings = {
       term,
       parts,
+      // Callers take `first` as certain. So it must never be later than a line that may have sent
+      // this.
       first: earlier ? earlier.first : ownFirst,
       last: stamp,
       isExact: id !== undefined && earlier === undefined,
@@ -122,6 +127,8 @@ export class Channel<Stamp> {
       maxCommit: reach(commitOf(message) ?? Infinity, before.maxCommit),
     };
     this.#keepByFields(sendings);
+    // `named` differs from `earlier` if a different message has this id. Ids alone then no longer
+    // find messages, and `#find` searches by fields too.
     this.#hasOwnIds &&= id !== undefined && named === earlier;
     if (id !== undefined) this.#keepById(id, sendings);
   }

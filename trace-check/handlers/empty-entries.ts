@@ -58,8 +58,10 @@ export function hasKnownContent(fields: EntryFields): boolean {
 export function isPartOfCommand(name: string, json: string): boolean {
   if (BOOKKEEPING.test(name) || REQUEST.test(name) || /^(uu)?id$|^configuration/.test(name))
     return false;
+  // In a field such as `value`, 0 and false are operands. In any other field they mean "not set".
   if (CONTENT.test(name)) return !isEmptyCommand(json);
   if (isEmptyCommand(json) || ZERO.test(json)) return false;
+  // Any other value counts, except a kind that is a number or names no operation.
   return !KIND.test(name) || !(NEUTRAL_KIND.test(json) || /^\d+$/.test(json));
 }
 
@@ -76,6 +78,7 @@ export function mayHaveContent(fields: EntryFields): boolean {
   return [...fields].some(([name, json]) => {
     if (BOOKKEEPING.test(name) || json === "null") return false;
     if (KIND.test(name) && (NO_OP.test(json) || NEUTRAL_KIND.test(json))) return false;
+    // An entry that calls itself a no-op is doubted only for a field that looks like a command's.
     if (isCalledEmpty) return !ZERO.test(json) && isPartOfCommand(name, json);
     // An empty value or a 0 may be an operand too. It is harmless only where it names a request.
     return !(isEmptyCommand(json) || ZERO.test(json)) || !REQUEST.test(name);
@@ -85,6 +88,9 @@ export function mayHaveContent(fields: EntryFields): boolean {
 /** Whether any field has a value that may be a part of a command. */
 export function hasAnyContent(fields: EntryFields): boolean {
   if (fields === undefined) return false;
+  // An entry of a kind such as "blank" is empty, unless a usual field of commands has a value. `op`
+  // and `operation` match both KIND and CONTENT. Here they count as content: "barrier" or a number
+  // may be a client's operation.
   const isCalledEmpty = ([name, json]: readonly [string, string]) =>
     KIND.test(name) && !CONTENT.test(name) && EMPTY_KIND.test(json);
   if ([...fields].some(isCalledEmpty)) return hasKnownContent(fields);
@@ -94,6 +100,7 @@ export function hasAnyContent(fields: EntryFields): boolean {
     if (isEmptyCommand(json) || BOOKKEEPING.test(name)) continue;
     if (ZERO.test(json) && (isZeroed || REQUEST.test(name))) continue;
     const isNumberedKind = !CONTENT.test(name) && /^\d+$/.test(json);
+    // Only a kind that is a number, or names no operation, is still no content.
     if (!KIND.test(name) || !(isNumberedKind || NEUTRAL_KIND.test(json))) return true;
   }
   return false;

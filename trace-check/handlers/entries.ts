@@ -102,6 +102,7 @@ export function hasMore({ command, fields }: LoggedEntry, other: LoggedEntry): b
  */
 export function carries(entry: LoggedEntry, { json, entry: whole }: AppliedValue): boolean {
   if (json === entry.command || hasNoContent(entry)) return true;
+  // `whole` is undefined if the value cannot be read as an entry. It then had to equal the command.
   if (entry.command !== undefined && whole === undefined) return false;
   // A program may apply one field of an entry. An empty field counts only if the entry is empty.
   const isEmpty = maySkip(entry);
@@ -113,6 +114,7 @@ export function carries(entry: LoggedEntry, { json, entry: whole }: AppliedValue
   if (whole === undefined || !termsAgree(whole, entry)) return false;
   const addsMembers = whole.configuration !== undefined && entry.configuration === undefined;
   if (addsMembers || !agrees(entry, whole)) return false;
+  // `agrees` compares only what both have, so an object with nothing in common would pass it.
   if (entry.command !== undefined) return whole.command !== undefined;
   if (entry.configuration !== undefined) return isChange(entry, whole);
   return fields.some(([name]) => whole.fields?.has(name));
@@ -123,9 +125,12 @@ export function carries(entry: LoggedEntry, { json, entry: whole }: AppliedValue
  */
 function isChange({ configuration, fields }: LoggedEntry, applied: LoggedEntry): boolean {
   if (applied.command !== undefined && !isEmptyEntry(applied)) return false;
+  // The caller has checked that the two agree. A state machine may get a change as an empty entry.
   if (maySkip(applied)) return true;
+  // The voters may be a field of the object itself. Those of a configuration are sorted already.
   const voters = parseJson(applied.fields?.get("voters") ?? "null");
   if (Array.isArray(voters)) return `${voters.map(String).sort()}` === `${configuration?.voters}`;
+  // Otherwise it must have no field that the entry lacks: such a field may be a client's command.
   return [...(applied.fields?.keys() ?? [])].every((name) => name === "index" || fields?.has(name));
 }
 
@@ -155,6 +160,7 @@ export function isInBatch(entry: LoggedEntry, json: string): boolean {
  * command beside the term, and that command then has the same name.
  */
 export function flatNameOf({ command = "", fields, names, configuration }: LoggedEntry): string {
+  // A shortcut for the usual entry. An entry with nothing but a command has that as its name.
   if (fields === undefined && names === undefined && configuration === undefined) return command;
   const own = [...(fields ?? [])].filter(([name]) => name !== "index");
   if (own.length === 0 && names === undefined && configuration === undefined) return command;

@@ -97,6 +97,7 @@ function sharedReader(section: Section, groups: readonly Group[]) {
       yield own;
       return;
     }
+    // The group is alone in its pass, or is read a second time.
     for await (const lines of section.read())
       yield lines.filter((line) => groupIn(section, line) === group);
   };

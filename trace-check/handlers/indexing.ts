@@ -53,11 +53,14 @@ export class Indexing {
    */
   saw({ state, received, sent }: Call): void {
     const { log, commitIndex } = state;
+    // This also holds after the numbering is fixed, so it comes before the return.
     this.#needsConverting ||= log?.from === 0;
     if (this.#isFixed) return;
     if (log !== undefined) {
       const isPlaceholder = log.from <= 1 && log.entries[0]?.term === 0;
       this.#hasLogFromZero ||= log.from === 0;
+      // Only the first log decides. If it has only the placeholder and commitIndex is 1, then the
+      // placeholder has the index 1.
       if (this.#hasPlaceholder === null && isPlaceholder) {
         this.#isPlaceholderAtOne ||= log.entries.length === 1 && commitIndex === 1;
       }
@@ -68,6 +71,7 @@ export class Indexing {
       if ((each.lastLogTerm ?? each.prevLogTerm) !== 0) continue;
       const index = each.lastLogIndex ?? each.prevLogIndex;
       this.#hasPositionsFromOne ||= index === 0;
+      // Term 0 at index 1 names the placeholder, unless a line has shown term 0 at index 0.
       this.#isPlaceholderAtOne ||=
         index === 1 && !this.#hasPositionsFromOne && this.#hasPlaceholder === true;
     }
@@ -91,6 +95,7 @@ export class Indexing {
 
   /** Converts a call so that the first entry has index 1. */
   fromOne(call: Call): Call {
+    // An initial state fixes nothing: it may have commits before any line has shown the numbering.
     this.#isFixed ||= !call.isInitial && (call.state.commitIndex ?? 0) > 1;
     if (!this.#needsConverting && this.#hasPlaceholder !== true) return call;
     const converted = this.#converted.get(call) ?? {

@@ -85,6 +85,8 @@ function readWithOtherFields(object: Record<string, unknown>, termOf: TermReader
     const name = normalizeName(key);
     const isOfFormat = OWN_NAMES.has(key.toLowerCase()) || hasTypes(key, value);
     if (name !== key && !isOfFormat) names.push(key);
+    // The first key with a name of the format gets that meaning. A second one is kept as a field.
+    // So is a `configuration` that is not null and has no `voters`.
     if (hasTypes(key, value)) types = readTypes(value);
     else if (name === "term" && term === undefined) term = value;
     else if (name === "command" && command === undefined) command = canonicalJson(value);
@@ -103,6 +105,7 @@ function readWithOtherFields(object: Record<string, unknown>, termOf: TermReader
       keep(name === "" || fields?.has(name) ? `"${key}"` : name, value);
     }
   }
+  // Without `command`, a field such as `data` takes its place.
   if (command === undefined && fields !== undefined) {
     const name = COMMAND_NAMES.find((each) => fields?.has(each));
     if (name !== undefined) {

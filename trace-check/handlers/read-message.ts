@@ -181,6 +181,7 @@ export class MessageReader {
       this.ignore(`${type}.commitTerm without commit`);
     return {
       type,
+      // A line may leave out its own server. For the other end, null makes `server` throw.
       from: this.server(fields.from ?? (end === "from" ? server : null), "from"),
       to: this.server(fields.to ?? (end === "to" ? server : null), "to"),
       // Nobody should adopt the term of a pre-vote.
@@ -239,6 +240,7 @@ const ENDS = {
  * server.
  */
 export function readOther(message: Fields): OtherMessage {
+  // Each value becomes a text, so a number equals its digits as a string. Null counts as missing.
   const text = (name: string) => {
     const value = message[name] ?? fieldNamed(message, name) ?? undefined;
     if (value === undefined) return undefined;

@@ -33,6 +33,7 @@ export function emptyBasis(header?: TraceHeader): Basis {
 /** Adds an event to the basis of its trace. */
 export function addEvent(basis: Basis, { server, action, index, changed, sent }: TraceEvent): void {
   if (!basis.servers.includes(server)) basis.servers.push(server);
+  // A trace may leave out currentTerm. A sent message then shows the term.
   basis.highestTerm = Math.max(basis.highestTerm, changed?.currentTerm ?? sent?.[0]?.term ?? 0);
   if (action === "BecomeLeader") basis.leaders++;
   else if (action === "Restart") basis.restarts++;

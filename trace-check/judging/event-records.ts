@@ -126,8 +126,10 @@ export function eventRecord(names: Names, event: TraceEvent, messages: MessagesO
   else if (receives) values[AT.notSent] = true;
   values[AT.isLast] = messages.isLast;
   if (sent.length > 0) values[AT.sent] = setOf(sent);
+  // `kept` is a part of `sent`. So at the same length they are equal, and share one set.
   if (kept.length > 0)
     values[AT.kept] = kept.length === sent.length ? (values[AT.sent] as Value) : setOf(kept);
+  // The parameters of an action that sends to one peer are not logged. Its message shows them.
   const toPeer = hasPeer ? event.sent?.[0] : undefined;
   if (toPeer !== undefined) values[AT.to] = names.server(toPeer.to);
   if (action === "SendAppendEntries" && toPeer?.type === "AppendEntriesRequest") {

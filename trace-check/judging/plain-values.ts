@@ -78,8 +78,10 @@ export function inTermsOfTrace(value: Value, names: Names): Value {
   ]);
   const fields = [...own].map((name) => {
     const field = recordOf(value)[name] ?? null;
+    // In the spec a command is a number, so only the name of its field identifies it.
     const isCommand = name === "command" && typeof field === "number";
     const converted = isCommand ? names.commandNumbered(field) : inTermsOfTrace(field, names);
+    // The keys of a function on servers, such as nextIndex, are names of servers too.
     return [names.serverNamed(name) ?? name, converted];
   });
   return Object.fromEntries(fields);

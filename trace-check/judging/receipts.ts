@@ -56,6 +56,7 @@ export class Receipts {
       counts = longer;
       this.#counts.set(server, counts);
     }
+    // The array clamps the count at SATURATED, so it never wraps round to 0.
     counts[slot] = (counts[slot] ?? 0) + 1;
   }
 

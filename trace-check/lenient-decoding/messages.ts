@@ -95,6 +95,7 @@ export function messageType(message: Readonly<Record<string, unknown>>): Message
  * about something else.
  */
 function typeByFields(message: Readonly<Record<string, unknown>>, name: unknown) {
+  // The order of the table decides. Replies come first, since one may repeat fields of a request.
   for (const field in TYPE_BY_FIELD) {
     if (fieldNamed(message, normalizeName(field)) === undefined) continue;
     const isOtherReply =

@@ -40,6 +40,7 @@ export class References {
    */
   resolveIds(lines: readonly StepLine[]): void {
     if (this.writtenIds.size === 0) return;
+    // From the id that the logger wrote to the format's id. `writtenIds` has the other direction.
     const ids = new Map<string, string>();
     for (const line of lines) {
       for (const { id } of line.events.flatMap(({ sent = [] }) => sent)) {
@@ -55,6 +56,8 @@ export class References {
         const { received = "" } = event;
         const remedy = "Write the id under which the message was sent";
         if (ids.has(received)) Object.assign(event, { received: ids.get(received) });
+        // No logger wrote this id, but a message got it as the format's id. It must not match by
+        // chance. Any other unknown id stays, and the judge reports that nobody sent it.
         else if (this.writtenIds.has(received))
           refuse(line, "received", `no message has the id ${describeValue(received)}`, remedy);
       }
@@ -68,6 +71,7 @@ export class References {
         const [from, entries] = changed.log;
         for (const [offset, entry] of entries.entries()) this.#compare(from + offset, entry, "log");
       }
+      // Only messages can be skipped. `#compare` must see every log, to follow `#highestInLog`.
       if (!this.#hasFields) continue;
       for (const message of sent ?? []) {
         if (!("entries" in message)) continue;
@@ -102,6 +106,7 @@ export class References {
       const json = own.get(name) ?? (isInLog && known.isInLog ? "empty" : null);
       known.isInLog ||= isInLog && json !== null;
       if (json === null || json === known.json) continue;
+      // This changes the entry in the event, which is judged afterwards. The report shows the text.
       Object.assign(entry, { command: `${entry.command} (${name} is ${json}, not ${known.json})` });
     }
   }

@@ -68,6 +68,8 @@ export class Spelling {
     });
     for (const key of unknown) {
       const suggested = this.#closest(key);
+      // A similar name is an error only if the known field is missing. Otherwise it is another
+      // field.
       if (suggested === null || fields[suggested] !== undefined) continue;
       throw new FormatError(key, `${this.#what} has no such field`, `Did you mean ${suggested}?`);
     }

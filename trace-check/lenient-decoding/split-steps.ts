@@ -16,6 +16,7 @@ type StepOfEvent = Omit<TraceEvent, "server" | "seq">;
 /** Returns one event for each step. `origins` has the position of the logged event for each. */
 export function splitSteps({ header, events }: TraceToCheck) {
   const origins: number[] = [];
+  // By server: the end of its log and its logged values, before the next event.
   const known = new Map<string, { readonly lastIndex: number; readonly values: TraceChanges }>();
   const parts = events.flatMap((event, origin) => {
     const { server, action, changed = {} } = event;
@@ -24,6 +25,7 @@ export function splitSteps({ header, events }: TraceToCheck) {
     const own = isSeveralSteps(event) ? partsOf(event, lastIndex, values ?? {}) : [event];
     known.set(server, {
       lastIndex: changed.log ? changed.log[0] - 1 + changed.log[1].length : lastIndex,
+      // A restart resets variables that the event need not list, so the earlier values are dropped.
       values: { ...(action !== "Restart" && values), ...changed },
     });
     origins.push(...own.map(() => origin));
@@ -191,7 +193,11 @@ class EventSplitter {
   }
 }
 
-/** Looks for a logging mistake that explains why an event of several steps diverges. */
+/**
+ * Matches a diverging event with the patterns of two logging mistakes. Null if neither fits.
+ *
+ * @param position in the trace as it was logged, before its events were split
+ */
 export function mistakeAt(
   { trace, locationOf }: LoadedTrace,
   position: number,

@@ -103,6 +103,7 @@ export class StepReader {
       hasLines ||= lines.length > 0;
       yield onError === undefined ? lines.map(decode) : this.#decodeValid(lines, decode, onError);
     }
+    // The file of one server may have no events. `openSteps` refuses an execution that has none.
     if (!hasLines && this.header.server === undefined)
       throw new TraceFormatError(file, header.line, noEvents());
     const differences = Object.entries({
@@ -171,6 +172,7 @@ export class StepReader {
     for (const name of ["changed", "sent", "applied"]) if (event[name] === null) delete event[name];
     if (Array.isArray(event.sent)) event.sent = event.sent.map((message) => this.#message(message));
     if (event.changed !== undefined) event.changed = this.#changes(event.changed, event.server);
+    // `#commandOf` reads the converted log, so it must come after `#changes`.
     if (event.command !== undefined) event.command = this.#commandOf(event);
     if (Array.isArray(event.applied)) event.applied = event.applied.map(commandText);
     return event;
@@ -182,14 +184,17 @@ export class StepReader {
   #numbered(whole: MutableFields): readonly MutableFields[] {
     const { server } = whole;
     const isBroadcast = ACTIONS.some((name) => name === whole.action && messageToPeer(name));
+    // Each split adds events, so all later numbers of this server move up by that many.
     const added = this.#added.get(server) ?? 0;
     const events = isBroadcast ? oneForEachMessage(whole) : [whole];
     this.#added.set(server, added + events.length - 1);
     return events.map((event, position) => {
+      // A `seq` that is no number stays, so that the format check reports it.
       const seq = typeof event.seq === "number" ? event.seq + added + position : event.seq;
       const withId = (message: MutableFields, offset: number) => {
         const id = `${server}:${seq}:${offset + 1}`;
         const written = String(message.id ?? id);
+        // Receipts still have the logger's id. `resolveIds` converts them after all files are read.
         if (written !== id) {
           this.#references.writtenIds.set(id, written);
           this.#ids.set(written, id);
@@ -285,6 +290,7 @@ export class StepReader {
   #valueOf(domain: string | undefined, value: unknown): unknown {
     if (domain === "natural" || domain === "positive") return numberOf(value);
     if (domain === "role") return roleNamed(value);
+    // A server may be named "0". Then that value is a vote for it.
     if (domain === "vote" && NO_VOTE.has(value) && !this.#form.servers.has(`${value}`)) return null;
     if (domain === "server" || domain === "vote") return nameOf(value);
     if (domain === "boolean" || domain === "true" || domain === "false") return booleanOf(value);
@@ -292,6 +298,7 @@ export class StepReader {
     if (domain === "entries") return value.map((entry) => this.#entry(entry));
     if (domain === "names") return value.map(nameOf);
     if (domain !== "servers") return value;
+    // "servers" is a set, so a duplicate is removed. In "names" it stays.
     const names = value.map(nameOf);
     const duplicate = names.find((voter, position) => names.indexOf(voter) < position);
     if (duplicate !== undefined) this.#converted.add(`${duplicate} twice in votesGranted`);

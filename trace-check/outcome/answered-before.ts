@@ -58,7 +58,9 @@ export class AnsweredBefore {
     for (const from of namedOrAll(message.from, this.#servers)) {
       const sources = this.#channels.of(from, server, message).receive(message);
       if (sources === undefined) continue;
-      // `first` is undefined if that line is forgotten, and null if its server knew no answer.
+      // `first` is undefined if that line is forgotten, and null if its server knew no answer. In
+      // both cases the server learns nothing. A message without a sender needs an exact id.
+      // Learning too much here would make a correct read look stale.
       if (!sources.first || (message.from === undefined && !sources.isExact)) return;
       if (sources.first.index < (least?.index ?? Infinity)) least = sources.first;
     }

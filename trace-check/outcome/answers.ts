@@ -149,11 +149,13 @@ export class Answers {
   takeRequests(call: Call, hasTime: boolean): void {
     if (call.isInitial) return;
     this.#hasTime = hasTime;
+    // A line that is judged after a later one had to wait. From then on, messages are followed too.
     this.#isInTimeOrder &&= hasTime && call.line > this.#lastLine;
     this.#lastLine = call.line;
     this.#order.receive(call, this.#isInTimeOrder);
     if (call.asked === undefined) return;
     this.hasRequests ||= call.asked.length > 0;
+    // A trace without requests does not pay for this hook. `Copies.ask` counts the earlier entries.
     this.#committed.onCommand ??= this.#onCommandShown.bind(this);
     for (const asked of call.asked) this.#ask(asked, call);
   }
@@ -182,11 +184,13 @@ export class Answers {
     const known = numbered === null ? this.#requests.get(id) : this.#numbered.get(numbered);
     if (numbered !== null && this.#requests.get(id) !== undefined)
       this.#inferences.add("repeatedRequest");
+    // A known id with another command is a new request. A read has null on both sides.
     const isRetry = known !== undefined && (known.command?.json ?? null) === json;
     const request = isRetry ? known : this.#newRequest(asked, before, call);
     if (isRetry) request.beforeRetry = before;
     else if (known !== undefined) this.#undecided.add(id, "idAskedAgain");
     this.#countAttempt(request, id, before, call);
+    // `close` stores an item among those that may be forgotten. `open` keeps it until it is closed.
     if (numbered !== null) this.#numbered.close(numbered, request);
     if (!request.isAnswered || numbered !== null) this.#requests.open(id, request);
     if (request.command === null) return;
@@ -260,10 +264,12 @@ export class Answers {
     machine: StateMachine | null,
   ): void {
     const request = this.#requests.get(id);
+    // Null for a read, and also for an unknown request. `isRead` tells these apart.
     const command = request?.command ?? null;
     if (request !== undefined && ++request.answers > request.asks)
       this.#inferences.add("extraAnswers");
     if (hasIgnoredIndex) this.#inferences.add("refusedIndex");
+    // An answer without an index is a refusal.
     if (index === null) {
       if (request !== undefined) this.#refuse(request, id, call);
       return;
@@ -367,9 +373,11 @@ export class Answers {
     };
     if (index < 1) throw violation("The first entry of a log has index 1.");
     this.#refusals.acknowledge(command, index, call);
+    // This throws if another command is known at the index. The rest checks whose entry it is.
     this.#committed.recordCommand(index, commandAsValue(command.json), "answer", call);
     this.#reads.onAcknowledged(index);
     if (index > (this.lastWrite?.index ?? 0)) this.lastWrite = answer;
+    // A repeated answer must end here, because `takeCopy` counts each call.
     if (request.indexes.includes(index)) {
       // A new request with an old id would need an entry of its own. A serial number shows a retry.
       const hasRetry = request.beforeRetry !== undefined;
@@ -389,6 +397,7 @@ export class Answers {
     } else if (before !== null) {
       const began = `The request began after that, on ${lineText(line, call)}, so its index must be higher.`;
       const facts = `${answerText(before, call)} ${began} ${HOW_TO_LOG_RETRIES}`;
+      // In separate files, an attempt that is read later may have begun earlier, and clears this.
       this.#behind.report(id, id, violation(facts, before.index + 1));
     }
   }

@@ -70,6 +70,8 @@ export function matchList(
   last: number,
   mustReach: boolean,
 ): Match | NoMatch {
+  // `sequence` has the commands that state machines have applied, and this one has had the first
+  // `offset`. If the point is unknown, it is empty, and every command counts as added.
   const { sequence = [], count: offset = 0 } = start.point ?? {};
   const added: AppliedValue[] = [];
   let ends = [start.index];
@@ -80,6 +82,7 @@ export function matchList(
     ends = [];
     for (const end of before) addMatchingIndexes(log, value, end, last, ends);
     if (ends.length === 0) return noMatchAfter(log, before, last, count, value.json);
+    // One server may list an empty entry and another may not, so sequences leave those out.
     if (isNoOp(value)) continue;
     const other = sequence[offset + confirmed];
     if (other === undefined) added.push(value);
@@ -110,6 +113,8 @@ function addMatchingIndexes(
   last: number,
   indexes: number[],
 ) {
+  // `indexes` is shared by all starts, and must stay ascending: callers read its last as the
+  // highest.
   const add = (index: number) => {
     if (index > (indexes.at(-1) ?? 0)) indexes.push(index);
   };
@@ -117,8 +122,11 @@ function addMatchingIndexes(
     const entry = log.at(index);
     const fits = isAt(log, value, index);
     if (fits) add(index);
+    // A state machine must get this entry, so the value cannot be at a later index.
     if (!maySkip(entry)) return;
     if (!fits) continue;
+    // The value fits an entry that may be skipped, so it may also be the next command. A later
+    // skippable entry adds nothing: the next value can pass it from here.
     const next = nextCommand(log, index, Math.min(last, index + LOOKAHEAD));
     if (next !== null && isAt(log, value, next)) add(next);
     return;
@@ -135,6 +143,8 @@ function isAt(log: KnownLog, value: AppliedValue, index: number): boolean {
   const named = value.entry?.fields?.get("index");
   if (named === undefined || hasNoContent(entry)) return true;
   const { command, fields } = entry;
+  // If the entry has an `index` too, `carries` has compared them. If the value is the entry's
+  // command or one of its fields, its `index` is the client's data.
   if (fields?.has("index") || [command, ...(fields?.values() ?? [])].includes(value.json))
     return true;
   return Number(named.replaceAll('"', "")) + log.shift === index;

@@ -23,16 +23,20 @@ export function asEntries(
 ): readonly AppliedValue[] | null {
   const entries: AppliedValue[] = [];
   const last = Math.min(reached ?? Number.POSITIVE_INFINITY, log.lastCommand);
+  // How many of the values are used up.
   let count = 0;
   let isChanged = false;
   for (let index = start + 1; index <= last; index++) {
     const entry = log.at(index);
     const value = values[count];
+    // After the last value, only `reached` can show that the state machine has passed more retries.
     if (value === undefined && reached === undefined) break;
     if (value !== undefined && carries(entry, value)) {
       entries.push(value);
       count++;
     } else if (!maySkip(entry)) {
+      // The values lack this entry as a whole. A batch uses up one value for each part, and a retry
+      // none. Anything else ends the rewriting, and the caller's match then reports it.
       const parts = partsAt(values, count, log, index);
       if (parts === null && !isRetry(log, index)) break;
       entries.push(commandAsValue(entry.command ?? entryJson(entry)));

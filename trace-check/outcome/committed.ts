@@ -175,10 +175,12 @@ export class Committed {
    * there, or the same command is also at another index.
    */
   isExplained(value: AppliedValue, index: number): boolean {
+    // A number counts for the whole entry, and a map for the commands of a batch: see `Slot`.
     const told = this.#slots[index]?.acknowledged ?? 0;
     if (typeof told === "number" ? told > 0 : told.has(value.json)) return true;
     return this.#slots.some((_, other) => {
       const entry = this.at(other);
+      // `maySkip` also keeps out entries without content, which `carries` matches with any value.
       if (other === index || maySkip(entry)) return false;
       return carries(entry, value) || isInBatch(entry, value.json);
     });
@@ -275,6 +277,7 @@ export class Committed {
       const facts = `${slot.server} shows ${valueText(first)} as committed at index ${index} (${lineText(slot, call)}). ${call.server} shows ${valueText(second)} there.`;
       throw new Violation("OneEntryPerIndex", call, facts, [first, second]);
     }
+    // The rest fails no line. It sets flags for what a pass lists as not compared.
     if (inLog && !haveSameTypes(inLog.types, entry.types)) this.lacksTypes = true;
     if (place === "log") slot.inLog ??= entry;
     if (known.names !== entry.names)
@@ -290,13 +293,17 @@ export class Committed {
     const { entry: known, claimed } = slot;
     const addsConfiguration = entry.configuration !== undefined && !known.configuration;
     const addsTypes = joinedTypes(known.types, entry.types) !== known.types;
+    // The usual case: the line adds no term, no members, no type and no field.
     if (known.term !== undefined && !addsConfiguration && !addsTypes && !hasMore(entry, known))
       return;
     slot.entry = joined(known, entry);
+    // At most the term is new, and a claim is compared only with content.
     if (hasNoContent(entry)) return;
     if (claimed !== undefined && !fitsClaim(slot.entry, claimed))
       throw wrongCommandAt(index, claimed, entryJson(entry), call, call);
     if (claimed?.isAnswer === false) this.onListedShown?.(claimed.value, slot.entry);
+    // Earlier checks have used the entry without these parts. They are not repeated, so a pass says
+    // so.
     if (!hasNoContent(known)) {
       this.hasGrown ||= addsConfiguration || hasMore(entry, known);
       return;
@@ -304,7 +311,9 @@ export class Committed {
     // This line is the first to show the command. An answered command may prove to be in a batch.
     Object.assign(slot, originOf(call));
     const isBatch = claimed?.isAnswer === true && isInBatch(entry, claimed.value.json);
+    // The answer has taken only one copy of its command, and the rest of the batch is still free.
     if (isBatch && slot.acknowledged === 1) slot.acknowledged = new Map([[claimed.value.json, 1]]);
+    // `recordCommand` has announced a claimed command already. A batch must be announced again.
     if (claimed === undefined || isBatch) this.#sawCommand(index, call, claimed?.value.json);
   }
 
@@ -326,11 +335,15 @@ export class Committed {
     const claimed = { file: call.file, line: call.line, server: call.server, value, isAnswer };
     const known = this.at(index);
     const origin = this.originAt(index) as Origin;
+    // A claim that repeats the stored one passes. `#addShownParts` compares that one with the
+    // entry.
     if (!fitsClaim(known, claimed) && slot.claimed?.value.json !== value.json)
       throw wrongCommandAt(index, claimed, entryJson(known), origin, call);
     slot.isAsked ||= isAnswer;
     slot.isWrite ||= isAnswer && !isEmptyCommand(value.json) && !mentionsNoOp(value.entry);
+    // An answer replaces a claim from a list, but nothing replaces an answer.
     if (hasNoContent(slot.entry) && slot.claimed?.isAnswer !== true) slot.claimed = claimed;
+    // `known` was read before the claim was stored. So this claim is the first to name the command.
     if (hasNoContent(known)) this.#sawCommand(index, call);
   }
 
@@ -373,6 +386,8 @@ function fitsClaim(entry: LoggedEntry, { value, isAnswer }: ClaimedCommand): boo
 /** Two logs must show the same fields of an entry. Many encoders leave out an empty command. */
 function haveSameFields(one: LoggedEntry, other: LoggedEntry): boolean {
   if (one.command === other.command && one.fields === other.fields) return true;
+  // One log shows only the term. That agrees with an entry that may be skipped, but not with a
+  // command.
   if (hasNoContent(one) || hasNoContent(other)) return maySkip(one) && maySkip(other);
   const withoutEmpty = (entry: LoggedEntry) =>
     isEmptyCommand(entry.command) ? { fields: entry.fields } : entry;

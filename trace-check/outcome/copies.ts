@@ -63,6 +63,7 @@ export class Copies {
     tally.hasSerial = serial !== undefined;
     tally.isForwarded ||= state.role !== undefined && state.role !== "Leader";
     tally.attempts++;
+    // The rest runs once, at the first request. `commit` has ignored all entries until now.
     if (this.#isCounting) return;
     this.#isCounting = true;
     for (const entry of this.#committed.entries()) {
@@ -91,6 +92,7 @@ export class Copies {
   commit(entry: LoggedEntry, flat: string | undefined): void {
     if (!this.#isCounting || hasNoContent(entry)) return;
     const command = flat ?? entry.command ?? flatNameOf(entry);
+    // `#count` also makes tallies, for commands that nobody has asked for. Those have no id.
     const isAsked = (json: string) => (this.#tallies.get(json)?.id ?? null) !== null;
     // Leaders append empty entries and changes of members without a request.
     if (maySkip(entry) && !isAsked(command)) {
@@ -98,6 +100,7 @@ export class Copies {
         this.#inferences.add("entryWithoutRequest");
       return;
     }
+    // A list that a client has asked for as a whole is one command, and no batch.
     const parts = isAsked(command) ? undefined : batchOf(entry);
     const isBatch = parts !== undefined && [...parts.keys()].some(isAsked);
     if (isBatch || isAsked(command)) this.#compareFields(entry, flat);
@@ -111,6 +114,7 @@ export class Copies {
    */
   #compareFields(entry: LoggedEntry, flat: string | undefined): void {
     const { fields, types } = entry;
+    // Whether the request's command is the whole entry, and not only its field `command`.
     const isWhole = flat !== undefined && flat !== entry.command;
     const asked = isWhole ? commandAsValue(flat).entry : undefined;
     // `{"command":"x"}` may be a command of its own, and not the entry of "x".
@@ -122,6 +126,8 @@ export class Copies {
     if (asked?.term !== undefined) this.#inferences.add("entryWithoutRequest");
     const askedIndex = asked?.fields?.get("index");
     if (askedIndex === fields?.get("index")) return;
+    // The fields `index` differ. In a request it is data that the entry lacks. In the entry alone,
+    // it is harmless only if it is the entry's position.
     if (askedIndex !== undefined) this.#inferences.add("entryWithoutRequest");
     else if (!this.#committed.isAtNamedIndex(entry, this.#indexing.shift))
       this.#inferences.add("entryHasMoreFields");

@@ -38,6 +38,7 @@ export class EntryShapes {
     for (let offset = 0; offset < entries.length; offset++) {
       const entry = entries[offset] as LoggedEntry;
       this.hasTypes ||= entry.types !== undefined;
+      // The index in the program's own numbering, as an entry's field `index` has it.
       const position = from + offset - this.#indexing.shift;
       this.hasOtherSpelling ||= !isUnambiguousEntry(entry, position);
       if (entry.fields?.has("index")) this.hasOtherIndex ||= namedIndexOf(entry) !== position;

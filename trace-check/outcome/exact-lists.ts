@@ -37,7 +37,9 @@ export class ExactLists {
     if (isRestart || isInitial) this.#start(call, values);
     if (received?.type === "InstallSnapshotRequest") this.#inferences.add("skippedBySnapshot");
     const start = this.#position;
+    // Without lastApplied, only an index in the last value shows where the list ends.
     const end = state.lastApplied ?? this.#indexOf(values.at(-1));
+    // The line shows no progress, so the position stays as it is, known or not.
     if (values.length === 0 && (end === undefined || end === start)) return;
     this.#position = end;
     if (start === undefined || end === undefined) this.#inferences.add("unindexedList");
@@ -88,6 +90,8 @@ export class ExactLists {
       const entry = this.#log.at(index);
       const value = values[count];
       if (hasNoContent(entry)) {
+        // No line shows this entry. Only a list with one value for each index says which value it
+        // is.
         if (!isOneEach) return false;
         this.#inferences.add("unshownEntry");
         count++;
@@ -104,6 +108,7 @@ export class ExactLists {
         skipped.push(index);
       }
     }
+    // The state machine has gone back, or some values are left over.
     if (start > end || count !== values.length) return false;
     // `StateMachine` follows a line without values, whose list may come later.
     if (count > 0) {

@@ -192,6 +192,8 @@ export class OutcomeJudge {
    */
   #inferAtEnd(hasLists: boolean): void {
     const servers = [...this.#servers.values()];
+    // Only lists and requests are matched with entries. Without them, two of the guesses decide
+    // nothing.
     const comparesValues = hasLists || this.#answers.hasRequests;
     if (this.#shared.gaps.hasOtherSpelling || (comparesValues && this.#shapes.hasOtherSpelling))
       this.#inferences.add("matchedByNames");
@@ -199,6 +201,7 @@ export class OutcomeJudge {
     if (this.#committed.hasUnshownEntry(!this.#shapes.areUneven))
       this.#inferences.add("unshownEntry");
     if (this.#committed.hasLateEntry) this.#inferences.add("entryShownLate");
+    // The numbering has changed after a commit or an answer was judged by the old one.
     if ((this.#numbering ?? this.#indexing.numbering) !== this.#indexing.numbering)
       this.#inferences.add("renumbered");
     if (this.#shapes.areUneven || this.#committed.hasGrown) this.#inferences.add("unevenFields");
@@ -242,6 +245,7 @@ export class OutcomeJudge {
   #takeState(server: ServerRecord, call: Call): void {
     const { currentTerm, role, commitIndex = 0, lastApplied } = call.state;
     if (call.isRounded) this.#inferences.add("roundedNumber");
+    // A pass says so if a server's last commits come after its last line that shows applying.
     if ((call.applied ?? lastApplied) !== undefined) server.hasCommitsWithoutApplied = false;
     else if (commitIndex > server.committedUpTo) server.hasCommitsWithoutApplied = true;
     server.committedUpTo = Math.max(server.committedUpTo, commitIndex);
@@ -258,6 +262,7 @@ export class OutcomeJudge {
     for (const message of call.sent) {
       this.#takeMessage(message, call);
       if (message.type !== "AppendEntriesRequest") continue;
+      // If the line has a role, `#takeState` goes by that, and a request does not count as leading.
       if (call.state.role === undefined) this.#requireOnlyLeader(message.term, call);
       log.takeSent(this.#hasContents(message) ? message : { ...message, entries: undefined }, call);
     }
@@ -288,6 +293,7 @@ export class OutcomeJudge {
     if (answered !== undefined)
       for (const { index } of answered) this.#committed.noteCommitted(index ?? 0);
     if (log !== undefined && !this.#witnesses.has(server)) this.#shapes.take(log.from, log.entries);
+    // `#inferAtEnd` compares this with the last numbering.
     if (this.#committed.hasAny || answered?.length) this.#numbering ??= this.#indexing.numbering;
   }
 
@@ -341,10 +347,12 @@ export class OutcomeJudge {
     const { prevLogIndex, entries, leaderCommit = 0 } = message;
     const index = message.lastIncludedIndex ?? message.commit;
     const term = message.lastIncludedTerm ?? message.commitTerm;
+    // An index or a term of 0 names no entry.
     if (index && term) this.#committed.show(index, { term }, "message", call);
     this.#committed.noteCommitted(Math.max(index ?? 0, leaderCommit));
     if (prevLogIndex === undefined || entries === undefined) return;
     if (this.#hasContents(message)) this.#shapes.take(prevLogIndex + 1, entries);
+    // Entries above leaderCommit may still be replaced, so they must not reach `Committed`.
     const count = Math.min(entries.length, leaderCommit - prevLogIndex);
     for (let offset = 0; offset < count; offset++) {
       const entry = entries[offset] as LoggedEntry;
@@ -367,6 +375,8 @@ function isBlank({ log, role = "Follower", ...others }: LoggedState): boolean {
  */
 function termByMessages({ received, sent, isRestart }: Call, before: number | undefined) {
   let term = isRestart ? undefined : before;
+  // Only votes and its own requests count. Any other message may have the term of another leader,
+  // and a line that still shows the old role would then break OneLeaderPerTerm.
   if (received?.voteGranted === true) term = Math.max(term ?? 0, received.term);
   for (const each of sent) if (each.type.endsWith("Request")) term = Math.max(term ?? 0, each.term);
   return term;

@@ -108,6 +108,9 @@ export class Reads {
    * @throws Violation
    */
   requireApplied(answer: Answer, machine: StateMachine | null, call: Call): void {
+    // `reach` is a generous estimate, and a read can fail only beyond it. `shownReach` is the least
+    // that the state machine has. Without lastApplied, a read of a command beyond that is
+    // undecided.
     const reach = machine?.reachAfter(call) ?? 0;
     const { server, state } = call;
     if (machine !== null && state.lastApplied === undefined) {
@@ -123,6 +126,8 @@ export class Reads {
       this.#requireEmpty(answer.id, reach, answer.index, call, (index, shown) => {
         if (machine === null || this.#showsApplying)
           throw this.#notApplied({ answer, index }, why, shown);
+        // The program may never set lastApplied. `takeLine` fails this read once a line shows
+        // applying.
         this.#readAtZero ??= { answer, index };
         this.#doubt(answer);
       });
@@ -153,12 +158,14 @@ export class Reads {
     const isListed = Boolean(call.applied?.length);
     // A restart or a snapshot may take the state machine back.
     const isReset = call.isRestart || call.received?.type === "InstallSnapshotRequest";
+    // This line shows no position, so the read waits for a later one.
     if (!isReset && lastApplied === undefined && !isListed) return;
     this.#early.delete(call.server);
     if (isReset) return;
     // The commands of this list were applied after the read, so only the start of the list counts.
     const reachAtRead = isListed ? Math.min(machine.listedFrom, reach) : reach;
     const index = this.#lastPossibleCommand(early.id, reachAtRead, early.index);
+    // An entry that no line has shown may be empty, so it cannot fail the read.
     if (index === null || hasNoContent(this.#committed.at(index))) return;
     const why = isListed
       ? "This line shows that it had not applied that far."
@@ -183,6 +190,7 @@ export class Reads {
     const run = this.#emptyRun;
     let isDoubtful = false;
     for (let index = last; index > after; index--) {
+      // All indexes that are left are in the cached run of empty entries.
       if (index <= run.last && run.after <= after) {
         isDoubtful ||= run.doubtful > after;
         break;
@@ -219,6 +227,7 @@ export class Reads {
       if (hasNoContent(entry)) {
         areAllShown = false;
         this.#committed.noteNeeded(index);
+        // Only one read waits at an index. Another read is not judged later, so it is undecided.
         const first = this.#missed.get(index);
         if (first === undefined) this.#missed.set(index, { id, onMissed });
         else if (first.id !== id) this.#undecided.add(id, "readLacksUnloggedEntry");

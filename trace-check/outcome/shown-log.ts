@@ -31,6 +31,7 @@ class EntriesByIndex {
   remove(first: number, last: number, take?: (index: number, entry: LoggedEntry) => void): void {
     const entries = this.#byIndex;
     const end = Math.min(last, this.end);
+    // `end` is only an upper bound. It is lowered only if the range reaches it.
     if (last >= this.end) this.end = Math.min(this.end, first - 1);
     if (entries.size === 0 || end < first) return;
     const removeOne = (index: number) => {
@@ -216,6 +217,7 @@ export class ShownLog {
     if (state.log !== undefined || state.lastLogIndex !== undefined || isRestart) return false;
     if (received !== null || sent.length > 0 || applied?.length || answered?.length) return false;
     const { currentTerm = this.#term, commitIndex = 0, lastApplied = 0, snapshotIndex = 0 } = state;
+    // A new term can make entries doubtful. A higher index moves entries to `Committed`.
     const isSameTerm = currentTerm === this.#term;
     const isDecided = Math.max(commitIndex, lastApplied) <= this.#decided;
     return isSameTerm && isDecided && snapshotIndex <= this.#snapshotIndex;
@@ -250,8 +252,10 @@ export class ShownLog {
    * longer count as stored if another leader may have replaced them since.
    */
   #followTermAndDoubtStale({ state, received, sent, isRestart }: Call): void {
+    // A restart may lose the term. Without currentTerm, the messages of the line show it.
     let term = Math.max(isRestart ? 0 : this.#term, state.currentTerm ?? received?.term ?? 0);
     if (state.currentTerm === undefined) for (const each of sent) term = Math.max(term, each.term);
+    // What it sent as a leader shows its log only within that term, and until a crash.
     if (term !== this.#term || isRestart) this.#sent.remove(FIRST, LAST);
     this.#term = term;
     if (isRestart) {
@@ -260,6 +264,7 @@ export class ShownLog {
     }
     if (received?.type === "InstallSnapshotRequest" && received.done !== false) {
       this.#received = received.lastIncludedIndex ?? 0;
+      // A snapshot without an index may replace every entry.
       this.#replaceUpTo(received.lastIncludedIndex ?? LAST, state.snapshotIndex ?? 0);
     }
     if (state.log !== undefined) return;
@@ -315,6 +320,8 @@ function mayAddEntries(
   { state, received, sent, answered, isRestart, isInitial }: Call,
   end: number,
 ) {
+  // True makes the end of the log unknown, so `mayHave` accepts every entry. A wrong false would
+  // accuse a server of having lost an entry that it has.
   if (isRestart || isInitial || state.role === "Leader" || answered?.length) return true;
   if ((state.commitIndex ?? 0) > end) return true;
   const isAboutEntries = ({ type, success }: LoggedMessage) =>

@@ -57,6 +57,8 @@ export class Snapshots {
     }
     if (!this.#isAwaiting) return;
     const { snapshotIndex = 0, lastApplied: now = lastApplied } = state;
+    // A lastApplied that moves without a list may be the snapshot's index. It may also be unlisted
+    // progress, so only a new snapshotIndex ends the wait.
     if (now !== lastApplied && !applied?.length) this.#add(now);
     if (snapshotIndex <= this.own) return;
     this.#add(snapshotIndex);

@@ -129,6 +129,7 @@ export class StateMachine {
     const { lastApplied } = call.state;
     const applied = call.isInitial ? undefined : call.applied;
     this.#catchUp();
+    // This needs the state before the line, which `receive` and `#start` change.
     if (call.isRestart || call.received?.type === "InstallSnapshotRequest") this.#noteUnlisted();
     this.#snapshots.receive(call, this.#lastApplied);
     if (call.isRestart || call.isInitial) this.#start(call, applied);
@@ -136,6 +137,7 @@ export class StateMachine {
       this.#rewind(lastApplied);
     // Undefined unless lastApplied has grown.
     const reached = (lastApplied ?? 0) > this.#lastApplied ? lastApplied : undefined;
+    // A missing list says nothing about the commands. An empty list says that none was applied.
     if (applied === undefined) {
       if (reached !== undefined) this.#unlistedUpTo = reached;
     } else {
@@ -145,6 +147,8 @@ export class StateMachine {
     }
     this.#lastApplied = lastApplied ?? this.#lastApplied;
     if (this.#lastApplied > 0) this.#shared.gaps.hasCounted = true;
+    // A snapshot that this line makes may have what the line has applied, so it is judged after the
+    // list.
     this.#takeSnapshots(call);
     this.#exact.take(call);
   }
@@ -162,6 +166,7 @@ export class StateMachine {
   #takeSnapshots(call: Call): void {
     const snapshots = this.#snapshots;
     const before = snapshots.own;
+    // The line shows where the state machine is, so no received snapshot is unseen any more.
     if (call.state.lastApplied !== undefined || call.applied?.length)
       snapshots.lowestUnseen = Number.POSITIVE_INFINITY;
     if (snapshots.takeSnapshotIndex(call)) this.#compact(call);
@@ -169,6 +174,8 @@ export class StateMachine {
     // It has kept an old snapshot that it received, and no line says whether it loaded that.
     if (own !== before && own === lowestUnseen && own < this.listedUpTo)
       this.#positions = [this.#at(own), ...this.#positions];
+    // A sent snapshot that the server has neither shown nor received must come from its state
+    // machine.
     for (const { lastIncludedIndex: index = 0 } of call.sent) {
       if (index <= own || snapshots.covers(index)) continue;
       this.#shared.gaps.noteNotInSnapshot(nextCommand(this.#log, this.#reach, index));
@@ -212,6 +219,7 @@ export class StateMachine {
    */
   #start(call: Call, applied: readonly AppliedValue[] | undefined): void {
     const { lastApplied, commitIndex = 0 } = call.state;
+    // The most that a state machine on disk can have kept.
     const reach = call.isInitial ? (lastApplied ?? commitIndex) : this.#reach;
     this.#snapshots.start(call, reach);
     this.#keptOnDisk = reach;
@@ -219,13 +227,17 @@ export class StateMachine {
     this.#lastApplied = 0;
     this.#startedAt = 0;
     if (call.isInitial) this.#positions = [this.#at(reach)];
+    // In both cases the line does not show where it began. Its first list decides, in `#takeList`.
     if (lastApplied === undefined || applied?.length) return;
     this.#snapshots.requireComplete(this.#log, call, lastApplied, reach);
+    // It begins before the skipped command, and so may still apply that.
     if (lastApplied < (this.skipped?.index ?? 0)) this.skipped = null;
     if (applied !== undefined && lastApplied > reach) this.#passWithEmptyList(call, lastApplied);
     const { own, received } = this.#snapshots;
+    // Neither earlier lines nor a snapshot explain a command between `loaded` and lastApplied.
     const loaded = Math.max(reach, call.state.snapshotIndex ?? own, ...received);
     this.#shared.gaps.noteUnlisted(nextCommand(this.#log, loaded, lastApplied));
+    // A skipped command may still be listed late, so a list may begin just before it.
     this.#startedAt = Math.min(lastApplied, (this.skipped?.index ?? Infinity) - 1);
     this.#positions = [this.#at(lastApplied)];
     this.#keptOnDisk = lastApplied;
@@ -282,6 +294,7 @@ export class StateMachine {
   #takeList(call: Call, values: readonly AppliedValue[], reached: number | undefined): void {
     const starts = this.#starts(call).filter((start) => this.#isPossible(start));
     const results = starts.map((start) => this.#matchFrom(start, values, reached, call));
+    // The matches that need no guess about a state machine on disk. `results` grows below.
     const usual = results.filter(isMatch);
     for (const start of this.#startsOnDisk(values, reached, usual.length > 0))
       results.push(this.#matchFrom(start, values, reached, call));
@@ -291,6 +304,7 @@ export class StateMachine {
       for (const start of starts) {
         const entries = asEntries(this.#log, start.index, values, reached);
         if (entries === null || !isMatch(this.#matchFrom(start, entries, reached, call))) continue;
+        // The rewritten list has a match, so the recursion does not come here again.
         this.#takeList(call, entries, reached);
         return;
       }
@@ -298,8 +312,11 @@ export class StateMachine {
     }
     const start = fits.reduce((least, fit) => Math.min(least, fit.start.index), Infinity);
     this.listedFrom = fits.reduce((most, fit) => Math.max(most, fit.start.index), 0);
+    // Only a guessed start on disk fits, and no lastApplied confirms it. A pass says so.
     if (reached === undefined && !fits.some((fit) => usual.includes(fit)))
       this.#shared.gaps.noteResumed(start);
+    // The order matters. `#noteGaps` reads the old positions, and `#recordCommands` the new ones.
+    // `#noteGaps` and `#advance` also read `#keptOnDisk`, which is reset last.
     this.#noteGaps(start);
     this.#advance(fits, reached);
     this.#recordCommands(call, values, start, reached);
@@ -374,6 +391,7 @@ export class StateMachine {
       point && (isCertain || added.length === 0)
         ? pointAfter(point, confirmed + added.length)
         : null;
+    // lastApplied fixes the index, so one position is left.
     if (reached !== undefined) {
       const point = this.#shared.sequences.reach(reached, isCertain ? pointOf(first) : null);
       this.#positions = [{ index: reached, point }];
@@ -382,6 +400,7 @@ export class StateMachine {
     }
     const ends = fits.flatMap((fit) => fit.ends.map((index) => ({ index, point: pointOf(fit) })));
     this.#positions = distinct(ends.sort((a, b) => a.index - b.index).slice(0, MAX_POSITIONS));
+    // After a start, a lastApplied from before that start is no place for a later list to begin.
     if (this.#keptOnDisk !== null && this.#unlistedUpTo > this.#lastApplied) this.#unlistedUpTo = 0;
   }
 
@@ -392,7 +411,10 @@ export class StateMachine {
   #noteGaps(start: number): void {
     const shared = this.#shared;
     const isLoaded = this.#snapshots.received.includes(start);
+    // A received snapshot has brought the skipped command, or this list begins before it.
     if (this.skipped !== null && (isLoaded || start < this.skipped.index)) {
+      // Without a snapshot or a start to explain it, the program logs its lists after lastApplied.
+      // No skipped command of any server then fails at the end.
       shared.listsLate ||= !isLoaded && this.#keptOnDisk === null;
       this.skipped = null;
     }
@@ -416,9 +438,13 @@ export class StateMachine {
     if (!isExact) this.#noteLeftOut(start, end, values);
     for (let offset = isExact ? 0 : values.length - 1; offset < values.length; offset++) {
       const value = values[offset] as AppliedValue;
+      // Counted back from the end, because an inexact list may have skipped entries before its last
+      // value.
       const index = end - (values.length - 1 - offset);
       const entry = this.#log.at(index);
       if (!hasNoContent(entry)) shared.gaps.noteFields(value, entry);
+      // Other servers are compared with a recorded command, so its index must be certain. Without
+      // lastApplied, `end` is only the lowest possible end.
       else if (isExact && reached !== undefined && !isNoOp(value))
         shared.committed.recordCommand(index, value, "applied", call);
       else shared.gaps.noteUnshown(index);

@@ -64,6 +64,7 @@ export function roundedIn(value: unknown): readonly string[] | undefined {
 /** Remembers for `roundedIn` the numbers of a text whose digits differ after parsing. */
 function noteRounded(text: string, value: unknown): void {
   if (typeof value !== "object" || value === null) return;
+  // The significant digits: no sign, dot or exponent, and no zeros at either end.
   const digitsOf = (number: string) => number.replace(/e.*|\D/gi, "").replace(/^0+|0+$/g, "");
   const tokens: readonly string[] = text.match(STRING_OR_NUMBER) ?? [];
   const lossy = tokens.filter(
@@ -72,6 +73,7 @@ function noteRounded(text: string, value: unknown): void {
       (DECIMAL.test(token) && digitsOf(token) !== digitsOf(String(Number(token)))),
   );
   const numbers = lossy.map((token) => JSON.stringify(Number(token)));
+  // A string that begins with MARK in the text itself would pass for a large integer.
   for (const token of tokens) {
     const digits = token.startsWith(ESCAPED_MARK) ? largeInteger(JSON.parse(token)) : null;
     if (digits !== null) numbers.push(digits);
@@ -149,6 +151,7 @@ function inspect(value: unknown, found: Inspection, depth = 0): void {
     return;
   }
   for (const key in value) {
+    // `parseJson` compares this count with that of the text, to find a duplicate key.
     found.keys++;
     const field = (value as Record<string, unknown>)[key];
     if (typeof field !== "string") inspect(field, found, depth + 1);

@@ -33,6 +33,8 @@ export function requireSame<Header>(
   for (const each of files) {
     for (const field of fields) {
       const [own, other] = [first.header[field], each.header[field]];
+      // A list is taken to be one of servers. Any other value is compared by `===`, so no field may
+      // be an object.
       if (Array.isArray(own) && Array.isArray(other) ? sameServers(own, other) : own === other)
         continue;
       const problem = `${first.file} is of the same execution, and has ${JSON.stringify(own) ?? "none"}`;

@@ -148,6 +148,7 @@ class HeaderFinder {
     const { text } = each;
     this.first ??= each;
     const mayHaveAnyKey = text.includes("\\u") && ESCAPED_LETTER.test(text);
+    // Until the first header is found, any line may be it.
     const mustParse = mayHaveAnyKey || this.begun.length === 0;
     this.mayHaveReads ||= mayHaveAnyKey || READ_KEY.test(text);
     if (!mustParse && !RARE_KEYS.test(text)) return;
@@ -166,6 +167,8 @@ class HeaderFinder {
     // A server that restarts may write its header again: its execution continues.
     const isRepeated =
       execution !== undefined && isHeader(value) && isSameJson(value, last?.header.value);
+    // Plain text before the first header is a banner. A line that begins with "{" is broken JSON.
+    // After that header, `valuesIn` reports the lines that are not JSON.
     if (last === undefined) {
       if (value !== undefined) this.begun.push({ header: { value, line }, initial: [] });
       else if (text.startsWith("{")) refuseText(this.#file, each);
@@ -187,6 +190,7 @@ function readerOf(open: () => Batches) {
   const lineOf = ({ lines }: (typeof idle)[number]) => lines[0]?.line ?? 0;
   return async function* (after: number, end = Number.POSITIVE_INFINITY) {
     idle.sort((a, b) => lineOf(a) - lineOf(b));
+    // A reader cannot go back. So take the one that is furthest on, and not yet past `after`.
     const nearest = idle.findLastIndex((each) => lineOf(each) <= after);
     const reused = nearest < 0 ? undefined : idle.splice(nearest, 1)[0];
     const reader = reused ?? { lines: [], rest: open() };
@@ -194,6 +198,8 @@ function readerOf(open: () => Batches) {
     let mayContinue = false;
     try {
       for (;;) {
+        // The caller may stop at this `yield`. `finally` then runs, and keeps the reader with its
+        // batch.
         mayContinue = true;
         yield reader.lines.filter(({ line }) => after < line && line < end);
         if ((reader.lines.at(-1)?.line ?? 0) >= end) return;
@@ -229,12 +235,14 @@ async function* valuesIn(
       try {
         const value = atLine(file, line, () => objectIn(text));
         if (value !== undefined) {
+          // A prefix before the JSON shows that the file is a log. All its sections share `kind`.
           kind.isLog ||= !text.startsWith("{");
           if (!isHeader(value)) values.push({ value, line });
         } else if (!each.hasEnd) {
           const why = "it is still being written, or its writer was stopped";
           notices.add(`${file}:${line}: the last line is cut off, so it was left out: ${why}`);
         } else if (kind.isLog && !text.includes("{")) skipped++;
+        // Even in a log, a line with "{" may be a broken line of the trace. It must not be skipped.
         else refuseText(file, each);
       } catch (error) {
         if (onError === undefined || !(error instanceof TraceFormatError)) throw error;

@@ -47,7 +47,11 @@ export interface LoadedTrace {
   readonly trace: TraceToCheck;
   /** Where the event at a position of the trace, from 0, is written. */
   locationOf(event: number): FileLocation;
-  /** The logger's mistake, if that alone makes the last event diverge. */
+  /**
+   * A likely mistake of the logger at the event that diverges, which need not be the last. It is
+   * sought only if events were split into steps. `mistakeAt` only matches a pattern: it does not
+   * check that the trace would pass without the mistake.
+   */
   readonly mistake?: LoggingMistake | null;
 }
 

@@ -64,6 +64,7 @@ export function logsHtml(
     const commands = new Set(
       entries.map(({ command }) => command).filter((each) => each !== UNKNOWN_COMMAND),
     );
+    // With fewer entries than logs, some log has ended before this position.
     return terms.size > 1 || commands.size > 1 || (!mayLag && entries.length < logs.length);
   };
   // A snapshot is a long run of one entry. If no log changes, the last comparison still holds.

@@ -117,6 +117,7 @@ export class Tally {
     for (const each of part.malformed ?? [])
       this.#malformed.push({ ...each, message: printable(each.message) });
     for (const note of part.notes ?? []) this.#notes.add(note);
+    // A kind keeps the place where it was first seen. Only its count grows.
     for (const each of part.differences ?? []) {
       const first = this.#differences.get(each.kind) ?? { ...each, count: 0 };
       this.#differences.set(each.kind, { ...first, count: first.count + each.count });

@@ -24,6 +24,7 @@ export function reportSections(divergence: Explanation): readonly ReportSection[
   const { because, becauseIsAll, kind, instead, looksLike, comesNearest, hints } = divergence;
   const section = (label: ReportSection["label"], all: readonly (string | Reason)[]) =>
     all.length === 0 ? [] : [{ label, sentences: all.map(sentenceOf) }];
+  // `looksLike` has single rules. They get the form of `comesNearest`, with no difference left.
   const alone = looksLike.map(({ rule, sentence }) => ({ rules: [rule], sentence, left: [] }));
   const forgotten = [...alone, ...comesNearest].map(({ rules, sentence, left }) => {
     const missing = `${joined(rules)} ${byNumber(rules.length, "is", "are")} missing: ${sentence}`;

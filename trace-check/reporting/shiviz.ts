@@ -21,6 +21,7 @@ export function* shivizLines(trace: TraceToCheck, verdict: Verdict): Generator<s
   const clocks = new Map<string, ClockByName>();
   const sent = new Map<string, ClockByName>();
   for (const [position, event] of trace.events.slice(0, verdict.eventsChecked).entries()) {
+    // A copy, because the messages that this server has sent share its earlier clocks.
     const clock = { ...clocks.get(event.server) };
     for (const [server, count] of Object.entries(sent.get(event.received ?? "") ?? {}))
       clock[server] = Math.max(clock[server] ?? 0, count);

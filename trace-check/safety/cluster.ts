@@ -162,6 +162,7 @@ export class Server extends ServerView {
     const { shown } = this;
     this.shown = {
       currentTerm: state.currentTerm ?? shown.currentTerm,
+      // Null is a shown value: the server has no vote. So `??` would be wrong here.
       votedFor: state.votedFor === undefined ? shown.votedFor : state.votedFor,
       role: state.role ?? shown.role,
       commitIndex: state.commitIndex ?? shown.commitIndex,

@@ -77,10 +77,12 @@ export class Commands {
   shows(entry: Value, logged: LoggedEntry, place: EntryPlace): boolean {
     if (logged.term !== undefined && logged.term !== termOf(entry)) return false;
     const content = this.#contents[commandOf(entry)];
+    // The entry is IN_SNAPSHOT, and has no content to compare. A pass says so.
     if (content === undefined) {
       this.hasHiddenEntry = true;
       return true;
     }
+    // An entry without a term may be one that the mapping has inferred, and that no line has shown.
     content.isSeen ||= logged.term !== undefined;
     const isInLog = place === "log";
     const isShownInLog = isInLog && logged.term !== undefined;
@@ -88,6 +90,7 @@ export class Commands {
       isShownInLog && content.configuration !== undefined && logged.configuration === undefined;
     if (isInLog && !hasFieldsOfFirstLog(logged, content)) return false;
     if (!agrees(content, logged) || addsMembers(logged, content)) return false;
+    // Content is recorded only after both tests. Callers also try entries that do not match.
     if (isInLog) content.fieldsInLog ||= countFields(logged);
     addShownParts(content, logged);
     return true;

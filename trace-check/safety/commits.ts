@@ -54,6 +54,8 @@ function commitOnAll(server: Server, index: number): void {
     server.termAt(index) === server.term
   )
     return;
+  // The leader is not among those that must have acknowledged it. It counts itself in the next
+  // step.
   if (
     index > server.lastIndex ||
     server.matches.some((match, position) => match < index && position + 1 !== server.id)
@@ -61,6 +63,7 @@ function commitOnAll(server: Server, index: number): void {
     return;
   server.use("CountAck", server.take("Acknowledge", server.id, index));
   server.take("CommitOnAll", index);
+  // A server that joins later would not have the entry, so `Cluster` now refuses to add one.
   server.cluster.hasCountedAll = true;
   server.cluster.notes.add("AllServersHold");
 }

@@ -26,6 +26,7 @@ export function actionsOf({
   if (server.role === "Leader") {
     if (before.role !== "Leader" || server.term > before.term) actions.push("BecomeLeader");
     for (let index = kept + 1; index <= server.lastIndex; index++) {
+      // Only the first entry of a term counts as the leader's empty entry.
       const isEmpty =
         server.termAt(index - 1) !== server.term && cluster.commands.maySkip(server.entryAt(index));
       if (indexOf(server.configuration(index)) === index) actions.push("ChangeConfiguration");
@@ -38,6 +39,7 @@ export function actionsOf({
     if (type === "InstallSnapshotRequest") actions.push("SendInstallSnapshot");
   }
   if (server.lastApplied > before.lastApplied) actions.push("Apply");
+  // `shown` still has the earlier lines. A snapshot that the server has installed is no compaction.
   const compacted = Math.max(server.shown.snapshotIndex ?? 0, server.snapshotInstalled);
   if ((state.snapshotIndex ?? 0) > compacted) actions.push("CompactLog");
   return actions;
@@ -51,6 +53,9 @@ type RuleResults = Record<string, boolean>;
  */
 export function answersOf(action: TraceAction, taken: TakenCall): RuleResults {
   const { server, before, call } = taken;
+  // For a rule that is a condition, the result is its value. For any other rule, it is whether the
+  // rule made a difference. True counts as granted and false as refused. A missing rule is not
+  // counted.
   switch (action) {
     case "Timeout":
       return { TermOfElection: true, IsMajority: server.holds("MayElect") };
@@ -78,6 +83,7 @@ export function answersOf(action: TraceAction, taken: TakenCall): RuleResults {
     RoleInLargerTerm: before.role !== "Follower",
     VoteInLargerTerm: before.vote !== NOBODY,
   };
+  // A reply of a larger term only makes the server adopt that term. A request is still handled.
   let own: RuleResults = {};
   if (action.endsWith("Request")) own = requestAnswers(taken);
   else if (!TermIsLarger) own = responseAnswers(taken);
@@ -94,6 +100,8 @@ function requestAnswers({ cluster, call, server, before, request, kept }: TakenC
   const { index, indexTerm, last } = request;
   const matches = before.termAt(index) === indexTerm;
   const answers: RuleResults = { TermIsStale: false };
+  // In SafeRaft, a snapshot is a Commit, and a request for a vote is an Ask. The rest is for
+  // entries.
   if (request.type === "Commit") {
     answers.SnapshotIsNews = index > before.commitIndex;
     return answers.SnapshotIsNews ? { ...answers, SnapshotMatchesLog: matches } : answers;
@@ -130,6 +138,7 @@ function responseAnswers({
   before,
   request,
 }: TakenCall): RuleResults {
+  // `request` is the reply as a message of the spec. It is null for a refusal.
   const isOfThisTerm = received?.term === before.term;
   if (received?.type === "RequestVoteResponse") {
     if (before.role !== "Candidate") return {};

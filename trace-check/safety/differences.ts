@@ -28,6 +28,8 @@ export function noteDifferences(taken: TakenCall): void {
 function noteElectionDifferences({ cluster, call, server, before }: TakenCall): void {
   const { notes } = cluster;
   const { received, sent, state, isRestart } = call;
+  // `server` has the state after the call. So it has answered, and is still behind the message's
+  // term.
   if (received !== null && received.term > server.term && sent.length > 0)
     notes.add("TermIsLarger");
   // After a line without its term, the mapping guesses an election that no line need show.
@@ -37,6 +39,8 @@ function noteElectionDifferences({ cluster, call, server, before }: TakenCall): 
   if (showsElection && server.campaigned > before.campaigned && server.vote !== server.id)
     notes.add("LeaderVotedForItself");
   else if (!isRestart && server.vote !== server.id) {
+    // The server has not voted for itself. By the paper, only a message can then give it a new
+    // term, and only a request can get its vote.
     const isNewTerm = server.term > before.term;
     const heardTerm = (received ?? call.otherReceived)?.term;
     if (isNewTerm && heardTerm !== server.term) notes.add("TermWithoutElection");
@@ -44,6 +48,7 @@ function noteElectionDifferences({ cluster, call, server, before }: TakenCall): 
     if (isNewVote && !server.heard.asks.has(server.vote)) notes.add("VoteInLargerTerm");
     if (isNewTerm && state.role === "Candidate") notes.add("RoleInLargerTerm");
   }
+  // By the paper, a term that comes from a message does not begin with a vote for oneself.
   const isAdopted = !isRestart && server.term > before.term && received?.term === server.term;
   if (isAdopted && server.vote === server.id) notes.add("VoteInLargerTerm");
 }
@@ -52,6 +57,7 @@ function noteElectionDifferences({ cluster, call, server, before }: TakenCall): 
 function noteReplyDifferences({ cluster, call, server, request }: TakenCall): void {
   const { notes } = cluster;
   const { received, sent, state } = call;
+  // A request of another term is a reason to refuse it, and to stay a candidate.
   if (request === null || request.term !== server.term) return;
   if (request.type === "Entries" && state.role === "Candidate" && sent.length > 0)
     notes.add("RoleUnderLeader");
@@ -73,9 +79,11 @@ function noteReplicationDifferences({
   kept,
 }: TakenCall): void {
   const isRequest = request?.type === "Entries" && request.term === server.term;
+  // `request.index` and `request.indexTerm` are prevLogIndex and prevLogTerm.
   const followsOnLog = isRequest && before.termAt(request.index) === request.indexTerm;
   // These notes say that the loss was safe. Behind an allowed rule, nothing shows that.
   if (kept < before.lastIndex && kept === server.lastIndex && !allowed.isLineWaived) {
+    // The log has become shorter, and got no entry in place of those that were removed.
     const cause = isRequest && !followsOnLog ? "CutsAtRefusal" : "EntriesAgree";
     notes.add(call.isRestart ? "RecoveredLog" : cause);
   }
@@ -92,6 +100,7 @@ function noteReplicationDifferences({
   // A heartbeat that names no entry relies on earlier requests by design.
   if (call.received?.prevLogIndex === undefined) return;
   if ((reply?.matchIndex ?? request.last) !== request.last) notes.add("AcknowledgedIndex");
+  // By the paper, a follower commits no further than leaderCommit and the end of the request.
   const covered = followsOnLog ? Math.min(request.leaderCommit, request.last) : 0;
   const known = Math.max(covered, server.shown.commitIndex ?? before.commitIndex);
   if ((call.state.commitIndex ?? 0) > known) notes.add("CommitIndexWithin");
@@ -104,12 +113,15 @@ function noteIndexDifferences(taken: TakenCall): void {
   const { commitIndex, lastApplied, snapshotIndex = 0 } = call.state;
   const { shown } = server;
   if (call.isRestart) {
+    // By the paper, a restarted server knows only its snapshot to be committed. A message may show
+    // more.
     if (call.received === null && (commitIndex ?? 0) > snapshotIndex)
       notes.add("StoredCommitIndex");
     return;
   }
   if (commitIndex !== undefined && commitIndex < (shown.commitIndex ?? 0))
     notes.add("CommitIndexAfter");
+  // A received snapshot may be ahead of the state machine. Only one that the server made is noted.
   const isCompacted = snapshotIndex > Math.max(shown.snapshotIndex ?? 0, server.snapshotReceived);
   if (isCompacted && snapshotIndex > (lastApplied ?? snapshotIndex)) notes.add("MayCompact");
   if (server.role === "Leader") noteLeaderDifferences(taken);
@@ -124,10 +136,12 @@ function noteLeaderDifferences({ cluster: { notes }, call, server, before }: Tak
   const specEndsInOwnTerm = server.termAt(server.commitIndex) === server.term;
   if (commitsAsLeader && specEndsInOwnTerm && server.termAt(commitIndex ?? 0) !== server.term)
     notes.add("EntryIsOfThisTerm");
+  // The comparison is with earlier lines, because this call may have sent first and committed then.
   for (const { leaderCommit } of call.sent) {
     if (leaderCommit !== undefined && leaderCommit < (shown.commitIndex ?? 0))
       notes.add("SmallerLeaderCommit");
   }
+  // A new leader resets matchIndex, so only a decrease within one leadership counts.
   if (before.role === "Leader" && before.term === server.term) {
     matchIndex?.forEach((index, peer) => {
       if (index < (shown.matchIndex?.get(peer) ?? 0)) notes.add("MatchIndexAfter");

@@ -75,6 +75,8 @@ export function refuseIfGuessed({
 }): void {
   const { state, received, sent } = call;
   const subject = subjectOf(fault);
+  // Each test pairs a guess with the faults that it can cause. A test that is too wide turns a real
+  // failure into a refusal. One that is too narrow accuses a correct program.
   const claimsMore = sent.some(({ lastLogIndex = 0 }) => lastLogIndex > server.lastIndex);
   if (server.guesses.mayHaveAppended && claimsMore) refuseLog(server, "appended as a leader");
 
@@ -88,6 +90,8 @@ export function refuseIfGuessed({
     throw new FormatError("state", problem, "Log its role");
   }
 
+  // `sendSnapshot` has guessed the index. A wrong guess shows at the sender, or as a receipt that
+  // matches no sent snapshot.
   const isOfSnapshot = ["lastIncludedTerm", "IsCommitted", "notSent"].includes(subject);
   const isFromHidden =
     received?.type === "InstallSnapshotRequest" &&

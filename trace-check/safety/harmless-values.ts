@@ -34,6 +34,7 @@ export class HarmlessValues {
   takeCounts({ server, state }: Call, leads: boolean): void {
     const { role, votesGranted, matchIndex, nextIndex } = state;
     const hasVotes = role !== "Candidate" && votesGranted !== undefined && votesGranted.length > 0;
+    // Of a leader, only its own matchIndex is not compared. A value of 0 claims nothing.
     const hasIndexes = leads ? matchIndex?.get(server) : matchIndex?.size || nextIndex?.size;
     if (hasVotes || hasIndexes) this.add("counts");
   }

@@ -18,10 +18,13 @@ export function hear(server: Server, message: Message, from: number): void {
     server.snapshotReceived = message.index;
     server.unloaded = message;
   }
+  // `raiseTerm` hears the message again when the server enters a new term.
   if (term > server.term) {
     keep(server.early, { message, from });
     return;
   }
+  // A request of an earlier term is still kept for its leaderCommit, so this comes before the
+  // return.
   if (type === "Entries" && message.leaderCommit > (server.highestCommitRequest?.leaderCommit ?? 0))
     server.highestCommitRequest = message;
   if (term < server.term) return;

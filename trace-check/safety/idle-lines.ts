@@ -34,6 +34,7 @@ export function repeatsOnly(server: Server, call: Call): boolean {
     isSame(votedFor, shown.votedFor, server.cluster.nameOf(server.vote)) &&
     isSame(lastApplied, shown.lastApplied) &&
     isSame(snapshotIndex, shown.snapshotIndex) &&
+    // `[from, []]` just behind the end of the log changes nothing.
     (log === undefined || (log.entries.length === 0 && log.from === server.lastIndex + 1)) &&
     // The remaining fields are not compared here, so a line with one of them takes its steps.
     Object.values(others).every((value) => value === undefined)

@@ -116,7 +116,10 @@ function isInstalled(
 function acceptedBy(server: Server, { sent }: Call, request: Message | null): number {
   const offered = request?.type === "Entries" || request?.type === "Commit" ? request.last : 0;
   const replies = sent.filter(({ type }) => type === "AppendEntriesResponse");
+  // Without a reply, a server whose lines show its log takes the entries when a line shows them. If
+  // no line does, it counts as having taken all that was offered.
   if (replies.length === 0) return server.showsLog ? 0 : offered;
+  // A reply that is no refusal and has no matchIndex accepts the whole request.
   const accepted = replies.map((it) => (it.success === false ? 0 : (it.matchIndex ?? offered)));
   return Math.max(...accepted);
 }
@@ -310,10 +313,13 @@ function requireEntry(server: Server, index: number, entry: LoggedEntry): void {
 /** Notes a change that the spec has just allowed, and the paper does not. */
 function noteChange(server: Server, before: Value): void {
   const { notes, header } = server.cluster;
+  // `joint` has the new voters of the phase before this change. It is empty if that was not joint.
   const [, joint] = voterSets(before);
   const [voters, newVoters] = voterSets(server.configuration());
+  // `MayFollow` allows a direct change that is not settled only if there was a single voter.
   const isSettled = header.goesByApplied || server.termAt(server.commitIndex) === server.term;
   if (joint.length > 0) {
+    // The paper leaves a joint phase only for its new voters. The lists are compared as texts.
     if (newVoters.length > 0 || `${voters}` !== `${joint}`) notes.add("MayFollow");
   } else if (newVoters.length === 0 && !isSettled) notes.add("HasOneVoter");
 }

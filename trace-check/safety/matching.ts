@@ -34,6 +34,8 @@ export function firstMismatch(cluster: Cluster, logged: LoggedMessage, message: 
   if (tooMuch !== null) return tooMuch;
   const own = (position: number) => message.entryAt(index + 1 + position);
   const receiver = cluster.server(logged.to);
+  // `isShownAs` also records what the line is the first to show. So it runs last, when all other
+  // fields match. It is asked of the receiver, because for a witness only the terms count.
   const wrong = shown.findIndex(
     (entry, position) => !receiver.isShownAs(own(position), entry, "message"),
   );
@@ -168,5 +170,7 @@ export function unloggedAck(cluster: Cluster, logged: LoggedMessage): number | n
   if (logged.type !== "AppendEntriesResponse" || isRefusal(logged)) return null;
   const sender = cluster.server(logged.from);
   const owed = owedBy(sender, logged.term, cluster.idOf(logged.to), NO_INDEX) ?? NO_INDEX;
+  // A sender that owes no reply has NO_INDEX, and fails even for index 0. A reply without
+  // matchIndex acknowledges all that is owed.
   return owed >= (logged.matchIndex ?? 0) ? (logged.matchIndex ?? owed) : null;
 }

@@ -46,6 +46,8 @@ export function waitOf(
   if (received === null) return waitOfOther(server, call);
   const sender = cluster.server(received.from);
   const waitAt = (waitPriority: number): Wait => ({ server: sender.name, waitPriority });
+  // A wait is not final. If lines wait for each other, the one with the lowest priority is judged
+  // all the same. So a call that only may need a later line waits with a low one: its term.
   const { term } = received;
   if (found === undefined && isUnloggedBallot(cluster, received)) {
     // The sender may still lose this term in a restart, reach it again, and only then send.
@@ -62,6 +64,8 @@ export function waitOf(
     return waitAt(term + AFTER_REPLIES);
   if (!isBareAck(received) || term !== server.term || server.role !== "Leader") return null;
   // A reply without an index may be one that its sender has not sent yet.
+  // In the order of time, it waits only if the line relies on more than the reply that was found.
+  // In separate files, any entry of the leader's log may have been acknowledged.
   const claimed = isInOrder ? claimedBy(call, received, server.commitIndex) : server.lastIndex;
   return index < Math.min(server.lastIndex, claimed) ? waitAt(term) : null;
 }
@@ -69,6 +73,7 @@ export function waitOf(
 /** A request without its entries or leaderCommit may be a later one that looks the same. */
 function mayBeLaterRequest(server: Server, { state, received }: Call, request: Message): boolean {
   if (request.type !== "Entries" || request.term < server.term) return false;
+  // In both cases the line shows more than this request can have brought.
   const hasMoreEntries = !server.cluster.showsEntries && (shownEnd(state) ?? 0) > request.last;
   const knowsMoreCommits =
     received?.leaderCommit === undefined &&

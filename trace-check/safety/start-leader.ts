@@ -19,6 +19,8 @@ export function continueLeadership(cluster: Cluster): void {
     if (!leader.hasJoinedStart) resume(leader);
     for (const call of start.calls) {
       const server = cluster.server(call.server);
+      // This runs again for each initial state that is read later. It skips the leader, the servers
+      // that have joined before, and those that have begun their calls.
       if (!server.hasJoinedStart && server.calls === 0) follow(server, leader);
     }
   } catch (error) {
@@ -58,6 +60,7 @@ function follow(server: Server, leader: Server): void {
   };
   let shared = Math.min(log.length, leader.lastIndex);
   while (shared > 0 && !isShared(shared)) shared--;
+  // An initial state may be read late, when the leader has stepped down.
   if (leader.role === "Leader" && server.term === leader.term) {
     const prevLogIndex = Math.min(shared, server.lastIndex);
     const leaderCommit = 0;
@@ -66,5 +69,6 @@ function follow(server: Server, leader: Server): void {
     while (server.lastIndex < shared) server.use("Take", request);
     leader.use("CountAck", server.take("Acknowledge", leader.id, shared));
   }
+  // The server has initial entries that neither Start nor the leader has given it.
   if (server.lastIndex < log.length) throw doesNotFit(leader);
 }

@@ -221,6 +221,7 @@ export class Start {
     for (const log of this.#logs.values()) {
       const known = log[position];
       if (known === undefined) continue;
+      // A witness has no commands, so the term alone identifies its entry.
       if (isOfWitness ? termOf(known) === logged.term : this.#commands.shows(known, logged, "log"))
         return known;
     }

@@ -58,8 +58,11 @@ export function recordVote(server: Server, vote: number): void {
 /** Remembers the first moment at which a vote could be sent. A line may show it later, or never. */
 function noteGrantable(server: Server, vote: number, isNew: boolean): void {
   const ask = server.heard.asks.get(vote);
+  // A candidate's vote for itself needs no request. It is stored with `ask` undefined.
   const isAsked = ask !== undefined || (vote === server.id && server.role === "Candidate");
   if (!isAsked || pastOf(server).asVoter?.has(vote)) return;
+  // A vote for a log that is behind may be recorded, but not sent. So it gets a note, and no
+  // moment.
   if (ask === undefined || server.holds("LogIsUpToDate", ask.value)) {
     const past = pastOf(server);
     past.asVoter = (past.asVoter ?? new Map()).set(vote, { ...server.cluster.spec.now, ask });

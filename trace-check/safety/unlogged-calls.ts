@@ -31,6 +31,7 @@ export function unloggedEntry(server: Server, { state, received }: Call): LastEn
     index = prevLogIndex;
     term = log?.entries[index - log.from]?.term;
   }
+  // A term that the line does not show matches any.
   const isKnown =
     index <= server.lastIndex && (term ?? server.termAt(index)) === server.termAt(index);
   return isKnown ? null : { index, term };
@@ -50,6 +51,7 @@ export function unloggedReceipts(server: Server, call: Call): readonly Message[]
   if (entry === null) return [];
   const { index, term } = entry;
   if (mayBeOwnEntry(server, term)) return [];
+  // All that was sent to the server, in the terms that it may have reached before the crash.
   const sent = [
     ...server.inbox.between(server.term, call.state.currentTerm ?? Number.POSITIVE_INFINITY),
   ];
@@ -61,6 +63,7 @@ export function unloggedReceipts(server: Server, call: Call): readonly Message[]
     const isSnapshotAtIndex = each.type === "Commit" && each.count === index;
     return isSnapshotAtIndex && (term === undefined || term === each.indexTerm);
   };
+  // Of several messages with the entry, the one of the latest term is taken.
   const [carrier] = sent.filter(brings).sort((a, b) => b.term - a.term);
   if (carrier === undefined) {
     // The crash may have undone a truncation. That needs no message.

@@ -106,6 +106,7 @@ function checkedVerdicts(
   const printed = new Map(verdicts.map((verdict) => [verdict.trace, verdict]));
   let states = 0;
   const settled = batch.map(({ trace: { name, events }, names }, offset) => {
+    // TLC counts traces and events from 1.
     const verdict = printed.get(offset + 1);
     if (verdict === undefined || verdicts.length !== batch.length)
       throw new EngineError(`TLC gave ${verdicts.length} verdicts on ${batch.length} traces`);
@@ -113,6 +114,7 @@ function checkedVerdicts(
     const event = events[position - 1];
     if (event === undefined || (kind === "DONE" && position !== events.length))
       throw new EngineError(`TLC ended ${name} at event ${position} of ${events.length}`);
+    // One initial state, and one for each event that was taken. A diverging event adds none.
     states += kind === "DONE" ? position + 1 : position;
     const divergence = kind === "DONE" ? null : divergenceOf(verdict, event, position - 1, names);
     return { trace: name, eventsChecked: position, divergence };

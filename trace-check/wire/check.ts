@@ -83,7 +83,9 @@ export async function judgeWire(
 
   const { findings } = judge.facts;
   const allow = [...new Set([...reader.allow, ...(options.allow ?? [])])];
+  // A rule in HARMS fails the trace even if it is allowed.
   const finding = findings.firsts.find(({ rule }) => !allow.includes(rule) || HARMS.includes(rule));
+  // `eventAt` finds only these events. Add here any other that the code below needs.
   const wanted = [...findings.firsts.map(({ at }) => at), ...(finding?.evidence ?? [])];
   const events = wanted.length === 0 ? [] : await eventsAt(reader, wanted);
   const eventAt = (at: At) => events.find((it) => it.at === at) as WireEvent;
@@ -97,6 +99,7 @@ export async function judgeWire(
     return { counts, judged: { loaded, verdict, explanation: null } };
   }
 
+  // This throws if the finding may come only from what the trace leaves out.
   judge.gaps.refuseIfDoubtful(ended, finding, eventAt(finding.at));
   const drawn = await withOtherEnds(
     reader,
@@ -106,6 +109,7 @@ export async function judgeWire(
   const picture = pictureOf(name, header, options.needsEvents ? all : drawn);
   const hints = (await mayBeUnsentChange(reader, ended, finding)) ? [UNSENT_CHANGE] : [];
   return {
+    // Only a pass lists what was not compared.
     counts: { ...counts, basis: { ...basis, notCompared: [] } },
     judged: explained(finding, picture, drawn, { first, header, hints }),
   };

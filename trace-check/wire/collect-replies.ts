@@ -83,6 +83,8 @@ function pair(server: WireServer, { kind, message, at }: MessageEvent): Yes | un
   const requests = named.filter((it) => it.kind !== "other" && (it.kind === "vote") === isVote);
   const [first] = requests;
   if (first === undefined) {
+    // The id names no request of the reply's kind. That is an error, unless it names a pre-vote or
+    // a message that Raft does not have.
     if (named.some((it) => it.kind === "other")) return undefined;
     const how = isSent ? `received no request from ${peer}` : `sent no request to ${peer}`;
     const problem = `${server.name} has ${how} with the id ${message.id}`;
@@ -90,6 +92,7 @@ function pair(server: WireServer, { kind, message, at }: MessageEvent): Yes | un
       "Give a reply the id of its request. Log a request before it leaves, and before the Raft gets it";
     throw new FormatError("id", problem, remedy);
   }
+  // Without a certain term, the yes does not bind its sender. Its receiver may still count it.
   const mayBePreVote = isVote && named.some((it) => it.kind === "other");
   const isSure = !mayBePreVote && requests.every((it) => it.term === first.term);
   const term = isSure ? first.term : undefined;
@@ -141,6 +144,7 @@ function checkAndShowTerm(
 ): void {
   const [request] = requests;
   const shown = request?.shownBefore;
+  // The yes may answer any of the requests. So it is wrong only if each came after a later term.
   if (request && shown && requests.every((it) => (it.shownBefore?.term ?? 0) > term)) {
     const text = `${server.name} showed term ${shown.term}, and then received and accepted a request of term ${term}`;
     const evidence = [shown.at, request.at];
@@ -165,11 +169,14 @@ function mayHaveNamedEntry(server: WireServer, { index, indexTerm }: WireRequest
 function acknowledge(facts: Facts, server: WireServer, yes: Yes): void {
   const { message, at, requests, term } = yes;
   const { id, matchIndex, to } = message;
+  // Whether the server can have the entry that one of the requests follows on.
   const isFounded = () =>
     requests.some((it) => it.kind === "snapshot" || mayHaveNamedEntry(server, it));
   // Some Rafts say yes to a heartbeat without a look at their log. So only entries are promised.
   const hasEntries = id !== undefined && requests.every((it) => it.count > 0);
   if (id !== undefined && !hasEntries && matchIndex === undefined) {
+    // `#isValidCredit` in leaders.ts withdraws the leader's credit if this ends as false. One
+    // founded yes with this id is enough, so true stays.
     const key = heartbeatKey(to, id);
     if (server.heartbeats.get(key) !== true) server.heartbeats.set(key, isFounded());
   }
@@ -215,15 +222,19 @@ function countAcknowledgement(server: WireServer, { message, at, requests }: Yes
   const { id, matchIndex, from } = message;
   const credit = (term: number, index: number, request?: At, heartbeat?: string) => {
     const { credits, credited } = server.tenure(term);
+    // With this acknowledgement the leader may have a quorum, and so may apply up to the index.
     server.mayKnow = Math.max(server.mayKnow, index);
     if (index <= (credited.get(from) ?? NO_INDEX)) return;
     credits.push({ from, index, at, request, heartbeat });
     // A credit that may be withdrawn must not hide a later one for the same or a lower index.
     if (heartbeat === undefined) credited.set(from, index);
   };
+  // Such a reply counts even if no request of its term is logged.
   if (id === undefined && matchIndex !== undefined) credit(message.term, matchIndex);
   for (const request of requests) {
     const isHeartbeat = request.kind === "entries" && request.count === 0;
+    // Some Rafts say yes to a heartbeat without a look at their log. Only an id can find the
+    // sender's line, so a reply without one keeps its credit.
     const isDoubtful = isHeartbeat && matchIndex === undefined;
     const named = id === undefined ? undefined : request.at;
     credit(request.term, matchIndex ?? endOf(request), named, isDoubtful ? id : undefined);

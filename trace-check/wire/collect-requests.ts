@@ -21,9 +21,12 @@ export function collectRequest(facts: Facts, server: WireServer, event: MessageE
   server.route(isSent, isSent ? message.to : message.from).add(request, message.id);
   facts.firstTerm = Math.min(facts.firstTerm, message.term);
   facts.lastTerm = Math.max(facts.lastTerm, message.term);
+  // Any server may send a snapshot, so that shows neither a term of its own nor a leader.
   if (isSent && request.kind !== "snapshot") checkAndShowTerm(facts, server, request);
   if (request.kind === "vote") {
     if (request.indexTerm === 0) facts.numbering.sawEmptyCandidate(request.index);
+    // `startOf` takes the first term's longest log for the start. An entry of the election's own
+    // term cannot be from the start.
     if (request.indexTerm < request.term) {
       const longest = facts.longestCandidate.get(request.term) ?? NO_INDEX;
       facts.longestCandidate.set(request.term, Math.max(longest, request.index));
@@ -113,6 +116,7 @@ function lead(facts: Facts, { kind, message: { from, term }, at }: MessageEvent)
 function showLog(facts: Facts, { kind, message, at }: MessageEvent, request: WireRequest): void {
   const { logs, numbering, header } = facts;
   const { term: inTerm, entries = NO_ENTRIES } = message;
+  // `before` is the term of the entry at `index`. The loop moves both along the entries.
   let { index, indexTerm: before } = request;
   if (before === 0 && message.prevLogIndex !== undefined)
     numbering.sawEmpty(index, { hasEntries: request.count > 0 });
@@ -127,9 +131,11 @@ function showLog(facts: Facts, { kind, message, at }: MessageEvent, request: Wir
     if (term === 0) numbering.sawEmpty(index, { hasEntries: true });
     const stretch = logs.show(inTerm, at, index, term, before);
     before = term;
+    // The entry has term 0, or a later term than its request. It is in no log.
     if (stretch === undefined) continue;
     const content = isForWitness ? { term, configuration } : entry;
     const shown = logs.carry(stretch, inTerm, at, index, content);
+    // `#changeChecks` in leaders.ts judges a change of the voters at this line of its leader.
     if (kind === "sent" && term === inTerm) shown.firstSent ??= at;
   }
 }
@@ -151,6 +157,7 @@ function claimCommit(
   const higher = (claim: Claim | undefined) =>
     index > (claim?.index ?? NO_INDEX) ? { index, at } : claim;
   if (kind === "sent") {
+    // `commits` only rises: readers take its last item as the highest.
     const last = tenure.commits.at(-1);
     // A snapshot's index is exact, where an equal leaderCommit may be a length.
     const isNew = last === undefined || index > last.index;
@@ -167,6 +174,8 @@ function hear(server: WireServer, message: LoggedMessage, request: WireRequest):
     server.mayKnow,
     request.kind === "snapshot" ? request.index : leaderCommit,
   );
+  // `compared` is how far the requests of this term reach. `recordPromise` notes an acknowledgement
+  // beyond it.
   const tenure = server.tenure(request.term);
   tenure.compared = Math.max(tenure.compared, request.index + request.count);
   // `HasHeard` of spec/Wire.tla: only such a request can end a promise of this server.

@@ -31,6 +31,7 @@ function uncheckedCommits({ facts, members }: Ended): ReadonlyMap<number, number
     for (const [term, { commits, heardSnapshot }] of server.tenures) {
       const heard = heardSnapshot?.index ?? NO_INDEX;
       const sent = commits.findLast(({ isSnapshot }) => isSnapshot)?.index ?? NO_INDEX;
+      // A receiver has logged a snapshot beyond all that its sender's lines call committed.
       const unlogged = heard > (commits.at(-1)?.index ?? NO_INDEX) ? heard : NO_INDEX;
       const index = members.mayLeadAlone.has(server.name) ? Math.max(heard, sent) : unlogged;
       if (index > (highest.get(term) ?? NO_INDEX)) highest.set(term, index);
@@ -94,6 +95,8 @@ export class Commits {
     const { logs, findings } = this.#ended.facts;
     const end = logs.endOf(term);
     if (end === undefined) return;
+    // Messages may show only the beginning of the leader's log. A different term at the last index
+    // that both reach is enough, since equal entries have equal logs before them.
     const index = Math.min(committed.index, end.index);
     const was = logs.pointBelow(committed, index);
     const is = logs.pointAt(term, index);
@@ -125,6 +128,8 @@ export class Commits {
   /** All servers must apply the same command at an index, and only a committed one. */
   judgeApplied(): void {
     for (const [index, all] of this.#ended.facts.applied) {
+      // A record has no command if its line logs none, or is a witness's. Such a record agrees with
+      // any.
       const [first, second] = all.filter(({ command }) => command !== undefined);
       const other = all.find((it) => it.command && it.command.json !== first?.command?.json);
       if (first && second && other) {
@@ -134,6 +139,7 @@ export class Commits {
         const finding = { term, at: other.at, evidence: [first.at], text };
         this.#ended.facts.findings.add({ rule: "OneEntryPerIndex", ...finding });
       }
+      // The entries of the start count as committed, and no leader of the trace has written them.
       if (index <= this.#ended.start) continue;
       for (const each of all) {
         this.#requireCommitted(each, index);
@@ -158,6 +164,8 @@ export class Commits {
   /** Checks MayApply: some leader may have committed the index, and the server can know that. */
   #requireCommitted({ server, at, isEarly }: Applied, index: number): void {
     const { facts, members } = this.#ended;
+    // Undefined if no term can have committed the index. `isEarly` says that nothing which the
+    // server had received showed the index as committed.
     const [term] = this.#committers(index);
     if (term !== undefined && !isEarly) return;
     if (members.mayLeadAlone.has(server)) {
@@ -181,6 +189,8 @@ export class Commits {
   #requireCommand({ server, at, command, term: shownTerm }: Applied, index: number): void {
     if (command === undefined) return;
     const { facts } = this.#ended;
+    // The first entry that contradicts the command. It is reported only if no other term's entry
+    // fits.
     let other:
       | { readonly term: number; readonly point: LogPoint; readonly shown: CarriedEntry }
       | undefined;
@@ -191,6 +201,7 @@ export class Commits {
       if (!point || !shown || carries(shown.entry, command)) return;
       other ??= { term, point, shown };
     }
+    // No term can have committed the index. `#requireCommitted` has judged that.
     if (other === undefined) {
       this.hasUncomparedCommands = true;
       return;

@@ -81,6 +81,8 @@ function inCausalOrder(
     const path = begun.has(event) ? [] : [event];
     for (let top = path.at(-1); top !== undefined; top = path.at(-1)) {
       begun.add(top);
+      // A cause that is begun is either placed or on the path. So a cycle of events ends the search
+      // too.
       const cause = [previous.get(top), sendOf(top)].find((it) => it && !begun.has(it));
       if (cause === undefined) ordered.push(path.pop() as WireEvent);
       else path.push(cause);
@@ -119,6 +121,7 @@ function shownBy(event: WireEvent): TraceEvent["changed"] {
   const isRequest = type.endsWith("Request");
   const role = type.startsWith("RequestVote") ? "Candidate" : "Leader";
   if (event.kind === "sent") return { currentTerm: term, role: isRequest ? role : "Follower" };
+  // A yes is sent to a candidate or a leader. It may be of an old term, so it shows no term.
   return !isRequest && isYes(event.message) ? { role } : {};
 }
 

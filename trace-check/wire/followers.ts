@@ -26,6 +26,8 @@ export function judgeAcknowledgements(
   committedBy: (term: number) => number,
 ): void {
   const { findings } = facts;
+  // A single voter writes entries without a message. Each excuse is recorded for the report, so it
+  // is the last test of each rule.
   const isExcused = (mayHaveBeenAlone: boolean) => {
     if (mayHaveBeenAlone) facts.admissions.add(BY_SINGLE_VOTER);
     return mayHaveBeenAlone;
@@ -51,6 +53,7 @@ export function judgeAcknowledgements(
     });
   }
   for (const { term, index, indexTerm, at } of server.overclaims) {
+    // The server may have had that entry before the trace began.
     if (indexTerm < facts.firstTerm || index <= (facts.header.startIndex ?? NO_INDEX)) continue;
     if (isExcused(members.mayLeadAlone.has(server.name))) continue;
     const text = `${server.name} claims a log that ends with ${nameOf({ index, term: indexTerm })}, but it has neither received nor written an entry of so late a term`;
@@ -64,6 +67,8 @@ export function judgeAcknowledgements(
  */
 export function judgePromises(ended: Ended, server: WireServer): void {
   const { logs } = ended.facts;
+  // What is left of a promise if the leader of `term` replaces all that it is not known to share.
+  // Undefined if nothing is left.
   const cutBy = (kept: PromisedEntry | undefined, term: number): PromisedEntry | undefined => {
     const shared = kept && logs.shared(kept, term);
     return kept && shared && { index: shared.index, term: shared.term, promise: kept.promise };
@@ -83,6 +88,8 @@ export function judgePromises(ended: Ended, server: WireServer): void {
       );
       if (rest !== undefined && !isKept(ended, ballot, rest)) accuse(ended, server, ballot, rest);
     }
+    // The promise of this term binds only the ballots of later terms, so it is added after the
+    // loop.
     kept = afterLeader;
     const promised = promise && logs.pointAt(term, promise.index);
     if (promise && promised && (kept === undefined || isLater(promised, kept)))

@@ -160,6 +160,7 @@ export class Gaps {
       refuse(where, "", problem, remedy);
     }
     if (restsOnRequests) this.#requireReceipts("AppendEntriesRequest", cannot);
+    // The rest is for rules that count a quorum. They need the replies, and the right voters.
     if (!isElection && !COUNTING.includes(rule)) return;
     const type = isElection ? "RequestVoteResponse" : "AppendEntriesResponse";
     this.#requireReceipts(type, cannot);
@@ -247,6 +248,8 @@ function unmarkedChange({ facts, start }: Ended, lastTerm: number): LogPoint | u
   let found: LogPoint | undefined;
   for (const { term, entries } of facts.logs.stretches.values()) {
     for (const [index, { entry }] of entries) {
+      // One configuration anywhere shows that the logger marks changes. So the search goes on after
+      // a find.
       if (entry.configuration !== undefined) return undefined;
       if (found !== undefined || term > lastTerm || index <= start) continue;
       const json = entryJson({ ...entry, term: undefined });

@@ -98,6 +98,7 @@ export class WireJudge {
       if (isRequest) collectRequest(facts, server, event);
       else if (isYes(message)) collectYes(facts, gaps, server, event);
     } else if (event.kind === "sent" && event.message.voteGranted)
+      // This branch is for a message from a server to itself. Any other such message is ignored.
       collectOwnVote(facts, server, event);
   }
 
@@ -182,6 +183,8 @@ export class WireJudge {
       servers: servers.filter((server) => server.hasLines).map((server) => server.name),
       highestTerm: facts.lastTerm,
       leaders: facts.leaders.size,
+      // `numbering.empty` is the index of an empty log in the program's numbering, so this is a
+      // count.
       committed: Math.max(0, committed.claimed - facts.numbering.empty),
       restarts: coverage.Restart,
       notCompared: notCompared.filter((what) => what !== false),

@@ -98,9 +98,11 @@ export class Leadership {
    */
   #judgeElection(): void {
     const { led, voters, vote } = this.#tenure;
+    // Only receivers have logged its requests. Without its own line, nothing orders the votes.
     if (led === undefined) return;
     const { name } = this.#server;
     const received = [...voters].filter(([, at]) => at < led);
+    // Its vote for another server, if there is one.
     const given = vote?.to === name ? undefined : vote;
     const names = [...(given === undefined ? [name] : []), ...received.map(([voter]) => voter)];
     const { members } = this.#ended;
@@ -207,6 +209,7 @@ export class Leadership {
     const point = facts.logs.pointAt(term, index);
     const says = `${this.#server.name} calls ${point ? nameOf(point) : `entry ${index}`} committed in term ${term}`;
     const evidence = this.#evidence;
+    // A quorum has the entry, but it is of an earlier term.
     if (index <= this.#lastOld && this.#hasQuorum(index)) {
       const text = `${says}, but no majority has acknowledged an entry of term ${term} (Figure 8 of the paper)`;
       this.#accuse({ rule: "EntryIsOfThisTerm", at, evidence, text, lacksMajority: true });
@@ -214,6 +217,7 @@ export class Leadership {
     }
     const followers = this.#followersWith(index);
     const who = followers.length === 0 ? "no follower has" : `only ${joined(followers)}`;
+    // A credit that is high enough and did not count is one that `#isValidCredit` has withdrawn.
     const ignored = (isFirst ? tenure.credits : []).find(
       (it) => it.at < at && it.index >= index && !followers.includes(it.from),
     );
@@ -259,6 +263,8 @@ export class Leadership {
       const why = `, but the change in entry ${previous.index} is not committed`;
       accuse("LatestChangeIsCommitted", [...before, ...this.#evidence], why);
     }
+    // A joint phase ends with its new voters, or goes back to the old ones. It begins with the
+    // present voters as its old ones. Any other change may add or remove one voter.
     if (isJoint(now)) {
       if (!isSameSet(next.voters, now.newVoters) && !isSameSet(next.voters, now.voters))
         accuse("EndsJointPhase", before);
@@ -266,6 +272,7 @@ export class Leadership {
       if (!isSameSet(next.voters, now.voters)) accuse("BeginsJointPhase", before);
     } else {
       const all = new Set([...now.voters, ...next.voters]);
+      // The number of voters that are in only one of the two sets.
       const addedOrRemoved = 2 * all.size - now.voters.length - next.voters.length;
       if (addedOrRemoved > 1) accuse("IsOneVoterApart", before);
       const { facts, start } = this.#ended;

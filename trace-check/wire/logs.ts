@@ -80,12 +80,15 @@ export class Logs {
       stretch.low = index;
       stretch.lowAt = at;
     }
+    // A stretch is shared by all logs. How far it reaches in this leader's log is kept in a tip.
     const tips = obtain(this.#tips, inTerm, () => new Map<number, Tip>());
     const tip = obtain(tips, term, () => ({ stretch, index, at }));
     if (index > tip.index) {
       tip.index = index;
       tip.at = at;
     }
+    // The term changes here, so this is the first entry of its stretch. The first base that is
+    // shown stays, and `#requireOneBase` compares later ones with it.
     if (before !== 0 && before < term) stretch.base ??= { index: index - 1, term: before, at };
     this.#requireOneBase(stretch, at, { index: index - 1, term: before });
     return stretch;
@@ -103,6 +106,8 @@ export class Logs {
     if (base === undefined) return;
     const isBase = previous.term !== 0 && previous.term < term;
     const isOtherBase = isBase && (previous.index !== base.index || previous.term !== base.term);
+    // Two things can be wrong: this message shows another base, or the stretch reaches down to its
+    // base.
     if (!isOtherBase && low > base.index) return;
     // The stretch reaches down to its base. Only the messages that showed that get a finding.
     if (!isOtherBase && at !== lowAt && at !== base.at) return;
@@ -131,6 +136,7 @@ export class Logs {
       const fields = entry.fields && new Map([...(known.entry.fields ?? []), ...entry.fields]);
       const command = entry.command ?? known.entry.command;
       known.entry = { ...entry, command, configuration, fields: fields ?? known.entry.fields };
+      // A later finding cites the message that has added the most recent part.
       known.at = at;
     }
     return known;
@@ -140,6 +146,7 @@ export class Logs {
    * Builds the tree, and checks that each term's messages show one log. Call it once, at the end.
    */
   close(): void {
+    // By rising term: a parent has a lower term, so its depth and its jump are set already.
     for (const [, stretch] of byKey(this.stretches)) {
       const parent = stretch.base && this.stretches.get(stretch.base.term);
       stretch.parent = parent;

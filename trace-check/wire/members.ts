@@ -127,6 +127,7 @@ export class Members {
     if (!this.mayChange || (point !== undefined && point.index <= this.#start)) return this.#first;
     const phases = point && this.#phases.get(point.term);
     if (point === undefined || phases === undefined) return undefined;
+    // The phase before the first one that begins after the entry. A change counts at its own index.
     const position = firstPosition(phases.own, ({ index }) => index > point.index);
     return phases.own[position - 1] ?? phases.before;
   }

@@ -152,6 +152,7 @@ class LineReader {
       throw new FormatError("server", problem, "Join the files of a server, the oldest first");
     }
     const isFirst = writer === undefined;
+    // Undefined if the server's last line had no `seq`. This one is then not checked.
     const lastSeq = isFirst ? 0 : writer.seq;
     // The numbers may begin at 0 or at 1, and again after a restart.
     const beginsAgain = (isFirst || isRestart) && seq !== undefined && seq <= 1;

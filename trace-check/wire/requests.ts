@@ -82,6 +82,8 @@ export class RequestRoute {
   named(id: string): readonly WireRequest[] {
     const known = this.#byId.get(id);
     if (known !== undefined) return Array.isArray(known) ? known : [known];
+    // An id that is no string is kept as canonical JSON. The items of a list are converted
+    // likewise.
     const list = id.startsWith("[") ? parseJson(id) : undefined;
     if (!Array.isArray(list)) return [];
     const textOf = (each: unknown) => (typeof each === "string" ? each : canonicalJson(each));

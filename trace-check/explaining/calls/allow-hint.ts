@@ -17,6 +17,8 @@ export const RULES_OF_SAFE_DESIGNS: readonly string[] = [...EXPLAINED_RULES]
 export function allowHint({ cluster }: CallJudge, { fault }: Failure, rule: string): string | null {
   const { allowed } = cluster;
   const isGuard = fault.kind === "notEnabled" && isRule(fault.guard.name);
+  // A rule may be allowed by its name in the report, or by that of the guard. The call has failed
+  // all the same, so the hint says why.
   if (allowed.has(rule) || (isGuard && allowed.has(fault.guard.name))) {
     const why = isGuard
       ? "the spec has no result for this step"

@@ -188,7 +188,10 @@ function changesOf({ call: { state }, shown, kept, lastIndex }: JudgedCall): obj
     ([peer, index]) => index !== (shown.matchIndex?.get(peer) ?? 0),
   );
   if (matches.length > 0) changed.matchIndex = Object.fromEntries(matches);
+  // The log has changed if the call removed entries, or if it ends after those that it kept.
   if (kept < Math.max(lastIndex, shownEnd(state) ?? 0)) {
+    // The line may repeat old entries, or begin behind a snapshot. If it has no `log`, "…" is
+    // shown.
     const from = Math.max(kept + 1, state.log?.from ?? 0);
     const added = state.log?.entries.slice(from - state.log.from);
     changed.log = [from, added?.map(({ term }) => ({ term })) ?? "…"];

@@ -105,6 +105,7 @@ function electionParts(judged: JudgedCall): readonly string[] {
   // A new term begins without a vote, so even a vote for the same server is new there.
   const voteBefore = isNewTerm ? null : (shown.votedFor ?? null);
   const isNewVote = !isFromDisk && votedFor !== voteBefore;
+  // In a new term, a leader that shows its old vote has probably not voted again.
   const keepsVoteAsLeader = votedFor === shown.votedFor && role === "Leader";
   if (votedFor !== undefined && isNewVote) {
     if (votedFor === null) parts.push("forgot its vote");
@@ -120,8 +121,10 @@ function electionParts(judged: JudgedCall): readonly string[] {
 function logParts({ call, shown, lastIndex, kept }: JudgedCall): readonly string[] {
   const { state, applied = [] } = call;
   const parts: string[] = [];
+  // `lastIndex` is the end of the log before the call. The first `kept` entries are unchanged.
   const end = shownEnd(state) ?? lastIndex;
   if (kept < lastIndex) parts.push(`erased ${entriesText(kept + 1, lastIndex)}`);
+  // Entries that came in a snapshot are not reported as written.
   const first = Math.max(kept, state.snapshotIndex ?? 0) + 1;
   if (first <= end) parts.push(`wrote ${entriesText(first, end)}`);
   for (const [peer, index] of state.role === "Leader" ? (state.matchIndex ?? []) : []) {

@@ -46,6 +46,7 @@ export function diagnosisOf(judge: CallJudge, failure: Failure): Diagnosis {
     fault.kind === "mismatch"
       ? diagnoseMismatch(context, fault)
       : diagnoseGuard(context, fault.guard);
+  // A diagnoser returns a whole sentence, or only the words after "It should".
   return [rule, facts, remedy.endsWith(".") ? remedy : `It should ${remedy}.`];
 }
 
@@ -79,6 +80,8 @@ function diagnoseGuard(
 ): Diagnosis {
   const diagnosers =
     ELECTION_DIAGNOSERS[name] ?? REPLICATION_DIAGNOSERS[name] ?? CLIENT_DIAGNOSERS[name] ?? [];
+  // A guard has one diagnoser or a list of them. Null means that one does not apply, so their order
+  // decides which rule is named.
   for (const diagnoser of [diagnosers].flat()) {
     const found = diagnoser(context);
     if (found !== null) return found;
@@ -90,6 +93,7 @@ function diagnoseGuard(
     const facts = `The request reaches index ${Math.max(prevLogIndex, lastIndex)}, and ${who}'s log ends at index ${server.lastIndex}.`;
     return ["prevLogIndex", facts, "send only entries of its log"];
   }
+  // A guard without a name of its own is reported under the name of its action.
   return [name || action, `${action} needs ${text}.`, "not take this step here"];
 }
 
@@ -100,12 +104,14 @@ function diagnoseMismatch(
 ): Diagnosis {
   const { who, server } = context;
   const [right, wrong] = [expected, actual].map((value) => shortened(String(value ?? "nothing")));
+  // Without a message, the value is one of the state. Otherwise it is in a message that was sent.
   if (message === undefined) {
     const facts = `By the earlier lines and the messages, ${part} is ${right}. This line has ${wrong}.`;
     if (name !== "log") return [name, facts, `${part} should be ${right}.`];
     const should = "store each entry as its leader made it, in the leader's term";
     return wronglyAccepted(context) ?? keptConflict(context) ?? [name, facts, should];
   }
+  // Of a message of an unknown type, only the term of its committed entry is compared.
   if ("isOther" in message) {
     const facts = `Its message of the type "${message.type}" names entry ${message.commit} with term ${wrong}. ${who} has term ${right} there.`;
     return [name, facts, `send ${part} ${right}`];

@@ -94,8 +94,10 @@ function tooFewVotes(context: CallContext): Diagnosis {
   const { rule, text } = votersOf(context, server.votes);
   const facts = `In term ${server.term}, ${who} has the votes of ${namesOf(context, server.votes)}. ${text}`;
   const own = `${facts} ${who} has not voted for itself.`;
+  // A missing own vote is the cause only if the server is a voter.
   if (server.vote !== server.id && voterSets(server.configuration()).flat().includes(server.id))
     return ["LeaderVotedForItself", own, "record its own vote before it counts it"];
+  // Null if this call received no vote. No earlier vote then matches.
   const voter = received?.voteGranted === true ? received.from : null;
   const twice = `${facts} ${who} heard ${voter}'s vote twice: a voter counts once.`;
   const wasHeardBefore = earlier.some(

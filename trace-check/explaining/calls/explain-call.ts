@@ -27,6 +27,7 @@ export function explainCall(
   words: Words,
 ): Explanation {
   const { fault, call } = failure;
+  // `asEvents` puts the failed call last.
   const position = loaded.trace.events.length - 1;
   const event = loaded.trace.events[position] as TraceEvent;
   const [rule, facts, instead] = diagnosisOf(judge, failure);
@@ -34,6 +35,7 @@ export function explainCall(
   const { expected = null, actual = null } = comparedValues(fault) ?? {};
   const name = fault.kind === "notSent" ? "received" : rule;
   const findings = [{ name, expected, actual, meaning }];
+  // Reports know only the kinds of steps. A strict note and a wrong list count as a mismatch.
   const kind = fault.kind === "note" || rule === "applied" ? "mismatch" : fault.kind;
   const divergence = { ...event, event: position, kind, findings, decisions: [] };
   const conjunct = fault.kind === "notEnabled" ? conjunctOf(fault.guard) : null;
@@ -41,6 +43,8 @@ export function explainCall(
   const { form = meaning ? "requires" : "value", isAmbiguous } = EXPLAINED_RULES.get(rule) ?? {};
   // Only a required guard is known to be false. With null, the report names no value for the rule.
   const holds = conjunct !== null && form === "requires" ? false : null;
+  // "Looks like" says that the rule is missing. That is not said of a safe difference, or of a rule
+  // whose failure other mistakes cause too.
   const sentence = fault.kind === "note" || isAmbiguous ? undefined : meaning?.forgotten;
   const { received } = call;
   return {
@@ -90,6 +94,7 @@ function stateBefore({ cluster }: CallJudge, { server: { shown }, before }: Fail
     votesGranted: before.votes.flatMap((id) => cluster.nameOf(id) ?? []),
     nextIndex: Object.fromEntries(shown.nextIndex ?? []),
     matchIndex: Object.fromEntries(shown.matchIndex ?? []),
+    // Only traces of steps have rounds of reads.
     round: 0,
     confirmedRound: {},
   };

@@ -43,15 +43,18 @@ export function neverSent(judge: CallJudge, call: Call): LoggingMistake {
     .flatMap((sender) => sender.sent.map((each) => ({ sender, sent: messageData(each) })))
     .filter(({ sent }) => hasSameFields(["type", "from", "to", "term"], sent, received))
     .sort((a, b) => differing(a.sent).length - differing(b.sent).length);
+  // The history has only the last calls. The route shows whether any call has sent such a message.
   if (nearest === undefined && routeOf(judge.cluster, received).isEmpty) {
     const remedy = `Log ${SENDERS[type]} of ${from} too, with the messages that it sends.`;
     return [`No call of ${from} sends it.`, remedy];
   }
   const fields = differing(nearest?.sent ?? {});
+  // No line can be named: none is kept, or a judged one differs in no field that both lines have.
   if (nearest === undefined || (fields.length === 0 && !later.includes(nearest.sender)))
     return [`${from} sent no message with these fields.`, LOG_UNCHANGED];
   const { sender, sent } = nearest;
   const where = sender.file === call.file ? `line ${sender.line}` : `${sender.file}:${sender.line}`;
+  // The message is in a line that still waits, so the order of the lines is at fault.
   if (fields.length === 0) {
     const remedy = "Log each call before its messages leave, and do not lose the end of a file.";
     return [`${from} sends it on ${where}, which needs calls that come after this one.`, remedy];
@@ -83,8 +86,10 @@ function restartHints(
   rule: string,
 ): PossibleHint[] {
   const { server: who, state, isRestart } = call;
+  // Term 1 counts as empty too, because the line may show the first election of a new run.
   const isEmpty = (shownEnd(state) ?? 0) === 0 && (state.currentTerm ?? 0) <= 1;
   if (!isRestart || !isEmpty || EXPLAINED_RULES.get(rule)?.recovers === undefined) return [];
+  // A new run would restart every server. So one that goes on without a restart rules that out.
   const othersContinue = cluster.servers.some(({ name }) => {
     const later = order.waiting(name);
     return name !== who && later.length > 0 && !later.some((each) => each.isRestart);
@@ -161,6 +166,7 @@ function headerHints({ cluster }: CallJudge, { call, server, fault }: Failure): 
   const index = isCommit ? Number(fault.step.args[0]) : 0;
   const holders = index > 0 ? server.matches.filter((match) => match >= index).length : 0;
   return [
+    // A log that differs and has no commands may be that of a witness.
     fault.kind === "mismatch" &&
       fault.name === "log" &&
       state.log?.entries.every((entry) => entry.command === undefined) &&

@@ -48,10 +48,12 @@ const ERASED_BY: Readonly<Record<string, string>> = {
 /** The server has lost or erased entries that it had acknowledged. */
 function brokenPromise(context: CallContext): Diagnosis {
   const { who, server, call, args } = context;
+  // The refused step would keep this many entries. The server had promised to keep more.
   const [kept = 0] = args;
   const lost = entriesText(kept + 1, server.promised);
   const how = `${lost}, which it had acknowledged${server.commitIndex >= server.promised ? " or committed" : ""}`;
   if (call.isRestart) {
+    // A snapshot that has become shorter is the cause. A line without snapshotIndex blames the log.
     const { snapshotIndex = Number.POSITIVE_INFINITY } = call.state;
     const rule =
       snapshotIndex < (server.shown.snapshotIndex ?? 0) ? "RecoveredSnapshotIndex" : "RecoveredLog";
@@ -162,12 +164,15 @@ function notCommitted(context: CallContext): Diagnosis {
   // SendSnapshot has the index after its receiver. Every other step has it last.
   const index = args.at(step?.action === "SendSnapshot" ? 1 : -1) ?? 0;
   const has = `${who} has a snapshot up to index ${index}. ${knownCommitText(context)}`;
+  // The step does not say where its index came from. So the index is compared with the line's
+  // fields: one that is neither snapshotIndex nor commitIndex must be from a message.
   if (index === snapshotIndex && index > (commitIndex ?? 0))
     return ["MayCompact", has, "compact only entries that it has applied"];
   const sent = `${who} sent index ${index} as committed. ${knownCommitText(context)}`;
   if (index !== commitIndex)
     return ["IsCommitted", sent, `send at most index ${server.commitIndex}`];
   const instead = `Its commit index should be at most ${server.commitIndex}.`;
+  // If the server should have refused the request, that is the cause, and the commit only follows.
   const wrong = wronglyAccepted(context);
   const leaderCommit = received?.leaderCommit;
   if (received?.type !== "AppendEntriesRequest" || leaderCommit === undefined)

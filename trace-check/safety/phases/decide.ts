@@ -72,6 +72,8 @@ function countBareAcks(server: Server, shown: LoggedState["matchIndex"]): void {
     const index = shown?.get(server.cluster.nameOf(peer) ?? "") ?? highest.index;
     if (index <= server.matchOf(peer)) return;
     const { bareAcks } = server.inbox.route("AppendEntriesResponse", peer, server.term);
+    // Use the reply that has exactly the logged index, so that the leader is credited with no more.
+    // If the index is above `highest`, that one is counted, and ClaimMatch then refuses the line.
     const exact = index < highest.index && bareAcks !== undefined ? bareAcks.get(index) : highest;
     if (exact === undefined) server.cluster.notes.add("MatchIndexOfNoReply");
     server.use("CountAck", exact ?? highest);
@@ -89,11 +91,14 @@ function claimCommit(server: Server, call: Call): void {
   const isOnlyLeftOut = isIdle(call) && server.shown.commitIndex !== undefined && !call.isRestart;
   if (commitIndex !== undefined || !isOnlyLeftOut)
     server.hidesCommitIndex = commitIndex === undefined;
+  // Three cases follow. A hidden index rises only for a message that hides it too. A higher index
+  // than the spec's needs steps. Any other is only checked, unless the last line showed the same.
   if (commitIndex === undefined) {
     if (sent.some(hidesCommit)) commitUpTo(server, server.lastIndex);
   } else if (commitIndex > server.commitIndex) reachCommit(server, commitIndex);
   else if (commitIndex !== server.shown.commitIndex) server.take("ClaimCommit", commitIndex);
   if (snapshotIndex <= server.commitIndex) return;
+  // A leader may have committed its snapshot without showing that. If it cannot, ClaimCommit fails.
   commitThrough(server, snapshotIndex);
   server.take("ClaimCommit", snapshotIndex);
 }
@@ -111,6 +116,8 @@ function hidesCommit({ type, leaderCommit, lastIncludedIndex }: LoggedMessage): 
 function voteOf(server: Server, call: Call): number {
   const { votedFor, role = "Follower", currentTerm } = call.state;
   if (votedFor !== undefined) return votedFor === null ? NOBODY : server.cluster.idOf(votedFor);
+  // Without currentTerm, a candidate may be in a later term than the spec's. Its role then shows no
+  // vote in this one.
   const isForItself = role === "Leader" || (role === "Candidate" && currentTerm !== undefined);
   const inMessages = voteInMessages(server, call);
   return inMessages === NOBODY && isForItself ? server.id : inMessages;
@@ -122,6 +129,7 @@ function voteOf(server: Server, call: Call): number {
  */
 function leads(server: Server, { state, sent }: Call, ownEntries: readonly LoggedEntry[]): boolean {
   if (state.role !== undefined) return state.role === "Leader";
+  // It has led this term and still has that log. That is guessed only if no line has shown a role.
   const mayResume = server.shown.role === undefined && server.hasLed && server.holds("HasWholeLog");
   if (server.role !== "Candidate" && !mayResume) return false;
   const replicates = sent.some(

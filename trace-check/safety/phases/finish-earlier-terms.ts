@@ -23,7 +23,9 @@ export function finishEarlierTerms(
 ): void {
   unapply(server, call);
   if (term > server.term && server.role === "Leader") finishLeading(server, call, request);
+  // The hidden terms stop at that of the request, so that it can still be handled in its term.
   if (server.hidesTerm) passHiddenTerms(server, Math.min(term, request?.term ?? term));
+  // A request of the line's own term is left to the later phases.
   if (request !== null && request.term >= server.term && request.term < term)
     handleInItsTerm(server, call, request);
 }

@@ -34,6 +34,7 @@ function receiveKnown(
   const { cluster } = server;
   const sender = cluster.server(logged.from);
   const { message, commit } = found ?? sentAs(cluster, logged) ?? sendUnlogged(cluster, logged);
+  // The committed entry that a message names counts even if the message itself claims nothing.
   if (commit !== null) hear(server, commit, sender.id);
   if (message === null) return null;
   // The line's matchIndex will show which of several equal-looking replies this was.
@@ -42,6 +43,7 @@ function receiveKnown(
     message.term === server.term &&
     call.state.matchIndex?.has(logged.from)
   ) {
+    // It is not counted yet. `countBareAcks` does that in phase 5.
     const known = server.heard.bareAcks.get(sender.id);
     if (known === undefined || message.index > known.index)
       server.heard.bareAcks.set(sender.id, message);

@@ -60,11 +60,16 @@ function storeUnlogged(
   lastLogTerm?: number,
 ): void {
   const messages = unloggedReceipts(server, call) ?? [];
+  // The messages are all of one term.
   raiseTerm(server, messages[0]?.term ?? server.term);
   for (const message of messages) hear(server, message, NOBODY);
   const isOfTerm = server.role !== "Follower" && (lastLogTerm ?? server.term) === server.term;
+  // Without messages, the server has appended the entries itself. With only votes, it has won its
+  // election first.
   const isOwn = isOfTerm && messages.every(({ type }) => type === "Vote");
   if (!isOwn && messages.length === 0) return;
+  // Build the line that the killed call would have logged. Entries after `lastLogIndex` come from
+  // the request of the present call, so they are cut off.
   const { log: all, snapshotIndex } = call.state;
   const log = all && {
     ...all,
@@ -105,15 +110,19 @@ function recoverLog(server: Server, moment: Moment): void {
  */
 function rollBack(server: Server, call: Call): void {
   const { recovery } = server;
+  // In a later term, it no longer matters which term and vote the disk had.
   if (recovery === null || server.term > recovery.term) {
     server.recovery = null;
     return;
   }
   const shown =
     call.state.currentTerm ?? (call.isRestart ? lowestStoredTerm(server, call) : server.term);
+  // Only the first line with currentTerm can show a lost term. `recover` gives a later decrease,
+  // and one below `shownTerm`, to `loseTerm`.
   const term = recovery.isTermKnown ? server.term : shown;
   if (term < server.term && term >= server.shownTerm) rollBackTerm(server, call, term);
   else if (term === server.term && !recovery.isVoteKnown && hasLostVote(server, call)) {
+    // The term stays, and the step takes back only the vote.
     revertToTerm(server, term);
     server.cluster.notes.add("RecoveredVotedFor");
   }
@@ -224,6 +233,8 @@ function forgetLostTerms(server: Server): void {
 function restoreAgreed(server: Server, former: ServerView): void {
   const agreed = Math.min(former.agreed, server.lastIndex);
   if (agreed === 0) return;
+  // Agree needs a request of this term as evidence: one that covers the index, with the same term
+  // there. Without one, nothing is restored.
   for (const request of server.inbox.between(server.term, server.term)) {
     if (request.type !== "Entries" || agreed < request.index || agreed > request.last) continue;
     if (request.termAt(agreed) !== server.termAt(agreed)) continue;

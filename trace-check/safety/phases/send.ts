@@ -60,9 +60,11 @@ function sendReply(sending: Sending, { received }: Call, request: Message | null
   const { server, logged, to } = sending;
   const isRequest =
     received?.type === "AppendEntriesRequest" || received?.type === "InstallSnapshotRequest";
+  // Null if the reply is not to the request of this line. It then answers that of an earlier line.
   const answered = isRequest && received.from === logged.to ? request : null;
   const hasOtherTerm = received?.term !== logged.term;
   const { owed } = server.heard;
+  // From now on, `waitOf` lets a receiver wait for this server's replies to be logged.
   server.showsReplies = true;
   const message = logged.success === false ? null : acknowledge(sending, answered, hasOtherTerm);
   // A reply to an earlier, shorter request leaves the reply to the longer one owed.
@@ -126,6 +128,8 @@ function sendEntries({ server, logged, to, route }: Sending): Message {
     return [to, prevLogIndex, last, leaderCommit ?? leader.commitIndex];
   };
   const moment = server.past.get(term)?.asLeader;
+  // There is none if the server has not stepped down from that term, or could not send this then.
+  // The step is then tried in the present state, which names the rule if it fails.
   const late =
     moment &&
     cluster.spec.sendAt(
@@ -135,6 +139,7 @@ function sendEntries({ server, logged, to, route }: Sending): Message {
       argsOf(new ServerView(moment, server.id)),
     );
   if (late) return late;
+  // The message may be the first sign of a commit that the state in the line leaves out.
   if (server.role === "Leader") reachCommit(server, leaderCommit ?? 0);
   return inTerm(server, logged).take("SendEntries", ...argsOf(server));
 }
