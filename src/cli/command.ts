@@ -83,6 +83,7 @@ export class CommandError extends Error {
 export function messageOf(error: unknown): string {
   if (error instanceof CommandError || error instanceof EnvironmentError) return error.message;
   if (!(error instanceof Error)) return String(error);
+  // Node's errors of the operating system have these two fields. They are not bugs.
   if ("syscall" in error && "code" in error) {
     const remedy = remedyOf(error);
     return remedy === "" ? `${error.message}.` : `${error.message}: ${remedy}.`;

@@ -179,6 +179,8 @@ function valueHint(
 
 /** The message of util.parseArgs in one line, with the option or value that was probably meant. */
 function usageMessage(command: Command, args: readonly string[], message: string): string {
+  // The patterns here match Node's wording, such as "Option '--out' argument is ambiguous" and
+  // "Unknown option '--otu'. To specify a positional argument ...".
   const [, ambiguous] = /^Option '(?:-\w, )?(--[^' ]+).*argument is ambiguous/.exec(message) ?? [];
   if (ambiguous !== undefined) {
     return (
@@ -188,6 +190,7 @@ function usageMessage(command: Command, args: readonly string[], message: string
   }
   const name = /'(-[^' ]+)/.exec(message)?.[1] ?? "";
   const options = [...optionsIn(command.options).map(({ name }) => `--${name}`), "--help"];
+  // If the option exists, the mistake is in its value, and no other option is suggested.
   const closest = options.includes(name) ? null : closestName(name, options);
   const hint =
     closest === null ? valueHint(command, args, name, message) : ` Did you mean ${closest}?`;

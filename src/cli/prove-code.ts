@@ -68,6 +68,7 @@ export async function runCodeProof(
     throw badInput(`--core ${quoted(core)} has no server.ts. Give it a copy of src/core.`);
   }
   const begin = performance.now();
+  // These modules are imported only now, because they need ts-morph, which only a clone has.
   const [tree, { proveCode }, records, { readSources }] = await Promise.all([
     readProof(join(packageFolder(), "spec", "proofs", "CodeLemmas.tla"), sany),
     import("../tla/code-proof/prove-code.ts"),

@@ -154,6 +154,7 @@ async function run(args: readonly string[], io: CommandIo): Promise<ExitCode> {
       .filter((axiom) => !axiom.isOurs && !result.recheck?.axioms.includes(axiom.name ?? ""))
       .map((axiom) => axiom.name ?? "");
     proofs.push({ name, ...result, statement, uncheckedAxioms, seconds });
+    // One failed proof is enough to show that the forgotten rule is needed.
     if (flags.forget !== undefined && result.notProved.length > 0) break;
   }
   // All proofs were skipped, because none has the rule of --forget.
@@ -167,6 +168,8 @@ async function run(args: readonly string[], io: CommandIo): Promise<ExitCode> {
     );
   }
   const holds = proofs.every(hasNoFailure);
+  // A result from the cache was not proved in this run, so it makes the run incomplete, as --only
+  // does.
   const isComplete = flags.only === undefined && proofs.every(({ cached }) => cached === 0);
   const document = {
     holds,
@@ -193,6 +196,7 @@ async function proveTheCode(names: readonly string[], flags: Flags, io: CommandI
     only,
     core: flags.core,
     record: flags.record,
+    // The proof of the code has its own default, which the one from `optionsOf` must not replace.
     attempts: flags.attempts === undefined ? undefined : attempts,
     onAnswer: (about: readonly { name: string }[], isProved: boolean, steps: number) => {
       const what = about.length > 1 ? counted(about.length, "obligation") : about[0]?.name;
@@ -200,6 +204,7 @@ async function proveTheCode(names: readonly string[], flags: Flags, io: CommandI
     },
   };
   const proof = await runCodeProof(options, await locateModelChecker(io.env), io);
+  // The flags that the report adds to its commands for repeating a failure.
   const repeated = (["core", "seed", "attempts", "z3"] as const)
     .map((flag) => (flags[flag] === undefined ? "" : ` --${flag} ${quoted(flags[flag])}`))
     .join("");
@@ -262,11 +267,13 @@ function observer(name: string, module: string, flags: Flags, io: CommandIo) {
   return (outcome: Outcome, script: string, index: number) => {
     const { lemma, action, provedBy, steps, goal } = outcome;
     count += 1;
+    // --verbose lists each obligation on which z3 has spent steps. One from the cache has 0.
     if (!flags.verbose)
       report(() => `${name}: ${counted(count, "obligation")}, the last: ${claimOf(outcome)}`);
     else if (steps > 0)
       io.stderr(`${steps} ${lemma}:${action}${goal ? ` NOT PROVED ${goal}` : ""}\n`);
     if (flags.cache && provedBy === "z3") appendFileSync(flags.cache, `${digest(script)}\n`);
+    // The script is empty if each goal is among the hypotheses, so that z3 was not asked.
     if (flags.dump && script !== "") {
       const file = join(flags.dump, `${module}-${lemma}-${action}-${index + 1}.smt2`);
       writeOut(file, smtFileOf(script), "give --dump another folder");

@@ -105,6 +105,7 @@ async function replayAll(paths: readonly string[], rules: Rules, io: CommandIo) 
   const replaySteps = (sections: readonly Section[]) =>
     orMalformed(tally, async () => tally.add(await replayTrace(sections, rules)));
   const replayInput = async (input: ReplayInput | ReplayInputError): Promise<void> => {
+    // `orMalformed` catches this below, and counts the input as malformed.
     if (input instanceof ReplayInputError) throw input;
     const { file } = input;
     if (input.kind === "behaviours") {
@@ -113,6 +114,7 @@ async function replayAll(paths: readonly string[], rules: Rules, io: CommandIo) 
     }
     for (const section of await sectionsOf({ file })) {
       const key = executionKey(section.header.value, {});
+      // A section without a key is a whole trace.
       if (key === null) await replaySteps([section]);
       else executions.set(key, [...(executions.get(key) ?? []), section]);
     }

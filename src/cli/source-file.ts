@@ -29,9 +29,12 @@ export function printSourceFile({ folder, files, otherwise }: SourceFiles): Comm
         `Name one language${suggestion(language, languages)}: ${languages.join(", ")}. ${otherwise}`,
       );
     }
+    // The TypeScript version is not stored. It is made from the JavaScript file and its type
+    // comments.
     const storedFile = file.replace(/\.ts$/, ".mjs");
     const source = readPackageFile(`${folder}/${storedFile}`).replaceAll(
       "npx lockstep",
+      // A function, so that a `$` in the command is not read as a replacement pattern.
       () => LOCKSTEP,
     );
     const text =

@@ -73,6 +73,7 @@ export async function startServer(given: NodeServerOptions): Promise<NodeServer>
   try {
     const { id, clusterId, folder, joins = false } = options;
     const named = Object.keys(options.servers);
+    // A server that joins is not among the first servers, and stores an empty list of them.
     const own = { clusterId, id, servers: joins ? [] : named };
     const hasRunBefore = await isClaimed(files, folder, own, ownFilesIn(folder, options));
     if (!hasRunBefore && !joins && options.founding === false) {
@@ -82,6 +83,7 @@ export async function startServer(given: NodeServerOptions): Promise<NodeServer>
     }
     const locked = { ...options, files: lockedFiles(files, lock) };
     if (hasRunBefore) await checkFiles(locked.files, folder);
+    // After the first start the folder decides, because the given servers may be later members.
     const founders = hasRunBefore ? (await ownerOf(files, folder)).servers : own.servers;
     // Keeps the given order of the servers if possible, because a trace's header has it.
     const areFoundersGiven = sameServers(founders, named);
@@ -132,18 +134,25 @@ async function startFromFolder(
   const { id, clusterId, folder, traceFile = null, log = silentLog } = options;
   if (traceFile !== null) await nodeFiles.makeFolder(dirname(traceFile));
   const { first, later = [] } = options.traceMembers ?? {};
+  // A header with `voters` allows changes of the members. A server that has joined knows the first
+  // voters only from `traceMembers`.
   const traced = {
     servers: [...(first ?? servers), ...later],
     voters: first ?? (servers.length > 0 ? servers : undefined),
   };
+  // The trace is opened before the log. While the log is read, `onTrace` collects the events that
+  // the trace lacks, and `begin` appends them.
   const trace =
     traceFile === null ? null : openTrace({ path: traceFile, id, clusterId, ...traced });
   const opened = await openLogFor(options, trace?.onTrace ?? (() => {}), claim?.stamp ?? null);
   const { storage, cut } = opened;
+  // What a failed start must close, in reverse order. Add each new part as soon as it is open.
   const parts: { close(): void | Promise<void> }[] = [storage];
   try {
+    // The folder is claimed only now that its log exists: see `isClaimed`.
     await claim?.finish(opened);
     const traceLog = (await trace?.begin(opened)) ?? null;
+    // A later start must not continue a trace that lacks the events of this run.
     if (traceLog === null && !opened.isNew) await markUntraced(opened);
     if (cut !== null) log("warn", "cut the torn end of the log", { what: cut });
     const { snapshot } = opened.state;

@@ -80,6 +80,7 @@ function firstValue(variable: TraceVariable, servers: number): unknown {
 export function restartedState(server: TracedServer, shadow: Shadow): TraceChanges {
   const changed: Record<string, unknown> = {};
   for (const variable of COMMON_VARIABLES) {
+    // The number of servers matters only for variables by peer, and none of these is one.
     const first = firstValue(variable, 0);
     const value = server[variable] ?? first;
     const isRaftVariable = RAFT_VARIABLES.some((each) => each === variable);
@@ -128,6 +129,7 @@ export function changesSince(
     changed ??= {};
     changed[variable] = value;
   }
+  // This loop must come second: it compares with the values that `beginRole` has reset.
   for (const variable of VARIABLES_BY_ROLE.get(server.role) ?? []) {
     const change = changeOfRole(server, variable, values, servers);
     if (change === null) continue;

@@ -25,6 +25,7 @@ function isSpace(code: number): boolean {
 
 /** The first key that an object in the line has twice; null if there is none. */
 export function duplicateKey(line: string): string | null {
+  // The keys so far of each open object, the innermost last.
   const objects: Set<string>[] = [];
   for (let position = 0; position < line.length; position++) {
     const code = line[position];
@@ -33,11 +34,13 @@ export function duplicateKey(line: string): string | null {
     if (code !== '"') continue;
     const end = endOfString(line, position);
     if (isKey(line, end)) {
+      // Keys are compared after parsing, because escapes can spell one key in several ways.
       const key: unknown = JSON.parse(line.slice(position, end));
       const seen = objects.at(-1);
       if (typeof key === "string" && seen?.has(key)) return key;
       if (typeof key === "string") seen?.add(key);
     }
+    // Skips the string, so that braces in it do not count.
     position = end - 1;
   }
   return null;

@@ -164,6 +164,7 @@ function checkServerAndSeq(
   const { server, seq } = fields;
   const progress = typeof server === "string" ? form.progress.get(server) : undefined;
   if (typeof server !== "string" || progress === undefined) {
+    // A line with `format` and without a known server is a second header, and gets its own message.
     const guess = typeof server === "string" ? suggestion(server, form.servers) : "";
     throw new FormatError(
       "server",
@@ -269,6 +270,7 @@ function checkRestart(event: TraceEvent, form: TraceForm): void {
       );
     }
   }
+  // `log[0]` is the index of the first logged entry. A whole log begins right after its snapshot.
   const { log, snapshotIndex = 0 } = event.changed ?? {};
   if (log === undefined || log[0] === snapshotIndex + 1) return;
   throw new FormatError(

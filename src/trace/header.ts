@@ -102,6 +102,8 @@ export function checkHeader(value: unknown, form: KeyCount): TraceHeader {
   checkVoters(header);
   if (header.initial !== undefined) {
     try {
+      // The keys inside `initial` must be counted too, or the line would seem to have a duplicate
+      // key.
       form.keys += checkInitial(header.initial, header);
     } catch (error) {
       throw error instanceof FormatError ? error.inside("initial") : error;
@@ -145,6 +147,8 @@ export function callsWithoutHeader(): FormatError {
 
 function checkFormat(header: Readonly<Record<string, unknown>>): void {
   if (header.format === undefined) {
+    // The first line may be an event. One with `action` is a step, and one with only `state` is a
+    // call.
     if (header.state !== undefined && header.action === undefined) throw callsWithoutHeader();
     throw new FormatError(
       "format",

@@ -106,6 +106,7 @@ function checkConsistency(state: InitialState): void {
       "Write the commit index of the same moment",
     );
   }
+  // The terms in a log never decrease, and none is above the server's own.
   let term = snapshotTerm ?? 0;
   for (const [offset, entry] of entries.entries()) {
     if (entry.term >= term && entry.term <= currentTerm) term = entry.term;

@@ -82,6 +82,7 @@ export class WarningCollector {
   #takeLog({ server, action, changed }: TraceEvent, line: number): void {
     if (changed?.log === undefined) return;
     const [from, entries] = changed.log;
+    // The server's last index before and after this event.
     const [before, after] = [this.#lastIndexes.get(server) ?? 0, from - 1 + entries.length];
     this.#lastIndexes.set(server, after);
     if (action === "Restart" && before > 0 && after === 0) {
@@ -91,6 +92,8 @@ export class WarningCollector {
         remedy: "Write the whole log as it was read from stable storage, [1,[...]]",
       });
     } else if (action !== "Restart" && from === 1 && before >= 2 && after > before) {
+      // The log has grown, and is logged from index 1. A single old entry is too little to warn
+      // about.
       this.#add(line, {
         rule: "wholeLogs",
         problem: "the whole log is logged where entries were appended",

@@ -75,6 +75,7 @@ function mustAnswer(action: TraceAction): boolean {
 function* incompleteStep(event: TraceEvent, header: TraceHeader): Generator<LintProblem> {
   const { action, sent = [] } = event;
   // If the members change, a server need not know all others.
+  // Then any number of requests passes the two comparisons below.
   const others = header.voters === undefined ? header.servers.length - 1 : sent.length;
   if (beginsElection(action) && sent.length !== others) {
     yield {

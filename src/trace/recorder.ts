@@ -101,7 +101,10 @@ export function createRecorder(options: RecorderOptions): Recorder {
       if (fields.round !== undefined) event.round = step.round ?? 0;
       if (step.received !== null) event.received = step.received.id;
       if (step.sent.length > 0) {
+        // This writes the ids into the messages themselves. The receiver's event reads
+        // `received.id` from there.
         stampIds(server.id, shadow.seq, step.sent);
+        // A trace leaves out the data and the configuration of a snapshot.
         event.sent = step.action === "SendInstallSnapshot" ? step.sent.map(withoutData) : step.sent;
       }
       const changed =

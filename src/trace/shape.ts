@@ -43,6 +43,7 @@ export function checkShape<Form extends KeyCount>(
   const object = asObject(value, expected.name);
   let given = 0;
   for (const key in object) {
+    // The reader compares this count with the keys in the line's text, to find duplicates.
     form.keys++;
     const field = object[key];
     if (field !== undefined) given++;

@@ -57,5 +57,6 @@ export function recoverAfter(value: unknown, form: TraceForm): void {
   if (progress === undefined) return;
   progress.seq =
     typeof seq === "number" && Number.isInteger(seq) && seq > 0 ? seq : progress.seq + 1;
+  // No index is above this one, so no later change of the log is reported as leaving a gap.
   progress.lastIndex = MAX_INTEGER;
 }

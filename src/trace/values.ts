@@ -181,6 +181,7 @@ function byPeer(check: Check<TraceForm>): Check<TraceForm> {
   return (value, form) => {
     const indexes = asObject(value, "the indexes by peer");
     for (const peer in indexes) {
+      // Every key must be counted, as in `checkShape`: see `KeyCount`.
       form.keys++;
       if (!form.servers.has(peer) || peer === form.server) {
         throw new FormatError(

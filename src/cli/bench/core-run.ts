@@ -51,6 +51,7 @@ function ready(host: Host): ReturnType<typeof takeOutput>["messages"] {
     storage.currentTerm = server.currentTerm;
     storage.votedFor = server.votedFor;
   }
+  // Both `logChangedFrom` and `appliedFrom` are log indexes from 1, and 0 means no change.
   if (output.logChangedFrom > 0) {
     storage.log.length = output.logChangedFrom - 1;
     for (let index = output.logChangedFrom; index <= server.log.lastIndex; index++) {
@@ -59,6 +60,7 @@ function ready(host: Host): ReturnType<typeof takeOutput>["messages"] {
   }
   if (output.appliedFrom > 0) {
     for (let index = output.appliedFrom; index <= server.lastApplied; index++) {
+      // A leader's no-op has no command, and does not count.
       if (server.log.entryAt(index).command !== null) host.applied++;
     }
   }

@@ -47,7 +47,9 @@ export const coreBenchmark: Benchmark = {
       const { core = [] } = micros;
       for (const [name, each] of Object.entries(micros)) {
         figures.push(figure(`${name}, ${size}`, medianOf(each), "CPU µs an entry"));
+        // `core` is the very array in `micros`, so this skips the ratio of the core to itself.
         if (each === core) continue;
+        // Only the ratio to etcd has a target.
         const asked = name === ETCD ? { most } : null;
         figures.push(figure(`core / ${name}, ${size}`, medianRatio(core, each), "times", asked));
       }

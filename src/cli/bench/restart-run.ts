@@ -46,6 +46,7 @@ async function execute(count: number): Promise<RestartRun> {
   let [proposed, executed, rssEarly, rssLate, diskPeak] = [0, 0, 0, 0, 0];
   const sample = (): void => {
     const rss = process.memoryUsage.rss();
+    // The peaks of the first and of the second half show whether memory keeps growing.
     if (executed * 2 <= count) rssEarly = Math.max(rssEarly, rss);
     else rssLate = Math.max(rssLate, rss);
     const disk = server.metrics().find(({ name }) => name === "lockstep_disk_bytes");

@@ -70,6 +70,7 @@ function write({ folder, progress }: Bench, eventsEach: number) {
     appendFileSync(file, texts.join(""));
   };
   simulate(shape, 1, ({ server, action, received, sent = [] }) => {
+    // The received message, which may also be a response. Undefined if the step received none.
     const request = messages.get(received ?? "");
     if (action === "Restart") waiting.push({ server, restarted: true });
     if (request !== undefined) waiting.push({ server, received: request });

@@ -15,6 +15,8 @@ export async function refuseOverwriting(
   options: Pick<CheckArguments, "paths" | "fileReports" | "minimiseInto">,
 ): Promise<void> {
   const { paths, fileReports, minimiseInto } = options;
+  // Identities are compared, since a link gives one file several paths. A path that does not exist
+  // yet has none, and cannot be a trace.
   const reports = fileReports.flatMap(({ file }) => identityOf(file) ?? []);
   const folder = minimiseInto === null ? null : identityOf(minimiseInto);
   if (reports.length === 0 && folder === null) return;

@@ -49,8 +49,10 @@ export async function checkResumably(
   const known = openJournal(options.journal, options.judgedBy);
   const { files, malformed, notes } = await filesOf(paths);
   const digests = new Map<string, string>();
+  // An unreadable file gets a fixed digest, so it is checked again once it can be read.
   for (const file of files) digests.set(file, (await digestOf(file)) ?? "unreadable");
   const units = await unitsOf(files);
+  // A part is reused whole or not at all. So a unit has either all its files in `done`, or none.
   const done = withoutRepeats(
     known.filter((part) => hasUnchangedFiles(part, digests) && hasWholeExecutions(part, units)),
   );
@@ -71,6 +73,7 @@ export async function checkResumably(
     judged += group.length;
     options.onProgress?.(judged, files.length);
   }
+  // Reused parts come before new ones, so the results are sorted back into the order of the files.
   const indexOfFile = new Map(files.map((file, number) => [file, number]));
   return {
     result: combinedResult(parts, { malformed, notes }, options.judgedBy, indexOfFile),
@@ -132,6 +135,8 @@ async function unitsOf(files: readonly string[]): Promise<readonly (readonly str
   const byExecution = new Map<string, number>();
   for (const [position, file] of files.entries()) {
     for (const execution of await executionsOf({ file })) {
+      // Joins this file's unit with that of the execution's previous file, if there is one. The
+      // later of the two first files links to the earlier, so no cycle can form.
       const firsts = [firstOf(position), firstOf(byExecution.get(execution) ?? position)];
       links[Math.max(...firsts)] = Math.min(...firsts);
       byExecution.set(execution, position);
@@ -152,6 +157,7 @@ function groupsOf(units: readonly (readonly string[])[]): readonly (readonly str
     const last = groups.at(-1);
     const isFull =
       last === undefined || last.length + unit.length > MAX_FILES || bytes + size > MAX_BYTES;
+    // A unit that alone exceeds the limits becomes a part of its own.
     if (isFull) groups.push([...unit]);
     else last.push(...unit);
     bytes = isFull ? size : bytes + size;

@@ -141,6 +141,7 @@ function actionOf(
       requireOperands(2, "OLD NEW=HOST:PORT");
       return { type: "change", change: { type, old: key, ...memberIn(first) } };
     case "transfer":
+      // The ID is optional. With more than one operand, this call always throws.
       if (rest.length > 1) requireOperands(1, "ID, or nothing");
       return { type, to: rest[0] ?? null };
     case "backup":

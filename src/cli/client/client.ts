@@ -147,6 +147,7 @@ async function act(
   }: ClientArguments,
   io: CommandIo,
 ): Promise<ExitCode> {
+  // Text goes out verbatim, because `io.stdout` would escape parts of a stored value.
   const print = (document: object, text: string): void =>
     json ? io.stdout(`${JSON.stringify(document)}\n`) : (io.verbatim ?? io.stdout)(`${text}\n`);
   switch (action.type) {
@@ -259,6 +260,7 @@ function rowOf(status: StatusOrError): readonly string[] {
   const notes = standing === undefined ? [] : [STANDINGS[standing]];
   for (const lost of lostData) notes.push(`${lost} has lost data and must be replaced`);
   for (const other of otherHistory) notes.push(`${other} has another history`);
+  // A removed server is never ready, and its standing already says why.
   if (notReady !== undefined && standing !== "removed") notes.push(`not ready: ${notReady}`);
   if (untracedPeers.length > 0) {
     notes.push(`its trace cannot be checked: ${untracedPeers.join(", ")} not traced`);

@@ -112,6 +112,7 @@ function drawState(state: State, before: State): Drawn {
   let bottom = top;
   for (const [index, server] of servers.entries()) {
     const column = index % BOXES_IN_A_ROW;
+    // A new row of boxes begins below the tallest box so far.
     if (column === 0) top = bottom;
     const ofServer = (value?: PrintedValue) =>
       value?.kind === "function" ? value.parts.get(server) : undefined;
@@ -153,9 +154,11 @@ function drawRows(rows: readonly Row[], { x, y, width }: Area): Drawn {
   let svg = "";
   let bottom = y;
   for (const { name, value, hasChanged } of rows) {
+    // A sequence of digits is drawn as cells after "name: ". Any other value is written as text.
     const cellsX = x + GAP + (name.length + 2) * LETTER_WIDTH;
     const cells = cellsOf(value, x + width - cellsX);
     const text = cells === null ? `${name}: ${plain(showValue(value))}` : `${name}:`;
+    // `wrapped` breaks only between words, so a word that is longer than a line is cut here.
     const lines = wrapped(text, letters).flatMap(
       (line) => line.match(new RegExp(`.{1,${letters}}`, "gu")) ?? [],
     );

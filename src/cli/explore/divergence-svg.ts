@@ -111,6 +111,7 @@ function arrowSvg(from: Box, to: Box, colour: string): string {
 
 function verdictOf(explanation: Explanation, width: number, y: number): Box {
   const { file, line, server, because, instead } = explanation;
+  // The headline names the first reason that has a meaning in words. Other reasons are only listed.
   const rule = because.find(({ meaning }) => meaning !== undefined)?.name;
   const head = `FAILED at ${basename(file)}:${line}${rule ? `: ${server} violates ${rule}` : ""}`;
   const reasons = because.flatMap(({ name, meaning, facts }) => {

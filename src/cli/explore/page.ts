@@ -45,10 +45,12 @@ export async function readPage(
   }
   const { judged, result } = await judgeForViewer(traceFiles, from);
   const { malformed, traces } = result;
+  // No trace could be judged, but the beginning of a malformed one may still be shown.
   if (judged === undefined) return await pageUpToErrors(page, traceFiles, malformed);
   const { name } = judged.loaded.trace;
   for (const note of notesOf(result)) io.stderr(`note  ${note}\n`);
   if (traces > 1) io.stderr(`lockstep explore: of ${traces} traces, the page shows ${name}\n`);
+  // `recordingOfJudged` is null for a trace of steps, which the page replays itself.
   const shown = recordingOfJudged(judged) ?? embeddedSteps(judged.loaded.trace);
   return { page: withTrace(page, shown), malformed };
 }

@@ -74,9 +74,14 @@ async function searchWith<Run extends SearchedRun, Found>(
     // The runs come in the order of their seeds, also with several workers.
     const done = plan.seed - seed + 1;
     const now = performance.now();
+    // The first failure ends the search, so the workers are not needed any more. A run that made
+    // exactly the moves of its start has repeated that schedule, which the folder must know to
+    // prune it.
     if (result.hasFailed) closeWorkers();
     else if (result.moves.length === plan.start.moves.length)
       folder?.noteRepeated(plan.start, done);
+    // Without a duration, progress is reported by runs. With one, it is reported at each
+    // checkpoint.
     if (duration === null && done % PROGRESS_EVERY_RUNS === 0)
       io.stderr(`${done} of ${counted(earlier.length + runs, "run")}\n`);
     if (now - lastCheckpoint < CHECKPOINT_MILLISECONDS) return;

@@ -142,8 +142,10 @@ async function replay(options: FuzzOptions, file: string, io: CommandIo): Promis
   const engine = await findEngine(options, io);
   const story = coreStoryOf(schedule);
   const output = failureOutput(options, io, () => replayCommand(file));
+  // Only the trace is saved, also if the run passes. The schedule is in `file` already.
   const files = saveFailure(output, "replayed", { ...story, schedule: null });
   const failure = await described(story, { ...files, scheduleFile: file }, engine);
+  // A run fails if it violates a property, or if the engine rejects one of its steps.
   const fails = failure.property !== null || (failure.check?.invalid ?? 0) > 0;
   const verdict = runVerdict(!fails, failure.undecided);
   if (options.isJson) io.stdout(jsonText({ verdict, fails, ...failureJson(failure) }));
@@ -216,6 +218,7 @@ async function fuzz(options: FuzzOptions, io: CommandIo): Promise<ExitCode> {
   if (options.out !== null) outFolder(options.out);
   const traces = traceWriter(options, io);
   const { total, failure: saved, milliseconds } = await runAll(options, judge, traces.write, io);
+  // The reported speed is the simulator's, so the engine's time is left out.
   const searching = Math.max(1, milliseconds - judgingMilliseconds);
   const eventsPerSecond = Math.round((1000 * total.events) / searching);
   const verdict = runVerdict(saved === null, total.undecided);
@@ -230,6 +233,7 @@ async function fuzz(options: FuzzOptions, io: CommandIo): Promise<ExitCode> {
     const text = failure && coreFailureText(failure, io);
     io.stdout(reportText(io, notes, text, noPassLine(options, verdict, io)));
   }
+  // A search that passes still fails the command if its traces could not be written.
   return verdict === "holds" ? traces.exitCode() : exitCodeOfVerdict(verdict);
 }
 

@@ -83,6 +83,7 @@ export function maelstromOptions(values: Values, shared: Shared) {
     faults,
     electionTimeout:
       integerOption("--election-timeout", values["election-timeout"], 10, 600_000) ?? null,
+    // Either limit may be given alone. With neither, the search ends after the default time.
     runs: shared.runs ?? Number.POSITIVE_INFINITY,
     duration: shared.duration ?? (shared.runs === null ? DEFAULT_SECONDS : null),
     workers: shared.workers ?? 1,

@@ -16,6 +16,7 @@ export function readingLines(readings: readonly Reading[]): readonly string[] {
   const all = readings.flatMap(({ types }) => types);
   const lines = [...new Set(all.map(({ type }) => type))].sort().flatMap((name) => {
     const same = all.filter(({ type }) => type === name);
+    // If runs disagree on a meaning or on the path of a field, the last run wins.
     const meaning = same.at(-1)?.as ?? "";
     if (meaning === "unknown") return [`${name}: not understood`];
     if (meaning === "ignore") return [`${name}: not judged, as --read says`];
@@ -35,6 +36,7 @@ export function readingLines(readings: readonly Reading[]): readonly string[] {
   const entries = readings.flatMap((reading) => reading.entries ?? []);
   const compared = new Set(entries.flatMap((each) => each.compared));
   const notComparedInSomeRun = new Set(entries.flatMap((each) => each.notCompared));
+  // A field of an entry is listed as not compared only if no run has compared it.
   const ignored = [...notComparedInSomeRun].filter((path) => !compared.has(path));
   if (entries.length > 0) {
     lines.push(

@@ -98,6 +98,7 @@ export function parseOptions(args: readonly string[]) {
     throw badInput(`--replay takes everything from its schedule: leave --${conflicting} out.`);
   }
   const engine = oneOf("--engine", values.engine ?? "compiled", ENGINES);
+  // --maelstrom takes some options that `checkExec` would refuse without --exec, such as --timeout.
   if (values.maelstrom === undefined) checkExec(values, engine);
   // The first option that only the simulator of the core takes, such as an --engine with TLC.
   const [coreOption] =
@@ -131,6 +132,7 @@ export function parseOptions(args: readonly string[]) {
     workers: workers ?? (duration === null ? 1 : availableParallelism()),
     /** The folder of the schedules that searches share; null for none. */
     corpus: values.corpus ?? null,
+    // Each run takes the next seed, and the last one must not exceed MAX_SEED.
     seed: integerOption("--seed", values.seed, 0, MAX_SEED - runs) ?? 1,
     /** Sizes of clusters to draw from. */
     sizes: sizes ?? (values.exec === undefined ? DEFAULT_SIZES : ADAPTER_SIZES),
@@ -138,6 +140,7 @@ export function parseOptions(args: readonly string[]) {
     exec: values.exec ?? null,
     /** How to run a node for Maelstrom; null for none. */
     maelstrom: maelstromOptions(values, {
+      // --maelstrom has other defaults, so it gets null for each option that was not given.
       runs: values.runs === undefined ? null : runs,
       duration,
       workers,
@@ -177,6 +180,7 @@ export function answerSeconds(text: string | undefined): number {
 
 function parseDuration(text: string | undefined): number | null {
   if (text === undefined) return null;
+  // "1h30m" gives "1h" and "30m". An invalid text gives no parts, and is refused like "0s".
   const parts = /^(\d+(\.\d+)?[smh])+$/.test(text) ? (text.match(/[\d.]+./g) ?? []) : [];
   let seconds = 0;
   for (const part of parts)

@@ -94,14 +94,18 @@ async function runNext(simulator: Simulator, options: Options, traces: string, s
   addCounts(summary.hardCases, result.hardCases);
   addCounts(summary.outside, result.outside);
   if (result.isUndecided) summary.undecided.push(`seed ${seed}`);
+  // The traces are checked against the spec only if the run itself has found no violation.
   const violation =
     result.violation ?? (result.isTraced ? await checkTraces(traces, summary) : null);
+  // A failure is always saved. A run that passes is saved only with --out.
   if (violation === null && out === null) return;
   const folder = join(out ?? FAILURE_FOLDER, `whole-servers-seed-${seed}`);
   const log = await saveRun(result, traces, folder);
   if (violation === null) return;
+  // Without --servers, `parseOptions` gives this very array.
   const servers = sizes === DEFAULT_SIZES ? "" : ` --servers ${sizes.join(",")}`;
   const replay = `npx lockstep fuzz --whole-servers --seed ${seed} --runs 1${servers}`;
+  // The scratch folder will be removed, so the message must name the saved traces.
   const what = violation.what.replaceAll(traces, join(folder, "traces"));
   summary.failure = { ...violation, what, seed, story: result.story, log, replay };
 }

@@ -54,6 +54,7 @@ async function replyTo(plan: Plan): Promise<Reply<unknown>> {
     runner ??= await runnerOf(job);
     return { result: await runner(plan) };
   } catch (error) {
+    // An error loses its class on the way to the parent process, so a flag says whose fault it is.
     if (error instanceof AdapterError) return { error: error.message, isAdapterError: true };
     const stack = error instanceof Error ? error.stack : undefined;
     return { error: stack || `${error}`, isAdapterError: false };

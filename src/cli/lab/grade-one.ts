@@ -81,6 +81,7 @@ export function withFileNotes(
   const raft = LANGUAGES[language].file;
   const service = `service${extname(raft)}`;
   const [cause = "", ...details] = result.message.split("\n");
+  // A program that does not start, or that throws, may need a file that was left out.
   if (cause.startsWith(NOT_STARTED) || cause.startsWith("NeverThrows")) {
     if (ignored.length === 0) return result;
     const note = `Only ${raft} and ${service} are graded, and not ${excerpt(ignored.join(", "))}.`;

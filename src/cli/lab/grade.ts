@@ -70,6 +70,7 @@ function parseGrade(args: readonly string[]) {
   if (packages !== undefined && !existsSync(join(packages, "node_modules")))
     throw badInput(`--packages ${packages} has no node_modules. Run npm install there first.`);
   // A student's own lab.json is never read.
+  // Without --settings, the empty path names no file, and the defaults apply.
   const { stages, hints, points } = readSettingsFile(file ?? "", STAGES, EDITION);
   const { runs, seed } = runsAndSeed(values);
   const grading: Grading = {
@@ -113,6 +114,7 @@ export async function gradeLab(args: readonly string[], io: CommandIo): Promise<
       ? jsonText({ grades, skipped })
       : `${skipped.map(skippedLine).join("")}\nThe points of ${counted(grades.length, "student")} are in ${table}\n`,
   );
+  // The exit code says that grading has worked, whatever the grades are.
   return EXIT.holds;
 }
 

@@ -38,6 +38,7 @@ export function readSettingsFile(
     badInput(`${file}: ${what}. Write it like this: {"stages":["elections"],"hints":true}`);
   let value: unknown = {};
   try {
+    // Some editors on Windows write a byte order mark, which JSON.parse refuses.
     if (existsSync(file)) value = JSON.parse(readFileSync(file, "utf8").replace(/^\uFEFF/, ""));
   } catch (error) {
     throw wrong(`the file cannot be read (${messageOf(error)})`);
@@ -58,6 +59,8 @@ export function readSettingsFile(
   if (!arePoints(points))
     throw wrong('"points" must give stages a number from 0, as in {"elections":20}');
   if (edition !== 1 && edition !== EDITION) throw wrong(`"edition" must be 1 or ${EDITION}`);
+  // The stages run in the lab's order, whatever their order in the file. Scenarios of a later
+  // edition are left out, so that an update of Lockstep changes no grade.
   const named = STAGES.filter(({ name }) => stages.includes(name));
   const newer = named
     .flatMap(({ scenarios }) => scenarios)

@@ -52,6 +52,7 @@ const NO_SOLUTION = `There is no raft.ts, raft.py or raft.go. The search goes ${
 
 /** The folders of the students, by name, and all else in `folder` except for `out`. */
 export function studentsIn(folder: string, out: string) {
+  // Depth 0 looks only at the folder itself, and not at its subfolders.
   if (raftFilesIn(folder, 0).length > 0)
     throw badInput(`${folder} is the work of one student. Add --one, or name the folder above it.`);
   const students: string[] = [];

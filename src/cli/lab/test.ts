@@ -97,6 +97,8 @@ function failureText(
   io: CommandIo,
 ): string {
   const { folder, exec, strict, runs = stage.runs, seed } = options;
+  // A scenario has fixed moves, so its stage is enough to repeat it. Any other failure needs its
+  // schedule, or the seed if no schedule was saved.
   const isScenario = story.property === "Scenario";
   const commandOf = (file: string | null) => {
     const moves = file === null ? ["--runs", `${runs}`, "--seed", `${seed}`] : ["--replay", file];

@@ -121,6 +121,7 @@ function expectationOf(texts: readonly string[]) {
     if (violated === undefined && states === undefined) {
       throw badInput(`--expect ${text} is neither violated:PROPERTY nor states:NUMBER.`);
     }
+    // Each text sets one of the two and keeps the other. Of two texts of one kind, the last counts.
     expected = violated ?? expected;
     expectedStates = states === undefined ? expectedStates : Number(states);
   }
@@ -178,6 +179,7 @@ export function selectModels({ names, size, list }: ModelArguments): readonly Mo
     if (other === undefined) return named;
     throw badInput(`${other.name} has the size ${other.size}: leave --size ${size} out.`);
   }
+  // Without a size, --list shows all models, but a run takes only the smoke models.
   const wanted = size ?? (list ? undefined : "smoke");
   return models.filter((model) => wanted === undefined || model.size === wanted);
 }

@@ -38,6 +38,8 @@ export function customVerdictText(
   io: CommandIo,
 ): string {
   const { name, engine, ok, counterexample, why, overrides, actions, neverTaken } = verdict;
+  // `result` is what the search found. `ok` says whether that was expected, so a violation may be
+  // ok.
   const hasPassed = verdict.result === "pass";
   const isDoubtful = ok && hasPassed && verdict.warnings.length > 0;
   const sign = isDoubtful ? "?" : mark(io, ok);
@@ -118,6 +120,7 @@ function adviceLines(
       `  No action is possible in the last state. If the spec may end there, write CHECK_DEADLOCK FALSE into ${model.config}.`,
     ];
   }
+  // The rest is advice on a violation that the user did not expect.
   if (verdict.result !== "fail" || verdict.expected !== "pass") return [];
   const files = quotedAll(named);
   if (verdict.violated === null) {

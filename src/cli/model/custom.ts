@@ -22,12 +22,14 @@ import { searchWithoutOverrides } from "./without-overrides.ts";
 export async function checkCustomModel(options: ModelArguments, io: CommandIo): Promise<ExitCode> {
   const custom = withSimulation(modelFromFiles(options.names, options.libraries), options);
   if (options.out !== null) outFolder(options.out);
+  // TLC must come first: `disagreementOf` relies on that order.
   const engines = options.engine === "both" ? (["tlc", "compiled"] as const) : [options.engine];
   const verdicts: CustomVerdict[] = [];
   let printed: readonly PrintedState[] = [];
   for (const engine of engines) {
     const workers = options.workers ?? 1;
     const onProgress = modelProgressReporter(custom.model, workers, io);
+    // Only a simulation writes its behaviours, and only if --out is given.
     const behavioursFolder = options.simulate === null ? undefined : (options.out ?? undefined);
     const onPrint = (line: string) => io.stderr(`${line}\n`);
     const searched = await searchCustomModel(
@@ -49,6 +51,7 @@ export async function checkCustomModel(options: ModelArguments, io: CommandIo): 
     ? "Both engines agree."
     : `Both engines give the same verdict. ${COUNTS_MAY_DIFFER}`;
   if (verdicts.length > 1) texts.push(`${disagreement ?? agreement}\n`);
+  // With --format itf, standard output has only the first engine's counterexample.
   if (options.isItf) {
     io.stderr(texts.join(""));
     if (printed.length > 0) io.stdout(jsonText(itfOf(custom.files.join(" "), printed)));
@@ -133,9 +136,11 @@ async function verdictOf(
     ok: problems.length === 0,
     engine,
     countsAsTlc: engine === "tlc" || configuration.symmetry === null || configuration.view === null,
+    // A search that stopped early may not have reached an action yet.
     neverTaken: report.result === "pass" ? neverTaken : [],
     overrides: configuration.overrides.map(({ name: from, target }) => `${from} <- ${target}`),
     why: reasonOf(custom, judged.violated, report),
+    // This is a second search, so it is made only for a violation that was not expected.
     without:
       isFirstFailure && expected === null
         ? await searchWithoutOverrides(custom, searched, io)

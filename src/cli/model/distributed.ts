@@ -37,6 +37,7 @@ export async function* distributedVerdicts(
   if (options.acceptsRemoteWorkers && models.length !== 1) {
     throw badInput("--listen takes the name of one model.");
   }
+  // The number of workers on this machine. With --listen, others may do all the work.
   const workers = options.workers ?? (options.acceptsRemoteWorkers ? 0 : 2);
   for (const model of models) {
     const folder = folderOf(model);
@@ -58,6 +59,7 @@ export async function* distributedVerdicts(
       onWorker: () => io.stderr(`  ${model.name}: a worker has joined\n`),
     });
     const seconds = (performance.now() - begin) / 1000;
+    // For one worker, `judge` would assume a fixed order of the states. A distributed run has none.
     const measured = { report, seconds, workers: Math.max(workers, 2), folder };
     yield withAdvice(judge(withStableCounts(model), measured));
   }

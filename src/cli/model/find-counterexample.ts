@@ -68,6 +68,8 @@ export async function findCounterexample(
   }
   const [replaced, ...others] = overridesToDrop(custom).map(({ name }) => name);
   const found = { name: `${custom.model.name}: ${violated ?? "a property"}`, text: trace };
+  // `forgotten` is null if nothing is replaced, and absent if the replacement is not exactly one
+  // rule.
   if (replaced === undefined) return { ...found, forgotten: null };
   const rule = RULES.find((each) => each === replaced);
   return rule === undefined || others.length > 0 ? found : { ...found, forgotten: rule };

@@ -180,6 +180,7 @@ async function report(
   if (json) {
     io.stdout(jsonText({ models: verdicts, ...(engine === "compiled" ? { leftOut } : {}) }));
   } else if (verdicts.length !== 1) {
+    // A single verdict needs no summary.
     const states = verdicts.reduce((sum, { distinctStates }) => sum + (distinctStates ?? 0), 0);
     const result =
       failed.length === 0

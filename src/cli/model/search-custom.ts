@@ -58,6 +58,7 @@ export async function searchCustomModel(
   };
   if (engine === "tlc") {
     const checker = await checkerOf(custom, io);
+    // Actions are counted only in an exhaustive search.
     const coverage = custom.model.simulate === undefined;
     return await timed(() =>
       runWithoutByteOrderMark({ ...checker, ...custom, ...options, coverage }),
@@ -160,6 +161,7 @@ export async function withNamedSteps(
     const tree = await compilerOf(custom, io).treeOf(custom.model.module);
     return nameSteps(counterexample, tree, custom.configuration) ?? counterexample;
   } catch (error) {
+    // TLC takes specs that our compiler refuses. Their counterexample is still valid without names.
     if (error instanceof RefusedError || error instanceof MistakeError) return counterexample;
     throw error;
   }

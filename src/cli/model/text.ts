@@ -95,6 +95,7 @@ export function resultText(
   if (result === "error") return "not checked";
   if (result === "pass") {
     if (warnings.length > 0) return "no violation was found, but see the warning";
+    // Deadlock is checked by default, so it does not count as a property that the user has named.
     return checked.some((name) => name !== "Deadlock")
       ? "every property holds"
       : "no error, but the configuration names no property";

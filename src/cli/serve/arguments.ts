@@ -125,6 +125,8 @@ export function clusterSettings(
   const file = values.config === undefined ? {} : readConfiguration(values.config);
   const { "tls-authority": authority, "tls-certificate": certificate, "tls-key": key } = values;
   const ofEnvironment = env[SERVERS_VARIABLE] || undefined;
+  // The servers come from one source only: the flags, else the file, else the environment. Likewise
+  // one TLS flag replaces the file's whole `tls` group.
   return overridden(file, {
     clusterId: values.cluster,
     servers:
@@ -228,6 +230,7 @@ function checkSettings(settings: Readonly<Record<string, unknown>>, where: strin
   const fault = faultOf(SETTINGS, settings);
   if (fault !== null) throw badInput(`${where}: ${fault}.`);
   for (const [key, flag] of REQUIRED) {
+    // A server that joins learns the members from the leader, so it needs no `servers`.
     if (settings[key] !== undefined || (key === "servers" && settings.join === true)) continue;
     throw badInput(`${key} is missing: give ${flag}, or "${key}" in the file of --config.`);
   }

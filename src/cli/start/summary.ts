@@ -73,6 +73,7 @@ function stageTable({ result, sizes }: Summary, io: CommandIo): string {
   }
   const { runs, events, commands, failure } = campaign;
   rows.push([
+    // A failure without a violation is a divergence from the spec, which does not fail this row.
     mark(io, failure === null || failure.violation === null),
     "the implementation",
     `${counted(runs, "execution")} of ${sizes.join(" and ")} servers under faults, ` +
@@ -128,6 +129,7 @@ function problemLines({ result, sizes }: Summary, io: CommandIo): string[] {
     );
     lines.push(`  To see why: ${replayBySeed(failure.seed, { sizes, forgotten: null })}`);
   }
+  // A failure ends the campaign early. So gaps in coverage are problems only if there was none.
   if (failure === null && result.faultsNotSeen.length > 0) {
     add(`no execution met: ${result.faultsNotSeen.map((kind) => FAULT_WORDS[kind]).join(", ")}`);
   }

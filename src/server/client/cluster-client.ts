@@ -367,6 +367,8 @@ export class ClusterClient {
       connectMilliseconds: milliseconds,
       probeMilliseconds: this.#attemptMilliseconds,
     });
+    // The promise is stored before any `await`, so that concurrent calls share one connection. A
+    // failed one is removed, unless another has replaced it, so that the next call tries again.
     this.#connections.set(server, opening);
     opening.catch(() => {
       if (this.#connections.get(server) === opening) this.#connections.delete(server);

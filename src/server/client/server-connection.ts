@@ -198,6 +198,7 @@ export class ServerConnection {
         else this.#open(body, onOpen);
       }
     } catch (error) {
+      // An answer to the hello that cannot be read would be the same on a retry.
       this.#isRefusedForGood = !this.#isOpen;
       this.end(error instanceof Error ? error.message : String(error));
     }

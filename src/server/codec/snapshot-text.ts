@@ -101,7 +101,10 @@ function isContinuationByte(byte: number): boolean {
 /** The length in bytes of the longest prefix that has only complete characters. */
 export function wholeCharacters(bytes: Buffer, encoding: SnapshotEncoding): number {
   const { length } = bytes;
+  // This may split a surrogate pair. The halves join again when the decoded texts are concatenated.
   if (encoding === "utf16le") return length - (length % 2);
+  // Finds the first byte of the last character, and cuts before it if some of its bytes are
+  // missing.
   for (let back = 1; back <= Math.min(MAX_UTF8_BYTES, length); back++) {
     const byte = bytes[length - back] ?? 0;
     if (isContinuationByte(byte)) continue;

@@ -215,6 +215,8 @@ class Requests {
   async #replyTo(request: IncomingMessage, isClient: boolean): Promise<Reply> {
     this.#refuseBrowsers(request);
     const { path, query } = targetOf(request);
+    // `isClient` is false for a connection beyond the limit of clients. It may still ask for a
+    // probe.
     if (!isClient && !PROBES.includes(path)) {
       this.#admission.noteRefused(request.socket);
       throw new HttpError(503, `${TOO_MANY_CLIENTS}: send it again`, { "retry-after": "1" });

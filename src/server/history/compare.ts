@@ -41,6 +41,7 @@ export function merged(own: History, peer: History): History {
 
 /** Whether the first history comes later: by recovery, then by being settled, then by term. */
 export function isAhead(one: History, other: History): boolean {
+  // A history comes after the one that it was recovered from, whatever the keys below say.
   if (continues(one, other) || continues(other, one)) return continues(one, other);
   const order =
     compareLogs(one.recovery ?? NEVER, other.recovery ?? NEVER) ||

@@ -250,7 +250,9 @@ export class HistoryKeeper implements Admission {
       this.#options.log("info", "history", { history: history.id });
     }
     this.#history = history;
+    // This may call `#change` again, so `#history` must be set before.
     if (history.isSettled) this.#noteVoters();
+    // A save that is under way also writes this history: it loops until the newest one is durable.
     this.#saving ??= this.#save().catch(this.#options.onFailure);
   }
 

@@ -114,8 +114,11 @@ export class Compaction {
   begin(executed: number): void {
     if (this.#phase !== "idle" || (this.#bytesSince < this.#bound && !this.needsRepair)) return;
     const { core, machine, turns } = this.#options;
+    // The state machine takes one call at a time, and `#notBefore` delays the retry of a failed
+    // save.
     if (turns.isBusy || !this.#isUseful(executed)) return;
     if (performance.now() < this.#notBefore) return;
+    // The term and the configuration are read now. The log may change before the callback runs.
     const { log } = core;
     const lastIncludedTerm = log.termAt(executed);
     const configuration = log.configurations.findLast(({ index }) => index <= executed);
@@ -123,6 +126,7 @@ export class Compaction {
     const snapshot = () => snapshotOf(machine, executed);
     turns.run("snapshot", executed, snapshot, (pieces) => {
       if (this.#isClosed) return;
+      // The entries stay in the log until `compact`, but no longer count towards the next snapshot.
       this.#bytesBefore += this.#bytesSince;
       this.#bytesSince = 0;
       const configurationField =
@@ -256,6 +260,7 @@ export class Compaction {
     try {
       await this.#options.snapshots.save(info, this.#paced(pieces, index));
     } catch (error) {
+      // Each case must set the phase back to idle, or no further snapshot would be taken.
       if (error instanceof StateTooLong) this.#giveUp(error);
       else if (error instanceof Abandoned) this.#phase = "idle";
       else if (isFull(error))
@@ -263,6 +268,7 @@ export class Compaction {
       else if (error instanceof SnapshotDamage)
         this.#postpone("a new snapshot was not read back as written: check the disk", error);
       else throw error;
+      // An abandoned snapshot is not a failure: the server has stopped, or has a newer snapshot.
       if (!(error instanceof Abandoned)) this.#failure = (error as Error).message;
       if (this.needsRepair && !this.#isClosed) this.#options.onRepairFailed?.();
       return;

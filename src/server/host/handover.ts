@@ -133,6 +133,7 @@ export class Handover {
   /** Why `successor` cannot take over; null if it can. */
   #refusalOf(successor: ServerId): string | null {
     const { core, members } = this.#options;
+    // In a joint phase the successor must be a new voter, since the others are about to leave.
     const { voters, newVoters } = core.configuration;
     if (
       successor === core.id ||

@@ -53,6 +53,8 @@ async function lookForLoss({ parts, checkFolder }: LastRepairOptions): Promise<E
       if (!parts.compaction.needsRepair) await parts.compaction.verify();
       return null;
     } catch (error) {
+      // A lack of file descriptors says nothing about the files and may pass, so only that is
+      // retried.
       if (!lacksDescriptors(error) || looks === MAX_LOOKS) return notVerified(error as Error);
     }
     await pause();

@@ -28,6 +28,7 @@ export class LogIntake {
 
   appendQueued(): void {
     const { core, machine, proposals, batchPace, handover, counters } = this.#options;
+    // During a handover the commands stay queued, so that the successor can catch up with the log.
     if (proposals.queued === 0 || handover.isInProgress) return;
     if (!batchPace.allows(proposals.batchesAfter(core.commitIndex))) return;
     const queued = proposals.queuedCommands();
@@ -35,6 +36,7 @@ export class LogIntake {
     const commands =
       machine.timestamps === true ? queued.map((command) => withTime(command, time)) : queued;
     const first = calls.propose(core, commands);
+    // This server does not lead any more. Nothing was appended, so the clients can safely retry.
     if (first === null) {
       proposals.redirect(core.knownLeader);
       return;
@@ -42,6 +44,7 @@ export class LogIntake {
     counters.batchCommands.observe(commands.length);
     proposals.enterLog(first);
     batchPace.begun();
+    // `roleChanged` compares this to learn whether the waiting commands are of the current term.
     this.#term = core.currentTerm;
   }
 

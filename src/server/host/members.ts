@@ -247,8 +247,11 @@ export class Members {
     const { configuration } = core;
     const lost = configuration.voters.find((voter) => this.#lost.has(voter));
     if (lost === undefined || core.role !== "Leader" || isJoint(configuration)) return;
+    // A leader may change the voters only after a commit in its term (§6). The only voter must
+    // stay.
     if (!core.rules.ownTermIsCommitted(core) || configuration.voters.length === 1) return;
     const addresses = membersOf(configuration).map((id) => [id, this.addressOf(id) ?? ""]);
+    // A refusal is ignored: the voter stays in `#lost`, so a later call tries again.
     this.change({
       after: this.#configurationIndex,
       voters: configuration.voters.filter((voter) => voter !== lost),

@@ -46,6 +46,7 @@ export class Requests {
         'a command must not begin with "§members ", which marks a change of the members';
       this.#end(done, { status: "refused", reason });
     } else if (!core.rules.takesCommands(core) && !isHandingOver()) {
+      // During a handover the command is queued instead, until it is known who leads.
       this.#end(done, { status: "notLeader", leader: core.knownLeader });
     } else if (bringsLongKey(command)) {
       this.#end(done, { status: "refused", reason: KEY_TOO_LONG });

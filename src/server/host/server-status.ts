@@ -45,6 +45,8 @@ export function whyNotReady(
 ): string | null {
   if (history?.hasLostData === true) return "it has lost data and must be replaced";
   const limit = stallMilliseconds(timing);
+  // For each kind of disk operation, when the pending one began. It is not a number if none is
+  // pending.
   const writes = [persistence.writingSince, history?.writingSince, ...(diskWaits?.() ?? [])];
   if (writes.some((since) => typeof since === "number" && performance.now() - since > limit)) {
     return `its disk has stalled: a write has not been flushed within ${limit} ms`;

@@ -75,6 +75,7 @@ export async function carryOut(
 ): Promise<ClusterMembers> {
   const { patienceMilliseconds = NO_PROGRESS_MILLISECONDS, onProgress } = options;
   let reported = { kind: "", text: "", at: 0 };
+  // The last index of the server that catches up, as of the previous poll; 0 if none does.
   let reached: Index = 0;
   let progressedAt = performance.now();
   // The leader's last index at the previous poll. Before the first poll, no server has caught up.
@@ -92,6 +93,7 @@ export async function carryOut(
       // The change itself may have ended the leadership, as when a leader removes itself.
       if (hasBegun && nextStep(members, change, caughtUpTo, { hasBegun: true }).type === "done")
         return members;
+      // The server may be elected again, so a loss of leadership does not end the change at once.
       if (now < Math.min(deadline, ledAt + ELECTION_MILLISECONDS)) continue;
       throw new NotLeading(
         `server ${members.id} does not lead: ask ${members.leader ?? "again when there is a leader"}`,
@@ -122,6 +124,8 @@ export async function carryOut(
       onProgress?.({ text, members });
     }
     reached = next.type === "wait" ? next.reached : 0;
+    // It gives up before the deadline, not after it. But even the shortest timeout allows a second
+    // poll.
     const isLastPoll = now + POLL_MILLISECONDS > deadline;
     const hasHadOnePoll = now > begunAt + POLL_MILLISECONDS;
     if (isLastPoll && hasHadOnePoll) {
@@ -129,6 +133,8 @@ export async function carryOut(
         `the change is not done in time: ${text}. Ask for the same change again to continue it`,
       );
     }
+    // A server that answers may be receiving a snapshot. Its index stands still meanwhile, so it
+    // gets more time.
     const isAlive = next.type === "wait" && next.isAlive;
     if (now - progressedAt > patienceMilliseconds * (isAlive ? SNAPSHOT_TIMEOUT_FACTOR : 1)) {
       throw new NoProgress(

@@ -28,9 +28,12 @@ export interface Gate {
 
 /** Why the step cannot be appended now; null if it can. */
 export function refusalOf(gate: Gate, step: MembersStep): MembersStepAnswer | null {
+  // A step lists all members. If it was planned from an older configuration, it would undo a
+  // change.
   if (step.after !== (gate.core.log.configurations.at(-1)?.index ?? 0)) {
     return { refusal: "the members have changed meanwhile" };
   }
+  // A fault is final, and ends the change. An obstacle may pass, so the caller tries again.
   const fault = faultOf(gate, step) ?? traceFaultOf(gate, step);
   if (fault !== null) return { refusal: fault, isFinal: true };
   const refusal = obstacleOf(gate, step);
@@ -65,6 +68,7 @@ export async function refusalAtAddresses(
           refusal: `${id} does not answer at ${address}: start it there, or correct the address`,
         };
       }
+      // Only a voter reports no standing. A server that waits to be added reports "joining".
       const seesItselfAsVoter = status.standing === undefined;
       // A folder of an earlier release names no history, so its entries may be of any cluster.
       const hasOwnLog = isNew && (seesItselfAsVoter || status.lastIndex > 0);
@@ -87,6 +91,7 @@ function faultOf({ core }: Gate, { voters, learners, addresses }: MembersStep): 
     if (!SERVER_NAME.test(id)) return `${id} is not a name that a server can have`;
     if (!isAddress(addresses[id])) return `${id} has no address: HOST:PORT is expected`;
   }
+  // `left` has the former voters. An empty server under such a name could vote twice in one term.
   const { voters: before, left = [] } = core.configuration;
   const again = voters.find((id) => !before.includes(id) && left.includes(id));
   return again === undefined ? null : `${again} was a voter before: a name is not used again`;

@@ -94,10 +94,13 @@ function nextStepToAdd(
     );
   }
   const staysLearner = "learner" in rest && rest.learner === true;
+  // The new server has its final role. Only the removal of `old` may remain.
   if (member.role === "voter" || staysLearner) {
     if (leaving === undefined) return { type: "done" };
     return nextStepToRemove(current, leaving.id, { hasBegun: true });
   }
+  // `caughtUpTo` is the leader's last index at the previous poll. Under load a learner might never
+  // reach the current one.
   if ((member.lastIndex ?? 0) < caughtUpTo) {
     const { lastIndex, isUp } = member;
     const [text, isAlive] = [catchUpText(member, current), isUp === true];

@@ -69,6 +69,7 @@ export class Histogram {
     const bounds = this.#bounds;
     let at = 0;
     while (at < bounds.length && value > (bounds[at] ?? 0)) at++;
+    // A value above all bounds is only in `#count`, which `samples` reports as the bucket +Inf.
     if (at < bounds.length) this.#counts[at] = (this.#counts[at] ?? 0) + 1;
   }
 

@@ -143,6 +143,7 @@ export function quoteValue(given: unknown): string {
 
 function quoteObject(given: object): string {
   const [, tag = ""] = /^\[object (.*)\]$/.exec(Object.prototype.toString.call(given)) ?? [];
+  // An object without a prototype has no constructor, so its tag names it.
   const name = given.constructor?.name || tag;
   if (name !== "Object" && name !== "Array") return `an object of ${name}`;
   try {

@@ -48,6 +48,7 @@ function addressesOf(options: NodeServerOptions, hasTls: boolean): readonly Addr
   if (api !== undefined) {
     const address = parseAddress(api);
     assertTlsBeyondLoopback(address, hasTls);
+    // Port 0 asks the system for a free port, so two such addresses do not collide.
     const same = own.find((one) => one.port !== 0 && addressText(one) === addressText(address));
     if (same !== undefined) {
       throw new SettingError(
@@ -83,6 +84,7 @@ export async function assertPathsUsable(files: Files, options: NodeServerOptions
       `the trace ${traceFile} cannot be written: it is a folder. Name a file.`,
     );
   }
+  // The trace is always on the machine's file system, also if the folder uses other `files`.
   const above = await fileInPath(nodeFiles, dirname(traceFile));
   if (above === null) return;
   throw new SettingError(

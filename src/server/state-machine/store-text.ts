@@ -48,6 +48,7 @@ export function* writeStore(
     line.push(pair);
     characters += pair[0].length + pair[1].length;
     if (characters < LINE_CHARACTERS) continue;
+    // `slice` removes the brackets, so that all lines together form the one array `values`.
     yield separator + JSON.stringify(line).slice(1, -1);
     separator = "\n,";
     line = [];

@@ -210,6 +210,8 @@ class Attempt {
   /** Gives the draft a second name. Returns false if a file with that name exists. */
   async #link(path: string): Promise<boolean> {
     try {
+      // A link is atomic, and unlike a rename it never replaces a file. So only one process gets
+      // the name.
       await link(this.#draft, path);
       return true;
     } catch (error) {

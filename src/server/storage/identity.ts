@@ -67,6 +67,7 @@ export async function isClaimed(
   }
   for (const key of ["clusterId", "id", "servers"] as const) {
     const [actual, expected] = [JSON.stringify(found[key]), JSON.stringify(own[key])];
+    // The servers may be given in any order.
     if (actual === expected || (key === "servers" && areServers(found[key], own[key]))) continue;
     // The given servers need not be the first ones if this server has joined, or is told to join.
     // They may also be the current members, if the folder itself stores the members.

@@ -231,6 +231,7 @@ class BlockingFile extends NodeFile {
   override async sync(): Promise<void> {
     const isSmall = this.#unflushedBytes <= FEW_BYTES;
     const isQuick = isSmall && this.#quickFlushes >= QUICK_FLUSHES;
+    // Reset before the `await`, so that bytes written during this flush count towards the next one.
     this.#unflushedBytes = 0;
     const begin = performance.now();
     if (isQuick) system.fdatasyncSync(this.#descriptor);

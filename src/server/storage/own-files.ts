@@ -51,6 +51,8 @@ export async function checkStamps(files: Files, folder: string): Promise<Checked
   const wasRolledBack =
     (await isOfEarlierRelease(files, folder)) || (await files.list(folder)).includes(ROLLED_BACK);
   const checked = { files, folder, fields, stamp, found, unknown, wasRolledBack };
+  // Only another folder's stamp is refused here. `checkUnknownFiles` judges the other unknown
+  // files.
   const foreign = unknown.filter((file) => file.stamp !== null && file.stamp.id !== stamp?.id);
   const markStamp = foreign.find(({ name }) => name === FLUSH_MARK)?.stamp ?? null;
   // If `server.json` is an older copy, this throws first, so that the error blames the right file.
@@ -167,6 +169,8 @@ export async function updateStamp(checked: CheckedFolder): Promise<void> {
     const before = stamp ?? newStampOf(fields);
     await writeStamp(checked, { ...before, history: settled ?? before.history });
   }
+  // The operator's mark excuses files without a stamp. It is removed last, when they are adopted,
+  // so that it excuses no later ones.
   if (!(await files.list(folder)).includes(ROLLED_BACK)) return;
   await files.remove(`${folder}/${ROLLED_BACK}`);
   await files.syncFolder(folder);

@@ -205,6 +205,8 @@ async function inspect(files: Files, folder: string, members: readonly ServerId[
   const { base, currentTerm } = state;
   const { history } = await openHistory(files, folder);
   // A second `recover` replaces the entry of the first, unless a leader has come since.
+  // A recovered history has no id until a leader proposes one. The entry of `recover` is recognized
+  // by the jump in its term.
   const isRepeated =
     history.recovery !== null &&
     history.id === null &&

@@ -43,10 +43,13 @@ export async function* verifiedBlocks(
   if (!header.equals(await file.read(0, header.length))) {
     throw new DecodeError("its header has changed");
   }
+  // `begin` and `end` are offsets in the file, but blocks are counted from the end of the header.
   for (let number = Math.floor((begin - header.length) / BLOCK_BYTES); ; number++) {
     const position = header.length + number * BLOCK_BYTES;
     if (position >= end) return;
     const block = bufferOf(await file.read(position, BLOCK_BYTES));
+    // Each checksum continues the one before, and the first begins at 0. So a block is verified
+    // alone.
     if (crc32(block, running[number - 1] ?? 0) !== running[number]) {
       throw new DecodeError(`the block at offset ${position} does not have its checksum`);
     }

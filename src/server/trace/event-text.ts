@@ -60,6 +60,7 @@ export class EventText {
    */
   add(event: TraceEvent): void {
     const { command, configuration, changed, sent, index, round, received, note } = event;
+    // The server's name needs no escaping: SERVER_NAME allows no character that JSON escapes.
     this.#text(`{"server":"${event.server}","seq":${event.seq},"action":"${event.action}"`);
     if (index !== undefined) this.#text(`,"index":${index}`);
     if (round !== undefined) this.#text(`,"round":${round}`);
@@ -68,6 +69,7 @@ export class EventText {
     if (configuration !== undefined) {
       this.#text(`,"configuration":${JSON.stringify(configuration)}`);
     }
+    // These three fields may contain commands, so they may differ between the two forms.
     if (command !== undefined) this.#addCommand(command, changed);
     if (sent !== undefined) this.#addSent(sent);
     if (changed !== undefined) this.#addChanged(changed);

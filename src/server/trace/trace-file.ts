@@ -212,10 +212,13 @@ function lastSeqBefore(
   end: number,
 ): { readonly seq: number; readonly end: number } {
   for (let lineEnd = end; lineEnd > 0; ) {
+    // `lineEnd` is after the line's newline, so the search for its beginning leaves that byte out.
     const begin = endOfLastLine(descriptor, lineEnd - 1);
     if (lineEnd - begin > MAX_READ_BYTES) break;
     const line = parse(readAt(descriptor, begin, lineEnd - begin).toString("utf8"));
     if (line !== null && typeof line.seq === "number") return { seq: line.seq, end: lineEnd };
+    // The first line is the header, so the trace has no event. Any other line without a `seq` is
+    // skipped.
     if (begin === 0) return { seq: 0, end: lineEnd };
     lineEnd = begin;
   }
@@ -268,6 +271,7 @@ function checkHeader(path: string, descriptor: number, wanted: HeaderFields): vo
     const [actual, expected] = [found[key], wanted[key as keyof HeaderFields]].map((value) =>
       JSON.stringify(value),
     );
+    // The servers may be given in any order.
     if (actual === expected || (key === "servers" && areServers(found[key], wanted[key]))) continue;
     throw new TraceNotResumable(
       path,

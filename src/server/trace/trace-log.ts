@@ -190,6 +190,7 @@ export function openTrace(options: TraceOptions): OpenedTrace {
     server: id,
     execution: clusterId,
   });
+  // The events that the log has and the trace file lacks, as after a crash between the two writes.
   const missing: TraceLines[] = [];
   return {
     hasChanges: file.hasVoters,
@@ -206,6 +207,7 @@ export function openTrace(options: TraceOptions): OpenedTrace {
         throw new TraceNotResumable(path, "the server has run without a trace");
       }
       if (hasGap(file.lastSeq, missing)) {
+        // The file has only a header, so the failed start leaves none behind.
         if (file.lastSeq === 0) file.discard();
         throw new TraceNotResumable(
           path,

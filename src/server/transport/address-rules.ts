@@ -33,6 +33,7 @@ export function addressOf({ id, listen, servers, tls }: Addresses): Address {
   }
   if (tls !== null) {
     assertCertifiable(id);
+    // Called only for its checks: it throws for an invalid certificate.
     secureContextOf(tls);
   }
   return address;

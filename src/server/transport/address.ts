@@ -23,6 +23,8 @@ export function isAddress(text: unknown): boolean {
 
 /** Parses `HOST:PORT`, or `[IPV6]:PORT`. Null for any other text. */
 function addressIn(text: string): Address | null {
+  // The groups are a host in brackets, a host without them, and the port. Brackets need an IPv6
+  // address.
   const match = /^(?:\[([^\]]+)\]|([^:[\]\s]+)):(\d{1,5})$/.exec(text);
   const host = match?.[1] ?? match?.[2];
   const port = Number(match?.[3]);

@@ -54,8 +54,10 @@ function chainOf(
   seen = new Set<X509Certificate>(),
 ): readonly X509Certificate[] | null {
   if (roots.some((root) => root.raw.equals(first.raw))) return [first];
+  // Certificates may sign themselves or each other, so each is tried only once.
   seen.add(first);
   for (const issuer of issuers) {
+    // `checkIssued` does not check the signature. Only `verify` does.
     if (seen.has(issuer) || !first.checkIssued(issuer) || !first.verify(issuer.publicKey)) continue;
     const rest = chainOf(issuer, issuers, roots, seen);
     if (rest !== null) return [first, ...rest];

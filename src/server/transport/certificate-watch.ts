@@ -96,6 +96,8 @@ class CertificateWatch {
     const present = new Set(this.#trusted.map(({ fingerprint256 }) => fingerprint256));
     const now = Date.now();
     for (const watched of this.#watched) {
+      // The last chain still holds if it has not expired and the authority has all that it needs.
+      // Otherwise `#verify` looks for another chain, and updates `watched` if it finds one.
       const isAsBefore = now <= watched.expiresAt && watched.needs.every((one) => present.has(one));
       if (isAsBefore || this.#verify(watched)) continue;
       this.#forget(watched);

@@ -78,6 +78,7 @@ export class OutgoingFragments {
     const message = this.#waiting[0]?.message;
     if (message === undefined || this.#inFlight >= MAX_IN_FLIGHT) return null;
     if (this.#unsent.length === 0) this.#unsent = message.next() ?? NOTHING;
+    // The message's next bytes are not available yet. Later messages wait behind it.
     if (this.#unsent.length === 0) return null;
     const bytes = this.#unsent.subarray(0, FRAGMENT_BYTES);
     this.#unsent = this.#unsent.subarray(FRAGMENT_BYTES);
@@ -111,6 +112,8 @@ export class IncomingFragments {
     const offset = reader.integer();
     const total = reader.integer();
     const bytes = reader.rest();
+    // Messages do not interleave. `#received` is 0 between two of them, and only then may `total`
+    // change.
     if (offset !== this.#received || (offset > 0 && total !== this.#total) || bytes.length === 0) {
       throw new DecodeError("a fragment does not follow the one before");
     }

@@ -155,6 +155,7 @@ export class IncomingPeer {
         const body = this.#options.accepted.reader.next();
         if (body === null) return null;
         const message = this.#messageOf(body);
+        // A frame such as a ping or an early fragment gives no message, so the next frame is read.
         if (message !== null) return message;
       }
     } catch (error) {
@@ -205,11 +206,14 @@ export class IncomingPeer {
     }
     const snapshot = this.#snapshot;
     if (snapshot !== null) {
+      // The chain stores the fragments in order. It uses the local `snapshot`, since the next
+      // message may replace the field meanwhile.
       this.#storing = this.#storing.then(() =>
         this.#storeSnapshotFragment(snapshot, bytes, isLast),
       );
       return null;
     }
+    // Any other message is collected in memory, so its length is limited.
     if (total > maxMessageBytes) {
       throw new DecodeError(`a message of ${total} bytes in fragments is too long`);
     }
@@ -230,6 +234,7 @@ export class IncomingPeer {
     if (this.#isEnded) return;
     try {
       const message = await snapshot.take(bytes, isLast);
+      // The connection may have ended during the write, or the peer may have been refused.
       if (this.#isEnded || this.#standing !== "admitted") return;
       this.#answer(FRAME.fragmentTaken);
       if (message !== null) this.#options.onMessage(message);

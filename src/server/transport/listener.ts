@@ -199,6 +199,8 @@ export class Listener {
   #faultOf(socket: Socket, hello: Hello): Refusal | null {
     const { id, clusterId, tls } = this.#options;
     const isServer = hello.role === "server";
+    // The certificate comes first, because the later refusals reveal the names of cluster and
+    // server.
     const fault = tls === null ? null : certificateFault(socket as TLSSocket);
     if (fault !== null) return { kind: fault, reason: fault };
     if (hello.version !== PROTOCOL_VERSION) {
@@ -214,6 +216,8 @@ export class Listener {
     if (hello.to !== id && !acceptsAny(hello.to)) {
       return { kind: "to", reason: `server ${shorten(hello.to)} is meant: this is server ${id}` };
     }
+    // The same authority signs for clients and other servers, so a server's name must be checked
+    // too.
     if (tls !== null && isServer) {
       const certificate = (socket as TLSSocket).getPeerX509Certificate();
       if (!isCertificateOf(certificate, hello.from)) {

@@ -314,8 +314,11 @@ export class PeerLink implements PeerState {
       return;
     }
     connection.isWelcome = true;
+    // Until now the other side could send only frames of the size of a handshake.
     connection.reader.maxFrameBytes = Math.max(MAX_HANDSHAKE_BYTES, limits.maxFrameBytes);
     this.introduce();
+    // With an admission, the link opens only after the two servers have accepted each other's
+    // history.
     if (admission === undefined) this.#open(connection);
   }
 

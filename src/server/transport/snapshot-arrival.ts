@@ -51,6 +51,8 @@ export class SnapshotArrival {
 
   /** Stores the next bytes. Returns the message after the last ones. Throws a DecodeError. */
   async take(bytes: Buffer, isLast: boolean): Promise<Message | null> {
+    // `part` has only bytes of the text. It is empty while the fields before the text are
+    // incomplete.
     const part = this.#text === null ? await this.#begin(bytes) : bytes;
     if (part.length > this.#left || (isLast && part.length < this.#left)) {
       throw new DecodeError("a snapshot has another length than it says");
@@ -59,6 +61,7 @@ export class SnapshotArrival {
     if (part.length > 0) await this.#text?.write(part);
     if (!isLast || this.#message === null) return null;
     const data = (await this.#text?.end()) ?? "";
+    // The text is complete, so a later `abandon` must not discard it.
     this.#text = null;
     return { ...this.#message, data };
   }

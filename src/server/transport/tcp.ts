@@ -302,14 +302,18 @@ class Connections {
       return isEarly ? { kind: NO_CLIENTS_YET, reason: NO_CLIENTS_YET } : null;
     }
     if (this.#options.isOutsider?.(from) === true) {
+      // The peer recognizes this refusal by the end of its text: see `isShutOut` in peer-link.ts.
       return { kind: NOT_A_MEMBER, reason: `${shorten(from)}${NOT_A_MEMBER}` };
     }
+    // A hello has either an address or a digest of the first servers. A peer with an address may be
+    // a member that this server does not know yet, so only that address is checked.
     const announced = announcedIn(hello);
     if (from !== this.#options.id && announced !== null) return this.#refusesAddress(announced);
     if (from === this.#options.id || !this.#knows(from)) {
       const reason = `server ${shorten(from)} is not one of this cluster's others`;
       return { kind: "unknown server", reason };
     }
+    // A server that joined later has no first servers to compare.
     if (servers === this.#foundersDigest || this.#founders.length === 0) return null;
     this.#options.admission?.noteRefusal(from);
     // Two ideas of what a majority is could elect two leaders for one term.

@@ -28,6 +28,7 @@ export function withinAnswer(
   const { place, message } = mistake;
   if (place.module !== module || place.line < first || place.line > last)
     return movedIntoAnswer(mistake, module, parts);
+  // This matches the wording of src/tla/parser, as the patterns in the next two functions do.
   const [, name] = /^(.+) is not defined\.$/.exec(message) ?? [];
   if (name === undefined) return mistake;
   return new MistakeError(place, message, adviceOnName(name, mistake.advice ?? "", last));
@@ -35,9 +36,11 @@ export function withinAnswer(
 
 /** Replaces the parser's advice on an undefined name. `lastLine` is the last line of the answer. */
 function adviceOnName(name: string, advice: string, lastLine: number): string {
+  // If the advice names no line, 0 makes the test below false.
   const [, line = "0"] = /^It is defined in line (\d+)/.exec(advice) ?? [];
   if (Number(line) > lastLine)
     return `The exercise defines it after your answer, in line ${line}. Write your answer without it.`;
+  // The parser would advise extending a module, which an answer cannot do.
   const standard = standardModuleOf(name === MINUS_SIGN ? "-." : name);
   if (standard !== undefined)
     return (
@@ -63,6 +66,7 @@ function movedIntoAnswer(
     const taken = `The exercise uses the name ${name} after your answer.`;
     return new MistakeError(place, taken, "Choose another name.");
   }
+  // An unfinished expression makes the parser fail at the first token after the answer.
   const end = tokens.at(-1);
   if (end !== undefined && message.endsWith("is not expected here."))
     return new MistakeError(

@@ -21,6 +21,7 @@ const AFTER_NAME = /^(\([^)]*\))? ?(==|:?=)(?: |$)/;
 export function requireHead(module: string, parts: ExerciseParts, head: string): void {
   const [name = "", ...parameters] = head.match(/\w+/g) ?? [];
   const tokens = tokensOfAnswer(module, parts);
+  // Each place where the name looks like the head of a definition, with its number of parameters.
   const heads = tokens.flatMap(({ text, place }, index) => {
     const rest = text === name ? tokens.slice(index + 1).map((each) => each.text) : [];
     const [, list = "", sign] = AFTER_NAME.exec(rest.join(" ")) ?? [];

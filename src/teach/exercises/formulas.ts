@@ -126,6 +126,7 @@ export class Meanings {
       return this.of(context.bindings.get(node.operator.id) ?? UNKNOWN);
     const called = this.definitionOf(node.operator);
     // The standard modules have no real bodies.
+    // A recursive definition is not expanded either, because that would never end.
     if (called === undefined || called.isRecursive || this.#isStandard(called)) return meant;
     const inBody = contextOfCall(called, operandsOf(meant), context);
     return this.of({ node: called.body, context: inBody });
@@ -186,6 +187,7 @@ export class Meanings {
     if (name === "\\intersect") return left === "own" || right === "own" ? "own" : "unknown";
     // A part of an `own` set is `own`. And the other servers stay if only own ones are removed.
     if (name === "\\") return left === "own" || right === "own" ? left : "unknown";
+    // Only a union is left.
     if (left === "other" || right === "other") return "other";
     return left === right ? left : "unknown";
   }
@@ -201,6 +203,8 @@ export class Meanings {
     if (name === "\\land" || name === "$ConjList")
       return operands.reduce((inner, each) => this.assuming(each, inner), context);
     const [left, right] = operands;
+    // The operand that the condition shows to be `own`. Any other condition, such as a disjunction,
+    // adds nothing.
     let server: Formula | undefined;
     if (name === "\\in" && this.whoIsIn(right) === "own") server = left;
     if (name === "=" && this.who(right) === "own") server = left;

@@ -163,14 +163,18 @@ function failed(
   model: string,
   { violated, trace, shown }: Extract<TextResult, { result: "violated" }>,
 ): Judgement {
+  // If no criterion has the violated name, `position` is -1. The first one then gives the texts,
+  // without values.
   const position = search.findIndex((each, at) => claimsOf(each, at).split(" ").includes(violated));
   const { fault, says, isStateOnly, isMadeUp } = search[position] ?? search[0];
   const cases = shown?.kind === "sequence" ? shown.items[position] : undefined;
   const [first] = cases?.kind === "set" ? cases.items : [];
   const values = first?.kind === "sequence" ? first.items.map(showValue) : [];
+  // `$1` in `says` stands for the first value of the tuple, and so on.
   const message =
     says?.replaceAll(/\$(\d)/g, (_, number) => values[Number(number) - 1] ?? "") ??
     `With your answer, ${violated} is violated.`;
+  // With `isStateOnly`, only the last state is shown.
   const steps = shownSteps(trace.slice(isStateOnly ? -1 : 0));
   const which = steps.length > 1 ? "The first state" : "This state";
   // The bounds, such as MaxTerm, do not limit a state that is made up. So they are not shown.

@@ -57,6 +57,8 @@ export function judgeExercise(
     if (frame === null) throw new ChangedFileError(`${root}.tla`);
     modules[root] = frame.before + attempt.answer + frame.after;
     const parts = { ...frame, answer: attempt.answer };
+    // The form of the answer is checked before the parser runs. `change` is a judgement if the
+    // answer would alter the model.
     const change = changeOfModel(root, parts);
     if (change !== null) return change;
     const question = known(QUESTIONS[id]);

@@ -139,6 +139,8 @@ class Reads {
       this.#readMember(OWN, left, place);
       this.read(right, place);
     } else if (name === "=>" || name === "$IfThenElse") {
+      // Each operand is read under the assumption that those before it are true, as in a
+      // conjunction.
       this.#readInTurn([left, right], formula.context, place);
       // The ELSE is read without the assumption that the condition is true.
       this.#readAll(operands.slice(2), place);

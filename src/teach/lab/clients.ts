@@ -57,6 +57,7 @@ export class ServiceClients implements ExtraClients {
    * the run did, so a "next" that became a retry is recorded as one.
    */
   commandOf(wanted: number): { client: number; command: string } {
+    // This reverses `clientNumber`. `last` is the client's latest request, or 0 before its first.
     const name = NAMES[wanted % NAMES.length] ?? NAMES[0];
     const last = this.#queued.get(name) ?? 0;
     let sending = SENDINGS[Math.floor(wanted / NAMES.length)] ?? "next";

@@ -120,6 +120,7 @@ async function readSegments(
     const path = `${folder}/${name}`;
     const bytes = await readWhole(files, path);
     const { segment, salt, hasMembers } = headerOf(path, name, bytes, segments.at(-1));
+    // Compaction removes old segments, so the first one may begin with any record number.
     const before = position === 0 ? null : lastNumber;
     const expected = flushed?.segment === segment ? flushed : null;
     const scanned = scan({ segment, path, bytes, salt, before, expected }, replay, onTrace);
@@ -132,6 +133,7 @@ async function readSegments(
     segments.push({ ...header, path, highestIndex, end, usedEnd, size: bytes.length });
     lastBytes = bytes.subarray(0, end);
   }
+  // Without the flush mark, a log that has lost its last segments would look complete.
   if (flushed !== null && flushed.segment > (segments.at(-1)?.segment ?? 0)) {
     const path = `${folder}/${segmentName(flushed.segment)}`;
     throw new LogDamage(path, 0, "the file is missing, but the log was flushed up to it");
@@ -198,12 +200,14 @@ function scan(
   for (let found = readRecord(bytes, at, salt); found !== null; ) {
     if (lastNumber !== null && found.number !== lastNumber + 1) {
       const what = `record ${lastNumber + 1} is missing before ${found.number}`;
+      // A gap between segments has its own class: the segments before it may be only leftovers.
       throw at === SEGMENT_HEADER_BYTES
         ? new Gap(path, at, what, segment)
         : new LogDamage(path, at, what);
     }
     const { payload } = found;
     const record: WalRecord = decoded(path, at, () => decodeRecord(payload));
+    // The first record of a segment must be a checkpoint, and no other may be.
     if ((record.kind === "checkpoint") !== (at === SEGMENT_HEADER_BYTES)) {
       throw new LogDamage(
         path,
@@ -238,6 +242,7 @@ function scan(
   if (at === SEGMENT_HEADER_BYTES || lastNumber === null) {
     throw new LogDamage(path, at, "the state at the beginning of the segment is missing");
   }
+  // A damaged last record looks like a torn write. Only the flush mark shows that it was durable.
   if (expected !== null && !hasExpected) {
     const what =
       lastNumber < expected.number

@@ -80,6 +80,7 @@ export class Replay {
     const { currentTerm, base, logChangedFrom, trace } = batch;
     if (!this.#hasBegun) return "the log begins without the state that it begins with";
     if (currentTerm < this.#currentTerm) return `the term goes back from ${this.#currentTerm}`;
+    // The base is set before the entries are applied, because they may follow the new snapshot.
     if (base !== null) {
       if (base.index <= this.#base.index) return "a snapshot goes back behind the one before";
       this.#base = base;
@@ -89,6 +90,7 @@ export class Replay {
     if (base !== null) this.#dropIncluded();
     this.#currentTerm = currentTerm;
     this.#votedFor = batch.votedFor;
+    // One batch without a trace leaves a gap in it for good.
     this.#isTraced &&= trace !== null;
     return null;
   }

@@ -144,6 +144,7 @@ export function eventOfChoice(chosen: Choice, view: ClusterView): TraceEvent {
   const { action, server, command, index, received, slice, round, peer } = chosen;
   const to = slice?.peer ?? peer;
   const configuration = configurationIn(command);
+  // A choice has null or 0 for a parameter that its action lacks. An event leaves the field out.
   return {
     server,
     seq: 1,

@@ -160,7 +160,10 @@ function explain(
   const excerpt = asked.definitions.get(name);
   if (excerpt === undefined) return null;
   const marks = partsOf(name).map((part): Mark => {
+    // The skipped items are the range. For an effect, `detail` is the variable that it assigns.
     const [kind, , , , , detail] = part;
+    // The key is the very array from `partsOf`. A formula without a finding gets no truth and no
+    // note.
     const finding = findings.get(part);
     const offsets = offsetsIn(excerpt, part);
     const formula = excerpt.text.slice(offsets.start, offsets.end);
@@ -198,7 +201,9 @@ function noteOf(formula: string, { truth, comparison }: Finding, names: Names): 
 function newValueNote({ after, spec }: Asked, variable = "", server: string | null): string {
   const value = after?.[variable];
   if (value === undefined) return "";
+  // Servers are strings here, so a function of the servers has the domain of a record.
   const isPerServer = value instanceof FunctionValue && value.domain.kind === "record";
+  // With -1 the whole value is shown: no server acts, or the value has no part for it.
   const index =
     isPerServer && server !== null ? value.domain.position(spec.names.server(server)) : -1;
   const own = isPerServer && index >= 0 ? value.values[index] : value;
@@ -231,6 +236,7 @@ function show(value: Value, names: Names): string {
   const fields = domain.keys().map((key, i) => [String(key), values[i] as Value] as const);
   if (domain.kind === "record") {
     const { term, command } = Object.fromEntries(fields);
+    // A log entry is shown as term:command. The spec has a number for each command.
     if (fields.length === 2 && term !== undefined && typeof command === "number") {
       return `${short(term)}:${commandWords(names.commandNumbered(command) ?? "no-op")}`;
     }

@@ -154,12 +154,14 @@ function takeStep(frame: Frame, choice: Choice, spec: SpecSide): Frame | string 
   if (before === undefined) return `there is no server ${choice.server}`;
   const taken = takeInCore(cluster, { ...choice, received }, forgotten?.rule ?? null);
   if (typeof taken === "string") return taken;
+  // The code has taken the step. It is now logged as an event, and the spec judges that event.
   const seq = (frame.seqs.get(choice.server) ?? 0) + 1;
   const event = eventOf(spec.servers, before, taken, received as Message | null, seq);
   const judged = judge(spec, frame, event, received);
   const timers = ticked(frame.timers);
   if (taken.resetsTimer) timers.set(before.id, newTimer(spec.servers.indexOf(before.id), seq));
   return {
+    // If the spec has no state after the step, its old one stays while the code moves on.
     state: judged.after ?? frame.state,
     cluster: new Map(cluster).set(choice.server, taken.server),
     network: afterStep(

@@ -58,6 +58,7 @@ export function parseLink(text: string): Link | null {
   if (!words.every(isDecodable)) return null;
   const moves = words.map((word) => parseMove(word));
   if (moves.some((move) => move === null)) return null;
+  // A bad position or seed is ignored, since the execution can be shown without them.
   const position = fields.has("at") ? Number(fields.get("at")) : moves.length;
   const seed = fields.has("seed") ? Number(fields.get("seed")) : null;
   return {
@@ -101,8 +102,11 @@ function formatMove(move: Move): string {
 }
 
 function formatChoice({ action, server, received, command, index, slice, peer, round }: Choice) {
+  // `parseStep` reads the parameters by position, so their order is part of the format.
   const parts = [`${ACTION_WORDS[action].mark}${numberOf(server)}`];
   if (received !== null) parts.push(idOf(received));
+  // Members are written without the "s" of their names. In any other command a dot is escaped,
+  // because dots separate moves.
   const members = configurationIn(command);
   if (members !== null) parts.push(formatMembers(members).replaceAll("s", ""));
   else if (command !== null) parts.push(encodeURIComponent(command).replaceAll(".", "%2E"));

@@ -80,6 +80,7 @@ function timeoutWeight(server: string, frame: Frame, view: ClusterView): number 
   const hasLeader = [...view.servers].some(
     ([id, { role, currentTerm }]) => role === "Leader" && currentTerm === newest && !down.has(id),
   );
+  // The steps of the whole cluster since this server's timer was reset.
   const waited = frame.timers.get(server)?.waited ?? 0;
   if (hasLeader) return waited > 40 ? 1 : 0.01;
   return waited > 12 ? 3 : 0.2;

@@ -87,6 +87,7 @@ export class RecordedPath extends Path {
   }
 
   stepAt(position: number): TakenStep | null {
+    // Position 0 is the initial state, and position n is the state after the nth event.
     const event = position === 0 ? undefined : this.trace.events[position - 1];
     if (event === undefined) return null;
     const received =
@@ -114,6 +115,8 @@ export class RecordedPath extends Path {
     for (const [position, event] of trace.events.entries()) {
       const now = this.#states[position] as State;
       const step = stepOf(walk, now, events.at(position));
+      // A text is an error of the evaluation. A step with a `kind` was rejected, and one without it
+      // is valid.
       if (typeof step === "string") return evaluationFailure(event, position, step);
       if ("kind" in step && step.kind !== "VIOLATED")
         return divergenceOf(step, event, position, spec.names);

@@ -20,6 +20,8 @@ export function storeAfter(entries: readonly Entry[]): ReadonlyMap<string, strin
   const sessions = new Map<string, number>();
   const keys = new Set<string>();
   for (const [offset, { command }] of entries.entries()) {
+    // The lessons' commands: `open:A` opens the session A, `A1:x=v` is its first put, and `x=v` is
+    // a put without a session.
     const opened = OPEN.exec(command ?? "")?.[1];
     const [, name, number, key, value] = PUT.exec(command ?? "") ?? [];
     let encoded: StoreCommand | null = null;
@@ -36,6 +38,7 @@ export function storeAfter(entries: readonly Entry[]): ReadonlyMap<string, strin
           ? { operation }
           : { session, secret: name, sequence: Number(number), operation };
     } else if (command !== null && !isOfMembers(command)) return null;
+    // A no-op or a change of the members is applied as an entry without a command.
     store.apply(offset + 1, encoded === null ? null : encodeCommand(encoded));
   }
   return new Map(

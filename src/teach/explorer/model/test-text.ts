@@ -76,6 +76,8 @@ function functionName(action: string): string {
 function callOf({ server, action, command, index, round, slice, peer, received }: Choice): string {
   const end = `took("${server}");`;
   if (action === "Restart") return `restarted("${server}"); ${end}`;
+  const emptySnapshot = '""';
+  // The operands of the core's function for this action, as source text.
   const operands = [`server("${server}")`];
   if (received !== null) {
     operands.push(`message("${received}", "${ACTION[action].receives}")`);
@@ -86,7 +88,7 @@ function callOf({ server, action, command, index, round, slice, peer, received }
   else if (action === "AnswerRead") {
     const predicate = `(read) => read.round === ${round} && read.index === ${index}`;
     operands.push(`server("${server}").reads.find(${predicate})!`);
-  } else if (action === "CompactLog") operands.push(`${index}`, '""');
+  } else if (action === "CompactLog") operands.push(`${index}`, emptySnapshot);
   else if (ACTION[action].parameters.includes("index")) operands.push(`${index}`);
   return `${functionName(action)}(${operands.join(", ")}); ${end}`;
 }

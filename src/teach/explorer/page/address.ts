@@ -27,6 +27,8 @@ export function linkOfPage(): string | null {
     return `lesson=${reading.lesson.id}&page=${reading.page + 1}`;
   }
   const { path, position } = session;
+  // A trace that is embedded in the page needs only a position. Of other recordings, only a trace
+  // of steps has a link: it is replayed as moves.
   if (path instanceof CallsPath) return recorded?.isEmbedded ? `at=${position}` : null;
   if (!(path instanceof RecordedPath)) return linkOf(session, seed);
   if (recorded?.isEmbedded) return `at=${position}`;
@@ -63,9 +65,12 @@ export function openAddress(hash: string): boolean {
   if (text === "") return false;
   const lesson = /^lesson=([\w-]+)(?:&page=(\d+))?$/.exec(text);
   if (lesson !== null) {
+    // An address counts pages from 1, and `readLesson` from 0.
     readLesson(lesson[1] ?? "", Number(lesson[2] ?? 1) - 1);
     return true;
   }
+  // A position alone refers to the trace that is embedded in the page, which is opened if
+  // necessary.
   const position = /^at=(\d+)$/.exec(text)?.[1];
   if (position !== undefined && (store.state.recorded?.isEmbedded || openEmbedded())) {
     store.goTo(Number(position));
@@ -93,6 +98,7 @@ function decoded(text: string): string {
 
 /** The page of text that an address names; null if it names none. */
 function placeOf(text: string): PageState["book"] {
+  // A page with an embedded trace opens with that trace, and not with the front page.
   if (text === "home" || (text === "" && !hasEmbedded())) return "front";
   if (text.startsWith("work=")) return { file: CONTENTS, heading: null, work: text.slice(5) };
   // `book`, `book=FILE` or `manual=PATH`, each with an optional `&at=HEADING`.

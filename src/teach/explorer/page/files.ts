@@ -101,6 +101,7 @@ function openSteps(trace: TraceToCheck, { notes, isEmbedded, hasMalformed }: Ori
   const path = new RecordedPath(trace);
   const [firstViolation] = path.violated.values();
   const failsAt = path.divergesAt ?? firstViolation;
+  // Only the beginning of a malformed trace was judged, so the lack of a failure is not a pass.
   const note = hasMalformed && failsAt === undefined ? NO_VERDICT : outcome(path, firstViolation);
   store.show(
     { spec: path.spec, path, position: failsAt ?? 0, branches: [] },
@@ -115,6 +116,7 @@ function openSteps(trace: TraceToCheck, { notes, isEmbedded, hasMalformed }: Ori
 function openCalls(recording: Recording, { notes, isEmbedded, hasMalformed }: Origin): void {
   const path = new CallsPath(recording);
   const { divergesAt, spec } = path;
+  // The later assignments take precedence. A malformed trace without a divergence is not a pass.
   let note = `The spec does not allow call ${divergesAt}.`;
   if (recording.failure) note = `fails after ${counted(recording.calls.length, "move")}.`;
   if (divergesAt === null) {

@@ -65,6 +65,8 @@ export function stopPlaying(): void {
 
 /** Takes random steps from the current position. The same seed gives the same steps. */
 export function runAtRandom(steps: number): void {
+  // `seed` is the generator's state, and is stored below. So the next call continues the same
+  // sequence.
   let random = store.state.seed ?? randomFrom(1);
   for (let taken = 0; taken < steps; taken++) {
     const { session } = store.state;

@@ -15,6 +15,8 @@ export function spaced(name: string): string {
 /** A step in the words of its button. */
 export function choiceWords(choice: Choice, message: TraceMessage | null): string {
   const { server, slice, peer, command, round, index } = choice;
+  // A parameter that the action lacks is null or 0. A read also has an index, so its round is
+  // tested first.
   if (message !== null) return `from ${message.from}, for ${server}`;
   if (slice !== null) {
     const { count, prevLogIndex } = slice;

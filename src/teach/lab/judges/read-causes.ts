@@ -28,11 +28,13 @@ export function causeOfWrongRead(
 function echoedRound(last: MoveRecord, moves: readonly MoveRecord[]): LikelyCause | null {
   const arrived = new Set(moves.map(({ received }) => received));
   for (const [at, { host, received, sent = [] }] of moves.entries()) {
+    // Only a response that has reached the server of the last move can have misled it.
     const response = sent.find((each) => each.to === last.host.id && arrived.has(each));
     if (received?.type !== "ConfirmLeadershipRequest" || response === undefined) continue;
     const asked = withNormalizedNames(received.content);
     const answered = withNormalizedNames(response.content);
     const isEcho = answered.round === asked.round && answered.term !== asked.term;
+    // A leader counts only responses of its own term.
     if (!isEcho || answered.term !== last.state?.term) continue;
     return {
       diagnosis: `In move ${at + 1}, ${host.id} answered a request of term ${asked.term} with term ${answered.term} and the old round. That looks like an answer to a request of term ${answered.term}.`,

@@ -20,6 +20,7 @@ export class RepeatsJudge {
   judge({ host, received, sent = [] }: MoveRecord): AdvisedViolation | null {
     if (!host.leads) return null;
     const { term } = host.state;
+    // The response is noted first, since the requests of this move may already react to it.
     if (received?.type === "AppendEntriesResponse") this.#noteResponse(term, received);
     for (const packet of sent) {
       const progress = this.#progress.get(`${term} ${packet.to}`);

@@ -55,10 +55,13 @@ export class ServiceJudge {
 
   /** Adds the next entry to the model. An entry without a request, or a repeat, changes no data. */
   #execute(command = ""): void {
+    // `#data[i]` is the data after entry i, so every path must push exactly once.
     const index = this.#data.length;
     const data = this.#data.at(-1) ?? {};
     const request = parseRequest(command);
     const results = this.#results.get(request?.client ?? "") ?? [];
+    // A client numbers its requests from 1, and each that has run has a result. So `results.length`
+    // is its latest request, and a lower number is a late copy.
     if (request === null || request.number <= results.length) {
       if (request !== null) this.#repeats.add(index);
       if (request !== null && request.number < results.length)
@@ -87,6 +90,8 @@ export class ServiceJudge {
     if (key === undefined) return null;
     const [has, should] = [data[key], right[key]].map(shown);
     const explanation = `after entry ${host.applied}, the key ${excerpt(key)} of ${host.id} is ${has}. It should be ${should}.`;
+    // If the server has just loaded a snapshot and applied nothing since, the snapshot is the
+    // cause.
     const isLoaded = call?.do === "start" || received?.type === "InstallSnapshotRequest";
     if (isLoaded && host.applied === host.state.snapshotIndex) {
       const advice =
@@ -153,6 +158,7 @@ function replyText({ client, number, result }: Reply): string {
 /** The skeleton leaves the field out until the service is first used. */
 function readService(value: unknown): { data: Data; replies: readonly Reply[] } {
   const service = value ?? {};
+  // Any value but an object leaves both undefined, and so leads to the error.
   const [data, replies] = isObject(service) ? [service.data ?? {}, service.replies ?? []] : [];
   const isReply = (each: unknown): each is Reply =>
     isObject(each) && typeof each.client === "string" && Number.isSafeInteger(each.number);

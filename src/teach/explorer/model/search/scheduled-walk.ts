@@ -118,6 +118,8 @@ class WalkCluster implements ScheduledCluster<TraceMessage> {
     const { type, from, to } = message;
     if (this.#crashed.has(to) || !this.#take(choice(`Handle${type}`, to), message)) return false;
     const server = this.#walk.trial.server(to);
+    // A real server acts at once: a candidate with a majority begins to lead, and a leader sends
+    // again after a refusal.
     if (server.role === "Candidate" && canBecomeLeader(server)) {
       this.#take(choice("BecomeLeader", to));
       this.#takeCommands(server, this.#random.below(3));
@@ -135,6 +137,8 @@ class WalkCluster implements ScheduledCluster<TraceMessage> {
 
   #takeStepsOf(move: Move, server: Server): void {
     const { id, rules, log, snapshotIndex } = server;
+    // A move whose condition is false takes no step. The exception is a leader's timeout, which
+    // becomes a heartbeat.
     if (move.type === "crash") this.#crashed.add(id);
     else if (move.type === "restart") {
       this.#crashed.delete(id);
@@ -158,7 +162,10 @@ class WalkCluster implements ScheduledCluster<TraceMessage> {
   }
 
   #takeCommands(server: Server, count: number): void {
+    // The rule is asked and not the role, since it may be the forgotten one. A follower then takes
+    // commands too, but not in term 0, which no entry may have.
     if (count === 0 || !server.rules.takesCommands(server) || server.currentTerm === 0) return;
+    // The number of steps so far makes each command unique.
     for (let left = count; left > 0; left--)
       this.#take(choice("ClientRequest", server.id, { command: `c${this.#walk.steps.length}` }));
     for (const peer of server.peers) this.#replicate(server, peer);
@@ -186,6 +193,8 @@ class WalkCluster implements ScheduledCluster<TraceMessage> {
       return;
     }
     const { lastIndex } = log;
+    // An exact send has all entries from nextIndex on, within what the log still has. Any other
+    // send begins at a random place, and may end early. Rates are in thousandths.
     let prevLogIndex = Math.max(Math.min((nextIndex.get(peer) ?? 1) - 1, lastIndex), snapshotIndex);
     const isExact = random.happens(this.#exactRate);
     if (!isExact)

@@ -37,6 +37,8 @@ export async function shrink(
 
 /** Commands are x1, x2, ...; and in a new cluster s1 acts first, then s2. */
 function withPlainNames(start: Start, steps: Steps): Steps {
+  // Steps of the start keep their names. So after such steps no server is renamed, and their
+  // commands are not used again.
   const servers = start.steps.length === 0 ? inOrderOfTheirSteps(start, steps) : start.servers;
   const rename = (server: ServerId): ServerId => start.servers[servers.indexOf(server)] ?? server;
   const known = new Set(start.steps.map(({ choice }) => choice.command));

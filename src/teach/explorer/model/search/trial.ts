@@ -109,10 +109,13 @@ export class Trial {
       return null;
     this.#isTaking = true;
     try {
+      // `takeStep` returns null if it took the step, and otherwise the reason why not.
       if (action === "Restart") this.#restart(id);
       else if (takeStep(this.server(id), { ...choice, received: message }) !== null) return null;
       return takeOutput(this.server(id)).messages;
     } catch (error) {
+      // Without its rule, the core may read an entry that does not exist. That only ends this
+      // trial.
       if (!(error instanceof RangeError || error instanceof TypeError)) throw error;
       this.hasThrown = true;
       return null;
@@ -178,8 +181,11 @@ export class Trial {
    */
   #forget(rule: string | null): void {
     const forgetful = rule === null ? null : forgetRule(rule);
+    // Restores the rule that was forgotten before. The servers share the object, so it changes in
+    // place.
     Object.assign(this.#rules, raftRules);
     if (rule === null || forgetful === null) return;
+    // The spec's rule `TakesCommands` is the method `takesCommands`.
     const key = rule.charAt(0).toLowerCase() + rule.slice(1);
     const own: unknown = Reflect.get(forgetful, key);
     const correct: unknown = Reflect.get(raftRules, key);

@@ -53,6 +53,8 @@ export class Walk {
   /** Takes a step. @returns the sent messages; null if the step is not possible */
   take(choice: Choice, message: TraceMessage | null): readonly TraceMessage[] | null {
     if (this.isOver || (message && this.trial.start.isCut(message.from, message.to))) return null;
+    // A replay finds the message again by its link, type and age. The age must be that before the
+    // step's own sends.
     const age = message === null ? 0 : this.#byLink.ageOf(message);
     const sent = this.trial.take(choice, message);
     if (sent === null) return null;

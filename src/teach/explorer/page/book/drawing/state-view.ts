@@ -93,9 +93,12 @@ function serverViews(
     holdsForAll(name, (value) => value?.kind === "atom");
   const hasVotes = holdsForAll("votedFor", (value) => value?.kind === "atom");
   const hasLogs = holdsForAll("log", isSequenceOfNumbers);
+  // The labels in a server's circle: variables that are short at every server, with role and term
+  // first.
   const inCircle = [...new Set(["role", "term", ...variables])]
     .filter((name) => name !== "votedFor" && fits(name))
     .slice(0, MAX_LABELS);
+  // The variables that have a place in the picture. All others are listed as text.
   const drawn = [...inCircle, hasVotes && "votedFor", hasLogs && "log"];
   const isDown = (server: string, when: State) => textsIn(when.get("down")).includes(server);
   return servers.map((server) => {
@@ -131,6 +134,7 @@ function messagesIn(
     const field = (name: string) => plain(partOf(item, name));
     const [from, to] = [field("from"), field("to")];
     if (from === to || !servers.includes(from) || !servers.includes(to)) return [];
+    // Without a type, the set's name in the singular is the label: `votes` gives "vote".
     const label = field("type") || variable.replace(/s$/, "");
     const isNew = !textsIn(before).includes(showValue(item));
     return { from, to, label, term: Number(field("term")) || 0, text: plain(item), isNew };

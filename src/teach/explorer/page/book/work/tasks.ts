@@ -84,6 +84,7 @@ function modelTask(words: readonly string[], page: string, files: Files): Task |
     page,
     given: { ...withExtended(root, specs), [cfg]: specs[cfg] },
     jobOf: (texts) => {
+      // The reader's edited texts replace the book's files of the same name.
       const modules = Object.entries({ ...specs, ...texts })
         .filter(([name]) => name.endsWith(".tla"))
         .map(([name, text]) => [moduleOf(name), text]);
