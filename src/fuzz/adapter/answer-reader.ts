@@ -27,6 +27,7 @@ export class AnswerReader {
 
   read(line: string): Fields {
     const isObject = line.startsWith('{"') && line.endsWith("}");
+    // `#readInParts` does not look at the first and the last character, so they are tested here.
     if (!this.#cutsLines || !isObject || line.length > MAX_LINE_LENGTH) return readAnswer(line);
     const answer = this.#readInParts(line);
     this.#cutsLines = answer !== null;
@@ -36,12 +37,14 @@ export class AnswerReader {
   /** Null if a part cannot be read, or a field is there twice. */
   #readInParts(line: string): Fields | null {
     const answer: Record<string, unknown> = {};
+    // A part lies between two cuts, without the outer braces and without the comma of a cut.
     for (let start = 1, position = 0; start < line.length; position++) {
       NEXT_FIELD.lastIndex = start;
       const end = NEXT_FIELD.exec(line)?.index ?? line.length - 1;
       const fields = this.#fieldsOf(line.slice(start, end), position);
       if (fields === null) return null;
       for (const name in fields) {
+        // Only `readAnswer` on the whole line decides what a repeated field means.
         if (answer[name] !== undefined) return null;
         answer[name] = fields[name];
       }

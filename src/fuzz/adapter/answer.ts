@@ -128,6 +128,7 @@ export function readAnswer(line: string): Fields {
     );
   }
   const answer = respelled(value, ANSWER_NAMES);
+  // The same object means that all fields are known. Otherwise `respelled` may have dropped one.
   if (answer === value) return answer;
   for (const name in value) {
     if (ANSWER_NAMES.has(normalizeName(name))) continue;
@@ -192,6 +193,7 @@ export function showsNothing(answer: Fields): boolean {
   for (const name of ["sent", "applied", "answered", "disk", "machine", "service"]) {
     const value = answer[name];
     if (value === undefined || value === null) continue;
+    // A disk may have any form, so an empty list is a disk too.
     if (name !== "disk" && Array.isArray(value) && value.length === 0) continue;
     throw new AdapterError(
       `The answer has "${name}", but no object "state". Give the state too, since the server has done something.`,
@@ -234,6 +236,8 @@ export function readSummary(value: unknown, before: Summary | null): Summary {
   const showsRole = (state.role ?? state.state) !== undefined;
   const lastIndex = lastIndexOf(log, snapshotIndex) ?? state.lastLogIndex ?? before?.lastIndex;
   const standard = standardRole(role);
+  // A role that is taken from `before` is standard already, and no longer shows a pre-candidate. So
+  // without `showsRole` the old flag is kept.
   const isPreCandidate = standard !== role && /pre.?cand/i.test(role);
   return {
     role: standard,
@@ -291,6 +295,7 @@ export function readMessages(value: unknown, servers: readonly string[]): readon
   }
   const messages = sent.map((content) => {
     const fields =
+      // Most messages have the usual names, and need no copy.
       content.to !== undefined && content.type !== undefined
         ? content
         : withNormalizedNames(content);
@@ -306,6 +311,7 @@ export function readMessages(value: unknown, servers: readonly string[]): readon
         `A message needs "to", one of ${servers.join(", ")}: ${excerpt(JSON.stringify(content))}`,
       );
     }
+    // The type must be one word, because `parseMove` splits a line of a schedule at spaces.
     return { type: String(fields.type ?? "").replace(/\W/g, "") || "Message", to, content };
   });
   const isSorted = messages.every(({ to }, index) => to >= (messages[index - 1]?.to ?? ""));

@@ -38,10 +38,12 @@ export class Calls {
    */
   async make(record: MoveRecord, take: (line: string) => CallResult): Promise<void> {
     const count = this.#callCount(record);
+    // Only a timeout by ticks has more than one call. A crash has none.
     const maxRounds = count > 1 ? 2 : 1;
     let hasActed = false;
     for (let round = 0; round < maxRounds && !hasActed; round++) {
       for (let left = count; left > 0; left--) {
+        // `#send` may give fewer answers than `left`, or also those of later moves.
         if (this.#buffered.length === 0) this.#buffered = await this.#send(record, left);
         const line = this.#buffered.shift() ?? "";
         if (line instanceof AdapterError) throw line;
@@ -60,11 +62,13 @@ export class Calls {
   #send(first: MoveRecord, count: number): Promise<(string | AdapterError)[]> {
     const { adapter, keepsOutput } = this.#subject;
     const call = writeExactly(first.call);
+    // In a batch, nobody could tell which call has printed which output.
     if (adapter.callAll === undefined || keepsOutput || mayStopIn(first))
       return adapter.call(call).then((answer) => [answer]);
     const calls: string[] = [];
     while (calls.length < count) calls.push(call);
     let last = first;
+    // The moves stay in the queue. When their turn comes, their answers are in `#buffered`.
     for (const record of this.#queue) {
       if (this.#callCount(last) > 1 || calls.length >= MAX_BATCH_SIZE || mayStopIn(record)) break;
       const next = writeExactly(record.call);

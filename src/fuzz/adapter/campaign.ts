@@ -116,6 +116,7 @@ export function adapterTarget(
       return run.story;
     },
     reportOf: (story, features) => {
+      // A failure may have ended the search before any server had a reason to write.
       if (!hasDisk && story === null)
         notes.set("disk", 'No server was restarted, because no answer had "disk".');
       return {
@@ -144,12 +145,14 @@ export async function replayReport(
   const talking = { ...subject, keepsOutput: true };
   const world = await replay(talking, schedule);
   const first = world.violation === null ? null : await storyOf(world);
+  // Only a broken rule of the specification has a first wrong step, and can lead to harm.
   const goesOn = first?.firstWrongStep && subject.extraJudge === undefined;
   const harmed = goesOn ? await replayToHarm(talking, schedule) : null;
   const totals = noTotals();
   addRun(totals, countsOf(harmed ?? world), world.seed);
   if (first !== null) {
     let story = harmed === null ? first : await storyOf(harmed);
+    // The moves of the schedule do no harm, so only a search can find some.
     if (goesOn && harmed === null && harmMoves !== undefined)
       story =
         harmMoves === 0

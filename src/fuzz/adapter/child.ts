@@ -265,14 +265,17 @@ export class ChildAdapter implements Adapter {
         `The adapter wrote more than 16 MiB without a newline: ${excerpt(this.#partialLine)}`,
       );
     } else if (lines.length > missing) {
+      // A stray line may come before the answer. So the first line that is not an answer is shown.
       const extraLine = lines.find((each) => !isAnswer(each)) ?? lines.at(-1) ?? "";
       this.#fail(
         `The adapter wrote more than one line for a call: ${excerpt(extraLine)}\nPrint all other text to standard error.`,
       );
     } else if (waiting !== null && lines.length > 0) {
+      // The first answer had the longer limit of a start.
       if (!this.#hasAnswered) this.#setTimeout(this.#options.seconds);
       this.#hasAnswered = true;
       waiting.answers.push(...lines);
+      // The limit is for each answer, and not for the whole batch.
       if (lines.length < missing) this.#timer?.refresh();
       else {
         this.#waiting = null;

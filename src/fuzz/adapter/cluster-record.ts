@@ -149,9 +149,11 @@ export class ClusterRecord {
     }
     const before = host.state;
     if (readStopped(answer.stopped, host.mayStop)) record.hasStopped = true;
+    // These are the counts before this answer. `#takeStorage` replaces them.
     const { pendingWrites, pendingApplies } = host;
     const mayBeEmpty =
       record.call?.do === "tick" || record.call?.do === "failStorage" || record.hasStopped;
+    // Such an answer adds no line to the trace. A count that it leaves out has not changed.
     if (mayBeEmpty && showsNothing(answer)) {
       record.state = before;
       this.pendingWork.noteCounts(record, answer, { hasState: false });
@@ -245,6 +247,7 @@ export class ClusterRecord {
    */
   #trackTimer({ host, received }: MoveRecord, before: Summary, isReset: unknown): void {
     const { state } = host;
+    // Once any answer has had the field, an answer without it means that there was no reset.
     this.#reportsTimers ||= typeof isReset === "boolean";
     const hasVoted =
       typeof state.vote === "string" && (state.vote !== before.vote || state.term !== before.term);
@@ -274,6 +277,7 @@ export class ClusterRecord {
       received: received?.logged,
       asked: asked && this.#askedOf(asked),
       sent: sent.length > 0 ? sent.map((packet) => packet.logged) : undefined,
+      // Null is an empty list, as Go writes it. Undefined stays, and means that it is not shown.
       applied: applied === null ? [] : applied,
       answered: answered.length > 0 ? answered : undefined,
       state,

@@ -112,6 +112,7 @@ export class FaultFreeRun {
       if (move !== null) world.apply(move);
     }
     if (!world.isIdle) await this.#flush();
+    // Writes and applies take no time, and one may cause the next. `isOverworked` ends the loop.
     while (this.#queueAllWork()) await this.#flush();
     if (world.parameters.firstVoters > 0 && world.records.length > movesBefore)
       this.#chooseServers();
@@ -156,6 +157,7 @@ export class FaultFreeRun {
     if (pendingWrites + pendingApplies === 0 || this.#world.violation || this.isOverworked)
       return false;
     const type = pendingWrites > 0 ? "flush" : "apply";
+    // `apply` lowers the host's count at once, and returns false when none is left.
     while (!this.isOverworked && this.#world.apply({ type, server })) this.#work++;
     return true;
   }
@@ -169,8 +171,11 @@ export class FaultFreeRun {
     // may need that server, so its clock must also run.
     const isPaused = Math.floor(this.now / (REMOVED_SERVER_PAUSE * this.electionTimeout)) % 2 === 1;
     if (isPaused && !this.members.includes(host)) return null;
+    // The slow clock skips every other heartbeat interval, so it runs at half speed.
     if (host === this.slow && Math.floor(this.now / HEARTBEAT) % 2 === 1) return null;
     if (this.#world.offers.ticks) return { type: "tick", server };
+    // LeadersStay reads this time. With ticks the adapter has the timer, and `#flush` sets the
+    // time.
     if (!host.leads && this.#expectsHeartbeats(host)) this.lastElectionAt = this.now;
     return { type: host.leads ? "heartbeat" : "timeout", server, held: false };
   }
@@ -192,6 +197,7 @@ export class FaultFreeRun {
     return world.flush((server) => {
       const host = world.hosts[server];
       if (host === undefined) return;
+      // A reset is about the election timer, so it must not delay a leader's heartbeat.
       const isReset = world.timerReset[server] === true && !host.leads;
       world.timerReset[server] = false;
       if (world.offers.ticks) {

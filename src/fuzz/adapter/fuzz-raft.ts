@@ -47,6 +47,7 @@ export async function fuzzRaft<Message = unknown, Disk = unknown>(
   if (typeof answer !== "function")
     throw new TypeError("fuzzRaft needs a function from a call to its answer.");
   checkRange("runs", [runs ?? 1], 1, 100_000_000);
+  // Each run takes the next seed, and the last one must be in the range too.
   checkRange("seed", [seed], 0, 2 ** 31 - 1 - (runs ?? MAX_DEFAULT_RUNS));
   checkRange("servers", servers, 1, MAX_SERVERS);
   checkRange("harmMoves", [harmMoves], 0, 2 ** 31 - 1);
@@ -66,6 +67,7 @@ export async function fuzzRaft<Message = unknown, Disk = unknown>(
       : await replayReport(subject, parseSchedule(replay), harmMoves);
   const [story] = report.failures;
   if (story === undefined) return report;
+  // The search ends at the failure, so `report.runs` runs are enough to reach it again.
   const again = JSON.stringify({ ...options, seed, runs: report.runs });
   const repeat = replay === undefined ? `\nRepeat it with the options ${again}.` : "";
   throw new Error(storyText(story) + repeat, { cause: report });

@@ -75,16 +75,19 @@ async function clustersWithCause(subject: Subject, short: Schedule, cause: Adapt
   const { firstVoters, servers } = parameters;
   const allVote = { ...parameters, firstVoters: servers };
   const sizes = firstVoters > 0 && firstVoters < servers ? [parameters, allVote] : [parameters];
+  // Each cluster costs one replay of the cause. All of them share MOVES_FOR_SEEDS.
   const maxSeeds = Math.min(MAX_SEEDS, MOVES_FOR_SEEDS / cause.records.length / sizes.length);
   const seeds = Array.from(
     { length: subject.offers.seed ? 1 + maxSeeds : 1 },
     (_, offset) => cause.seed + offset,
   );
+  // The cause's own cluster needs no replay. It is the one that `slice(1)` leaves out.
   const clusters = [emptySchedule(parameters, cause.seed)];
   for (const other of seeds
     .flatMap((seed) => sizes.map((size) => emptySchedule(size, seed)))
     .slice(1)) {
     const { violation } = await replay(subject, { ...other, moves: short.moves });
+    // Each further hang would cost the whole time limit of an answer.
     if (violation?.property === "NeverHangs") break;
     if (violation?.property === cause.violation?.property) clusters.push(other);
   }

@@ -37,6 +37,8 @@ export class PendingWork {
     const kind = record.call?.do;
     if (kind !== "flush" && kind !== "apply") return;
     const { length, shortenedBy } = this.#queuesOf(record)[kind];
+    // The world queued this call because work was pending then. So an empty queue means that an
+    // earlier call has ended too much.
     if (length > 0 || shortenedBy === null) return;
     const { field, piece } = KINDS[kind];
     this.shortfall ??= {
@@ -57,6 +59,7 @@ export class PendingWork {
     const { length: from } = queue;
     const to = Number(count ?? (hasState ? 0 : from));
     const call = record.call?.do;
+    // A crash loses the pending work, so a start may shorten the queue by any amount.
     if (call === "start") queue.shortenedBy = null;
     else if (from - to > (call === kind ? 1 : 0)) queue.shortenedBy = { record, from, to };
     queue.length = to;

@@ -188,6 +188,7 @@ export class Phase {
     if (leader === undefined || this.world.parameters.clients === 0) return;
     const isRecent =
       leader.state.term === this.#proposedInTerm && now - this.#proposedAt < electionTimeout;
+    // `expectCommit` empties `commands`, and then needs a new command at once.
     if (isRecent && this.commands.length > 0) return;
     this.#proposedInTerm = leader.state.term;
     this.#proposedAt = now;
@@ -200,6 +201,7 @@ export class Phase {
    */
   failLate(property: string, problem: string): void {
     const { world, run } = this;
+    // The first configuration has index 0. Without a change, a failed election has no excuse.
     const hasChanged = world.members.committed.index > 0;
     if (
       world.offers.members === "apply" &&

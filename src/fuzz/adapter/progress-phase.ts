@@ -42,6 +42,7 @@ async function expectProgress(phase: Phase): Promise<void> {
   const areAllUp = world.hosts.every(({ isUp }) => isUp);
   const hasTransfers = offers.handover && switchesIn(parameters).hasTransfers;
   await phase.expect("LeaderIsElected", () => (run.leader ? null : "no server leads"));
+  // After a failure, each further demand returns at once. See `Phase.goesOn`.
   if (parameters.clients > 0) await expectService(phase);
   await phase.expectCatchUp();
   if (hasTransfers) await expectNoTransferToLearner(phase);
@@ -50,6 +51,7 @@ async function expectProgress(phase: Phase): Promise<void> {
     await expectChange(phase);
     await phase.expectCatchUp();
   }
+  // This holds once the longest election timeout has passed without an election.
   await phase.expect("LeadersStay", () =>
     run.now - run.lastElectionAt > run.electionTimeout
       ? null

@@ -8,6 +8,7 @@ export async function expectReads(phase: Phase): Promise<void> {
   const { world, learner } = phase;
   const readsAtLeader: ClientRequest[] = [];
   const readsAtOther: ClientRequest[] = [];
+  // The leader must serve a read. The other member may also refuse one, but must answer.
   const isServed = () => readsAtLeader.some(isAcknowledged);
   const isAnswered = () => readsAtOther.some(({ answer }) => answer !== null);
   await phase.expect(
@@ -20,6 +21,7 @@ export async function expectReads(phase: Phase): Promise<void> {
     },
     phase.throttled(2 * HEARTBEAT, (leader) => {
       if (!isServed()) readsAtLeader.push(world.read(0, leader));
+      // Without a learner and a follower, the leader gets these reads too.
       const other = learner && phase.isMember(learner) ? learner : (phase.followers[0] ?? leader);
       if (!isAnswered()) readsAtOther.push(world.read(0, other));
     }),
@@ -57,6 +59,8 @@ async function readTwice(phase: Phase): Promise<string | null> {
       const open = reads.find(({ answer }) => answer === null);
       // The reads are sent one at a time, so no open read does not yet mean that both are done.
       const areBothAnswered = reads.length === 2 && !open;
+      // Null ends the demand. A lost read is excused if the leader or its members have changed, or
+      // if a storm may have dropped a message.
       if (!isStable() || !phase.isReliable || areBothAnswered) return null;
       return `${leader.id} still leads, but has neither served nor refused the read ${(open ?? reads[0])?.id}. No client has repeated it or written since`;
     },

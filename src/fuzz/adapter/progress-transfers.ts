@@ -26,11 +26,13 @@ async function expectToReachTarget(phase: Phase, attempt: Attempt): Promise<void
   let misses = 0;
   for (let number = 0; phase.goesOn; number++) {
     const miss = await attempt(phase, number);
+    // One attempt without a miss is enough. In a storm, a miss may be due to a dropped message.
     if (miss === null || !phase.goesOn || !phase.isReliable) return;
     if (++misses >= MAX_MISSES && !phase.blameStorage("Transfers missed their target.")) {
       const explanation = `without faults, ${misses} transfers in a row did not elect their target. In the last one, ${miss}`;
       return phase.world.fail({ property: "TransfersComplete", explanation });
     }
+    // The next attempt begins with followers that are up to date, so that its target can win.
     phase.renewDeadline();
     await phase.expectCatchUp();
   }
@@ -42,6 +44,7 @@ async function askLeader(phase: Phase, number: number): Promise<string | null> {
   if (run.leader === undefined || followers.length === 0) return null;
   const { term } = run.leader.state;
   const asked: AdapterHost[] = [];
+  // The check below runs before each step, and reads only the records that are new since then.
   let recordsSeen = world.records.length;
   let hasBegun = false;
   let candidate: AdapterHost | undefined;
@@ -71,6 +74,7 @@ async function askLeader(phase: Phase, number: number): Promise<string | null> {
   // The target campaigns in the next term. A leader of a later term means that nobody won that.
   const isLost = run.leader?.state.term !== term + 1;
   await expectServiceOfNewLeader(phase);
+  // Without `candidate`, no target was seen to campaign, so this does not count as a miss.
   return isLost && candidate ? `${candidate.id} campaigned, and lost that election` : null;
 }
 
@@ -86,8 +90,10 @@ async function askFollower(phase: Phase, number: number): Promise<string | null>
   const hasEnded = () => !leader.leads || run.leader?.state.term !== term;
   handOver(phase, asked, target);
   await phase.wait(TIME_TO_FORWARD, hasEnded);
+  // The leader is still there, so the request was ignored or refused. Both are allowed.
   if (!hasEnded()) return null;
   await phase.expect("LeaderIsElected", () => (run.leader ? null : "no server leads"));
+  // Taken now, because the next demand lets time pass.
   const winner = run.leader;
   await expectServiceOfNewLeader(phase);
   if (winner === target) return null;
@@ -108,9 +114,11 @@ export async function expectNoTransferToLearner(phase: Phase): Promise<void> {
   const { term, lastIndex } = leader.state;
   handOver(phase, leader, learner);
   await world.flush();
+  // The last record is that of the request. A leader that sends the learner nothing has refused.
   const hasBegun = world.records.at(-1)?.sent?.some(({ to }) => to === learner.id);
   if (!hasBegun || !phase.goesOn) return;
   const command = world.propose(leader);
+  // A longer log shows that it took the command. In a new term, its transfer is over.
   const isServing = () => leader.state.lastIndex > lastIndex || leader.state.term !== term;
   await phase.wait(2 * HEARTBEAT, isServing);
   if (isServing() || !leader.leads || !phase.goesOn || !phase.isReliable) return;

@@ -53,12 +53,14 @@ export async function judgeProgress(
 ): Promise<void> {
   const tried = new Set<string>();
   const isUntried = (down: Minority) => !tried.has(down.join());
+  // The empty minority is the phase with all servers up. The list changes with the members.
   const all = () => [...minoritiesOf(world), []];
   let repeats = 0;
   while (canJudgeProgress(world)) {
     const choices = all();
     // A change of members may have removed the servers of all untried minorities.
     const untried = choices.some(isUntried) ? choices.filter(isUntried) : [[]];
+    // After MAX_REPEATS, the plan can choose only from `untried`, so the loop comes to an end.
     const down = plan.choose(untried, repeats < MAX_REPEATS ? choices : untried);
     if (!isUntried(down)) repeats++;
     tried.add(down.join());

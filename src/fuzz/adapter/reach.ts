@@ -42,6 +42,7 @@ export class ReachCounter {
 
   add({ situations, hasDisk, progressExcuse: reason, seed, reached }: Run): void {
     this.#runs++;
+    // Runs count from 1 here, because 0 means that no run has reached the slot.
     for (const slot of reached?.slots ?? []) this.#firstRuns[slot] ||= this.#runs;
     this.#hasDisk ||= hasDisk;
     for (const each of situations) this.#counts.set(each, (this.#counts.get(each) ?? 0) + 1);

@@ -56,6 +56,7 @@ async function makeMoves(
   script: Script,
 ): Promise<AdapterWorld> {
   const world = new AdapterWorld(subject, schedule.parameters, schedule.adapter?.seed ?? 0);
+  // A new world has queued the first starts of its servers.
   await world.flush();
   const { parameters, records, messages, hosts } = world;
   const workOf = (server: number): Move | null => {
@@ -65,6 +66,7 @@ async function makeMoves(
   };
   for (const move of script({ parameters, records, messages, workOf })) {
     if (world.violation !== null) break;
+    // Each move is made before the next is taken, because a script may read its result.
     if (world.apply(move)) await world.flush();
   }
   return world;
@@ -78,6 +80,7 @@ export function scheduleOf({
   healedAt,
   violation,
 }: AdapterWorld): Schedule {
+  // Any other violation is repeated by all its moves, even if it occurred in such a phase.
   const heals = healedAt !== null && PROGRESS_PROPERTIES.includes(violation?.property ?? "");
   const needed = heals ? records.slice(0, healedAt) : records;
   const moves = needed.flatMap(({ move }) => move ?? []);

@@ -112,6 +112,7 @@ export async function runPlan(subject: Subject, plan: Plan, short?: ShortRun): P
   if (adapter?.staysDown) await judgeProgressAsLeft(world);
   if (short === undefined) {
     await judgeProgress(world, {
+      // A plan without new moves gets no faults between its phases either.
       between: () => injectFaults(repeated ? 0 : random.pick(MOVES_BETWEEN_PHASES)),
       choose: (untried, all) => scheduler.chooseDown(untried, all),
     });

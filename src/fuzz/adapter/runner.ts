@@ -84,10 +84,13 @@ async function summarize(
 ): Promise<RunSummary> {
   const { world, ...run } = await runPlan(subject, plan);
   const { situations, hasDisk, progressExcuse, trace } = world;
+  // Replays and shrinking need a deterministic adapter. Only one run of a search tests that.
   if (!run.hasFailed && plan.seed === repeatedSeed) {
     const difference = await differenceOnRepeat(subject, world);
     if (difference !== null) throw new AdapterError(difference);
   }
+  // A failure after a shortfall may not repeat. Unless the shortfall is its cause, the story is
+  // still given, with a warning.
   const shortfall = run.hasFailed ? shortfallOf(world) : null;
   if (shortfall !== null && failedOnMissingWork(world)) throw new AdapterError(shortfall);
   return {

@@ -93,6 +93,7 @@ export class SituationObserver {
     const leads = state.role === "Leader";
     const isReplaced = leads && state.term < this.#latestLeaderTerm;
     switch (move?.type) {
+      // A restart of a server that is up is a crash too.
       case "crash":
       case "restart":
         this.#note("leaderCrash", leads);
@@ -103,6 +104,7 @@ export class SituationObserver {
         this.#noteTimeout(host);
         break;
       case "deliver":
+        // Only a leader's message has `leaderTerm`, so no other message counts.
         this.#note("lateMessage", (received?.leaderTerm ?? Infinity) < state.term);
         break;
       case "handover":
@@ -138,13 +140,16 @@ export class SituationObserver {
     history.isBetweenWrites =
       host.pendingWrites > 0 && (move?.type === "flush" || history.isBetweenWrites);
     this.#note("restartFromSnapshot", move?.type === "restart" && state.snapshotIndex > 0);
+    // A start is compared with itself, so that entries lost in a crash are not an overwrite.
     this.#noteLog(record, hasStarted ? state : before);
     if (hasStarted) return;
     if (state.role !== before.role || state.term !== before.term) {
       this.#noteRole(host, before);
+      // With ticks, a timeout shows only in its result.
       if (move.type === "tick" && state.role === "Candidate") this.#noteTimeout(pendingBefore);
     }
     if (state.snapshotIndex > before.snapshotIndex) {
+      // A server's own snapshot covers only what it had committed.
       const isInstalled = state.snapshotIndex > before.commitIndex;
       this.#note("snapshotInstalled", isInstalled);
       this.#note("snapshotBeforeApply", isInstalled && pendingBefore.pendingApplies > 0);
@@ -157,6 +162,7 @@ export class SituationObserver {
     if (hasLed && state.commitIndex > before.commitIndex) this.#noteCommit(host, before);
     for (const { id, index } of record.answered ?? []) {
       if (index === undefined) continue;
+      // `ClientRequests` gives each read an id that begins with "r".
       this.reached.add(id.startsWith("r") ? "readServed" : "commandAnswered");
       this.#note("readServedByFollower", history.reads.has(id));
     }

@@ -22,6 +22,8 @@ export function repeatsIn(keys: readonly string[]): readonly Repeat[] {
   const repeats: Repeat[] = [];
   for (let start = 0; start < keys.length; start++) {
     let best: Repeat | null = null;
+    // Of all lengths of a round, the one whose rounds cover the most moves wins. On a tie, the
+    // shortest does.
     for (let length = 1; length <= MAX_REPEAT_LENGTH; length++) {
       let end = start + length;
       while (end < keys.length && keys[end] === keys[end - length]) end++;
@@ -31,6 +33,7 @@ export function repeatsIn(keys: readonly string[]): readonly Repeat[] {
     }
     if (best === null) continue;
     repeats.push(best);
+    // The loop adds the missing 1.
     start += best.length * best.times - 1;
   }
   return repeats;
@@ -129,6 +132,7 @@ function symptomsOf(record: MoveRecord): readonly string[] {
     return [`${host.id} refuses the ${request} again and again.`];
   if (snapshot !== undefined)
     return [`${received.from} sends ${host.id} the snapshot of index ${snapshot} again and again.`];
+  // The remaining symptoms are those of an AppendEntries request.
   if (previous === undefined) return [];
   if (replies.some(({ success }) => success === false))
     return [
@@ -137,6 +141,8 @@ function symptomsOf(record: MoveRecord): readonly string[] {
   // The reply may wait for the write.
   if (replies.length === 0 && pendingWrites > 0) return [];
   if (replies.length === 0) return [`${host.id} ignores the ${request} again and again.`];
+  // It must commit up to the smaller of the two. A missing leaderCommit gives NaN, and the negated
+  // `<` then reports nothing.
   if (state === undefined || !(state.commitIndex < Math.min(Number(commit), Number(previous))))
     return [];
   return [

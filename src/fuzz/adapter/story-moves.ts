@@ -31,6 +31,7 @@ export function describeMove(record: MoveRecord): MoveText {
 
 function moveText({ move, host, call, received }: MoveRecord): string {
   if (move === null) return `start ${host.id}`;
+  // The call has details that the move lacks, such as the command and the id.
   if (call?.do === "propose")
     return `propose ${call.command} to ${host.id}${call.id ? ` as ${call.id}` : ""}`;
   if (call?.do === "read")

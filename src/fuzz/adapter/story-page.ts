@@ -55,6 +55,7 @@ export function storyPage(story: Story): string {
     .join("");
   const title = escapeXml(`FAILED: ${story.property}`);
   const label = (index: number) => {
+    // The position among the moves of the ending. It is negative before them.
     const inEnding = skipped + index - story.moves.length;
     if (inEnding === story.ending?.loopStart) return "<b>The loop that repeats:</b> ";
     return inEnding === 0 ? "<b>Without faults:</b> " : "";
@@ -63,6 +64,7 @@ export function storyPage(story: Story): string {
     const button = `<button>${label(index)}${escapeXml(headlineOf(move))}</button>`;
     return `<li value="${move.number}">${button}</li>`;
   });
+  // `pictures` has one item for each of `all`, and SCRIPT pairs frames and items by position.
   const frames = moves.map((move, index) => frameHtml(move, story.pictures[skipped + index] ?? []));
   return `<!doctype html>
 <html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${title}</title><style>${STYLE}</style>

@@ -27,6 +27,8 @@ export function drawingOf(
     const log = logs[serverIndex] ?? [];
     const old = [...log];
     for (const each of shown) changeLog(log, each);
+    // Entries are compared by identity: `changeLog` leaves the objects of the kept ones in place.
+    // If none differs, the log is the same or was only cut.
     const changed = log.findIndex((entry, at) => entry !== old[at]);
     const kept = changed < 0 ? log.length : changed;
     const change = {
@@ -40,6 +42,7 @@ export function drawingOf(
       initial.push({ ...change, where: "the start" });
       continue;
     }
+    // A crash has no state, and keeps the last known term.
     const term = record.state?.term ?? terms[serverIndex] ?? 0;
     const event = {
       server,

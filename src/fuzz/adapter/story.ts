@@ -166,14 +166,17 @@ export async function storyOf(world: AdapterWorld): Promise<Story> {
   const moves = records.map(numbered.describe);
 
   const moveAt = (line: number) => numbered.numberAt(line, records);
+  // Only the texts of the trace's judges name lines.
   const inMoves = (text: string) =>
     firstWrongStep === null ? text : withMovesForLines(excerpt(text, LONG_EXCERPT), moveAt);
+  // The lab's judge may know the usual mistake behind a violation. Its words then come first.
   const likely = world.extraJudge?.causeOf(violation?.property ?? "", records);
   return {
     seed: world.seed,
     servers: world.hosts.length,
     voters: world.offers.members ? world.firstVoters : null,
     settings: world.settings,
+    // A story with harm is named after the broken rule. The harm has its own field.
     property: trace.cause?.rule ?? violation?.property ?? "",
     explanation:
       likely?.explanation ?? inMoves(trace.cause?.message ?? violation?.explanation ?? ""),

@@ -49,6 +49,7 @@ export class AdapterWorld extends ClusterRecord {
    * removes moves.
    */
   isPossible(move: Move): boolean {
+    // An adapter's answer reaches its client at once, so this move changes nothing.
     if (move.type === "answer") return true;
     if (move.type === "deliver") {
       const isSent = this.messages.find(move.from, move.to, move.message, move.age) !== null;
@@ -74,6 +75,7 @@ export class AdapterWorld extends ClusterRecord {
         return offers.reads !== undefined;
       case "compact":
         if (!offers.snapshots) return false;
+        // A Raft may ignore the request. It is asked again only after it has applied more.
         return host.applied > Math.max(host.snapshotAskedAt, host.state.snapshotIndex);
       case "change":
         return offers.members !== undefined && host.leads;
@@ -206,6 +208,7 @@ export class AdapterWorld extends ClusterRecord {
       if (record === undefined) return;
       this.beginMove(record);
       try {
+        // An answer that came with an earlier batch needs no `await`.
         const ready = calls.takeReady(record);
         if (ready === null) await calls.make(record, (line) => this.#take(record, line));
         else this.#take(record, ready);
@@ -213,6 +216,8 @@ export class AdapterWorld extends ClusterRecord {
         if (!(error instanceof AdapterError)) throw error;
         const { property, message } = error;
         const call = writeExactly(record.call);
+        // Without a property, the adapter has broken the protocol, and there is no verdict. With
+        // one, such as NeverHangs, the run has failed.
         if (property === null)
           throw await withContext(error, adapter, call, this.#describePosition(record));
         this.fail({ property, explanation: message });
