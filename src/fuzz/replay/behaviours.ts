@@ -77,6 +77,7 @@ export class BehaviourReader {
   ): T {
     const text = written.variables.get(name);
     if (text === undefined) throw this.#fault(file, written, missing(name));
+    // All variables of the servers share one cache, and each converts a text in its own way.
     const key = `${name} ${text}`;
     const known = cache.get(key);
     if (known !== undefined) return known;

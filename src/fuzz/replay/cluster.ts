@@ -103,6 +103,7 @@ export class ReplayCluster {
     const refused =
       step.action === "Restart" ? null : takeStep(server, step, configuration, this.#servers);
     if (refused !== null) return notEnabled(step, refused);
+    // This may set nextIndex, so it comes before `#keep` copies the state.
     const choice = peer === null ? null : chooseNextIndex(after, peer, recorded);
     const { messages } = takeOutput(after);
     this.#keep(after);
@@ -156,6 +157,7 @@ function peerWithChoice(
   if (received?.type !== "AppendEntriesResponse" || server.role !== "Leader") return null;
   const message = messageOf(received);
   if (message.type !== "AppendEntriesResponse") return null;
+  // A response of a later term deposes the leader, and one of an earlier term is ignored.
   const isHandled =
     !server.rules.termIsLarger(server, message) &&
     server.rules.responseIsOfThisTerm(server, message);
@@ -179,6 +181,7 @@ function chooseNextIndex(
   const own = server.nextIndex.get(peer) ?? 1;
   const chosen = recorded.nextIndexOf(server.id, peer);
   const differences = [{ name: `nextIndex[${server.id}][${peer}]`, recorded: chosen, core: own }];
+  // A wrong value of the core is a mismatch. A wrong recorded one is a step that the spec forbids.
   if (!isAllowed(own)) return { kind: "mismatch", differences };
   if (chosen === null) return null;
   if (!isAllowed(chosen)) return { kind: "notEnabled", differences };

@@ -24,6 +24,7 @@ export class ConfigurationCommands {
         this.#used.add(own);
       }
     }
+    // Each field of an event that holds a command must be translated below.
     if (this.#coreCommands.size === 0) return event;
     const { sent, changed } = event;
     return {

@@ -45,6 +45,7 @@ export async function* listInputs(
     for await (const file of filesAt(path)) {
       const input = typeof file === "string" ? await inputOf(file, file === path, isTrace) : file;
       if (input === null) continue;
+      // Set before the next test: a folder is not empty if its files were listed already.
       isEmpty = false;
       if (typeof file === "string" && seen.has(resolve(file))) continue;
       seen.add(resolve(input.file));
@@ -104,6 +105,7 @@ async function* filesAt(path: string): AsyncGenerator<string | ReplayInputError>
     entries.sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
     for (const entry of entries) {
       if (entry.isDirectory()) yield* filesAt(join(path, entry.name));
+      // A symbolic link in a folder is neither, and is skipped.
       else if (entry.isFile()) yield join(path, entry.name);
     }
   } catch (error) {

@@ -144,7 +144,9 @@ function loggedState(
     if (isByPeer) {
       return [name, { ...byPeer(core[name]), ...byPeer(before[name]), ...byPeer(changed[name]) }];
     }
+    // Null is a value, as in `votedFor`, so `??` would be wrong here.
     const value = changed[name] === undefined ? before[name] : changed[name];
+    // A set of servers may be logged in any order, and `stateOf` sorts those of the core.
     return [name, domain === "servers" && Array.isArray(value) ? value.toSorted() : value];
   });
   return Object.fromEntries(values);

@@ -136,6 +136,7 @@ function parameterFault(
   }
   const peer = slice?.peer ?? step.peer;
   if (parameters.includes("p")) {
+    // The spec lets a leader send to any server of the cluster, also to one that is not a member.
     const isKnown = peer !== null && (server.matchIndex.has(peer) || servers.includes(peer));
     if (!isKnown || peer === server.id) return `${peer} is not a peer of ${server.id}`;
   }

@@ -48,6 +48,7 @@ export async function* readStates(file: string): AsyncGenerator<WrittenState> {
         if (state !== null) yield state;
       }
     }
+    // The last line may lack its newline.
     const last = reader.take(rest);
     if (last !== null) yield last;
   } catch (error) {
@@ -88,6 +89,7 @@ class StateReader {
         this.#value = [line.slice(variable[0].length)];
         return null;
       }
+      // TLC indents the further lines of a long value.
       if (line.startsWith(" ") && this.#name !== "") {
         this.#value.push(line);
         return null;

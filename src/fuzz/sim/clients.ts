@@ -108,6 +108,8 @@ export class Clients {
     if (client === undefined || request === null)
       throw new RangeError(`c${clientIndex + 1} asks nothing`);
     request.query = null;
+    // A repeated request keeps its command and its sequence number, so it is executed only once. A
+    // registration has its command already, so the defaults below only satisfy the types.
     request.command ??= encodeCommand({
       session: client.session ?? 0,
       secret: client.secret,

@@ -59,6 +59,7 @@ export function coreRunner<Divergence extends JudgedDivergence>(
       options.isGuiding && (start.moves.length > 0 || (seed - options.seed) % 2 === 1);
     const isTraced = (seed - options.seed) % options.judgeEvery === 0;
     const rules = (forgotten === null ? null : forgetRule(forgotten)) ?? undefined;
+    // `run` may be ended and called again, so each call begins with a new `RunProgress`.
     let progress = new RunProgress<Divergence>(null);
     const run = (): void => {
       const header = executionHeader(parameters, { seed, forgotten });
@@ -79,6 +80,7 @@ export function coreRunner<Divergence extends JudgedDivergence>(
     const { result, watch, events, reached, recorded, faultyMoves } = progress;
     const divergence = watch?.divergence ?? null;
     const moves = recorded.slice(0, faultyMoves);
+    // Without a result, the time limit has ended the run.
     const hasFailed = result === null || result.violation !== null || divergence !== null;
     const schedules = [
       { parameters, forgotten, moves: recorded },
@@ -92,6 +94,7 @@ export function coreRunner<Divergence extends JudgedDivergence>(
       divergence,
       events,
       isWatched: watch !== null,
+      // A run that has kept its events may still fail later, when the judge gets its batch.
       schedules: isGuided && (hasFailed || events.length > 0) ? schedules : [],
     };
   };

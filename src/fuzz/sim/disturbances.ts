@@ -119,6 +119,7 @@ export class Disturbances {
       const votes = server?.configuration.voters.includes(`s${each + 1}`) === true;
       return togglesOne ? votes !== (each === toggled) : random.happens(500);
     });
+    // The core requires at least one voter.
     if (voters.length === 0) voters.push(toggled);
     const learners = allServers.filter((each) => !voters.includes(each) && random.happens(300));
     const held = holdsSteps(serverIndex);

@@ -54,6 +54,7 @@ export class EventQueue<Event> {
   #siftDown(item: Pending<Event>): void {
     const heap = this.#heap;
     const size = heap.length;
+    // The root is free. The earlier child moves up into the gap, until `item` fits there.
     let index = 0;
     for (;;) {
       let childIndex = 2 * index + 1;

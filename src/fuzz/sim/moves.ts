@@ -155,6 +155,8 @@ export function parseMove(
   const isHeld = text.endsWith(" held");
   const words = (isHeld ? text.slice(0, -" held".length) : text).split(/\s+/);
   const [type, first = "", second = "", third = "", fourth = "", fifth = ""] = words;
+  // Each case must read what `formatMove` writes. In `ask`, `answer` and `read`, the first name is
+  // a client's, and `server` is not used.
   const server = parseName("s", first);
   switch (type) {
     case "timeout":

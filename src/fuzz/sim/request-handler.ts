@@ -49,6 +49,7 @@ export class RequestHandler {
       if (request.query !== null)
         this.#report(this.#service.checkRefusedRead(host.serverIndex, server));
       const command = this.#clients.commandOf(client);
+      // This is the index that the command will get, because `submit` appends them in this order.
       host.waiting.set(first + commands.length, { client, request: request.number, command });
       commands.push(command);
     });

@@ -117,6 +117,7 @@ function runUntil(run: SeededRun, deadline: number, whatIsMissing: () => string 
   const { world } = run;
   for (let missing = whatIsMissing(); missing !== null; missing = whatIsMissing()) {
     if (!isRunning(run)) return;
+    // An empty queue of events fails too, because nothing can happen any more.
     const isInTime = run.now <= deadline && run.step();
     if (isInTime || !isRunning(run)) continue;
     world.fail({

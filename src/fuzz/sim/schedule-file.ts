@@ -53,6 +53,8 @@ export function parseSchedule(text: string): Schedule {
   const parameters = parseParameters(document.dials);
   const forgotten = parseForgotten(document.forgotten);
   const healing = parseHealing(document.healingSeed);
+  // A cluster can fail to make progress without any move before that. `parseMoves` allows the same
+  // for an adapter.
   const mayHaveNoMoves =
     "healingSeed" in healing && Array.isArray(document.moves) && !document.moves.length;
   const moves = mayHaveNoMoves ? [] : parseMoves(document.moves, document.adapter !== undefined);

@@ -88,6 +88,7 @@ export function replaySchedule(
     for (const move of script({ parameters, records, messages, workOf })) {
       if (world.violation !== null || watch?.divergence) break;
       current = move;
+      // Looked up before the move, which may send other messages and so change the age of this one.
       const received =
         move.type === "deliver" ? messages.find(move.from, move.to, move.message, move.age) : null;
       if (!world.apply(move)) continue;

@@ -286,6 +286,7 @@ export class SeededRun {
     if (clients.length === 0) return;
     const held = this.#holdsSteps(serverIndex);
     this.#record?.({ type: "ask", clients, server: serverIndex, held });
+    // Not through `#makeMove`, which does not return where the clients are redirected to.
     const reception = this.world.ask(clients, serverIndex, held);
     if (reception.type === "taken") {
       this.steadyState.operations += clients.length;
@@ -345,6 +346,7 @@ export class SeededRun {
   /** Gives the messages and the answers of the last move to the network. */
   #takeEffects(): void {
     for (const message of this.world.takeSent()) {
+      // The count of the steady state leaves out messages to a server that is down.
       if (this.world.hosts[serverIndexOf(message.to)]?.server !== null) this.steadyState.messages++;
       this.#transport.send(message);
     }

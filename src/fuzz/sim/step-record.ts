@@ -83,6 +83,7 @@ export function recordStep(
     index: step.index,
     round: step.round,
     logChangedFrom,
+    // Copied now, because later steps may change the log before this one is persisted.
     newEntries: logChangedFrom === 0 ? noEntries : log.slice(logChangedFrom, log.lastIndex),
     peer: peer === null ? -1 : serverIndexOf(peer),
     nextIndex: peer === null ? 0 : (server.nextIndex.get(peer) ?? 0),

@@ -94,6 +94,7 @@ export class Timers {
     const hasChangedRole = leads !== this.#leads[serverIndex];
     if (!hasChangedRole && !isReset) return;
     this.#leads[serverIndex] = leads;
+    // A leader's election timeout is only a deadline, which `isLeaderDue` reads at each heartbeat.
     if (hasChangedRole || leads) this.#startLeaderDeadline(serverIndex);
     if (!leads) this.startElection(serverIndex);
     else if (hasChangedRole) this.startHeartbeat(serverIndex);

@@ -71,6 +71,7 @@ export class Transport {
       }
       if (random.happens(duplicateRate)) {
         this.#faults.messageDuplicated++;
+        // The copy has the same `order`, and may arrive after messages that were sent later.
         const later = delay + random.below(4 * (delaySpread + 5));
         this.#schedule(later, message, order);
       }

@@ -200,10 +200,12 @@ export class World {
 
   /** Clients send their current requests to a server, which proposes them together. */
   ask(clients: readonly number[], serverIndex: number, held: boolean): Reception {
+    // A client begins its request even if no server hears it.
     const requests = clients.map((client) => this.clients.ask(client));
     const host = this.hosts[serverIndex];
     const server = this.#running(serverIndex);
     if (host === undefined || server === null) return { type: "unheard" };
+    // During a transfer, a leader takes no request, and names its successor.
     if (!server.rules.takesCommands(server) || server.successor !== null) {
       const leader = server.successor ?? server.knownLeader;
       this.#failIf(this.#service.checkRedirect(server, this.#leaderOf(server.currentTerm)));
@@ -268,6 +270,7 @@ export class World {
     const server = this.#running(serverIndex);
     if (host === undefined || server === null || host.pending.length === 0) return false;
     const { pending } = host;
+    // Taken before the loop writes the disk. `checkOutput` needs the state before these steps.
     const before = host.disk.head;
     host.pending = [];
     for (const record of pending) {
@@ -283,6 +286,7 @@ export class World {
       this.sent.push(message);
       this.messages?.add(message);
     }
+    // The simulated state machine gets an entry only once the step that applied it is durable.
     host.applied = server.lastApplied;
     for (const read of output.answeredReads) host.confirmed.set(read, host.applied);
     for (const read of output.droppedReads) host.readers.delete(read);

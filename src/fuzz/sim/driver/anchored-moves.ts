@@ -95,7 +95,9 @@ class Player {
   #messageOf(move: Move & { type: "deliver" }, sender: AnchoredMove["sender"]) {
     const fits = ({ from, to, type }: Envelope) =>
       type === move.message && serverIndexOf(from) === move.from && serverIndexOf(to) === move.to;
+    // No move has the id -1, so a delivery without a sender finds nothing here.
     const own = this.#sentBy.get(sender?.id ?? -1)?.filter(fits) ?? [];
+    // The sender may send fewer such messages than in the original run. Then its last one is taken.
     const message = own[sender?.rank ?? 0] ?? own.at(-1);
     if (message !== undefined || this.#withoutSender === "skip") return message;
     return [...this.#undelivered].findLast(fits);

@@ -65,6 +65,7 @@ export async function shortestFailure(
     const trial = await trials.explore(plan);
     return trial !== null && lengthOf(trial) < maxMoves ? await trials.confirm(trial) : null;
   };
+  // First, other runs may replace a long failure, because shrinking that one would cost much.
   const searchCost = () => Math.min(MAX_COST / 3, REPLAYS_FOR_A_SEARCH * best.cost);
   while (lengthOf(best) > MANY_MOVES && trials.cost < searchCost())
     best = (await otherFailure(lengthOf(best))) ?? best;
@@ -161,11 +162,14 @@ class Shrinker {
     for (;;) {
       const before = this.#moves.length;
       await this.#makePasses();
+      // The passes have found nothing simpler.
       if (this.#best === certain) break;
       const confirmed = await trials.confirm(this.#best);
       if (confirmed === null && !trials.beMorePatient()) break;
       certain = confirmed ?? certain;
       this.#take(certain);
+      // A result that was not confirmed is undone, and the passes are made again with more
+      // patience.
       if (confirmed !== null && lengthOf(certain) === before) break;
     }
     this.#take(certain);
@@ -254,14 +258,17 @@ class Shrinker {
   /** Removes ever smaller pieces. After a success, the moves that were skipped are gone too. */
   async #dropPieces(): Promise<void> {
     for (const type of OPTIONAL_TYPES) {
+      // The last moves stay, because the failure itself may be a move of this type.
       const isKept = ({ move }: AnchoredMove, position: number) =>
         move.type !== type || position >= this.#moves.length - FEW_MOVES;
       await this.#tryFewer(this.#moves.filter(isKept), "skip");
     }
+    // The first size is half of the moves. The last one is 1, even if there is only one move.
     for (let size = 2 * this.#moves.length; size > 1; ) {
       size = Math.max(1, Math.floor(Math.min(size, this.#moves.length) / 2));
       for (let start = 0; start < this.#moves.length && !this.#trials.isSpent; ) {
         const fewer = this.#moves.toSpliced(start, size);
+        // After a success, the next piece has moved to `start`.
         if (!(await this.#tryFewer(fewer, size > 2 ? "takeLatest" : "skip"))) start += size;
       }
     }

@@ -14,6 +14,7 @@ const MAX_SIZE_OF_A_DETAIL = 99;
 export function sizeOf({ moves, parameters }: Schedule): number {
   let size = SIZE_OF_A_MOVE * moves.length + SIZE_OF_A_SERVER * parameters.servers;
   for (const move of moves) {
+    // The shrinker keeps a variant of `simplerMoves` only if it lowers this size.
     if ("held" in move && move.held) size++;
     if (move.type === "deliver") size += Math.min(move.age, MAX_SIZE_OF_A_DETAIL);
     if (move.type === "ask") size += move.clients.length;
@@ -57,6 +58,7 @@ export function calmInputsOf(moves: readonly AnchoredMove[], calm: Calm = {}): A
 
 /** Simpler variants of a move, the simplest first. */
 export function simplerMoves(move: Move): readonly Move[] {
+  // A variant is kept only if `sizeOf` counts the detail that it simplifies.
   switch (move.type) {
     case "timeout":
     case "heartbeat":

@@ -5,6 +5,7 @@ import { type ClusterView, entryText, isSameEntry, type ServerView } from "./clu
 
 /** Checks the properties of committed entries on one step. */
 export function checkCommitment(view: ClusterView, before: ServerView, after: StepRecord): void {
+  // This comes first, because the checks below compare with `view.committed`, which it extends.
   if (after.action === "AdvanceCommitIndex") recordCommit(view, before, after);
   if (after.commitIndex !== before.commitIndex) checkCommitIndex(view, before, after);
   if (after.lastApplied !== before.lastApplied) checkLastApplied(view, before, after);
@@ -117,6 +118,7 @@ function checkCommitIndex(view: ClusterView, before: ServerView, after: StepReco
 /** Every entry up to a server's commit index is the committed entry of its index (Figure 3). */
 function checkStateMachineSafety(view: ClusterView, after: StepRecord, from: Index): void {
   const log = view.logs[after.serverIndex] ?? [];
+  // The entries before `from` were checked in earlier steps, and this step has not changed them.
   for (let index = from; index <= after.commitIndex; index++) {
     const entry = view.committed[index - 1]?.entry;
     if (entry !== undefined && isSameEntry(log[index - 1], entry)) continue;
@@ -143,6 +145,8 @@ function checkLastApplied(view: ClusterView, before: ServerView, after: StepReco
 /** At an index that two servers have applied, they hold the same entry (Figure 3). */
 function checkAppliedAgree(view: ClusterView, before: ServerView, after: StepRecord): void {
   const log = view.logs[after.serverIndex] ?? [];
+  // Only entries that this step has applied or rewritten can differ for the first time.
+  // `logChangedFrom` is 0 if it has rewritten none.
   const changedFrom = after.logChangedFrom > 0 ? after.logChangedFrom : log.length + 1;
   const from = Math.min(changedFrom, before.lastApplied + 1);
   for (let serverIndex = 0; serverIndex < view.servers.length; serverIndex++) {

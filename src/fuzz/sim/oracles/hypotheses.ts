@@ -50,8 +50,11 @@ export class OwnSteps {
       const first = { nextIndex: step.lastIndex + 1, matchIndex: 0, wentBack: false };
       this.#peers[step.serverIndex] = this.#names.map(() => ({ ...first }));
     }
+    // A step that is not a leader's step about one peer has the peer -1.
     const peer = step.peer < 0 ? undefined : this.#peers[step.serverIndex]?.[step.peer];
     if (peer === undefined) return null;
+    // `next`, `match` and `wentBack` are from before the step, and `nextIndex` and `matchIndex`
+    // from after it.
     const { nextIndex: next, matchIndex: match, wentBack } = peer;
     // The theorem has no snapshots. After sending one, the leader restarts from its last index.
     const waits = matchIndex === match && action !== "SendInstallSnapshot";
@@ -86,6 +89,7 @@ export class OwnSteps {
     const peers = this.#peers[this.#names.indexOf(leader.id)] ?? [];
     for (const [index, { nextIndex }] of peers.entries()) {
       const to = this.#names[index] as ServerId;
+      // The theorem has no snapshots. So a peer that needs one, or is getting one, is not checked.
       if (to === leader.id || nextIndex <= leader.snapshotIndex || leader.getsSnapshot(to))
         continue;
       const request = steps.find(({ peer }) => peer === index)?.sent[0];
@@ -115,6 +119,7 @@ function checkFairness(
   steps: readonly StepRecord[],
 ): Violation | null {
   const { id, role, log, peers } = server;
+  // `peers` lacks the server itself.
   const isMajority = (count: number) => 2 * count > peers.length + 1;
   if (steps.length === 0 && input !== undefined && RAFT_MESSAGE.test(input)) {
     return hypothesisViolation("StableReceive", `${id} drops a message of the type ${input}`);
@@ -128,6 +133,7 @@ function checkFairness(
       `${id} has the votes of a majority, and does not lead`,
     );
   }
+  // One Apply is enough, because `maxEntriesPerApply` may leave entries for the next call.
   const mustApply = input === "heartbeat" || input === "AppendEntriesRequest";
   if (
     mustApply &&
@@ -145,6 +151,7 @@ function checkFairness(
   held.sort((a, b) => b - a);
   // The highest index that a majority holds.
   const index = held[Math.floor(held.length / 2)] ?? 0;
+  // A leader commits by counting only an entry of its own term (§5.4.2).
   if (index <= server.commitIndex || log.termAt(index) !== server.currentTerm) return null;
   return hypothesisViolation(
     "Advances",

@@ -60,12 +60,16 @@ function checkDurable(view: ClusterView): void {
   const last = committed.at(-1)?.entry;
   if (last === undefined) return;
   for (const [serverIndex, log] of logs.entries()) {
+    // By Log Matching, a log with the last committed entry has all of them.
     if (isSameEntry(log[committed.length - 1], last)) continue;
+    // The election restriction (§5.4.1). Terms and earlier votes do not matter, because the server
+    // can campaign in a later term.
     const wouldVote = (voter: ServerId): boolean => {
       const other = logs[names.indexOf(voter)] ?? [];
       const [term, otherTerm] = [log.at(-1)?.term ?? 0, other.at(-1)?.term ?? 0];
       return term > otherTerm || (term === otherTerm && log.length >= other.length);
     };
+    // A candidate counts votes by the latest configuration in its own log, committed or not.
     if (!isQuorum(latest(view, serverIndex), wouldVote)) continue;
     view.verdict.fail(
       "CommittedIsDurable",

@@ -5,10 +5,12 @@ import { type ClusterView, isSameEntry, type ServerView } from "./cluster-view.t
 export function checkProgress(view: ClusterView, before: ServerView, after: StepRecord): void {
   const size = view.names.length;
   if (after.action === "BecomeLeader") {
+    // `view.matchIndex` is a flat table, with one row of `size` peers for each leader.
     view.matchIndex.fill(0, after.serverIndex * size, (after.serverIndex + 1) * size);
   } else if (after.peer >= 0) {
     checkPeer(view, after);
   }
+  // An append cannot make a matchIndex false. Only removed or replaced entries can.
   const isCut = after.logChangedFrom > 0 && after.logChangedFrom <= before.lastIndex;
   if (isCut || after.currentTerm !== before.currentTerm) checkLeadersOf(view, after);
 }
@@ -46,6 +48,7 @@ function checkLeadersOf(view: ClusterView, after: StepRecord): void {
     const leader = view.servers[serverIndex];
     if (serverIndex === after.serverIndex || leader === undefined || leader.role !== "Leader")
       continue;
+    // The matchIndex of a replaced leader may rightly be out of date.
     if (leader.currentTerm !== after.currentTerm) continue;
     const match = view.matchIndex[serverIndex * view.names.length + after.serverIndex] ?? 0;
     checkMatch(view, serverIndex, after.serverIndex, match);

@@ -46,6 +46,7 @@ export class Replicas {
 /** False if either is null, even if both are. The caller tests for that case first. */
 function isSameAnswer(a: StoreAnswer | null, b: StoreAnswer | null): boolean {
   if (a === null || b === null || a.status !== b.status) return false;
+  // The statuses are equal, so each `in` is true. It only narrows the type of `b`.
   switch (a.status) {
     case "done":
     case "different":

@@ -41,8 +41,10 @@ const ELECTION_WEIGHT = 25;
 export function actAtRandom(run: RunState, target = run.pickServer()): void {
   const random = run.random;
   const leaders = run.leaders();
+  // `leaders` also has those that cannot commit. `hasLeader` needs one that can.
   const hasLeader = workingLeader(run) !== undefined;
   run.outage = hasLeader ? 0 : run.outage + 1;
+  // Faults could otherwise keep a run without a leader, where it reaches little.
   if (run.outage > run.style.longestOutage) endOneFault(run);
   const decision = random.pickWeighted(DECISIONS, (each) => {
     if (each === "timeout" && !hasLeader) return ELECTION_WEIGHT;

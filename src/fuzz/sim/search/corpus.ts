@@ -43,6 +43,7 @@ export class Corpus {
       const count = counts[slot] ?? 0;
       const moves = reached.after[index] ?? 0;
       if (count < MAX_COUNT) counts[slot] = count + 1;
+      // An entry keeps only the features that no run has reached before.
       if (count > 0) return;
       this.features++;
       if (moves > MAX_PREFIX) return;
@@ -50,6 +51,7 @@ export class Corpus {
       after.push(moves);
     });
     if (slots.length === 0) return;
+    // Features are listed in the order in which the run reached them, so the last needs most moves.
     const moves = schedule.moves.slice(0, after.at(-1));
     this.#entries.push({ schedule: { ...schedule, moves }, slots, after });
     if (this.#entries.length > MAX_ENTRIES) this.#dropCommonest();

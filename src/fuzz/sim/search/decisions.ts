@@ -16,6 +16,7 @@ const HANDOVER_ANYWHERE_RATE = 250;
  */
 export function act(run: RunState, decision: Decision, server: number, length?: number): void {
   const random = run.random;
+  // The cluster decides whether a step waits for its write. See `CoreCluster.makeMove`.
   const held = false;
   run.countDecision();
   if (run.decisions === run.partitionEnds) endPartition(run);
@@ -49,6 +50,7 @@ export function act(run: RunState, decision: Decision, server: number, length?: 
       else run.faults[run.links.isolate(server)]++;
       break;
     case "depose":
+      // Each inner `act` counts as one more decision, and so brings the end of all faults nearer.
       act(run, "isolate", server);
       if (run.style.weights.toggle > 0 && random.happens(400))
         act(run, "toggle", random.pick(run.servers));

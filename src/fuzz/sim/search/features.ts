@@ -81,6 +81,7 @@ export class Features {
     const keepsTermAndRole = view.term === before.view.term && view.role === before.view.role;
     const commitAtChange = keepsTermAndRole ? before.commitAtChange : view.commitIndex;
     let reads = keepsTermAndRole && !hasAnswered ? before.reads : READS.none;
+    // The values of READS are ordered, so `repeated` stays until the count begins anew.
     if (move?.type === "read") {
       const several = move.again ? READS.repeated : READS.several;
       reads = reads === READS.none ? READS.one : Math.max(reads, several);
@@ -89,6 +90,7 @@ export class Features {
     const fine = this.#fineClass(view, coarse);
     this.#servers[server] = { view, coarse, fine, commitAtChange, reads };
     if (coarse !== before.coarse || !keepsTermAndRole) this.#note(clusterClass(this.#servers));
+    // A class does not have the term itself, so a new term is tested apart.
     return fine !== before.fine || !keepsTermAndRole;
   }
 

@@ -17,6 +17,7 @@ export function flow(run: RunState): boolean {
   }
   const mail = run.mail;
   const due = mail.inFlight;
+  // A message that is sent during this loop goes into the new list, and waits for the next round.
   mail.inFlight = [];
   for (const tracked of due) {
     if (tracked.isKept) continue;
@@ -25,11 +26,13 @@ export function flow(run: RunState): boolean {
       mail.keep(tracked);
       continue;
     }
+    // A delayed message is not flow, so it does not keep the next decision from coming.
     if (tracked.delay-- > 0) {
       mail.inFlight.push(tracked);
       continue;
     }
     hasFlow = true;
+    // The fault comes just before the message, so that it may hit a write that this one causes.
     const { storageFaultRate } = run.style;
     if (storageFaultRate > 0 && run.random.happens(storageFaultRate / tracked.orderInKind))
       failStorage(run, tracked.to);
@@ -62,8 +65,10 @@ function work(run: RunState, server: number): boolean {
   // With lag, there is one piece of work in this round, or none.
   const count = run.style.lagRate === 0 ? pending : Number(isNow());
   let made = 0;
+  // `run.makeMove` would put off every piece after the first, because the server is then busy.
   while (made < count && run.cluster.makeMove({ type, server })) made++;
   if (made > 0) run.busy.add(server);
+  // With a count of 0, the work only lags, so the round is not quiet.
   return made > 0 || count === 0;
 }
 

@@ -8,6 +8,7 @@ const RELEASE_RATE = 60;
 export function releaseLate(run: RunState, server: number): void {
   const { random, mail, style } = run;
   if (!run.view(server).isUp) return;
+  // First come messages that never arrived. Then one more may come, which may be a duplicate.
   for (const tracked of mail.samplesFor(server, RELEASE_RATE)) {
     if (!tracked.hasArrived) run.deliverLate(tracked);
   }

@@ -120,6 +120,7 @@ export class Mail<Message extends Envelope> {
   noteArrival(tracked: TrackedMessage<Message>): void {
     const faults = this.#faults;
     const link = this.#linkOf(tracked);
+    // `send` has counted the message as lost, and its first arrival takes that back.
     if (tracked.hasArrived) faults.messageDuplicated++;
     else faults.messageLost--;
     if (tracked.isKept && !tracked.hasArrived) faults.messageDelayed++;

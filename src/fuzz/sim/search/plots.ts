@@ -52,6 +52,7 @@ export function drawPlot(run: RunState, leader: number): PlotStep[] {
     voters.includes(`s${server + 1}`) ? 1 : kind.nonVoterWeight,
   );
   const plot = new Plot(run, subject, leader);
+  // A heartbeat lets a voter that lags catch up before the plot begins.
   if (voters.includes(`s${subject + 1}`) && run.view(subject).lastIndex < lastIndex)
     plot.add("heartbeat", leader);
   kind.write(plot);
@@ -81,6 +82,7 @@ class Plot {
   fallsBehind(): void {
     const run = this.#run;
     const { random } = run;
+    // These calls only add steps. The draws here are made now, and the steps run in later rounds.
     this.#mayBecomeLearner(500);
     this.#isolate(this.#subject);
     for (let count = random.between(1, 3); count > 0; count--) {
@@ -98,9 +100,11 @@ class Plot {
   replacesLeader(): void {
     const run = this.#run;
     const { random } = run;
+    // The rival may be the subject itself. Then only one server campaigns.
     const rival = random.pick(run.servers.filter((server) => server !== this.#leader));
     this.#isolate(this.#leader);
     if (random.happens(500)) this.add(random.pick(["ask", "read", "change"]), this.#leader);
+    // One step has both timeouts. Otherwise the first election would end before the second began.
     this.steps.push(() => {
       for (const server of new Set([this.#subject, rival])) act(run, "timeout", server);
     });

@@ -40,6 +40,7 @@ export class Reactions {
     // A conflict has shortened the log, or a snapshot has replaced all of it.
     const hasLostLog = after.lastIndex < before.lastIndex || after.snapshotIndex > before.lastIndex;
     if (wasDelivery && hasLostLog) this.#changes.push(["rewritten", server]);
+    // The first write uses the fault up, so `delete` runs even if the server has stopped.
     if (hasWritten(before, after) && this.#run.failing.delete(server) && after.isUp)
       this.#changes.push(["failedWrite", server]);
   }

@@ -59,7 +59,10 @@ export class Scheduler<Message extends Envelope> {
     const { server, move, received, sent = [], coverage = [] } = made;
     const features = this.#run.features;
     const tracked = received && this.#run.mail.trackedOf(received);
+    // The first start of a server has no move. Features are noted with this count, so it comes
+    // first.
     if (move !== null) features.moves++;
+    // `inputOf` must see the link before `noteArrival` records this message on it.
     if (tracked !== undefined) {
       features.noteInput(server, this.#run.mail.inputOf(tracked, features.viewOf(server).term));
       this.#run.mail.noteArrival(tracked);
@@ -106,10 +109,12 @@ export class Scheduler<Message extends Envelope> {
     else if (random.happens(interruptRate)) actAtRandom(this.#run);
     for (const server of new Set(changed)) releaseLate(this.#run, server);
     const hasFlow = flow(this.#run);
+    // Taken before the commands of the load, which would make a server busy.
     const isQuiet = !hasFlow && this.#run.busy.size === 0;
     if (random.happens(this.#run.style.loadRate)) {
       for (const leader of this.#run.leaders()) ask(this.#run, leader);
     }
+    // Only a quiet round goes on to the next step of a plot, or else to a new decision.
     if (!isQuiet) return true;
     if (this.#followPlot()) return true;
     do actAtRandom(this.#run);
@@ -136,6 +141,8 @@ export class Scheduler<Message extends Envelope> {
    * `count` moves.
    */
   addMoves(count: number): void {
+    // Taken first, because `changeStyle` ends the plot. The faults of an unfinished plot would last
+    // very long, so they are ended below.
     const wasInPlot = this.#run.plot.length > 0 || this.#run.ending !== null;
     this.#run.changeStyle();
     const { isPlotted } = this.#run.style;

@@ -67,6 +67,8 @@ export async function search<Result extends SearchedRun>(
       MAX_GENERATION,
       MIN_GENERATION + Math.floor(done / RUNS_PER_LARGER_GENERATION),
     );
+    // All plans of a generation are made from the same corpus. So they do not depend on the number
+    // of runners, or on which run ends first.
     const plans = Array.from({ length: Math.min(size, total - done) }, (_, offset) =>
       planOf(options, done + offset),
     );
@@ -79,6 +81,7 @@ export async function search<Result extends SearchedRun>(
         if (options.isOver?.()) return;
       }
     } finally {
+      // Also after an early return, so that the caller's corpus has these runs.
       for (const [schedule, reached] of finished) corpus.add(schedule, reached);
     }
     done += plans.length;

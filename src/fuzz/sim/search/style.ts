@@ -151,6 +151,7 @@ export function drawStyle(
 ): Style {
   const hasPeers = parameters.servers > 1;
   const { hasCrashes, hasPartitions, hasTransfers, hasMemberChanges } = switchesIn(parameters);
+  // A decision that is not listed here is always allowed.
   const isAllowed: Partial<Record<Decision, boolean>> = {
     ask: parameters.clients > 0,
     read: parameters.clients > 0 && abilities.hasReads,
@@ -178,6 +179,7 @@ export function drawStyle(
   weights.failStorage *= failsStorage ? random.pick([1, 4]) : 0;
   for (const decision of DECISIONS.filter((each) => each !== "failStorage")) {
     if (DISRUPTIVE.includes(decision)) weights[decision] *= disruption;
+    // The factor 0 leaves a decision out of this style. It is drawn even where it is not used.
     const factor = random.pick(ALWAYS.includes(decision) ? [0.5, 1, 1, 3] : [0, 0, 1, 1, 1, 4]);
     weights[decision] *= isOperated && BY_OPERATOR.includes(decision) ? 5 : factor;
     if (isAllowed[decision] === false) weights[decision] = 0;
