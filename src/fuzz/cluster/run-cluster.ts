@@ -155,6 +155,8 @@ class Run {
     const pause = (length: number) => wait(length * 1000, undefined, { signal }).catch(() => {});
     const quiet = new AbortController();
     const schedule = chaos === true ? chaosSchedule(seed, servers, seconds) : chaos || [];
+    // Changes and bursts go on until `quiet`: after the last fault, and not before the last
+    // QUIET_SECONDS of the run.
     const faults = [injector.run(schedule), pause(Math.max(0, seconds - QUIET_SECONDS))];
     await Promise.all([
       Promise.all(faults).then(() => quiet.abort()),
@@ -166,12 +168,14 @@ class Run {
     const interruptedAfter = signal.aborted ? (performance.now() - begin) / 1000 : null;
     injector.heal();
     const serves = await this.#untilServing(cluster, "after all faults were over");
+    // Otherwise `stop` would wait until each client's request has timed out.
     if (!serves) workload.abandon();
     // Why a change of the members did not finish. Null if all did, or if nobody waited for them.
     const unfinished = serves ? ((await changes?.finish(RECOVERY_MILLISECONDS)) ?? null) : null;
     if (unfinished !== null) this.#failures.push(unfinished);
     await workload.stop();
     await this.#readAll(cluster, workload.keys);
+    // The disks are read as a starting server reads them, so no server may still run.
     await cluster.stop();
     const { voters = [] } = changes ?? {};
     // If the members never changed, all servers are voters.

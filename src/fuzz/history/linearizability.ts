@@ -171,6 +171,7 @@ class Search {
    */
   answer(index: number): "possible" | "impossible" | "undecided" {
     const moment = this.#at(index).answered ?? Number.POSITIVE_INFINITY;
+    // Each operation that was requested before this answer may have run before it.
     while ((this.#operations[this.#requested]?.invoked ?? Number.POSITIVE_INFINITY) <= moment) {
       this.#pending.add(this.#requested++);
     }
@@ -178,11 +179,14 @@ class Search {
     const visited = new Configurations();
     const stack = this.#configurations.map((configuration) => this.#withReads(configuration));
     for (let next = stack.pop(); next !== undefined; next = stack.pop()) {
+      // The search stops once this operation has run. The others can still run at a later answer.
+      // It is no longer pending then, so it leaves `run`.
       if (next.run.includes(index)) {
         after.add({ value: next.value, run: next.run.filter((run) => run !== index) });
         continue;
       }
       if (!visited.add(next)) continue;
+      // The limit is for all answers of the key together.
       if (++this.#explored > this.#maxConfigurations) return "undecided";
       for (const candidate of this.#pending) {
         if (next.run.includes(candidate) || !fits(this.#at(candidate), next.value)) continue;

@@ -86,6 +86,7 @@ export async function runCampaign(options: CampaignOptions): Promise<readonly Ju
       // Clusters that share a folder would share their files.
       if (started >= options.runs || (sharesFolder && worker > 0)) return;
       const servers = sizes[started++ % sizes.length] ?? 3;
+      // The plan keeps the values of this moment. Other workers may change them during the run.
       const plan = { servers, deadline, electionTimeout, sharesFolder };
       let run = await runOnce(options, plan);
       // The command may start only in the current folder. So worker 0 tries again there, and each
@@ -111,6 +112,7 @@ export async function runCampaign(options: CampaignOptions): Promise<readonly Ju
       throw error;
     }),
   );
+  // An error is thrown only after all workers have ended their runs, and so their nodes.
   for (const ended of await Promise.allSettled(workers))
     if (ended.status === "rejected") throw ended.reason;
   return runs;
@@ -128,10 +130,12 @@ async function runOnce(options: CampaignOptions, plan: Plan): Promise<JudgedRun>
   const folder = newRunFolder(options.out);
   const log = new LinesFile(join(folder, "messages.log"));
   const stderrs = new Map<string, StderrFile>();
+  // A node runs in a folder of its own if it can. Relative paths would not work there.
   const command = sharesFolder ? options.command : withAbsolutePaths(options.command);
   const start: StartNode = (server, events) => {
     const own = resolve(folder, server);
     mkdirSync(own, { recursive: true });
+    // A restarted node goes on with the same file.
     const stderr = stderrs.get(server) ?? new StderrFile(join(folder, `${server}.stderr.log`));
     stderrs.set(server, stderr);
     const env = { ...options.env, LOCKSTEP_NODE_DIR: own };
@@ -153,6 +157,7 @@ async function runOnce(options: CampaignOptions, plan: Plan): Promise<JudgedRun>
   trace.write({ format: "lockstep-raft-wire", version: 1, servers: outcome.servers });
   const reading = await writeWireTrace(dialect, () => log.read<LoggedLine>(), trace.write);
   trace.close();
+  // Only now, because `writeWireTrace` reads the log.
   await packIfLarge(log.path);
   const traceFile = await packIfLarge(trace.path);
 

@@ -78,8 +78,10 @@ export class Clients {
     // Null leaves the operation in the history with an unknown outcome. "refused" removes it.
     const answer = namesRequest ? answerOf(operation, body) : null;
     if (answer === null || answer === "refused") this.lastError = body;
+    // After any other message, the real answer may still come.
     if (namesRequest) this.#open.delete(dest);
     if (answer === null) return;
+    // A write with an unknown outcome stays counted, so that `#currentKey` moves on to a new key.
     if (operation.type !== "get") key.openWrites--;
     if (answer === "refused") {
       this.#history.delete(entry);
@@ -139,6 +141,7 @@ function answerOf(operation: Operation, body: Body): HistoryOperation["answer"] 
     if (type === "error" && code === KEY_DOES_NOT_EXIST) return { status: "done", value: null };
     if (type === "read_ok") return { status: "done", value: textOf(value) };
   } else if (operation.type === "compareAndSet") {
+    // The value of an answer is the one before the operation. A write's answer does not show it.
     if (type === "cas_ok") return { status: "done", value: operation.expected };
     // Nodes mix these two codes up. Both say that the key does not have the expected value.
     if (type === "error" && (code === KEY_DOES_NOT_EXIST || code === PRECONDITION_FAILED))

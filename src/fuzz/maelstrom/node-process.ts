@@ -70,8 +70,10 @@ export function startProcess(options: ProcessOptions, events: NodeEvents): Runni
   // A broken pipe is reported as the exit that caused it.
   child.stdin.on("error", () => {});
   child.on("error", ({ message }) => events.onExit(`because it cannot be started (${message})`));
+  // A descendant may outlive the shell and hold the pipes open, which would delay "close".
   child.on("exit", kill);
   const closed = new Promise<void>((resolve) => {
+    // The end is reported at "close", so that the node's last lines come before it.
     child.on("close", (code, signal) => {
       events.onExit(signal === null ? `with exit code ${code}` : `by ${signal}`);
       resolve();

@@ -168,6 +168,7 @@ export class Nodes {
   }
 
   #read(server: string, life: Life, line: string): void {
+    // Lines of a killed process may still be in the pipe. They count as lost in the crash.
     if (life.state === "killed") return;
     const second = Math.floor(this.#options.timers.now / 1000);
     life.linesInSecond = second === life.second ? life.linesInSecond + 1 : 1;

@@ -111,8 +111,10 @@ export class Observer {
       this.#leastIndex.clear();
       this.cases.newLeader++;
     }
+    // `#leastIndex` is about the newest leader only.
     if (term < this.leader.term) return;
     const least = this.#leastIndex.get(to) ?? index;
+    // `awaitProgress` does not blame a cluster whose leader went back a moment ago.
     if (index < least) this.lastCatchUp = this.#timers.now;
     this.#leastIndex.set(to, Math.min(least, index));
   }
@@ -122,6 +124,7 @@ export class Observer {
     const shown = this.#shownBy(to);
     const { heard, asked } = shown;
     if (kind.endsWith("Request") && !this.#askedAt.has(to)) this.#askedAt.set(to, this.#timers.now);
+    // `shown.term` is the highest term in which the receiver has sent a message.
     if (kind === "RequestVoteResponse" && isYes && term < shown.term) this.cases.lateVote++;
     if (kind === "RequestVoteRequest" && term >= shown.term) {
       if (term === asked.term && from !== asked.by) this.cases.rivals++;

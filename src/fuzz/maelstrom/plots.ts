@@ -208,6 +208,7 @@ export class Plots {
     // With equal logs, both candidates deserve the vote.
     this.#stage.isQuiet = true;
     await this.#sleep(0.3, 0.5);
+    // Nobody hears the leader, so the followers campaign. Their requests to the voter are saved.
     this.#block(() => true);
     network.hold(({ gist, to }) => gist?.kind === "RequestVoteRequest" && to === voter);
     const isAsked = (moment: Moment) => isCampaign(moment) && moment.to === voter;
@@ -226,6 +227,7 @@ export class Plots {
         observer.cases.restartAfterVote++;
         await this.#restart(voter);
       }
+      // This releases the second request. A voter that has forgotten its vote grants it too.
       network.hold(({ gist, id }) => gist?.kind === "RequestVoteRequest" && id !== second.id);
       await this.#sleep(0.1, 0.3);
     }

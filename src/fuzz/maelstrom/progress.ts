@@ -41,10 +41,12 @@ export async function awaitProgress(
     stage.write(nodes.names[count % nodes.names.length] ?? "");
     const due = timers.now + step;
     await timers.sleep(step);
+    // Both are numbers of requests. So a late answer to an earlier write does not count.
     if (clients.lastWritten > before)
       return { verdict: "holds", explanation: `a write was served ${seconds()} ${when}` };
     if (timers.now - due > timeout / 4) lateSteps++;
   }
+  // The nodes run in real time. Two excuses are ruled out before they are blamed.
   const fact = `no server acknowledged a write in ${seconds()} ${when}, with all links working`;
   const { quick, slow } = observer.replies;
   if (lateSteps > MAX_LATE_SHARE * steps || slow > MAX_LATE_SHARE * (quick + slow)) {

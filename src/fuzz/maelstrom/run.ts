@@ -129,6 +129,7 @@ class Run {
     const stage = this.#stage;
     const { nodes, network, observer, timers } = stage;
     const { clock, deadline } = this.#options;
+    // Without messages, each node times out again and again, which is what the meter measures.
     if (this.#meter !== null) network.blocks = () => true;
     await Promise.all(nodes.names.map((server) => nodes.start(server)));
     if (this.#meter !== null) await this.#measure(this.#meter);
@@ -146,6 +147,7 @@ class Run {
 
     stage.isQuiet = true;
     const progress = await awaitProgress(stage, this.#clients, "after the faults");
+    // These reads show a lost write. The sleep gives them time for their answers.
     this.#clients.readAgain(observer.leader?.server ?? nodes.names[0] ?? "", FINAL_READS);
     await timers.sleep(network.timeout / 2);
     return progress;
@@ -202,6 +204,7 @@ class Run {
     const read = this.#options.dialect.learn(from, to, body);
     const packet = { id, from, to, sentAt: timers.now, envelope, ...read };
     const { gist } = packet;
+    // A message counts with its size in the log or in the wire trace, whichever is larger.
     this.#characters += Math.max(size, ENTRY_CHARACTERS * (gist?.entries ?? 0));
     if (this.#fullness > 1) {
       const amount = `${id} messages with ${Math.round(this.#characters / 2 ** 20)} MiB`;

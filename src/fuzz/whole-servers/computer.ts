@@ -114,6 +114,7 @@ export class Computer {
     this.store = new KeyValueMachine();
     this.remedy = "";
     const { cluster, ...flags } = this.flags;
+    // The monitor must know the process before `startServer` first calls the core.
     const life = world.monitor.watch(this.process, {
       cluster,
       files: this.disk.stored,
@@ -150,6 +151,7 @@ export class Computer {
       return this.failure;
     }
     this.firstIdentity ??= this.disk.stored.fileAt(`${folder}/server.json`)?.now;
+    // It resolves to null after `stop`, and to an error if the server has stopped by itself.
     this.server.stopped.then((error) => {
       if (error !== null) this.#noteFailure(error);
     });

@@ -109,12 +109,14 @@ function choosePaths(
 ): readonly string[] {
   const differs = (path: string): boolean =>
     older.get(path)?.equals(now.get(path) ?? Buffer.alloc(0)) !== true;
+  // A folder can only be lost or put back. Putting it back also removes the files that are newer.
   const inFolder = FOLDERS[target];
   if (inFolder !== undefined) {
     if (kind === "lost") return inFolder([...now.keys()]);
     if (kind !== "put back from an older copy") return [];
     return inFolder([...new Set([...now.keys(), ...older.keys()])]).filter(differs);
   }
+  // An empty file has no byte to flip or to cut.
   const possible = (FILES[target]?.([...now.keys()].sort()) ?? []).filter((path) =>
     kind === "put back from an older copy"
       ? older.has(path) && differs(path)
@@ -142,6 +144,7 @@ function apply(
     if (copy !== undefined) stored.corrupt(path, () => copy);
     return "";
   }
+  // Both are drawn here, because `corrupt` calls its function twice.
   const offset = chooseOffset(random, stored.fileAt(path)?.now ?? Buffer.alloc(0));
   const bit = 1 << random.below(8);
   stored.corrupt(path, (bytes) =>

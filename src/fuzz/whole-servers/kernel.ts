@@ -78,6 +78,8 @@ export class Kernel {
 
   /** Each call decides by its first argument, a path or a descriptor, whether it is simulated. */
   #orReal(calls: Calls, real: object): Calls {
+    // A path is simulated if it is below /proc, a disk's folder, or directly in one. The lock needs
+    // no deeper path.
     const isSimulated = (first: unknown): boolean =>
       typeof first === "string"
         ? first.startsWith("/proc/") || this.disks.has(first) || this.disks.has(dirname(first))

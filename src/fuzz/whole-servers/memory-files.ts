@@ -255,6 +255,7 @@ function applyTo(paths: Map<string, MemoryFile>, change: FolderChange): void {
 /** The contents after a power loss. Each sector of each unflushed change survives at random. */
 function survivor(file: MemoryFile, random: Random): Buffer {
   let bytes: Buffer = Buffer.from(file.durable);
+  // One rate for the whole file, so that nearly all or nearly nothing survives often enough.
   const rate = random.below(1001);
   for (const change of file.pending) {
     if (change.type === "truncate") {
@@ -263,6 +264,7 @@ function survivor(file: MemoryFile, random: Random): Buffer {
     }
     for (let at = 0; at < change.bytes.length; ) {
       const position = change.position + at;
+      // The part ends at the next boundary of a sector in the file, or with the write.
       const end = Math.min(change.bytes.length, at + SECTOR_BYTES - (position % SECTOR_BYTES));
       if (random.happens(rate)) {
         const part = { type: "write", bytes: change.bytes.subarray(at, end), position } as const;

@@ -178,12 +178,14 @@ class Socket extends EventEmitter {
     if (other === null || other.destroyed) return;
     const network = this.#network;
     const deliver = (): void => {
+      // `#inFlight` stays filled, so `transmit` never plans another delivery.
       if (this.silence === "for ever") return;
       const isHeld = this.silence !== null || network.isCut(this.process, other.process);
       if (isHeld) this.#deliverAfter(RETRY_MILLISECONDS);
       else for (const arrive of this.#inFlight.splice(0)) if (!other.destroyed) arrive();
     };
     const delay = milliseconds + network.random.between(1, network.delay);
+    // The event belongs to the receiver, so it waits while that is frozen.
     network.clock.after(delay, deliver, other.process);
   }
 }

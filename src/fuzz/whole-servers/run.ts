@@ -103,6 +103,7 @@ async function operate(operator: Operator, isTraced: boolean, names: string[]): 
   // A round of faults without a task.
   await operator.underFaults(async () => {});
   await operator.expectService();
+  // Such a run has only tasks about disks. Most of them need three members, and end the traces.
   const isAboutDisks = !isTraced && operator.members.length >= 3 && world.random.happens(500);
   // Every run has at least one task about disks. An upgrade takes the first place.
   const diskTaskAt = world.random.between(upgrade === null ? 0 : 1, TASKS_PER_RUN - 1);

@@ -140,12 +140,14 @@ export class Injector {
   ): Promise<void> {
     const affected = targets.filter((server) => server.isUp && !this.#down.has(server));
     if (affected.length === 0) return;
+    // Marked before the first `await`, so that no other crash or disk fault takes these servers.
     for (const server of affected) this.#down.add(server);
     await Promise.all(affected.map((server) => server.kill()));
     this.counts.kills += affected.length;
     let detail = "kill -9";
     if (kind === "powerLoss") {
       this.counts.powerLosses += affected.length;
+      // `losePower` rewrites the files, so the processes must have ended.
       const lost = affected.map(({ id }) =>
         losePower(this.#options.cluster.notesFolder(id), this.#random),
       );

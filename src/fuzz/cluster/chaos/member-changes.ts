@@ -69,6 +69,8 @@ export class MemberChanges {
       await wait(this.#random.below(2 * PAUSE_MILLISECONDS), undefined, { signal }).catch(() => {});
       if (signal.aborted) return;
       this.#pending = await this.#next(KINDS[turn % KINDS.length] ?? "move");
+      // A failed attempt may still take effect, so the same change is repeated until it is done.
+      // After an abort, `finish` does that.
       while (this.#pending !== null && !signal.aborted) await this.#tryOnce(this.#pending);
     }
   }
@@ -85,6 +87,7 @@ export class MemberChanges {
     const end = performance.now() + milliseconds;
     for (let problem: string | null = null; ; ) {
       if (this.#pending !== null) problem = await this.#tryOnce(this.#pending);
+      // Not an `else`: `#tryOnce` may just have cleared it. The answer brings `voters` up to date.
       if (this.#pending === null) {
         problem = await this.#ask((client) => client.members());
         if (problem === null) return null;
@@ -147,6 +150,7 @@ export class MemberChanges {
     if (change.type === "remove") counts.removed++;
     if (change.type === "replace") counts.replaced++;
     if (change.type === "move") counts.moved++;
+    // This wakes `untilDone`, which reads the counts.
     this.#events.emit("done");
     onEvent({ what: change.type, servers: [change.id], detail: `now ${this.voters.join(", ")}` });
   }

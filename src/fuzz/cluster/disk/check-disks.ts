@@ -101,6 +101,7 @@ function stateAt({ snapshot, entries }: StoredState, index: number): string | nu
   const store = new KeyValueStore();
   if (snapshot !== null) store.restore(snapshot.data);
   for (const [offset, { command }] of entries.slice(0, index - base).entries()) {
+    // A configuration is not a command of the store, so it is applied as an empty entry.
     store.apply(base + offset + 1, isOfMembers(command) ? null : command);
   }
   return store.describe();
@@ -157,6 +158,7 @@ export class Acknowledged {
     for (const [id, state] of disks) {
       const sums = state === null ? [] : sumsOf(state);
       const offset = sums.findIndex((sum) => this.#refused.has(sum));
+      // If none was found, `offset` is -1, and no checksum is -1.
       const operation = this.#refused.get(sums[offset] ?? -1);
       if (operation === undefined) continue;
       const index = (state?.snapshot?.lastIncludedIndex ?? 0) + offset + 1;
@@ -178,6 +180,7 @@ export class Acknowledged {
     }));
     const majority = Math.floor(held.length / 2) + 1;
     for (const [index, sum] of this.#writes) {
+      // A snapshot does not show its single writes, so it counts for every index that it covers.
       const holders = held.filter(
         ({ base, sums }) => index <= base || sums[index - base - 1] === sum,
       );

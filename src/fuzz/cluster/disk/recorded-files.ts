@@ -155,14 +155,19 @@ export class RecordedFiles implements Files {
   /** Drops the notes about durable data, so that they do not grow with the run. */
   #compactNotes(): void {
     const { changes, lines } = this.#log.unsafe;
+    // `shorten` numbers the lines anew, and a flush in progress holds an old number. It also keeps
+    // no change of a folder, so all of those must be durable.
     if (this.#syncsInProgress > 0 || changes.length > 0 || lines < MAX_LINES) return;
     const open = [...this.#open].map(({ file }) => file);
+    // A file is kept if it may still be written, or if a power loss could undo an overwrite or an
+    // append. An append has no note, and shows only in the size.
     this.#log.shorten(
       ({ file, durableSize, writes }) =>
         open.includes(file) ||
         writes.length > 0 ||
         statSync(linkOf(this.#folder, file)).size > durableSize,
     );
+    // All other links, those of `#keep` too, are no longer needed to undo anything.
     const links = [...this.#log.unsafe.files.keys()].map((file) => linkOf(this.#folder, file));
     for (const name of readdirSync(this.#folder)) {
       const path = join(this.#folder, name);

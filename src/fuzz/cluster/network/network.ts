@@ -34,6 +34,7 @@ export class Network {
       const linksFrom = new Map<string, readonly Link[]>();
       for (const [to, port] of ports) {
         if (to === from) continue;
+        // `port` relies on this order: the first address, and then the one after a move.
         const both = [port, ...(others.has(to) ? [others.get(to) ?? 0] : [])];
         linksFrom.set(to, await Promise.all(both.map((target) => Link.open(target))));
       }

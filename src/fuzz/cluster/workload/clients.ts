@@ -138,6 +138,7 @@ export class Workload {
   ): Promise<void> {
     const { history, pauseMilliseconds, onExecuted, onRefused } = this.#options;
     for (let number = 1; !this.#isStopped; number++) {
+      // Each value is unique, so that an answer or a log shows which write it came from.
       const operation = this.#next(random, `${clientIndex + 1}.${life}.${number}`);
       const entry = history.invoke(clientIndex + 1, operation);
       try {
@@ -149,6 +150,8 @@ export class Workload {
           onExecuted(operation, executed.index);
         }
       } catch (error) {
+        // A refused write must never take effect, and the checks verify that. After any other error
+        // of a write, its outcome is unknown.
         if (isRefusal(error) && operation.type !== "get") {
           history.refuse(entry);
           onRefused(operation);

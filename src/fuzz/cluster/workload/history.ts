@@ -144,6 +144,7 @@ export class History {
     const { key, operations, before } = history;
     for (const operation of operations) this.#write(`${JSON.stringify(operation)}\n`);
     history.operations = [];
+    // An earlier piece of this key failed or was too large, so there is no value to begin from.
     if (before === null) return;
     const outcome = checkKey(key, operations, MAX_CONFIGURATIONS, before);
     history.before = outcome.kind === "possible" ? outcome.values : null;

@@ -18,6 +18,7 @@ export function parseCorrections(texts: readonly string[]): Corrections | string
   const fields = new Map<string, string>();
   for (const text of texts) {
     const [, left = "", right = ""] = /^([^=]+)=(.+)$/.exec(text) ?? [];
+    // The left side may be `TYPE:FIELD`. The key keeps the type, and only the field is checked.
     const field = left.slice(left.lastIndexOf(":") + 1);
     if (left === "") return `${text} is not FIELD=PATH or TYPE=KIND, as in prevLogIndex=prev`;
     if (KINDS.includes(right)) kinds.set(left, right as Kind | "ignore");

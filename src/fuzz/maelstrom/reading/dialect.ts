@@ -49,6 +49,7 @@ export class Dialect {
   /** Learns from a message between two nodes. Its `gist` is null unless it is one of Raft's. */
   learn(from: string, to: string, body: Body): { type: string; gist: Gist | null } {
     const leaves = fieldsOf(body);
+    // The request went the other way, so its key begins with `to`.
     const request = this.#recent.get(`${to} ${from} ${body.in_reply_to}`);
     const type = this.#typeNamed(typeNameOf(body, leaves, request, this.#preVote));
     type.learn(leaves, request);
@@ -60,6 +61,7 @@ export class Dialect {
     const index = value("prevLogIndex") ?? value("lastLogIndex");
     const logTerm = Number(value("prevLogTerm") ?? value("lastLogTerm") ?? 0);
     const term = Number(value("term") ?? 0);
+    // Only a real entry has a term above 0.
     if (index === 0 && logTerm > 0) this.#countsFromZero = true;
     if (kind === "RequestVoteRequest" && logTerm <= 0) this.#emptyLogIndex ??= Number(index ?? 0);
     // No entry follows an empty log with term 0. So this author sends the previous entry too.
@@ -100,6 +102,7 @@ export class Dialect {
       else if (field === "success" || field === "voteGranted") message[field] = given === true;
       // If no message of the type has `done`, each is a whole snapshot.
       else if (field === "done") message[field] = given === true || !type.sources.has(field);
+      // These two get no default. The caller gives a reply without a term that of its request.
       else if (field === "term" || field === "matchIndex") message[field] = given;
       else if (field.endsWith("Term")) message[field] = Math.max(0, Number(given ?? 0));
       else {

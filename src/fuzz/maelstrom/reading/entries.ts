@@ -40,6 +40,7 @@ export class EntryReader {
       for (const [path, value] of typeof entry === "object" ? leavesOf(entry) : []) {
         if (this.#paths.size >= MAX_PATHS && !this.#paths.has(path)) continue;
         const mayBeTerm = typeof value === "number" && value >= prevLogTerm && value <= term;
+        // One value outside the range rules a path out for good.
         this.#paths.set(path, mayBeTerm && this.#paths.get(path) !== false);
       }
     }
@@ -98,6 +99,7 @@ export class EntryReader {
     if (path === this.#termPath) return false;
     if (this.#toldCommand !== undefined)
       return this.#toldCommand.some((told) => path === told || path.startsWith(`${told}.`));
+    // A position in a tuple has no name, so the type of its value decides.
     if (/^\d+$/.test(path)) return isNumbers || typeof value === "string" || Array.isArray(value);
     return OPERATION.test(lastName(path));
   }

@@ -55,11 +55,13 @@ export interface Source {
 /** Parses `a.b`, `a+1`, `a-1`, `!a`, `a=word`, `true` or `false`. A list `+1` lacks its first item. */
 export function sourceOf(text: string): Source {
   if (text === "true" || text === "false") return { text, path: null, read: () => text === "true" };
+  // The path is the shortest start that leaves an offset, an `=word` or nothing.
   const [, not, path = "", offset, word] = /^(!)?(.*?)(?:([+-]\d+)|=(.*))?$/s.exec(text) ?? [];
   const read = (body: unknown) => {
     const value = valueAt(body, path);
     if (offset !== undefined && Array.isArray(value)) return value.slice(Number(offset));
     if (offset !== undefined) return typeof value === "number" ? value + Number(offset) : value;
+    // `!a=word` negates the comparison.
     if (word !== undefined) return (String(value) === word) !== (not !== undefined);
     return not === undefined ? value : !value;
   };

@@ -157,6 +157,7 @@ export class MessageType {
     this.sources.clear();
     for (const field of this.#fields) {
       const [path, other] = this.#found(field);
+      // If several paths fit, none is guessed. `#problemOf` then asks the user.
       const isClear = path !== undefined && other === undefined;
       const text = this.#told(field) ?? (isClear ? this.#guess(field, path) : undefined);
       if (text !== undefined) this.sources.set(field, sourceOf(text));
@@ -189,13 +190,17 @@ export class MessageType {
     const has = (field: Field) => this.#found(field).length > 0;
     const { isReply } = this;
     const topic = topicOf(this.name);
+    // These two come before `topic`, which takes a pre-vote for a vote, and a heartbeat for an
+    // AppendEntries.
     if (name.includes("prevote")) return "pre-vote";
     if (name.includes("heartbeat")) {
+      // A heartbeat with the fields of an AppendEntries is one. So is the reply to it.
       if (!isReply && !has("prevLogIndex") && !has("entries")) return "heartbeat";
       if (isReply && !this.#request?.isRequest && !has("success")) return "heartbeat";
     }
     if (topic !== null) return `${topic}${isReply ? "Response" : "Request"}`;
     if (CLIENT_NAME.test(plain(this.name.split("/")[0] ?? ""))) return "client traffic";
+    // From here on the name says nothing, and the fields or the request decide.
     if (!isReply && has("prevLogTerm")) return "AppendEntriesRequest";
     if (!isReply && has("lastLogTerm")) return "RequestVoteRequest";
     if (this.#request?.meaning === "client traffic") return "client traffic";
@@ -224,7 +229,9 @@ export class MessageType {
     if (source === undefined) {
       const found = this.#found(field);
       if (found.length > 1) return `${field} may be ${found.join(" or ")}`;
+      // Without `done`, a snapshot is whole. In the paper, the reply to one has only a term.
       if (field === "done" || this.kind === "InstallSnapshotResponse") return null;
+      // A reply needs only its verdict. Its request gives the rest.
       if (!this.isRequest) return isVerdict ? `${field} was not found` : null;
       // It may have been 0 or empty in every message. But another field may also be the one.
       return field === "term" || this.#hasUnreadField() ? `${field} was not found` : null;
@@ -234,6 +241,7 @@ export class MessageType {
     const [flag] = this.unknownFlags;
     const isVague = isVerdict && !this.#told(field) && VAGUE_YES.test(lastName(source.path));
     if (isVague && flag !== undefined) return `${field} may be ${source.path} or ${flag}`;
+    // One entry without a list may have been split into its fields.
     const isInside = (path: string) => path.startsWith(`${source.path}.`);
     if (field === "entries" && [...this.#paths.keys()].some(isInside)) return null;
     const types = this.#paths.get(source.path);

@@ -115,6 +115,7 @@ class Translation {
     const { id, body, event, server, peer } = line;
     const pairing = this.#pairings.get(server) ?? new Pairing();
     this.#pairings.set(server, pairing);
+    // A reply can answer only a request of the same peer and topic. A pre-vote counts as "votes".
     const channel = `${peer} ${/vote/i.test(type.meaning) ? "votes" : "entries"}`;
     const fields = this.#dialect.read(type, body);
     if (type.kind === null) {
@@ -142,6 +143,7 @@ class Translation {
       const ids = this.typesWithOtherIds.has(type.name) ? {} : body;
       this.#pair(type, id, fields, pairing.replied(channel, ids));
     }
+    // A reply that was not paired when it was sent is also left out when it is received.
     const added = this.#replies.get(id);
     return added === undefined ? null : { ...fields, ...added };
   }
@@ -158,6 +160,7 @@ class Translation {
   ): void {
     // In the paper, the reply to a snapshot has only a term.
     const hasNoVerdict = type.kind === "InstallSnapshotResponse" && !type.sources.has("success");
+    // A pre-vote or a bare heartbeat is not judged. Its term is not read, so it fits any reply.
     const ofItsTerm = open.filter(({ term, isJudged }) => !isJudged || term === fields.term);
     const isYes = hasNoVerdict
       ? ofItsTerm.length > 0
@@ -167,6 +170,7 @@ class Translation {
     const requests = possible.filter(({ isJudged }) => isJudged);
     if (isYes) this.#checkPairing(type, possible, requests);
     const last = requests.at(-1);
+    // It answers no request of the trace. Without an item in `#replies`, it is left out too.
     if (last === undefined) {
       if (isYes && type.kind === "AppendEntriesResponse") this.#takeReplyToHeartbeat(type, id);
       return;
@@ -198,6 +202,8 @@ class Translation {
         `${type.name} says yes, but its sender has received no request. If it is no reply, add --read ${type.name}=KIND.`,
       );
     } else if (type.kind === "RequestVoteResponse" && judged.length > 0) {
+      // `possible` also has the open pre-votes, and `judged` does not. They do no harm if pre-votes
+      // are answered with another type.
       const hasOwnReplies = [...this.#dialect.types.values()].some(
         ({ meaning, isReply }) => meaning === "pre-vote" && isReply,
       );

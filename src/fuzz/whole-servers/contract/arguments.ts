@@ -138,6 +138,8 @@ export function textOfMembers(members: Configuration | null | undefined): string
 /** All of a message but its `id` and the `data` of a snapshot, which the host may change. */
 export function textOf(message: Message): string {
   let text = `${message.type} from ${message.from} to ${message.to} in term ${message.term}`;
+  // The monitor compares these texts. So the order of the fields comes from BODIES, and not from
+  // the message, which may have been decoded.
   for (const name in BODIES[message.type]) {
     const value: unknown = Reflect.get(message, name);
     if (name === "data" || value === undefined) continue;

@@ -49,10 +49,13 @@ function after(before: Summary | null, record: WalRecord): Summary | null {
   if (record.kind === "checkpoint") {
     const { currentTerm, votedFor, base, lastIndex } = record.checkpoint;
     const snapshot = { snapshotIndex: base.index, snapshotTerm: base.term };
+    // A checkpoint does not have the term of the last entry. For `isLike`, null fits any term.
     return { currentTerm, votedFor, ...snapshot, lastIndex, lastTerm: null };
   }
   if (before === null) return null;
   const { currentTerm, votedFor, base, logChangedFrom, entries } = record.batch;
+  // A batch has a base only for a new snapshot, and `logChangedFrom` is 0 if the log is the same.
+  // What it does not change is kept from `before`.
   const snapshot = base && { snapshotIndex: base.index, snapshotTerm: base.term };
   const log = logChangedFrom > 0 && {
     lastIndex: logChangedFrom + entries.length - 1,

@@ -9,6 +9,7 @@ type See = (name: string, value: unknown) => void;
 
 /** Visits a value, and the size and the elements of a collection. It goes no deeper. */
 function visitValue(name: string, value: unknown, see: See): void {
+  // The value itself shows a replaced collection. Its size and elements show a change in place.
   see(name, value);
   if (typeof value !== "object") return;
   if (value instanceof Map) {
@@ -81,6 +82,7 @@ export class Fields {
     let count = 0;
     let first: string | null = this.#isLogWritten ? "log" : null;
     visit(server, (name, value) => {
+      // A host may set a field of HOST_CLEARS to null, but to no other value.
       if (value === this.#values[count++] || (value === null && HOST_CLEARS.includes(name))) return;
       first ??= name;
     });

@@ -105,6 +105,8 @@ export class Life {
       this.#report.breaks(RULE.onlyCalls, `writes the field ${written} of its server`);
     this.#checkTypes(name, args);
     for (const tag of HOST_CALLS[name] ?? []) {
+      // A `@requires` without a test in REQUIRES counts as broken, so a new one cannot go
+      // unchecked.
       if (!tag.startsWith("@requires") || REQUIRES[tag]?.(args) === true) continue;
       this.#report.breaks(RULE.onlyCalls, `calls ${name} against ${tag}`);
     }
@@ -116,6 +118,8 @@ export class Life {
       if (name === "requestRead" && result) this.executions.noteRequest(server, result as Read);
       return result;
     } finally {
+      // The core's own writes are allowed. The next call is compared with the fields as they are
+      // now.
       this.#isInCall = false;
       this.#fields.keep(server);
     }
@@ -170,9 +174,11 @@ export class Life {
     states.note(server, step.logChangedFrom);
     for (const message of step.sent) {
       const text = textOf(message);
+      // An equal message may be made again. Sending it needs only the first state that made it.
       if (!this.#made.has(text)) this.#made.set(text, states.now);
       if (!this.#place.cluster.sent.has(text)) this.#place.folder.unsent.add(text);
     }
+    // `#noteCommit` needs the old `#commitIndex`, and the state that was noted above.
     if (step.action === "AdvanceCommitIndex") this.#noteCommit(server);
     this.#commitIndex = server.commitIndex;
     this.executions.noteStep(server, step);

@@ -96,6 +96,7 @@ const REAL = {
 /** Makes all servers of this thread report to a monitor from now on. */
 export function tap(monitor: Monitor): void {
   const lives = new WeakMap<Server, Life>();
+  // The host calls the core only through the object `calls`, so replacing its fields is enough.
   for (const name of Object.keys(calls) as CallName[]) {
     const real = (...args: unknown[]) => Reflect.apply(REAL.calls[name], undefined, args);
     const start = (options: ServerOptions, stored?: PersistentState) => {
@@ -103,6 +104,7 @@ export function tap(monitor: Monitor): void {
       lives.set(server, monitor.current);
       return server;
     };
+    // A call is checked by the life of its own server, whichever process makes it.
     const call = (...args: [Server, ...unknown[]]) =>
       (lives.get(args[0]) ?? monitor.current).call(name, args, () => real(...args));
     Object.assign(calls, { [name]: name === "createServer" || name === "restart" ? start : call });
@@ -116,6 +118,7 @@ export function tap(monitor: Monitor): void {
   }
   for (const [name, real] of Object.entries(REAL.requests)) {
     const ask = function (this: Requests, ...args: unknown[]) {
+      // The last argument of both methods is the callback for the answer.
       const [done, noteAnswer] = [args.pop() as Done, monitor.current.noteQuery()];
       const watched: Done = (outcome) => {
         if (outcome.status === "executed") noteAnswer();

@@ -38,6 +38,8 @@ export function checkStart(
   checkOptions(report, cluster, options);
   const isKnown = cluster.names.has(options.id);
   cluster.names.add(options.id);
+  // The cases are: a folder that `restore` or `recover` has written; one that no server has used; a
+  // restart on a used one; and a `createServer` on a used one, which only damage excuses.
   if (folder.beginsHistory) {
     folder.beginsHistory = false;
     report.countOutside("a server starts from what restore or recover has written");
@@ -56,6 +58,7 @@ function checkOptions(report: Report, cluster: Cluster, options: ServerOptions):
   if (options.rules !== undefined) report.breaks(RULE.oneServer, "gets rules of its own");
   if (servers.includes(id) === joins)
     report.breaks(RULE.oneServer, "must either be a first voter or join");
+  // Only the first voters must agree on `servers`.
   if (joins) return;
   const voters = servers.toSorted().join(", ");
   cluster.firstVoters ??= voters;

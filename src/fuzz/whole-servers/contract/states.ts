@@ -45,6 +45,7 @@ export class States {
   note({ currentTerm, votedFor, log }: Server, logChangedFrom: Index): void {
     const { snapshotIndex, snapshotTerm, lastIndex } = log;
     const before = this.#all.at(-1);
+    // These are the stored values that can change while `logChangedFrom` is 0.
     const isSame =
       before?.currentTerm === currentTerm &&
       before.votedFor === votedFor &&
@@ -113,6 +114,7 @@ function isLike(state: State, summary: Summary): boolean {
     state.votedFor === summary.votedFor &&
     state.snapshotIndex === summary.snapshotIndex &&
     state.snapshotTerm === summary.snapshotTerm &&
+    // A summary that does not know its last term fits any.
     state.lastTerm === (summary.lastTerm ?? state.lastTerm)
   );
 }

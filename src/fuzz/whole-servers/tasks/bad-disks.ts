@@ -97,6 +97,7 @@ async function startSecondProcess(operator: Operator): Promise<void> {
   const where = second.isInContainer ? "in another container" : "on the host";
   world.narrate(`${id} ${state}, and ${command} is run on its folder ${where}`);
   world.countFault(`a second process ${where}`);
+  // Without this flag, a server that stops by itself violates ServersKeepRunning.
   first.mayFail = mayTakeOver;
   if (state === "is frozen") first.freeze();
   if (state === "has had its lock deleted") disk.stored.lose(`${folder}/lock`);
@@ -104,6 +105,7 @@ async function startSecondProcess(operator: Operator): Promise<void> {
     ? serveBeside(world, { first, second })
     : recoverBeside(world, process, first));
   first.thaw();
+  // A refusal is always right. Only a takeover can be wrong.
   if (hasTakenOver && !mayTakeOver) {
     world.fail("OneProcessWrites", `${command} takes the lock of ${id}, which ${state}`);
   }

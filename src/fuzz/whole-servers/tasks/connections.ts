@@ -70,6 +70,7 @@ async function exhaustDescriptors(operator: Operator): Promise<void> {
     await computer.stop();
     await computer.start();
   }
+  // This client connects before the trouble begins, and must still be served afterwards.
   const client = await connectedClient(operator);
   world.narrate(`${2 * limit} clients dial each server`);
   const closers = await Promise.all(members.map((computer) => crowd(world, computer, limit)));
@@ -78,6 +79,7 @@ async function exhaustDescriptors(operator: Operator): Promise<void> {
     world.narrate("the servers lose their connections to each other, and must dial past the crowd");
     for (const socket of world.network.sockets) {
       const ends = [socket.process, socket.other?.process];
+      // All clients run in the process `outside`.
       const isOfClient = ends.includes(world.clock.outside);
       if (!isOfClient) socket.destroy();
     }
@@ -85,6 +87,7 @@ async function exhaustDescriptors(operator: Operator): Promise<void> {
   await writeMuch(operator, client);
   for (const close of closers) close();
   client.close();
+  // The running processes get their old limits too, so that later tasks are not affected.
   for (const [at, computer] of members.entries()) {
     computer.descriptorLimit = limitsBefore[at] ?? limit;
     if (computer.process !== null) computer.process.descriptors.limit = computer.descriptorLimit;
@@ -95,6 +98,7 @@ async function exhaustDescriptors(operator: Operator): Promise<void> {
 async function silenceConnections(operator: Operator): Promise<void> {
   const { world } = operator;
   const { random, network } = world;
+  // This client connects before the trouble begins, and must still be served afterwards.
   const client = await connectedClient(operator);
   const silentPerThousand = random.pick([300, 1000, 1000]);
   const isForEver = random.happens(700);
@@ -120,6 +124,7 @@ async function silenceConnections(operator: Operator): Promise<void> {
   );
   operator.clients.acknowledged.push(key);
   client.close();
+  // The next task must not begin while a silence "for a while" still lasts.
   await ending;
 }
 

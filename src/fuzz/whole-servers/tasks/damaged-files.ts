@@ -132,11 +132,14 @@ async function expectNoticed(world: World, computer: Computer, path: string): Pr
   if (server === null) return;
   const { lastIndex } = server.status();
   const deadline = world.clock.now + NOTICE_MILLISECONDS;
+  // `computer.server` becomes null when the server stops. `server` can still give its last status.
   while (computer.server !== null && world.clock.now < deadline) await world.clock.sleep(100);
   // It may just have begun its next log file. Then it can store entries, and may not need this one.
   const later = [...disk.stored.contents().keys()].filter((one) => isLogFile(one) && one > path);
   if (isLogFile(path) && later.length > 0) return;
   const { lastApplied } = server.status();
+  // An entry beyond `lastIndex` was appended after the loss. To apply it, the server must have
+  // treated it as durable.
   if (lastApplied > lastIndex) {
     world.fail("DiskFaultsAreNoticed", `${id} stores entry ${lastApplied} after it lost ${path}`);
   }
@@ -188,6 +191,7 @@ async function damageMinority(operator: Operator): Promise<void> {
   const plan = planOf(random);
   const { when, target } = plan;
   const { victims, lagging, witnesses } = assignRoles(operator, plan);
+  // Taken before the kills, after which these servers give no status.
   const laggingIndex = Math.min(...lagging.map(({ server }) => server?.status().lastIndex ?? 0));
   const forVictims = (act: (victim: Victim) => Promise<unknown>) => Promise.all(victims.map(act));
   for (const computer of lagging) {
@@ -231,6 +235,7 @@ async function damageMinority(operator: Operator): Promise<void> {
 async function settle(operator: Operator, victims: readonly Victim[]): Promise<void> {
   const { world } = operator;
   const computers = victims.map(({ computer }) => computer);
+  // Taken before the starts: these are the victims that are down, with damage that may not show.
   const unnoticeable = victims.filter(
     ({ isOutsidePromise, computer }) => isOutsidePromise && computer.server === null,
   );
@@ -242,6 +247,7 @@ async function settle(operator: Operator, victims: readonly Victim[]): Promise<v
     const isUnnoticed = !isStopped && unnoticeable.includes(victim);
     // A server may find its damage only after it has started, and then stops again.
     if (isStopped && (await startAsAdvised(world, computer))) await world.pause(1500, 2500);
+    // The excuses that `Victim` has set end here. From now on, the server must not stop by itself.
     computer.mayFail = false;
     computer.hasHiddenDamage = () => false;
     if (computer.server !== null && !isUnnoticed && !asksToBeReplaced(computer)) {

@@ -144,9 +144,12 @@ async function recover(operator: Operator): Promise<void> {
   const behind = hasSpareMember && random.happens(800) ? await leaveOneBehind(operator) : null;
   await dieOneByOne(operator);
   const gone = world.shuffled(operator.members.filter((member) => member !== behind));
+  // `splice` takes the survivors out of `gone`.
   const survivors = gone.splice(0, random.between(1, gone.length - 1));
   if (behind !== null) survivors.push(behind);
   operator.members = survivors;
+  // A recovery begins a new history. So the monitor must treat the survivors as another cluster
+  // than the servers that are gone.
   const cluster = new Cluster();
   for (const computer of survivors) computer.flags = { ...computer.flags, cluster };
   operator.strangers.push(...gone);
@@ -186,6 +189,7 @@ async function recover(operator: Operator): Promise<void> {
   if (random.happens(500)) await operator.underFaults(async () => {});
   await world.retry("the recovery does not end", async () => {
     for (const computer of survivors) {
+      // This text must equal the start of the advice that src/server logs.
       if (!computer.remedy.startsWith(`stop ${computer.id}, run lockstep recover`)) continue;
       await run(computer);
       await computer.start();

@@ -72,9 +72,11 @@ function copyFiles(world: World, { donor, victim }: { donor: Computer; victim: C
   const own = copyOf(victim, part.includes);
   let files = [...copyOf(donor, part.includes)];
   if (part.isOne) {
+    // A file with a name that the victim has too replaces one of its own.
     const shared = files.filter(([name]) => own.has(name));
     files = [random.pick(shared.length > 0 ? shared : files)];
   } else if (random.happens(700)) {
+    // This is `--delete`: the victim's own files of this part are removed first.
     for (const name of own.keys()) victim.disk.stored.lose(victim.folder + name);
   }
   for (const [name, bytes] of files) put(victim, name, bytes);

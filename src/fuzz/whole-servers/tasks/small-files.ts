@@ -40,10 +40,13 @@ async function damageAndStart(world: World, computer: Computer): Promise<void> {
   if (older !== undefined) kinds.push("put back from an older copy");
   damageFile(world, computer, path, world.random.pick(kinds), older);
 
+  // The damage is read before the start, which may write these files again. Damage that changes no
+  // field of `server.json` need not be refused.
   const after = fieldsOf(stored.fileAt(identity)?.now);
   const changed = Object.keys(before).find((key) => !isDeepStrictEqual(before[key], after[key]));
   const hasFlushMark = stored.fileAt(flushMark) !== undefined;
   const refusal = await computer.tryToStart();
+  // A refusal is always right. The file is repaired, so that the next round begins intact.
   if (refusal !== null) {
     world.narrate(`the operator puts the intact ${path} back`);
     stored.corrupt(path, () => intact);
