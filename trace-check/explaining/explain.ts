@@ -74,7 +74,7 @@ export function explain(loaded: LoadedTrace, divergence: Divergence, words: Word
   const context = contextAt(trace, event);
   const state = context?.state ?? null;
   const base = baseExplanation(loaded, divergence, state, (name) => words.get(name));
-  // A mistake of the logger explains everything, so no rule is blamed.
+  // If the event looks like a known mistake of loggers, that is named, and no rule is blamed.
   const [mistake, remedy = ""] = loaded.mistake ?? idOfBroadcast(divergence, trace) ?? [];
   if (mistake) return { ...base, because: [reasonOf("the logging", mistake)], instead: remedy };
   const { looksLike, conjunct } = diagnose(trace, divergence, rulesIn(words), context);

@@ -111,9 +111,11 @@ function voteHeardTwice(
     const vote = action === "HandleRequestVoteResponse" ? receivedBy(events, before) : undefined;
     if (vote?.type !== "RequestVoteResponse" || !vote.voteGranted) continue;
     const text = `${server} heard ${vote.from}'s vote twice: a voter counts once, however often its vote comes.`;
-    if (heard.has(vote.from))
+    // A late vote of an earlier term is another vote, and no repetition.
+    const key = `${vote.from} ${vote.term}`;
+    if (heard.has(key))
       return { name, text, instead: `It should count ${vote.from}'s vote once.` };
-    heard.add(vote.from);
+    heard.add(key);
   }
   return null;
 }
