@@ -155,6 +155,8 @@ function demandOfOutput(
   const { call, returns, notEnabled } = ran;
   const makesServer = ran.outbox === undefined;
   const isOfSpec = action !== INIT && action !== NO_ACTION;
+  // `TellsHost` and `AnswersNoRead` compare the output before and after the call. A new server has
+  // none before, and `takeOutput` hands the old one to the host.
   const keepsOutput = !makesServer && !takesOutput;
   const servers = [serverBefore, serverAfter];
   const tellsHost = keepsOutput ? spec.conjuncts("TellsHost", servers) : [];
@@ -164,6 +166,8 @@ function demandOfOutput(
   if (makesServer) {
     demand("OutputIsEmpty", implies(returns, spec.holds("OutputIsEmpty", [serverAfter])));
   }
+  // Only an action on an existing server may refuse. It must then take no step, send nothing and
+  // answer no read.
   if (!isOfSpec || makesServer) demand("never throws ActionNotEnabled", not(notEnabled));
   else if (notEnabled !== FALSE) {
     const goals = [...goalsOfNoStep, ...answersNoRead];
@@ -172,6 +176,7 @@ function demandOfOutput(
       notEnabled,
     );
   }
+  // `ends` includes a refusal, because the host goes on to use the output after one.
   demandNew(tellsHost, ends);
   demandReported(spec, reports, {
     action: isOfSpec ? action : undefined,
@@ -180,6 +185,7 @@ function demandOfOutput(
     serverBefore: makesServer ? undefined : serverBefore,
     serverAfter,
   });
+  // An action that gets a read must answer exactly that one. Any other must answer none.
   if (specArgs.reads.length === 0) demandNew(answersNoRead, returns);
   for (const read of specArgs.reads) {
     demand("AnswersTheRead", implies(returns, spec.holds("AnswersTheRead", [...servers, read])));

@@ -57,13 +57,16 @@ function builtIn(value: Value, name: string): Value {
       return isLength ? lengthOfList(value) : method(LIST, value, name);
     case "table":
       if (name === "size") return sizeOf(serversWhere(reading(value).has));
+      // Only a Map has `get`.
       return method(value.get ? MAP : SET, value, name);
     case "term":
       if (isLength && typeof value.literal === "string") return int(value.literal.length);
       if (value.sort !== "Cmd") return method(value.sort === "Str" ? STRING : {}, value, name);
+      // A command may be null, which is the term NoOp. `property` catches only the value NULL.
       never(eq(value, NO_OP), `throws a TypeError: ${name} of null`);
       return isLength ? lengthOfCommand() : method(COMMAND, value, name);
     default:
+      // An empty table refuses every name.
       return method({}, value, name);
   }
 }
@@ -172,11 +175,13 @@ export function globals(): Record<string, Value> {
     Object: namespace({
       assign: native(([target, source, ...more]) => {
         if (!target || !source || more.length > 0) refuse("this Object.assign");
+        // The target may have any of the fields, so `() => true` refuses each that may be absent.
         for (const [name, value] of replacingFields(source, () => true))
           setField(target, name, value);
         return target;
       }),
     }),
+    // A Set holds only servers, and a Map only a number for each server: see `TableRef`.
     Set: builtInClass("Set", ([servers]) => {
       if (servers === undefined) return newTable(() => FALSE);
       return split(servers, (each) =>

@@ -13,12 +13,14 @@ export function checkContainerCall(node: ts.FunctionLikeDeclaration, args: reado
     refuse(`this number of arguments for ${method}: ${advice}`);
   }
   for (const [index, { type }] of node.parameters.entries()) {
+    // Only entries and numbers are allowed. A parameter without a written type counts as a number.
     const fits = (value: Value) =>
       type?.getText() === "Entry"
         ? value.kind === "object"
         : ["number", "Index"].includes(type?.getText() ?? "number") &&
           value.kind === "term" &&
           value.sort === "Int";
+    // Each alternative is checked on its own paths, so a wrong one need only be proved unreachable.
     split(args[index] ?? UNDEFINED, (each) =>
       fits(each) ? UNDEFINED : refuse(`${describe(each)} given to ${method}: ${advice}`),
     );

@@ -136,16 +136,22 @@ function haveSameElements(a: Elements, b: Elements): Term {
 
 /** Whether two values are equal. Entries may be copies: the proof of the core allows for that. */
 function areAlike(left: Value, right: Value): Term {
+  // The result is a goal. So FALSE is the safe answer in doubt: it can only lose the proof.
   const alike = (a: Value, b: Value): Term => {
     if (a.kind === "term" && b.kind === "term") return a.sort === b.sort ? eq(a, b) : FALSE;
+    // All arrays share the position ANY. That would not cover an array inside an array.
     if (a.kind === "array" && b.kind === "array") return haveSameElements(a, b);
+    // This is for null, undefined, and values of different kinds.
     if (a.kind !== "object" || b.kind !== "object") return a === b ? TRUE : FALSE;
+    // The loop below sees only the known fields of `a`. So `b` must have no more, and neither may
+    // have unknown ones.
     if (a.fields.size !== b.fields.size || a.of !== b.of || a.isPartial || b.isPartial)
       return FALSE;
     return and(
       ...[...a.fields].map(([key, part]) => areAlike(part, b.fields.get(key) ?? UNDEFINED)),
     );
   };
+  // On each path, one alternative of each side applies. That pair must be alike.
   const pairs = cases(left).flatMap(([where, a]) =>
     cases(right, where).map(([both, b]) => and(both, alike(a, b))),
   );

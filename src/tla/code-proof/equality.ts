@@ -8,6 +8,8 @@ import { describe, NULL, type ObjectRef, UNDEFINED, type Value } from "./values.
 export function isTruthy(value: Value): Term {
   const truth = (each: Value) => {
     if (each.kind === "opaque" && each.isObject) return TRUE;
+    // `termOf` refuses all of these but a boolean. The others may be 0, "" or null, which count as
+    // false.
     if (each.kind === "term" || each.kind === "opaque" || each.kind === "members") {
       return termOf("Bool", each);
     }
@@ -38,6 +40,8 @@ const COMPARED = ["Int", "Bool", "Str", "Node"];
  */
 function compare(a: Value, b: Value): Term {
   if (a === NULL || a === UNDEFINED) {
+    // A server's name or a command may be null inside its term, as Nil or NoOp. No term is ever
+    // undefined.
     const none = a === NULL ? nullLike(b) : undefined;
     return none !== undefined && b.kind === "term" ? eq(b, none) : bool(a === b);
   }
@@ -71,9 +75,13 @@ function compareObjects(a: ObjectRef, b: ObjectRef): Term {
 
 /** Something that holds if the two are the same value. */
 function agreement(a: Value, b: Value | undefined): Term {
+  // TRUE claims nothing, and is the safe answer in doubt. A result that is too strong would hide
+  // the paths on which the two objects are the same one, and could prove wrong code.
   if (b === undefined) return TRUE;
   if (a.kind === "term" && b.kind === "term" && a.sort === b.sort) return eq(a, b);
   if (a.kind === "list" && b.kind === "list" && a.term && b.term) return eq(a.term, b.term);
+  // Two arrays of servers must have the same members, and an empty array has none. For any other
+  // value, `inA` or `inB` is undefined: nothing is known.
   const server = variable("Node");
   const [inA, inB] = [a, b].map((each) => {
     if (each.kind === "list") return each.has(server);

@@ -207,11 +207,16 @@ function arrayLiteral({ elements }: ts.ArrayLiteralExpression, scope: Scope): Va
 
 /** `[...all, ...more]`. */
 function followedBy(all: Elements | List, more: Value): Elements | List {
+  // Only a `List` has `has`. Two plain arrays keep their order. All other cases give a `List`.
   if (!("has" in all) && more.kind === "array") return joined(all, reading(more));
+  // A spread of a Map gives pairs and not servers, so it is refused.
   const isSet = more.kind === "table" && more.get === undefined;
   const list: List | undefined = isSet ? { kind: "list", has: reading(more).has } : asList(more);
   if (list === undefined) refuse(`a spread of ${describe(more)}`);
+  // A `List` has no positions, so it cannot follow plain elements.
   if (!("has" in all)) return all.length.literal === 0 ? list : refuse("this array of servers");
+  // Both parts may have the same server. With `mayRepeat`, the uses that need each server once are
+  // refused.
   return { kind: "list", has: (server) => or(all.has(server), list.has(server)), mayRepeat: true };
 }
 
@@ -271,6 +276,8 @@ function binary(node: ts.BinaryExpression, scope: Scope): Value {
   if (operator === "??") return split(left, (each) => branch(isNullish(each), right, () => each));
   if (operator !== "&&" && operator !== "||") return strict(operator, left, right());
   return split(left, (each) => {
+    // Where the right side is skipped, the result is the left one. A boolean is known there, and
+    // the constant gives a simpler term.
     const isBoolean = each.kind === "term" && each.sort === "Bool";
     return operator === "&&"
       ? branch(isTruthy(each), right, () => (isBoolean ? FALSE : each))
@@ -297,7 +304,10 @@ const ARITHMETIC: Readonly<Record<string, (a: Term, b: Term) => Term>> = {
 function strict(operator: string, a: Value, b: Value): Value {
   if (operator === "===") return isSame(a, b);
   if (operator === "!==") return not(isSame(a, b));
+  // A quotient has a sort of its own, so `termOf("Int", …)` refuses it until `Math.floor` rounds
+  // it.
   if (operator === "/") return divided("div", termOf("Int", a), termOf("Int", b));
+  // The only `+` of strings that is understood makes the command of a configuration.
   const command = operator === "+" ? concatenated(a, b) : undefined;
   if (command !== undefined) return command;
   const compute = ARITHMETIC[operator] ?? refuse(`the operator ${operator}`);

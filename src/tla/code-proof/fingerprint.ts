@@ -23,6 +23,7 @@ export function fingerprintOf(subject: V.Value | State): string | undefined {
  * each index. A part that is left out here would let two different values share one translation.
  */
 function digestOf(whole: V.Value): string | undefined {
+  // `words` gets the structure, and `terms` its leaves in order.
   const words: string[] = [];
   const terms: Term[] = [];
   const bound = new Set<Term>();
@@ -56,6 +57,8 @@ function digestOf(whole: V.Value): string | undefined {
     for (const each of [...vars, ...parts]) add(each);
   };
   add(whole);
+  // `scriptOf` renumbers free variables. Two values that differ only in an outer variable would get
+  // the same digest.
   if (terms.some(({ free }) => free.some((each) => !bound.has(each)))) return undefined;
   return digest(`${words.join(" ")}\n${scriptOf(terms, [])}`);
 }

@@ -24,11 +24,15 @@ export function bind(node: Binding, given: Value, scope: Scope, { isConstant = f
   const { name } = node;
   const isVariable = ts.isVariableDeclaration(node);
   if (!isVariable && node.dotDotDotToken) refuse("a rest parameter");
+  // The initializer of a variable is no default: the caller has evaluated it, and it is `given`.
   const byDefault = isVariable ? undefined : node.initializer;
   const value = byDefault
     ? split(given, (each) => (each === UNDEFINED ? scope.evaluate(byDefault) : each))
     : given;
+  // An empty pattern is refused. In JavaScript it throws for null and undefined, and here only the
+  // read of a part demands that the value is neither.
   if (ts.isIdentifier(name)) {
+    // TypeScript erases such a parameter, so each later one would get the wrong argument here.
     if (name.text === "this") refuse("a parameter with the name this");
     scope.declare(name.text, value, { isConstant });
   } else if (name.elements.length === 0) refuse("an empty pattern");
@@ -186,15 +190,18 @@ export function classOf(node: ts.ClassDeclaration, outer: Scope): ClassValue {
       : newObject([], of);
     const scope = outer.inner();
     scope.declareConstant("this", self);
+    // Only Error can be the base. `super(…)` sets its message, which the code cannot read here.
     scope.declareConstant(
       "super",
       native(() => UNDEFINED),
     );
+    // As in JavaScript, the fields get their first values before the constructor's body runs.
     for (const { name: field, initializer } of node.members.filter(ts.isPropertyDeclaration)) {
       self.fields.set(nameOf(field), initializer ? scope.evaluate(initializer) : UNDEFINED);
     }
     const body = node.members.find(ts.isConstructorDeclaration);
     const result = body ? invoke(closure(body, scope), args, self) : UNDEFINED;
+    // In JavaScript, an object that a constructor returns would replace `this`.
     return split(result, (each) => (each === UNDEFINED ? self : refuse("a constructor's result")));
   };
   const of: ClassValue = { kind: "class", name, members, construct };

@@ -31,16 +31,20 @@ export function executeHostWrites(subject: Subject, written = HOST_WRITES): Exec
   const { spec, program } = subject;
   const contracts = beginLemma(subject);
   const state = spec.anyState("v");
+  // Nothing is assumed of `other` but its layout. So its fields stand for whatever a host writes.
   const [server, other] = [contracts.any(SERVER, "server"), contracts.any(SERVER, "other")];
+  // The view must come first, because the loops below change `server` in place.
   const serverBefore = new Memory(program).view(SERVER, server, "server");
   assumeRepresents(spec, serverBefore, state);
   for (const path of written) {
+    // A path is `field` or `field.inner`, such as `output.droppedReads`.
     const [name = "", inner] = path.split(".");
     const [to, from] = [server, other].map((each) =>
       inner === undefined ? fieldsOf(each) : fieldsOf(fieldsOf(each).get(name)),
     );
     to?.set(inner ?? name, from?.get(inner ?? name) ?? refuse(`the field ${path}`));
   }
+  // A host may only set these to null, or leave them as they are.
   for (const name of HOST_CLEARS) {
     const old = fieldsOf(server).get(name) ?? refuse(`the field ${name}`);
     fieldsOf(server).set(name, merge(unknown("Bool"), NULL, old));

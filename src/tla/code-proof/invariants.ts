@@ -44,6 +44,9 @@ function assignedIn(loop: ts.Node, scope: Scope): Cell[] {
     node.forEachChild(walk);
   };
   walk(loop);
+  // This goes by names, so it misses an outer variable that has a namesake in the loop, or that
+  // only a called function assigns. That is safe: `changingOnly` in `byInvariant` refuses the
+  // write.
   return [...assigned].filter((name) => !declared.has(name)).map((name) => scope.find(name));
 }
 

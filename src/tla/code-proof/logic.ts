@@ -163,6 +163,8 @@ export function visitSubterms(terms: readonly Term[], visit: (term: Term) => voi
     seen.add(term);
     visit(term);
     for (const each of term.args) walk(each);
+    // `facts()` may make new terms that have the symbol again. With `seen` alone, that would not
+    // end.
     if (term.facts === undefined || symbols.has(term.op)) return;
     symbols.add(term.op);
     for (const each of term.facts()) walk(each);
@@ -172,11 +174,13 @@ export function visitSubterms(terms: readonly Term[], visit: (term: Term) => voi
 
 /** A sum in which equal summands have cancelled each other, so that z3 can match it. */
 export function simplifiedSum(sum: Term): Term {
+  // By the text of each summand, because equal terms are usually different objects.
   const summands = new Map<string, { term: Term; factor: number }>();
   let constant = 0;
   const add = (term: Term, factor: number): void => {
     if (typeof term.literal === "number") constant += factor * term.literal;
     else if (term.op === "+" || term.op === "-") {
+      // Our `+` and `-` always have two operands. A negative number is a literal.
       add(T.argument(term, 0), factor);
       add(T.argument(term, 1), term.op === "+" ? factor : -factor);
     } else {

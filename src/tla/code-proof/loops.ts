@@ -79,9 +79,12 @@ export function forOf(node: ts.ForOfStatement, scope: Scope): void {
   const { serial } = allocate();
   split(collectionOf(node, scope), (each) => {
     const body = (element: Value) => withoutBreak(node, scope, element);
+    // An array of unknown length is read again in the turn. So a body that changes it is refused.
     if (each.kind === "array" && each.length.literal !== undefined) turnByTurn(node, scope, each);
     else if (each.kind === "array")
       overRange(node, scope, positionsOf(reading(each)), "up", (i) => reading(each).at(i));
+    // `forEachServer` gives each server one turn, which would be wrong for a list with repeats. It
+    // gets a table as its last argument to refuse a turn that deletes from that table.
     else if (each.kind === "list" && !each.mayRepeat) forEachServer(each.has, body);
     else if (each.kind === "table" && !each.get) forEachServer(current(each).has, body, each);
     else if (each.kind === "iterator") {
@@ -115,6 +118,7 @@ export function counting(node: ts.ForStatement, outer: Scope): void {
   if (!counter?.initializer || other || !condition || !ts.isBinaryExpression(condition))
     refuse(advice);
   const name = nameOf(counter.name);
+  // The header without its start and its bound: `i < n; i++` gives "i < i++".
   const form = `${condition.left.getText()} ${condition.operatorToken.getText()} ${incrementor?.getText()}`;
   const direction = form === `${name} >= ${name}--` ? "down" : "up";
   const isInclusive = form === `${name} <= ${name}++`;
@@ -132,10 +136,12 @@ export function counting(node: ts.ForStatement, outer: Scope): void {
   // A bound with a free variable has an unknown that may be another one in each turn.
   if (loop.effects.length > 0 || bound.free.length > 0) refuse(advice);
   const i = variable("Int");
+  // A range leaves out `high`, and has `low` as its smaller end in both directions.
   const range: Range =
     direction === "down"
       ? { i, low: bound, high: plus(first, ONE) }
       : { i, low: first, high: isInclusive ? plus(bound, ONE) : bound };
+  // As a constant, the counter cannot be changed by the body.
   scope.declareConstant(name, i);
   overRange(node, scope, range, direction, () => {
     // What the bound reads counts as read by the body. So a body that changes it is refused.

@@ -21,6 +21,8 @@ function pageWith(number: Term): Value {
 export function numberOf(page: Value): Term | undefined {
   if (page.kind === "either") {
     const [a, b] = [numberOf(page.whenTrue), numberOf(page.whenFalse)];
+    // An alternative that is no page is ignored. So a number does not show that a page is there on
+    // all paths. A caller that needs that must split the value first, as `#numberOf` does.
     return a && b ? ite(page.condition, a, b) : (a ?? b);
   }
   const number = page.kind === "object" ? page.fields.get(NUMBER) : undefined;

@@ -42,12 +42,14 @@ export function load(sources: Sources, outside: Outside = {}): Program {
     return scope;
   };
   const functions = new Map<string, ts.FunctionDeclaration>();
+  // A name may be used before its file is read. So the loop only declares, and values come later.
   const constants: (() => void)[] = [];
   for (const file of files) {
     const error = syntaxErrorOf(file);
     if (error !== undefined) throw new RefusedError(`The code cannot be parsed: ${error}.`);
     const scope = scopeOf(file.fileName);
     for (const node of file.statements) {
+      // Only the children: the statement itself may declare a function or a class.
       node.forEachChild(refuseHoisting);
       at(node, () => {
         for (const [name, compute] of declarationsOf(node, scope, moduleAt)) {
@@ -114,6 +116,7 @@ function declarationsOf(
   const imported = (path: ts.Expression) =>
     ts.isStringLiteral(path) ? moduleAt(path.text) : refuse(`the import of ${path.getText()}`);
   if (ts.isImportDeclaration(node)) {
+    // This comes first, so that an unknown module is refused even in an import of types.
     const from = imported(node.moduleSpecifier);
     const { name, namedBindings, phaseModifier } = node.importClause ?? refuse("this import");
     if (name || !namedBindings || !ts.isNamedImports(namedBindings)) refuse("this import");
@@ -126,6 +129,7 @@ function declarationsOf(
       ]);
   }
   if (ts.isExportDeclaration(node)) {
+    // This only checks the module. A re-export declares no name here: see `checkNames`.
     imported(node.moduleSpecifier ?? refuse("this export"));
     const { exportClause } = node;
     // With another name, a caller would get another function than the one that is proved.
@@ -137,6 +141,7 @@ function declarationsOf(
   }
   if (ts.isFunctionDeclaration(node)) return [[nameOf(node.name), () => closure(node, scope)]];
   if (ts.isClassDeclaration(node)) return [[nameOf(node.name), () => classOf(node, scope)]];
+  // A `let` is refused below, because it could carry a value from one call to the next.
   if (ts.isVariableStatement(node) && node.declarationList.flags & ts.NodeFlags.Const) {
     return node.declarationList.declarations.map(({ name, initializer }) => [
       nameOf(name),
@@ -153,6 +158,7 @@ function declarationsOf(
  */
 function refuseHoisting(node: ts.Node): void {
   if (ts.isVariableDeclarationList(node)) {
+    // `var` has none of these flags. `using` has others, and is refused too.
     const kind = node.flags & ts.NodeFlags.BlockScoped;
     if (kind !== ts.NodeFlags.Let && kind !== ts.NodeFlags.Const) {
       throw notUnderstood("this declaration: use let or const", placeOf(node));

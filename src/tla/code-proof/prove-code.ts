@@ -98,6 +98,7 @@ export async function proveCode(
   const functions: FunctionResult[] = [];
   const called = new Set<ts.Node>();
   const isLost = () => functions.some(({ lost }) => lost.length > 0);
+  // The caller's own solver is not among `solvers`, so it is not closed below.
   const length = options.solver ? 0 : options.workers;
   const solvers = Array.from({ length }, () => new Solver(options.z3));
   // All workers share this iterator, so each target is taken once.
@@ -106,6 +107,7 @@ export async function proveCode(
     for (const [index, target] of queue) {
       if (stopsEarly && isLost()) return;
       const result = await proveTarget(subject, target, { called, footprints }, solver, options);
+      // Workers finish in any order, and the index keeps that of the targets.
       functions[index] = result;
       onFunction?.(result);
     }
@@ -126,6 +128,7 @@ export async function proveCode(
   const { trusted, missed } = functionsLeftOut(files, called);
   // A proof of only some targets cannot reach all functions, so there `missed` does not count.
   const holds = !isLost() && (!isComplete || missed.length === 0);
+  // A refusal ends its paths, so a function behind one may look missed although the code calls it.
   return { functions, holds, isComplete, trusted, missed: isComplete && !isLost() ? missed : [] };
 }
 
@@ -154,9 +157,11 @@ async function proveTarget(
   // A footprint covers only the core.
   const earlier = target.kind === "container" ? undefined : options.earlier?.[target.name];
   if (earlier?.footprint && footprints.hasSame(earlier.footprint)) {
+    // Without this, the functions that only this target reaches would count as missed.
     for (const node of footprints.calledIn(earlier.footprint)) called.add(node);
     return resultOf(target, { ...earlier, isCached: true, lost: [] });
   }
+  // Do not await between `begin` and `take`. All workers share `footprints` and `run`.
   footprints.begin();
   const executions = target.execute();
   const calledHere = new Set(executions.flatMap((each) => [...each.called]));
@@ -164,6 +169,7 @@ async function proveTarget(
   const footprint = footprints.take(calledHere);
   const obligations = executions.flatMap((each) => each.obligations);
   const groups = groupsOf(obligations);
+  // A group shares its hypotheses, so the first obligation has those of all.
   const scripts = groups.map((group) =>
     digest(scriptOf(group[0]?.given ?? [], [and(...group.map(({ goal }) => goal))])),
   );

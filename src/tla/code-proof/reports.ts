@@ -63,9 +63,11 @@ export function demandReported(spec: Spec, reports: readonly Report[], step: Rep
       return and(where, not(isNullish(observer ?? NULL)));
     }),
   );
+  // The paths on which two calls of the observer both happen.
   const twice = guards.flatMap((guard, index) =>
     guards.slice(0, index).map((other) => and(guard, other)),
   );
+  // A report is due exactly where a step of the spec returns and the server has an observer.
   const isDue = action === undefined ? FALSE : and(returns, isObserved);
   demand("it calls completeStep once for a step", and(eq(or(...guards), isDue), not(or(...twice))));
 
@@ -77,6 +79,7 @@ export function demandReported(spec: Spec, reports: readonly Report[], step: Rep
     const isEmpty = sent.kind === "array" && sent.length.literal === 0;
     return implies(where, isEmpty ? le(now, old) : FALSE);
   };
+  // Without an action, the demand above has already ruled out every report.
   for (const report of action === undefined ? [] : reports) {
     const from = report.logChangedFrom;
     const goals = {

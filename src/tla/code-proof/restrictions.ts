@@ -85,7 +85,9 @@ function checkSignature(node: ts.SignatureDeclaration): void {
         "this parameter of a function with a contract: give it a plain name, and as its default only a number",
       );
     }
+    // With only `@requires`, the body still runs at each call. So the other limits are not needed.
     if (!isProvedAlone) continue;
+    // The function's own proof gives each parameter a value, so it would not cover a missing one.
     if (parameter.questionToken) {
       reject(parameter, "an optional parameter of a function with a contract: remove the ?");
     }
@@ -93,6 +95,7 @@ function checkSignature(node: ts.SignatureDeclaration): void {
     if (parameter.type?.getText() === "Server" && parameter !== node.parameters[0]) {
       reject(parameter, "this Server of a function with a contract: give it only one, first");
     }
+    // The proof takes it for an object of its own, but a caller may give `server.output`.
     if (parameter.type?.getText() === "Output") {
       reject(parameter, "an Output given to a function with a contract: remove the contract");
     }
@@ -125,8 +128,12 @@ function checkNames(statements: readonly ts.Statement[]): void {
     const names = ts.isVariableStatement(node)
       ? node.declarationList.declarations.map(({ name }) => name.getText())
       : [ts.isClassDeclaration(node) ? node.name?.text : undefined];
+    // `Program.functions` goes by the name alone. With a constant or a class of that name in
+    // another file, a caller or the host could get it in place of the function that is proved.
     const twice = names.find((name) => name !== undefined && functions.includes(name));
     if (twice) reject(node, `a second ${twice} beside the function: give it another name`);
+    // `declarationsOf` in program.ts does not follow a re-export. So only the host may import
+    // through one.
     const isInIndex = node.getSourceFile().fileName === INDEX;
     if (ts.isExportDeclaration(node) && !node.isTypeOnly && !isInIndex) {
       reject(node, `this export: only ${INDEX} may export what another file declares`);

@@ -92,11 +92,13 @@ export function digestOfNode(top: ts.Node, skipped?: ReadonlySet<ts.Node>): stri
       words.push("()");
       return;
     }
+    // The flags tell `let` from `const`. The brackets keep the shape of the tree.
     words.push(`(${node.kind} ${node.flags & ts.NodeFlags.BlockScoped}`);
     if (ts.isFunctionLike(node) || isLoop(node)) {
       const contract = (["requires", "ensures", "invariant"] as const).map((tag) =>
         tagsOf(node, tag),
       );
+      // Only the presence of these tags counts, so their text may be reworded without a new proof.
       const marks = (["step", "trusted"] as const).map((tag) => tagsOf(node, tag).length);
       words.push(JSON.stringify([actionOf(node), contract, marks]));
     }

@@ -67,6 +67,8 @@ export class Spec {
     const operator = this.syntax.operator(expr);
     if (name?.startsWith("Do")) {
       const action = name.slice(2);
+      // Several disjuncts may call one action, each with its own sets. `isInNext` accepts any of
+      // them.
       this.#calls.set(action, [...(this.#calls.get(action) ?? []), { call: expr, around }]);
       this.#refuseReadsOfNetwork(expr);
     } else if (operator === "\\lor")
@@ -74,6 +76,8 @@ export class Spec {
     else if (operator === "$BoundedExists") {
       this.#findCalls(operand(expr, 0), [...around, ...binders(expr)]);
     } else {
+      // Anything else must be a name for more disjuncts. A guard beside a call would be ignored, so
+      // a conjunction is refused.
       const inner = this.syntax.unfold(expr) ?? refuse("This is no action DoX", expr.node.place);
       this.#findCalls(inner, around);
     }
@@ -82,6 +86,7 @@ export class Spec {
   /** The network is cut down to the received message. That is exact if only two operators use it. */
   #refuseReadsOfNetwork(expr: ScopedExpr): void {
     const isAllowed = ["Send", "CanReceive"].includes(this.syntax.named(expr)?.name ?? "");
+    // The bodies of these two are skipped. Their operands are still searched below.
     const inner = isAllowed ? undefined : this.syntax.unfold(expr);
     if (inner === undefined && this.syntax.declared(expr)?.name === "messages") {
       refuse("An action must use messages only by Send and CanReceive", expr.node.place);

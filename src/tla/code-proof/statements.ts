@@ -44,7 +44,9 @@ function perform(node: ts.Statement, scope: Scope): void {
     );
   } else if (ts.isReturnStatement(node)) {
     const frame = scope.frame ?? refuse("this return");
+    // In a loop that runs once for all turns, a `return` could not end the later ones: see `Frame`.
     if (frame.loop !== run.loop && frame.loop !== "any") refuse("a return from this loop");
+    // This must come before `exit`. It needs the present paths, and may itself end some of them.
     const value = node.expression ? scope.evaluate(node.expression) : UNDEFINED;
     frame.returns.push({ guard: exit(), value });
   } else if (ts.isBreakOrContinueStatement(node)) {

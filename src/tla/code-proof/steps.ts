@@ -251,6 +251,7 @@ class StepExecution {
    */
   #call(call: Call, inline: () => Value): Value {
     const { node, args } = call;
+    // The first call is the one that is being proved, so only there does the body run.
     if (node === this.#top && !this.#isInside) {
       this.#isInside = true;
       return inline();
@@ -262,7 +263,10 @@ class StepExecution {
       refuse(`this call of ${node.name?.getText()}`);
     }
     if (run.loop !== null) refuse("a loop that takes steps without an @invariant");
+    // Another execution covers the paths that get here, if this one does not.
     if (!this.#isReached()) return DEAD;
+    // The order matters. The checkpoint and `old` need the server before the call replaces it.
+    // `@ensures` is assumed last, of the new server.
     const serverBefore = this.#checkpoint();
     const old = this.#contracts.keep(this.#server);
     const mark = markOf("call", [old, ...args.slice(1)], { name: node.name?.getText() ?? "" });

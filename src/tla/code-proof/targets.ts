@@ -46,6 +46,8 @@ export function targetsOf(subject: Subject): Target[] {
     } else if (isStep(node)) {
       const [first, ...others] = node.parameters.map(({ type }) => type?.getText());
       if (first !== "Server") throw notUnderstood("a @step without a server", placeOf(node));
+      // One target for each type of message, because a `switch` is understood only on a known
+      // string.
       if (!others.includes("Message")) add("step", () => executeStep(subject, node));
       else
         for (const type of Object.keys(MESSAGES)) {
@@ -53,6 +55,7 @@ export function targetsOf(subject: Subject): Target[] {
         }
     } else if (isSummarized(node)) add("helper", () => [executeSummarized(subject, node)]);
     else if (tagsOf(node, "ensures").length > 0) {
+      // No target would prove this `@ensures`.
       throw notUnderstood(
         "@ensures on a function of a server without @action or @step",
         placeOf(node),
@@ -84,8 +87,8 @@ export interface PlacedFunction {
 }
 
 /**
- * The functions whose bodies have not run: those with `@trusted`, and the others. It does not look
- * at a function inside another one.
+ * The functions with `@trusted`, and the others whose bodies have not run. It does not look at a
+ * function inside another one.
  */
 export function functionsLeftOut(
   files: readonly ts.SourceFile[],
@@ -93,11 +96,13 @@ export function functionsLeftOut(
 ): { trusted: PlacedFunction[]; missed: PlacedFunction[] } {
   const found = { trusted: [] as PlacedFunction[], missed: [] as PlacedFunction[] };
   const walk = (node: ts.Node): void => {
+    // The type of a function is "function-like" too, but has no body.
     if (!ts.isFunctionLike(node) || !("body" in node)) {
       node.forEachChild(walk);
       return;
     }
     const isTrusted = tagsOf(node, "trusted").length > 0;
+    // A function with `@trusted` is listed even if its body has run.
     if (called.has(node) && !isTrusted) return;
     const name = ts.getNameOfDeclaration(node)?.getText() ?? "constructor";
     (isTrusted ? found.trusted : found.missed).push({ name, place: placeOf(node) });

@@ -17,6 +17,7 @@ export function bind(world: World, value: Value, real: unknown): void {
     // Only an unknown can be given a value. A string is a symbol too, but has its own value.
     if (value.facts && value.literal === undefined) world.set(value, real);
   } else if (value.kind === "either") {
+    // The condition is an unknown too. It is set so that it selects the alternative that fits.
     const isFirst = fits(value.whenTrue, real);
     world.set(value.condition, isFirst);
     bind(world, isFirst ? value.whenTrue : value.whenFalse, real);
@@ -30,6 +31,7 @@ export function bind(world: World, value: Value, real: unknown): void {
   } else if (value.kind === "array" || value.kind === "bag") {
     const parts = real as unknown[];
     bind(world, value.length, parts.length);
+    // Of the messages that a bag had before the call, only their number is an unknown.
     if (value.kind === "array")
       parts.forEach((part, index) => void bind(world, elementOf(value, index), part));
   } else if (value.kind === "object") {
@@ -58,11 +60,14 @@ function fits(value: Value, real: unknown): boolean {
   if (value.kind === "undefined") return real === undefined;
   if (real === null || real === undefined) return false;
   if (value.kind === "either") return fits(value.whenTrue, real) || fits(value.whenFalse, real);
+  // An array of a fixed length, such as `[]`, fits only a real one of that length.
   if (value.kind === "array" && value.length.literal !== undefined) {
     return (real as unknown[]).length === value.length.literal;
   }
   // A field `success` is a constant in each alternative, so it tells them apart.
   const success = value.kind === "object" && value.fields.get("success");
+  // Nothing else is compared. A layout with a new kind of alternatives needs a test of its own
+  // here.
   return !success || (success.kind === "term" && success.op === `${fieldOf(real, "success")}`);
 }
 

@@ -102,6 +102,8 @@ function search(name: string, judge: Judge, core: RealCore, terms: number[], see
     const options = { size, firstTerm, isNew: judge.action === INIT };
     const scene = randomScene(core, judge.parameters, random, options);
     const call = core.run(name, scene.args);
+    // The call does not end, or the proof's hypotheses rule out the scene. Neither is a
+    // counterexample.
     if (call === undefined || !judge.allows(scene)) continue;
     tried++;
     const differences = judge.differences(scene, call);
@@ -169,7 +171,9 @@ function described(
   const places = new Map<string, string>();
   let now = before;
   core.run(call.name, args, (place, changed) => {
+    // Each line overwrites this. A `throw` reports its line before it runs, so it is the last.
     if (call.error) places.set("outcome", place);
+    // A function that makes the server has none whose changes could be followed.
     if (args[0] !== server) return;
     const last = now;
     now = allWords(changed, scene);
@@ -177,6 +181,7 @@ function described(
   });
   // JavaScript throws a TypeError inside a statement, so the last reported line is an earlier one.
   if (call.error instanceof TypeError) places.delete("outcome");
+  // A first value is left out, except for the term and the log. Only a leader uses its tables.
   const isShown = ([name, words]: readonly [string, string]) => {
     if (/^(nextIndex|matchIndex|confirmedRound)$/.test(name)) return server.role === "Leader";
     if (name.startsWith("output.") && words === "none") return false;
@@ -190,6 +195,7 @@ function described(
     );
     return `${name}(${words.join(", ")})`;
   };
+  // An event without a name is the head of a loop.
   const inner = call.events.flatMap((each) => ("name" in each && args[0] === server ? each : []));
   return {
     server: server.id,

@@ -179,8 +179,10 @@ function rewritten(node: ts.Node, probe: Probe | undefined): string {
 function watched(node: ts.Node, text: string): string {
   const { parent } = node;
   if (ts.isSourceFile(node)) return text;
+  // `#x` becomes `$x`, so that scenes.ts can set it and `copy` can read it.
   if (ts.isPrivateIdentifier(node)) return text.replace("#", "$");
   if (ts.isFunctionDeclaration(node) || ts.isClassDeclaration(node)) {
+    // This lets `run` and `instance` find it, even if its file does not export it.
     return `${text}\n$.top.${node.name?.text} = ${node.name?.text};`;
   }
   if (ts.isFunctionDeclaration(parent) && parent.body === node) {
@@ -196,6 +198,7 @@ function watched(node: ts.Node, text: string): string {
   else if (ts.isThrowStatement(node)) inner = `{ ${line} ${text} }`;
   else if (ts.isContinueStatement(node)) inner = `{ ${headOf(node)} ${text} }`;
   else if (isLoop(node)) inner = `{ ${headOf(node)} ${text} }`;
+  // The body of a loop counts its turns, so that an endless loop is stopped.
   const isTurn = isLoop(parent);
   return isTurn ? `{ $.turn(); ${inner} ${headOf(parent)} }` : inner;
 }

@@ -180,13 +180,16 @@ function randomServer(core: RealCore, dice: Dice): { server: Server; log: Entry[
   const byPeer = (valueFor: (peer: string) => number) =>
     new Map(known.map((peer) => [peer, valueFor(peer)]));
   const matchIndex = byPeer(() => (isLeader ? dice.within(0, log.length) : 0));
+  // A leader's `nextIndex` is above its `matchIndex`, and at most one past its log.
   const next = (match = 0) => (isLeader ? dice.within(match + 1, log.length + 1) : 1);
   const round = isLeader ? random.below(Math.min(3, options.size + 1)) : 0;
+  // The last read waits for a round that has not begun yet.
   const reads = Array.from({ length: round + 1 }, (_, index) => ({
     round: index + 1,
     index: dice.within(0, commitIndex),
   }));
   const hasWork = !options.isNew && random.happens(100 * options.size);
+  // A field that is not listed keeps the value from `createServer`, so the search never varies it.
   const server: Server = Object.assign(made, {
     currentTerm: options.isNew ? 0 : lastTerm + (isLater ? 1 : 0),
     votedFor: role !== "Follower" ? id : random.pick(options.isNew ? [null] : [null, ...servers]),

@@ -227,6 +227,8 @@ export class World {
       return data.length === 0 ? found.length : (found[Number(a) - 1] ?? 0);
     }
     if (term.meaning) return this.#defined(term.sort, term.meaning, data);
+    // `=` is among these, and works for every sort. `both`, `either` and `without` work on the bits
+    // of sets.
     if (Object.hasOwn(OF_NUMBERS, op)) return OF_NUMBERS[op]?.(a as number, b as number) ?? null;
     if (op === "member") return (this.#bitOf(a) & Number(b)) !== 0;
     if (op === "isRecord") return hasMembers(a);
@@ -235,8 +237,10 @@ export class World {
         ? this.datumOf("Servers", membersIn(a)[op.slice(FIELD_OF_COMMAND.length)])
         : 0;
     }
+    // `commandOf` in code-proof/spec.ts makes these names.
     if (op.startsWith("command-"))
       return this.#commandOf(setsOf(term).map((datum) => this.value(datum)));
+    // What is left is an unknown. Null is a value, so `??` would be wrong here.
     const found = this.#symbols.get(op)?.get(data[0]);
     return found === undefined ? this.unknown(term, data) : found;
   }
@@ -269,6 +273,8 @@ export class World {
     // The symbol for a field of a record in a set has that record as its first argument.
     let part = root.startsWith("Record-") ? args.shift() : this.roots.get(root);
     for (const name of path) {
+      // `at` applies a function or a sequence, which counts from 1. `in` tests a set. Each takes
+      // the next argument. Any other name is a field.
       const key = name === "at" || name === "in" ? args.shift() : name;
       if (name === "in") part = Array.isArray(part) && part.includes(key);
       else if (name === "at" && Array.isArray(part)) part = part[Number(key) - 1];
@@ -291,6 +297,8 @@ export class World {
       const fields = [...value.fields].filter(([, { present }]) => this.holds(present));
       return Object.fromEntries(fields.map(([name, field]) => [name, this.read(field.value)]));
     }
+    // A sequence or a function is left. It is read once at a variable, which then gets each key. A
+    // function is taken to be on the servers.
     const anyKey = variable(value.kind === "sequence" ? "Int" : "Node");
     const part = value.at(anyKey);
     const at = (key: Datum) => this.where(anyKey, key, () => this.read(part));
