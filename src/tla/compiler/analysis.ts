@@ -107,7 +107,9 @@ export class Analysis extends Definitions {
       return then === otherwise && then !== undefined ? then : "unknown";
     }
     if (operator.kind === "builtin") return builtinOperator(operator.name).type;
+    // "unknown" is always safe. `seen` has the definitions being visited, so a recursion ends here.
     if (operator.kind !== "definition" || seen.has(operator.id)) return "unknown";
+    // The configuration gives its value, which may have another type than its body.
     if (this.isConstant(operator.id)) return "unknown";
     const definition = this.definition(operator.id);
     return (

@@ -172,6 +172,9 @@ export class Assignments {
     const { body, isRecursive } = analysis.definition(operator.id);
     if (isRecursive || analysis.isConstant(operator.id)) return null;
     const local = context.bindings.get(operator.id);
+    // A definition of a module sees none of the names around its use. One of a LET sees those
+    // around the LET, with the prime of its use. With any other binding it is already compiled as a
+    // value.
     if (local === undefined)
       return { expression: body, context: { ...context, bindings: new Map() } };
     return local.kind === "local"

@@ -22,6 +22,7 @@ export function tokensOf(text: string): readonly Token[] {
   let lineStart = 0;
   for (let at = 0; at < text.length; ) {
     const location = `line ${line}, column ${at - lineStart + 1}`;
+    // Undefined: neither a comment nor white space begins here, so a token must.
     const skipped = text.startsWith("(*", at)
       ? commentAt(text, at, location)
       : matchAt(SKIPPED, text, at);

@@ -104,8 +104,10 @@ class Parser {
         `The configuration does not take ${word}. Its sections are ${[...SECTIONS].join(", ")}.`,
       );
     }
+    // A section with a list may appear again, and then continues that list.
     const names = [...(this.#names.get(section) ?? [])];
     const isOfLaterTlc = LATER_SECTIONS.has(section);
+    // `adviceOn` in model-check/custom/advice.ts reads the keyword back from this text.
     if (isOfLaterTlc) this.#onlyForTlc.push(`${word} (${this.#location()})`);
     if (LISTS.has(section) || isOfLaterTlc) while (!this.#isAtSection()) names.push(this.#word());
     else if (names.length > 0) this.#fail(`${word} appears twice. Keep one.`);
@@ -138,6 +140,7 @@ class Parser {
     if ((this.#assignments.get(key) ?? text) !== text)
       this.#fail(`${name} has two values, and one would be ignored. Keep one.`);
     this.#assignments.set(key, text);
+    // The compiled engine gives a value only to a plain name. `F(1) = 2` and `N = [M] 3` need TLC.
     if (sign === "<-") this.#overrides.push({ name, module, target: String(value) });
     else if (module === null && operands === null) this.#constants.set(name, value);
     else this.#onlyForTlc.push(`${text} (${location})`);

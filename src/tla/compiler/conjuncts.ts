@@ -62,6 +62,7 @@ export class Conjuncts {
     const parameters = operands.flatMap((operand) => {
       if (operand.kind !== "apply" || operand.operator.kind !== "parameter") return [];
       const parameter = analysis.spec.parameters.get(operand.operator.id);
+      // A report must not fail where the guard did not. So it has only operands that cannot fail.
       if (parameter === undefined || !isAtomic(analysis, operand, context)) return [];
       return [{ name: parameter.name, value: this.#writer.value(operand, context).js }];
     });

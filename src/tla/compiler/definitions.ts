@@ -90,8 +90,10 @@ export class Definitions {
       const { operator } = each;
       if (operator.kind === "builtin" && matches(builtinOperator(operator.name))) return true;
       if (operator.kind !== "definition" || seen.has(operator.id)) continue;
+      // It stays in `seen` after its visit. A definition with a match would have ended the search.
       seen.add(operator.id);
       const definition = this.definition(operator.id);
+      // The runtime implements a standard operator, so its body says nothing.
       if (!this.isStandard(definition) && this.usesBuiltin(definition.body, matches, seen))
         return true;
     }

@@ -196,6 +196,7 @@ class Instrumenter {
     if (operator.kind === "builtin") for (const operand of operands) this.#findActions(operand);
     if (operator.kind !== "definition" || this.#actions.has(operator.id)) return;
     if (!this.#readsNext(expression)) return;
+    // It is added before the definitions in its body. `#action` relies on that order.
     this.#actions.add(operator.id);
     this.#findActions(this.#analysis.definition(operator.id).body);
   }
@@ -272,6 +273,8 @@ class Instrumenter {
       ...expression,
       operands: expression.operands.map((operand) => this.#formula(operand, partRole)),
     });
+    // A false conjunct fails the whole, so it keeps the role. Under the other connectives a part
+    // may be false in a step that is allowed, so it is only a condition.
     switch (formOf(expression)) {
       case "and":
         return parts(role);
@@ -280,6 +283,8 @@ class Instrumenter {
       case "if":
         return parts({ ...role, kind: "condition" });
       case "exists":
+        // Only an `\E` that assigns is opened, to show its effects. Any other is reported as a
+        // whole.
         if (!role.isAction || !this.#readsNext(expression)) break;
         return parts({ ...role, kind: "condition" });
       case "forAll":

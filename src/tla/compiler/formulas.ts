@@ -55,15 +55,18 @@ export function behaviourOf(
     if (operator.kind === "definition" && operands.length === 0 && isTemporal(each, analysis)) {
       const definition = analysis.definition(operator.id);
       const instance = instanceOf(analysis, definition, scope);
+      // The body sees none of the names around its use, only the substitutions of its INSTANCE.
       visit(definition.body, { ...scope, bindings: new Map(), instance });
       return;
     }
     // Fairness that the switch does not see, such as `\A s \in Server : WF_vars(Step(s))`.
     if (isSpecification && isFairness(each, analysis)) return;
+    // As an initial predicate, it would be checked only in the first state.
     if (isTemporal(each, analysis)) refuse("a temporal formula of this form", place);
     initial.push({ expression: each, context: scope });
   };
 
+  // The operand of `[]` is `[A]_v`, or a predicate of one state.
   const visitAlways = (each: Argument, scope: Context): void => {
     if (each.kind === "apply" && formOf(each) === "square") {
       const action = { expression: operandAt(each, 0), context: scope };
@@ -83,12 +86,14 @@ export function behaviourOf(
 
 /** Whether a formula has only WF and SF, which no safety property depends on. */
 function isFairness(expression: Argument, analysis: Analysis): boolean {
+  // True makes the caller drop the formula. So in doubt it is false, and the formula is refused.
   if (expression.kind === "let" || expression.kind === "instantiated")
     return isFairness(expression.body, analysis);
   if (expression.kind !== "apply") return false;
   const { operator, operands } = expression;
   if (operator.kind === "definition") {
     const { body, isRecursive } = analysis.definition(operator.id);
+    // Following a recursive definition would not end.
     return !isRecursive && isFairness(body, analysis);
   }
   const form = formOf(expression);

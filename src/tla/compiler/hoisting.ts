@@ -40,12 +40,15 @@ function isClosed(writer: ExpressionWriter, expression: Argument, context: Conte
     }
     case "builtin": {
       const { arity, isHoisted } = builtinOperator(operator.name);
+      // Only a literal such as TRUE, or an operator that is hoisted itself. A prime is neither.
       if (arity !== 0 && !isHoisted) return false;
       return operands.every((operand) => isClosed(writer, operand, context));
     }
     case "definition": {
+      // A definition of a LET may use the names around it.
       if (context.bindings.has(operator.id)) return false;
       const definition = analysis.definition(operator.id);
+      // A standard set such as Nat, or the name of a literal. No other body is looked into.
       if (standardOperator(definition)?.isValue) return true;
       const { body } = definition;
       return body.kind === "number" || body.kind === "string";

@@ -115,8 +115,10 @@ export function unpack(
   const unpacked = (value: Packed | undefined, field = ""): any => {
     if (typeof value === "number" && !NUMBER_FIELDS.has(field)) usedIds.add(value);
     if (typeof value !== "object" || value === null) return value;
+    // Form 0 is a list. Its elements stand under the field of the list, which says if they are ids.
     if (value[0] === 0) return value.slice(1).map((each) => unpacked(each, field));
     const object: Record<string, unknown> = { ...forms[Number(value[0])] };
+    // The values after the form's index fill the nulls of the form, in order.
     let next = 1;
     for (const name in object)
       if (object[name] === null) object[name] = unpacked(value[next++], name);
@@ -131,6 +133,8 @@ export function unpack(
   // Unpacking an entry adds the ids that it uses, and the loop visits those too.
   for (const id of usedIds) {
     const entry = { id, ...unpacked(JSON.parse(entries[id] ?? "null")) };
+    // An entry does not say what it is. Only a definition has a body, and only a declaration a
+    // kind.
     if ("body" in entry) definitions.set(id, entry);
     else if ("kind" in entry) declarations.set(id, entry);
     else parameters.set(id, entry);

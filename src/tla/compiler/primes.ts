@@ -19,8 +19,10 @@ export class Primes {
    * the other methods are used.
    */
   followOperators(): void {
+    // Each place in the spec where an operator is an operand, with the parameter that gets it.
     const passed: { readonly operand: Argument; readonly parameter: Id }[] = [];
     const visit = (each: Argument): void => {
+      // `parts` leaves out the substitutions.
       if (each.kind === "instantiated")
         for (const { argument } of each.substitutions) visit(argument);
       for (const part of parts(each)) visit(part);
@@ -85,6 +87,8 @@ export class Primes {
       if (operator.kind === "parameter" && (isPrimed || this.#priming.has(operator.id)))
         found.add(operator.id);
     }
+    // A LAMBDA and the definitions of a LET see the parameters around them, so their bodies count.
+    // Any other definition gets a parameter only as an operand: see `operandsOf` below.
     if (expression.kind === "operator" && expression.operator.kind === "definition") {
       const { name, body } = this.#definitions.definition(expression.operator.id);
       if (name === "LAMBDA") this.#collect(body, { isPrimed }, found);
@@ -93,6 +97,7 @@ export class Primes {
       for (const id of expression.definitions)
         this.#collect(
           this.#definitions.definition(id).body,
+          // A primed use may be found only later in this pass. `within` then repeats the pass.
           { isPrimed: isPrimed || found.has(id) },
           found,
         );

@@ -116,6 +116,8 @@ function loop(writer: ExpressionWriter, expression: Application, context: Contex
   const [bound] = expression.bounds;
   const set = bound?.domain ?? null;
   const isTuple = bound?.isTuple;
+  // `quantified` gives a bound only one variable, unless it is a tuple. `id` is not used for a
+  // tuple.
   const id = bound?.parameters[0] ?? 0;
   const { output } = writer;
   const ends = set === null || isTuple ? null : intervalEnds(writer, set);
@@ -124,6 +126,7 @@ function loop(writer: ExpressionWriter, expression: Application, context: Contex
       const value = writer.value(end, context);
       return areNumbers(value) ? value.js : `R.integer(${value.js}, "..")`;
     });
+    // `last` keeps the upper end, so that it is evaluated only once.
     const [counter, last] = [parameterName(writer, id), output.fresh("last")];
     const head = `for (let ${counter} = ${low}, ${last} = ${high}; ${counter} <= ${last}; ${counter}++) {`;
     return { head, scope: bind(context, [[id, valueBinding(counter, "number")]]) };
@@ -131,6 +134,7 @@ function loop(writer: ExpressionWriter, expression: Application, context: Contex
   const { loops, inner } = boundVariables(writer, expression, context);
   const { name, domain } = loops[0] as Loop;
   const type = partOf("set", domain.type);
+  // In this scope, `name` holds the position of a server. In `inner` it holds the element itself.
   const server = () =>
     bind(context, [[id, { kind: "value", value: serverAt(writer, name, type) }]]);
   if (isAllServers(domain) && !isTuple) {
@@ -138,6 +142,7 @@ function loop(writer: ExpressionWriter, expression: Application, context: Contex
     return { head, scope: server() };
   }
   const [all, i] = [output.fresh("all"), output.fresh("i")];
+  // In a subset of Server, the position is looked up once for each element, and not at each use.
   const isServer = kindOf(type) === "server" && !isTuple;
   const element = isServer
     ? `${serversIn(writer).domain}.position(${all}.at(${i}))`
@@ -252,6 +257,7 @@ export function functionOf(
   const js = `R.makeFunction(${domain.js}, ${rule.js})`;
   if (isAllServers(domain)) return code(js, { kind: "byServer", of: rule.type });
   const [bound, ...more] = expression.bounds;
+  // With several variables the keys are tuples, even if the first set is 1..n.
   const set = bound?.parameters.length === 1 && more.length === 0 ? bound.domain : null;
   const low = set === null ? undefined : intervalEnds(writer, set)?.[0];
   const isSequence = low?.kind === "number" && low.value === 1;

@@ -71,6 +71,7 @@ export class StateReads {
     if (!builtinIn(expression).spansStates) return reads;
     // A prime moves the reads to the next state. UNCHANGED and the others compare both states.
     if (formOf(expression) === "prime")
+      // An operand that already counts as reading both states keeps both.
       return { state: reads.next && reads.state, next: reads.state || reads.next };
     return { state: true, next: true };
   }

@@ -71,6 +71,8 @@ function knownPart(tuple: Argument, position: Argument, context: Context): Code 
   const binding = context.bindings.get(tuple.operator.id);
   if (binding?.kind === "expression")
     return knownPart(binding.expression, position, usedIn(binding.context, context));
+  // Only selection.ts binds such a tuple. A position outside it is left to the runtime, which
+  // throws.
   return binding?.kind === "tuple" ? (binding.parts[position.value - 1] ?? null) : null;
 }
 

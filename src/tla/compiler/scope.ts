@@ -106,8 +106,11 @@ export interface Formula {
 export function substitutionOf(argument: Argument, context: Context): Formula | null {
   if (argument.kind === "instantiated")
     return { expression: argument.body, context: instantiate(argument, context) };
+  // With operands, the name stands for an operator, and they would be lost here.
   if (argument.kind !== "apply" || argument.operands.length > 0) return null;
   const { operator } = argument;
+  // In both cases below, the names keep the meaning that they have where the expression is written.
+  // Only a prime, or being in an initial predicate, comes from this use.
   if (operator.kind === "declaration") {
     const substitution = context.instance?.substitutions.get(operator.id);
     if (substitution === undefined) return null;

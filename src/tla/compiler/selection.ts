@@ -135,6 +135,7 @@ class Selection {
     if (sequence.kind !== "apply") return [this.#whole(sequence, context)];
     const { operator, operands } = sequence;
     if (operator.kind === "builtin") return this.#builtin(sequence, context);
+    // Only an argument that is passed by name still has its text. Any other is computed as a whole.
     const named = operator.kind === "parameter" ? substitutionOf(sequence, context) : null;
     if (named !== null) return this.steps(named.expression, named.context);
     if (operator.kind !== "definition") return [this.#whole(sequence, context)];

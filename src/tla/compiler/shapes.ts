@@ -29,8 +29,10 @@ export function readShapes(
     if (line.kind !== "apply" || named?.kind !== "apply" || named.operator.kind === "builtin")
       refuse("a shape that is not `name \\in set`", line.place);
     const { id } = named.operator;
+    // The name is that of a constant or a variable, or else of a foreign definition.
     const { name } = analysis.spec.declarations.get(id) ?? analysis.definition(id);
     const type = elementsOf(operandAt(line, 1));
+    // Only here do elements get the kind "server", which lets the code use their positions.
     const server: Type = { kind: "server", of: partOf("set", type) };
     declare(name, name === SERVER ? { kind: "set", of: server } : type);
   }
@@ -77,6 +79,7 @@ export function allBut(
   const { position } = writer.value(operandAt(right, 0), context);
   if (!isAllServers(all) || position === undefined) return null;
   const parameter = writer.output.isTyped ? "s: Value" : "s";
+  // It has `Server \ {s}` for each s, in the order of the positions.
   const table = `${serversIn(writer).list}.map((${parameter}) => R.difference(${SERVER}, R.setOf([s])))`;
   return atom(`${writer.output.derived("allBut", table)}[${position}]`, all.type);
 }

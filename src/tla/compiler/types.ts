@@ -77,6 +77,7 @@ function joinTwo(a: Type, b: Type): Type {
   if (a === "nothing" || a === b) return b;
   if (b === "nothing") return a;
   if (typeof a === "string" || typeof b === "string" || a.kind !== b.kind)
+    // For example, a server that is a string and any other string give "string".
     return (primitiveOf(a) === primitiveOf(b) ? primitiveOf(a) : null) ?? "unknown";
   if (a.kind === "record") return joinRecords(a, b as RecordType);
   return { kind: a.kind, of: joinTwo(a.of, partOf(a.kind, b)) };

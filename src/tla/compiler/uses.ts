@@ -82,10 +82,12 @@ export class Uses {
     if (expression.kind === "apply") return this.#application(expression, scope);
     if (expression.kind === "let") {
       const inner = new Scope(scope);
+      // They are visited only where they are called, and may call each other.
       for (const id of expression.definitions) inner.locals.set(id, inner);
       return this.#note("LET", this.#rank(expression.body, inner), place);
     }
     if (expression.kind !== "instantiated") return CONSTANT;
+    // The definitions that the body calls must see the substitutions too, so this is their module.
     const inner = new Scope(scope, { isModule: true });
     for (const { declaration, argument } of expression.substitutions) {
       if (this.#analysis.primes.isPrimingOperator(argument))
@@ -124,13 +126,16 @@ export class Uses {
     operands: readonly Meaning[],
     place: SourceLocation,
   ): Rank {
+    // A passed operator has no level of its own. It counts where it is applied.
     const highest = Math.max(CONSTANT, ...operands.filter((each) => typeof each === "number"));
     if (operator.kind === "builtin") {
       const { spansStates, isTemporal } = builtinOperator(operator.name);
+      // These are not reported. Of the temporal operators, `#application` lets only `[]` get here.
       if (isTemporal || SYNTAX.has(operator.name)) return highest;
       return this.#note(operator.name, spansStates ? ACTION : highest, place);
     }
     if (operator.kind === "definition") {
+      // Neither a replaced body nor a foreign one is compiled, so its constructs are not used.
       if (this.#analysis.isConstant(operator.id)) return CONSTANT;
       const definition = this.#analysis.definition(operator.id);
       if (this.#foreign.has(definition.name)) return highest;
@@ -142,6 +147,8 @@ export class Uses {
       const rank = Math.max(highest, ...passed);
       return this.#note(`${sourceOf(definition.body).place.module}'s ${name}`, rank, place);
     }
+    // A parameter or a declaration is left. The scope has it only if a call or an INSTANCE has
+    // bound it.
     const meaning = scope.names.get(operator.id);
     if (meaning !== undefined) return this.#passed(meaning, operands, place);
     const declaration = this.#analysis.spec.declarations.get(operator.id);

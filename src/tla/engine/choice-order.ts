@@ -8,6 +8,7 @@ import { FunctionValue, ModelValue, SetValue, type Value } from "./values.ts";
  * `s1`: TLC first sees them in the configuration, because it has no such name of its own.
  */
 export function isOrderCertain(a: Value, b: Value): boolean {
+  // False is the safe answer in doubt: `choose` then tests both, and refuses two witnesses.
   if (typeof a !== "object") return typeof a === typeof b && typeof a !== "string";
   if (a instanceof ModelValue)
     return b instanceof ModelValue && [a, b].every(({ name }) => /\d$/.test(name));
@@ -24,6 +25,7 @@ export function isOrderCertain(a: Value, b: Value): boolean {
     );
   }
   if (!(a instanceof FunctionValue && b instanceof FunctionValue)) return false;
+  // `compare` orders different domains by their keys or kinds, which need not be TLC's order.
   if (a.domain !== b.domain) return false;
   const [isFirstCertain = false, ...more] = certaintyAtDifferences(a.list(), b.list());
   // The first difference decides. Only in a sequence is it known which of several TLC meets first.

@@ -24,6 +24,8 @@ export function isUntypedModelValue(value: Value): boolean {
 export function equal(a: Value, b: Value): boolean {
   if (typeof a === "object" && typeof b === "object") return equalObjects(a, b);
   if (a === b) return true;
+  // Two different primitives of one type. Of two types, as in `1 = "a"`, TLC fails, unless one is a
+  // model value.
   if (typeof a === typeof b) return false;
   if (a instanceof ModelValue || b instanceof ModelValue) return differFromModelValue(a, b);
   throw incomparable(a, b);
@@ -37,6 +39,7 @@ function equalObjects(a: Value & object, b: Value & object): boolean {
   // Being one object is not enough for the others: a function on Nat must still throw below.
   if (a === b && a instanceof ModelValue) return true;
   if (a instanceof ModelValue || b instanceof ModelValue) return differFromModelValue(a, b);
+  // A lazy function is evaluated, and compared again. If neither changes, they cannot be compared.
   const [one, other] = [forced(a), forced(b)];
   if (one !== a || other !== b) return equal(one, other);
   throw incomparable(a, b);
@@ -109,6 +112,7 @@ function equalSets(a: SetValue, b: SetValue): boolean {
     throw uncertain(`Attempted to compare ${show(a)} with ${show(b)}.`);
   }
   if (a === b) return true;
+  // Both lists are sorted and have no repeats, so equal sets agree at each position.
   const these = a.list();
   const those = b.list();
   if (these.length !== those.length) return false;
@@ -143,6 +147,7 @@ export function compare(a: Value, b: Value): number {
   if (a instanceof ModelValue || b instanceof ModelValue) return compareModelValues(a, b);
   if (a instanceof FunctionValue && b instanceof FunctionValue) return compareFunctions(a, b);
   if (a instanceof SetValue && b instanceof SetValue) return compareLists(a.list(), b.list());
+  // A lazy function is evaluated, and compared again. If neither changes, they have no order.
   const [one, other] = [forced(a), forced(b)];
   if (one !== a || other !== b) return compare(one, other);
   throw unordered(a, b);
@@ -162,9 +167,11 @@ function compareModelValues(a: Value, b: Value): number {
 
 /** Orders functions by their domains, and those with one domain by their values. */
 function compareFunctions(a: FunctionValue, b: FunctionValue): number {
+  // The arrays may be longer than the domain, so its size says how many values count.
   if (a.domain === b.domain) return compareFirst(a.values, b.values, a.domain.size);
   requireSameKind(a, b);
   if (a.domain.size !== b.domain.size) return a.domain.size - b.domain.size;
+  // Any fixed order will do here, because `isOrderCertain` is false for different domains.
   if (a.domain.kind !== b.domain.kind) return a.domain.kind < b.domain.kind ? -1 : 1;
   for (let i = 0; i < a.domain.size; i++) {
     const order = compare(a.domain.key(i), b.domain.key(i));

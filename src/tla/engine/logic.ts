@@ -28,6 +28,8 @@ export function filter(set: Value, holds: (x: Value) => boolean): SetValue {
   if (set instanceof ListedSet) return set.where(holds);
   if (set instanceof SetValue && !set.isFinite)
     return RuleSet.unlisted(`{x \\in ${show(set)} : ...}`, (x) => set.has(x) && holds(x));
+  // The result stays symbolic, as in TLC. `holds` may read the state, so it must not run again
+  // later.
   if (set instanceof SetValue && set.isLazy) return RuleSet.filtered(set, holds, { isPure: false });
   return new ListedSet(elements(set)).where(holds);
 }

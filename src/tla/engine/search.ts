@@ -292,7 +292,10 @@ class Search {
     try {
       work();
     } catch (error) {
+      // `#judge` has already recorded the violation.
       if (error instanceof Stop) return;
+      // Compiled code recurses on JavaScript's stack, so an overflow is an error of the model. Any
+      // other error but an `EvaluationError` is not a result, and is passed on.
       const isTooDeep = error instanceof RangeError && error.message.includes("call stack");
       if (!isTooDeep && !(error instanceof EvaluationError)) throw error;
       if (error instanceof EvaluationError && !error.isCertain)

@@ -23,6 +23,7 @@ export function union(a: Value, b: Value): SetValue {
   }
   if (left.isLazy || right.isLazy) return lazyUnion(left, right);
   if (right.size === 0) return left;
+  // An `UnorderedSet` adds the elements itself, without sorting. Any other set gives null.
   const longer = left.with(right.list());
   if (longer !== null) return longer;
   const these = left.list();
@@ -67,6 +68,7 @@ function merged(a: readonly Value[], b: readonly Value[]): SetValue {
 
 /** a \cap b. */
 export function intersection(a: Value, b: Value): SetValue {
+  // A fast path for the commonest case. It goes through the smaller set.
   if (a instanceof ListedSet && b instanceof ListedSet) {
     if (a.size === 0 || b.size === 0) return EMPTY_SET;
     return b.size <= a.size
@@ -84,6 +86,8 @@ export function intersection(a: Value, b: Value): SetValue {
     if (right.size <= left.size)
       return new ListedSet(right.list().filter((element) => left.has(element)));
   }
+  // From here on, a normalised set is listed and the other is only asked. If neither is normalised,
+  // both are infinite.
   if (!isSymbolic(left)) return new ListedSet(left.list().filter((element) => right.has(element)));
   if (right.isFinite) return new ListedSet(right.list().filter((element) => left.has(element)));
   return RuleSet.unlisted(
@@ -101,9 +105,12 @@ function isSymbolic(set: SetValue): boolean {
 export function difference(a: Value, b: Value): SetValue {
   const left = asSet(a);
   const right = asSet(b);
+  // The result stays symbolic, and keeps the repeats of `left`.
   if (left.isLazy) return RuleSet.filtered(left, (element) => !right.has(element));
   if (right instanceof ListedSet && left.isFinite) {
     if (right.size === 0) return left;
+    // `(S \cup {x}) \ S` is `{x}`. `grownBy` is set whenever `grownFrom` is, so it is never null
+    // here.
     if (left instanceof ListedSet && left.grownFrom === right) {
       return left.grownBy === null ? EMPTY_SET : new ListedSet([left.grownBy]);
     }
@@ -142,6 +149,8 @@ function without(set: SetValue, few: ListedSet): SetValue {
     set.withoutString ??= new Map();
     let rest = set.withoutString.get(only);
     if (rest === undefined) {
+      // `equal`, and not `!==`, so that it throws for an element that cannot be compared with a
+      // string.
       rest = new ListedSet(set.elements.filter((element) => !equal(element, only)));
       set.withoutString.set(only, rest);
     }

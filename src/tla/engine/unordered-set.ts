@@ -134,11 +134,14 @@ export class UnorderedSet extends SetValue {
  * number or string in one field. It starts at the last field, where messages usually differ.
  */
 function obviouslyDiffer(a: Value, b: Value): boolean {
+  // False means only "not known": the caller then asks `equal`. True must be certain.
   if (!(a instanceof FunctionValue && b instanceof FunctionValue)) return false;
   if (a.domain !== b.domain) return a.domain.kind === "record" && b.domain.kind === "record";
   for (let i = a.domain.size - 1; i >= 0; i--) {
     const element = a.values[i];
     const other = b.values[i];
+    // Two objects may be equal without being the same one. Values of two types are left to `equal`,
+    // which may throw for them.
     if (element !== other && typeof element === typeof other && typeof element !== "object")
       return true;
   }

@@ -30,12 +30,14 @@ export function walk(spec: CompiledSpec, options: WalkOptions): Walk {
   if (init === null || next === null) {
     throw new EvaluationError("The configuration names no specification to walk through.");
   }
+  // The compiled code goes on changing the state that it emits, so each one is copied.
   const first = chooseOne(random, (emit) =>
     init(spec.blank(), (state) => emit(null, { ...state })),
   );
   if (first === null) return { trace: [], violated: null };
   const trace: TakenStep[] = [first];
   let violated = violatedBy(spec, null, first.state);
+  // The trace also has the initial state, so `<=` allows exactly `steps` steps.
   while (violated === null && trace.length <= options.steps) {
     const before = trace[trace.length - 1]?.state ?? first.state;
     const step = chooseOne(random, (emit) =>

@@ -39,9 +39,11 @@ function domainOf(set: Argument | undefined, spec: SpecTree): Domain | null {
   const [base, removed] = operandsOf(set, "\\") ?? [];
   if (base !== undefined) {
     const domain = domainOf(base, spec);
+    // The number is taken to be 0, and is not checked. Removing anything else keeps the domain.
     const [without] = operandsOf(removed, "$SetEnumerate") ?? [];
     return domain === "natural" && without?.kind === "number" ? "positive" : domain;
   }
+  // Whatever is added to Server is taken to be {Nil}.
   const [some, more] = operandsOf(set, "\\union") ?? [];
   if (more !== undefined) return domainOf(some, spec) === "server" ? "vote" : null;
   if (operandsOf(set, "$SetEnumerate")?.every((each) => textOf(each, spec) !== null)) return "role";
@@ -52,12 +54,14 @@ function domainOf(set: Argument | undefined, spec: SpecTree): Domain | null {
   const operator = appliedIn(set, spec)?.name;
   if (operator === "Nat") return "natural";
   if (operator !== "..") return null;
+  // Of `low..high`, only the lower end counts.
   const [first] = set.operands;
   return first?.kind === "number" && first.value > 0 ? "positive" : "natural";
 }
 
 /** What one conjunct claims; null where it claims no type. */
 function claimOf(conjunct: Argument, spec: SpecTree): Claim | null {
+  // The forms are `x \in S`, `x \subseteq Server` and `IsLog(x)`.
   const [member, set] = operandsOf(conjunct, "\\in") ?? [];
   const domain = domainOf(set, spec);
   if (member !== undefined && domain !== null) return { subject: member, domain };
@@ -122,6 +126,7 @@ export function rolesOfVariables(
   const visit = (formula: Argument, ended: string | null): void => {
     const [left, right] = operandsOf(formula, "=") ?? [];
     const written = variableIn(operandsOf(left, "'")?.[0], spec);
+    // `ended` covers the second form, and the condition of an IF on the right side the first.
     const role = ended ?? comparedBy(operandsOf(right, "$IfThenElse")?.[0], "=");
     if (written !== null && role !== null) roles.set(written, role);
     for (const each of operandsOf(formula, "$ConjList", "\\land") ?? []) visit(each, ended);
@@ -152,6 +157,8 @@ export function messageForms(
     }
     const conjuncts = operandsOf(formula, "$ConjList", "\\land");
     if (conjuncts !== null) {
+      // Each form so far is combined with each of the next conjunct. For one field, the later claim
+      // wins.
       let forms: readonly Fields[] = [{}];
       for (const conjunct of conjuncts) {
         forms = forms.flatMap((form) => formsOf(conjunct).map((more) => ({ ...form, ...more })));
@@ -170,6 +177,7 @@ export function messageForms(
         ...formsOf(otherwise).map((form) => ({ [field]: "false" as const, ...form })),
       ];
     }
+    // A CASE on the type of the message. Only the first arm for this type counts.
     const arm = armsOf(formula).find(([each]) => isOfType(each, type, spec));
     if (arm !== undefined) return formsOf(arm[1]);
     const definition = appliedIn(formula, spec);

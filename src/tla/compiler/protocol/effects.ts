@@ -60,9 +60,11 @@ class EffectsWalk implements Effects {
   /** Adds the effects of an expression. */
   visit(expression: Argument | undefined, { target = null, at = null }: Position = {}): void {
     if (expression === undefined) return;
+    // `@` reads the variable of its EXCEPT, unless it only passes that variable's old value on.
     if (expression.kind === "at" && at !== null && at !== target) this.reads.add(at);
     if (expression.kind === "let") this.visit(expression.body, { target, at });
     if (expression.kind === "operator" && expression.operator.kind === "definition") {
+      // An operator that is passed as an operand. Where its result goes is not known.
       this.#definition(expression.operator.id, null);
     }
     if (expression.kind !== "apply") return;
@@ -73,6 +75,8 @@ class EffectsWalk implements Effects {
       this.#builtin(expression, operator.name, { target, at });
       return;
     }
+    // The body gives the value, so it keeps the target. An operand may be used in any way, so a
+    // variable in it counts as read.
     if (operator.kind === "definition") this.#definition(operator.id, target);
     for (const operand of operands) this.visit(operand, { at });
   }

@@ -149,6 +149,7 @@ function print(value: unknown, indent: string, before: number): string {
   const items = value.map((each) => print(each, inner, inner.length));
   const line = `[${items.join(", ")}]`;
   const hasNoObjects = value.every((each) => typeof each !== "object");
+  // `<` leaves room for a comma after the list.
   if (hasNoObjects && before + line.length < LINE_WIDTH) return line;
   return `[\n${items.map((each) => inner + each).join(",\n")}\n${indent}]`;
 }
