@@ -99,6 +99,8 @@ export class Definitions {
     if (namesake !== undefined)
       mistake(namesake.place, `${name} has a parameter of the same name.`, "Choose another name.");
     const arities = list.map(({ arity }) => arity);
+    // Undefined unless a RECURSIVE has declared the name. It is then in the scope already, with its
+    // id.
     const awaited = this.#awaited.get(name);
     if (awaited !== undefined && isLocal) unread("LOCAL after RECURSIVE", place);
     if (awaited !== undefined && arities.length !== awaited.arity) {

@@ -102,10 +102,13 @@ export class Expressions {
 
   /** SANY counts the arguments of `f[a, b]` if `f[…] == …` has defined `f`. One may be a tuple. */
   #checkKeyCount(selected: Expression, count: number, place: SourceLocation): void {
+    // A single argument is always accepted, because it may be the tuple of all.
     if (count < 2 || selected.kind !== "apply" || selected.operator.kind !== "definition") return;
     const { name, body } = this.tables.definitions.get(selected.operator.id) ?? {};
     if (body?.kind !== "apply" || body.operator.kind !== "builtin") return;
+    // This matches `$NonRecursiveFcnSpec` too.
     if (!body.operator.name.endsWith("RecursiveFcnSpec")) return;
+    // The bound without a set is a recursive function's own name, and no parameter.
     const bounds = body.bounds.filter(({ domain }) => domain !== null);
     const arity = bounds.reduce((sum, it) => sum + (it.isTuple ? 1 : it.parameters.length), 0);
     if (arity === count) return;
@@ -297,11 +300,13 @@ function requireUnambiguous(node: Syntax): void {
   const { type, place } = node;
   const isInBrackets = /^(set_map|set_of_functions|except|step_expr_or_stutter)$/.test(type);
   const isSet = type === "finite_set_literal" && node.parts.length > 0;
+  // After `{` or `[`, SANY takes `x \in S` for the bound of `{x \in S : P}` or `[x \in S |-> e]`.
   if ((isInBrackets || isSet) && beginsLikeBound(partAt(node, 0)))
     unread(`x \\in S directly after ${node.token.text}, without parentheses,`, place);
   if (type === "set_map" && hasMembership(partAt(node, 0)))
     unread("\\in before the colon of a set, without parentheses,", place);
   if (type !== "fairness" && !type.startsWith("step_expr")) return;
+  // The subscript comes first in `WF_v(A)`, and last in `[A]_v` and `<<A>>_v`.
   const subscript = partAt(node, type === "fairness" ? 0 : -1);
   if (!SUBSCRIPTS.has(subscript.type)) unread("this subscript", subscript.place);
 }

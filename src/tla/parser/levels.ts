@@ -335,6 +335,8 @@ export class Levels {
     if (seen.has(operator.id)) return false;
     seen.add(operator.id);
     if (operator.kind !== "definition") {
+      // A parameter or a declaration. It counts only if an operator was passed for it, and not a
+      // level.
       const passed = scope.find(operator.id);
       return typeof passed === "object" && this.#looksAtOtherStates(passed, seen);
     }
@@ -342,6 +344,7 @@ export class Levels {
       this.#looksAtOtherStates({ operator: each, scope }, seen);
     const inText = (text: Argument): boolean =>
       [...subexpressions(text)].some((each) => {
+        // `subexpressions` enters neither a hidden construct nor the definitions of a LET.
         if (each.kind === "unsupported")
           return inText(this.#tables.hidden.get(each) as Application);
         if (each.kind === "let")

@@ -21,6 +21,7 @@ export function unknownName(
 }
 
 function adviceOnName(name: string, place: SourceLocation, scope: Scope, module: Syntax): string {
+  // The first advice that fits wins. The module's own names come before guesses at what was meant.
   const units = module.parts.map((unit) =>
     unit.type === "local_definition" ? (unit.parts[0] ?? unit) : unit,
   );
@@ -42,6 +43,7 @@ function adviceOnName(name: string, place: SourceLocation, scope: Scope, module:
   if (standard !== undefined) return `Add ${standard} to EXTENDS, in the module's second line.`;
   const foreign = FOREIGN_OPERATORS.get(name) ?? FOREIGN_WORDS.get(name);
   if (foreign !== undefined) return foreign;
+  // For a symbol such as `++`, a similar spelling would be no help.
   if (!/^\w/.test(name)) return "Define it, or extend the module that does.";
   const closest = closestName(
     name,

@@ -17,6 +17,8 @@ export function primedPartIn(
 ): MistakeError | null {
   const name = UNASSIGNED.exec(problem)?.[1];
   if (name === undefined) return null;
+  // The error gives only the name. So this reports the first such assignment, which may be in
+  // another action than the one that failed.
   for (const module of modules) {
     const tokens = readableTokens(module, textOf(module) ?? "");
     for (const [i, { text, place }] of tokens.entries()) {

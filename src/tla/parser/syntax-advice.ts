@@ -158,9 +158,14 @@ class Failure {
 
   /** `a = b` could still define the operator `=`. So the parser fails only after it. */
   #definedWithEquals(): MistakeError | null {
+    // The four tokens before the wrong one: the end of the last definition, then `Name`, `=` and an
+    // operand.
     const [previous, name, sign] = this.#tokens.slice(Math.max(this.#index - 4, 0), this.#index);
+    // If the expression before it is not complete, `Name = …` is a comparison inside that
+    // expression.
     if (previous === undefined || needsOperand(previous) || this.#open.length > 0) return null;
     const isHead = name?.kind === "name" && name.place.column === 1 && sign?.text === "=";
+    // With `==` next, `a = b == …` really defines the operator `=`.
     return isHead && this.#wrong.text !== "==" ? this.#unexpected("Define with ==.", sign) : null;
   }
 
@@ -244,6 +249,8 @@ class Failure {
    * of another definition, and so it fails only after them.
    */
   #unjoined(): MistakeError | null {
+    // The wrong token may be in the next line already. So the search begins in the line of the one
+    // before.
     const { line } = this.#before.place;
     const first = this.#tokens.findIndex(({ place }) => place.line === line);
     for (let index = first; index <= this.#index; index++) {
@@ -268,6 +275,7 @@ class Failure {
     const before = this.#before;
     const opener = this.#open.at(-1)?.text;
     const first = this.#tokens[this.#lineStart()] as Token;
+    // This runs backwards: it begins with the wrong token, and ends with the first of its line.
     const line = this.#backToLineStart().map((i) => this.#tokens[i]?.text);
     const beginsDefinition =
       first.kind === "name" && first.place.column === 1 && opener === undefined;
@@ -289,6 +297,8 @@ class Failure {
     const arrow = text === "->" ? this.#wrong : this.#arrowBefore();
     if (arrow !== null)
       return this.#unexpected("Write => for implies, or |-> in a function.", arrow);
+    // `[]` is meant as an empty list. It is also the prefix "always", so the parser may fail only
+    // at the token after it.
     if (text === "[]" && needsOperand(before))
       return this.#unexpected("Write <<>> for the empty sequence.");
     if (before.text === "[]" && !needsOperand(this.#wrong))
@@ -332,6 +342,7 @@ class Failure {
   #unfinished(): MistakeError | null {
     const wrong = this.#wrong;
     const opener = this.#open.at(-1);
+    // THEN, ELSE and IN are left to the next case: before them, the operand is really missing.
     if (needsOperand(this.#before) && wrong.kind === "keyword" && !CLOSERS.has(wrong.text))
       return this.#unexpected("It is a keyword. If it is meant as a name, choose another.");
     if (needsOperand(this.#before) && this.#before !== wrong) {
@@ -342,7 +353,10 @@ class Failure {
       return CLOSERS.has(wrong.text) ? this.#unexpected("Nothing before it is left open.") : null;
     const isBullet = wrong.text === "/\\" || wrong.text === "\\/";
     const isBracket = /^[([{<]/.test(opener.text);
+    // The right closer is there, so the mistake is something else.
     if (closes(opener, wrong)) return null;
+    // Inside brackets, another token more likely lacks a comma or an operator: see
+    // `#missingOperator`.
     return !isBracket || isBullet || CLOSERS.has(wrong.text) ? incomplete(opener) : null;
   }
 

@@ -146,7 +146,9 @@ class Converter {
     if (!ONE_TOKEN.test(type) && cursor.gotoFirstChild()) {
       do {
         const { nodeIsNamed, nodeType } = cursor;
+        // Text outside the module has none of our tokens, so it must not take one.
         if (nodeType === "extramodular_text") continue;
+        // A keyword or a bracket is not kept, but is converted too, so that it takes its token.
         const part = this.node();
         if (nodeIsNamed) parts.push(part);
       } while (cursor.gotoNextSibling());
@@ -154,6 +156,7 @@ class Converter {
     } else {
       // The grammar may take a keyword for a name, or end a token elsewhere than we do.
       const isKeyword = type.startsWith("identifier") && token.kind !== "name";
+      // `plainToken` has replaced a stray token by one character.
       const width = token.kind === "stray" ? 1 : token.text.length;
       if (isKeyword || cursor.endIndex - cursor.startIndex !== width)
         throw syntaxMistake(this.#tokens, first);
@@ -187,6 +190,7 @@ class Converter {
     const continuesItem =
       column > place.column && after.kind === "symbol" && !CLOSERS.has(after.text);
     const isNextItem = column === place.column && after.text === text;
+    // SANY would give this `[]` to a CASE inside the last item.
     const continuesCase = after.text === "[]" && endsInOpenCase(items.at(-1));
     const isCrooked = items.some((item) => item.place.column !== place.column);
     if (continuesItem || isNextItem || continuesCase || isCrooked)

@@ -56,8 +56,11 @@ export function tokensOf(module: string, written: string): readonly Token[] {
   const tokens: Token[] = [];
   for (let token = reader.next(); token !== null; token = reader.next()) {
     if (PROOF_WORDS.has(token.text)) unread("a proof", token.place);
+    // The second token is the MODULE of the module's own first line.
     if (token.text === "MODULE" && tokens.length > 1 && tokens.at(-1)?.kind === "rule")
       unread("a module inside a module", token.place);
+    // SANY takes some keywords as names of fields. So these cases are left to it, and are no
+    // mistakes.
     const previous = tokens.at(-1);
     if (token.kind === "keyword" && previous?.text === ".")
       unread(`the keyword ${token.text} as a field`, token.place);
@@ -107,6 +110,7 @@ class Reader {
         continue;
       }
       const place = this.#place;
+      // The patterns would split a step such as `<1>` into two symbols and a number.
       if (this.#match(PROOF_STEP) !== null) unread("a proof", place);
       for (const [kind, pattern] of PATTERNS) {
         const text = this.#match(pattern);

@@ -56,6 +56,8 @@ export function branchesOf(translator: Expressions, root: "ProofInit" | "ProofNe
     const next = new Map(branch.next);
     for (const [name, value] of translator.state) {
       if (next.has(name)) continue;
+      // TLA+ lets a variable that is not assigned take any value. Keeping the old one would leave
+      // those steps unproved. In an initial state, even a ghost has no value to keep.
       if (isInit || !translator.ghosts.has(name)) {
         refuse(`${branch.action} does not assign ${name}`, definition.place);
       }

@@ -77,6 +77,7 @@ export class Constants {
         );
       }
       const isOn = call(`c-${named.name}`, "Bool");
+      // With a value here, `Translator.unfold` no longer opens the definition.
       this.values.set(named.id, isOn);
       this.switchesAsDefined.push(value === "TRUE" ? isOn : not(isOn));
     }

@@ -77,6 +77,8 @@ export function scriptOfAxiom(syntax: Syntax, name: string): string {
     ) {
       uncovered("an axiom that does not begin with \\A ... \\in SUBSET Server");
     }
+    // The script asks for a counterexample. So each bound set becomes a constant, named by its id
+    // as in `text`, and P is negated.
     return [
       "(declare-sort Node 0)",
       "(declare-const Server (Set Node))",

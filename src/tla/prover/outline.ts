@@ -37,12 +37,15 @@ export function outlineOf(syntax: Syntax): Outline {
   const [axioms, types, lemmas] = [optional("Axioms"), list("Types"), list("Lemmas")];
   const [consequences, steps] = [list("Consequences"), list("Steps")];
   for (const name of axioms) {
+    // z3 takes an axiom for granted. So the text behind its name must be ours, also after any
+    // replacement.
     const { place } = syntax.resolved(bodyOf(syntax.definition(name))).node;
     if (place.module !== "Counting") refuse("Only the module Counting may have axioms", place);
   }
   const theorems = syntax.tree.theorems.map((each) => readTheorem(syntax, each));
   const premise = commonPremise(syntax, theorems);
   const [kept, stages] = premise === undefined ? [[], []] : [optional("Kept"), list("Stages")];
+  // The order matters: `before` lets a consequence use all that stands before it here.
   const facts = [...axioms, ...types, ...lemmas, ...consequences];
   const hints = new Map<string, readonly string[]>();
   const before = (name: string, all: readonly string[]) => all.slice(0, all.indexOf(name));
@@ -72,6 +75,7 @@ export function outlineOf(syntax: Syntax): Outline {
   refuseProofInSpec(syntax);
   for (const root of ["ProofInit", "ProofNext"])
     requireSpec(syntax, bodyOf(syntax.definition(root)));
+  // The claims that may justify a conclusion of each form: see theorems.ts.
   const proved = {
     always: [...types, ...lemmas, ...consequences],
     everyStep: steps,
@@ -118,10 +122,14 @@ function refuseProofInSpec({ tree }: Syntax): void {
   const assumptions = tree.assumptions.filter((each) => !isInProof(each));
   for (const formula of [...definitions.map(({ body }) => body), ...assumptions]) {
     for (const node of subexpressions(formula)) {
+      // An operator that is only passed as an operand is skipped: the prover refuses it where it is
+      // used.
       if (node.kind !== "apply" || node.operator.kind === "builtin") continue;
       const used =
         tree.definitions.get(node.operator.id) ?? tree.declarations.get(node.operator.id);
       if (used === undefined || !isInProof(used)) continue;
+      // `isInProof` goes by the module's name. So a module of the spec may have been taken for a
+      // proof.
       refuse(
         `The spec uses ${used.name} of a proof module: rename ${used.place.module}`,
         node.place,

@@ -89,8 +89,10 @@ function withTriggers(formula: Term): Term {
   if (vars === undefined || formula.text.includes(":pattern")) return formula;
   const body = argument(formula, 0);
   const count = (term: Term) => vars.filter((each) => term.free.includes(each)).length;
+  // No application inside it has as many of the clause's variables. A smaller trigger matches more.
   const isSmallest = (term: Term) =>
     term.args.every((each) => each.args.length === 0 || count(each) < count(term));
+  // A variable of an inner quantifier is not in scope where the trigger stands.
   const lacksInnerVariables = (term: Term) => term.free.every((each) => body.free.includes(each));
   const found = [...subterms(body)].filter(
     (term) =>

@@ -121,7 +121,10 @@ function merged(a: Shape, b: Shape): Shape {
   if (a.kind !== "record" || b.kind !== "record") return uncovered("a union of different shapes");
   const fields = new Map<string, FieldShape>();
   for (const field of [...a.fields, ...b.fields]) {
+    // A common field comes twice. The second time, `other` is that of `a`, and their shapes are
+    // merged.
     const other = fields.get(field.name);
+    // It is optional if one of the two has it as optional, or lacks it.
     const isOptional = [a, b].some(
       (each) => each.fields.find(({ name }) => name === field.name)?.isOptional ?? true,
     );
@@ -137,6 +140,7 @@ export function sortOf(element: Shape): Sort {
 
 /** Any value of a shape, as a function of `args`. The name of each symbol is the path to its part. */
 export function anyValue(shape: Shape, name: string, args: readonly Term[] = []): Value {
+  // code-replay/world.ts parses these names, to find the part of a real value for each symbol.
   if (shape.kind === "term") return call(name, shape.sort, args);
   if (shape.kind === "servers") return V.servers(call(name, "Servers", args));
   if (shape.kind === "set") return anySet(shape.of, name, args);
@@ -152,6 +156,8 @@ export function anyValue(shape: Shape, name: string, args: readonly Term[] = [])
   }
   const at = (each: Term) => anyValue(shape.of, `${name}.at`, [...args, each]);
   if (shape.kind === "function") return { kind: "function", domain: DOMAINS[shape.domain], at };
+  // A sequence is left. The fact is stated for all arguments, because a script takes the facts of a
+  // symbol only once.
   const isNotNegative = () => {
     const vars = args.map(({ sort }) => variable(sort));
     const length = call(`${name}.length`, "Int", vars);

@@ -164,8 +164,10 @@ export class Syntax {
    */
   unfold(expr: ScopedExpr): ScopedExpr | undefined {
     const { node, names } = expr;
+    // The definitions of the LET need no binding: `named` finds them by their ids.
     if (node.kind === "let") return { node: node.body, names };
     if (node.kind === "instantiated") {
+      // Each substitute keeps the outer `names`, so that `WITH a <- b, b <- a` swaps the two.
       const inner = new Map(names);
       for (const each of node.substitutions)
         inner.set(each.declaration, { node: each.argument, names });
@@ -173,6 +175,7 @@ export class Syntax {
     }
     if (node.kind !== "apply" || node.operator.kind === "builtin") return undefined;
     const definition = this.named(expr);
+    // A parameter, a bound variable or a declaration.
     if (definition === undefined) return boundArgument(names.get(node.operator.id));
     const isStandard = this.operator(expr) !== undefined;
     if (isStandard) return undefined;
@@ -204,6 +207,8 @@ export class Syntax {
     const [a, b] = [this.resolved(one), this.resolved(other)];
     if (a.node !== b.node || a.names.size !== b.names.size) return false;
     return [...a.names].every(([name, inOne]) => {
+      // Two values must be the same object. An argument is a new object at each call, so two of
+      // them are compared by `isSame`.
       const inOther = b.names.get(name);
       return (
         inOne === inOther ||

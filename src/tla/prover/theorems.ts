@@ -64,6 +64,7 @@ export function readTheorem(syntax: Syntax, { body }: Theorem): ReadTheorem {
 
 /** The ghosts have no value in the spec, and a proof may replace its own definitions. */
 function refuseProofIn({ tree }: Syntax, formula: ScopedExpr): void {
+  // The bodies of the names are not followed. `refuseProofInSpec` in outline.ts checks those.
   for (const node of subexpressions(formula.node)) {
     if (!("operator" in node) || node.operator.kind === "builtin") continue;
     const used = tree.definitions.get(node.operator.id) ?? tree.declarations.get(node.operator.id);

@@ -128,10 +128,13 @@ export class Translator implements Expressions {
     }
     const inner = this.unfold(expr);
     if (inner !== undefined) return this.value(inner, states);
+    // Nothing is left to unfold: this is an operator, a variable, or a constant without a value.
     const declared = this.syntax.declared(expr);
     if (declared === undefined) return this.#applied(expr, states);
     const { kind, name } = declared;
     if (kind === "constant") return uncovered(`${name} without ASSUME ${name} \\in ...`);
+    // Under a prime, `now` is the next state. In an action, that has only the variables that are
+    // assigned so far.
     return states.now?.get(name) ?? uncovered(`${name} where it has no value yet`);
   }
 

@@ -338,6 +338,7 @@ export function choice(condition: Term, a: Value, b: Value): Value {
         value: choice(condition, inA.value, inB.value),
       },
     ]);
+    // The result has no `handle`, because it is neither of the two records.
     return { kind: "record", fields: new Map(fields) };
   }
   const at = (element: Term) => choice(condition, a.at(element), as(a.kind, b).at(element));

@@ -196,6 +196,8 @@ function lastLine(error: unknown): string {
     error instanceof Error && "stderr" in error && typeof error.stderr === "string"
       ? error.stderr
       : "";
+  // A program that could not start, or was killed, may have written nothing. Then Node's message is
+  // used.
   const text = output.trim() === "" && error instanceof Error ? error.message : output;
   return text.trim().split("\n").at(-1) ?? "";
 }

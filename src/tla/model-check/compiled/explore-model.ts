@@ -80,6 +80,8 @@ export function exploreCompiled(
 ): TlcReport & { readonly countsAsTlc?: boolean } {
   if (simulate !== undefined) return simulateBehaviours(spec, simulate);
   const end = performance.now() + timeoutSeconds * 1000;
+  // The search never yields, so no timer could stop it. The time is checked when it reports
+  // progress.
   const checkTime = (progress: TlcProgress): void => {
     if (performance.now() > end) throw new SearchTimeout(progress);
     onProgress?.(progress);
@@ -94,6 +96,7 @@ export function exploreCompiled(
       generatedStates,
       depth,
       countsAsTlc,
+      // A search that has stopped early has counted only a part of the steps.
       actions: violation === null ? found.actions : new Map(),
     };
   } catch (error) {

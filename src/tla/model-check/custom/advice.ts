@@ -43,8 +43,10 @@ export function adviceOn(problem: string, custom: CustomModel): string | null {
   const keywords = [
     alias && "ALIAS",
     postcondition && "POSTCONDITION",
+    // A section of a later TLC is noted as `KEYWORD (line …)`. The other entries are constants.
     ...onlyForTlc.map((each) => /^([A-Z_]+) \(line/.exec(each)?.[1]),
   ].filter(Boolean);
+  // TLC may fail at the unknown keyword, or take it for a name that the spec does not define.
   const isAboutKeyword =
     /expecting/.test(problem) || keywords.some((each) => problem.includes(`${each}`));
   if (keywords.length > 0 && /configuration file/.test(problem) && isAboutKeyword) {

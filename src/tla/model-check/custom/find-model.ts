@@ -47,6 +47,7 @@ export function findCustomModel(
   const custom: CustomModel = {
     files,
     folder,
+    // A module is taken from the first folder that has it, so the user's folders come before ours.
     libraries: [
       ...new Set([
         ...given.filter((path) => !isJar(path)),
@@ -57,6 +58,8 @@ export function findCustomModel(
     jars: given.filter(isJar),
     flags: paths.flatMap((path) => ["--library", path]),
     configuration,
+    // The engines take an entry of the manifest, so one is made up. A user's model is expected to
+    // pass.
     model: {
       name: basename(config).slice(0, -".cfg".length),
       module: basename(module).slice(0, -".tla".length),

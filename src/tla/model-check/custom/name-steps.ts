@@ -174,9 +174,12 @@ class StepFinder {
     const { receives, parameters } = ACTION[action];
     const message = null;
     const length = R.Len(R.apply(after.log as Value, server));
+    // These are only guesses, and `#take` tests each. An action with a new kind of parameter needs
+    // a case here.
     if (receives !== null) {
       for (const each of elements(before.messages as Value)) yield { fields: {}, message: each };
     } else if (parameters.includes("command")) {
+      // If the action took a command, it has appended it. So the last entry has the only candidate.
       const last = length === 0 ? null : R.apply(R.apply(after.log as Value, server), length);
       if (last !== null) yield { fields: { command: R.field(last, COMMAND) }, message };
     } else if (parameters.includes("index")) {

@@ -27,11 +27,13 @@ export function reasonOf(
   const definitions = readDefinitions(custom);
   const definition = definitions.get(violated ?? "") ?? null;
   const ending = counterexample.at(-1);
+  // The marker of a loop is no state. Its number is that of the state to which it goes back.
   const repeatsFrom = ending?.ending === "loop" ? ending.number : null;
   const states = counterexample
     .filter((state) => isRealState(state) && state.number >= (repeatsFrom ?? last.number))
     .map(({ text }) => parseState(text));
   const variables = [...parseState(last.text).keys()];
+  // Without a definition, as for a deadlock, all variables are shown.
   const named =
     definition === null ? variables : namesUsedBy(violated ?? "", definitions, variables);
   const valuesOf = (name: string): readonly string[] =>

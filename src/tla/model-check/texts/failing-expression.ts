@@ -142,6 +142,8 @@ class Watcher {
     if (node.kind === "let") return { ...node, body: this.#watched(node.body) };
     if (node.kind !== "apply") return node;
     const name = node.operator.kind === "builtin" ? node.operator.name : "";
+    // `x'` and its variable stay as they are, or the compiler would not see `x' = e` as an
+    // assignment.
     if (STEP_OPERATORS.includes(name) || node.operator.kind === "declaration") return node;
     const operands = node.operands.map((operand, position) => {
       const isName = operand.kind === "apply" && operand.operands.length === 0;

@@ -7,6 +7,7 @@ export function ignoredSection(configuration: Configuration): string | null {
   if (specification !== null && (init ?? next) !== null) {
     return "It has SPECIFICATION, and also INIT or NEXT. Keep one of the two forms.";
   }
+  // A configuration without states is allowed, as long as it names nothing that needs them.
   const [unchecked] = [...invariants, ...properties, ...(next === null ? [] : [next])];
   if (unchecked !== undefined && (specification ?? init) === null) {
     return `Without states, ${unchecked} would be ignored. Add SPECIFICATION, or INIT and NEXT.`;
