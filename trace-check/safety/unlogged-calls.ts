@@ -78,7 +78,11 @@ export function unloggedReceipts(server: Server, call: Call): readonly Message[]
   return [...sent.filter((each) => isBefore(each) && each.last > server.commitIndex), carrier];
 }
 
-/** The last moment at which a server had an entry that it has removed since. */
+/**
+ * The last moment, just before one of its recent truncations, at which a server had this entry. The
+ * caller knows that the server lacks it now. A moment of a later term than its present one does not
+ * count. The result is only a proposal: the step `RecoverLog` of the spec decides.
+ */
 export function formerLog(
   server: Server,
   index: number,

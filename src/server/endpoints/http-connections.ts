@@ -18,6 +18,8 @@ interface Connection extends Holder {
   readonly waiting: Set<Exchange>;
   /** The size of the answers that were given, and that the system has not taken yet. */
   bytes: number;
+  /** Whether an error waits for the earlier answers. */
+  hasLateError?: boolean;
 }
 
 interface HttpConnectionsOptions {
@@ -82,12 +84,19 @@ export class HttpConnections {
       return;
     }
     const reply = errorReply(...malformedStatus(error, this.#options.maxHeaderBytes));
-    const last = [...(this.#connections.get(socket)?.waiting ?? [])].at(-1);
-    if (last === undefined) {
+    const connection = this.#connections.get(socket);
+    const last = [...(connection?.waiting ?? [])].at(-1);
+    if (connection === undefined || last === undefined) {
       endWith(socket, reply.status, `${JSON.stringify(reply.body)}\n`);
     } else if (last.request.complete) {
-      // The earlier requests are answered first.
-      last.response.on("close", () => this.refuse(error, socket));
+      // The earlier requests are answered first. The parser fails again at each further piece, and
+      // a second refusal would destroy the socket before the client has read them.
+      if (connection.hasLateError === true) return;
+      connection.hasLateError = true;
+      last.response.on("close", () => {
+        connection.hasLateError = false;
+        this.refuse(error, socket);
+      });
     } else {
       // The error is in the body of that request.
       last.response.shouldKeepAlive = false;

@@ -38,7 +38,7 @@ export function uncertainReply(status: number, error: string): Reply {
 /**
  * Sends the reply, unless the client has gone or was answered already.
  *
- * @returns the bytes of the body that was sent
+ * @returns the bytes of the reply's body, also for HEAD, where it is not sent
  */
 export function sendReply(response: ServerResponse, { status, headers = {}, body }: Reply): number {
   if (response.headersSent || response.destroyed) return 0;
