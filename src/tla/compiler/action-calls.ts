@@ -4,20 +4,21 @@
 import type { Assigned } from "./assigned.ts";
 import { type Code, code } from "./code.ts";
 import type { Conjuncts, Then } from "./conjuncts.ts";
-import { expandLocal, expandOnce, mayBranch, mustExpand, primesOperand } from "./expansion.ts";
+import {
+  expandLocal,
+  expandOnce,
+  isParameter,
+  isSplitAndReused,
+  mayBranch,
+  mustExpand,
+  primesOperand,
+} from "./expansion.ts";
 import { indent } from "./output.ts";
 import { callArguments, isLazy, nameParameters } from "./parameters.ts";
 import { argumentCode } from "./references.ts";
 import { instanceOf, mayAssign, readsNext } from "./rigidity.ts";
 import { type Context, localOf, TOP } from "./scope.ts";
-import {
-  type Application,
-  type Argument,
-  type Definition,
-  type Expression,
-  type Id,
-  refuse,
-} from "./tree.ts";
+import type { Application, Argument, Definition, Expression, Id } from "./tree.ts";
 import { showType, type Type } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
@@ -91,16 +92,15 @@ export class ActionCalls {
         context,
         write,
       );
-    // A LET's recursive operator is a function of values. It can neither assign nor branch.
+    // A LET's recursive operator is a function of values, so it is only tested. TLC may assign in it.
     if (
       local !== undefined &&
       definition.isRecursive &&
       this.#generatesStates(definition, expression, context)
-    )
-      return refuse(
-        `the recursive ${definition.name} of a LET as an action or with alternatives`,
-        expression.place,
-      );
+    ) {
+      const truth = output.arrow([], () => this.#writer.truth(expression, context));
+      return this.#conjuncts.guard(expression, context, then, `R.withoutAssigning(${truth})`);
+    }
     // These calls assign no variable, so their value is only tested.
     if (
       // lets.ts binds a definition as "local" if it may generate states. Any other gives a value.
@@ -142,19 +142,15 @@ export class ActionCalls {
     const { analysis, output } = this.#writer;
     const value = () => argumentCode(this.#writer, operand, context);
     if (!definition.isRecursive) return value();
-    // TLC generates a state for each true disjunct, and a value has none.
-    if (
-      mayBranch(analysis, operand, context) &&
-      analysis.isUsedAsFormula(parameter, definition.body)
-    )
-      return refuse(
-        `a formula with alternatives that is passed to the recursive ${definition.name}`,
-        operand.place,
-      );
-    // TLC may skip the operand, or assign the variable that it reads. So an error is uncertain.
-    if (isLazy(analysis, definition, parameter) || mayAssign(analysis, operand, context))
-      return code(`R.speculate(${output.arrow([], () => value().js)})`);
-    return value();
+    const thunk = (js: () => string) => output.arrow([], js);
+    const tested = () =>
+      mayAssign(analysis, operand, context)
+        ? code(`R.withoutAssigning(${thunk(() => value().js)})`)
+        : value();
+    // `R.lazy` would not do: it could keep a value of x' after the search has backtracked.
+    return isLazy(analysis, definition, parameter)
+      ? code(`R.deferError(${thunk(() => tested().js)})`)
+      : tested();
   }
 
   /** Runs `write`. An action that starts in it gets the name of this definition. */
@@ -188,7 +184,8 @@ export class ActionCalls {
     const suffix = isInitial ? "_start" : "_step";
     return output.shared(key, `${definition.name}${suffix}`, (name) => {
       const scope = { ...TOP, instance, isInitial };
-      const { names, inner } = nameParameters(this.#writer, definition, scope, types);
+      const lazy = new Set(definition.parameters.filter((id) => isLazy(analysis, definition, id)));
+      const { names, inner } = nameParameters(this.#writer, definition, scope, types, lazy);
       // The body is written once, so each later call takes the assigned variables from here.
       const variables = new Set<string>();
       this.#assignedBy.set(name, variables);
@@ -212,11 +209,28 @@ export class ActionCalls {
     const { analysis } = this.#writer;
     if (mustExpand(analysis, definition, call, context)) return true;
     if (definition.isRecursive) return false;
-    return call.operands.some((operand) => {
+    const isNeeded = call.operands.some((operand) => {
       if (operand.kind === "operator" || this.#isActionParameter(operand, context)) return true;
       // TLC splits a formula with disjuncts if it is used as a conjunct.
-      return mayAssign(analysis, operand, context) || mayBranch(analysis, operand, context);
+      const hasOwnBranches = !isParameter(operand) && mayBranch(analysis, operand, context, "text");
+      return mayAssign(analysis, operand, context) || hasOwnBranches;
     });
+    return (
+      isNeeded ||
+      (call.operands.some((operand) => mayBranch(analysis, operand, context, "substitutions")) &&
+        this.#canInline(definition, call, context))
+    );
+  }
+
+  /**
+   * Whether `expandOnce` accepts the call. If not, branches that come from a parameter or an
+   * INSTANCE are not split. Earlier releases ran such models, and found all their distinct states.
+   */
+  #canInline(definition: Definition, { operands }: Application, context: Context): boolean {
+    const { analysis } = this.#writer;
+    return !operands.some((operand, i) =>
+      isSplitAndReused(analysis, definition, definition.parameters[i] as Id, operand, context),
+    );
   }
 
   /**
@@ -248,6 +262,7 @@ export class ActionCalls {
     // split `Both == TRUE \/ TRUE`.
     const isConstantLevel = operands.length === 0 && !reads.state && !reads.next;
     if (isConstantLevel && context.instance === null) return false;
+    const reach = this.#canInline(definition, expression, context) ? "substitutions" : "text";
     return (
       // The body may assign: `Reset == x' = 0`, or `Start == x = 0` in an initial predicate.
       (context.isInitial ? reads.state : reads.next) ||
@@ -258,7 +273,8 @@ export class ActionCalls {
       // The body and an operand assign only together: `Clear(x)`, with `Clear(v) == v' = 0`.
       (!context.isInitial && primesOperand(analysis, expression, context)) ||
       // Nothing is assigned, but the body has branches: `Ready == x > 0 \/ y > 0`.
-      (!this.hasWholeRules && analysis.hasBranches(definition.body, new Set([definition.id])))
+      (!this.hasWholeRules &&
+        analysis.hasBranches(definition.body, new Set([definition.id]), reach))
     );
   }
 }

@@ -6,6 +6,9 @@ import { Primes } from "./primes.ts";
 import { StateReads } from "./reads.ts";
 import type { Application, Argument, Id } from "./tree.ts";
 
+/** Where to look for branches: only in a formula's own text, or also in what an INSTANCE substitutes. */
+export type Reach = "text" | "substitutions";
+
 export class Analysis extends Definitions {
   readonly primes = new Primes(this);
   readonly reads = new StateReads(this, this.primes);
@@ -21,9 +24,13 @@ export class Analysis extends Definitions {
    *
    * @param seen the definitions and declarations that are being visited, at which a recursion stops
    */
-  hasBranches(expression: Argument, seen: ReadonlySet<Id> = new Set()): boolean {
+  hasBranches(
+    expression: Argument,
+    seen: ReadonlySet<Id> = new Set(),
+    reach: Reach = "substitutions",
+  ): boolean {
     if (expression.kind === "let" || expression.kind === "instantiated")
-      return this.hasBranches(expression.body, seen);
+      return this.hasBranches(expression.body, seen, reach);
     if (expression.kind !== "apply") return false;
     const { operator, operands } = expression;
     switch (operator.kind) {
@@ -33,6 +40,7 @@ export class Analysis extends Definitions {
       // An INSTANCE may replace it by a formula. Which instance this is, is not known here.
       case "declaration":
         return (
+          reach === "substitutions" &&
           !seen.has(operator.id) &&
           this.substitutesOf(operator.id).some((each) =>
             this.hasBranches(each, new Set([...seen, operator.id])),
@@ -41,13 +49,15 @@ export class Analysis extends Definitions {
       case "definition": {
         const definition = this.definition(operator.id);
         if (seen.has(operator.id) || this.isStandard(definition)) return false;
-        return this.hasBranches(definition.body, new Set([...seen, operator.id]));
+        return this.hasBranches(definition.body, new Set([...seen, operator.id]), reach);
       }
       case "builtin": {
         const { branches } = builtinOperator(operator.name);
         if (branches === null || branches === "always") return branches !== null;
         // The operator does not branch itself, but TLC splits these operands, such as IF's arms.
-        return operands.slice(...branches).some((operand) => this.hasBranches(operand, seen));
+        return operands
+          .slice(...branches)
+          .some((operand) => this.hasBranches(operand, seen, reach));
       }
     }
   }

@@ -36,9 +36,15 @@ export class Conjuncts {
   /**
    * Statements that run `then` if the formula is true. If it is false they report it, and run
    * `then` only if the guard is waived.
+   *
+   * @param truth JavaScript that tests the formula
    */
-  guard(expression: Argument, context: Context, then: Then): string {
-    const truth = this.#writer.truth(expression, context);
+  guard(
+    expression: Argument,
+    context: Context,
+    then: Then,
+    truth = this.#writer.truth(expression, context),
+  ): string {
     const { values, ...reported } = this.#reported(expression, context);
     const number = this.register(expression, this.#nameOf(expression), "guard", reported);
     const isWaived = `R.failedConjuncts.isOn && R.failedConjuncts.guard(${[number, ...values].join(", ")})`;

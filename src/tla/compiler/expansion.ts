@@ -8,7 +8,7 @@
  * 2. `expand` chooses the context for the body of a module's definition.
  * 3. `expandLocal` binds each parameter to its operand, and has the caller write the body.
  */
-import type { Analysis } from "./analysis.ts";
+import type { Analysis, Reach } from "./analysis.ts";
 import { once } from "./code.ts";
 import { instanceOf, isAtomic, isRigid, readsNext } from "./rigidity.ts";
 import { type Binding, bind, type Context, usedIn } from "./scope.ts";
@@ -76,7 +76,7 @@ export function primesOperand(analysis: Analysis, call: Application, context: Co
     .some((operand) => primes.isPrimingOperator(operand) || !isRigid(analysis, operand, context));
 }
 
-function isParameter(operand: Argument): boolean {
+export function isParameter(operand: Argument): boolean {
   return operand.kind === "apply" && operand.operator.kind === "parameter";
 }
 
@@ -113,12 +113,7 @@ export function expandOnce<T>(
     if (purpose === "states") {
       // It may assign a variable, or read one that has no value yet.
       if (context.isInitial || readsNext(analysis, operand, context)) return operand;
-      // TLC splits it at its first use, and reuses its value afterwards. Neither a value nor an
-      // operand by name does both, so the number of generated states could differ from TLC's.
-      if (
-        mayBranch(analysis, operand, context) &&
-        analysis.isUsedAsFormula(parameter, definition.body)
-      )
+      if (isSplitAndReused(analysis, definition, parameter, operand, context))
         return refuse(
           `a formula with alternatives that ${definition.name} uses more than once`,
           operand.place,
@@ -138,13 +133,38 @@ export function expandOnce<T>(
   return { preparations, body };
 }
 
+/**
+ * Whether TLC may split an operand at its first use, and reuse its value afterwards. Neither a value
+ * nor an operand by name does both, so the number of generated states could differ from TLC's.
+ * Substitutions do not count: those of an unrelated INSTANCE must not cause a refusal.
+ */
+export function isSplitAndReused(
+  analysis: Analysis,
+  { body }: Definition,
+  parameter: Id,
+  operand: Argument,
+  context: Context,
+): boolean {
+  return (
+    !context.isInitial &&
+    analysis.evaluation.usesOf(parameter, body) > 1 &&
+    mayBranch(analysis, operand, context, "text") &&
+    analysis.isUsedAsFormula(parameter, body)
+  );
+}
+
 /** Whether an operand, or the argument that a parameter is bound to, may have branches. */
-export function mayBranch(analysis: Analysis, operand: Argument, context: Context): boolean {
+export function mayBranch(
+  analysis: Analysis,
+  operand: Argument,
+  context: Context,
+  reach: Reach,
+): boolean {
   if (operand.kind !== "apply" || operand.operator.kind !== "parameter")
-    return analysis.hasBranches(operand);
+    return analysis.hasBranches(operand, new Set(), reach);
   const binding = context.bindings.get(operand.operator.id);
   if (binding?.kind === "expression")
-    return mayBranch(analysis, binding.expression, binding.context);
+    return mayBranch(analysis, binding.expression, binding.context, reach);
   // A value was already split or evaluated further out.
   return binding?.kind !== "value" && binding?.kind !== "tuple";
 }

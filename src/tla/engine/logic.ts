@@ -92,6 +92,31 @@ export function speculate(compute: () => Value): Value {
   }
 }
 
+/** Evaluates an operand that TLC may skip. An error in it is thrown only when the value is used. */
+export function deferError(compute: () => Value): () => Value {
+  try {
+    const value = compute();
+    return () => value;
+  } catch (error) {
+    return () => {
+      throw error;
+    };
+  }
+}
+
+/** A variable was read before it had a value. */
+class UnassignedError extends EvaluationError {}
+
+/** Evaluates a formula in which TLC may assign a variable. So a missing value is an uncertain error. */
+export function withoutAssigning(compute: () => Value): Value {
+  try {
+    return compute();
+  } catch (error) {
+    if (error instanceof UnassignedError) rethrowAsUncertain(error);
+    throw error;
+  }
+}
+
 /** No arm of a CASE was true. */
 export function noCase(where: string): never {
   throw new EvaluationError(`Attempted to evaluate a CASE with no conditions true.\n${where}`);
@@ -100,7 +125,7 @@ export function noCase(where: string): never {
 /** The value of a primed variable. Throws if the step has not assigned it yet. */
 export function primed(value: Value | undefined, variable: string): Value {
   if (value !== undefined) return value;
-  throw new EvaluationError(
+  throw new UnassignedError(
     `In evaluation, the identifier ${variable} is either undefined or not an operator.`,
   );
 }

@@ -105,7 +105,8 @@ export const STEPS = items(String.raw`
   Tested($1) ; ByResult(LAMBDA i : <<i, $1>>) ; (y' = 1 \/ y' = 2) /\ (LET k == $1 IN k = k)
   ByAction(LAMBDA i : y' = i, $1) ; (y' = 1 \/ y' = $1) /\ (LET k == $2 IN k)
   Drops($1, $2) ; Drops($1, First($2, 0)) ; LET K(i) == Requires(i) IN K($1 \/ $2)
-  LET RECURSIVE K(_) K(i) == IF i < 1 THEN i = 0 ELSE K(i - 1) IN K($1) /\ y' = 1`);
+  LET RECURSIVE K(_) K(i) == IF i < 1 THEN i = 0 ELSE K(i - 1) IN K($1) /\ y' = 1
+  y' = $1 /\ Drops($2, y') ; y' = $1 /\ LET RECURSIVE K(_) K(i) == IF i < 1 THEN i = 0 ELSE K(i - 1) IN K(y')`);
 
 /** What the texts above name. */
 export const DEFINITIONS = lines(String.raw`
