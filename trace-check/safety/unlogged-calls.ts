@@ -80,8 +80,8 @@ export function unloggedReceipts(server: Server, call: Call): readonly Message[]
 
 /**
  * The last moment, just before one of its recent truncations, at which a server had this entry. The
- * caller knows that the server lacks it now. A moment of a later term than its present one does not
- * count. The result is only a proposal: the step `RecoverLog` of the spec decides.
+ * caller knows that the server lacks it now. A moment of a later term than the present one does not
+ * count, because `ExtendsLog` in the spec would refuse that log.
  */
 export function formerLog(
   server: Server,
