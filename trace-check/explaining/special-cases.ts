@@ -113,8 +113,7 @@ function voteHeardTwice(
     const text = `${server} heard ${vote.from}'s vote twice: a voter counts once, however often its vote comes.`;
     // A late vote of an earlier term is another vote, and no repetition.
     const key = `${vote.from} ${vote.term}`;
-    if (heard.has(key))
-      return { name, text, instead: `It should count ${vote.from}'s vote once.` };
+    if (heard.has(key)) return { name, text, instead: `It should count ${vote.from}'s vote once.` };
     heard.add(key);
   }
   return null;
