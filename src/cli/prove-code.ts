@@ -104,9 +104,14 @@ export async function runCodeProof(
   return { ...result, explanations, core: folder, seconds: (performance.now() - begin) / 1000 };
 }
 
-/** Code that is not understood is bad input, unless another function is not proved either. */
-export function exitCodeOfCode(proof: CodeResult): ExitCode {
+/**
+ * Code that is not understood is bad input, unless a state shows that code and spec differ, or another
+ * function is not proved either.
+ */
+export function exitCodeOfCode(proof: CodeResult & Pick<CodeProof, "explanations">): ExitCode {
   if (proof.holds) return EXIT.holds;
+  const explanations = Object.values(proof.explanations ?? {});
+  if (explanations.some(({ counterexample }) => counterexample !== null)) return EXIT.violated;
   // A refusal drops its paths, so other obligations of that function are lost with it.
   const unproved = proof.functions.filter(({ lost }) => lost.length > 0);
   const areAllRefused = unproved.every(({ lost }) => lost.some(({ isRefusal }) => isRefusal));

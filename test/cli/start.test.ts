@@ -26,10 +26,11 @@ test("each engine checks its share of the executions to their end", {
 });
 
 test.each([
-  [[["refused", "lost"]], EXIT.badInput],
-  [[["lost"]], EXIT.violated],
-  [[["refused"], ["lost"]], EXIT.violated],
-])("functions with the obligations %j give the exit code %i", (losses, code) => {
+  [[["refused", "lost"]], false, EXIT.badInput],
+  [[["refused", "lost"]], true, EXIT.violated],
+  [[["lost"]], false, EXIT.violated],
+  [[["refused"], ["lost"]], false, EXIT.violated],
+])("the obligations %j, with a differing state %s, give exit code %i", (losses, differs, code) => {
   const place = "commitment.ts:85";
   const obligation = { name: "", place, given: [], goal: FALSE };
   const proof = { name: "apply", place, obligations: 16, digest: "", isCached: false };
@@ -39,7 +40,9 @@ test.each([
     lost: kinds.map((kind) => ({ ...obligation, isRefusal: kind === "refused" })),
   }));
   const result = { holds: false, isComplete: true, trusted: [], missed: [], functions };
-  expect(exitCodeOfCode(result)).toBe(code);
+  const state = { server: "s1", state: {}, call: "apply", calls: [], differences: [], changes: {} };
+  const apply = { variables: {}, counterexample: differs ? state : null, tried: 1, failure: null };
+  expect(exitCodeOfCode({ ...result, explanations: { apply } })).toBe(code);
 });
 
 test.each([

@@ -58,11 +58,7 @@ export async function searchCustomModel(
   };
   if (engine === "tlc") {
     const checker = await checkerOf(custom, io);
-    // Actions are counted only in an exhaustive search.
-    const coverage = custom.model.simulate === undefined;
-    return await timed(() =>
-      runWithoutByteOrderMark({ ...checker, ...custom, ...options, coverage }),
-    );
+    return await timed(() => runCountingActions({ ...checker, ...custom, ...options }));
   }
   try {
     const spec = await compilerOf(custom, io).compile(custom.model);
@@ -93,6 +89,20 @@ function withInitialState(report: TlcReport, { configuration }: CustomModel): Tl
   if (report.result !== "pass" || report.distinctStates !== 0 || name === null) return report;
   const problem = `There is no initial state. See ${name}, the constants and any CONSTRAINT.`;
   return { ...report, result: "error", problem };
+}
+
+/**
+ * Counts the actions of an exhaustive search. TLC's counter crashes on some recursive actions before
+ * the search begins. The search is then repeated without it.
+ */
+async function runCountingActions(run: Omit<TlcRun, "coverage">): Promise<TlcReport> {
+  const coverage = run.model.simulate === undefined;
+  const counted = await runWithoutByteOrderMark({ ...run, coverage });
+  if (!counted.problem?.includes("tlc2.tool.coverage.")) return counted;
+  const report = await runWithoutByteOrderMark({ ...run, coverage: false });
+  const warning =
+    "TLC cannot count the actions of this model, so an action that is never taken is not reported.";
+  return { ...report, warnings: [...(report.warnings ?? []), warning] };
 }
 
 /**

@@ -92,12 +92,9 @@ export class ActionCalls {
         context,
         write,
       );
-    // A LET's recursive operator is a function of values, so it is only tested. TLC may assign in it.
-    if (
-      local !== undefined &&
-      definition.isRecursive &&
-      this.#generatesStates(definition, expression, context)
-    ) {
+    // A LET's recursive operator is a function of values, so it is only tested. TLC may assign in it,
+    // also through a name from around the LET.
+    if (local !== undefined && definition.isRecursive) {
       const truth = output.arrow([], () => this.#writer.truth(expression, context));
       return this.#conjuncts.guard(expression, context, then, `R.withoutAssigning(${truth})`);
     }

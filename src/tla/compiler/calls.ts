@@ -165,9 +165,11 @@ export function sharedFunction(
   // `now` comes first even if only `after` is read.
   const states = reads.state || reads.next ? ["now"] : [];
   if (reads.next) states.push("after");
-  // While an initial state is generated, a variable may have no value yet. Only a function that reads
-  // one needs a second version, which checks that.
-  const isInitial = context.isInitial && !context.isPrimed && reads.state;
+  // In a state that is being generated, a variable may have no value yet. Under a prime, `now` is
+  // such a state, just as in an initial predicate. Only a function that reads a variable needs a
+  // second version, which checks that.
+  const mayLackValues = context.isPrimed ? !writer.startsFromCopy : context.isInitial;
+  const isInitial = mayLackValues && reads.state;
   const key = [definition.id, instance?.key, isInitial, ...types.map(showType)].join(":");
   const scope = { ...TOP, instance, isInitial };
   const name = writer.output.shared(key, definition.name, (chosen) => {

@@ -163,8 +163,10 @@ export function mayBranch(
   if (operand.kind !== "apply" || operand.operator.kind !== "parameter")
     return analysis.hasBranches(operand, new Set(), reach);
   const binding = context.bindings.get(operand.operator.id);
+  // TLC does not split an argument that it has evaluated. Splitting it could meet an error in a
+  // disjunct that TLC skips.
   if (binding?.kind === "expression")
-    return mayBranch(analysis, binding.expression, binding.context, reach);
+    return !binding.isReused && mayBranch(analysis, binding.expression, binding.context, reach);
   // A value was already split or evaluated further out.
   return binding?.kind !== "value" && binding?.kind !== "tuple";
 }
@@ -196,11 +198,13 @@ export function expandLocal<T>(
   context: Context,
   write: WriteBody<T>,
 ): T {
+  const mentioned = writer.analysis.parametersIn(definition.body);
   return writer.inline(application, definition, () => {
     const bindings = definition.parameters.map((parameter, i): readonly [Id, Binding] => {
       const operand = operandAt(application, i);
       if (operand.kind === "operator") return [parameter, bindingOf(operand.operator, context)];
-      return [parameter, { kind: "expression", expression: operand, context }];
+      const isReused = mentioned.filter((id) => id === parameter).length > 1;
+      return [parameter, { kind: "expression", expression: operand, context, isReused }];
     });
     return write(definition.body, bind(usedIn(scope, context), bindings));
   });

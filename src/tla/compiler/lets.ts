@@ -92,7 +92,7 @@ function localFunction(writer: ExpressionWriter, definition: Definition, context
 
 /**
  * Whether a LET's definition must be inlined: it may be primed, may generate states, or may not
- * evaluate a parameter. A recursive one cannot be inlined, so it is refused if it may be primed.
+ * evaluate a parameter. A recursive operator cannot be inlined, so it is refused if it may be primed.
  *
  * @param primed the definitions that stand under a prime somewhere in the LET
  */
@@ -110,7 +110,8 @@ function mustInline(
     parameters.some((parameter) => primedParameters.has(parameter)) ||
     // It is primed, and its value depends on the state: `LET sum == x + y IN sum' > sum`.
     (primed.has(definition.id) && !isRigid(analysis, body, context));
-  if (definition.isRecursive) {
+  // Without parameters it would become a value that is kept, so the tests below apply to it.
+  if (definition.isRecursive && parameters.length > 0) {
     if (isPrimed) refuse(`${definition.name}, recursive and under a prime,`, definition.place);
     return false;
   }

@@ -19,7 +19,13 @@ export type Binding =
   /** JavaScript that gives the value. Unless it is atomic, it evaluates the value at its first use. */
   | { readonly kind: "value"; readonly value: Code }
   /** An argument that is passed by name. It is evaluated at each use, so it can be primed there. */
-  | { readonly kind: "expression"; readonly expression: Expression; readonly context: Context }
+  | {
+      readonly kind: "expression";
+      readonly expression: Expression;
+      readonly context: Context;
+      /** Whether the body names it several times. TLC may then have its value from an earlier use. */
+      readonly isReused?: boolean;
+    }
   /** A tuple whose elements are atomic JavaScript expressions. */
   | { readonly kind: "tuple"; readonly parts: readonly Code[] }
   /**
@@ -41,7 +47,10 @@ export interface Context {
   readonly isPrimed: boolean;
   /** What @ stands for. Null outside the new value of an EXCEPT. */
   readonly at: Code | null;
-  /** Whether an initial state is being generated, so that a variable may have no value yet. */
+  /**
+   * Whether `now` is being generated, so that a variable may have no value yet. That is so in an
+   * initial predicate, and in a function that is called under a prime.
+   */
   readonly isInitial: boolean;
 }
 

@@ -248,6 +248,42 @@ const CASES: readonly Case[] = [
       Chooses == Either(On /\ x = 0)`,
     tlc,
   })),
+  ...[
+    [2, "invariant Inv"],
+    [1, "pass 3"],
+  ].map(([value, tlc]) => ({
+    name: `a RECURSIVE definition without parameters follows x' to the value ${value}`,
+    text: String.raw`${ZERO}Next == LET RECURSIVE Last Last == x' IN x' \in 1..2 /\ Last = ${value}
+      Inv == x # 2`,
+    settings: INV,
+    tlc: String(tlc),
+  })),
+  {
+    name: "a primed definition reads a variable that has no value yet",
+    text: String.raw`${ZERO}Current == x
+      Next == Len(<<Current'>>) = 1 /\ x' = 1`,
+    tlc: "error",
+  },
+  {
+    name: "a recursive operator of a LET assigns through a definition",
+    text: `${ZERO}vars == <<x>>
+      Next == LET RECURSIVE Keep(_) Keep(n) == IF n = 0 THEN UNCHANGED vars ELSE Keep(n - 1) IN Keep(1)`,
+    tlc: "pass 2",
+    refusal: /not certain that TLC meets this error/,
+  },
+  {
+    name: "a recursive operator of a LET assigns through a parameter from around it",
+    text: `${ZERO}Set(v) == LET RECURSIVE Step(_) Step(n) == IF n = 0 THEN v = 1 ELSE Step(n - 1) IN Step(1)
+      Next == Set(x')`,
+    tlc: "pass 3",
+    refusal: /not certain that TLC meets this error/,
+  },
+  {
+    name: "a LET tests disjuncts, of which one fails, and then passes them on",
+    text: String.raw`${ZERO}Use(C) == C /\ x' = 0
+      Next == LET Outer(B) == IF B THEN Use(B) ELSE FALSE IN Outer(x = 0 \/ 1 \div x = 1)`,
+    tlc: "pass 2",
+  },
   {
     name: "an instance replaces an operator by disjuncts",
     text: `${ZERO}I == INSTANCE Inner WITH G <- LAMBDA i : i = 1 \\/ i < 5\nNext == I!Step`,

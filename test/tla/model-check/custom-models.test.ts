@@ -33,6 +33,17 @@ Rests == <>[](big = 0)
 
 const SPEC = "SPECIFICATION Spec\nCONSTANT Size = 5\n";
 
+/** TLC crashes if it is asked to count the actions of this model. */
+const STEPS = `---- MODULE Steps ----
+EXTENDS Integers
+VARIABLE x
+Init == x = 0
+RECURSIVE Go(_, _)
+Go(n, v) == IF n = 0 THEN x' = 1 - v ELSE Go(n - 1, v)
+Next == Go(1, x)
+====
+`;
+
 /** A model directly on Raft.tla. Its states do not record their steps. */
 const LEAD = `---- MODULE Lead ----
 EXTENDS MCRaft
@@ -59,6 +70,8 @@ const FILES: Readonly<Record<string, string>> = {
   "Rests.cfg": "SPECIFICATION FairSpec\nCONSTANT Size = 5\nPROPERTY Rests\n",
   "Broken.tla": "---- MODULE Broken ----\nVARIABLE x\nInit == x = (1 +\n====\n",
   "Broken.cfg": "INIT Init\nNEXT Init\n",
+  "Steps.tla": STEPS,
+  "Steps.cfg": "INIT Init\nNEXT Next\n",
   "Lead.tla": LEAD,
   "Lead.cfg": LEAD_CFG,
   "Unknown.tla": "---- MODULE Unknown ----\nVARIABLE x\nInit == x = y\n====\n",
@@ -161,6 +174,13 @@ test("a missing part of a configuration is named with advice, also by the compil
   await expect(model("Jugs.tla", "NoSize.cfg", "--engine", "compiled")).rejects.toThrow(
     /parameter Size is not assigned a value\. Give it one under CONSTANTS in NoSize\.cfg: Size = 3/,
   );
+});
+
+// It starts TLC twice. The tests above show that actions are counted where TLC can.
+nightly("a recursive action is checked, with a warning that it is not counted", async () => {
+  const { code, stdout } = await model("Steps.cfg", "--expect", "states:2");
+  expect(code).toBe(0);
+  expect(stdout).toContain("TLC cannot count the actions");
 });
 
 test("files that are missing are named, with what to do", async () => {

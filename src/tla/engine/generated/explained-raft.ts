@@ -82,10 +82,15 @@ function historyVars(now: Value): Value {
   return R.tuple([now.elections, now.committed]);
 }
 
+/** historyVars, module Raft, line 82. */
+function historyVars_2(now: Value): Value {
+  return R.tuple([R.primed(now.elections, "elections"), R.primed(now.committed, "committed")]);
+}
+
 /** Timeout, module Raft, line 331. */
 function Timeout(now: Value, after: Value, s: Value): Value {
 let base: Value, place: Value, base_2: Value, place_2: Value, base_3: Value, place_3: Value, base_4: Value, place_4: Value;
-  return (R.truth(_End_supplied(2, !R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(3, R.equal(R.primed(after.currentTerm, "currentTerm'"), (base = R.changeable(now.currentTerm), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, TermOfElection(now, s)))))) && R.truth(_End_supplied(4, R.equal(R.primed(after.votedFor, "votedFor'"), (base_2 = R.changeable(now.votedFor), place_2 = R.indexOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, s))))) && R.truth(_End_supplied(5, R.equal(R.primed(after.role, "role'"), (base_3 = R.changeable(now.role), place_3 = R.indexOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, "Candidate"))))) && R.truth(_End_supplied(6, R.equal(R.primed(after.votesGranted, "votesGranted'"), (base_4 = R.changeable(now.votesGranted), place_4 = R.indexOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, R.setOf([s])))))) && R.truth(_End_supplied(7, Send(now, after, R.map(Peers(s), (p: Value) => R.record(shape_from_lastLogIndex_lastLogTerm_term_to_type, [s, LastIndex(now, s), LastTerm(now, s), TermOfElection(now, s), p, "RequestVoteRequest"]))))) && R.truth(_End_supplied(8, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), historyVars(after)]), R.tuple([now.log, now.commitIndex, now.lastApplied, now.nextIndex, now.matchIndex, historyVars(now)])))));
+  return (R.truth(_End_supplied(2, !R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(3, R.equal(R.primed(after.currentTerm, "currentTerm'"), (base = R.changeable(now.currentTerm), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, TermOfElection(now, s)))))) && R.truth(_End_supplied(4, R.equal(R.primed(after.votedFor, "votedFor'"), (base_2 = R.changeable(now.votedFor), place_2 = R.indexOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, s))))) && R.truth(_End_supplied(5, R.equal(R.primed(after.role, "role'"), (base_3 = R.changeable(now.role), place_3 = R.indexOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, "Candidate"))))) && R.truth(_End_supplied(6, R.equal(R.primed(after.votesGranted, "votesGranted'"), (base_4 = R.changeable(now.votesGranted), place_4 = R.indexOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, R.setOf([s])))))) && R.truth(_End_supplied(7, Send(now, after, R.map(Peers(s), (p: Value) => R.record(shape_from_lastLogIndex_lastLogTerm_term_to_type, [s, LastIndex(now, s), LastTerm(now, s), TermOfElection(now, s), p, "RequestVoteRequest"]))))) && R.truth(_End_supplied(8, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), historyVars_2(after)]), R.tuple([now.log, now.commitIndex, now.lastApplied, now.nextIndex, now.matchIndex, historyVars(now)])))));
 }
 
 let sameValue: Value;
@@ -98,10 +103,15 @@ function readVars(now: Value): Value {
   return R.tuple([now.round, now.confirmedRound, now.reads, now.answered]);
 }
 
+/** readVars, module RaftReads, line 37. */
+function readVars_2(now: Value): Value {
+  return R.tuple([R.primed(now.round, "round"), R.primed(now.confirmedRound, "confirmedRound"), R.primed(now.reads, "reads"), R.primed(now.answered, "answered")]);
+}
+
 /** ReadsEndWithRole, module RaftReads, line 92. */
 function ReadsEndWithRole(now: Value, after: Value, s: Value): Value {
 let base: Value, place: Value, base_2: Value, place_2: Value, base_3: Value, place_3: Value;
-  return ((R.truth(_End_supplied(12, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(13, !R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader")))) ? (R.truth(_End_supplied(14, R.equal(R.primed(after.round, "round'"), (base = R.changeable(now.round), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, 0))))) && R.truth(_End_supplied(15, R.equal(R.primed(after.confirmedRound, "confirmedRound'"), (base_2 = R.changeable(now.confirmedRound), place_2 = R.indexOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, same()))))) && R.truth(_End_supplied(16, R.equal(R.primed(after.reads, "reads'"), (base_3 = R.changeable(now.reads), place_3 = R.indexOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, R.EMPTY_SET))))) && R.truth(_End_supplied(17, R.equal(R.primed(after.answered, "answered'"), now.answered)))) : _End_supplied(18, R.equal(readVars(after), readVars(now))));
+  return ((R.truth(_End_supplied(12, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(13, !R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader")))) ? (R.truth(_End_supplied(14, R.equal(R.primed(after.round, "round'"), (base = R.changeable(now.round), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, 0))))) && R.truth(_End_supplied(15, R.equal(R.primed(after.confirmedRound, "confirmedRound'"), (base_2 = R.changeable(now.confirmedRound), place_2 = R.indexOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, same()))))) && R.truth(_End_supplied(16, R.equal(R.primed(after.reads, "reads'"), (base_3 = R.changeable(now.reads), place_3 = R.indexOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, R.EMPTY_SET))))) && R.truth(_End_supplied(17, R.equal(R.primed(after.answered, "answered'"), now.answered)))) : _End_supplied(18, R.equal(readVars_2(after), readVars(now))));
 }
 
 /** MayEndRole, module RaftComplete, line 23. */
@@ -278,7 +288,7 @@ let base: Value, place: Value, base_2: Value, place_2: Value, base_3: Value, pla
 /** HandleRequestVoteRequest, module Raft, line 346. */
 function HandleRequestVoteRequest(now: Value, after: Value, s: Value, m: Value): Value {
 let granted: Value, base: Value, place: Value, base_2: Value, place_2: Value, base_3: Value, place_3: Value;
-  return (R.truth(_End_supplied(_Begin_supplied(21), CanReceive(now, m))) && R.truth(_End_supplied(22, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("RequestVoteRequest")))) && R.truth(_End_supplied(23, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && (granted = R.lazy(() => (R.truth(_End_supplied(_Begin_supplied(24), !R.truth(TermIsStale(now, s, m)))) && R.truth(_End_supplied(_Begin_supplied(25), VoteIsFree(s, m, VoteAfter(now, s, m)))) && R.truth(_End_supplied(_Begin_supplied(26), LogIsUpToDate(now, s, m))))), (R.truth(_End_supplied(27, R.equal(R.primed(after.votedFor, "votedFor'"), (base = R.changeable(now.votedFor), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, (granted() ? R.field(m, field_from) : VoteAfter(now, s, m))))))) && R.truth(_End_supplied(28, Send_2(now, after, R.setOf([R.record(shape_from_term_to_type_voteGranted, [s, TermAfter(now, s, m), R.field(m, field_from), "RequestVoteResponse", granted()])])))))) && R.truth(_End_supplied(29, R.equal(R.primed(after.currentTerm, "currentTerm'"), (base_2 = R.changeable(now.currentTerm), place_2 = R.indexOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, TermAfter(now, s, m)))))) && R.truth(_End_supplied(30, R.equal(R.primed(after.role, "role'"), (base_3 = R.changeable(now.role), place_3 = R.indexOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, RoleAfter(now, s, m)))))) && R.truth(_End_supplied(31, VolatileStateEndsWithRole(now, after, s))) && R.truth(_End_supplied(32, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), historyVars(after)]), R.tuple([now.log, now.commitIndex, now.lastApplied, historyVars(now)])))));
+  return (R.truth(_End_supplied(_Begin_supplied(21), CanReceive(now, m))) && R.truth(_End_supplied(22, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("RequestVoteRequest")))) && R.truth(_End_supplied(23, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && (granted = R.lazy(() => (R.truth(_End_supplied(_Begin_supplied(24), !R.truth(TermIsStale(now, s, m)))) && R.truth(_End_supplied(_Begin_supplied(25), VoteIsFree(s, m, VoteAfter(now, s, m)))) && R.truth(_End_supplied(_Begin_supplied(26), LogIsUpToDate(now, s, m))))), (R.truth(_End_supplied(27, R.equal(R.primed(after.votedFor, "votedFor'"), (base = R.changeable(now.votedFor), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, (granted() ? R.field(m, field_from) : VoteAfter(now, s, m))))))) && R.truth(_End_supplied(28, Send_2(now, after, R.setOf([R.record(shape_from_term_to_type_voteGranted, [s, TermAfter(now, s, m), R.field(m, field_from), "RequestVoteResponse", granted()])])))))) && R.truth(_End_supplied(29, R.equal(R.primed(after.currentTerm, "currentTerm'"), (base_2 = R.changeable(now.currentTerm), place_2 = R.indexOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, TermAfter(now, s, m)))))) && R.truth(_End_supplied(30, R.equal(R.primed(after.role, "role'"), (base_3 = R.changeable(now.role), place_3 = R.indexOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, RoleAfter(now, s, m)))))) && R.truth(_End_supplied(31, VolatileStateEndsWithRole(now, after, s))) && R.truth(_End_supplied(32, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), historyVars_2(after)]), R.tuple([now.log, now.commitIndex, now.lastApplied, historyVars(now)])))));
 }
 
 /** DoHandleRequestVoteRequest, module RaftComplete, line 31. */
@@ -294,7 +304,7 @@ function Send_3(now: Value, after: Value, sent: Value): Value {
 /** AdoptTerm, module Raft, line 305. */
 function AdoptTerm(now: Value, after: Value, s: Value, m: Value): Value {
 let base: Value, place: Value, base_2: Value, place_2: Value, base_3: Value, place_3: Value;
-  return (R.truth(_End_supplied(65, R.equal(R.primed(after.currentTerm, "currentTerm'"), (base = R.changeable(now.currentTerm), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, TermAfter(now, s, m)))))) && R.truth(_End_supplied(66, R.equal(R.primed(after.votedFor, "votedFor'"), (base_2 = R.changeable(now.votedFor), place_2 = R.indexOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, VoteAfter(now, s, m)))))) && R.truth(_End_supplied(67, R.equal(R.primed(after.role, "role'"), (base_3 = R.changeable(now.role), place_3 = R.indexOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, RoleAfter(now, s, m)))))) && R.truth(_End_supplied(68, VolatileStateEndsWithRole(now, after, s))) && R.truth(_End_supplied(69, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(70, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), historyVars(after)]), R.tuple([now.log, now.commitIndex, now.lastApplied, historyVars(now)])))));
+  return (R.truth(_End_supplied(65, R.equal(R.primed(after.currentTerm, "currentTerm'"), (base = R.changeable(now.currentTerm), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, TermAfter(now, s, m)))))) && R.truth(_End_supplied(66, R.equal(R.primed(after.votedFor, "votedFor'"), (base_2 = R.changeable(now.votedFor), place_2 = R.indexOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, VoteAfter(now, s, m)))))) && R.truth(_End_supplied(67, R.equal(R.primed(after.role, "role'"), (base_3 = R.changeable(now.role), place_3 = R.indexOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, RoleAfter(now, s, m)))))) && R.truth(_End_supplied(68, VolatileStateEndsWithRole(now, after, s))) && R.truth(_End_supplied(69, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(70, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), historyVars_2(after)]), R.tuple([now.log, now.commitIndex, now.lastApplied, historyVars(now)])))));
 }
 
 /** ForgottenVoteIsOfThisTerm, module ForgottenRules, line 34. */
@@ -330,20 +340,30 @@ function persistentVars(now: Value): Value {
   return R.tuple([now.currentTerm, now.votedFor, now.log]);
 }
 
+/** persistentVars, module Raft, line 57. */
+function persistentVars_2(now: Value): Value {
+  return R.tuple([R.primed(now.currentTerm, "currentTerm"), R.primed(now.votedFor, "votedFor"), R.primed(now.log, "log")]);
+}
+
 /** volatileVars, module Raft, line 74. */
 function volatileVars(now: Value): Value {
   return R.tuple([now.role, now.commitIndex, now.lastApplied, now.votesGranted, now.nextIndex, now.matchIndex]);
 }
 
+/** volatileVars, module Raft, line 74. */
+function volatileVars_2(now: Value): Value {
+  return R.tuple([R.primed(now.role, "role"), R.primed(now.commitIndex, "commitIndex"), R.primed(now.lastApplied, "lastApplied"), R.primed(now.votesGranted, "votesGranted"), R.primed(now.nextIndex, "nextIndex"), R.primed(now.matchIndex, "matchIndex")]);
+}
+
 /** Ignore, module Raft, line 322. */
 function Ignore(now: Value, after: Value): Value {
-  return (R.truth(_End_supplied(74, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(75, R.equal(R.tuple([persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([persistentVars(now), volatileVars(now), historyVars(now)])))));
+  return (R.truth(_End_supplied(74, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(75, R.equal(R.tuple([persistentVars_2(after), volatileVars_2(after), historyVars_2(after)]), R.tuple([persistentVars(now), volatileVars(now), historyVars(now)])))));
 }
 
 /** HandleRequestVoteResponse, module Raft, line 365. */
 function HandleRequestVoteResponse(now: Value, after: Value, s: Value, m: Value): Value {
 let base: Value, place: Value;
-  return (R.truth(_End_supplied(_Begin_supplied(53), CanReceive(now, m))) && R.truth(_End_supplied(54, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("RequestVoteResponse")))) && R.truth(_End_supplied(55, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth((R.truth(_End_supplied(_Begin_supplied(56), TermIsLarger(now, s, m))) ? _End_supplied(57, AdoptTerm(now, after, s, m)) : (((R.truth(_End_supplied(58, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Candidate")))) && R.truth(_End_supplied(_Begin_supplied(59), VoteIsOfThisTerm(now, s, m)))) && R.truth(_End_supplied(_Begin_supplied(60), VoteIsGranted(m)))) ? (R.truth(_End_supplied(61, R.equal(R.primed(after.votesGranted, "votesGranted'"), (base = R.changeable(now.votesGranted), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, R.union(base.values[place], R.setOf([R.field(m, field_from)]))))))) && R.truth(_End_supplied(62, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(63, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), historyVars(after)]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.lastApplied, now.nextIndex, now.matchIndex, historyVars(now)]))))) : _End_supplied(64, Ignore(now, after))))));
+  return (R.truth(_End_supplied(_Begin_supplied(53), CanReceive(now, m))) && R.truth(_End_supplied(54, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("RequestVoteResponse")))) && R.truth(_End_supplied(55, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth((R.truth(_End_supplied(_Begin_supplied(56), TermIsLarger(now, s, m))) ? _End_supplied(57, AdoptTerm(now, after, s, m)) : (((R.truth(_End_supplied(58, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Candidate")))) && R.truth(_End_supplied(_Begin_supplied(59), VoteIsOfThisTerm(now, s, m)))) && R.truth(_End_supplied(_Begin_supplied(60), VoteIsGranted(m)))) ? (R.truth(_End_supplied(61, R.equal(R.primed(after.votesGranted, "votesGranted'"), (base = R.changeable(now.votesGranted), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, R.union(base.values[place], R.setOf([R.field(m, field_from)]))))))) && R.truth(_End_supplied(62, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(63, R.equal(R.tuple([persistentVars_2(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), historyVars_2(after)]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.lastApplied, now.nextIndex, now.matchIndex, historyVars(now)]))))) : _End_supplied(64, Ignore(now, after))))));
 }
 
 /** DoHandleRequestVoteResponse, module RaftComplete, line 32. */
@@ -511,7 +531,7 @@ const shape_leader_term: Value = R.recordShape(["leader","term"]);
 /** Lead, module Raft, line 379. */
 function Lead(now: Value, after: Value, s: Value): Value {
 let base: Value, place: Value, base_2: Value, place_2: Value, base_3: Value, place_3: Value, base_4: Value, place_4: Value;
-  return (R.truth(_End_supplied(100, R.equal(R.primed(after.role, "role'"), (base = R.changeable(now.role), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, "Leader"))))) && R.truth(_End_supplied(101, R.equal(R.primed(after.votesGranted, "votesGranted'"), (base_2 = R.changeable(now.votesGranted), place_2 = R.indexOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.EMPTY_SET))))) && R.truth(_End_supplied(102, R.equal(R.primed(after.nextIndex, "nextIndex'"), (base_3 = R.changeable(now.nextIndex), place_3 = R.indexOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, R.makeFunction(Server, (_p: Value) => R.add(LastIndex(now, s), 1))))))) && R.truth(_End_supplied(103, R.equal(R.primed(after.matchIndex, "matchIndex'"), (base_4 = R.changeable(now.matchIndex), place_4 = R.indexOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, same_4()))))) && R.truth(_End_supplied(104, R.equal(R.primed(after.elections, "elections'"), R.union(now.elections, R.setOf([R.record(shape_leader_term, [s, R.apply(now.currentTerm, s)])]))))) && R.truth(_End_supplied(105, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(106, R.equal(R.tuple([persistentVars(after), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.committed, "committed'")]), R.tuple([persistentVars(now), now.commitIndex, now.lastApplied, now.committed])))));
+  return (R.truth(_End_supplied(100, R.equal(R.primed(after.role, "role'"), (base = R.changeable(now.role), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, "Leader"))))) && R.truth(_End_supplied(101, R.equal(R.primed(after.votesGranted, "votesGranted'"), (base_2 = R.changeable(now.votesGranted), place_2 = R.indexOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.EMPTY_SET))))) && R.truth(_End_supplied(102, R.equal(R.primed(after.nextIndex, "nextIndex'"), (base_3 = R.changeable(now.nextIndex), place_3 = R.indexOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, R.makeFunction(Server, (_p: Value) => R.add(LastIndex(now, s), 1))))))) && R.truth(_End_supplied(103, R.equal(R.primed(after.matchIndex, "matchIndex'"), (base_4 = R.changeable(now.matchIndex), place_4 = R.indexOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, same_4()))))) && R.truth(_End_supplied(104, R.equal(R.primed(after.elections, "elections'"), R.union(now.elections, R.setOf([R.record(shape_leader_term, [s, R.apply(now.currentTerm, s)])]))))) && R.truth(_End_supplied(105, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(106, R.equal(R.tuple([persistentVars_2(after), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.committed, "committed'")]), R.tuple([persistentVars(now), now.commitIndex, now.lastApplied, now.committed])))));
 }
 
 /** BecomeLeaderByVoters, module RaftMembership, line 147. */
@@ -562,13 +582,13 @@ const shape_command_term: Value = R.recordShape(["command","term"]);
 
 /** KeepsRole, module RaftComplete, line 22. */
 function KeepsRole(now: Value, after: Value): Value {
-  return _End_supplied(121, R.equal(R.tuple([R.primed(after.snapshotIndex, "snapshotIndex'"), readVars(after)]), R.tuple([now.snapshotIndex, readVars(now)])));
+  return _End_supplied(121, R.equal(R.tuple([R.primed(after.snapshotIndex, "snapshotIndex'"), readVars_2(after)]), R.tuple([now.snapshotIndex, readVars(now)])));
 }
 
 /** AppendEntry, module Raft, line 400. */
 function AppendEntry(now: Value, after: Value, s: Value, command: Value): Value {
 let base: Value, place: Value;
-  return (R.truth(_End_supplied(118, R.equal(R.primed(after.log, "log'"), (base = R.changeable(now.log), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, R.Append(base.values[place], R.record(shape_command_term, [command, R.apply(now.currentTerm, s)]))))))) && R.truth(_End_supplied(119, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(120, R.equal(R.tuple([R.primed(after.currentTerm, "currentTerm'"), R.primed(after.votedFor, "votedFor'"), volatileVars(after), historyVars(after)]), R.tuple([now.currentTerm, now.votedFor, volatileVars(now), historyVars(now)])))));
+  return (R.truth(_End_supplied(118, R.equal(R.primed(after.log, "log'"), (base = R.changeable(now.log), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, R.Append(base.values[place], R.record(shape_command_term, [command, R.apply(now.currentTerm, s)]))))))) && R.truth(_End_supplied(119, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(120, R.equal(R.tuple([R.primed(after.currentTerm, "currentTerm'"), R.primed(after.votedFor, "votedFor'"), volatileVars_2(after), historyVars_2(after)]), R.tuple([now.currentTerm, now.votedFor, volatileVars(now), historyVars(now)])))));
 }
 
 /** AppendNoOp, module Raft, line 411. */
@@ -818,7 +838,7 @@ let base: Value, place: Value, base_2: Value, place_2: Value, base_3: Value, pla
 /** HandleAppendEntriesRequest, module Raft, line 442. */
 function HandleAppendEntriesRequest(now: Value, after: Value, s: Value, m: Value): Value {
 let matches: Value, base: Value, place: Value, base_2: Value, place_2: Value;
-  return (R.truth(_End_supplied(_Begin_supplied(142), CanReceive(now, m))) && R.truth(_End_supplied(143, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("AppendEntriesRequest")))) && R.truth(_End_supplied(144, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth(_End_supplied(_Begin_supplied(145), MayBeOverwritten(now, s, m))) && (matches = (R.truth(_End_supplied(_Begin_supplied(146), !R.truth(TermIsStale(now, s, m)))) && R.truth(_End_supplied(_Begin_supplied(147), PreviousEntryExists(now, s, m))) && R.truth(_End_supplied(_Begin_supplied(148), PreviousTermMatches(now, s, m)))), (R.truth(_End_supplied(_Begin_supplied(149), matches)) ? (R.truth(_End_supplied(150, R.equal(R.primed(after.log, "log'"), (base = R.changeable(now.log), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, LogAfter(now, s, m)))))) && R.truth(_End_supplied(151, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_2 = R.changeable(now.commitIndex), place_2 = R.indexOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, CommitIndexAfter(now, s, CommitIndexWithin(now, s, m))))))) && R.truth(_End_supplied(152, Send_5(now, after, R.setOf([R.record(shape_from_matchIndex_success_term_to_type, [s, AcknowledgedIndex(now, s, m), true, TermAfter(now, s, m), R.field(m, field_from), "AppendEntriesResponse"])]))))) : (R.truth(_End_supplied(153, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'")]), R.tuple([now.log, now.commitIndex])))) && R.truth(_End_supplied(154, Send_6(now, after, R.setOf([R.record(shape_from_lastLogIndex_prevLogIndex_success_term_to_type, [s, LastIndex(now, s), R.field(m, field_prevLogIndex), false, TermAfter(now, s, m), R.field(m, field_from), "AppendEntriesResponse"])]))))))) && R.truth(_End_supplied(155, HearLeader(now, after, s, m))) && R.truth(_End_supplied(156, R.equal(R.tuple([R.primed(after.lastApplied, "lastApplied'"), historyVars(after)]), R.tuple([now.lastApplied, historyVars(now)])))));
+  return (R.truth(_End_supplied(_Begin_supplied(142), CanReceive(now, m))) && R.truth(_End_supplied(143, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("AppendEntriesRequest")))) && R.truth(_End_supplied(144, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth(_End_supplied(_Begin_supplied(145), MayBeOverwritten(now, s, m))) && (matches = (R.truth(_End_supplied(_Begin_supplied(146), !R.truth(TermIsStale(now, s, m)))) && R.truth(_End_supplied(_Begin_supplied(147), PreviousEntryExists(now, s, m))) && R.truth(_End_supplied(_Begin_supplied(148), PreviousTermMatches(now, s, m)))), (R.truth(_End_supplied(_Begin_supplied(149), matches)) ? (R.truth(_End_supplied(150, R.equal(R.primed(after.log, "log'"), (base = R.changeable(now.log), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, LogAfter(now, s, m)))))) && R.truth(_End_supplied(151, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_2 = R.changeable(now.commitIndex), place_2 = R.indexOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, CommitIndexAfter(now, s, CommitIndexWithin(now, s, m))))))) && R.truth(_End_supplied(152, Send_5(now, after, R.setOf([R.record(shape_from_matchIndex_success_term_to_type, [s, AcknowledgedIndex(now, s, m), true, TermAfter(now, s, m), R.field(m, field_from), "AppendEntriesResponse"])]))))) : (R.truth(_End_supplied(153, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'")]), R.tuple([now.log, now.commitIndex])))) && R.truth(_End_supplied(154, Send_6(now, after, R.setOf([R.record(shape_from_lastLogIndex_prevLogIndex_success_term_to_type, [s, LastIndex(now, s), R.field(m, field_prevLogIndex), false, TermAfter(now, s, m), R.field(m, field_from), "AppendEntriesResponse"])]))))))) && R.truth(_End_supplied(155, HearLeader(now, after, s, m))) && R.truth(_End_supplied(156, R.equal(R.tuple([R.primed(after.lastApplied, "lastApplied'"), historyVars_2(after)]), R.tuple([now.lastApplied, historyVars(now)])))));
 }
 
 /** DoHandleAppendEntriesRequest, module RaftComplete, line 49. */
@@ -886,7 +906,7 @@ function exists_2(now: Value, after: Value, s: Value, m: Value, match: Value): V
 /** HandleAppendEntriesResponse, module Raft, line 473. */
 function HandleAppendEntriesResponse(now: Value, after: Value, s: Value, m: Value): Value {
 let match: Value, base: Value, place: Value, base_2: Value, place_2: Value;
-  return (R.truth(_End_supplied(_Begin_supplied(174), CanReceive(now, m))) && R.truth(_End_supplied(175, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("AppendEntriesResponse")))) && R.truth(_End_supplied(176, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth((R.truth(_End_supplied(_Begin_supplied(177), TermIsLarger(now, s, m))) ? _End_supplied(178, AdoptTerm(now, after, s, m)) : ((R.truth(_End_supplied(179, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(_Begin_supplied(180), ResponseIsOfThisTerm(now, s, m)))) ? (R.truth(_End_supplied(181, R.equal(R.primed(after.matchIndex, "matchIndex'"), (base = R.changeable(now.matchIndex), place = R.indexOf(base, s), place < 0 ? (void R.field(m, field_from), base) : R.replaced(base, place, (base_2 = R.changeable(base.values[place]), place_2 = R.indexOf(base_2, R.field(m, field_from)), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, (match ??= (R.truth(IsAcknowledgement(m)) ? MatchIndexAfter(now, s, m) : R.apply(R.apply(now.matchIndex, s), R.field(m, field_from))))))))))) && exists_2(now, after, s, m, match) && R.truth(_End_supplied(183, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(184, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), historyVars(after)]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.lastApplied, now.votesGranted, historyVars(now)]))))) : _End_supplied(185, Ignore(now, after))))));
+  return (R.truth(_End_supplied(_Begin_supplied(174), CanReceive(now, m))) && R.truth(_End_supplied(175, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("AppendEntriesResponse")))) && R.truth(_End_supplied(176, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth((R.truth(_End_supplied(_Begin_supplied(177), TermIsLarger(now, s, m))) ? _End_supplied(178, AdoptTerm(now, after, s, m)) : ((R.truth(_End_supplied(179, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(_Begin_supplied(180), ResponseIsOfThisTerm(now, s, m)))) ? (R.truth(_End_supplied(181, R.equal(R.primed(after.matchIndex, "matchIndex'"), (base = R.changeable(now.matchIndex), place = R.indexOf(base, s), place < 0 ? (void R.field(m, field_from), base) : R.replaced(base, place, (base_2 = R.changeable(base.values[place]), place_2 = R.indexOf(base_2, R.field(m, field_from)), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, (match ??= (R.truth(IsAcknowledgement(m)) ? MatchIndexAfter(now, s, m) : R.apply(R.apply(now.matchIndex, s), R.field(m, field_from))))))))))) && exists_2(now, after, s, m, match) && R.truth(_End_supplied(183, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(184, R.equal(R.tuple([persistentVars_2(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), historyVars_2(after)]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.lastApplied, now.votesGranted, historyVars(now)]))))) : _End_supplied(185, Ignore(now, after))))));
 }
 
 /** DoHandleAppendEntriesResponse, module RaftComplete, line 50. */
@@ -983,7 +1003,7 @@ function MayApply(now: Value, s: Value, index: Value): Value {
 /** Apply, module Raft, line 519. */
 function Apply(now: Value, after: Value, s: Value, index: Value): Value {
 let base: Value, place: Value;
-  return (R.truth(_End_supplied(211, R.isIn(_Operand_supplied(index), _Operand_supplied(R.interval(R.add(R.apply(now.lastApplied, s), 1), LastIndex(now, s)))))) && R.truth(_End_supplied(_Begin_supplied(212), MayApply(now, s, index))) && R.truth(_End_supplied(213, R.equal(R.primed(after.lastApplied, "lastApplied'"), (base = R.changeable(now.lastApplied), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, index))))) && R.truth(_End_supplied(214, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(215, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), historyVars(after)]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.votesGranted, now.nextIndex, now.matchIndex, historyVars(now)])))));
+  return (R.truth(_End_supplied(211, R.isIn(_Operand_supplied(index), _Operand_supplied(R.interval(R.add(R.apply(now.lastApplied, s), 1), LastIndex(now, s)))))) && R.truth(_End_supplied(_Begin_supplied(212), MayApply(now, s, index))) && R.truth(_End_supplied(213, R.equal(R.primed(after.lastApplied, "lastApplied'"), (base = R.changeable(now.lastApplied), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, index))))) && R.truth(_End_supplied(214, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(215, R.equal(R.tuple([persistentVars_2(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), historyVars_2(after)]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.votesGranted, now.nextIndex, now.matchIndex, historyVars(now)])))));
 }
 
 /** DoApply, module RaftComplete, line 56. */
@@ -1051,7 +1071,7 @@ function LogOnStorage(now: Value, s: Value): Value {
 /** RestartFromSnapshot, module RaftSnapshots, line 145. */
 function RestartFromSnapshot(now: Value, after: Value, s: Value): Value {
 let base: Value, place: Value, base_2: Value, place_2: Value, base_3: Value, place_3: Value, base_4: Value, place_4: Value, base_5: Value, place_5: Value, base_6: Value, place_6: Value, base_7: Value, place_7: Value;
-  return (R.truth(_End_supplied(220, R.equal(R.primed(after.currentTerm, "currentTerm'"), (base = R.changeable(now.currentTerm), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, RecoveredCurrentTerm(now, s)))))) && R.truth(_End_supplied(221, R.equal(R.primed(after.votedFor, "votedFor'"), (base_2 = R.changeable(now.votedFor), place_2 = R.indexOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, RecoveredVotedFor(now, s)))))) && R.truth(_End_supplied(222, R.equal(R.primed(after.log, "log'"), (base_3 = R.changeable(now.log), place_3 = R.indexOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, LogOnStorage(now, s)))))) && R.truth(_End_supplied(223, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), (base_4 = R.changeable(now.snapshotIndex), place_4 = R.indexOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, RecoveredSnapshotIndex(now, s)))))) && R.truth(_End_supplied(224, R.equal(R.primed(after.role, "role'"), (base_5 = R.changeable(now.role), place_5 = R.indexOf(base_5, s), place_5 < 0 ? base_5 : R.replaced(base_5, place_5, "Follower"))))) && R.truth(_End_supplied(225, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_6 = R.changeable(now.commitIndex), place_6 = R.indexOf(base_6, s), place_6 < 0 ? base_6 : R.replaced(base_6, place_6, RecoveredSnapshotIndex(now, s)))))) && R.truth(_End_supplied(226, R.equal(R.primed(after.lastApplied, "lastApplied'"), (base_7 = R.changeable(now.lastApplied), place_7 = R.indexOf(base_7, s), place_7 < 0 ? base_7 : R.replaced(base_7, place_7, RecoveredSnapshotIndex(now, s)))))) && R.truth(_End_supplied(227, VolatileStateEndsWithRole(now, after, s))) && R.truth(_End_supplied(228, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(229, R.equal(historyVars(after), historyVars(now)))));
+  return (R.truth(_End_supplied(220, R.equal(R.primed(after.currentTerm, "currentTerm'"), (base = R.changeable(now.currentTerm), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, RecoveredCurrentTerm(now, s)))))) && R.truth(_End_supplied(221, R.equal(R.primed(after.votedFor, "votedFor'"), (base_2 = R.changeable(now.votedFor), place_2 = R.indexOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, RecoveredVotedFor(now, s)))))) && R.truth(_End_supplied(222, R.equal(R.primed(after.log, "log'"), (base_3 = R.changeable(now.log), place_3 = R.indexOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, LogOnStorage(now, s)))))) && R.truth(_End_supplied(223, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), (base_4 = R.changeable(now.snapshotIndex), place_4 = R.indexOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, RecoveredSnapshotIndex(now, s)))))) && R.truth(_End_supplied(224, R.equal(R.primed(after.role, "role'"), (base_5 = R.changeable(now.role), place_5 = R.indexOf(base_5, s), place_5 < 0 ? base_5 : R.replaced(base_5, place_5, "Follower"))))) && R.truth(_End_supplied(225, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_6 = R.changeable(now.commitIndex), place_6 = R.indexOf(base_6, s), place_6 < 0 ? base_6 : R.replaced(base_6, place_6, RecoveredSnapshotIndex(now, s)))))) && R.truth(_End_supplied(226, R.equal(R.primed(after.lastApplied, "lastApplied'"), (base_7 = R.changeable(now.lastApplied), place_7 = R.indexOf(base_7, s), place_7 < 0 ? base_7 : R.replaced(base_7, place_7, RecoveredSnapshotIndex(now, s)))))) && R.truth(_End_supplied(227, VolatileStateEndsWithRole(now, after, s))) && R.truth(_End_supplied(228, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(229, R.equal(historyVars_2(after), historyVars(now)))));
 }
 
 /** DoRestart, module RaftComplete, line 63. */
@@ -1075,12 +1095,12 @@ function MayCompact(now: Value, s: Value, index: Value): Value {
 /** CompactLog, module RaftSnapshots, line 68. */
 function CompactLog(now: Value, after: Value, s: Value, index: Value): Value {
 let base: Value, place: Value;
-  return (R.truth(_End_supplied(232, R.isIn(_Operand_supplied(index), _Operand_supplied(R.interval(R.add(R.apply(now.snapshotIndex, s), 1), LastIndex(now, s)))))) && R.truth(_End_supplied(_Begin_supplied(233), MayCompact(now, s, index))) && R.truth(_End_supplied(234, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), (base = R.changeable(now.snapshotIndex), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, index))))) && R.truth(_End_supplied(235, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(236, R.equal(R.tuple([persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([persistentVars(now), volatileVars(now), historyVars(now)])))));
+  return (R.truth(_End_supplied(232, R.isIn(_Operand_supplied(index), _Operand_supplied(R.interval(R.add(R.apply(now.snapshotIndex, s), 1), LastIndex(now, s)))))) && R.truth(_End_supplied(_Begin_supplied(233), MayCompact(now, s, index))) && R.truth(_End_supplied(234, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), (base = R.changeable(now.snapshotIndex), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, index))))) && R.truth(_End_supplied(235, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(236, R.equal(R.tuple([persistentVars_2(after), volatileVars_2(after), historyVars_2(after)]), R.tuple([persistentVars(now), volatileVars(now), historyVars(now)])))));
 }
 
 /** DoCompactLog, module RaftComplete, line 64. */
 function DoCompactLog(now: Value, after: Value, s: Value, index: Value): Value {
-  return (R.truth(_End_supplied(230, CompactLog(now, after, s, index))) && R.truth(_End_supplied(231, R.equal(readVars(after), readVars(now)))));
+  return (R.truth(_End_supplied(230, CompactLog(now, after, s, index))) && R.truth(_End_supplied(231, R.equal(readVars_2(after), readVars(now)))));
 }
 
 /** NoEntries, module TraceOperators, line 43. */
@@ -1148,7 +1168,7 @@ function Send_8(now: Value, after: Value, sent: Value): Value {
 /** HandleInstallSnapshotRequest, module RaftSnapshots, line 108. */
 function HandleInstallSnapshotRequest(now: Value, after: Value, s: Value, m: Value): Value {
 let base: Value, place: Value, base_2: Value, place_2: Value, base_3: Value, place_3: Value, base_4: Value, place_4: Value, base_5: Value, place_5: Value;
-  return (R.truth(_End_supplied(_Begin_supplied(249), CanReceive(now, m))) && R.truth(_End_supplied(250, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("InstallSnapshotRequest")))) && R.truth(_End_supplied(251, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth(_End_supplied(_Begin_supplied(252), MayBeOverwritten(now, s, m))) && (R.truth(_End_supplied(_Begin_supplied(253), !R.truth(TermIsStale(now, s, m)))) ? (R.truth((R.truth(_End_supplied(_Begin_supplied(254), !R.truth(SnapshotIsNews(now, s, m)))) ? _End_supplied(255, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.snapshotIndex, "snapshotIndex'")]), R.tuple([now.log, now.commitIndex, now.lastApplied, now.snapshotIndex]))) : (R.truth(_End_supplied(_Begin_supplied(256), SnapshotMatchesLog(now, s, m))) ? (R.truth(_End_supplied(257, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base = R.changeable(now.commitIndex), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, R.field(m, field_lastIncludedIndex)))))) && R.truth(_End_supplied(258, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.snapshotIndex, "snapshotIndex'")]), R.tuple([now.log, now.lastApplied, now.snapshotIndex]))))) : (R.truth(_End_supplied(259, R.equal(R.primed(after.log, "log'"), (base_2 = R.changeable(now.log), place_2 = R.indexOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, CommittedEntries(now, m)))))) && R.truth(_End_supplied(260, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_3 = R.changeable(now.commitIndex), place_3 = R.indexOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, R.field(m, field_lastIncludedIndex)))))) && R.truth(_End_supplied(261, R.equal(R.primed(after.lastApplied, "lastApplied'"), (base_4 = R.changeable(now.lastApplied), place_4 = R.indexOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, R.field(m, field_lastIncludedIndex)))))) && R.truth(_End_supplied(262, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), (base_5 = R.changeable(now.snapshotIndex), place_5 = R.indexOf(base_5, s), place_5 < 0 ? base_5 : R.replaced(base_5, place_5, R.field(m, field_lastIncludedIndex)))))))))) && R.truth(_End_supplied(263, Send_8(now, after, R.setOf([R.record(shape_from_matchIndex_success_term_to_type, [s, R.field(m, field_lastIncludedIndex), true, TermAfter(now, s, m), R.field(m, field_from), "AppendEntriesResponse"])]))))) : (R.truth(_End_supplied(264, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.snapshotIndex, "snapshotIndex'")]), R.tuple([now.log, now.commitIndex, now.lastApplied, now.snapshotIndex])))) && R.truth(_End_supplied(265, Send_6(now, after, R.setOf([R.record(shape_from_lastLogIndex_prevLogIndex_success_term_to_type, [s, LastIndex(now, s), R.field(m, field_lastIncludedIndex), false, TermAfter(now, s, m), R.field(m, field_from), "AppendEntriesResponse"])])))))) && R.truth(_End_supplied(266, HearLeader(now, after, s, m))) && R.truth(_End_supplied(267, R.equal(historyVars(after), historyVars(now)))));
+  return (R.truth(_End_supplied(_Begin_supplied(249), CanReceive(now, m))) && R.truth(_End_supplied(250, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("InstallSnapshotRequest")))) && R.truth(_End_supplied(251, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth(_End_supplied(_Begin_supplied(252), MayBeOverwritten(now, s, m))) && (R.truth(_End_supplied(_Begin_supplied(253), !R.truth(TermIsStale(now, s, m)))) ? (R.truth((R.truth(_End_supplied(_Begin_supplied(254), !R.truth(SnapshotIsNews(now, s, m)))) ? _End_supplied(255, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.snapshotIndex, "snapshotIndex'")]), R.tuple([now.log, now.commitIndex, now.lastApplied, now.snapshotIndex]))) : (R.truth(_End_supplied(_Begin_supplied(256), SnapshotMatchesLog(now, s, m))) ? (R.truth(_End_supplied(257, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base = R.changeable(now.commitIndex), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, R.field(m, field_lastIncludedIndex)))))) && R.truth(_End_supplied(258, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.snapshotIndex, "snapshotIndex'")]), R.tuple([now.log, now.lastApplied, now.snapshotIndex]))))) : (R.truth(_End_supplied(259, R.equal(R.primed(after.log, "log'"), (base_2 = R.changeable(now.log), place_2 = R.indexOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, CommittedEntries(now, m)))))) && R.truth(_End_supplied(260, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_3 = R.changeable(now.commitIndex), place_3 = R.indexOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, R.field(m, field_lastIncludedIndex)))))) && R.truth(_End_supplied(261, R.equal(R.primed(after.lastApplied, "lastApplied'"), (base_4 = R.changeable(now.lastApplied), place_4 = R.indexOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, R.field(m, field_lastIncludedIndex)))))) && R.truth(_End_supplied(262, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), (base_5 = R.changeable(now.snapshotIndex), place_5 = R.indexOf(base_5, s), place_5 < 0 ? base_5 : R.replaced(base_5, place_5, R.field(m, field_lastIncludedIndex)))))))))) && R.truth(_End_supplied(263, Send_8(now, after, R.setOf([R.record(shape_from_matchIndex_success_term_to_type, [s, R.field(m, field_lastIncludedIndex), true, TermAfter(now, s, m), R.field(m, field_from), "AppendEntriesResponse"])]))))) : (R.truth(_End_supplied(264, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.snapshotIndex, "snapshotIndex'")]), R.tuple([now.log, now.commitIndex, now.lastApplied, now.snapshotIndex])))) && R.truth(_End_supplied(265, Send_6(now, after, R.setOf([R.record(shape_from_lastLogIndex_prevLogIndex_success_term_to_type, [s, LastIndex(now, s), R.field(m, field_lastIncludedIndex), false, TermAfter(now, s, m), R.field(m, field_from), "AppendEntriesResponse"])])))))) && R.truth(_End_supplied(266, HearLeader(now, after, s, m))) && R.truth(_End_supplied(267, R.equal(historyVars_2(after), historyVars(now)))));
 }
 
 /** DoHandleInstallSnapshotRequest, module RaftComplete, line 67. */
@@ -1201,7 +1221,7 @@ const shape_committedBefore_index_round: Value = R.recordShape(["committedBefore
 /** ReadRequest, module RaftReads, line 106. */
 function ReadRequest(now: Value, after: Value, s: Value): Value {
 let base: Value, place: Value;
-  return (R.truth(_End_supplied(275, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(_Begin_supplied(276), HasCommittedInTerm(now, s))) && R.truth(_End_supplied(277, R.equal(R.primed(after.reads, "reads'"), (base = R.changeable(now.reads), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, R.union(base.values[place], R.setOf([R.record(shape_committedBefore_index_round, [R.Len(now.committed), IndexOfRead(now, s), RoundOfRead(now, s)])]))))))) && R.truth(_End_supplied(278, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(279, R.equal(R.tuple([R.primed(after.round, "round'"), R.primed(after.confirmedRound, "confirmedRound'"), R.primed(after.answered, "answered'"), persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([now.round, now.confirmedRound, now.answered, persistentVars(now), volatileVars(now), historyVars(now)])))));
+  return (R.truth(_End_supplied(275, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(_Begin_supplied(276), HasCommittedInTerm(now, s))) && R.truth(_End_supplied(277, R.equal(R.primed(after.reads, "reads'"), (base = R.changeable(now.reads), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, R.union(base.values[place], R.setOf([R.record(shape_committedBefore_index_round, [R.Len(now.committed), IndexOfRead(now, s), RoundOfRead(now, s)])]))))))) && R.truth(_End_supplied(278, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(279, R.equal(R.tuple([R.primed(after.round, "round'"), R.primed(after.confirmedRound, "confirmedRound'"), R.primed(after.answered, "answered'"), persistentVars_2(after), volatileVars_2(after), historyVars_2(after)]), R.tuple([now.round, now.confirmedRound, now.answered, persistentVars(now), volatileVars(now), historyVars(now)])))));
 }
 
 /** DoReadRequest, module RaftComplete, line 74. */
@@ -1219,7 +1239,7 @@ function Send_9(now: Value, after: Value, sent: Value): Value {
 /** ConfirmLeadership, module RaftReads, line 117. */
 function ConfirmLeadership(now: Value, after: Value, s: Value): Value {
 let base: Value, place: Value;
-  return (R.truth(_End_supplied(284, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(285, R.equal(R.primed(after.round, "round'"), (base = R.changeable(now.round), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, R.add(base.values[place], 1)))))) && R.truth(_End_supplied(286, Send_9(now, after, R.map(Peers(s), (p: Value) => R.record(shape_from_round_term_to_type, [s, R.add(R.apply(now.round, s), 1), R.apply(now.currentTerm, s), p, "ConfirmLeadershipRequest"]))))) && R.truth(_End_supplied(287, R.equal(R.tuple([R.primed(after.confirmedRound, "confirmedRound'"), R.primed(after.reads, "reads'"), R.primed(after.answered, "answered'"), persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([now.confirmedRound, now.reads, now.answered, persistentVars(now), volatileVars(now), historyVars(now)])))));
+  return (R.truth(_End_supplied(284, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(285, R.equal(R.primed(after.round, "round'"), (base = R.changeable(now.round), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, R.add(base.values[place], 1)))))) && R.truth(_End_supplied(286, Send_9(now, after, R.map(Peers(s), (p: Value) => R.record(shape_from_round_term_to_type, [s, R.add(R.apply(now.round, s), 1), R.apply(now.currentTerm, s), p, "ConfirmLeadershipRequest"]))))) && R.truth(_End_supplied(287, R.equal(R.tuple([R.primed(after.confirmedRound, "confirmedRound'"), R.primed(after.reads, "reads'"), R.primed(after.answered, "answered'"), persistentVars_2(after), volatileVars_2(after), historyVars_2(after)]), R.tuple([now.confirmedRound, now.reads, now.answered, persistentVars(now), volatileVars(now), historyVars(now)])))));
 }
 
 /** DoConfirmLeadership, module RaftComplete, line 75. */
@@ -1241,7 +1261,7 @@ function Send_10(now: Value, after: Value, sent: Value): Value {
 
 /** HandleConfirmLeadershipRequest, module RaftReads, line 134. */
 function HandleConfirmLeadershipRequest(now: Value, after: Value, s: Value, m: Value): Value {
-  return (R.truth(_End_supplied(_Begin_supplied(290), CanReceive(now, m))) && R.truth(_End_supplied(291, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("ConfirmLeadershipRequest")))) && R.truth(_End_supplied(292, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth(_End_supplied(_Begin_supplied(293), MayBeOverwritten(now, s, m))) && R.truth(_End_supplied(294, HearLeader(now, after, s, m))) && R.truth(_End_supplied(295, Send_10(now, after, R.setOf([R.record(shape_from_round_term_to_type, [s, RoundConfirmed(now, s, m), TermAfter(now, s, m), R.field(m, field_from), "ConfirmLeadershipResponse"])])))) && R.truth(_End_supplied(296, ReadsEndWithRole(now, after, s))) && R.truth(_End_supplied(297, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), historyVars(after)]), R.tuple([now.log, now.commitIndex, now.lastApplied, historyVars(now)])))));
+  return (R.truth(_End_supplied(_Begin_supplied(290), CanReceive(now, m))) && R.truth(_End_supplied(291, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("ConfirmLeadershipRequest")))) && R.truth(_End_supplied(292, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth(_End_supplied(_Begin_supplied(293), MayBeOverwritten(now, s, m))) && R.truth(_End_supplied(294, HearLeader(now, after, s, m))) && R.truth(_End_supplied(295, Send_10(now, after, R.setOf([R.record(shape_from_round_term_to_type, [s, RoundConfirmed(now, s, m), TermAfter(now, s, m), R.field(m, field_from), "ConfirmLeadershipResponse"])])))) && R.truth(_End_supplied(296, ReadsEndWithRole(now, after, s))) && R.truth(_End_supplied(297, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), historyVars_2(after)]), R.tuple([now.log, now.commitIndex, now.lastApplied, historyVars(now)])))));
 }
 
 /** DoHandleConfirmLeadershipRequest, module RaftComplete, line 77. */
@@ -1265,7 +1285,7 @@ function ConfirmationIsOfThisTerm(now: Value, s: Value, m: Value): Value {
 /** HandleConfirmLeadershipResponse, module RaftReads, line 149. */
 function HandleConfirmLeadershipResponse(now: Value, after: Value, s: Value, m: Value): Value {
 let base: Value, place: Value, base_2: Value, place_2: Value;
-  return (R.truth(_End_supplied(_Begin_supplied(300), CanReceive(now, m))) && R.truth(_End_supplied(301, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("ConfirmLeadershipResponse")))) && R.truth(_End_supplied(302, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && (R.truth(_End_supplied(_Begin_supplied(303), TermIsLarger(now, s, m))) ? (R.truth(_End_supplied(304, AdoptTerm(now, after, s, m))) && R.truth(_End_supplied(305, ReadsEndWithRole(now, after, s)))) : ((R.truth(_End_supplied(306, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(_Begin_supplied(307), ConfirmationIsOfThisTerm(now, s, m)))) ? (R.truth(_End_supplied(308, R.equal(R.primed(after.confirmedRound, "confirmedRound'"), (base = R.changeable(now.confirmedRound), place = R.indexOf(base, s), place < 0 ? (void R.field(m, field_from), base) : R.replaced(base, place, (base_2 = R.changeable(base.values[place]), place_2 = R.indexOf(base_2, R.field(m, field_from)), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, Max_3(base_2.values[place_2], R.field(m, field_round))))))))) && R.truth(_End_supplied(309, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(310, R.equal(R.tuple([R.primed(after.round, "round'"), R.primed(after.reads, "reads'"), R.primed(after.answered, "answered'"), persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([now.round, now.reads, now.answered, persistentVars(now), volatileVars(now), historyVars(now)]))))) : (R.truth(_End_supplied(311, Ignore(now, after))) && R.truth(_End_supplied(312, R.equal(readVars(after), readVars(now))))))));
+  return (R.truth(_End_supplied(_Begin_supplied(300), CanReceive(now, m))) && R.truth(_End_supplied(301, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("ConfirmLeadershipResponse")))) && R.truth(_End_supplied(302, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && (R.truth(_End_supplied(_Begin_supplied(303), TermIsLarger(now, s, m))) ? (R.truth(_End_supplied(304, AdoptTerm(now, after, s, m))) && R.truth(_End_supplied(305, ReadsEndWithRole(now, after, s)))) : ((R.truth(_End_supplied(306, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(_Begin_supplied(307), ConfirmationIsOfThisTerm(now, s, m)))) ? (R.truth(_End_supplied(308, R.equal(R.primed(after.confirmedRound, "confirmedRound'"), (base = R.changeable(now.confirmedRound), place = R.indexOf(base, s), place < 0 ? (void R.field(m, field_from), base) : R.replaced(base, place, (base_2 = R.changeable(base.values[place]), place_2 = R.indexOf(base_2, R.field(m, field_from)), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, Max_3(base_2.values[place_2], R.field(m, field_round))))))))) && R.truth(_End_supplied(309, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(310, R.equal(R.tuple([R.primed(after.round, "round'"), R.primed(after.reads, "reads'"), R.primed(after.answered, "answered'"), persistentVars_2(after), volatileVars_2(after), historyVars_2(after)]), R.tuple([now.round, now.reads, now.answered, persistentVars(now), volatileVars(now), historyVars(now)]))))) : (R.truth(_End_supplied(311, Ignore(now, after))) && R.truth(_End_supplied(312, R.equal(readVars_2(after), readVars(now))))))));
 }
 
 /** DoHandleConfirmLeadershipResponse, module RaftComplete, line 80. */
@@ -1339,7 +1359,7 @@ function LatestAnswer(now: Value, s: Value, read: Value): Value {
 /** Answer, module RaftReads, line 166. */
 function Answer(now: Value, after: Value, s: Value, read: Value): Value {
 let base: Value, place: Value;
-  return (R.truth(_End_supplied(326, R.equal(R.primed(after.reads, "reads'"), (base = R.changeable(now.reads), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, R.difference(base.values[place], R.setOf([read]))))))) && R.truth(_End_supplied(327, R.equal(R.primed(after.answered, "answered'"), LatestAnswer(now, s, read)))) && R.truth(_End_supplied(328, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(329, R.equal(R.tuple([R.primed(after.round, "round'"), R.primed(after.confirmedRound, "confirmedRound'"), persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([now.round, now.confirmedRound, persistentVars(now), volatileVars(now), historyVars(now)])))));
+  return (R.truth(_End_supplied(326, R.equal(R.primed(after.reads, "reads'"), (base = R.changeable(now.reads), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, R.difference(base.values[place], R.setOf([read]))))))) && R.truth(_End_supplied(327, R.equal(R.primed(after.answered, "answered'"), LatestAnswer(now, s, read)))) && R.truth(_End_supplied(328, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(329, R.equal(R.tuple([R.primed(after.round, "round'"), R.primed(after.confirmedRound, "confirmedRound'"), persistentVars_2(after), volatileVars_2(after), historyVars_2(after)]), R.tuple([now.round, now.confirmedRound, persistentVars(now), volatileVars(now), historyVars(now)])))));
 }
 
 /** AnswerReadByVoters, module RaftComplete, line 84. */
@@ -1386,7 +1406,7 @@ function DoHandleTimeoutNow(now: Value, after: Value, s: Value, m: Value): Value
 /** StepDown, module RaftLeadership, line 45. */
 function StepDown(now: Value, after: Value, s: Value): Value {
 let base: Value, place: Value;
-  return (R.truth(_End_supplied(349, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(350, R.equal(R.primed(after.role, "role'"), (base = R.changeable(now.role), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, "Follower"))))) && R.truth(_End_supplied(351, VolatileStateEndsWithRole(now, after, s))) && R.truth(_End_supplied(352, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(353, R.equal(R.tuple([persistentVars(after), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), historyVars(after)]), R.tuple([persistentVars(now), now.commitIndex, now.lastApplied, historyVars(now)])))));
+  return (R.truth(_End_supplied(349, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(350, R.equal(R.primed(after.role, "role'"), (base = R.changeable(now.role), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, "Follower"))))) && R.truth(_End_supplied(351, VolatileStateEndsWithRole(now, after, s))) && R.truth(_End_supplied(352, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(353, R.equal(R.tuple([persistentVars_2(after), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), historyVars_2(after)]), R.tuple([persistentVars(now), now.commitIndex, now.lastApplied, historyVars(now)])))));
 }
 
 /** DoStepDown, module RaftComplete, line 102. */
@@ -1473,7 +1493,7 @@ const field_action: Value = R.fieldName("action");
 /** Take, module TraceActions, line 31. */
 function Take(now: Value, after: Value, e: Value, s: Value): Value {
 let command: Value, command_2: Value, command_3: Value, base: Value, place: Value, p: Value, prevLogIndex: Value, count: Value, p_2: Value, count_2: Value, p_3: Value, count_3: Value, index: Value, index_2: Value, servers: Value, index_3: Value, base_4: Value, place_4: Value, index_4: Value, index_5: Value, base_5: Value, place_5: Value, p_4: Value, p_5: Value, index_6: Value, p_6: Value, p_7: Value, next_3: Value, next_4: Value, command_4: Value, base_8: Value, place_8: Value;
-  return (R.equal(R.field(e, field_action), "Timeout") ? (DoTimeout(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleRequestVoteRequest") ? (DoHandleRequestVoteRequest(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleRequestVoteResponse") ? (DoHandleRequestVoteResponse(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "BecomeLeader") ? (DoBecomeLeader(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "ClientRequest") ? ((R.truth(_End_supplied(112, (R.truth(_End_supplied(_Begin_supplied(114), TakesCommands(now, s))) && R.truth(_End_supplied(115, (R.truth(_End_supplied(118, R.equal(R.primed(after.log, "log'"), (base = R.changeable(now.log), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, R.Append(base.values[place], R.record(shape_command_term, [(command_3 ??= (command_2 ??= (command ??= R.field(e, field_command)))), R.apply(now.currentTerm, s)]))))))) && R.truth(_End_supplied(119, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(120, R.equal(R.tuple([R.primed(after.currentTerm, "currentTerm'"), R.primed(after.votedFor, "votedFor'"), volatileVars(after), historyVars(after)]), R.tuple([now.currentTerm, now.votedFor, volatileVars(now), historyVars(now)])))))))))) && R.truth(_End_supplied(113, KeepsRole(now, after)))) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "AppendNoOp") ? (DoAppendNoOp(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "SendAppendEntries") ? ((prevLogIndex = R.field(e, field_prevLogIndex), (R.truth(_End_supplied(127, (R.truth(_End_supplied(129, R.greaterOrEqual(_Operand_supplied(prevLogIndex), _Operand_supplied(R.apply(now.snapshotIndex, s))))) && R.truth(_End_supplied(130, (R.truth(_End_supplied(132, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(133, R.isIn(_Operand_supplied((p_3 ??= (p_2 ??= (p ??= R.field(e, field_to))))), _Operand_supplied(Peers(s))))) && R.truth(_End_supplied(134, R.lessOrEqual(_Operand_supplied(R.add(prevLogIndex, (count_3 ??= (count_2 ??= (count ??= R.field(e, field_count)))))), _Operand_supplied(LastIndex(now, s))))) && R.truth(_End_supplied(135, Send_4(now, after, R.setOf([R.record(shape_entries_from_leaderCommit_prevLogIndex_prevLogTerm_term_to_type, [R.SubSeq(R.apply(now.log, s), R.add(prevLogIndex, 1), R.add(prevLogIndex, (count_3 ??= (count_2 ??= (count ??= R.field(e, field_count)))))), s, R.apply(now.commitIndex, s), prevLogIndex, (R.equal(prevLogIndex, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), prevLogIndex), field_term)), R.apply(now.currentTerm, s), (p_3 ??= (p_2 ??= (p ??= R.field(e, field_to)))), "AppendEntriesRequest"])])))) && exists(now, after, e, s, p, p_2, p_3) && R.truth(_End_supplied(137, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.matchIndex, "matchIndex'"), historyVars(after)]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.lastApplied, now.votesGranted, now.matchIndex, historyVars(now)]))))))) && R.truth(_End_supplied(131, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), now.snapshotIndex)))))) && R.truth(_End_supplied(128, R.equal(readVars(after), readVars(now)))))) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleAppendEntriesRequest") ? (DoHandleAppendEntriesRequest(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleAppendEntriesResponse") ? (DoHandleAppendEntriesResponse(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "AdvanceCommitIndex") ? ((R.truth((R.truth(_End_supplied(_Begin_supplied(189), MembersChange)) ? _End_supplied(190, (R.truth(_End_supplied(193, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(194, R.isIn(_Operand_supplied((index_2 ??= (index ??= R.field(e, field_index)))), _Operand_supplied(R.interval(R.add(R.apply(now.commitIndex, s), 1), LastIndex(now, s)))))) && R.truth(_End_supplied(_Begin_supplied(195), _End_supplied(_Begin_supplied(84), forAll_6(now, e, s, index, index_2, servers)))) && R.truth(_End_supplied(_Begin_supplied(196), EntryIsOfThisTerm(now, s, (index_2 ??= (index ??= R.field(e, field_index)))))) && R.truth(_End_supplied(197, (R.truth(_End_supplied(200, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_4 = R.changeable(now.commitIndex), place_4 = R.indexOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, (index_3 ??= (index_2 ??= (index ??= R.field(e, field_index))))))))) && R.truth(_End_supplied(201, R.equal(R.primed(after.committed, "committed'"), CommittedInPlace(now, s, (index_3 ??= (index_2 ??= (index ??= R.field(e, field_index)))))))) && R.truth(_End_supplied(202, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(203, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), R.primed(after.elections, "elections'")]), R.tuple([persistentVars(now), now.role, now.lastApplied, now.votesGranted, now.nextIndex, now.matchIndex, now.elections]))))))))) : _End_supplied(191, (R.truth(_End_supplied(204, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(205, R.isIn(_Operand_supplied((index_4 ??= (index ??= R.field(e, field_index)))), _Operand_supplied(R.interval(R.add(R.apply(now.commitIndex, s), 1), LastIndex(now, s)))))) && R.truth(_End_supplied(_Begin_supplied(206), IsMajority_2(HoldersOf(now, s, (index_4 ??= (index ??= R.field(e, field_index))))))) && R.truth(_End_supplied(_Begin_supplied(207), EntryIsOfThisTerm(now, s, (index_4 ??= (index ??= R.field(e, field_index)))))) && R.truth(_End_supplied(208, (R.truth(_End_supplied(200, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_5 = R.changeable(now.commitIndex), place_5 = R.indexOf(base_5, s), place_5 < 0 ? base_5 : R.replaced(base_5, place_5, (index_5 ??= (index_4 ??= (index ??= R.field(e, field_index))))))))) && R.truth(_End_supplied(201, R.equal(R.primed(after.committed, "committed'"), CommittedInPlace(now, s, (index_5 ??= (index_4 ??= (index ??= R.field(e, field_index)))))))) && R.truth(_End_supplied(202, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(203, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), R.primed(after.elections, "elections'")]), R.tuple([persistentVars(now), now.role, now.lastApplied, now.votesGranted, now.nextIndex, now.matchIndex, now.elections]))))))))))) && R.truth(_End_supplied(192, KeepsRole(now, after)))) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "Apply") ? (DoApply(now, after, s, R.field(e, field_index)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "Restart") ? (DoRestart(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "CompactLog") ? (DoCompactLog(now, after, s, R.field(e, field_index)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "SendInstallSnapshot") ? ((R.truth(_End_supplied(239, (R.truth(_End_supplied(241, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(242, R.isIn(_Operand_supplied((p_5 ??= (p_4 ??= R.field(e, field_to)))), _Operand_supplied(Peers(s))))) && R.truth(_End_supplied(243, R.greater(_Operand_supplied(R.apply(now.snapshotIndex, s)), _Operand_supplied(0)))) && R.truth(_End_supplied(244, Send_7(now, after, R.setOf([R.record(shape_from_included_lastIncludedIndex_lastIncludedTerm_term_to_type, [s, NoEntries(s), R.apply(now.snapshotIndex, s), (index_6 = R.apply(now.snapshotIndex, s), (R.equal(index_6, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index_6), field_term))), R.apply(now.currentTerm, s), (p_5 ??= (p_4 ??= R.field(e, field_to))), "InstallSnapshotRequest"])])))) && exists_3(now, after, e, s, p_4, p_5) && R.truth(_End_supplied(246, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.matchIndex, "matchIndex'"), historyVars(after), R.primed(after.snapshotIndex, "snapshotIndex'")]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.lastApplied, now.votesGranted, now.matchIndex, historyVars(now), now.snapshotIndex]))))))) && R.truth(_End_supplied(240, R.equal(readVars(after), readVars(now))))) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleInstallSnapshotRequest") ? (DoHandleInstallSnapshotRequest(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "ReadRequest") ? (DoReadRequest(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "ConfirmLeadership") ? (DoConfirmLeadership(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleConfirmLeadershipRequest") ? (DoHandleConfirmLeadershipRequest(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleConfirmLeadershipResponse") ? (DoHandleConfirmLeadershipResponse(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "AnswerRead") ? (exists_4(now, after, e, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "SendTimeoutNow") ? ((R.truth(_End_supplied(335, (R.truth(_End_supplied(337, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(338, R.isIn(_Operand_supplied((p_7 ??= (p_6 ??= R.field(e, field_to)))), _Operand_supplied(Peers(s))))) && R.truth(_End_supplied(339, Send_11(now, after, R.setOf([R.record(shape_from_term_to_type, [s, R.apply(now.currentTerm, s), (p_7 ??= (p_6 ??= R.field(e, field_to))), "TimeoutNow"])])))) && R.truth(_End_supplied(340, R.equal(R.tuple([persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([persistentVars(now), volatileVars(now), historyVars(now)]))))))) && R.truth(_End_supplied(336, KeepsRole(now, after)))) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleTimeoutNow") ? (DoHandleTimeoutNow(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "StepDown") ? (DoStepDown(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "ChangeConfiguration") ? (((R.truth(_End_supplied(_Begin_supplied(354), MembersChange)) && R.truth(_End_supplied(355, (R.truth(_End_supplied(357, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(_Begin_supplied(358), LatestChangeIsCommitted(now, s))) && R.truth(_End_supplied(_Begin_supplied(359), EveryChangeIsApplied(now, s))) && R.truth(_End_supplied(_Begin_supplied(360), MayFollow(now, s, (next_4 ??= (next_3 ??= R.apply(R.field(e, field_configuration), 1)))))) && R.truth(_End_supplied(361, (R.truth(_End_supplied(118, R.equal(R.primed(after.log, "log'"), (base_8 = R.changeable(now.log), place_8 = R.indexOf(base_8, s), place_8 < 0 ? base_8 : R.replaced(base_8, place_8, R.Append(base_8.values[place_8], R.record(shape_command_term, [(command_4 ??= R.field(Event(now), field_command)), R.apply(now.currentTerm, s)]))))))) && R.truth(_End_supplied(119, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(120, R.equal(R.tuple([R.primed(after.currentTerm, "currentTerm'"), R.primed(after.votedFor, "votedFor'"), volatileVars(after), historyVars(after)]), R.tuple([now.currentTerm, now.votedFor, volatileVars(now), historyVars(now)]))))))))))) && R.truth(_End_supplied(356, KeepsRole(now, after)))) && R.equal(R.primed(after.configurations, "configurations'"), ConfigurationsAfter(now, s, R.field(e, field_command), R.apply(R.field(e, field_configuration), 1)))) : R.noCase("module TraceActions, line 32, column 3")))))))))))))))))))))))));
+  return (R.equal(R.field(e, field_action), "Timeout") ? (DoTimeout(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleRequestVoteRequest") ? (DoHandleRequestVoteRequest(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleRequestVoteResponse") ? (DoHandleRequestVoteResponse(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "BecomeLeader") ? (DoBecomeLeader(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "ClientRequest") ? ((R.truth(_End_supplied(112, (R.truth(_End_supplied(_Begin_supplied(114), TakesCommands(now, s))) && R.truth(_End_supplied(115, (R.truth(_End_supplied(118, R.equal(R.primed(after.log, "log'"), (base = R.changeable(now.log), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, R.Append(base.values[place], R.record(shape_command_term, [(command_3 ??= (command_2 ??= (command ??= R.field(e, field_command)))), R.apply(now.currentTerm, s)]))))))) && R.truth(_End_supplied(119, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(120, R.equal(R.tuple([R.primed(after.currentTerm, "currentTerm'"), R.primed(after.votedFor, "votedFor'"), volatileVars_2(after), historyVars_2(after)]), R.tuple([now.currentTerm, now.votedFor, volatileVars(now), historyVars(now)])))))))))) && R.truth(_End_supplied(113, KeepsRole(now, after)))) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "AppendNoOp") ? (DoAppendNoOp(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "SendAppendEntries") ? ((prevLogIndex = R.field(e, field_prevLogIndex), (R.truth(_End_supplied(127, (R.truth(_End_supplied(129, R.greaterOrEqual(_Operand_supplied(prevLogIndex), _Operand_supplied(R.apply(now.snapshotIndex, s))))) && R.truth(_End_supplied(130, (R.truth(_End_supplied(132, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(133, R.isIn(_Operand_supplied((p_3 ??= (p_2 ??= (p ??= R.field(e, field_to))))), _Operand_supplied(Peers(s))))) && R.truth(_End_supplied(134, R.lessOrEqual(_Operand_supplied(R.add(prevLogIndex, (count_3 ??= (count_2 ??= (count ??= R.field(e, field_count)))))), _Operand_supplied(LastIndex(now, s))))) && R.truth(_End_supplied(135, Send_4(now, after, R.setOf([R.record(shape_entries_from_leaderCommit_prevLogIndex_prevLogTerm_term_to_type, [R.SubSeq(R.apply(now.log, s), R.add(prevLogIndex, 1), R.add(prevLogIndex, (count_3 ??= (count_2 ??= (count ??= R.field(e, field_count)))))), s, R.apply(now.commitIndex, s), prevLogIndex, (R.equal(prevLogIndex, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), prevLogIndex), field_term)), R.apply(now.currentTerm, s), (p_3 ??= (p_2 ??= (p ??= R.field(e, field_to)))), "AppendEntriesRequest"])])))) && exists(now, after, e, s, p, p_2, p_3) && R.truth(_End_supplied(137, R.equal(R.tuple([persistentVars_2(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.matchIndex, "matchIndex'"), historyVars_2(after)]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.lastApplied, now.votesGranted, now.matchIndex, historyVars(now)]))))))) && R.truth(_End_supplied(131, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), now.snapshotIndex)))))) && R.truth(_End_supplied(128, R.equal(readVars_2(after), readVars(now)))))) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleAppendEntriesRequest") ? (DoHandleAppendEntriesRequest(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleAppendEntriesResponse") ? (DoHandleAppendEntriesResponse(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "AdvanceCommitIndex") ? ((R.truth((R.truth(_End_supplied(_Begin_supplied(189), MembersChange)) ? _End_supplied(190, (R.truth(_End_supplied(193, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(194, R.isIn(_Operand_supplied((index_2 ??= (index ??= R.field(e, field_index)))), _Operand_supplied(R.interval(R.add(R.apply(now.commitIndex, s), 1), LastIndex(now, s)))))) && R.truth(_End_supplied(_Begin_supplied(195), _End_supplied(_Begin_supplied(84), forAll_6(now, e, s, index, index_2, servers)))) && R.truth(_End_supplied(_Begin_supplied(196), EntryIsOfThisTerm(now, s, (index_2 ??= (index ??= R.field(e, field_index)))))) && R.truth(_End_supplied(197, (R.truth(_End_supplied(200, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_4 = R.changeable(now.commitIndex), place_4 = R.indexOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, (index_3 ??= (index_2 ??= (index ??= R.field(e, field_index))))))))) && R.truth(_End_supplied(201, R.equal(R.primed(after.committed, "committed'"), CommittedInPlace(now, s, (index_3 ??= (index_2 ??= (index ??= R.field(e, field_index)))))))) && R.truth(_End_supplied(202, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(203, R.equal(R.tuple([persistentVars_2(after), R.primed(after.role, "role'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), R.primed(after.elections, "elections'")]), R.tuple([persistentVars(now), now.role, now.lastApplied, now.votesGranted, now.nextIndex, now.matchIndex, now.elections]))))))))) : _End_supplied(191, (R.truth(_End_supplied(204, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(205, R.isIn(_Operand_supplied((index_4 ??= (index ??= R.field(e, field_index)))), _Operand_supplied(R.interval(R.add(R.apply(now.commitIndex, s), 1), LastIndex(now, s)))))) && R.truth(_End_supplied(_Begin_supplied(206), IsMajority_2(HoldersOf(now, s, (index_4 ??= (index ??= R.field(e, field_index))))))) && R.truth(_End_supplied(_Begin_supplied(207), EntryIsOfThisTerm(now, s, (index_4 ??= (index ??= R.field(e, field_index)))))) && R.truth(_End_supplied(208, (R.truth(_End_supplied(200, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_5 = R.changeable(now.commitIndex), place_5 = R.indexOf(base_5, s), place_5 < 0 ? base_5 : R.replaced(base_5, place_5, (index_5 ??= (index_4 ??= (index ??= R.field(e, field_index))))))))) && R.truth(_End_supplied(201, R.equal(R.primed(after.committed, "committed'"), CommittedInPlace(now, s, (index_5 ??= (index_4 ??= (index ??= R.field(e, field_index)))))))) && R.truth(_End_supplied(202, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(203, R.equal(R.tuple([persistentVars_2(after), R.primed(after.role, "role'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), R.primed(after.elections, "elections'")]), R.tuple([persistentVars(now), now.role, now.lastApplied, now.votesGranted, now.nextIndex, now.matchIndex, now.elections]))))))))))) && R.truth(_End_supplied(192, KeepsRole(now, after)))) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "Apply") ? (DoApply(now, after, s, R.field(e, field_index)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "Restart") ? (DoRestart(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "CompactLog") ? (DoCompactLog(now, after, s, R.field(e, field_index)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "SendInstallSnapshot") ? ((R.truth(_End_supplied(239, (R.truth(_End_supplied(241, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(242, R.isIn(_Operand_supplied((p_5 ??= (p_4 ??= R.field(e, field_to)))), _Operand_supplied(Peers(s))))) && R.truth(_End_supplied(243, R.greater(_Operand_supplied(R.apply(now.snapshotIndex, s)), _Operand_supplied(0)))) && R.truth(_End_supplied(244, Send_7(now, after, R.setOf([R.record(shape_from_included_lastIncludedIndex_lastIncludedTerm_term_to_type, [s, NoEntries(s), R.apply(now.snapshotIndex, s), (index_6 = R.apply(now.snapshotIndex, s), (R.equal(index_6, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index_6), field_term))), R.apply(now.currentTerm, s), (p_5 ??= (p_4 ??= R.field(e, field_to))), "InstallSnapshotRequest"])])))) && exists_3(now, after, e, s, p_4, p_5) && R.truth(_End_supplied(246, R.equal(R.tuple([persistentVars_2(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.matchIndex, "matchIndex'"), historyVars_2(after), R.primed(after.snapshotIndex, "snapshotIndex'")]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.lastApplied, now.votesGranted, now.matchIndex, historyVars(now), now.snapshotIndex]))))))) && R.truth(_End_supplied(240, R.equal(readVars_2(after), readVars(now))))) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleInstallSnapshotRequest") ? (DoHandleInstallSnapshotRequest(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "ReadRequest") ? (DoReadRequest(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "ConfirmLeadership") ? (DoConfirmLeadership(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleConfirmLeadershipRequest") ? (DoHandleConfirmLeadershipRequest(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleConfirmLeadershipResponse") ? (DoHandleConfirmLeadershipResponse(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "AnswerRead") ? (exists_4(now, after, e, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "SendTimeoutNow") ? ((R.truth(_End_supplied(335, (R.truth(_End_supplied(337, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(338, R.isIn(_Operand_supplied((p_7 ??= (p_6 ??= R.field(e, field_to)))), _Operand_supplied(Peers(s))))) && R.truth(_End_supplied(339, Send_11(now, after, R.setOf([R.record(shape_from_term_to_type, [s, R.apply(now.currentTerm, s), (p_7 ??= (p_6 ??= R.field(e, field_to))), "TimeoutNow"])])))) && R.truth(_End_supplied(340, R.equal(R.tuple([persistentVars_2(after), volatileVars_2(after), historyVars_2(after)]), R.tuple([persistentVars(now), volatileVars(now), historyVars(now)]))))))) && R.truth(_End_supplied(336, KeepsRole(now, after)))) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleTimeoutNow") ? (DoHandleTimeoutNow(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "StepDown") ? (DoStepDown(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "ChangeConfiguration") ? (((R.truth(_End_supplied(_Begin_supplied(354), MembersChange)) && R.truth(_End_supplied(355, (R.truth(_End_supplied(357, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(_Begin_supplied(358), LatestChangeIsCommitted(now, s))) && R.truth(_End_supplied(_Begin_supplied(359), EveryChangeIsApplied(now, s))) && R.truth(_End_supplied(_Begin_supplied(360), MayFollow(now, s, (next_4 ??= (next_3 ??= R.apply(R.field(e, field_configuration), 1)))))) && R.truth(_End_supplied(361, (R.truth(_End_supplied(118, R.equal(R.primed(after.log, "log'"), (base_8 = R.changeable(now.log), place_8 = R.indexOf(base_8, s), place_8 < 0 ? base_8 : R.replaced(base_8, place_8, R.Append(base_8.values[place_8], R.record(shape_command_term, [(command_4 ??= R.field(Event(now), field_command)), R.apply(now.currentTerm, s)]))))))) && R.truth(_End_supplied(119, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(120, R.equal(R.tuple([R.primed(after.currentTerm, "currentTerm'"), R.primed(after.votedFor, "votedFor'"), volatileVars_2(after), historyVars_2(after)]), R.tuple([now.currentTerm, now.votedFor, volatileVars(now), historyVars(now)]))))))))))) && R.truth(_End_supplied(356, KeepsRole(now, after)))) && R.equal(R.primed(after.configurations, "configurations'"), ConfigurationsAfter(now, s, R.field(e, field_command), R.apply(R.field(e, field_configuration), 1)))) : R.noCase("module TraceActions, line 32, column 3")))))))))))))))))))))))));
 }
 
 let same_6Value: Value;
@@ -1565,7 +1585,7 @@ function same_11(): Value {
 function forAll_12(now: Value, s: Value): Value {
   for (let all = R.members(Server), i = 0; i < all.length; i++) {
     const p = all.at(i);
-    if (!R.truth(_Element_supplied(R.tuple([p]), _End_supplied(405, R.isIn(_Operand_supplied(R.apply(R.apply(now.nextIndex, s), p)), _Operand_supplied(R.interval(1, R.add(R.Len(R.apply(now.log, s)), 1)))))))) return false;
+    if (!R.truth(_Element_supplied(R.tuple([p]), _End_supplied(405, R.isIn(_Operand_supplied(R.apply(R.apply(R.primed(now.nextIndex, "nextIndex"), s), p)), _Operand_supplied(R.interval(1, R.add(R.Len(R.apply(R.primed(now.log, "log"), s)), 1)))))))) return false;
   }
   return true;
 }
@@ -1573,19 +1593,19 @@ function forAll_12(now: Value, s: Value): Value {
 function forAll_13(now: Value, s: Value): Value {
   for (let all_2 = R.members(Server), i_2 = 0; i_2 < all_2.length; i_2++) {
     const p_2 = all_2.at(i_2);
-    if (!R.truth(_Element_supplied(R.tuple([p_2]), _End_supplied(407, R.isIn(_Operand_supplied(R.apply(R.apply(now.matchIndex, s), p_2)), _Operand_supplied(R.interval(0, R.subtract(R.apply(R.apply(now.nextIndex, s), p_2), 1)))))))) return false;
+    if (!R.truth(_Element_supplied(R.tuple([p_2]), _End_supplied(407, R.isIn(_Operand_supplied(R.apply(R.apply(R.primed(now.matchIndex, "matchIndex"), s), p_2)), _Operand_supplied(R.interval(0, R.subtract(R.apply(R.apply(R.primed(now.nextIndex, "nextIndex"), s), p_2), 1)))))))) return false;
   }
   return true;
 }
 
 /** ServerTypeOKButEntries, module Raft, line 92. */
 function ServerTypeOKButEntries(now: Value, s: Value): Value {
-  return (R.truth(_End_supplied(398, R.isIn(_Operand_supplied(R.apply(now.currentTerm, s)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(399, R.isIn(_Operand_supplied(R.apply(now.votedFor, s)), _Operand_supplied(same_9())))) && R.truth(_End_supplied(400, R.isIn(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied(same_11())))) && R.truth(_End_supplied(401, R.isIn(_Operand_supplied(R.apply(now.commitIndex, s)), _Operand_supplied(R.interval(0, R.Len(R.apply(now.log, s))))))) && R.truth(_End_supplied(402, R.isIn(_Operand_supplied(R.apply(now.lastApplied, s)), _Operand_supplied(R.interval(0, R.apply(now.commitIndex, s)))))) && R.truth(_End_supplied(_Begin_supplied(403), R.isSubset(R.apply(now.votesGranted, s), Server))) && R.truth(_End_supplied(_Begin_supplied(404), forAll_12(now, s))) && R.truth(_End_supplied(_Begin_supplied(406), forAll_13(now, s))));
+  return (R.truth(_End_supplied(398, R.isIn(_Operand_supplied(R.apply(R.primed(now.currentTerm, "currentTerm"), s)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(399, R.isIn(_Operand_supplied(R.apply(R.primed(now.votedFor, "votedFor"), s)), _Operand_supplied(same_9())))) && R.truth(_End_supplied(400, R.isIn(_Operand_supplied(R.apply(R.primed(now.role, "role"), s)), _Operand_supplied(same_11())))) && R.truth(_End_supplied(401, R.isIn(_Operand_supplied(R.apply(R.primed(now.commitIndex, "commitIndex"), s)), _Operand_supplied(R.interval(0, R.Len(R.apply(R.primed(now.log, "log"), s))))))) && R.truth(_End_supplied(402, R.isIn(_Operand_supplied(R.apply(R.primed(now.lastApplied, "lastApplied"), s)), _Operand_supplied(R.interval(0, R.apply(R.primed(now.commitIndex, "commitIndex"), s)))))) && R.truth(_End_supplied(_Begin_supplied(403), R.isSubset(R.apply(R.primed(now.votesGranted, "votesGranted"), s), Server))) && R.truth(_End_supplied(_Begin_supplied(404), forAll_12(now, s))) && R.truth(_End_supplied(_Begin_supplied(406), forAll_13(now, s))));
 }
 
 /** ServerTypeOK, module Raft, line 103. */
 function ServerTypeOK(now: Value, s: Value): Value {
-  return (R.truth(_End_supplied(_Begin_supplied(396), IsLog(R.apply(now.log, s)))) && R.truth(_End_supplied(_Begin_supplied(397), ServerTypeOKButEntries(now, s))));
+  return (R.truth(_End_supplied(_Begin_supplied(396), IsLog(R.apply(R.primed(now.log, "log"), s)))) && R.truth(_End_supplied(_Begin_supplied(397), ServerTypeOKButEntries(now, s))));
 }
 
 function forAll_14(after: Value): Value {
@@ -1599,7 +1619,7 @@ function forAll_14(after: Value): Value {
 const field_leader: Value = R.fieldName("leader");
 
 function forAll_15(now: Value): Value {
-  for (let all = R.members(now.elections), i = 0; i < all.length; i++) {
+  for (let all = R.members(R.primed(now.elections, "elections")), i = 0; i < all.length; i++) {
     const election = all.at(i);
     if (!R.truth(_Element_supplied(R.tuple([election]), (R.truth(_End_supplied(409, R.isIn(_Operand_supplied(R.field(election, field_term)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(410, R.isIn(_Operand_supplied(R.field(election, field_leader)), _Operand_supplied(Server)))))))) return false;
   }
@@ -1607,8 +1627,8 @@ function forAll_15(now: Value): Value {
 }
 
 function forAll_16(now: Value): Value {
-  for (let index = 1, last = R.Len(now.committed); index <= last; index++) {
-    if (!R.truth(_Element_supplied(R.tuple([index]), (R.truth(_End_supplied(412, R.isIn(_Operand_supplied(R.field(R.apply(now.committed, index), field_term)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(413, R.isIn(_Operand_supplied(R.field(R.apply(now.committed, index), field_entry)), _Operand_supplied(Entry())))))))) return false;
+  for (let index = 1, last = R.Len(R.primed(now.committed, "committed")); index <= last; index++) {
+    if (!R.truth(_Element_supplied(R.tuple([index]), (R.truth(_End_supplied(412, R.isIn(_Operand_supplied(R.field(R.apply(R.primed(now.committed, "committed"), index), field_term)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(413, R.isIn(_Operand_supplied(R.field(R.apply(R.primed(now.committed, "committed"), index), field_entry)), _Operand_supplied(Entry())))))))) return false;
   }
   return true;
 }
@@ -1620,7 +1640,7 @@ function HistoryTypeOK(now: Value): Value {
 
 /** SnapshotTypeOKOf, module RaftSnapshots, line 31. */
 function SnapshotTypeOKOf(now: Value, s: Value): Value {
-  return _End_supplied(416, R.isIn(_Operand_supplied(R.apply(now.snapshotIndex, s)), _Operand_supplied(R.interval(0, R.Len(R.apply(now.log, s))))));
+  return _End_supplied(416, R.isIn(_Operand_supplied(R.apply(R.primed(now.snapshotIndex, "snapshotIndex"), s)), _Operand_supplied(R.interval(0, R.Len(R.apply(R.primed(now.log, "log"), s))))));
 }
 
 function forAll_17(now: Value): Value {
@@ -1639,22 +1659,22 @@ function SnapshotsTypeOK(now: Value): Value {
 function forAll_18(now: Value, s: Value): Value {
   for (let all = R.members(Server), i = 0; i < all.length; i++) {
     const p = all.at(i);
-    if (!R.truth(_Element_supplied(R.tuple([p]), _End_supplied(424, R.isIn(_Operand_supplied(R.apply(R.apply(now.confirmedRound, s), p)), _Operand_supplied(R.Nat)))))) return false;
+    if (!R.truth(_Element_supplied(R.tuple([p]), _End_supplied(424, R.isIn(_Operand_supplied(R.apply(R.apply(R.primed(now.confirmedRound, "confirmedRound"), s), p)), _Operand_supplied(R.Nat)))))) return false;
   }
   return true;
 }
 
 function forAll_19(now: Value, s: Value): Value {
-  for (let all_2 = R.members(R.apply(now.reads, s)), i_2 = 0; i_2 < all_2.length; i_2++) {
+  for (let all_2 = R.members(R.apply(R.primed(now.reads, "reads"), s)), i_2 = 0; i_2 < all_2.length; i_2++) {
     const read = all_2.at(i_2);
-    if (!R.truth(_Element_supplied(R.tuple([read]), (R.truth(_End_supplied(426, R.isIn(_Operand_supplied(R.field(read, field_round)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(427, R.isIn(_Operand_supplied(R.field(read, field_index)), _Operand_supplied(R.interval(0, R.apply(now.commitIndex, s)))))) && R.truth(_End_supplied(428, R.isIn(_Operand_supplied(R.field(read, field_committedBefore)), _Operand_supplied(R.Nat)))))))) return false;
+    if (!R.truth(_Element_supplied(R.tuple([read]), (R.truth(_End_supplied(426, R.isIn(_Operand_supplied(R.field(read, field_round)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(427, R.isIn(_Operand_supplied(R.field(read, field_index)), _Operand_supplied(R.interval(0, R.apply(R.primed(now.commitIndex, "commitIndex"), s)))))) && R.truth(_End_supplied(428, R.isIn(_Operand_supplied(R.field(read, field_committedBefore)), _Operand_supplied(R.Nat)))))))) return false;
   }
   return true;
 }
 
 /** ReadsTypeOKOf, module RaftReads, line 39. */
 function ReadsTypeOKOf(now: Value, s: Value): Value {
-  return (R.truth(_End_supplied(422, R.isIn(_Operand_supplied(R.apply(now.round, s)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(_Begin_supplied(423), forAll_18(now, s))) && R.truth(_End_supplied(_Begin_supplied(425), forAll_19(now, s))));
+  return (R.truth(_End_supplied(422, R.isIn(_Operand_supplied(R.apply(R.primed(now.round, "round"), s)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(_Begin_supplied(423), forAll_18(now, s))) && R.truth(_End_supplied(_Begin_supplied(425), forAll_19(now, s))));
 }
 
 function forAll_20(now: Value): Value {
@@ -1668,7 +1688,7 @@ function forAll_20(now: Value): Value {
 const field_lastApplied: Value = R.fieldName("lastApplied");
 
 function forAll_21(now: Value): Value {
-  for (let all_2 = R.members(now.answered), i_2 = 0; i_2 < all_2.length; i_2++) {
+  for (let all_2 = R.members(R.primed(now.answered, "answered")), i_2 = 0; i_2 < all_2.length; i_2++) {
     const read = all_2.at(i_2);
     if (!R.truth(_Element_supplied(R.tuple([read]), (R.truth(_End_supplied(420, R.isIn(_Operand_supplied(R.field(read, field_committedBefore)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(421, R.isIn(_Operand_supplied(R.field(read, field_lastApplied)), _Operand_supplied(R.Nat)))))))) return false;
   }
@@ -1688,7 +1708,7 @@ function Property_TypeOK(_now: Value, after: Value): Value {
 function forAll_22(now: Value): Value {
   for (let all = R.members(Server), i = 0; i < all.length; i++) {
     const s = all.at(i);
-    if (!R.truth(_Element_supplied(R.tuple([s]), _End_supplied(430, R.lessOrEqual(_Operand_supplied(R.apply(now.commitIndex, s)), _Operand_supplied(R.Len(R.apply(now.log, s)))))))) return false;
+    if (!R.truth(_Element_supplied(R.tuple([s]), _End_supplied(430, R.lessOrEqual(_Operand_supplied(R.apply(R.primed(now.commitIndex, "commitIndex"), s)), _Operand_supplied(R.Len(R.apply(R.primed(now.log, "log"), s)))))))) return false;
   }
   return true;
 }
@@ -1704,9 +1724,9 @@ function Property_CommitIndexWithinLog(_now: Value, after: Value): Value {
 }
 
 function forAll_23(now: Value): Value {
-  for (let all = R.members(now.elections), i = 0; i < all.length; i++) {
+  for (let all = R.members(R.primed(now.elections, "elections")), i = 0; i < all.length; i++) {
     const e = all.at(i);
-    for (let all_2 = R.members(now.elections), i_2 = 0; i_2 < all_2.length; i_2++) {
+    for (let all_2 = R.members(R.primed(now.elections, "elections")), i_2 = 0; i_2 < all_2.length; i_2++) {
       const f = all_2.at(i_2);
       if (!R.truth(_Element_supplied(R.tuple([e, f]), (!R.truth(_End_supplied(432, R.equal(_Operand_supplied(R.field(e, field_term)), _Operand_supplied(R.field(f, field_term))))) || R.truth(_End_supplied(433, R.equal(_Operand_supplied(e), _Operand_supplied(f)))))))) return false;
     }
@@ -1726,12 +1746,12 @@ function Property_ElectionSafety(_now: Value, after: Value): Value {
 
 /** CommonLength, module RaftProperties, line 16. */
 function CommonLength(now: Value, i: Value, j: Value): Value {
-  return Min(R.Len(R.apply(now.log, i)), R.Len(R.apply(now.log, j)));
+  return Min(R.Len(R.apply(R.primed(now.log, "log"), i)), R.Len(R.apply(R.primed(now.log, "log"), j)));
 }
 
 /** EntriesMatch, module RaftProperties, line 53. */
 function EntriesMatch(now: Value, i: Value, j: Value, index: Value): Value {
-  return (!R.truth(_End_supplied(439, R.equal(_Operand_supplied(R.field(R.apply(R.apply(now.log, i), index), field_term)), _Operand_supplied(R.field(R.apply(R.apply(now.log, j), index), field_term))))) || (R.truth(_End_supplied(440, R.equal(_Operand_supplied(R.field(R.apply(R.apply(now.log, i), index), field_command)), _Operand_supplied(R.field(R.apply(R.apply(now.log, j), index), field_command))))) && (R.truth(_End_supplied(441, R.equal(_Operand_supplied(index), _Operand_supplied(1)))) || R.truth(_End_supplied(442, R.equal(_Operand_supplied(R.field(R.apply(R.apply(now.log, i), R.subtract(index, 1)), field_term)), _Operand_supplied(R.field(R.apply(R.apply(now.log, j), R.subtract(index, 1)), field_term))))))));
+  return (!R.truth(_End_supplied(439, R.equal(_Operand_supplied(R.field(R.apply(R.apply(R.primed(now.log, "log"), i), index), field_term)), _Operand_supplied(R.field(R.apply(R.apply(R.primed(now.log, "log"), j), index), field_term))))) || (R.truth(_End_supplied(440, R.equal(_Operand_supplied(R.field(R.apply(R.apply(R.primed(now.log, "log"), i), index), field_command)), _Operand_supplied(R.field(R.apply(R.apply(R.primed(now.log, "log"), j), index), field_command))))) && (R.truth(_End_supplied(441, R.equal(_Operand_supplied(index), _Operand_supplied(1)))) || R.truth(_End_supplied(442, R.equal(_Operand_supplied(R.field(R.apply(R.apply(R.primed(now.log, "log"), i), R.subtract(index, 1)), field_term)), _Operand_supplied(R.field(R.apply(R.apply(R.primed(now.log, "log"), j), R.subtract(index, 1)), field_term))))))));
 }
 
 function forAll_24(now: Value, i: Value, j: Value): Value {
@@ -1743,7 +1763,7 @@ function forAll_24(now: Value, i: Value, j: Value): Value {
 
 /** LogsMatch, module RaftProperties, line 58. */
 function LogsMatch(now: Value, i: Value, j: Value): Value {
-  return (R.truth(_End_supplied(436, R.equal(_Operand_supplied(R.apply(now.log, i)), _Operand_supplied(R.apply(now.log, j))))) || R.truth(_End_supplied(_Begin_supplied(437), forAll_24(now, i, j))));
+  return (R.truth(_End_supplied(436, R.equal(_Operand_supplied(R.apply(R.primed(now.log, "log"), i)), _Operand_supplied(R.apply(R.primed(now.log, "log"), j))))) || R.truth(_End_supplied(_Begin_supplied(437), forAll_24(now, i, j))));
 }
 
 function forAll_25(now: Value): Value {
@@ -1769,16 +1789,16 @@ function Property_LogMatching(_now: Value, after: Value): Value {
 
 /** HoldsCommitted, module RaftProperties, line 22. */
 function HoldsCommitted(now: Value, s: Value, index: Value): Value {
-  return (R.truth(_End_supplied(450, R.lessOrEqual(_Operand_supplied(index), _Operand_supplied(R.Len(R.apply(now.log, s)))))) && R.truth(_End_supplied(451, R.equal(_Operand_supplied(R.apply(R.apply(now.log, s), index)), _Operand_supplied(R.field(R.apply(now.committed, index), field_entry))))));
+  return (R.truth(_End_supplied(450, R.lessOrEqual(_Operand_supplied(index), _Operand_supplied(R.Len(R.apply(R.primed(now.log, "log"), s)))))) && R.truth(_End_supplied(451, R.equal(_Operand_supplied(R.apply(R.apply(R.primed(now.log, "log"), s), index)), _Operand_supplied(R.field(R.apply(R.primed(now.committed, "committed"), index), field_entry))))));
 }
 
 /** LeaderHolds, module RaftProperties, line 65. */
 function LeaderHolds(now: Value, s: Value, index: Value): Value {
-  return (!R.truth(_End_supplied(448, R.less(_Operand_supplied(R.field(R.apply(now.committed, index), field_term)), _Operand_supplied(R.apply(now.currentTerm, s))))) || R.truth(_End_supplied(_Begin_supplied(449), HoldsCommitted(now, s, index))));
+  return (!R.truth(_End_supplied(448, R.less(_Operand_supplied(R.field(R.apply(R.primed(now.committed, "committed"), index), field_term)), _Operand_supplied(R.apply(R.primed(now.currentTerm, "currentTerm"), s))))) || R.truth(_End_supplied(_Begin_supplied(449), HoldsCommitted(now, s, index))));
 }
 
 function forAll_26(now: Value, s: Value): Value {
-  for (let index = 1, last = R.Len(now.committed); index <= last; index++) {
+  for (let index = 1, last = R.Len(R.primed(now.committed, "committed")); index <= last; index++) {
     if (!R.truth(_Element_supplied(R.tuple([index]), _End_supplied(_Begin_supplied(447), LeaderHolds(now, s, index))))) return false;
   }
   return true;
@@ -1786,7 +1806,7 @@ function forAll_26(now: Value, s: Value): Value {
 
 /** LeaderIsComplete, module RaftProperties, line 68. */
 function LeaderIsComplete(now: Value, s: Value): Value {
-  return (!R.truth(_End_supplied(445, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) || R.truth(_End_supplied(_Begin_supplied(446), forAll_26(now, s))));
+  return (!R.truth(_End_supplied(445, R.equal(_Operand_supplied(R.apply(R.primed(now.role, "role"), s)), _Operand_supplied("Leader")))) || R.truth(_End_supplied(_Begin_supplied(446), forAll_26(now, s))));
 }
 
 function forAll_27(now: Value): Value {
@@ -1808,7 +1828,7 @@ function Property_LeaderCompleteness(_now: Value, after: Value): Value {
 }
 
 function forAll_28(now: Value, s: Value): Value {
-  for (let index = 1, last = R.integer(R.apply(now.commitIndex, s), ".."); index <= last; index++) {
+  for (let index = 1, last = R.integer(R.apply(R.primed(now.commitIndex, "commitIndex"), s), ".."); index <= last; index++) {
     if (!R.truth(_Element_supplied(R.tuple([index]), _End_supplied(_Begin_supplied(456), HoldsCommitted(now, s, index))))) return false;
   }
   return true;
@@ -1816,7 +1836,7 @@ function forAll_28(now: Value, s: Value): Value {
 
 /** ServerIsSafe, module RaftProperties, line 76. */
 function ServerIsSafe(now: Value, s: Value): Value {
-  return (R.truth(_End_supplied(454, R.lessOrEqual(_Operand_supplied(R.apply(now.commitIndex, s)), _Operand_supplied(R.Len(now.committed))))) && R.truth(_End_supplied(_Begin_supplied(455), forAll_28(now, s))));
+  return (R.truth(_End_supplied(454, R.lessOrEqual(_Operand_supplied(R.apply(R.primed(now.commitIndex, "commitIndex"), s)), _Operand_supplied(R.Len(R.primed(now.committed, "committed")))))) && R.truth(_End_supplied(_Begin_supplied(455), forAll_28(now, s))));
 }
 
 function forAll_29(now: Value): Value {
@@ -1839,13 +1859,13 @@ function Property_StateMachineSafety(_now: Value, after: Value): Value {
 
 /** AppliedIndexes, module RaftProperties, line 82. */
 function AppliedIndexes(now: Value, s: Value): Value {
-  return R.interval(1, Min_2(R.apply(now.lastApplied, s), R.Len(R.apply(now.log, s))));
+  return R.interval(1, Min_2(R.apply(R.primed(now.lastApplied, "lastApplied"), s), R.Len(R.apply(R.primed(now.log, "log"), s))));
 }
 
 function forAll_30(now: Value, s: Value, index: Value): Value {
   for (let all_3 = R.members(Server), i_3 = 0; i_3 < all_3.length; i_3++) {
     const p = all_3.at(i_3);
-    if (!R.truth(_Element_supplied(R.tuple([p]), (!R.truth(_End_supplied(460, R.isIn(_Operand_supplied(index), _Operand_supplied(AppliedIndexes(now, p))))) || R.truth(_End_supplied(461, R.equal(_Operand_supplied(R.apply(R.apply(now.log, s), index)), _Operand_supplied(R.apply(R.apply(now.log, p), index))))))))) return false;
+    if (!R.truth(_Element_supplied(R.tuple([p]), (!R.truth(_End_supplied(460, R.isIn(_Operand_supplied(index), _Operand_supplied(AppliedIndexes(now, p))))) || R.truth(_End_supplied(461, R.equal(_Operand_supplied(R.apply(R.apply(R.primed(now.log, "log"), s), index)), _Operand_supplied(R.apply(R.apply(R.primed(now.log, "log"), p), index))))))))) return false;
   }
   return true;
 }
@@ -1879,7 +1899,7 @@ function Property_AppliedEntriesAgree(_now: Value, after: Value): Value {
 function forAll_33(now: Value): Value {
   for (let all = R.members(Server), i = 0; i < all.length; i++) {
     const s = all.at(i);
-    if (!R.truth(_Element_supplied(R.tuple([s]), (!R.truth(_End_supplied(463, !R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Follower")))) || R.truth(_End_supplied(464, R.equal(_Operand_supplied(R.apply(now.votedFor, s)), _Operand_supplied(s)))))))) return false;
+    if (!R.truth(_Element_supplied(R.tuple([s]), (!R.truth(_End_supplied(463, !R.equal(_Operand_supplied(R.apply(R.primed(now.role, "role"), s)), _Operand_supplied("Follower")))) || R.truth(_End_supplied(464, R.equal(_Operand_supplied(R.apply(R.primed(now.votedFor, "votedFor"), s)), _Operand_supplied(s)))))))) return false;
   }
   return true;
 }
@@ -1905,7 +1925,7 @@ function EntryIsOnMajority(now: Value, index: Value): Value {
 }
 
 function forAll_34(now: Value): Value {
-  for (let index = 1, last = R.Len(now.committed); index <= last; index++) {
+  for (let index = 1, last = R.Len(R.primed(now.committed, "committed")); index <= last; index++) {
     if (!R.truth(_Element_supplied(R.tuple([index]), _End_supplied(_Begin_supplied(466), EntryIsOnMajority(now, index))))) return false;
   }
   return true;
@@ -1924,7 +1944,7 @@ function Property_CommittedOnMajority(_now: Value, after: Value): Value {
 function forAll_35(now: Value): Value {
   for (let all = R.members(Server), i = 0; i < all.length; i++) {
     const s = all.at(i);
-    if (!R.truth(_Element_supplied(R.tuple([s]), _End_supplied(470, R.lessOrEqual(_Operand_supplied(R.apply(now.lastApplied, s)), _Operand_supplied(R.apply(now.commitIndex, s))))))) return false;
+    if (!R.truth(_Element_supplied(R.tuple([s]), _End_supplied(470, R.lessOrEqual(_Operand_supplied(R.apply(R.primed(now.lastApplied, "lastApplied"), s)), _Operand_supplied(R.apply(R.primed(now.commitIndex, "commitIndex"), s))))))) return false;
   }
   return true;
 }
@@ -1942,14 +1962,14 @@ function Property_AppliedIsCommitted(_now: Value, after: Value): Value {
 function forAll_36(now: Value, s: Value): Value {
   for (let all = R.members(Peers(s)), i = 0; i < all.length; i++) {
     const p = all.at(i);
-    if (!R.truth(_Element_supplied(R.tuple([p]), (R.truth(_End_supplied(475, R.lessOrEqual(_Operand_supplied(R.apply(R.apply(now.matchIndex, s), p)), _Operand_supplied(R.Len(R.apply(now.log, s)))))) && (!R.truth(_End_supplied(476, R.equal(_Operand_supplied(R.apply(now.currentTerm, p)), _Operand_supplied(R.apply(now.currentTerm, s))))) || (R.truth(_End_supplied(477, R.lessOrEqual(_Operand_supplied(R.apply(R.apply(now.matchIndex, s), p)), _Operand_supplied(R.Len(R.apply(now.log, p)))))) && (R.truth(_End_supplied(478, R.equal(_Operand_supplied(R.apply(R.apply(now.matchIndex, s), p)), _Operand_supplied(0)))) || R.truth(_End_supplied(479, R.equal(_Operand_supplied(R.apply(R.apply(now.log, p), R.apply(R.apply(now.matchIndex, s), p))), _Operand_supplied(R.apply(R.apply(now.log, s), R.apply(R.apply(now.matchIndex, s), p))))))))))))) return false;
+    if (!R.truth(_Element_supplied(R.tuple([p]), (R.truth(_End_supplied(475, R.lessOrEqual(_Operand_supplied(R.apply(R.apply(R.primed(now.matchIndex, "matchIndex"), s), p)), _Operand_supplied(R.Len(R.apply(R.primed(now.log, "log"), s)))))) && (!R.truth(_End_supplied(476, R.equal(_Operand_supplied(R.apply(R.primed(now.currentTerm, "currentTerm"), p)), _Operand_supplied(R.apply(R.primed(now.currentTerm, "currentTerm"), s))))) || (R.truth(_End_supplied(477, R.lessOrEqual(_Operand_supplied(R.apply(R.apply(R.primed(now.matchIndex, "matchIndex"), s), p)), _Operand_supplied(R.Len(R.apply(R.primed(now.log, "log"), p)))))) && (R.truth(_End_supplied(478, R.equal(_Operand_supplied(R.apply(R.apply(R.primed(now.matchIndex, "matchIndex"), s), p)), _Operand_supplied(0)))) || R.truth(_End_supplied(479, R.equal(_Operand_supplied(R.apply(R.apply(R.primed(now.log, "log"), p), R.apply(R.apply(R.primed(now.matchIndex, "matchIndex"), s), p))), _Operand_supplied(R.apply(R.apply(R.primed(now.log, "log"), s), R.apply(R.apply(R.primed(now.matchIndex, "matchIndex"), s), p))))))))))))) return false;
   }
   return true;
 }
 
 /** MatchIndexIsTrueOf, module RaftProperties, line 179. */
 function MatchIndexIsTrueOf(now: Value, s: Value): Value {
-  return (!R.truth(_End_supplied(473, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) || R.truth(_End_supplied(_Begin_supplied(474), forAll_36(now, s))));
+  return (!R.truth(_End_supplied(473, R.equal(_Operand_supplied(R.apply(R.primed(now.role, "role"), s)), _Operand_supplied("Leader")))) || R.truth(_End_supplied(_Begin_supplied(474), forAll_36(now, s))));
 }
 
 function forAll_37(now: Value): Value {
@@ -1973,14 +1993,14 @@ function Property_MatchIndexIsTrue(_now: Value, after: Value): Value {
 function forAll_38(now: Value, s: Value): Value {
   for (let all = R.members(Peers(s)), i = 0; i < all.length; i++) {
     const p = all.at(i);
-    if (!R.truth(_Element_supplied(R.tuple([p]), (R.truth(_End_supplied(484, R.less(_Operand_supplied(R.apply(R.apply(now.matchIndex, s), p)), _Operand_supplied(R.apply(R.apply(now.nextIndex, s), p))))) && R.truth(_End_supplied(485, R.lessOrEqual(_Operand_supplied(R.apply(R.apply(now.nextIndex, s), p)), _Operand_supplied(R.add(R.Len(R.apply(now.log, s)), 1))))))))) return false;
+    if (!R.truth(_Element_supplied(R.tuple([p]), (R.truth(_End_supplied(484, R.less(_Operand_supplied(R.apply(R.apply(R.primed(now.matchIndex, "matchIndex"), s), p)), _Operand_supplied(R.apply(R.apply(R.primed(now.nextIndex, "nextIndex"), s), p))))) && R.truth(_End_supplied(485, R.lessOrEqual(_Operand_supplied(R.apply(R.apply(R.primed(now.nextIndex, "nextIndex"), s), p)), _Operand_supplied(R.add(R.Len(R.apply(R.primed(now.log, "log"), s)), 1))))))))) return false;
   }
   return true;
 }
 
 /** NextIndexAboveMatchIndexOf, module RaftProperties, line 197. */
 function NextIndexAboveMatchIndexOf(now: Value, s: Value): Value {
-  return (!R.truth(_End_supplied(482, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) || R.truth(_End_supplied(_Begin_supplied(483), forAll_38(now, s))));
+  return (!R.truth(_End_supplied(482, R.equal(_Operand_supplied(R.apply(R.primed(now.role, "role"), s)), _Operand_supplied("Leader")))) || R.truth(_End_supplied(_Begin_supplied(483), forAll_38(now, s))));
 }
 
 function forAll_39(now: Value): Value {
@@ -2226,7 +2246,7 @@ function Property_MatchIndexGrows(now: Value, after: Value): Value {
 
 /** SnapshotIsAppliedOf, module RaftSnapshots, line 195. */
 function SnapshotIsAppliedOf(now: Value, s: Value): Value {
-  return _End_supplied(534, R.lessOrEqual(_Operand_supplied(R.apply(now.snapshotIndex, s)), _Operand_supplied(R.apply(now.lastApplied, s))));
+  return _End_supplied(534, R.lessOrEqual(_Operand_supplied(R.apply(R.primed(now.snapshotIndex, "snapshotIndex"), s)), _Operand_supplied(R.apply(R.primed(now.lastApplied, "lastApplied"), s))));
 }
 
 function forAll_53(now: Value): Value {
@@ -2249,7 +2269,7 @@ function Property_SnapshotIsApplied(_now: Value, after: Value): Value {
 
 /** SnapshotIsCommittedOf, module RaftSnapshots, line 214. */
 function SnapshotIsCommittedOf(now: Value, s: Value): Value {
-  return _End_supplied(537, R.lessOrEqual(_Operand_supplied(R.apply(now.snapshotIndex, s)), _Operand_supplied(R.Len(now.committed))));
+  return _End_supplied(537, R.lessOrEqual(_Operand_supplied(R.apply(R.primed(now.snapshotIndex, "snapshotIndex"), s)), _Operand_supplied(R.Len(R.primed(now.committed, "committed")))));
 }
 
 function forAll_54(now: Value): Value {
@@ -2270,25 +2290,31 @@ function Property_SnapshotIsCommitted(_now: Value, after: Value): Value {
   return SnapshotIsCommitted(after);
 }
 
+/** TermIsStale, module Raft, line 173. */
+function TermIsStale_2(now: Value, s: Value, m: Value): Value {
+  if (isReplaced_TermIsStale) return ForgottenTermIsStale(s, m);
+  return _End_supplied(34, R.less(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.apply(R.primed(now.currentTerm, "currentTerm"), s))));
+}
+
 /** SaysTermOf, module RaftSnapshots, line 200. */
 function SaysTermOf(m: Value, index: Value): Value {
   return (R.equal(index, R.field(m, field_prevLogIndex)) ? R.field(m, field_prevLogTerm) : R.field(R.apply(R.field(m, field_entries), R.subtract(index, R.field(m, field_prevLogIndex))), field_term));
 }
 
 function forAll_55(now: Value, m: Value): Value {
-  for (let index = R.integer(Max(1, R.field(m, field_prevLogIndex)), ".."), last = R.integer(Min_3(LastIndexOf(m), R.apply(now.snapshotIndex, R.field(m, field_to))), ".."); index <= last; index++) {
-    if (!R.truth(_Element_supplied(R.tuple([index]), _End_supplied(543, R.equal(_Operand_supplied(SaysTermOf(m, index)), _Operand_supplied(((index === 0) ? 0 : R.field(R.apply(R.apply(now.log, R.field(m, field_to)), index), field_term)))))))) return false;
+  for (let index = R.integer(Max(1, R.field(m, field_prevLogIndex)), ".."), last = R.integer(Min_3(LastIndexOf(m), R.apply(R.primed(now.snapshotIndex, "snapshotIndex"), R.field(m, field_to))), ".."); index <= last; index++) {
+    if (!R.truth(_Element_supplied(R.tuple([index]), _End_supplied(543, R.equal(_Operand_supplied(SaysTermOf(m, index)), _Operand_supplied(((index === 0) ? 0 : R.field(R.apply(R.apply(R.primed(now.log, "log"), R.field(m, field_to)), index), field_term)))))))) return false;
   }
   return true;
 }
 
 /** AgreesWithCompacted, module RaftSnapshots, line 205. */
 function AgreesWithCompacted(now: Value, m: Value): Value {
-  return (!(R.truth(_End_supplied(540, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("AppendEntriesRequest")))) && R.truth(_End_supplied(_Begin_supplied(541), !R.truth(TermIsStale(now, R.field(m, field_to), m))))) || R.truth(_End_supplied(_Begin_supplied(542), forAll_55(now, m))));
+  return (!(R.truth(_End_supplied(540, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("AppendEntriesRequest")))) && R.truth(_End_supplied(_Begin_supplied(541), !R.truth(TermIsStale_2(now, R.field(m, field_to), m))))) || R.truth(_End_supplied(_Begin_supplied(542), forAll_55(now, m))));
 }
 
 function forAll_56(now: Value): Value {
-  for (let all = R.members(now.messages), i = 0; i < all.length; i++) {
+  for (let all = R.members(R.primed(now.messages, "messages")), i = 0; i < all.length; i++) {
     const m = all.at(i);
     if (!R.truth(_Element_supplied(R.tuple([m]), _End_supplied(_Begin_supplied(539), AgreesWithCompacted(now, m))))) return false;
   }
@@ -2329,7 +2355,7 @@ function SeesWhatWasCommitted(read: Value): Value {
 }
 
 function forAll_58(now: Value): Value {
-  for (let all = R.members(now.answered), i = 0; i < all.length; i++) {
+  for (let all = R.members(R.primed(now.answered, "answered")), i = 0; i < all.length; i++) {
     const read = all.at(i);
     if (!R.truth(_Element_supplied(R.tuple([read]), _End_supplied(_Begin_supplied(547), SeesWhatWasCommitted(read))))) return false;
   }
@@ -2348,7 +2374,7 @@ function Property_ReadsSeeWhatWasCommitted(_now: Value, after: Value): Value {
 
 /** HasReadsAsLeader, module RaftReads, line 221. */
 function HasReadsAsLeader(now: Value, s: Value): Value {
-  return (!R.truth(_End_supplied(551, !R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) || (R.truth(_End_supplied(552, R.equal(_Operand_supplied(R.apply(now.reads, s)), _Operand_supplied(R.EMPTY_SET)))) && R.truth(_End_supplied(553, R.equal(_Operand_supplied(R.apply(now.round, s)), _Operand_supplied(0))))));
+  return (!R.truth(_End_supplied(551, !R.equal(_Operand_supplied(R.apply(R.primed(now.role, "role"), s)), _Operand_supplied("Leader")))) || (R.truth(_End_supplied(552, R.equal(_Operand_supplied(R.apply(R.primed(now.reads, "reads"), s)), _Operand_supplied(R.EMPTY_SET)))) && R.truth(_End_supplied(553, R.equal(_Operand_supplied(R.apply(R.primed(now.round, "round"), s)), _Operand_supplied(0))))));
 }
 
 function forAll_59(now: Value): Value {
@@ -2369,7 +2395,39 @@ function Property_OnlyLeadersHaveReads(_now: Value, after: Value): Value {
   return OnlyLeadersHaveReads(after);
 }
 
-function forAll_60(indexes: Value, last: Value): Value {
+/** LogsApplied, module TraceOperators, line 96. */
+function LogsApplied_2(now: Value, s: Value): Value {
+  return _End_supplied(91, R.isIn(_Operand_supplied("appliedConfiguration"), _Operand_supplied(LoggedVariables_supplied(R.primed(now.trace, "trace"), s))));
+}
+
+/** LogOfMembers, module RaftMembership, line 77. */
+function LogOfMembers_2(now: Value, s: Value): Value {
+  return (R.truth(LogsApplied_2(now, s)) ? R.SubSeq(R.apply(R.primed(now.log, "log"), s), 1, R.apply(R.primed(now.lastApplied, "lastApplied"), s)) : R.apply(R.primed(now.log, "log"), s));
+}
+
+/** UnappliedChanges, module RaftMembership, line 80. */
+function UnappliedChanges_2(now: Value, s: Value): Value {
+let entries: Value;
+  return R.filter(R.map(R.filter(R.primed(now.configurations, "configurations"), (each: Value) => StandsIn((entries ??= R.apply(R.primed(now.log, "log"), s)), each)), (appended: Value) => R.field(appended, field_index)), (index: Value) => R.greater(index, R.Len(LogOfMembers_2(now, s))));
+}
+
+function forAll_60(now: Value, s: Value): Value {
+  for (let all = R.members(UnappliedChanges_2(now, s)), i_2 = 0; i_2 < all.length; i_2++) {
+    const i = all.at(i_2);
+    for (let all_2 = R.members(UnappliedChanges_2(now, s)), i_3 = 0; i_3 < all_2.length; i_3++) {
+      const j = all_2.at(i_3);
+      if (!R.truth(_Element_supplied(R.tuple([i, j]), _End_supplied(99, R.equal(_Operand_supplied(i), _Operand_supplied(j)))))) return false;
+    }
+  }
+  return true;
+}
+
+/** AtMostOneChangeIsUnapplied, module RaftMembership, line 84. */
+function AtMostOneChangeIsUnapplied_2(now: Value, s: Value): Value {
+  return (!R.truth(_End_supplied(_Begin_supplied(97), LogsApplied_2(now, s))) || R.truth(_End_supplied(_Begin_supplied(98), forAll_60(now, s))));
+}
+
+function forAll_61(indexes: Value, last: Value): Value {
   for (let all_2 = R.members(indexes), i_2 = 0; i_2 < all_2.length; i_2++) {
     const index = all_2.at(i_2);
     if (!R.lessOrEqual(index, last)) return false;
@@ -2380,7 +2438,7 @@ function forAll_60(indexes: Value, last: Value): Value {
 /** WouldVoteFor, module RaftMembership, line 253. */
 function WouldVoteFor(now: Value, p: Value, s: Value): Value {
 let last: Value;
-  last = (q: Value) => { let index: Value; return R.tuple([(index = R.Len(R.apply(now.log, q)), ((index === 0) ? 0 : R.field(R.apply(R.apply(now.log, q), index), field_term))), R.Len(R.apply(now.log, q))]); };
+  last = (q: Value) => { let index: Value; return R.tuple([(index = R.Len(R.apply(R.primed(now.log, "log"), q)), ((index === 0) ? 0 : R.field(R.apply(R.apply(R.primed(now.log, "log"), q), index), field_term))), R.Len(R.apply(R.primed(now.log, "log"), q))]); };
   return (R.truth(_End_supplied(562, R.greater(_Operand_supplied(R.apply(last(s), 1)), _Operand_supplied(R.apply(last(p), 1))))) || (R.truth(_End_supplied(563, R.equal(_Operand_supplied(R.apply(last(s), 1)), _Operand_supplied(R.apply(last(p), 1))))) && R.truth(_End_supplied(564, R.greaterOrEqual(_Operand_supplied(R.apply(last(s), 2)), _Operand_supplied(R.apply(last(p), 2)))))));
 }
 
@@ -2389,25 +2447,25 @@ function CanDecide(configuration: Value, servers: Value): Value {
   return (R.truth(_End_supplied(559, R.greater(_Operand_supplied(R.multiply(2, R.Cardinality(R.intersection(servers, R.field(configuration, field_voters))))), _Operand_supplied(R.Cardinality(R.field(configuration, field_voters)))))) && (!R.truth(_End_supplied(_Begin_supplied(560), IsJoint(configuration))) || R.truth(_End_supplied(561, R.greater(_Operand_supplied(R.multiply(2, R.Cardinality(R.intersection(servers, R.field(configuration, field_newVoters))))), _Operand_supplied(R.Cardinality(R.field(configuration, field_newVoters))))))));
 }
 
-function forAll_61(now: Value, s: Value): Value {
-  for (let index_3 = 1, last_2 = R.Len(now.committed); index_3 <= last_2; index_3++) {
+function forAll_62(now: Value, s: Value): Value {
+  for (let index_3 = 1, last_2 = R.Len(R.primed(now.committed, "committed")); index_3 <= last_2; index_3++) {
     if (!R.truth(_Element_supplied(R.tuple([index_3]), _End_supplied(_Begin_supplied(558), HoldsCommitted(now, s, index_3))))) return false;
   }
   return true;
 }
 
-function forAll_62(now: Value): Value {
+function forAll_63(now: Value): Value {
   for (let all = R.members(Server), i = 0; i < all.length; i++) {
     const s = all.at(i);
     let entries: Value, entries_2: Value, entries_3: Value, entries_4: Value, indexes: Value, index_2: Value;
-    if (!R.truth(_Element_supplied(R.tuple([s]), (!(R.truth(_End_supplied(_Begin_supplied(555), AtMostOneChangeIsUnapplied(now, s))) && R.truth(_End_supplied(_Begin_supplied(556), CanDecide((index_2 = (indexes = R.map(R.filter(now.configurations, (each: Value) => StandsIn((entries_4 ??= (entries_3 ??= (entries ??= LogOfMembers(now, s)))), each)), (appended: Value) => R.field(appended, field_index)), ((indexes.size === 0) ? 0 : R.choose(indexes, (last: Value) => forAll_60(indexes, last), "module RaftMembership, line 65, column 35"))), (R.equal(index_2, 0) ? InitialConfiguration() : R.field(R.choose(now.configurations, (appended_2: Value) => (R.equal(R.field(appended_2, field_index), index_2) && R.equal(R.field(appended_2, field_entry), R.apply((entries_2 ??= (entries ??= LogOfMembers(now, s))), index_2))), "module RaftMembershipHistory, line 24, column 9"), field_configuration))), R.filter(Server, (p: Value) => WouldVoteFor(now, p, s)))))) || R.truth(_End_supplied(_Begin_supplied(557), forAll_61(now, s))))))) return false;
+    if (!R.truth(_Element_supplied(R.tuple([s]), (!(R.truth(_End_supplied(_Begin_supplied(555), AtMostOneChangeIsUnapplied_2(now, s))) && R.truth(_End_supplied(_Begin_supplied(556), CanDecide((index_2 = (indexes = R.map(R.filter(R.primed(now.configurations, "configurations"), (each: Value) => StandsIn((entries_4 ??= (entries_3 ??= (entries ??= LogOfMembers_2(now, s)))), each)), (appended: Value) => R.field(appended, field_index)), ((indexes.size === 0) ? 0 : R.choose(indexes, (last: Value) => forAll_61(indexes, last), "module RaftMembership, line 65, column 35"))), (R.equal(index_2, 0) ? InitialConfiguration() : R.field(R.choose(R.primed(now.configurations, "configurations"), (appended_2: Value) => (R.equal(R.field(appended_2, field_index), index_2) && R.equal(R.field(appended_2, field_entry), R.apply((entries_2 ??= (entries ??= LogOfMembers_2(now, s))), index_2))), "module RaftMembershipHistory, line 24, column 9"), field_configuration))), R.filter(Server, (p: Value) => WouldVoteFor(now, p, s)))))) || R.truth(_End_supplied(_Begin_supplied(557), forAll_62(now, s))))))) return false;
   }
   return true;
 }
 
 /** CommittedIsDurable, module RaftMembership, line 260. */
 function CommittedIsDurable(now: Value): Value {
-  return _End_supplied(_Begin_supplied(554), forAll_62(now));
+  return _End_supplied(_Begin_supplied(554), forAll_63(now));
 }
 
 /** Property_CommittedIsDurable, module TraceRaft, line 250. */
@@ -2415,18 +2473,18 @@ function Property_CommittedIsDurable(_now: Value, after: Value): Value {
   return (!R.truth(MembersChange) || R.truth(CommittedIsDurable(after)));
 }
 
-function forAll_63(now: Value): Value {
+function forAll_64(now: Value): Value {
   for (let all = R.members(Server), i = 0; i < all.length; i++) {
     const s = all.at(i);
     let entries: Value;
-    if (!R.truth(_Element_supplied(R.tuple([s]), _End_supplied(566, R.lessOrEqual(_Operand_supplied(R.Cardinality(R.filter(R.map(R.filter(now.configurations, (each: Value) => StandsIn((entries ??= R.apply(now.log, s)), each)), (appended: Value) => R.field(appended, field_index)), (index: Value) => R.greater(index, R.Len(now.committed))))), _Operand_supplied(1)))))) return false;
+    if (!R.truth(_Element_supplied(R.tuple([s]), _End_supplied(566, R.lessOrEqual(_Operand_supplied(R.Cardinality(R.filter(R.map(R.filter(R.primed(now.configurations, "configurations"), (each: Value) => StandsIn((entries ??= R.apply(R.primed(now.log, "log"), s)), each)), (appended: Value) => R.field(appended, field_index)), (index: Value) => R.greater(index, R.Len(R.primed(now.committed, "committed")))))), _Operand_supplied(1)))))) return false;
   }
   return true;
 }
 
 /** OneChangeAtATime, module RaftMembership, line 248. */
 function OneChangeAtATime(now: Value): Value {
-  return _End_supplied(_Begin_supplied(565), forAll_63(now));
+  return _End_supplied(_Begin_supplied(565), forAll_64(now));
 }
 
 /** Property_OneChangeAtATime, module TraceRaft, line 251. */
@@ -2434,15 +2492,43 @@ function Property_OneChangeAtATime(_now: Value, after: Value): Value {
   return (!R.truth(MembersChange) || R.truth(OneChangeAtATime(after)));
 }
 
+function forAll_65(now: Value, last: Value): Value {
+  for (let all = R.members(R.primed(now.configurations, "configurations")), i = 0; i < all.length; i++) {
+    const each = all.at(i);
+    if (!(R.less(R.field(R.field(each, field_entry), field_term), R.field(R.field(last, field_entry), field_term)) || (R.equal(R.field(R.field(each, field_entry), field_term), R.field(R.field(last, field_entry), field_term)) && R.lessOrEqual(R.field(each, field_index), R.field(last, field_index))))) return false;
+  }
+  return true;
+}
+
+/** ForgottenConfigurationOf, module RaftMembershipHistory, line 35. */
+function ForgottenConfigurationOf_2(now: Value, _s: Value): Value {
+  return (R.equal(R.primed(now.configurations, "configurations"), R.EMPTY_SET) ? InitialConfiguration() : R.field(R.choose(R.primed(now.configurations, "configurations"), (last: Value) => forAll_65(now, last), "module RaftMembershipHistory, line 37, column 9"), field_configuration));
+}
+
+function forAll_66(indexes: Value, last: Value): Value {
+  for (let all = R.members(indexes), i = 0; i < all.length; i++) {
+    const index = all.at(i);
+    if (!R.lessOrEqual(index, last)) return false;
+  }
+  return true;
+}
+
+/** ConfigurationOf, module RaftMembership, line 106. */
+function ConfigurationOf_2(now: Value, s: Value): Value {
+let entries: Value, entries_2: Value, entries_3: Value, entries_4: Value, indexes: Value, index_2: Value;
+  if (isReplaced_ConfigurationOf) return ForgottenConfigurationOf_2(now, s);
+  return (index_2 = (indexes = R.map(R.filter(R.primed(now.configurations, "configurations"), (each: Value) => StandsIn((entries_4 ??= (entries_3 ??= (entries ??= LogOfMembers_2(now, s)))), each)), (appended: Value) => R.field(appended, field_index)), ((indexes.size === 0) ? 0 : R.choose(indexes, (last: Value) => forAll_66(indexes, last), "module RaftMembership, line 65, column 35"))), (R.equal(index_2, 0) ? InitialConfiguration() : R.field(R.choose(R.primed(now.configurations, "configurations"), (appended_2: Value) => (R.equal(R.field(appended_2, field_index), index_2) && R.equal(R.field(appended_2, field_entry), R.apply((entries_2 ??= (entries ??= LogOfMembers_2(now, s))), index_2))), "module RaftMembershipHistory, line 24, column 9"), field_configuration)));
+}
+
 let same_13Value: Value;
 function same_13(): Value {
   return (same_13Value ??= R.subsetsOf(Server));
 }
 
-function forAll_64(now: Value, after: Value, s: Value, one: Value, other: Value): Value {
+function forAll_67(now: Value, after: Value, s: Value, one: Value, other: Value): Value {
   for (let all = R.members(same_13()), i = 0; i < all.length; i++) {
     const servers = all.at(i);
-    if (!R.truth(_Element_supplied(R.tuple([servers]), _End_supplied(_Begin_supplied(572), !(CanDecide((one ??= ConfigurationOf(now, s)), servers) && CanDecide((other ??= ConfigurationOf(after, s)), R.difference(Server, servers))))))) return false;
+    if (!R.truth(_Element_supplied(R.tuple([servers]), _End_supplied(_Begin_supplied(572), !(CanDecide((one ??= ConfigurationOf(now, s)), servers) && CanDecide((other ??= ConfigurationOf_2(after, s)), R.difference(Server, servers))))))) return false;
   }
   return true;
 }
@@ -2450,10 +2536,10 @@ function forAll_64(now: Value, after: Value, s: Value, one: Value, other: Value)
 /** MajoritiesMeetAfter, module TraceRaft, line 212. */
 function MajoritiesMeetAfter(now: Value, after: Value, s: Value): Value {
 let one: Value, other: Value;
-  return (!((R.truth(_End_supplied(567, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(568, R.equal(_Operand_supplied(R.apply(R.primed(after.role, "role'"), s)), _Operand_supplied("Leader"))))) && R.truth(_End_supplied(569, !R.equal(_Operand_supplied(ConfigurationOf(after, s)), _Operand_supplied(ConfigurationOf(now, s)))))) || R.truth(_End_supplied(_Begin_supplied(570), _End_supplied(_Begin_supplied(571), forAll_64(now, after, s, one, other)))));
+  return (!((R.truth(_End_supplied(567, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(568, R.equal(_Operand_supplied(R.apply(R.primed(after.role, "role'"), s)), _Operand_supplied("Leader"))))) && R.truth(_End_supplied(569, !R.equal(_Operand_supplied(ConfigurationOf_2(after, s)), _Operand_supplied(ConfigurationOf(now, s)))))) || R.truth(_End_supplied(_Begin_supplied(570), _End_supplied(_Begin_supplied(571), forAll_67(now, after, s, one, other)))));
 }
 
-function forAll_65(now: Value, after: Value): Value {
+function forAll_68(now: Value, after: Value): Value {
   for (let all = R.members(Server), i = 0; i < all.length; i++) {
     const s = all.at(i);
     if (!MajoritiesMeetAfter(now, after, s)) return false;
@@ -2463,7 +2549,7 @@ function forAll_65(now: Value, after: Value): Value {
 
 /** Property_SuccessiveMajoritiesMeet, module TraceRaft, line 252. */
 function Property_SuccessiveMajoritiesMeet(now: Value, after: Value): Value {
-  return (!R.truth(MembersChange) || forAll_65(now, after));
+  return (!R.truth(MembersChange) || forAll_68(now, after));
 }
 
 function configure(constants: Value): Value {
