@@ -39,12 +39,20 @@ export class ChangingCluster {
     this.client = new StoreClient({ servers, attemptMilliseconds: 1000 });
   }
 
-  /** @param all the total number of servers; the first `founders` of them begin the cluster */
-  static async start(founders: number, all: number, isTraced = false): Promise<ChangingCluster> {
+  /**
+   * @param all the total number of servers; the first `founders` of them begin the cluster
+   * @param options for the first start of each founder
+   */
+  static async start(
+    founders: number,
+    all: number,
+    isTraced = false,
+    options: Partial<NodeServerOptions> = {},
+  ): Promise<ChangingCluster> {
     const ports = await freePorts(all);
     const addresses = ports.map((port, position) => [`s${position + 1}`, `127.0.0.1:${port}`]);
     const cluster = new ChangingCluster(Object.fromEntries(addresses), founders, isTraced);
-    await Promise.all(cluster.#founders.map((id) => cluster.start(id)));
+    await Promise.all(cluster.#founders.map((id) => cluster.start(id, options)));
     return cluster;
   }
 

@@ -16,7 +16,9 @@ async function successors(): Promise<readonly string[]> {
 }
 
 test("a leader hands over when it is asked and when it is stopped; no command is in doubt", async () => {
-  cluster = await ChangingCluster.start(3, 3, true);
+  // A leader gives a transfer up after an election timeout, and a busy machine needs that long.
+  const timing = { heartbeatMs: 40, electionTimeoutMs: 2000 };
+  cluster = await ChangingCluster.start(3, 3, true, { timing });
   const { client } = cluster;
   let isOver = false;
   const writes = (async () => {

@@ -40,7 +40,7 @@ interface Visit {
   readonly isTakenUpAgain: boolean;
 }
 
-/** Connects with a certificate or none, says something, and gives what comes back in a moment. */
+/** Connects with a certificate or none, and says something. It ends at the first reply, or if the server closes. */
 function visit(
   address: string,
   tls: TlsOptions | null,
@@ -70,13 +70,10 @@ function visit(
     });
     socket.on("data", (piece) => {
       received = Buffer.concat([received, piece]);
+      socket.destroy();
     });
     socket.on("error", () => {});
-    socket.on("close", () => {
-      clearTimeout(timer);
-      resolve({ received, session: given, isTakenUpAgain });
-    });
-    const timer = setTimeout(() => socket.destroy(), 500);
+    socket.on("close", () => resolve({ received, session: given, isTakenUpAgain }));
   });
 }
 
