@@ -1,10 +1,10 @@
 /** A backup of a cluster that runs, and the cluster that is founded from it. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { freePorts } from "../../src/fuzz/cluster/network/network.ts";
 import { StoreClient } from "../../src/index.ts";
 import { until } from "../server/cluster.ts";
 import { lockstepAgain, MAIN, type ProgramResult } from "./program.ts";
@@ -18,7 +18,7 @@ let env: NodeJS.ProcessEnv;
 beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), "lockstep-restore-"));
   running = [];
-  const ports = await Promise.all([freePort(), freePort(), freePort()]);
+  const ports = await freePorts(3);
   const servers = ports.map((port, index) => `s${index + 1}=127.0.0.1:${port}`);
   env = { ...process.env, LOCKSTEP_SERVERS: servers.join(",") };
 });
@@ -26,15 +26,6 @@ afterEach(() => {
   for (const child of running) child.kill("SIGKILL");
   rmSync(folder, { recursive: true, force: true });
 });
-
-function freePort(): Promise<number> {
-  return new Promise((resolve) => {
-    const server = createServer().listen(0, "127.0.0.1", () => {
-      const address = server.address();
-      server.close(() => resolve(typeof address === "object" ? (address?.port ?? 0) : 0));
-    });
-  });
-}
 
 /** @returns what it logs */
 function serve(id: string, cluster: string): () => string {

@@ -15,6 +15,7 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { freePorts } from "../../src/fuzz/cluster/network/network.ts";
 import { lockstepAgain, MAIN, type ProgramResult } from "./program.ts";
 
 let folder: string;
@@ -28,23 +29,16 @@ afterEach(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const address = server.address();
-  server.close();
-  return typeof address === "object" ? (address?.port ?? 0) : 0;
-}
-
 /** Writes the configuration of a single server, and returns its path. */
 async function configure(more: Readonly<Record<string, unknown>> = {}): Promise<string> {
   const path = join(folder, "s1.json");
+  const [port, httpPort] = await freePorts(2);
   const configuration = {
     id: "s1",
     clusterId: "test",
-    servers: { s1: `127.0.0.1:${await freePort()}` },
+    servers: { s1: `127.0.0.1:${port}` },
     folder: join(folder, "s1"),
-    http: { s1: `127.0.0.1:${await freePort()}` },
+    http: { s1: `127.0.0.1:${httpPort}` },
     heartbeatMs: 20,
     electionTimeoutMs: 50,
     ...more,

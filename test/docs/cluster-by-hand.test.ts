@@ -1,10 +1,10 @@
 /** The cluster of docs/running-a-cluster.md, word for word, but for ports that are free and `npx`. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { freePorts } from "../../src/fuzz/cluster/network/network.ts";
 import { lockstepAgain, MAIN, ROOT, runProgram } from "../cli/program.ts";
 import { until } from "../server/cluster.ts";
 import { readDocument } from "./documents.ts";
@@ -20,21 +20,13 @@ let ports: readonly string[];
 
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), "lockstep-by-hand-"));
-  ports = await Promise.all(PORTS.map(freePort));
+  ports = (await freePorts(PORTS.length)).map(String);
 });
 
 afterAll(() => {
   for (const server of servers.values()) server.kill("SIGKILL");
   rmSync(folder, { recursive: true, force: true });
 });
-
-async function freePort(): Promise<string> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const address = server.address();
-  await new Promise((resolve) => server.close(resolve));
-  return typeof address === "object" ? String(address?.port) : "";
-}
 
 /** The fenced blocks of a language, up to the next heading; or of the section behind that. */
 function blocks(language: string, section = 0): readonly string[] {

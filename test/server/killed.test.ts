@@ -1,10 +1,10 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
-import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { freePorts } from "../../src/fuzz/cluster/network/network.ts";
 import { StoreClient } from "../../src/server/client/index.ts";
 import { lockstepAgain } from "../cli/program.ts";
 import { isLong, nightly } from "../nightly.ts";
@@ -28,14 +28,6 @@ afterEach(() => {
   for (const child of running.values()) child.kill("SIGKILL");
   rmSync(folder, { recursive: true, force: true });
 });
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const address = server.address();
-  server.close();
-  return typeof address === "object" ? (address?.port ?? 0) : 0;
-}
 
 /** Starts a server, and again whenever it has killed itself. */
 function run(id: string, servers: Readonly<Record<string, string>>, forgetsTrace: boolean): void {
@@ -66,7 +58,8 @@ function run(id: string, servers: Readonly<Record<string, string>>, forgetsTrace
 /** Writes to three servers until so many were killed, stops them, and checks their traces. */
 async function checkAfterKills(wanted: number, forgetsTrace: boolean) {
   const servers: Record<string, string> = {};
-  for (const id of NAMES) servers[id] = `127.0.0.1:${await freePort()}`;
+  const ports = await freePorts(NAMES.length);
+  for (const [position, id] of NAMES.entries()) servers[id] = `127.0.0.1:${ports[position]}`;
   for (const id of NAMES) run(id, servers, forgetsTrace);
   const client = new StoreClient({ servers, clusterId: "killed", timeoutMilliseconds: 60_000 });
   let puts = 0;
