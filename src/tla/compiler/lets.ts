@@ -110,7 +110,8 @@ function mustInline(
     parameters.some((parameter) => primedParameters.has(parameter)) ||
     // It is primed, and its value depends on the state: `LET sum == x + y IN sum' > sum`.
     (primed.has(definition.id) && !isRigid(analysis, body, context));
-  // Without parameters it would become a value that is kept, so the tests below apply to it.
+  // A definition without parameters would keep its first value. So it needs the tests below, even
+  // if it is declared RECURSIVE.
   if (definition.isRecursive && parameters.length > 0) {
     if (isPrimed) refuse(`${definition.name}, recursive and under a prime,`, definition.place);
     return false;

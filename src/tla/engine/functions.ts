@@ -69,6 +69,9 @@ function listedFunction(set: Value, rule: (key: Value) => Value): FunctionValue 
  * tuple or set may be evaluated again.
  */
 export function lazyFunction(set: Value, rule: (self: Value, x: Value) => Value): LazyFunction {
+  // TLC fails only if it uses the function, but the engine skips some uses, such as `f = f` in a tuple.
+  if (!(set instanceof SetValue))
+    throw uncertain(`The domain of a function is ${show(set)}, which is not a set.`);
   const known = new Map<Value, Value>();
   const once = (x: Value): Value => {
     const before = known.get(x);
@@ -77,8 +80,7 @@ export function lazyFunction(set: Value, rule: (self: Value, x: Value) => Value)
     known.set(x, value);
     return value;
   };
-  const isListable = set instanceof SetValue && set.isFinite;
-  const self = new LazyFunction(set, once, isListable ? () => listedFunction(set, once) : null);
+  const self = new LazyFunction(set, once, set.isFinite ? () => listedFunction(set, once) : null);
   return self;
 }
 

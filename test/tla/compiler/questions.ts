@@ -140,7 +140,7 @@ export function nestedQuestions(evaluators: Evaluators, count: number, seed: num
  * their value.
  */
 const FAULTS_OF_TLC =
-  /^error (Argument mismatch in operator application|class \S+FcnRcdValue cannot be cast|The argument of Len should be a sequence, but instead it is: <<)/;
+  /^error (Argument mismatch in operator application|class \S+FcnRcdValue cannot be cast|The argument of Len should be a sequence, but instead it is: <<|The first argument of SelectSeq should be a sequence, but instead it is: << >>$)/;
 
 /** Whether the engine has TLC's value, has an error where TLC has one, or refuses. */
 export function agrees({ term }: Question, ours: string, tlc: string): boolean {

@@ -259,6 +259,12 @@ const CASES: readonly Case[] = [
     tlc: String(tlc),
   })),
   {
+    name: "a function whose domain is no set is compared with itself",
+    text: String.raw`${ZERO}Next == x' = 1 /\ LET f[i \in <<1>>] == f[i] IN <<f>> = <<f>>`,
+    tlc: "error",
+    refusal: /which is not a set/,
+  },
+  {
     name: "a primed definition reads a variable that has no value yet",
     text: String.raw`${ZERO}Current == x
       Next == Len(<<Current'>>) = 1 /\ x' = 1`,
