@@ -41,6 +41,7 @@ export const PARTS = [
   { name: "code-proof", paths: ["tla/code-proof/"] },
   ...cut("random-models", "tla/compiler/random-models", [/from seed [5-9]\d{3}\b/]),
   { name: "model-check", paths: ["tla/model-check/", "spec/"] },
+  { name: "engine", paths: ["tla/engine/"] },
   { name: "tla", paths: ["tla/"] },
   ...cut("damage", "trace-check/damage/damage", [/seeds (1|251) to/]),
   { name: "wire", paths: ["trace-check/wire/"] },
