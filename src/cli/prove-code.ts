@@ -1,5 +1,5 @@
 /** `lockstep prove Code`: proves that the TypeScript of the core takes only steps of the spec. */
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { packageFolder } from "../support/environment.ts";
@@ -52,6 +52,18 @@ export interface CodeProof extends CodeResult {
   readonly explanations?: Readonly<Record<string, Explanation>>;
 }
 
+/** Refuses a folder that is no copy of the core, or whose sources cannot all be read. */
+function checkCoreFolder(core: string): void {
+  const isFile = (name: string) => statsOf(join(core, name))?.isFile();
+  if (!isFile("server.ts")) {
+    throw badInput(`--core ${quoted(core)} has no server.ts. Give it a copy of src/core.`);
+  }
+  const stray = readdirSync(core).find((name) => name.endsWith(".ts") && !isFile(name));
+  if (stray !== undefined) {
+    throw badInput(`${quoted(join(core, stray))} is not a file. Rename it, or move it away.`);
+  }
+}
+
 /** Proves the code. @throws EnvironmentError outside of a clone */
 export async function runCodeProof(
   run: CodeRun,
@@ -64,9 +76,7 @@ export async function runCodeProof(
     );
   }
   const { core = CORE, record } = run;
-  if (!statsOf(join(core, "server.ts"))?.isFile()) {
-    throw badInput(`--core ${quoted(core)} has no server.ts. Give it a copy of src/core.`);
-  }
+  checkCoreFolder(core);
   const begin = performance.now();
   // These modules are imported only now, because they need ts-morph, which only a clone has.
   const [tree, { proveCode }, records, { readSources }] = await Promise.all([
