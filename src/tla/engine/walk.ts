@@ -37,6 +37,8 @@ export function walk(spec: CompiledSpec, options: WalkOptions): Walk {
   if (first === null) return { trace: [], violated: null };
   const trace: TakenStep[] = [first];
   let violated = violatedBy(spec, null, first.state);
+  const isInModel = spec.constraints.every((constraint) => constraint.holds(first.state));
+  if (!isInModel) return { trace, violated };
   // The trace also has the initial state, so `<=` allows exactly `steps` steps.
   while (violated === null && trace.length <= options.steps) {
     const before = trace[trace.length - 1]?.state ?? first.state;

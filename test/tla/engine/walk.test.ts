@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { show } from "../../../src/tla/engine/show.ts";
+import type { State } from "../../../src/tla/engine/spec.ts";
 import { walk } from "../../../src/tla/engine/walk.ts";
 import { compiled, testModels } from "./explored.ts";
 
@@ -45,4 +46,16 @@ test("a walk reports a deadlock, and an initial state that violates a property",
   expect(walk({ ...spec, checkDeadlock: true }, { seed: 1, steps: 50 }).violated).toBe("Deadlock");
   const initialProperties = [{ name: "Never", holds: () => false }];
   expect(walk({ ...spec, initialProperties }, { seed: 1, steps: 50 }).violated).toBe("Never");
+});
+
+test("a walk judges an initial state outside the constraints, and takes no step from it", async () => {
+  const spec = await specOf("Jugs");
+  const constraints = [
+    { name: "NotEmpty", holds: ({ big, small }: State) => big !== 0 || small !== 0 },
+  ];
+  for (let seed = 0; seed < 20; seed++) {
+    expect(walk({ ...spec, constraints }, { seed, steps: 50 }).trace).toHaveLength(1);
+  }
+  const invariants = [{ name: "Never", holds: () => false }];
+  expect(walk({ ...spec, constraints, invariants }, { seed: 1, steps: 50 }).violated).toBe("Never");
 });
