@@ -17,7 +17,15 @@ import { indent } from "./output.ts";
 import { callArguments, isLazy, nameParameters } from "./parameters.ts";
 import { argumentCode } from "./references.ts";
 import { instanceOf, mayAssign, readsNext } from "./rigidity.ts";
-import { type Context, localOf, TOP } from "./scope.ts";
+import {
+  type Binding,
+  bind,
+  type Context,
+  functionOfTarget,
+  localOf,
+  TOP,
+  targetState,
+} from "./scope.ts";
 import type { Application, Argument, Definition, Expression, Id } from "./tree.ts";
 import { showType, type Type } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
@@ -84,23 +92,16 @@ export class ActionCalls {
     const local = localOf(definition, id, context);
     const write = (body: Expression, inner: Context) =>
       this.#writeFormula(body, inner, extent, then);
-    if (local?.kind === "local")
-      return expandLocal(
-        this.#writer,
-        { definition, scope: local.context },
-        expression,
-        context,
-        write,
-      );
+    const scope = local && this.#scopeToInline(local, definition, expression, context);
+    if (scope !== undefined)
+      return expandLocal(this.#writer, { definition, scope }, expression, context, write);
     // A LET's recursive operator is a function of values, so it is only tested. TLC may assign in it,
     // also through a name from around the LET.
-    if (local !== undefined && definition.isRecursive) {
-      const truth = output.arrow([], () => this.#writer.truth(expression, context));
-      return this.#conjuncts.guard(expression, context, then, `R.withoutAssigning(${truth})`);
-    }
+    if (local !== undefined && definition.isRecursive)
+      return this.guardOrRefuse(expression, context, then);
     // These calls assign no variable, so their value is only tested.
     if (
-      // lets.ts binds a definition as "local" if it may generate states. Any other gives a value.
+      // A definition of a LET that may generate states was inlined above.
       local !== undefined ||
       // The body of these two is not their meaning: the runtime or the configuration gives that.
       analysis.isStandard(definition) ||
@@ -131,6 +132,26 @@ export class ActionCalls {
     return `${name}(${[...statesOf(context), ...js, next].join(", ")});`;
   }
 
+  /** Tests a call that cannot be inlined. The model is refused if TLC may assign a variable in it. */
+  guardOrRefuse(call: Application, context: Context, then: Then): string {
+    const truth = this.#writer.output.arrow([], () => this.#writer.truth(call, context));
+    return this.#conjuncts.guard(call, context, then, `R.withoutAssigning(${truth})`);
+  }
+
+  /** The context of a LET's definition, if this call of it may generate states and can be inlined. */
+  #scopeToInline(
+    local: Binding,
+    definition: Definition,
+    call: Application,
+    context: Context,
+  ): Context | undefined {
+    if (local.kind === "local") return local.context;
+    if (local.kind !== "function" || definition.isRecursive) return undefined;
+    // lets.ts sees only the body, but an operand can make it assign: `Set(x')`, with `Set(v) == v = 1`.
+    const assigns = call.operands.some((each) => mayAssign(this.#writer.analysis, each, context));
+    return assigns ? local.scope : undefined;
+  }
+
   /**
    * An operand of a shared function, as a value. A recursive definition cannot be inlined, so it
    * also gets the operands that TLC would not simply evaluate before the call.
@@ -140,9 +161,12 @@ export class ActionCalls {
     const value = () => argumentCode(this.#writer, operand, context);
     if (!definition.isRecursive) return value();
     const thunk = (js: () => string) => output.arrow([], js);
+    const target = targetState(context);
+    const ofTarget = () => output.arrow([target], () => value().js);
+    if (operand.kind === "operator") return code(ofTarget());
     const tested = () =>
       mayAssign(analysis, operand, context)
-        ? code(`R.withoutAssigning(${thunk(() => value().js)})`)
+        ? code(`(${ofTarget()})(R.assignedSoFar(${target}))`)
         : value();
     // `R.lazy` would not do: it could keep a value of x' after the search has backtracked.
     return isLazy(analysis, definition, parameter)
@@ -182,7 +206,8 @@ export class ActionCalls {
     return output.shared(key, `${definition.name}${suffix}`, (name) => {
       const scope = { ...TOP, instance, isInitial };
       const lazy = new Set(definition.parameters.filter((id) => isLazy(analysis, definition, id)));
-      const { names, inner } = nameParameters(this.#writer, definition, scope, types, lazy);
+      const { names, inner: named } = nameParameters(this.#writer, definition, scope, types, lazy);
+      const inner = withOperatorsOfTarget(named);
       // The body is written once, so each later call takes the assigned variables from here.
       const variables = new Set<string>();
       this.#assignedBy.set(name, variables);
@@ -274,6 +299,14 @@ export class ActionCalls {
         analysis.hasBranches(definition.body, new Set([definition.id]), reach))
     );
   }
+}
+
+/** Binds the operators among the parameters of a recursive action as `#operandCode` passes them. */
+function withOperatorsOfTarget(context: Context): Context {
+  const operators = [...context.bindings].flatMap(([id, binding]) =>
+    binding.kind === "function" ? [[id, functionOfTarget(binding.code, context)] as const] : [],
+  );
+  return bind(context, operators);
 }
 
 /** The names of the states that a formula uses: the one before the step, and the generated one. */

@@ -98,6 +98,7 @@ export class Actions {
       substitution?.argument.kind === "operator"
         ? { ...substitution.argument, context: substitution.context }
         : context.bindings.get(operator.id);
+    if (binding?.kind === "function") return this.calls.guardOrRefuse(expression, context, then);
     if (binding?.kind !== "operator") return this.conjuncts.guard(expression, context, then);
     // `Op(a)` is rewritten as a call of the operator that was passed. That operator has its meaning
     // where it was passed, and `a` has its meaning here.

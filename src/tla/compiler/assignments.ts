@@ -3,15 +3,10 @@ import type { Assigned } from "./assigned.ts";
 import type { Conjuncts, Then } from "./conjuncts.ts";
 import { formOf } from "./operators.ts";
 import { indent } from "./output.ts";
-import { type Context, type Formula, substitutionOf, usedIn } from "./scope.ts";
+import { type Context, type Formula, substitutionOf, targetState, usedIn } from "./scope.ts";
 import { type Application, type Argument, applied, operandAt, refuse } from "./tree.ts";
 import { fits, partOf, showType, type Type } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
-
-/** The JavaScript name of the state that a formula generates. */
-function targetState(context: Context): string {
-  return context.isInitial ? "now" : "after";
-}
 
 /** UNCHANGED operand, as a formula. */
 export function unchangedFormula(operand: Argument): Application {

@@ -2,8 +2,8 @@
 import { type Code, code, once, withPreparations } from "./code.ts";
 import { unevaluated } from "./lazy-functions.ts";
 import { nameParameters } from "./parameters.ts";
-import { isRigid, readsNext } from "./rigidity.ts";
-import { bind, type Context } from "./scope.ts";
+import { isRigid, mayAssign, readsNext } from "./rigidity.ts";
+import { bind, type Context, functionOfTarget, targetState } from "./scope.ts";
 import { type Definition, type Expression, type Id, type LetExpression, refuse } from "./tree.ts";
 import type { ExpressionWriter, Purpose } from "./writer.ts";
 
@@ -67,6 +67,14 @@ export function bindDefinitions(
     const scope = inner;
     if (mustInline(writer, definition, scope, purpose, primed)) {
       inner = bind(scope, [[id, { kind: "local", context: scope }]]);
+      continue;
+    }
+    // Only a recursive operator gets here although it uses the state that is being generated.
+    if (purpose === "states" && mayAssign(analysis, definition.body, scope)) {
+      const name = output.temporary(definition.name);
+      inner = bind(scope, [[id, functionOfTarget(name, scope)]]);
+      const operator = localFunction(writer, definition, inner);
+      preparations.push(`${name} = (${targetState(scope)}) => ${operator}`);
       continue;
     }
     if (definition.parameters.length > 0) {

@@ -60,6 +60,8 @@ export function isRigid(analysis: Analysis, operand: Argument, context: Context)
     const binding = context.bindings.get(id);
     if (binding?.kind === "expression")
       return isRigid(analysis, binding.expression, binding.context);
+    // In an action, a call that would prime such an operator is refused, unless it is rigid.
+    if (binding?.kind === "function") return binding.target !== "now";
     // Any other binding is a value that has been computed, so a prime cannot change it.
     if (binding?.kind !== "operator") return true;
     const { operator } = binding;
@@ -79,6 +81,7 @@ export function readsNext(analysis: Analysis, operand: Argument, context: Contex
   // The argument itself may have the prime: `A` in `Do(A)`, called as `Do(x' = 0)`.
   return analysis.parametersIn(operand).some((id) => {
     const binding = context.bindings.get(id);
+    if (binding?.kind === "function") return binding.target === "after";
     if (binding?.kind === "operator") {
       const { operator } = binding;
       return readsNext(

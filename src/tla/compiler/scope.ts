@@ -32,7 +32,13 @@ export type Binding =
    * A JavaScript function of values. For a LET's operator, `scope` is the context of its
    * definition.
    */
-  | { readonly kind: "function"; readonly code: string; readonly scope?: Context }
+  | {
+      readonly kind: "function";
+      readonly code: string;
+      readonly scope?: Context;
+      /** The state that is being generated, if the function may read it: see `functionOfTarget`. */
+      readonly target?: TargetState;
+    }
   /** An operator by name. */
   | { readonly kind: "operator"; readonly operator: Operator; readonly context: Context }
   /** A definition of a LET, expanded where it is used. */
@@ -61,6 +67,23 @@ export const TOP: Context = {
   at: null,
   isInitial: false,
 };
+
+type TargetState = "now" | "after";
+
+/** The JavaScript name of the state that a formula generates. */
+export function targetState(context: Context): TargetState {
+  return context.isInitial ? "now" : "after";
+}
+
+/**
+ * The binding of an operator that may read the state that is being generated, but cannot be inlined.
+ * `name` is a function from that state to the operator. So a call reads the same state as the code
+ * around it, which may be a copy: see `assignedSoFar` in ../engine/logic.ts.
+ */
+export function functionOfTarget(name: string, context: Context): Binding {
+  const target = targetState(context);
+  return { kind: "function", code: `${name}(${target})`, target };
+}
 
 /** The context with more bindings. They hide older ones of the same ids. */
 export function bind(context: Context, bindings: Iterable<readonly [Id, Binding]>): Context {

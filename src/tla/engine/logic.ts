@@ -1,6 +1,6 @@
 /** Truth, quantifiers, sets by comprehension, CHOOSE. */
 import { isOrderCertain } from "./choice-order.ts";
-import { EvaluationError, RefusedError, rethrowAsUncertain } from "./errors.ts";
+import { EvaluationError, RefusedError, rethrowAsUncertain, uncertain } from "./errors.ts";
 import { Interval } from "./intervals.ts";
 import { ListedSet, setOf } from "./listed-set.ts";
 import { RuleSet } from "./rule-sets.ts";
@@ -115,6 +115,23 @@ export function withoutAssigning(compute: () => Value): Value {
     if (error instanceof UnassignedError) rethrowAsUncertain(error);
     throw error;
   }
+}
+
+/**
+ * A copy of a state that is being generated, for an operand of a recursive action. A lazy function or
+ * set in the operand reads its variables later. In the state itself it would find values that change
+ * as the search backtracks, but the action takes an operand for a constant. TLC may have a value for
+ * a variable that the copy lacks, so reading one is an uncertain error.
+ */
+export function assignedSoFar(state: Record<string, Value | undefined>): typeof state {
+  const get = (copy: typeof state, variable: string): Value => {
+    const value = copy[variable];
+    if (value !== undefined) return value;
+    throw uncertain(
+      `An operand of a recursive action uses ${variable}, which is not assigned before the call.`,
+    );
+  };
+  return new Proxy({ ...state }, { get });
 }
 
 /** No arm of a CASE was true. */

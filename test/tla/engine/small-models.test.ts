@@ -7,17 +7,8 @@ import { ALTERNATIVE } from "../../../src/tla/engine/spec.ts";
 import type { Value } from "../../../src/tla/engine/values.ts";
 import { nightly } from "../../nightly.ts";
 import { type Explored, summary } from "./explored.ts";
-import { type SmallModel, smallByTlc, smallSpec } from "./small-models.ts";
-
-interface Case extends SmallModel {
-  readonly name: string;
-  /** TLC's result. For a pass, it includes the number of generated states. */
-  readonly tlc: string;
-  /** The engine's result, if it counts fewer generated states. docs/models.md lists these cases. */
-  readonly engine?: string;
-  /** The message, if the engine refuses the model. */
-  readonly refusal?: RegExp;
-}
+import { LATE_READS } from "./late-reads.ts";
+import { type Case, smallByTlc, smallSpec } from "./small-models.ts";
 
 const INV = "INVARIANT Inv";
 const ZERO = "Init == x = 0\n";
@@ -258,6 +249,7 @@ const CASES: readonly Case[] = [
     settings: INV,
     tlc: String(tlc),
   })),
+  ...LATE_READS,
   {
     name: "a function whose domain is no set is compared with itself",
     text: String.raw`${ZERO}Next == x' = 1 /\ LET f[i \in <<1>>] == f[i] IN <<f>> = <<f>>`,

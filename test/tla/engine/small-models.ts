@@ -52,3 +52,14 @@ export function smallByTlc(model: SmallModel): Promise<Explored> {
     return exploredByTlc({ module, configuration, libraries: [folder] });
   });
 }
+
+/** A small model with the results that are expected of it. */
+export interface Case extends SmallModel {
+  readonly name: string;
+  /** TLC's result. For a pass, it includes the number of generated states. */
+  readonly tlc: string;
+  /** The engine's result, if it counts fewer generated states. docs/models.md lists these cases. */
+  readonly engine?: string;
+  /** The message, if the engine refuses the model. */
+  readonly refusal?: RegExp;
+}
