@@ -7,7 +7,7 @@ import { statsOf } from "../support/folders.ts";
 import { ParseError } from "../tla/compiler/sany.ts";
 import { RefusedError } from "../tla/engine/errors.ts";
 import { locateModelChecker } from "../tla/model-check/check-model.ts";
-import { DEFAULT_ATTEMPTS, type Outcome } from "../tla/prover/discharge.ts";
+import { DEFAULT_ATTEMPTS, type ObligationOutcome } from "../tla/prover/discharge.ts";
 import { claimOf } from "../tla/prover/kinds.ts";
 import { readProof } from "../tla/prover/modules.ts";
 import { proofFile, proofNames, prove, rulesOf } from "../tla/prover/prove.ts";
@@ -264,7 +264,7 @@ function optionsOf(flags: Flags, io: CommandIo) {
 function observer(name: string, module: string, flags: Flags, io: CommandIo) {
   const report = progressReporter(io, { everySeconds: 5 });
   let count = 0;
-  return (outcome: Outcome, script: string, index: number) => {
+  return (outcome: ObligationOutcome, script: string, index: number) => {
     const { lemma, action, provedBy, steps, goal } = outcome;
     count += 1;
     // --verbose lists each obligation on which z3 has spent steps. One from the cache has 0.

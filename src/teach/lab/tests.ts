@@ -20,7 +20,7 @@ export interface Program {
 }
 
 /** The result of a test. It has passed if there is no failure. */
-export interface Outcome {
+export interface TestOutcome {
   readonly failures: readonly Story[];
   readonly notes: readonly string[];
 }
@@ -28,7 +28,7 @@ export interface Outcome {
 export interface LabTest {
   readonly stage: Stage;
   readonly name: string;
-  run(program: Program): Promise<Outcome>;
+  run(program: Program): Promise<TestOutcome>;
 }
 
 /** The skeleton chooses the fields and the messages, so a note on them does not help the student. */
@@ -112,7 +112,7 @@ async function play(scenario: Played, subject: Subject): Promise<AdapterWorld> {
   return script.world;
 }
 
-async function testScenario(scenario: Played, program: Program): Promise<Outcome> {
+async function testScenario(scenario: Played, program: Program): Promise<TestOutcome> {
   const world = await withRealRestarts(program, (subject) => play(scenario, subject));
   const failures = world.violation === null ? [] : [await explain(scenario, world, program)];
   return { failures, notes: [] };

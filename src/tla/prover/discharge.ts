@@ -18,10 +18,12 @@ export interface DischargeOptions {
   /** The program cvc5. It then gets every obligation that z3 has proved. */
   readonly cvc5?: string | undefined;
   /** The calls come in any order. `index` is the place of the obligation, from 0. */
-  readonly onOutcome?: ((outcome: Outcome, script: string, index: number) => void) | undefined;
+  readonly onOutcome?:
+    | ((outcome: ObligationOutcome, script: string, index: number) => void)
+    | undefined;
 }
 
-export interface Outcome extends Pick<Obligation, "lemma" | "action" | "arms"> {
+export interface ObligationOutcome extends Pick<Obligation, "lemma" | "action" | "arms"> {
   /** Null: not proved. "text": each goal is among the hypotheses, word for word. */
   readonly provedBy: "text" | "z3" | "cache" | null;
   readonly steps: number;
@@ -37,8 +39,8 @@ export const DEFAULT_ATTEMPTS = 15;
 export async function discharge(
   obligations: IterableIterator<Obligation>,
   options: DischargeOptions,
-): Promise<Outcome[]> {
-  const outcomes: Outcome[] = [];
+): Promise<ObligationOutcome[]> {
+  const outcomes: ObligationOutcome[] = [];
   const solvers = Array.from({ length: options.workers }, () => new Solver(options.z3));
   let taken = 0;
   let end = Number.POSITIVE_INFINITY;
@@ -49,7 +51,7 @@ export async function discharge(
       const { lemma, action, arms, given, goals } = obligation;
       const script = goals.length > 0 ? scriptOf(given, goals) : "";
       const verdict = await attempt(obligation, script, solver, options);
-      let outcome: Outcome = { lemma, action, arms, ...verdict };
+      let outcome: ObligationOutcome = { lemma, action, arms, ...verdict };
       if (options.cvc5 !== undefined && script !== "" && verdict.provedBy !== null) {
         outcome = { ...outcome, isConfirmed: await confirms(options.cvc5, obligation) };
       }
@@ -72,7 +74,7 @@ async function attempt(
   script: string,
   solver: Solver,
   { seed = 0, attempts = DEFAULT_ATTEMPTS, cache }: DischargeOptions,
-): Promise<Pick<Outcome, "provedBy" | "steps" | "goal">> {
+): Promise<Pick<ObligationOutcome, "provedBy" | "steps" | "goal">> {
   let steps = 0;
   if (goals.length === 0) return { provedBy: "text", steps };
   if (cache?.has(digest(script))) return { provedBy: "cache", steps };

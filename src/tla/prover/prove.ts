@@ -8,7 +8,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { packageFolder } from "../../support/environment.ts";
 import { definitionsByName, type SpecTree } from "../compiler/tree.ts";
-import { type DischargeOptions, discharge, type Outcome } from "./discharge.ts";
+import { type DischargeOptions, discharge, type ObligationOutcome } from "./discharge.ts";
 import { scriptOfAxiom } from "./finite-sets.ts";
 import { AXIOM } from "./kinds.ts";
 import { type Obligation, obligationsOf, vacuityOf } from "./obligations.ts";
@@ -53,13 +53,13 @@ export interface ProofResult {
   readonly obligations: number;
   readonly provedByZ3: number;
   readonly cached: number;
-  readonly notProved: readonly Outcome[];
+  readonly notProved: readonly ObligationOutcome[];
   readonly steps: number;
   /** With `cvc5`: how many obligations and axioms it has proved too, and which it has not. */
   readonly recheck?: {
     readonly obligations: number;
     readonly axioms: readonly string[];
-    readonly notConfirmed: readonly Pick<Outcome, "lemma" | "action" | "arms">[];
+    readonly notConfirmed: readonly Pick<ObligationOutcome, "lemma" | "action" | "arms">[];
   };
 }
 
@@ -79,7 +79,8 @@ export async function prove(tree: ProofTree, options: ProveOptions): Promise<Pro
   const claims = [...types, ...lemmas, ...consequences, ...steps];
   const axioms = usedAxioms(outline);
   const selected = axioms.filter((name) => only?.test(`${name}:${AXIOM}`) ?? true);
-  const provedBy = (how: Outcome["provedBy"]) => outcomes.filter((each) => each.provedBy === how);
+  const provedBy = (how: ObligationOutcome["provedBy"]) =>
+    outcomes.filter((each) => each.provedBy === how);
   // Only a whole proof claims its theorems, so only that must not hold for lack of an initial state.
   if (only === undefined && provedBy(null).length === 0)
     await refuseVacuous(syntax, outline, options);
@@ -102,7 +103,7 @@ export async function prove(tree: ProofTree, options: ProveOptions): Promise<Pro
 async function recheck(
   syntax: Syntax,
   axioms: readonly string[],
-  outcomes: readonly Outcome[],
+  outcomes: readonly ObligationOutcome[],
   cvc5: string,
 ): Promise<NonNullable<ProofResult["recheck"]>> {
   const proved: string[] = [];

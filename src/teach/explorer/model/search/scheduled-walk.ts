@@ -14,6 +14,7 @@ import type { Move } from "../../../../fuzz/sim/moves.ts";
 import type { Random } from "../../../../fuzz/sim/random.ts";
 import type { ScheduledCluster, ServerView } from "../../../../fuzz/sim/search/cluster.ts";
 import { Scheduler } from "../../../../fuzz/sim/search/scheduler.ts";
+import { storedSwitches } from "../../../../fuzz/sim/search/switches.ts";
 import type { TraceMessage } from "../../../../trace/format.ts";
 import { ACTION, RULE, type RuleName } from "../../../../trace/protocol/index.ts";
 import { type Choice, choice } from "../move.ts";
@@ -67,14 +68,16 @@ class WalkCluster implements ScheduledCluster<TraceMessage> {
     this.#sendRate = random.pick([300, 600, 900]);
     this.#exactRate = random.pick([200, 600, 900]);
     this.hasReads = module === "RaftReads";
-    // The fields that end in "Every" are only switches here: 1 turns a kind of move on, and 0 off.
+    const switches = storedSwitches({
+      hasCrashes: ACTION.Restart.rules.includes(rule) || random.happens(400),
+      hasPartitions: true,
+      hasTransfers: false,
+      hasMemberChanges: false,
+    });
     const parameters = {
+      ...switches,
       clients: 1,
-      handoverEvery: 0,
-      changeEvery: 0,
       servers: running.length,
-      crashEvery: ACTION.Restart.rules.includes(rule) || random.happens(400) ? 1 : 0,
-      partitionEvery: 1,
       compactEvery: module === "RaftSnapshots" ? 1 : 0,
     };
     this.scheduler = new Scheduler(this, parameters, random.next());

@@ -4,7 +4,7 @@ import { errorText } from "../../../../support/unknown.ts";
 import type { Progress } from "../../../../tla/engine/search.ts";
 import { checkTexts, loadParser } from "../../../../tla/model-check/texts/check-texts.ts";
 import { judgeExercise } from "../../../exercises/judge.ts";
-import type { Job, Outcome, Report } from "../book/work/job.ts";
+import type { Job, JobOutcome, Report } from "../book/work/job.ts";
 import { unpack } from "./unpack.ts";
 
 const REPORT_EVERY_MS = 100;
@@ -18,7 +18,7 @@ const parser = Promise.all([unpack(wasm.runtime), unpack(wasm.grammar)]).then(
 
 const report = (message: Report): void => self.postMessage(message);
 
-async function outcomeOf(job: Job): Promise<Outcome> {
+async function outcomeOf(job: Job): Promise<JobOutcome> {
   let reportedAt = 0;
   const onProgress = (progress: Progress): void => {
     if (progress.distinctStates > MAX_STATES) {

@@ -7,10 +7,10 @@ export type Job =
   | { readonly model: ModelTexts }
   | { readonly exercise: Parameters<typeof judgeExercise>[1] };
 
-export type Outcome =
+export type JobOutcome =
   | TextResult
   | ReturnType<typeof judgeExercise>
   /** The check was stopped, or could not go on. It has no verdict. */
   | { readonly result: "unfinished"; readonly message: string };
 
-export type Report = { readonly progress: Progress } | { readonly outcome: Outcome };
+export type Report = { readonly progress: Progress } | { readonly outcome: JobOutcome };

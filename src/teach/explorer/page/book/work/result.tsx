@@ -3,7 +3,7 @@ import { counted } from "../../../../../support/counted.ts";
 import type { TextError } from "../../../../../tla/model-check/texts/check-texts.ts";
 import { Code } from "../code.tsx";
 import { Player } from "../drawing/player.tsx";
-import type { Outcome } from "./job.ts";
+import type { JobOutcome } from "./job.ts";
 import type { Check } from "./use-check.ts";
 
 interface Props {
@@ -37,7 +37,7 @@ export function Result({ check, isStale }: Props) {
   );
 }
 
-function Verdict({ outcome, seconds }: { readonly outcome: Outcome; readonly seconds: number }) {
+function Verdict({ outcome, seconds }: { readonly outcome: JobOutcome; readonly seconds: number }) {
   const [kind, title, ...lines] = wordsOf(outcome, `${seconds.toFixed(1)} s`);
   const place = outcome.result === "error" ? outcome.place : null;
   return (
@@ -55,7 +55,7 @@ function Verdict({ outcome, seconds }: { readonly outcome: Outcome; readonly sec
  * The CSS class of the verdict, the verdict, and more sentences. An empty or null sentence is not
  * shown.
  */
-function wordsOf(outcome: Outcome, time: string): readonly (string | null)[] {
+function wordsOf(outcome: JobOutcome, time: string): readonly (string | null)[] {
   switch (outcome.result) {
     case "holds": {
       const states = `${counted(outcome.distinctStates, "distinct state")}, in ${time}.`;

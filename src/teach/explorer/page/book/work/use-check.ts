@@ -2,12 +2,12 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { Progress } from "../../../../../tla/engine/search.ts";
 import { startWorker } from "../../lazy/load.ts";
-import type { Job, Outcome, Report } from "./job.ts";
+import type { Job, JobOutcome, Report } from "./job.ts";
 
 /** A running check, or one that has ended. `progress` is null until the first report. */
 export type Check =
   | { readonly job: Job; readonly progress: Progress | null }
-  | { readonly job: Job; readonly outcome: Outcome; readonly seconds: number };
+  | { readonly job: Job; readonly outcome: JobOutcome; readonly seconds: number };
 
 /** A worker that has finished its check. It has loaded the parser, so the next check starts at once. */
 let idle: Worker | null = null;
@@ -16,7 +16,7 @@ let idle: Worker | null = null;
 function run(job: Job, onReport: (report: Report) => void): () => void {
   let isOver = false;
   let worker: Worker | null = null;
-  const finish = (outcome: Outcome): void => {
+  const finish = (outcome: JobOutcome): void => {
     if (isOver) return;
     isOver = true;
     // An unfinished worker may still be searching. One idle worker is enough.
