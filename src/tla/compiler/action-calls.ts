@@ -26,7 +26,14 @@ import {
   TOP,
   targetState,
 } from "./scope.ts";
-import type { Application, Argument, Definition, Expression, Id } from "./tree.ts";
+import {
+  type Application,
+  type Argument,
+  type Definition,
+  type Expression,
+  type Id,
+  operandAt,
+} from "./tree.ts";
 import { showType, type Type } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
@@ -124,7 +131,11 @@ export class ActionCalls {
       this.#operandCode(definition, definition.parameters[i] as Id, each, context),
     );
     const { js, types } = callArguments(this.#writer, definition, operands);
-    const name = this.sharedFunction(definition, context, types, extent);
+    const ofTarget = definition.parameters.filter((_, i) => {
+      const operand = operandAt(expression, i);
+      return operand.kind === "operator" && mayAssign(analysis, operand, context);
+    });
+    const name = this.sharedFunction(definition, context, types, extent, ofTarget);
     this.#assigned.add(this.#assignedBy.get(name) ?? []);
     const following = output.block(then);
     // A continuation that only calls another one is replaced by that one.
@@ -161,13 +172,13 @@ export class ActionCalls {
     const value = () => argumentCode(this.#writer, operand, context);
     if (!definition.isRecursive) return value();
     const thunk = (js: () => string) => output.arrow([], js);
-    const target = targetState(context);
-    const ofTarget = () => output.arrow([target], () => value().js);
-    if (operand.kind === "operator") return code(ofTarget());
-    const tested = () =>
-      mayAssign(analysis, operand, context)
-        ? code(`(${ofTarget()})(R.assignedSoFar(${target}))`)
-        : value();
+    const tested = (): Code => {
+      if (!mayAssign(analysis, operand, context)) return value();
+      const target = targetState(context);
+      const ofTarget = output.arrow([target], () => value().js);
+      if (operand.kind === "operator") return code(ofTarget);
+      return code(`(${ofTarget})(R.assignedSoFar(${target}))`);
+    };
     // `R.lazy` would not do: it could keep a value of x' after the search has backtracked.
     return isLazy(analysis, definition, parameter)
       ? code(`R.deferError(${thunk(() => tested().js)})`)
@@ -183,12 +194,17 @@ export class ActionCalls {
     return written;
   }
 
-  /** The function of a definition that generates states: `name(now, after, ..., then)`. */
+  /**
+   * The function of a definition that generates states: `name(now, after, ..., then)`.
+   *
+   * @param ofTarget the parameters that get an operator which reads the generated state
+   */
   sharedFunction(
     definition: Definition,
     context: Context,
     types: readonly Type[],
     extent: Extent = "actions",
+    ofTarget: readonly Id[] = [],
   ): string {
     const { analysis, output } = this.#writer;
     const { isInitial } = context;
@@ -201,13 +217,18 @@ export class ActionCalls {
       instance?.key,
       extent,
       ...types.map(showType),
+      ...ofTarget,
     ].join(":");
     const suffix = isInitial ? "_start" : "_step";
     return output.shared(key, `${definition.name}${suffix}`, (name) => {
       const scope = { ...TOP, instance, isInitial };
       const lazy = new Set(definition.parameters.filter((id) => isLazy(analysis, definition, id)));
       const { names, inner: named } = nameParameters(this.#writer, definition, scope, types, lazy);
-      const inner = withOperatorsOfTarget(named);
+      const nameOf = (id: Id) => names[definition.parameters.indexOf(id)] as string;
+      const inner = bind(
+        named,
+        ofTarget.map((id) => [id, functionOfTarget(nameOf(id), scope)]),
+      );
       // The body is written once, so each later call takes the assigned variables from here.
       const variables = new Set<string>();
       this.#assignedBy.set(name, variables);
@@ -299,14 +320,6 @@ export class ActionCalls {
         analysis.hasBranches(definition.body, new Set([definition.id]), reach))
     );
   }
-}
-
-/** Binds the operators among the parameters of a recursive action as `#operandCode` passes them. */
-function withOperatorsOfTarget(context: Context): Context {
-  const operators = [...context.bindings].flatMap(([id, binding]) =>
-    binding.kind === "function" ? [[id, functionOfTarget(binding.code, context)] as const] : [],
-  );
-  return bind(context, operators);
 }
 
 /** The names of the states that a formula uses: the one before the step, and the generated one. */

@@ -29,6 +29,7 @@ import { ActionCalls, type Extent, type WriteFormula } from "./action-calls.ts";
 import { Assigned } from "./assigned.ts";
 import { Assignments, unchangedFormula } from "./assignments.ts";
 import { armsOf } from "./builtins.ts";
+import type { Code } from "./code.ts";
 import { Conjuncts, type TextAt, type Then } from "./conjuncts.ts";
 import { bindDefinitions } from "./lets.ts";
 import { type Form, formOf } from "./operators.ts";
@@ -296,7 +297,8 @@ export class Actions {
       const within = write;
       write = () => {
         const written = this.#writer.output.block(within);
-        return `for (const ${name} of R.enumerated(${domain.js})) {\n${indent(written)}\n}`;
+        const elements = this.#elements(domain, expression, context);
+        return `for (const ${name} of ${elements}) {\n${indent(written)}\n}`;
       };
     }
     return start + this.#laterBounds(expression, context) + write();
@@ -310,7 +312,8 @@ export class Actions {
   #forAll(expression: Application, context: Context, then: Then): string {
     const { analysis, output } = this.#writer;
     const body = operandAt(expression, 0);
-    const assigns = mayAssign(analysis, body, context);
+    const assigns =
+      mayAssign(analysis, body, context) && !this.#assignments.isOnlyTested(body, context);
     if (!this.#isExploring || !(assigns || analysis.hasBranches(body)))
       return this.conjuncts.guard(expression, context, then);
     const { loops, inner } = boundVariables(this.#writer, expression, context);
@@ -324,7 +327,7 @@ export class Actions {
       const forElement = output.block(() => writeLoop(depth + 1, () => `${from}(${index} + 1);`));
       return [
         "{",
-        `  const ${all} = R.enumerated(${loop.domain.js});`,
+        `  const ${all} = ${this.#elements(loop.domain, expression, context)};`,
         `  const ${from} = (${index}) => {`,
         `    if (${index} === ${all}.length) {`,
         indent(indent(indent(output.block(following)))),
@@ -338,6 +341,12 @@ export class Actions {
       ].join("\n");
     };
     return this.#laterBounds(expression, context) + writeLoop(0, then);
+  }
+
+  /** JavaScript that lists one set of a quantifier whose body is split. */
+  #elements(set: Code, quantifier: Application, context: Context): string {
+    const sets = quantifier.bounds.flatMap(({ domain }) => domain ?? []);
+    return `R.enumerated(${this.#assignments.lasting(set.js, sets, context)})`;
   }
 
   /** The statements of `laterBounds`, as one text. */

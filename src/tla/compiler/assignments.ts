@@ -1,8 +1,10 @@
 /** Compiles the formulas that assign a variable: x' = e, x' \in S, UNCHANGED x. */
 import type { Assigned } from "./assigned.ts";
+import type { Code } from "./code.ts";
 import type { Conjuncts, Then } from "./conjuncts.ts";
 import { formOf } from "./operators.ts";
 import { indent } from "./output.ts";
+import { mayAssign } from "./rigidity.ts";
 import { type Context, type Formula, substitutionOf, targetState, usedIn } from "./scope.ts";
 import { type Application, type Argument, applied, operandAt, refuse } from "./tree.ts";
 import { fits, partOf, showType, type Type } from "./types.ts";
@@ -22,6 +24,47 @@ export class Assignments {
     this.#assigned = assigned;
     this.#writer = writer;
     this.#conjuncts = conjuncts;
+  }
+
+  /**
+   * JavaScript for a value that later conjuncts use. A lazy function or set in it must not see the
+   * search assign variables and backtrack. So it reads a copy of the generated state, as in TLC.
+   *
+   * @param sources the expressions that `js` evaluates
+   */
+  lasting(js: string, sources: readonly Argument[], context: Context): string {
+    const { analysis, startsFromCopy } = this.#writer;
+    if (startsFromCopy || !sources.some((each) => mayAssign(analysis, each, context))) return js;
+    const target = targetState(context);
+    return `((${target}) => ${js})({ ...${target} })`;
+  }
+
+  /** Whether a formula certainly assigns nothing. It is false where the text does not show that. */
+  isOnlyTested(formula: Argument, context: Context): boolean {
+    if (formula.kind !== "apply") return false;
+    const { analysis } = this.#writer;
+    const { operator, operands } = formula;
+    if (operator.kind === "definition")
+      return analysis.isStandard(analysis.definition(operator.id));
+    switch (formOf(formula)) {
+      case "and":
+      case "forAll":
+        return operands.every((each) => this.isOnlyTested(each, context));
+      case "implication":
+        return this.isOnlyTested(operandAt(formula, 1), context);
+      case "equation":
+      case "member":
+        return this.#assignedVariable(operandAt(formula, 0), context) === null;
+      default:
+        return operator.kind === "builtin" && formOf(formula) === null;
+    }
+  }
+
+  /** The right side of an assignment. */
+  #rightSide(assignment: Application, context: Context): Pick<Code, "js" | "type"> {
+    const right = operandAt(assignment, 1);
+    const { js, type } = this.#writer.value(right, context);
+    return { js: this.lasting(js, [right], context), type };
   }
 
   /** Fresh names for a variable's old and new value. */
@@ -56,7 +99,7 @@ export class Assignments {
   equation(expression: Application, context: Context, then: Then): string {
     const variable = this.#assignedVariable(operandAt(expression, 0), context);
     if (variable === null) return this.#conjuncts.guard(expression, context, then);
-    const { js: value, type } = this.#writer.value(operandAt(expression, 1), context);
+    const { js: value, type } = this.#rightSide(expression, context);
     this.#checkType(variable, type, expression);
     const target = `${targetState(context)}.${variable}`;
     // An explanation finds the assignment in this list, by the name of its variable.
@@ -81,7 +124,7 @@ export class Assignments {
     if (variable === null) return this.#conjuncts.guard(expression, context, then);
     const target = `${targetState(context)}.${variable}`;
     const [before, after] = this.#names(variable);
-    const { js: set, type } = this.#writer.value(operandAt(expression, 1), context);
+    const { js: set, type } = this.#rightSide(expression, context);
     this.#checkType(variable, partOf("set", type), expression);
     // `R.candidates` only tests a variable that has a value. In a copy that is the old value, which
     // must not restrict the new one.

@@ -60,8 +60,7 @@ export function isRigid(analysis: Analysis, operand: Argument, context: Context)
     const binding = context.bindings.get(id);
     if (binding?.kind === "expression")
       return isRigid(analysis, binding.expression, binding.context);
-    // In an action, a call that would prime such an operator is refused, unless it is rigid.
-    if (binding?.kind === "function") return binding.target !== "now";
+    if (binding?.kind === "function") return binding.target === undefined;
     // Any other binding is a value that has been computed, so a prime cannot change it.
     if (binding?.kind !== "operator") return true;
     const { operator } = binding;

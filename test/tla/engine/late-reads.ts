@@ -1,5 +1,5 @@
 /**
- * Models in which an operand uses the state that is being generated, but only after the call. In each,
+ * Models in which an operand uses the state that is being generated, but only after the call. In most,
  * x takes the values 1 and 2, and only 2 is allowed. An engine that keeps the first value finds no
  * violation.
  */
@@ -69,4 +69,37 @@ export const LATE_READS: readonly Case[] = [
     "an operator of a LET passes its operand to one that assigns it",
     String.raw`Step == LET Pick(v) == v \in 1..2  Outer(w) == Pick(w) IN Outer(X) /\ X = 2`,
   ),
+  ...["\\E", "\\A"]
+    .flatMap((quantifier) =>
+      inNextAndInit(
+        `${quantifier} binds a function that reads x later`,
+        String.raw`G[i \in Nat] == X
+          Step == ${quantifier} f \in {G} : X \in 1..2 /\ f[1] = 2`,
+      ),
+    )
+    .map((model) => ({ ...model, tlc: "error" })),
+  ...["y' = G", String.raw`y' \in {G}`].map((assignment) => ({
+    name: `${assignment} assigns a function that reads x later`,
+    text: String.raw`VARIABLE y
+      G[i \in Nat] == x'
+      Init == x = 0 /\ y = 0
+      Next == ${assignment} /\ x' \in 1..2 /\ y'[1] = 3`,
+    tlc: "error",
+  })),
+  {
+    name: "a long \\A only tests the operand of a LET",
+    text: String.raw`Init == x = 0
+      Next == LET T(v) == v > 0 /\ \A k \in 1..20000 : k + v > 0 /\ k # -v IN x' = 1 /\ T(x')`,
+    tlc: "pass 3",
+  },
+  {
+    name: "a constant operator gives disjuncts that a recursive action uses twice",
+    text: String.raw`Init == x = 0
+      Twice(A) == IF A THEN A /\ x' = 0 ELSE x' = 1
+      RECURSIVE Go(_, _)
+      Go(f(_), n) == IF n > 0 THEN Go(f, n - 1) ELSE Twice(f(1) = 1 \/ f(1) > 0)
+      Next == Go(LAMBDA i : i, 1)`,
+    tlc: "pass 2",
+    refusal: /uses more than once/,
+  },
 ];
