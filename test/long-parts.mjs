@@ -49,6 +49,7 @@ export const PARTS = [
   { name: "trace-check", paths: ["trace-check/", "trace/"] },
   { name: "ratis", paths: ["peers/ratis"] },
   { name: "findings", paths: ["peers/findings"] },
+  { name: "adapters", paths: ["peers/adapters"] },
   { name: "peers", paths: ["peers/"] },
   ...cut("planted", "fuzz/whole-servers/planted", [/is found: a /]),
   ...cut("whole-servers", "fuzz/whole-servers/command", [/seeds (1|501) to/]),
