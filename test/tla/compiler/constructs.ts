@@ -106,14 +106,19 @@ export const STEPS = items(String.raw`
   ByAction(LAMBDA i : y' = i, $1) ; (y' = 1 \/ y' = $1) /\ (LET k == $2 IN k)
   Drops($1, $2) ; Drops($1, First($2, 0)) ; LET K(i) == Requires(i) IN K($1 \/ $2)
   LET RECURSIVE K(_) K(i) == IF i < 1 THEN i = 0 ELSE K(i - 1) IN K($1) /\ y' = 1
-  y' = $1 /\ Drops($2, y') ; y' = $1 /\ LET RECURSIVE K(_) K(i) == IF i < 1 THEN i = 0 ELSE K(i - 1) IN K(y')`);
+  y' = $1 /\ Drops($2, y') ; y' = $1 /\ LET RECURSIVE K(_) K(i) == IF i < 1 THEN i = 0 ELSE K(i - 1) IN K(y')
+  LET K(i, j) == i = j IN K(y', $1) ; LET K(i) == i = 1 IN K($1) /\ y' = 1
+  Tries(LAMBDA i : i = $1, 1) ; Tries(LAMBDA i : y' = $1, 1)
+  LET RECURSIVE K(_) K(i) == IF i < 1 THEN y' ELSE K(i - 1) IN y' \in 0 .. 1 /\ K(1) = $1
+  y' = 1 /\ (\A i \in $1 : y' <= i /\ (i > 1 => \A j \in {i} : j # y'))
+  y' = 1 /\ (\A i \in $1 : LET k == y' IN k = i)`);
 
 /** What the texts above name. */
 export const DEFINITIONS = lines(String.raw`
   First(u, v) == u
   IfTwice(u, v) == IF u THEN <<v, v>> ELSE 0
   Half[v \in 0 .. 2] == 2 \div v
-  RECURSIVE Count(_, _), OneOf(_), Drops(_, _)
+  RECURSIVE Count(_, _), OneOf(_), Drops(_, _), Tries(_, _)
   Count(u, v) == IF u < 1 THEN 0 ELSE IF u = 1 THEN v ELSE Count(u - 1, v)
   Apply(F(_), u) == F(u)
   Apply2(F(_, _), u, v) == F(u, v)
@@ -130,6 +135,7 @@ export const DEFINITIONS = lines(String.raw`
   Gets(u, v) == u' = v
   OneOf(u) == IF u < 1 THEN y' = 0 ELSE y' = u \/ OneOf(u - 1)
   Drops(u, v) == IF u < 1 THEN y' = 0 ELSE IF u = 1 THEN y' = v ELSE Drops(u - 1, v)
+  Tries(F(_), u) == IF u > 0 THEN Tries(F, u - 1) ELSE LET w == F(1) IN y' \in 0 .. 1 /\ w /\ F(1)
   Requires(u) == u /\ y' = 1
   2nd(u, v) == v
   Higher(F(_), u) == LET G(v) == F(v) IN Apply(G, u)

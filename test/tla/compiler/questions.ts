@@ -139,17 +139,28 @@ export function nestedQuestions(evaluators: Evaluators, count: number, seed: num
  * TLC fails on these well-typed expressions because of how it stores a sequence. The engine has
  * their value.
  */
-const FAULTS_OF_TLC =
-  /^error (Argument mismatch in operator application|class \S+FcnRcdValue cannot be cast|The argument of Len should be a sequence, but instead it is: <<|The first argument of SelectSeq should be a sequence, but instead it is: << >>$)/;
+const FAULTS_OF_TLC = [
+  /^error Argument mismatch in operator application/,
+  /^error class \S+FcnRcdValue cannot be cast/,
+  /^error The argument of Len should be a sequence, but instead it is: <</,
+  /^error The first argument of SelectSeq should be a sequence, but instead it is: << >>$/,
+  /^error The first argument of SortSeq should be a natural number, but instead it is: << >>$/,
+];
+
+/** TLC meets {1} twice in this union, so it compares a tuple that has an infinite set with itself. */
+const REPEATS_INFINITE_SET = String.raw`{<<i, (Nat \X {})>> : i \in ((SUBSET {1}) \cup {{1}, {2}})}`;
 
 /** Whether the engine has TLC's value, has an error where TLC has one, or refuses. */
 export function agrees({ term }: Question, ours: string, tlc: string): boolean {
   if (ours.startsWith("refused ")) return true;
   if (ours.startsWith("error ")) return tlc.startsWith("error ");
-  if (ours === tlc || (!isFailure(ours) && FAULTS_OF_TLC.test(tlc))) return true;
+  if (ours === tlc || (!isFailure(ours) && FAULTS_OF_TLC.some((fault) => fault.test(tlc))))
+    return true;
   const text = textOf(term);
   // The engine knows that a value is equal to itself, also where TLC cannot list a set in it.
-  const comparesWithItself = /!Passed|k = k/.test(text) && /Nat|Int|STRING|Seq\(\{/.test(text);
+  const comparesWithItself =
+    (/!Passed|k = k/.test(text) && /Nat|Int|STRING|Seq\(\{/.test(text)) ||
+    text.includes(REPEATS_INFINITE_SET);
   if (comparesWithItself && !isFailure(ours) && isFailure(tlc)) return true;
   // How often TLC meets an element of a UNION depends on what it has compared before.
   const distinct = (answer: string) => [...new Set(answer.split(" "))].join(" ");
