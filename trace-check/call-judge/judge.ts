@@ -238,11 +238,13 @@ export class CallJudge {
       server.listedUpTo = violation ? 0 : this.outcome.listedUpTo(server.name);
     this.#current = { call, server, before };
     try {
+      this.cluster.spec.beginCall(call);
       this.clients.beginCall(server, call);
       const request = takeSteps(server, call, found);
       noteGuesses(server, call);
       this.clients.endCall(server, call, before);
       if (violation !== null) throw new LineFails({ kind: "violated", violation });
+      this.cluster.spec.endCall();
       const kept = keptEntries(before, server);
       this.#pass({ cluster: this.cluster, call, server, before, request, kept });
       return true;

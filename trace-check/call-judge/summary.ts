@@ -114,9 +114,7 @@ const HEADER = recordShape(["dialect", "start"]);
 
 /** The steps that were taken, and the one that was refused, for spec/traces/TraceSafeRaft.tla. */
 export function runOf({ name, cluster: { spec, servers }, failure }: CallJudge): SafeRun {
-  // A back-dated step has the time of the step that it follows. The sort is stable, so it stays
-  // behind that step.
-  const taken = (spec.steps ?? []).sort((a, b) => a.time - b.time);
+  const taken = spec.behavior.filter((each) => "action" in each);
   const refused =
     failure?.fault.kind === "notEnabled"
       ? [{ ...failure.fault.step, waived: failure.fault.waived ?? [], sent: null }]

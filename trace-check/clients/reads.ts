@@ -30,6 +30,7 @@ export function readStep(
     server: server.id,
     operands: [read.value, leader.value, ...rest],
     args: [read.start.server, read.start.time, leader.server, leader.time, ...rest],
+    evidence: statuses.map((status) => [status.server, status.time]),
     members: { statuses: setOf(statuses.map(({ value }) => value)) },
   };
 }

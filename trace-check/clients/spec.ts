@@ -32,6 +32,8 @@ export interface ClientStep {
    * The parameters for TLC, if they differ. TLC looks up reads and statuses in its complete sets.
    */
   readonly args?: readonly Value[];
+  /** For a certificate: the statuses that the answer to a read rests on. */
+  readonly evidence?: readonly (readonly [server: number, time: number])[];
   readonly members?: Partial<Record<keyof typeof NO_MEMBERS, Value>>;
 }
 
@@ -101,7 +103,8 @@ export class ClientSpec {
     const { spec } = this.#cluster;
     this.#clock = after.clock as FunctionValue;
     this.#answeredUpTo = after.answeredUpTo as Value;
-    spec.steps?.push({ ...recorded(step), waived, sent: null, time: spec.now.time });
+    const { evidence } = step;
+    spec.steps?.push({ ...recorded(step), waived, sent: null, time: spec.now.time, evidence });
     return after;
   }
 

@@ -89,6 +89,13 @@ export class Indexing {
     return 100 * this.shift + 10 * this.#progressShift + logShift;
   }
 
+  /** The numbering as a certificate states it. */
+  get shifts() {
+    const hasPlaceholder = this.#hasPlaceholder === true;
+    const logFrom = Number(this.#hasLogFromZero) - Number(hasPlaceholder);
+    return { positions: this.shift, progress: this.#progressShift, logFrom, hasPlaceholder };
+  }
+
   get #progressShift(): number {
     return this.#isPlaceholderAtOne ? -1 : Number(this.#hasMinusOneProgress);
   }

@@ -21,6 +21,8 @@ export type OnLineError = (error: TraceFormatError) => void;
 /** The lines of one execution in one file. */
 export interface Section {
   readonly file: string;
+  /** Where its bytes come from. All sections of a file have the same object. */
+  readonly source: Source;
   /** The file, with the header's line if other sections come before it. */
   readonly name: string;
   readonly header: ParsedLine;
@@ -122,7 +124,8 @@ export async function sectionsOf(input: Source): Promise<readonly Section[]> {
     const name = position === 0 ? file : `${file}:${header.line}`;
     const lines = () => between(header.line, begun[position + 1]?.header.line);
     const read = (onError?: OnLineError) => valuesIn(lines(), kind, own, onError);
-    return { file, name, header, initial, mayHaveGroups, mayHaveReads, notices: own, lines, read };
+    const found = { header, initial, mayHaveGroups, mayHaveReads };
+    return { file, source, name, ...found, notices: own, lines, read };
   });
 }
 

@@ -8,10 +8,29 @@ import { compressStart } from "./compressed-start.ts";
 import type { SpecStep } from "./faults.ts";
 import { Message, NOBODY, ServerView, termOf, voteOf } from "./state.ts";
 
-/** A step as TLC gets it. */
+/** A step, for TLC or for a certificate. */
 export interface RecordedStep extends SpecStep {
   readonly sent: Message | null;
   /** Steps are in the order of these numbers. */
+  readonly time: number;
+  /** Of the answer to a read: the statuses that it rests on, each as its server and its time. */
+  readonly evidence?: readonly (readonly [number, number])[] | undefined;
+}
+
+/** A call that has passed, and what its values stand for in the spec. */
+export interface RecordedCall {
+  readonly file: string;
+  readonly line: number;
+  /** For each sent message but refusals and pre-votes. Null if the spec has none for it. */
+  readonly sent: (Message | null)[];
+  readonly commits: Message[];
+  applied: readonly number[];
+}
+
+/** Where a call begins or ends, among the steps. */
+export interface CallMark {
+  readonly mark: "begin" | "end";
+  readonly call: RecordedCall;
   readonly time: number;
 }
 
@@ -83,8 +102,10 @@ export class SafeSpec {
   readonly dialect: Value;
   readonly allowed: Allowed;
   start: Value = UNSET;
-  /** The steps taken, if TLC is to take them too. */
-  readonly steps: RecordedStep[] | null;
+  /** The steps taken, if TLC or the kernel is to take them too. */
+  readonly steps: (RecordedStep | CallMark)[] | null;
+  /** The call whose steps are taken now. Null if steps are not recorded. */
+  call: RecordedCall | null = null;
   /** `begin` sets it, before any step. */
   #spec!: CompiledSpec;
   #time = 0;
@@ -150,6 +171,26 @@ export class SafeSpec {
     const after = this.#after(this.state, step);
     if (after !== null) this.#moveTo(after, step);
     return after !== null;
+  }
+
+  /** Records that the steps of a call begin. */
+  beginCall({ file, line }: Pick<RecordedCall, "file" | "line">): void {
+    if (this.steps === null) return;
+    this.call = { file, line, sent: [], commits: [], applied: [] };
+    this.steps.push({ mark: "begin", call: this.call, time: this.#time });
+  }
+
+  /** Records that the call has passed. */
+  endCall(): void {
+    if (this.call !== null) this.steps?.push({ mark: "end", call: this.call, time: this.#time });
+  }
+
+  /**
+   * All that was recorded, in the order of the behavior. A back-dated step has the time of the step
+   * that it follows. The sort is stable, so it stays behind that step.
+   */
+  get behavior(): readonly (RecordedStep | CallMark)[] {
+    return (this.steps ?? []).sort((a, b) => a.time - b.time);
   }
 
   get now(): Moment {

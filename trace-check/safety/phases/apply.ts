@@ -1,7 +1,8 @@
 /**
  * Phase 7: the end of a call. The second judge, and not this phase, compares the applied commands.
  */
-import type { Call, LoggedState } from "../../handlers/call.ts";
+import type { AppliedValue, Call, LoggedState } from "../../handlers/call.ts";
+import { carries } from "../../handlers/entries.ts";
 import type { Server } from "../cluster.ts";
 import { commitThrough } from "../commits.ts";
 import { mismatch } from "../faults.ts";
@@ -10,6 +11,8 @@ import { stepDown } from "../terms.ts";
 /** Applies entries, compares the ends of the log, and lets a leader step down. @throws LineFails */
 export function apply(server: Server, call: Call): void {
   applyShown(server, call);
+  const recorded = server.cluster.spec.call;
+  if (recorded !== null && call.applied?.length) recorded.applied = indexesOf(server, call);
   compareEnds(server, call.state);
   // This is last, because the commits and messages of the call need a leader.
   if (server.role === "Leader" && (call.state.role ?? "Leader") !== "Leader") stepDown(server);
@@ -22,6 +25,20 @@ function applyShown(server: Server, { state: { lastApplied }, applied }: Call): 
   // A list may be ahead of lastApplied, which then must not seem to go back.
   const showsIndex = (lastApplied ?? server.shown.lastApplied) !== undefined;
   if (!showsIndex || server.listedUpTo > server.commitIndex) applyUpTo(server, server.listedUpTo);
+}
+
+/** The index of each applied value, for a certificate. They are found from the last one back. */
+function indexesOf(server: Server, { applied = [], state }: Call): readonly number[] {
+  const { commands } = server.cluster;
+  const isPassed = (index: number, value: AppliedValue) =>
+    commands.maySkip(server.entryAt(index)) &&
+    !carries(commands.logged(server.entryAt(index)), value);
+  let index = Math.min(Math.max(server.listedUpTo, state.lastApplied ?? 0), server.lastIndex);
+  const indexes = applied.toReversed().map((value) => {
+    while (index > 0 && isPassed(index, value)) index--;
+    return index--;
+  });
+  return indexes.reverse();
 }
 
 /** Applying an entry shows that it is committed, also if the line has no commitIndex. */

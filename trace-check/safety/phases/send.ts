@@ -8,7 +8,14 @@ import type { Server } from "../cluster.ts";
 import { reachCommit } from "../commits.ts";
 import { mismatch } from "../faults.ts";
 import type { Route } from "../inbox.ts";
-import { differs, firstMismatch, inTerm, owedBy, requireNoMismatch } from "../matching.ts";
+import {
+  differs,
+  firstMismatch,
+  inTerm,
+  isRefusal,
+  owedBy,
+  requireNoMismatch,
+} from "../matching.ts";
 import { asLogged, routeOfOther, serversAt } from "../other-messages.ts";
 import { grantedVoteOf, sendAck, voteRequestOf } from "../past-terms.ts";
 import { type Message, ServerView } from "../state.ts";
@@ -52,6 +59,7 @@ function sendKnown(
   else if (type === "RequestVoteRequest") message = ask(sending);
   else if (type === "AppendEntriesResponse") message = sendReply(sending, call, request);
   requireNoMismatch(logged, message && firstMismatch(server.cluster, logged, message));
+  if (type !== "PreVote" && !isRefusal(logged)) server.cluster.spec.call?.sent.push(message);
   sending.route.add(logged, { message, commit: sendCommittedEntry(server, logged, to) });
 }
 
@@ -192,6 +200,7 @@ function sendCommittedEntry(server: Server, logged: LoggedMessage | OtherMessage
   const isDone = false;
   const message = server.take("SendSnapshot", to, logged.commit, isDone);
   requireNoMismatch(logged, differs("commitTerm", message.indexTerm, logged.commitTerm));
+  server.cluster.spec.call?.commits.push(message);
   return message;
 }
 

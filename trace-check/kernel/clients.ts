@@ -1,0 +1,184 @@
+/**
+ * The requests of clients and their answers, as steps of SafeClients. The kernel itself finds the
+ * entries that hold a request's command, because a certificate could leave one out.
+ */
+import type { ReadAnswer } from "./certificate.ts";
+import { commandOf } from "./entries.ts";
+import { canonical, isSame } from "./json.ts";
+import type { Entry } from "./read-entry.ts";
+import type { Answered, Asked } from "./read-line.ts";
+import type { Reads } from "./reads.ts";
+import { itemsOf, setOf, type Value } from "./spec.ts";
+import type { Context } from "./state.ts";
+import { need, reject } from "./verdict.ts";
+
+/** One copy of a command in an entry. It can be acknowledged to only one request. */
+interface Copy {
+  readonly command: number;
+  owner?: Request;
+}
+
+/** All that clients have asked under one id. */
+interface Request {
+  /** Undefined for a read. */
+  readonly command: unknown;
+  /** Its name in the spec. A request that is asked again after its refusal gets a new one. */
+  number: number;
+  attempts: number;
+  answers: number;
+  refusals: number;
+  /** Of a read: by server, how many statuses it had taken when it was first asked. */
+  askedAt: Map<number, number>;
+  /** Of a command: the entries that may be its own, and their records in the spec. */
+  copies: Copy[];
+  carriers: Value[];
+}
+
+/** The requests that have one command. */
+interface Equals {
+  readonly unanswered: Set<Request>;
+  /** Those that were answered last. A network may repeat a request that a server has forwarded. */
+  last: Request;
+  lastRefused?: Request;
+}
+
+/** An entry is tied to each unanswered request with its command, unless its own line asks for it. */
+const MAX_EQUAL_REQUESTS = 100;
+
+export class Clients {
+  hasAnswers = false;
+  readonly #requests = new Map<string, Request>();
+  readonly #byCommand = new Map<string, Equals>();
+  #numbers = 0;
+  #hasRefusedCommand = false;
+  /** Whether an entry is neither empty nor a request's. It may be a refused command in other words. */
+  #hasUnexplainedEntry = false;
+  readonly #reads: Reads;
+  readonly #context: Context;
+
+  constructor(reads: Reads, context: Context) {
+    this.#reads = reads;
+    this.#context = context;
+  }
+
+  /** A server takes a request. An id that comes again is a retry. */
+  ask(server: number, { id, command }: Asked): void {
+    let request = this.#requests.get(id);
+    if (request !== undefined) {
+      const isSameKind = (request.command === undefined) === (command === undefined);
+      need(isSameKind && isSame(request.command, command), "one id names two different requests");
+    }
+    // A read that has its answers, and a command that is refused, begin anew.
+    const isOver =
+      request !== undefined && (command === undefined ? !isOpen(request) : isRefused(request));
+    if (request === undefined || isOver) {
+      const counts = { number: ++this.#numbers, attempts: 0, answers: 0, refusals: 0 };
+      request = { command, ...counts, askedAt: new Map(), copies: [], carriers: [] };
+      this.#requests.set(id, request);
+    }
+    request.attempts++;
+    if (command === undefined) {
+      if (!request.askedAt.has(server)) request.askedAt.set(server, this.#reads.timeAt(server));
+      return;
+    }
+    const equals = this.#byCommand.get(canonical(command)) ?? {
+      unanswered: new Set(),
+      last: request,
+    };
+    this.#byCommand.set(canonical(command), equals);
+    equals.unanswered.add(request);
+  }
+
+  /**
+   * A leader has appended an entry, and its line has shown what the entry holds.
+   *
+   * @param asked the requests of that line
+   */
+  append(server: number, index: number, entry: Value, asked: readonly Asked[]): void {
+    const { spec, entries } = this.#context;
+    if (this.#byCommand.size === 0) return;
+    const { shown } = entries.contentOf(entry);
+    const isInLog =
+      index <= spec.lastIndex(server) && commandOf(spec.entry(server, index)) === commandOf(entry);
+    const commands = shown !== undefined && isInLog ? this.#commandsIn(shown) : [];
+    if (commands.length === 0 && !entries.isEmpty(entry)) this.#hasUnexplainedEntry = true;
+    if (commands.length > 0) entries.use(entry, index);
+    const own = asked.map(({ id }) => this.#requests.get(id) as Request);
+    for (const equals of commands) {
+      const copy = { command: commandOf(entry) };
+      for (const request of candidatesFor(equals, own)) {
+        const refused = setOf(isRefused(request) ? [request.number] : []);
+        const after = spec.takeForClients("Carry", server, [request.number, index], { refused });
+        request.carriers.push(itemsOf(after.carriers)[0] as Value);
+        request.copies.push(copy);
+      }
+    }
+  }
+
+  /**
+   * A server answers a request.
+   *
+   * @param nextRead gives the certificate's step for the answer, if the request is a read
+   */
+  answer(server: number, { id, index }: Answered, nextRead: () => ReadAnswer): void {
+    const { spec } = this.#context;
+    const request = this.#requests.get(id) ?? reject("no earlier line asks what this line answers");
+    this.hasAnswers = true;
+    request.answers++;
+    if (index === undefined) request.refusals++;
+    if (request.command === undefined) {
+      if (index !== undefined) this.#reads.answer(server, index, request.askedAt, nextRead());
+      return;
+    }
+    const equals = this.#byCommand.get(canonical(request.command)) as Equals;
+    if (!isOpen(request)) equals.unanswered.delete(request);
+    equals.last = request;
+    if (index !== undefined) {
+      const command = commandOf(spec.entry(server, index));
+      const isFree = (it: Copy) => it.command === command && (it.owner ?? request) === request;
+      const copy =
+        request.copies.find(isFree) ?? reject(`entry ${index} was not appended for this request`);
+      copy.owner = request;
+      spec.takeForClients("AnswerCommand", server, [command, index]);
+    } else if (isRefused(request)) {
+      spec.takeForClients("Refuse", server, [request.number], {
+        carriers: setOf(request.carriers),
+      });
+      equals.lastRefused = request;
+      this.#hasRefusedCommand = true;
+    }
+  }
+
+  finish(): void {
+    const mayHaveRun = this.#hasRefusedCommand && this.#hasUnexplainedEntry;
+    need(!mayHaveRun, "a command is refused, and an entry that no request explains may hold it");
+    for (const request of this.#requests.values())
+      if (request.answers === request.refusals && request.copies.length === 0)
+        this.#context.reader.leaveUnread("requests without an effect", undefined, request.attempts);
+  }
+
+  /** The requested commands in an entry: its command, its fields beside the term, or a batch. */
+  #commandsIn({ command, others, logged }: Entry): readonly Equals[] {
+    const { term, index, ...flat } = logged;
+    const requested = (values: readonly unknown[]) =>
+      values.flatMap((it) => this.#byCommand.get(canonical(it)) ?? []);
+    const whole = requested(others === undefined ? [command] : [flat, command]);
+    return whole.length === 0 && Array.isArray(command) ? requested(command) : whole;
+  }
+}
+
+const isOpen = ({ attempts, answers }: Request) => answers < attempts;
+
+/** Whether every attempt was refused. Then the command must never run. */
+const isRefused = ({ attempts, refusals }: Request) => refusals >= attempts;
+
+/** The requests for which a new entry may have been appended. */
+function candidatesFor(
+  { unanswered, last, lastRefused }: Equals,
+  ofLine: readonly Request[],
+): readonly Request[] {
+  const own = ofLine.filter((request) => unanswered.has(request));
+  if (own.length > 0) return own;
+  need(unanswered.size <= MAX_EQUAL_REQUESTS, "too many unanswered requests have the same command");
+  return unanswered.size > 0 ? [...unanswered] : [lastRefused ?? last];
+}

@@ -1,0 +1,169 @@
+/**
+ * In the spec a command is a number, a new one for each entry. The first line that shows the entry
+ * says what that number stands for. Every later line must show the same.
+ */
+import { canonical, type Fields, isObject, isSame } from "./json.ts";
+import { type Entry, readEntry, type Voters } from "./read-entry.ts";
+import type { Reader } from "./reader.ts";
+import { fieldOf, itemsOf, termOf, type Value } from "./spec.ts";
+import { need, needSame, reject } from "./verdict.ts";
+
+/** What the lines have shown of one entry. */
+export interface Content {
+  /** The first log or message that had it. */
+  shown?: Entry;
+  /** What a state machine got for it, while no log or message had shown it. */
+  applied?: { readonly value: unknown };
+  /** Whether it changes the voters in the spec, and no line has shown that yet. */
+  isHiddenChange: boolean;
+  /** Whether a state machine went past it without getting it. */
+  isSkipped?: true;
+  /** Whether a state machine got it, or a client asked for it. */
+  isUsed?: true;
+}
+
+export const commandOf = fieldOf("command");
+export const configurationOf = fieldOf<Value>("configuration");
+export const indexOf = fieldOf("index");
+const votersIn = fieldOf<Value>("voters");
+const newVotersIn = fieldOf<Value>("newVoters");
+
+/** The voters of a configuration of the spec. */
+export function votersOf(configuration: Value): Voters {
+  return {
+    voters: itemsOf(votersIn(configuration)),
+    newVoters: itemsOf(newVotersIn(configuration)),
+  };
+}
+
+export class Entries {
+  /** By the number of the command. */
+  readonly contents: Content[] = [];
+  /** How many entries were committed before the trace. */
+  committedAtStart = 0;
+  readonly #reader: Reader;
+
+  constructor(reader: Reader) {
+    this.#reader = reader;
+  }
+
+  /** The command for a new entry. */
+  newCommand(isHiddenChange = false): number {
+    return this.contents.push({ isHiddenChange }) - 1;
+  }
+
+  contentOf(entry: Value): Content {
+    return this.contents[commandOf(entry)] as Content;
+  }
+
+  /**
+   * Compares an entry of a log or of a message with the spec's.
+   *
+   * @param isAtWitness a witness gets and stores only the term
+   */
+  compare(logged: Entry, entry: Value, index: number, isAtWitness: boolean): void {
+    needSame("the term of an entry", logged.term, termOf(entry));
+    needSame("the index of an entry", logged.index ?? index, index);
+    if (isAtWitness) {
+      this.#reader.leaveUnread("the entries of witnesses", [
+        logged.command,
+        logged.others,
+        logged.configuration,
+      ]);
+      return;
+    }
+    const content = this.contentOf(entry);
+    this.#compareVoters(logged, entry, index);
+    content.isHiddenChange = false;
+    if (content.shown !== undefined) {
+      if (!hasSameContent(logged, content.shown))
+        reject(`entry ${index} differs from what an earlier line shows`);
+      return;
+    }
+    content.shown = logged;
+    if (content.applied !== undefined) this.apply(content.applied.value, entry, index);
+    if (content.isSkipped) this.skip(entry, index);
+  }
+
+  /** A state machine gets a value for this entry: its command, or the entry itself. */
+  apply(value: unknown, entry: Value, index: number): void {
+    const content = this.contentOf(entry);
+    const { shown } = content;
+    this.use(entry, index);
+    if (shown === undefined) {
+      content.applied ??= { value };
+      if (!isSame(value, content.applied.value))
+        reject(`two servers apply different values at ${index}`);
+      return;
+    }
+    const hasCommand = shown.command !== undefined || shown.others === undefined;
+    if (hasCommand && isSame(value, shown.command)) return;
+    const whole = isObject(value) ? readEntry(value, this.#reader) : undefined;
+    const isEntry =
+      whole !== undefined &&
+      hasSameContent(whole, shown) &&
+      (whole.term ?? shown.term) === shown.term &&
+      (whole.index ?? index) === index &&
+      isSame(whole.configuration ?? shown.configuration, shown.configuration);
+    if (!isEntry) reject(`the applied value is not the committed entry ${index}`);
+  }
+
+  /** A state machine or a client takes this entry for a command. */
+  use(entry: Value, index: number): void {
+    const content = this.contentOf(entry);
+    content.isUsed = true;
+    if (content.isSkipped) this.skip(entry, index);
+  }
+
+  /** A state machine goes past this entry. If no line has shown it yet, it must turn out empty. */
+  skip(entry: Value, index: number): void {
+    const content = this.contentOf(entry);
+    content.isSkipped = true;
+    if (content.shown === undefined ? content.isUsed : !this.isEmpty(entry))
+      reject(`the state machine did not get entry ${index} in its turn`);
+  }
+
+  /** Whether lines have shown that a state machine need not get this entry. */
+  isEmpty(entry: Value): boolean {
+    const { shown, isUsed } = this.contentOf(entry);
+    if (shown === undefined) return false;
+    if (shown.configuration !== undefined) return true;
+    if ((shown.command ?? null) === null && shown.others === undefined) return true;
+    // A client may send "" or "noop" as well. Such an entry is empty only if nobody has used it.
+    return isUsed !== true && looksEmpty(shown);
+  }
+
+  #compareVoters({ configuration: logged }: Entry, entry: Value, index: number): void {
+    const configuration = configurationOf(entry);
+    if (logged === undefined) {
+      need(
+        indexOf(configuration) !== index,
+        "an entry changes the voters in the spec, and not in the trace",
+      );
+    } else if (!isSame(logged, votersOf(configuration))) {
+      // The spec begins with the voters that these entries have led to.
+      if (index > this.committedAtStart) reject(`entry ${index} has other voters than in the spec`);
+      this.#reader.leaveUnread("voters from before the trace", logged);
+    }
+  }
+}
+
+/** A missing command equals null, because many encoders leave that out. */
+function hasSameContent(one: Entry, other: Entry): boolean {
+  return isSame(one.command, other.command) && isSame(one.others, other.others);
+}
+
+const NO_OP = /^no[-_ ]?op$/i;
+const EMPTY_VALUES = ['""', "{}", "[]", "null"];
+
+function looksEmpty({ command, others, logged }: Entry): boolean {
+  const isNoOp = (value: unknown) => typeof value === "string" && NO_OP.test(value);
+  const isCalledNoOp = ({ type, kind, op }: Fields) => [type, kind, op].some(isNoOp);
+  if (isCalledNoOp(logged)) return true;
+  if (others !== undefined) return false;
+  return (
+    isNoOp(command) ||
+    EMPTY_VALUES.includes(canonical(command)) ||
+    (isObject(command) && isCalledNoOp(command))
+  );
+}

@@ -1,0 +1,234 @@
+/**
+ * Reads the lines of etcd-io/raft's tracer. It logs how many entries a log or a message has, and not
+ * which. It logs a step before the step is stored, so a crash may undo the last lines of a server.
+ */
+import { configurationOf, indexOf, votersOf } from "./entries.ts";
+import { countValues, type Fields, isObject, isSame, list, nameOf, natural } from "./json.ts";
+import { serverSet } from "./read-entry.ts";
+import type { Line } from "./read-line.ts";
+import type { Message } from "./read-message.ts";
+import type { Reader } from "./reader.ts";
+import type { Context } from "./state.ts";
+import { need, reject } from "./verdict.ts";
+
+/** What a server's earlier lines leave to its next one. */
+interface Pending {
+  /** The position of the line with its initial state. */
+  readonly initial: number;
+  /** A line that receives a message has the state before it. So the next line gets the message. */
+  received: Message | undefined;
+  /** `undone`: lines are skipped, so a crash must follow. `restarting`: an InitState has shown it. */
+  phase: "running" | "undone" | "restarting";
+  /** The voters that it has applied, and those that its last ChangeConf leads to. */
+  voters: readonly number[];
+  announced: readonly number[] | undefined;
+}
+
+const START_EVENTS = ["InitState", "ApplyConfChange", "BecomeFollower"];
+const ROLES = new Map([
+  ["StateFollower", "Follower"],
+  ["StatePreCandidate", "Follower"],
+  ["StateCandidate", "Candidate"],
+  ["StateLeader", "Leader"],
+]);
+
+export class EtcdLines {
+  readonly #pending = new Map<number, Pending>();
+  readonly #context: Context;
+
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  /** Reads a line that the certificate places in the behavior. A server's first one is its start. */
+  read(value: Fields, position: number): Line {
+    const { reader } = this.#context;
+    const event = eventOf(value) ?? reject("the line is no event of etcd's raft");
+    const { name, nid, state, role, log, msg, conf, ...others } = event;
+    reader.leaveUnread(
+      "the fields around an event",
+      value,
+      countValues(value) - countValues(event),
+    );
+    reader.leaveUnread("other fields of an event", others);
+    need(isObject(state), "the event has no state");
+    const server = reader.server(nid);
+    const known = this.#pending.get(server);
+    const pending = known ?? {
+      initial: position,
+      received: undefined,
+      phase: "running",
+      voters: [],
+      announced: undefined,
+    };
+    this.#pending.set(server, pending);
+    if (known === undefined)
+      need(START_EVENTS.includes(nameOf(name)), "a server does not begin with its start");
+    else
+      need(
+        name !== "InitState" && pending.phase !== "undone",
+        "lines are skipped, and no crash follows them",
+      );
+
+    const isRestart = pending.phase === "restarting";
+    const received = isRestart ? undefined : pending.received;
+    if (isRestart) reader.leaveUnread("lines that a crash has undone", pending.received?.logged);
+    const message = isObject(msg) ? readMessage(msg, reader) : undefined;
+    const sent = nameOf(name).startsWith("Send") ? message : undefined;
+    need((sent?.from ?? server) === server, "a message is sent in another server's name");
+    pending.phase = "running";
+    pending.received = sent === undefined ? message : undefined;
+    const [incoming, outgoing] = list(conf, "conf");
+    reader.leaveUnread("the old voters of a joint phase", outgoing);
+    pending.voters = serverSet(incoming, reader);
+    if (name === "ChangeConf") pending.announced = votersAfter(pending.voters, event, reader);
+
+    // The tracer logs a vote just before it is recorded. The id 0 stands for nobody.
+    const vote = nameOf(state.vote) === "0" ? undefined : reader.server(state.vote);
+    return {
+      server,
+      isInitial: known === undefined,
+      isRestart,
+      received: received === undefined ? [] : [received],
+      sent: sent === undefined ? [] : [sent],
+      state: {
+        currentTerm: natural(state.term, "term"),
+        votedFor: vote ?? (sent?.kind === "Vote" ? sent.to : 0),
+        role: ROLES.get(nameOf(role)) ?? reject(`${nameOf(role)} is no role`),
+        commitIndex: natural(state.commit, "commit"),
+        lastLogIndex: natural(log, "log"),
+      },
+      asked: [],
+      answered: [],
+    };
+  }
+
+  /**
+   * Leaves a line out. No line can receive what it sends, so nothing rests on it.
+   *
+   * @returns its server, unless its place among that server's lines does not matter
+   */
+  skip(value: Fields, position: number): number | undefined {
+    const { reader } = this.#context;
+    const event = eventOf(value);
+    const server = event && reader.server(event.nid);
+    const pending =
+      server === undefined
+        ? undefined
+        : (this.#pending.get(server) ?? reject("a server has no start"));
+    if (event === undefined || pending === undefined || position < pending.initial) {
+      need(
+        event === undefined || START_EVENTS.includes(nameOf(event.name)),
+        "a server acts before its start",
+      );
+      reader.leaveUnread("lines before a start, or of other loggers", value);
+      return undefined;
+    }
+    reader.leaveUnread("lines that a crash has undone", value);
+    if (event.name === "InitState") pending.phase = "restarting";
+    else if (pending.phase !== "restarting") pending.phase = "undone";
+    else need(event.name === "ApplyConfChange", "the first line after a restart is skipped");
+    return server;
+  }
+
+  /** Whether a leader's lines show a change to these voters: it is announced, or ends a joint phase. */
+  showsChangeTo(server: number, voters: readonly number[]): boolean {
+    const pending = this.#pending.get(server);
+    return isSame(voters, pending?.announced) || isSame(voters, pending?.voters);
+  }
+
+  /** A candidate or a leader must go by voters that its log has committed in the spec. */
+  compareVoters({ server, state }: Line, firstVoters: readonly number[]): void {
+    const { spec, reader } = this.#context;
+    const logged = this.#pending.get(server)?.voters;
+    // After a restart, a follower applies the changes from before the trace once more.
+    if (state.role === "Follower") {
+      reader.leaveUnread("the voters of a follower", logged);
+      return;
+    }
+    for (let index = spec.of("commitIndex", server); index > 0; ) {
+      const configuration = configurationOf(spec.entry(server, index));
+      const { voters, newVoters } = votersOf(configuration);
+      if (isSame(logged, newVoters.length > 0 ? newVoters : voters)) return;
+      index = indexOf(configuration) - 1;
+    }
+    need(
+      isSame(
+        logged,
+        firstVoters.toSorted((a, b) => a - b),
+      ),
+      "the server goes by other voters than in the spec",
+    );
+  }
+
+  finish(): void {
+    for (const { phase, received } of this.#pending.values()) {
+      need(phase !== "undone", "lines are skipped, and no crash follows them");
+      this.#context.reader.leaveUnread("a message that no line handles", received?.logged);
+    }
+  }
+}
+
+function eventOf(value: Fields): Fields | undefined {
+  const event = value.event ?? value;
+  return isObject(event) && event.nid !== undefined ? event : undefined;
+}
+
+/** The voters after the changes of a ChangeConf. Their field depends on the version of raft. */
+function votersAfter(
+  voters: readonly number[],
+  { cc, prop }: Fields,
+  reader: Reader,
+): readonly number[] {
+  const change = cc ?? (isObject(prop) ? prop.cc : undefined);
+  const next = new Set(voters);
+  for (const each of list(isObject(change) ? change.changes : undefined, "changes")) {
+    need(isObject(each), "a change is not an object");
+    if (each.action === "AddNewServer") next.add(reader.server(each.nid));
+    else next.delete(reader.server(each.nid));
+  }
+  return [...next].sort((a, b) => a - b);
+}
+
+/** Undefined for a message of a server to itself, which the spec does not need. */
+function readMessage(logged: Fields, reader: Reader): Message | undefined {
+  const { type, from, to, term, reject: isRefusal, ...rest } = logged;
+  const envelope = {
+    from: reader.server(from),
+    to: reader.server(to),
+    term: natural(term, "term"),
+    logged,
+  };
+  const read = new Set<string>();
+  const number = (name: string) => natural(read.add(name) && rest[name], name);
+  const claim =
+    envelope.from === envelope.to ? undefined : claimOf(type, isRefusal === true, number);
+  if (claim === undefined || claim.kind === "Refusal")
+    reader.leaveUnread(claim ? "refusals" : "messages to oneself", logged);
+  else
+    for (const key in rest)
+      if (!read.has(key)) reader.leaveUnread(`the field ${key} of a ${type}`, rest[key]);
+  return claim && { ...envelope, ...claim };
+}
+
+function claimOf(type: unknown, isRefusal: boolean, number: (name: string) => number) {
+  const position = () => ({ index: number("index"), indexTerm: number("logTerm") });
+  const isReply = type === "MsgVoteResp" || type === "MsgAppResp" || type === "MsgHeartbeatResp";
+  if (isReply && isRefusal) return { kind: "Refusal" } as const;
+  if (type === "MsgVoteResp") return { kind: "Vote", isYes: true } as const;
+  if (isReply) return { kind: "Ack", isYes: true, index: number("index") } as const;
+  if (type === "MsgVote") return { kind: "Ask", ...position() } as const;
+  if (type === "MsgHeartbeat")
+    return { kind: "Entries", count: 0, leaderCommit: number("commit") } as const;
+  if (type === "MsgApp")
+    return {
+      kind: "Entries",
+      ...position(),
+      count: number("entries"),
+      leaderCommit: number("commit"),
+    } as const;
+  // The tracer writes the end of a snapshot into `entries`.
+  if (type === "MsgSnap")
+    return { kind: "Commit", index: number("entries"), isDone: true } as const;
+  reject(`the tracer of etcd's raft writes no ${nameOf(type)}`);
+}

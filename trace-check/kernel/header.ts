@@ -1,0 +1,63 @@
+/** What the headers of an execution say about its cluster. */
+import type { Certificate } from "./certificate.ts";
+import type { Execution } from "./files.ts";
+import { canonical, type Fields, flag, list, nameOf, natural } from "./json.ts";
+import type { Reader } from "./reader.ts";
+import { need, reject } from "./verdict.ts";
+
+const MAX_SERVERS = 1000;
+
+export interface Header {
+  readonly format: "wire" | "handlers" | "etcd";
+  /** The servers are the numbers from 1 to `size`. */
+  readonly size: number;
+  readonly voters: readonly number[];
+  readonly witnesses: readonly number[];
+  readonly goesByApplied: boolean;
+  /** 0 for a majority. */
+  readonly commitQuorum: number;
+  /** How many entries the servers of a wire trace begin with, if the header says so. */
+  readonly startIndex: number | undefined;
+  /** Whether the voters may change by an entry that no line shows. */
+  readonly votersChange: boolean;
+}
+
+/** Reads the headers, which must all say the same, and gives the servers their numbers. */
+export function readHeader(execution: Execution, certificate: Certificate, reader: Reader): Header {
+  const all = execution.map(({ header }) => reader.fields("header", header));
+  const first = all[0] ?? reject("the trace has no lines");
+  const listed = list(first.servers, "servers");
+  for (const name of [...listed, ...list(certificate.otherServers, "otherServers")].map(nameOf)) {
+    need(!reader.servers.has(name), `the server ${name} is listed twice`);
+    need(reader.servers.size < MAX_SERVERS, `there are more than ${MAX_SERVERS} servers`);
+    reader.servers.set(name, reader.servers.size + 1);
+  }
+  const shared = all.map(({ server, execution, group, ...others }) => canonical(others));
+  need(new Set(shared).size === 1, "the headers of the execution differ");
+  // A read needs evidence whatever `reads` says, and the name of the execution only joins its files.
+  for (const { reads, execution } of all)
+    reader.leaveUnread("labels in the header", [reads, execution]);
+
+  const format = formatOf(first, certificate);
+  const servers = (value: unknown, name: string) =>
+    list(value, name).map((it) => reader.server(it));
+  const isEtcd = format === "etcd";
+  return {
+    format,
+    size: reader.servers.size,
+    voters: servers(isEtcd ? certificate.voters : (first.voters ?? listed), "voters"),
+    witnesses: servers(first.witnesses, "witnesses"),
+    goesByApplied: isEtcd || flag(first.goesByApplied, "goesByApplied") === true,
+    commitQuorum: natural(first.commitQuorum ?? 0, "commitQuorum"),
+    startIndex: reader.position(first.startIndex, "startIndex"),
+    votersChange: format === "wire" && flag(first.votersChange, "votersChange") === true,
+  };
+}
+
+function formatOf({ format, version }: Fields, { isWire }: Certificate): Header["format"] {
+  if (format === undefined) return "etcd";
+  need(nameOf(version) === "1", "the kernel reads only version 1 of the format");
+  if (format === "lockstep-raft-wire") return "wire";
+  need(format === "lockstep-raft-handlers", "the kernel reads only wire traces and handler traces");
+  return isWire === true ? "wire" : "handlers";
+}

@@ -1,0 +1,104 @@
+/** Parses JSON without loss, and compares its values. */
+import { need, reject } from "./verdict.ts";
+
+/** A JSON object. */
+export type Fields = Readonly<Record<string, unknown>>;
+
+/** A number that a double may not hold exactly becomes a string of this mark and its digits. */
+export const EXACT_NUMBER = "\0#";
+
+const STRINGS = /"[^"\\]*(?:\\.[^"\\]*)*"/g;
+const STRINGS_AND_NUMBERS = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+const MAY_BE_ROUNDED = /[\d.]{16}|\d[eE][-+]?\d{3}|-0(?![.\d]*[1-9])/;
+
+export function isObject(value: unknown): value is Fields {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+/** Parses the object in a line. JSON.parse alone would round numbers, and drop a repeated key. */
+export function parseLine(text: string): Fields {
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch {
+    reject("the line is not JSON");
+  }
+  if (MAY_BE_ROUNDED.test(text) || text.includes("\\u0000"))
+    value = JSON.parse(text.replace(STRINGS_AND_NUMBERS, exactToken));
+  need(isObject(value), "the line is not a JSON object");
+  // Each key has one colon. Other colons stand only inside strings.
+  const keys = countKeys(value);
+  const hasAllKeys = countColons(text) === keys || countColons(text.replace(STRINGS, "")) === keys;
+  need(hasAllKeys, "a field is there twice");
+  return value;
+}
+
+function exactToken(token: string): string {
+  // A string that begins like the mark gets a second zero, so that it equals no number.
+  if (token.startsWith('"')) return token.replace(/^"\\u0000/, "$&\\u0000");
+  return MAY_BE_ROUNDED.test(token) ? JSON.stringify(EXACT_NUMBER + token) : token;
+}
+
+function countColons(text: string): number {
+  let count = 0;
+  for (let at = text.indexOf(":"); at >= 0; at = text.indexOf(":", at + 1)) count++;
+  return count;
+}
+
+function countKeys(value: unknown): number {
+  if (typeof value !== "object" || value === null) return 0;
+  let count = 0;
+  if (Array.isArray(value)) for (const item of value) count += countKeys(item);
+  else for (const key in value) count += 1 + countKeys((value as Fields)[key]);
+  return count;
+}
+
+/** How many numbers, strings, booleans and nulls a value has. */
+export function countValues(value: unknown): number {
+  if (typeof value !== "object" || value === null) return value === undefined ? 0 : 1;
+  let count = 0;
+  if (Array.isArray(value)) for (const item of value) count += countValues(item);
+  else for (const key in value) count += countValues((value as Fields)[key]);
+  return count;
+}
+
+/** JSON with sorted keys. Two values are equal exactly if these texts are. */
+export function canonical(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(canonical)}]`;
+  if (!isObject(value)) return JSON.stringify(value ?? null);
+  const keys = Object.keys(value).sort();
+  return `{${keys.map((key) => `${JSON.stringify(key)}:${canonical(value[key])}`)}}`;
+}
+
+/** Whether two JSON values are equal. A missing value equals null. */
+export function isSame(one: unknown, other: unknown): boolean {
+  return one === other || canonical(one) === canonical(other);
+}
+
+/** The name of a server, a group or a request. A number equals its digits as a string. */
+export function nameOf(value: unknown): string {
+  if (typeof value !== "string") return canonical(value);
+  return value.startsWith(EXACT_NUMBER) ? value.slice(EXACT_NUMBER.length) : value;
+}
+
+/** The compiled spec counts with 32 bits, as TLC does. */
+const MAX_NATURAL = 2 ** 31 - 1;
+
+/** Returns the value if it is a natural number of the spec. */
+export function natural(value: unknown, name: string): number {
+  if (typeof value === "number" && Number.isInteger(value) && value >= 0 && value <= MAX_NATURAL)
+    return value;
+  reject(`${name} is not a natural number`);
+}
+
+/** Returns the value if it is a list. A missing list is empty. */
+export function list(value: unknown, name: string): readonly unknown[] {
+  if (value === undefined || value === null) return [];
+  return Array.isArray(value) ? value : reject(`${name} is not a list`);
+}
+
+/** Returns the value if it is a boolean, or undefined if it is missing. */
+export function flag(value: unknown, name: string): boolean | undefined {
+  if (value === undefined || value === null) return undefined;
+  return typeof value === "boolean" ? value : reject(`${name} is neither true nor false`);
+}

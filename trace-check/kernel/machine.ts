@@ -1,0 +1,87 @@
+/** A server's state machine. It gets the committed entries in their order, and each once. */
+import type { Entries } from "./entries.ts";
+import type { Spec } from "./spec.ts";
+import { need, reject } from "./verdict.ts";
+
+export class Machine {
+  /** Whether a line has logged what it got. Only then must each command be in a list. */
+  hasLists = false;
+  /** It holds the entries up to this index. Undefined after a start, until a line shows it. */
+  #position: number | undefined;
+  /** The most that it may have on disk: what it has applied, or has received as a snapshot. */
+  #stored = 0;
+  /** The snapshots that the server has received, and that it has not loaded. */
+  readonly #snapshots = new Set<number>();
+  /** The first entry that it passed before it had a list, and that is not known to be empty. */
+  #unlisted: number | undefined;
+  readonly #server: number;
+  readonly #spec: Spec;
+  readonly #entries: Entries;
+
+  constructor(server: number, spec: Spec, entries: Entries) {
+    this.#server = server;
+    this.#spec = spec;
+    this.#entries = entries;
+  }
+
+  /** It may begin with up to this many entries from before the trace. */
+  beginWith(index: number): void {
+    this.#stored = index;
+  }
+
+  restart(): void {
+    this.#position = undefined;
+  }
+
+  receiveSnapshot(index: number): void {
+    this.#snapshots.add(index);
+    this.#stored = Math.max(this.#stored, index);
+  }
+
+  /** A line has a list of what the state machine got, which may be empty. */
+  seeList(): void {
+    if (this.#unlisted !== undefined)
+      reject(`no list of applied commands has entry ${this.#unlisted}`);
+    this.hasLists = true;
+  }
+
+  /** It gets the entry at this index. @param value undefined if the line leaves it out */
+  apply(index: number, value: unknown): void {
+    need(index > 0, "an applied entry has the index 0");
+    this.#spec.take("Apply", this.#server, index);
+    this.#comeTo(index - 1);
+    const entry = this.#spec.entry(this.#server, index);
+    if (value === undefined) this.#entries.use(entry, index);
+    else this.#entries.apply(value, entry, index);
+    this.#moveTo(index);
+  }
+
+  /** A line shows `lastApplied`. */
+  reach(index: number): void {
+    if (index === this.#position) return;
+    this.#spec.take("Apply", this.#server, index);
+    this.#comeTo(index);
+    this.#moveTo(index);
+  }
+
+  /** It comes to this index from where it is, from its disk or from a snapshot, and gets no entry. */
+  #comeTo(end: number): void {
+    for (let index = end; !this.#mayHold(index); index--) {
+      if (index === 0)
+        reject(`the state machine goes back to entry ${end} without a restart or a snapshot`);
+      const entry = this.#spec.entry(this.#server, index);
+      if (this.hasLists) this.#entries.skip(entry, index);
+      else if (!this.#entries.isEmpty(entry)) this.#unlisted ??= index;
+    }
+  }
+
+  #mayHold(index: number): boolean {
+    const isThere = this.#position === undefined ? index <= this.#stored : index === this.#position;
+    return isThere || this.#snapshots.delete(index);
+  }
+
+  #moveTo(index: number): void {
+    this.#position = index;
+    this.#stored = Math.max(this.#stored, index);
+  }
+}

@@ -1,0 +1,218 @@
+/**
+ * Ties the logged messages to those of the spec. A sent message must be one that a step has sent. A
+ * received one must be a copy of a sent one. A step may use only what its server has received.
+ */
+import type { Header } from "./header.ts";
+import type { Host } from "./host.ts";
+import { canonical, nameOf } from "./json.ts";
+import { claimsNothing, type Message } from "./read-message.ts";
+import { Requests } from "./requests.ts";
+import { itemsOf, termOf, type Value } from "./spec.ts";
+import { type SpecMessage, specMessage } from "./spec-message.ts";
+import type { Context } from "./state.ts";
+import { need, needSame, reject } from "./verdict.ts";
+
+/** The sent messages that look the same. A receipt may be a copy of any of them. */
+export interface Copies {
+  /** What the last one is in the spec. Undefined if it claims or promises nothing. */
+  message: SpecMessage | undefined;
+  /** The spec's messages that they stand for, and that have not been received yet. */
+  underWay: SpecMessage[];
+  /** The sender's vector clock when it sent the last one. */
+  clock: Value;
+  /** How many have an id that nothing has been compared with. */
+  unreadIds: number;
+}
+
+export class Network {
+  /** Whether any logged message was compared with one of the spec. */
+  hasCompared = false;
+  /** By the number of a step, the message that it sent. */
+  readonly #bySteps: (SpecMessage | undefined)[] = [undefined];
+  readonly #copies = new Map<string, Copies>();
+  readonly #requests: Requests;
+  readonly #header: Header;
+  readonly #context: Context;
+  /** Whether a request shows its entries, and whether one without them stands for entries. */
+  #showsEntries = false;
+  #hidesEntries = false;
+
+  constructor(header: Header, context: Context) {
+    this.#header = header;
+    this.#context = context;
+    this.#requests = new Requests(header.format);
+  }
+
+  /** How many steps the certificate has taken. */
+  get steps(): number {
+    return this.#bySteps.length - 1;
+  }
+
+  /** Counts a step of a server, and keeps the message that it has sent. */
+  addStep(host: Host, sent: Value | undefined): void {
+    const step = this.#bySteps.length;
+    this.#bySteps.push(sent === undefined ? undefined : specMessage(sent, step, host.incarnation));
+  }
+
+  /** The message that a step has sent. */
+  sentBy(step: unknown): SpecMessage {
+    const message = typeof step === "number" ? this.#bySteps[step] : undefined;
+    return message ?? reject(`step ${step} has sent no message`);
+  }
+
+  restart(host: Host): void {
+    this.#requests.restart(host);
+  }
+
+  /**
+   * A line sends a message.
+   *
+   * @param step the step that has sent it in the spec, or 0
+   * @param commits the steps that have told the committed entries which the line's messages name
+   * @param received what the same line has received
+   */
+  send(
+    logged: Message,
+    step: unknown,
+    commits: readonly unknown[],
+    host: Host,
+    received: readonly Message[],
+  ): void {
+    const { spec, reader } = this.#context;
+    const message = step === 0 ? undefined : this.sentBy(step);
+    if (message !== undefined) this.#compare(logged, message, host, received);
+    else if (!claimsNothing(logged.kind)) {
+      need(this.#requests.promisesNothing(logged, host, received), "no step sends this message");
+      reader.leaveUnread("replies that promise nothing", logged.logged);
+    }
+    // A refusal may be evidence for a read. That needs a server which is in no later term.
+    if (logged.kind === "Refusal" && this.#header.format !== "wire")
+      need(
+        (logged.term ?? 0) <= spec.of("currentTerm", host.server),
+        "a refusal has a later term than its sender",
+      );
+
+    const key = keyOf(logged);
+    const clock = spec.clock(host.server);
+    const copies = this.#copies.get(key) ?? { message, underWay: [], clock, unreadIds: 0 };
+    this.#copies.set(key, copies);
+    copies.message = message ?? copies.message;
+    copies.clock = clock;
+    if (message !== undefined && logged.id !== undefined) copies.unreadIds++;
+    for (const each of [message, this.#namedCommit(logged, commits, host)]) {
+      if (each === undefined) continue;
+      each.isLogged = true;
+      if (!each.isReceived) copies.underWay.push(each);
+    }
+  }
+
+  /** A line receives a message. Returns what was sent, or undefined if it needs no sender. */
+  receive(logged: Message, host: Host): Copies | undefined {
+    const { reader } = this.#context;
+    const copies = logged.to === host.server ? this.#copies.get(keyOf(logged)) : undefined;
+    const isEmptyAck = logged.kind === "Ack" && logged.index === 0;
+    if (copies === undefined) {
+      const mayBeUnsent = (claimsNothing(logged.kind) || isEmptyAck) && logged.commit === undefined;
+      need(mayBeUnsent, "no earlier line sends this message");
+    } else {
+      for (const each of copies.underWay) each.isReceived = true;
+      copies.underWay = [];
+      copies.unreadIds = 0;
+    }
+    const message = copies?.message;
+    if (message?.type === "Entries") {
+      this.#compareEntries(logged, message);
+      if (host.fromLeader === undefined || message.term >= termOf(host.fromLeader))
+        host.fromLeader = message.value;
+    }
+    if (message === undefined && !claimsNothing(logged.kind))
+      reader.leaveUnread("replies that promise nothing", logged.logged);
+    this.#requests.receive(logged, message, host, this.steps);
+    return copies;
+  }
+
+  finish(): void {
+    need(
+      !(this.#showsEntries && this.#hidesEntries),
+      "a request without entries has some in the spec",
+    );
+    for (const { unreadIds } of this.#copies.values())
+      this.#context.reader.leaveUnread("the id of a lost message", undefined, unreadIds);
+  }
+
+  /** Compares a sent message with the spec's. */
+  #compare(logged: Message, message: SpecMessage, host: Host, received: readonly Message[]): void {
+    this.hasCompared = true;
+    needSame("the type of a message", logged.kind, message.type);
+    needSame("the sender of a message", logged.from, message.from);
+    needSame("the receiver of a message", logged.to, message.to);
+    // A wire trace shows no state. Only this tells what a server still knows after a restart.
+    const isRepeatedVote = message.type === "Vote" && message.isLogged;
+    if (this.#header.format === "wire" && !isRepeatedVote)
+      need(
+        message.incarnation === host.incarnation,
+        "the spec has sent this message before a restart",
+      );
+
+    const isReply = message.type === "Vote" || message.type === "Ack";
+    const hasTermOfRequest =
+      isReply && this.#requests.requireAnswer(logged, message, host, received);
+    // A higher term makes the receiver of a snapshot wait longer: see CommitIsNotAhead.
+    const isOldSnapshot = message.type === "Commit" && (logged.term as number) < message.term;
+    if (!hasTermOfRequest && !isOldSnapshot)
+      needSame("the term of a message", logged.term, message.term);
+    else if (logged.term !== message.term)
+      this.#context.reader.leaveUnread("the term of a late message", logged.term);
+
+    // A heartbeat that names no entry has the index 0.
+    const index = logged.index ?? (message.type === "Entries" ? 0 : message.index);
+    needSame("the index in a message", index, message.index);
+    needSame("the term at that index", logged.indexTerm ?? message.indexTerm, message.indexTerm);
+    if (message.type === "Commit") needSame("done", logged.isDone, message.count > 0);
+    if (message.type !== "Entries") return;
+    needSame("leaderCommit", logged.leaderCommit ?? message.leaderCommit, message.leaderCommit);
+    this.#compareEntries(logged, message);
+  }
+
+  #compareEntries({ count, entries = [], to }: Message, message: SpecMessage): void {
+    needSame("the number of entries", count ?? message.count, message.count);
+    if (count !== undefined) this.#showsEntries = true;
+    else if (message.count > 0) this.#hidesEntries = true;
+    if (entries.length === 0) return;
+    const own = itemsOf(message.entries);
+    const isToWitness = this.#header.witnesses.includes(to);
+    for (const [offset, logged] of entries.entries())
+      this.#context.entries.compare(
+        logged,
+        own[offset] as Value,
+        message.index + offset + 1,
+        isToWitness,
+      );
+  }
+
+  /** The spec's message for the committed entry that a logged one names: see TellCommit. */
+  #namedCommit(
+    { commit, to }: Message,
+    steps: readonly unknown[],
+    host: Host,
+  ): SpecMessage | undefined {
+    if (commit === undefined) return undefined;
+    const [index, term] = commit;
+    const fits = (it: SpecMessage) =>
+      it.type === "Commit" &&
+      it.count === 0 &&
+      it.from === host.server &&
+      it.to === to &&
+      it.index === index &&
+      it.indexTerm === term;
+    const message = steps.map((step) => this.sentBy(step)).find(fits);
+    return message ?? reject("no step tells the committed entry that the message names");
+  }
+}
+
+/** All that a line shows of a message, but its entries. Those are compared with the spec's. */
+function keyOf(it: Message): string {
+  const id = it.id === undefined ? "" : canonical(nameOf(it.id));
+  const claim = `${it.isYes} ${it.index} ${it.indexTerm} ${it.leaderCommit} ${it.count} ${it.isDone}`;
+  return `${it.kind} ${it.from} ${it.to} ${it.term} ${claim} ${it.commit} ${id} ${it.rest}`;
+}

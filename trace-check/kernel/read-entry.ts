@@ -1,0 +1,49 @@
+/** Reads a logged entry. */
+import { type Fields, isObject, list } from "./json.ts";
+import type { Reader } from "./reader.ts";
+
+/** Two sets of servers, each in ascending order. `newVoters` is empty unless the phase is joint. */
+export interface Voters {
+  readonly voters: readonly number[];
+  readonly newVoters: readonly number[];
+}
+
+export interface Entry {
+  readonly term: number | undefined;
+  readonly index: number | undefined;
+  readonly command: unknown;
+  /** All its other fields. They belong to its content, as the command does. */
+  readonly others: Fields | undefined;
+  readonly configuration: Voters | undefined;
+  /** The entry as the line has it. */
+  readonly logged: Fields;
+}
+
+export function readEntry(logged: unknown, reader: Reader): Entry {
+  const [own, others] = reader.split("entry", logged);
+  reader.leaveUnread("$types", own.$types);
+  const configuration = readVoters(own.configuration, reader);
+  // A command may have a field of this name that is about something else.
+  const isContent = configuration === undefined && (own.configuration ?? null) !== null;
+  return {
+    term: reader.term(own.term, "an entry's term"),
+    index: reader.position(own.index, "an entry's index"),
+    command: own.command,
+    others: isContent ? { ...others, configuration: own.configuration } : others,
+    configuration,
+    logged: logged as Fields,
+  };
+}
+
+function readVoters(value: unknown, reader: Reader): Voters | undefined {
+  if (!isObject(value)) return undefined;
+  const own = reader.fields("configuration", value);
+  const voters = serverSet(own.voters, reader);
+  return voters.length === 0 ? undefined : { voters, newVoters: serverSet(own.newVoters, reader) };
+}
+
+/** The servers of a list, each once and in ascending order. */
+export function serverSet(names: unknown, reader: Reader): readonly number[] {
+  const servers = list(names, "the voters").map((name) => reader.server(name));
+  return [...new Set(servers)].sort((a, b) => a - b);
+}

@@ -1,0 +1,168 @@
+/** Reads a logged message: what it claims, and which of its fields say that. */
+import { canonical, countValues, type Fields, flag, list, nameOf } from "./json.ts";
+import { type Entry, readEntry } from "./read-entry.ts";
+import type { Reader } from "./reader.ts";
+import { need, reject } from "./verdict.ts";
+
+/** The type of the spec's message. The last three claim nothing, so the spec has none for them. */
+export type Kind = "Ask" | "Vote" | "Entries" | "Ack" | "Commit" | "Refusal" | "PreVote" | "Other";
+
+/** A number is undefined if the line leaves it out. */
+export interface Message {
+  readonly kind: Kind;
+  /** 0 if a message that claims nothing names no server. */
+  readonly from: number;
+  readonly to: number;
+  readonly term: number | undefined;
+  readonly id?: unknown;
+  /** Whether a reply says yes. Undefined if it says neither yes nor no. */
+  readonly isYes?: boolean | undefined;
+  /** Its lastLogIndex, prevLogIndex, matchIndex or lastIncludedIndex, and the term at that index. */
+  readonly index?: number | undefined;
+  readonly indexTerm?: number | undefined;
+  readonly leaderCommit?: number | undefined;
+  readonly count?: number | undefined;
+  readonly entries?: readonly Entry[] | undefined;
+  /** False in a part of a snapshot that is not the last. */
+  readonly isDone?: boolean | undefined;
+  /** A committed entry that any message may name. */
+  readonly commit?: readonly [index: number, term: number] | undefined;
+  /** The fields that the kernel does not know, as text. A copy of the message has the same. */
+  readonly rest?: string | undefined;
+  /** The message as the line has it. */
+  readonly logged: unknown;
+}
+
+interface Meaning {
+  readonly kind: Kind;
+  readonly yes?: string;
+  readonly index?: string;
+  readonly indexTerm?: string;
+  /** All fields that are read. */
+  readonly fields: ReadonlySet<string>;
+}
+
+const ENVELOPE = ["type", "from", "to", "id", "commit", "commitTerm"];
+
+function meaning(kind: Kind, named: Omit<Meaning, "kind" | "fields">, ...more: string[]): Meaning {
+  return { kind, ...named, fields: new Set([...ENVELOPE, ...Object.values(named), ...more]) };
+}
+
+const ACK = meaning("Ack", { yes: "success", index: "matchIndex" }, "term");
+const MEANINGS: Readonly<Record<string, Meaning>> = {
+  RequestVoteRequest: meaning(
+    "Ask",
+    { index: "lastLogIndex", indexTerm: "lastLogTerm" },
+    "term",
+    "preVote",
+  ),
+  RequestVoteResponse: meaning("Vote", { yes: "voteGranted" }, "term", "preVote"),
+  AppendEntriesRequest: meaning(
+    "Entries",
+    { index: "prevLogIndex", indexTerm: "prevLogTerm" },
+    "term",
+    "entries",
+    "leaderCommit",
+  ),
+  AppendEntriesResponse: ACK,
+  InstallSnapshotRequest: meaning(
+    "Commit",
+    { index: "lastIncludedIndex", indexTerm: "lastIncludedTerm" },
+    "term",
+    "done",
+  ),
+  InstallSnapshotResponse: ACK,
+};
+const REFUSAL = meaning("Refusal", {}, "term");
+const PRE_VOTE = meaning("PreVote", {});
+const OTHER = meaning("Other", {});
+
+/** Whether the spec has no message for this kind. */
+export function claimsNothing(kind: Kind): boolean {
+  return kind === "Refusal" || kind === "PreVote" || kind === "Other";
+}
+
+/**
+ * Reads a message that a server has sent or received.
+ *
+ * @param end which end of the message that server is. The line may leave it out.
+ * @param isWire in a wire trace, a missing number is 0, and a reply without a yes is a refusal
+ */
+export function readMessage(
+  logged: unknown,
+  { server, end, isWire }: { server: number; end: "from" | "to"; isWire: boolean },
+  reader: Reader,
+): Message {
+  const [own, others] = reader.split("message", logged);
+  const { kind, yes, index, indexTerm, fields } = meaningOf(own, logged as Fields, isWire, reader);
+  let rest = others;
+  for (const key in own) if (!fields.has(key)) rest = { ...rest, [key]: own[key] };
+
+  const isClaim = !claimsNothing(kind);
+  const serverAt = (at: "from" | "to") => {
+    if (at === end && (own[at] ?? null) === null) return server;
+    return isClaim ? reader.server(own[at]) : (reader.servers.get(nameOf(own[at])) ?? 0);
+  };
+  const missing = isWire ? 0 : undefined;
+  const hasEntries = kind === "Entries" && (isWire || own.entries !== undefined);
+  const entries = hasEntries
+    ? list(own.entries, "entries").map((it) => readEntry(it, reader))
+    : undefined;
+  const message: Message = {
+    kind,
+    from: serverAt("from"),
+    to: serverAt("to"),
+    term: fields.has("term") ? reader.term(own.term, "term") : undefined,
+    id: own.id ?? undefined,
+    isYes: yes === undefined ? undefined : flag(own[yes], yes),
+    // A missing matchIndex is never 0: the request then says what the reply acknowledges.
+    index:
+      index === undefined
+        ? undefined
+        : reader.position(own[index] ?? (kind === "Ack" ? undefined : missing), index),
+    indexTerm:
+      indexTerm === undefined ? undefined : reader.term(own[indexTerm] ?? missing, indexTerm),
+    leaderCommit:
+      kind === "Entries" ? reader.progress(own.leaderCommit ?? missing, "leaderCommit") : undefined,
+    count: entries?.length,
+    entries,
+    isDone: kind === "Commit" ? (flag(own.done, "done") ?? true) : undefined,
+    commit: commitOf(own, reader),
+    rest: rest && canonical(rest),
+    logged,
+  };
+  if (isClaim) {
+    need(message[end] === server, `the message names another server in ${end}`);
+    need(message.term !== undefined, "a message has no term");
+    for (const key in rest) reader.leaveUnread(`the field ${key} of the message`, rest[key]);
+    if (message.commit === undefined)
+      reader.leaveUnread("a commit that names no entry", [own.commit, own.commitTerm]);
+  } else {
+    const what = { Refusal: "refusals", PreVote: "pre-votes" }[kind as string];
+    const count = countValues(logged) - (message.commit?.length ?? 0);
+    reader.leaveUnread(what ?? `messages of the type ${nameOf(own.type)}`, logged, count);
+  }
+  return message;
+}
+
+function meaningOf(own: Fields, logged: Fields, isWire: boolean, reader: Reader): Meaning {
+  // Some programs give a request and its reply one name, or none. So the fields belong to the name.
+  const isOwn = typeof own.type === "string" && Object.hasOwn(MEANINGS, own.type);
+  const name = () => `${nameOf(own.type)} {${Object.keys(logged).sort()}}`;
+  const type = isOwn ? (own.type as string) : reader.ownName("type", name(), logged);
+  if (type === undefined) return OTHER;
+  if (type === "PreVote") return PRE_VOTE;
+  const found = MEANINGS[type] ?? reject(`${type} is no type of a message`);
+  if (found.fields.has("preVote") && flag(own.preVote, "preVote") === true) return PRE_VOTE;
+  if (found.yes === undefined) return found;
+  // The paper's reply to a snapshot has no field for a yes.
+  const ifMissing = isWire && type !== "InstallSnapshotResponse" ? false : undefined;
+  return (flag(own[found.yes], found.yes) ?? ifMissing) === false ? REFUSAL : found;
+}
+
+function commitOf({ commit, commitTerm }: Fields, reader: Reader): Message["commit"] {
+  if (typeof commit !== "number" || typeof commitTerm !== "number" || commitTerm <= 0)
+    return undefined;
+  const index = reader.progress(commit, "commit") as number;
+  return index === 0 ? undefined : [index, commitTerm];
+}

@@ -1,0 +1,130 @@
+/** Reads the names and the numbers of a trace, and counts each value that is not compared. */
+import type { Names, Numbering } from "./certificate.ts";
+import { countValues, type Fields, isObject, nameOf, natural } from "./json.ts";
+import { need, type ReadAs, reject } from "./verdict.ts";
+
+const words = (text: string) => new Set(text.trim().split(/\s+/));
+
+/** The format's own names, by place. They always mean themselves, whatever a certificate says. */
+export const OWN_NAMES = {
+  header: words(`format version servers voters witnesses goesByApplied commitQuorum reads
+    startIndex votersChange server execution group`),
+  line: words("server group seq initial restarted received sent state applied asked answered"),
+  state: words(`currentTerm votedFor role log lastLogIndex lastLogTerm commitIndex lastApplied
+    snapshotIndex snapshotTerm votesGranted matchIndex`),
+  message: words(`type from to term id preVote voteGranted success done lastLogIndex lastLogTerm
+    prevLogIndex prevLogTerm entries leaderCommit matchIndex lastIncludedIndex lastIncludedTerm
+    commit commitTerm`),
+  entry: words("term index command configuration $types"),
+  configuration: words("voters newVoters"),
+  applied: words("index command"),
+  asked: words("id command read"),
+  answered: words("id index refused"),
+  type: words(`RequestVoteRequest RequestVoteResponse AppendEntriesRequest AppendEntriesResponse
+    InstallSnapshotRequest InstallSnapshotResponse PreVote`),
+  role: words("Follower Candidate Leader"),
+};
+
+export type Place = keyof typeof OWN_NAMES;
+
+/** A trace may have any number of names, and a report cannot list them all. */
+const MAX_KINDS = 100;
+const MAX_NAMES = 1000;
+
+const plain = (name: string) => name.toLowerCase().replace(/[^a-z0-9$]/g, "");
+
+export class Reader {
+  /** The number of each server, from 1. */
+  readonly servers = new Map<string, number>();
+  readonly numbering: Numbering;
+  readonly unread = new Map<string, number>();
+  readonly readAs: ReadAs[] = [];
+  readonly #names: Names;
+  /** The answers of the table. Each is asked for once, so a name has one meaning in all lines. */
+  readonly #answers = new Map<string, string | undefined>();
+
+  constructor(names: Names, { positions, progress, logFrom, hasPlaceholder }: Numbering) {
+    const isKnown = [positions, progress, Math.abs(logFrom)].every((it) => it === 0 || it === 1);
+    need(isKnown && typeof logFrom === "number", "the certificate has an unknown numbering");
+    this.#names = names;
+    this.numbering = { positions, progress, logFrom, hasPlaceholder: hasPlaceholder === true };
+  }
+
+  /** Counts the values of something that is not compared. */
+  leaveUnread(kind: string, value: unknown, count = countValues(value)): void {
+    if (count === 0) return;
+    const key = this.unread.has(kind) || this.unread.size < MAX_KINDS ? kind : "other kinds";
+    this.unread.set(key, (this.unread.get(key) ?? 0) + count);
+  }
+
+  /** The format's own name for a logged one. Undefined if it has none. */
+  ownName(place: Place, logged: string, object: unknown): string | undefined {
+    const own = OWN_NAMES[place];
+    if (own.has(logged)) return logged;
+    const key = `${place} ${logged}`;
+    if (this.#answers.has(key)) return this.#answers.get(key);
+    need(this.#answers.size < MAX_NAMES, `the trace has more than ${MAX_NAMES} unknown names`);
+    const name = this.#names(place, logged, object);
+    // Otherwise a certificate could hide `voted_for`, or take it for another field.
+    const obvious = [...own].find((each) => plain(each) === plain(logged));
+    if (obvious !== undefined && name !== obvious)
+      reject(`the certificate does not read ${logged} as ${obvious}`);
+    if (name !== undefined && !own.has(name)) reject(`${name} is no name of the format`);
+    if (name !== undefined) this.readAs.push({ place, logged, name });
+    this.#answers.set(key, name);
+    return name;
+  }
+
+  /** Splits an object into the format's fields, under their own names, and any others. */
+  split(place: Place, value: unknown): readonly [own: Fields, others?: Fields] {
+    if (!isObject(value)) reject(`the ${place} is not an object`);
+    if (hasOnly(value, OWN_NAMES[place])) return [value];
+    const own: Record<string, unknown> = {};
+    const others: [string, unknown][] = [];
+    // Sorted, so that the order in the line does not decide between two other names of one field.
+    for (const key of Object.keys(value).sort()) {
+      const name = this.ownName(place, key, value);
+      if (name === key || (name !== undefined && !(name in value) && !(name in own)))
+        own[name] = value[key];
+      else others.push([key, value[key]]);
+    }
+    return others.length === 0 ? [own] : [own, Object.fromEntries(others)];
+  }
+
+  /** The format's fields of an object. The others are unread. */
+  fields(place: Place, value: unknown): Fields {
+    const [own, others] = this.split(place, value);
+    for (const key in others) this.leaveUnread(`the field ${key} of the ${place}`, others[key]);
+    return own;
+  }
+
+  server(value: unknown): number {
+    return this.servers.get(nameOf(value)) ?? reject(`${nameOf(value)} is not a server`);
+  }
+
+  /** A term. Before the first entry it may be -1. Undefined if it is missing. */
+  term(value: unknown, name: string): number | undefined {
+    return this.#shifted(value === -1 ? 0 : value, name, 0);
+  }
+
+  /** The index of an entry, counted from 1. In any numbering, -1 stands for no entry. */
+  position(value: unknown, name: string): number | undefined {
+    return value === -1 ? 0 : this.#shifted(value, name, this.numbering.positions);
+  }
+
+  /** How many entries are committed or applied. A -1 shows that the trace counts them from 0. */
+  progress(value: unknown, name: string): number | undefined {
+    return this.#shifted(value, name, this.numbering.progress);
+  }
+
+  #shifted(value: unknown, name: string, shift: number): number | undefined {
+    if (value === undefined || value === null) return undefined;
+    const number = typeof value === "string" && /^\d+$/.test(value) ? Number(value) : value;
+    return natural(typeof number === "number" ? number + shift : number, name);
+  }
+}
+
+function hasOnly(object: Fields, names: ReadonlySet<string>): boolean {
+  for (const key in object) if (!names.has(key)) return false;
+  return true;
+}

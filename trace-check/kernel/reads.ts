@@ -1,0 +1,81 @@
+/** The reads of clients. Each answer is a step of SafeClients, whose rules demand the evidence. */
+import type { ReadAnswer, StatusName } from "./certificate.ts";
+import { natural } from "./json.ts";
+import { fieldOf, itemsOf, record, setOf, type Value } from "./spec.ts";
+import type { Context } from "./state.ts";
+import { need, reject } from "./verdict.ts";
+
+const timeOf = fieldOf("time");
+
+export class Reads {
+  /** By server and time. */
+  readonly #statuses = new Map<string, Value>();
+  readonly #reads = new Map<string, Value>();
+  readonly #context: Context;
+
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  /** How many statuses a server has taken. */
+  timeAt(server: number): number {
+    return itemsOf<number>(this.#context.spec.clock(server))[server - 1] as number;
+  }
+
+  /** Takes a step of the certificate that records a server's status. */
+  takeStatus(action: "TakeStatus" | "BeginRead", server: number, earlierTermsEnd: number): void {
+    const { spec } = this.#context;
+    need(earlierTermsEnd <= spec.lastIndex(server), "a status names an entry that its log lacks");
+    const after = spec.takeForClients(action, server, [earlierTermsEnd]);
+    const status = itemsOf(after.statuses)[0] as Value;
+    const name = `${server},${timeOf(status)}`;
+    this.#statuses.set(name, status);
+    if (action === "BeginRead") this.#reads.set(name, itemsOf(after.reads)[0] as Value);
+  }
+
+  /** A server receives a message, which carries the clock that its sender had. */
+  hear(server: number, clock: Value): void {
+    const { spec } = this.#context;
+    if (this.#statuses.size === 0) return;
+    const own = itemsOf<number>(spec.clock(server));
+    if (itemsOf<number>(clock).every((time, peer) => time <= (own[peer] as number))) return;
+    const stamp = record({ clock });
+    spec.takeForClients("Hear", server, [stamp], { stamps: setOf([stamp]) });
+  }
+
+  /**
+   * A server answers a read from the state after this index.
+   *
+   * @param askedAt by each server that was asked, how many statuses it had taken before that
+   */
+  answer(
+    server: number,
+    index: number,
+    askedAt: ReadonlyMap<number, number>,
+    step: ReadAnswer,
+  ): void {
+    const { spec, entries } = this.#context;
+    const { action, read, leader, evidence } = step;
+    need(
+      action === "AnswerRead" || action === "AnswerReadByEntry",
+      "no such action answers a read",
+    );
+    const find = (all: ReadonlyMap<string, Value>, [at, time]: StatusName) =>
+      all.get(`${at},${time}`) ?? reject("the certificate names a status that no step has taken");
+    const args = [
+      find(this.#reads, read),
+      find(this.#statuses, leader),
+      natural(step.index, "an index"),
+    ];
+    need(
+      read[1] > (askedAt.get(read[0]) ?? Number.POSITIVE_INFINITY),
+      "a read begins before its request",
+    );
+    // The rules ask only that some statuses exist. So fewer of them never allow more.
+    const statuses = setOf(evidence.map((name) => find(this.#statuses, name)));
+    spec.takeForClients(action, server, args, { statuses });
+    need(index <= step.index, "the spec serves a read from an earlier state than the trace");
+    for (let later = index + 1; later <= step.index; later++)
+      if (!entries.isEmpty(spec.entry(server, later))) reject(`a read does not see entry ${later}`);
+  }
+}

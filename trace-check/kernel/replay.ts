@@ -1,0 +1,311 @@
+/** Replays the moves of a certificate beside the lines of an execution. */
+import { ACTIONS, type Sort } from "./actions.ts";
+import type { Certificate, Matches, Move } from "./certificate.ts";
+import { Clients } from "./clients.ts";
+import { configurationOf, Entries, votersOf } from "./entries.ts";
+import { EtcdLines } from "./etcd.ts";
+import { type Header, readHeader } from "./header.ts";
+import { Host } from "./host.ts";
+import { flag, list, natural } from "./json.ts";
+import type { Lines } from "./lines.ts";
+import { Machine } from "./machine.ts";
+import { Network } from "./network.ts";
+import { type Line, readLine } from "./read-line.ts";
+import { claimsNothing } from "./read-message.ts";
+import { Reader } from "./reader.ts";
+import { Reads } from "./reads.ts";
+import { lengthOf, type Observer, Spec, setOf, type Value } from "./spec.ts";
+import { entriesIn, startOf } from "./start.ts";
+import { type Context, compareState, noteIfLower } from "./state.ts";
+import { type Certified, need, reject } from "./verdict.ts";
+
+/** A server, with its state machine and the entries that it has appended since its last line. */
+interface Server {
+  readonly host: Host;
+  readonly machine: Machine;
+  readonly appended: (readonly [index: number, entry: Value])[];
+}
+
+export class Replay {
+  readonly #lines: Lines;
+  readonly #header: Header;
+  readonly #context: Context;
+  readonly #servers: readonly Server[];
+  readonly #network: Network;
+  readonly #reads: Reads;
+  readonly #clients: Clients;
+  readonly #etcd: EtcdLines | undefined;
+  /** False until a handler trace has its initial states. The steps before lead to those. */
+  #hasBegun: boolean;
+  /** The line that has begun, and has not ended. */
+  #open: Line | undefined;
+  #hasComparedState = false;
+
+  constructor(lines: Lines, certificate: Certificate, observer?: Observer) {
+    const reader = new Reader(certificate.names, certificate.numbering);
+    const header = readHeader(lines.execution, certificate, reader);
+    const entries = new Entries(reader);
+    const start = startOf(certificate.start, header, () => entries.newCommand());
+    const spec = new Spec(header, start, observer);
+    this.#lines = lines;
+    this.#header = header;
+    this.#context = { spec, reader, entries };
+    this.#servers = [...reader.servers.values()].map((server) => ({
+      host: new Host(server, header.witnesses.includes(server)),
+      machine: new Machine(server, spec, entries),
+      appended: [],
+    }));
+    this.#network = new Network(header, this.#context);
+    this.#reads = new Reads(this.#context);
+    this.#clients = new Clients(this.#reads, this.#context);
+    this.#etcd = header.format === "etcd" ? new EtcdLines(this.#context) : undefined;
+    this.#hasBegun = header.format === "wire";
+    entries.committedAtStart = entriesIn(certificate.start.committed);
+    if (this.#hasBegun)
+      for (const { machine } of this.#servers) machine.beginWith(entries.committedAtStart);
+  }
+
+  move(move: Move): void {
+    const [name, first] = move;
+    if (name === "begin") this.#begin(first);
+    else if (name === "end") this.#end((first ?? {}) as Matches);
+    else if (name === "initial") this.#takeInitialStates(list(first, "the initial lines"));
+    else if (name === "skip") this.#skip(first);
+    else if (name === "TakeStatus" || name === "BeginRead")
+      this.#reads.takeStatus(name, this.#server(first).host.server, natural(move[2], "an index"));
+    else this.#step(name, this.#server(first), move.slice(2));
+  }
+
+  /** The only way to a certified verdict. */
+  finish(): Certified {
+    const { reader, entries } = this.#context;
+    need(this.#open === undefined, "the certificate ends inside a line");
+    this.#lines.finish(reader);
+    need(
+      this.#hasComparedState || this.#network.hasCompared,
+      "the trace shows no state and no message of Raft",
+    );
+    // In one file, the order of the lines says what a client could know when it asked.
+    need(
+      !this.#clients.hasAnswers || this.#lines.isInOrder,
+      "the certificate reorders a trace with clients",
+    );
+    const hasHiddenChange = entries.contents.some(({ isHiddenChange }) => isHiddenChange);
+    need(
+      !hasHiddenChange || this.#header.votersChange,
+      "the certificate changes the voters, and no line shows that",
+    );
+    this.#network.finish();
+    this.#clients.finish();
+    this.#etcd?.finish();
+    return {
+      isCertified: true,
+      steps: this.#network.steps,
+      values: this.#lines.values,
+      unread: [...reader.unread].map(([kind, count]) => ({ kind, count })),
+      readAs: reader.readAs,
+      hiddenEntries: entries.contents.filter(({ shown }) => shown === undefined).length,
+    };
+  }
+
+  #server(number: unknown): Server {
+    const server = typeof number === "number" ? this.#servers[number - 1] : undefined;
+    return server ?? reject(`the certificate names the unknown server ${number}`);
+  }
+
+  /** Takes a step of SafeRaft. */
+  #step(name: string, { host, appended }: Server, given: readonly unknown[]): void {
+    const { spec, entries } = this.#context;
+    const { server } = host;
+    const { sorts, sends, only } = ACTIONS.get(name) ?? reject(`${name} is not an allowed action`);
+    const own = this.#open?.server === server ? this.#open : undefined;
+    if (only === "recovering" && !host.isRecovering) reject(`${name} needs a restart`);
+    if (only === "logShown" && (own?.state.log ?? own?.state.lastLogIndex) === undefined)
+      reject(`${name} needs a line that shows the log`);
+    let count = 0;
+    const args = sorts.map((sort) =>
+      sort === "command"
+        ? entries.newCommand(name === "ChangeConfiguration")
+        : this.#argument(sort, given[count++], server, own),
+    );
+    if (count !== given.length) reject(`${name} has too many arguments`);
+
+    if (name === "InstallSnapshot")
+      host.unchanged = Math.min(host.unchanged, spec.of("commitIndex", server));
+    const sent = spec.take(name, server, ...args);
+    this.#network.addStep(host, sends && sent);
+    if (name === "InstallSnapshot") host.installed = spec.lastIndex(server);
+    if (name === "Drop" && host.unchanged < Number.POSITIVE_INFINITY)
+      host.unchanged = Math.min(host.unchanged, spec.lastIndex(server));
+    if (sorts[0] !== "command") return;
+    const index = spec.lastIndex(server);
+    const entry = spec.entry(server, index);
+    if (this.#header.format === "handlers") appended.push([index, entry]);
+    const { voters, newVoters } = votersOf(configurationOf(entry));
+    if (this.#etcd?.showsChangeTo(server, newVoters.length > 0 ? newVoters : voters))
+      entries.contentOf(entry).isHiddenChange = false;
+  }
+
+  /** @param own the line that has begun, if it is this server's */
+  #argument(sort: Sort, given: unknown, server: number, own: Line | undefined): Value {
+    if (sort === "number") return natural(given, "an argument");
+    if (sort === "boolean") return flag(given, "an argument") === true;
+    if (sort === "server") return this.#server(given).host.server;
+    if (sort === "servers")
+      return setOf(list(given, "an argument").map((it) => this.#server(it).host.server));
+    const message = this.#network.sentBy(given);
+    // A process can be killed after it has handled a message, and before it has logged the call.
+    const mayBeUnlogged =
+      own?.isRestart === true && this.#header.format !== "wire" && message.isLogged;
+    const isAvailable =
+      message.isReceived || message.from === server || mayBeUnlogged || !this.#hasBegun;
+    need(isAvailable, "a step uses a message that its server has not received");
+    return message.value;
+  }
+
+  /** Reads a line, which must be the next one of its server. */
+  #read(position: unknown): Line {
+    const { value, section } = this.#lines.take(position);
+    const isWire = this.#header.format === "wire";
+    const line =
+      this.#etcd?.read(value, position as number) ??
+      readLine(value, section, isWire, this.#context.reader);
+    const { host } = this.#server(line.server);
+    this.#lines.requireNext(host);
+    // The numbers may begin at 0 or at 1, and again after a restart.
+    const beginsAgain = (host.seq === 0 || line.isRestart) && (line.seq ?? 0) <= 1;
+    const isNext = line.seq === undefined || host.seq === undefined || line.seq === host.seq + 1;
+    need(isNext || beginsAgain, "seq shows that a line is lost");
+    host.seq = line.seq;
+    return line;
+  }
+
+  /** Compares the initial states with the spec's. A server without one must be new. */
+  #takeInitialStates(positions: readonly unknown[]): void {
+    const { spec, entries } = this.#context;
+    need(!this.#hasBegun, "the trace has begun already");
+    this.#hasBegun = true;
+    let shownAsCommitted = 0;
+    for (const position of positions) {
+      const {
+        server,
+        isInitial,
+        state,
+        received,
+        sent,
+        applied = [],
+        asked,
+        answered,
+      } = this.#read(position);
+      const { host, machine } = this.#server(server);
+      const isOnlyState = [received, sent, applied, asked, answered].every(
+        ({ length }) => length === 0,
+      );
+      const isWhole =
+        state.currentTerm !== undefined && (state.log ?? state.lastLogIndex) !== undefined;
+      need(isInitial && isOnlyState && isWhole, "the line is no initial state");
+      compareState(state, host, this.#context);
+      const { commitIndex = 0, lastApplied = 0, snapshotIndex = 0 } = state;
+      machine.beginWith(
+        state.lastApplied === undefined
+          ? Math.max(commitIndex, snapshotIndex)
+          : Math.max(lastApplied, snapshotIndex),
+      );
+      spec.claim("ClaimCommit", server, lastApplied);
+      shownAsCommitted = Math.max(shownAsCommitted, commitIndex, lastApplied, snapshotIndex);
+    }
+    need(
+      lengthOf(spec.state.committed as Value) <= shownAsCommitted,
+      "the start commits more than the initial states show",
+    );
+    entries.committedAtStart = shownAsCommitted;
+    for (const { host, appended } of this.#servers) {
+      appended.length = 0;
+      if (host.lastLine < 0)
+        compareState(
+          { currentTerm: 0, votedFor: 0, log: { from: 1, entries: [] } },
+          host,
+          this.#context,
+        );
+    }
+  }
+
+  #skip(position: unknown): void {
+    need(this.#etcd !== undefined && this.#open === undefined, "the certificate skips a line");
+    const server = this.#etcd.skip(this.#lines.take(position).value, position as number);
+    if (server !== undefined) this.#lines.requireNext(this.#server(server).host);
+  }
+
+  /** A line begins: its server restarts, receives its messages, and takes the requests of clients. */
+  #begin(position: unknown): void {
+    need(
+      this.#hasBegun && this.#open === undefined,
+      "a line begins before the start, or inside another line",
+    );
+    const line = this.#read(position);
+    need(!line.isInitial, "an initial state comes after the start");
+    this.#lines.noteOrder();
+    this.#open = line;
+    const { host, machine } = this.#server(line.server);
+    if (line.isRestart) {
+      host.incarnation++;
+      host.isRecovering = true;
+      machine.restart();
+      this.#network.restart(host);
+    }
+    for (const logged of line.received) {
+      const copies = this.#network.receive(logged, host);
+      if (copies === undefined) continue;
+      this.#reads.hear(line.server, copies.clock);
+      const { message } = copies;
+      if (message?.type === "Commit" && message.count > 0) machine.receiveSnapshot(message.index);
+    }
+    for (const asked of line.asked) this.#clients.ask(line.server, asked);
+  }
+
+  /** The line ends. All that it shows must hold in the spec's present state. */
+  #end({ sent = [], commits = [], applied = [], reads = [] }: Matches): void {
+    const line = this.#open ?? reject("no line has begun");
+    const { host, machine, appended } = this.#server(line.server);
+    const { state } = line;
+    this.#open = undefined;
+    let claims = 0;
+    for (const logged of line.sent) {
+      const step = claimsNothing(logged.kind) ? 0 : sent[claims++];
+      this.#network.send(logged, step, commits, host, line.received);
+    }
+    compareState(state, host, this.#context);
+    this.#etcd?.compareVoters(line, this.#header.voters);
+    this.#hasComparedState ||=
+      (state.role ?? state.log ?? state.votedFor ?? state.commitIndex) !== undefined;
+    const showsRecovery = state.currentTerm !== undefined && state.votedFor !== undefined;
+    if (showsRecovery || this.#header.format === "wire") host.isRecovering = false;
+
+    for (const [index, entry] of appended.splice(0))
+      this.#clients.append(line.server, index, entry, line.asked);
+    this.#apply(line, applied, host, machine);
+    let served = 0;
+    const nextRead = () => reads[served++] ?? reject("no step answers this read");
+    for (const answered of line.answered) this.#clients.answer(line.server, answered, nextRead);
+  }
+
+  /** @param indexes of the applied values, if the line does not have them */
+  #apply(
+    { applied, state: { lastApplied } }: Line,
+    indexes: readonly number[],
+    host: Host,
+    machine: Machine,
+  ): void {
+    const { spec, reader } = this.#context;
+    if (host.isWitness) reader.leaveUnread("the entries of witnesses", applied);
+    else if (applied !== undefined) {
+      machine.seeList();
+      for (const [position, { index = indexes[position], value }] of applied.entries())
+        machine.apply(natural(index, "the index of an applied value"), value);
+    }
+    if (lastApplied === undefined) return;
+    machine.reach(lastApplied);
+    if (!machine.hasLists)
+      noteIfLower("lastApplied", lastApplied, spec.of("commitIndex", host.server), reader);
+  }
+}

@@ -1,0 +1,196 @@
+/** SafeRaft and SafeClients, compiled. Only their actions change the state. */
+import { build as buildClients } from "../../src/tla/engine/generated/safe-clients.ts";
+import { build as buildSteps } from "../../src/tla/engine/generated/safe-steps.ts";
+import * as R from "../../src/tla/engine/runtime.ts";
+import type { Header } from "./header.ts";
+import { need, reject } from "./verdict.ts";
+
+export type Value = R.Value;
+type Compiled = ReturnType<typeof buildSteps>;
+type State = ReturnType<Compiled["blank"]>;
+type Operator = (...operands: unknown[]) => unknown;
+
+/** Gets each step, and each value that the kernel reads from the state. TLC can then repeat them. */
+export interface Observer {
+  begin(size: number, dialect: Value, start: Value): void;
+  step(action: string, server: number, args: readonly Value[], sent: Value | undefined): void;
+  read(variable: string, server: number, index: number, value: Value): void;
+}
+
+export const tuple = (values: readonly Value[]): Value => R.tuple(values);
+export const setOf = (values: readonly Value[]): Value => R.setOf([...values]);
+
+export function record(fields: Readonly<Record<string, Value>>): Value {
+  return R.record(R.recordShape(Object.keys(fields)), Object.values(fields));
+}
+
+/** A function that reads one field of a record. */
+export function fieldOf<Result = number>(name: string): (record: Value) => Result {
+  const known = R.fieldName(name);
+  return (record) => R.field(record, known) as Result;
+}
+
+/** The members of a set in ascending order, or the items of a sequence. */
+export function itemsOf<Item = Value>(value: Value | undefined): readonly Item[] {
+  return (value as R.FunctionValue).list() as readonly Item[];
+}
+
+export const lengthOf = (sequence: Value): number => (sequence as R.FunctionValue).domain.size;
+export const termOf = fieldOf("term");
+
+/** The constants of the execution that is evaluated now. Executions share the compiled code. */
+let constants: { readonly dialect: Value; readonly start: Value };
+const compiled = new Map<string, Compiled>();
+
+function compile(build: typeof buildSteps, size: number): Compiled {
+  const key = `${build === buildSteps} ${size}`;
+  const Server = setOf(Array.from({ length: size }, (_, position) => position + 1));
+  // The actions read DialectOf and StartOf, and not the last three of these.
+  const values = { Server, Nil: 0, Command: R.EMPTY_SET, Dialect: false, Start: false };
+  const supplied = { DialectOf: () => constants.dialect, StartOf: () => constants.start };
+  if (!compiled.has(key)) compiled.set(key, build(new Map(Object.entries(values)), supplied));
+  return compiled.get(key) as Compiled;
+}
+
+/** These sets of SafeClients grow without limit. So a step gets only the members that it needs. */
+const NO_MEMBERS = Object.fromEntries(
+  ["stamps", "statuses", "reads", "carriers", "refused", "acknowledged", "served"].map((name) => [
+    name,
+    R.EMPTY_SET,
+  ]),
+);
+
+export class Spec {
+  /** The variables of SafeRaft. `messages` has only what the last step sent: see SafeSteps.tla. */
+  state: State;
+  /** The variables of SafeClients that later steps read. */
+  #clients: State;
+  readonly #constants: typeof constants;
+  readonly #steps: Compiled;
+  readonly #size: number;
+  readonly #observer: Observer | undefined;
+
+  /** Begins a behavior. The proof covers it only if the spec's assumptions hold. */
+  constructor(header: Header, start: Value, observer?: Observer) {
+    const dialect = dialectOf(header);
+    this.#constants = { dialect, start };
+    this.#size = header.size;
+    this.#steps = compile(buildSteps, header.size);
+    this.#observer = observer;
+    constants = this.#constants;
+    const { IsDialect, IsStart, StepsInit } = this.#steps.operators as Record<string, Operator>;
+    need(IsDialect?.(dialect) === true, "the quorums of the header do not meet (IsDialect)");
+    need(IsStart?.(dialect, start) === true, "no run of Raft leads to this start (IsStart)");
+    const blank = this.#steps.blank();
+    this.state = blank;
+    StepsInit?.(blank, () => {
+      this.state = this.#steps.copy(blank);
+    });
+    const each = (value: Value) => tuple(new Array(header.size).fill(value));
+    this.#clients = { clock: each(each(0)), answeredUpTo: 0 };
+    observer?.begin(header.size, dialect, start);
+  }
+
+  /** The state after an action of SafeRaft, or undefined if it is not enabled. Changes nothing. */
+  after(action: string, server: number, args: readonly Value[]): State | undefined {
+    return this.#evaluate(this.#steps, this.state, action, server, args);
+  }
+
+  /** Takes a step of SafeRaft. Returns the message that it sends, if any. */
+  take(action: string, server: number, ...args: Value[]): Value | undefined {
+    this.state = this.#require(this.#steps, this.state, action, server, args);
+    const [sent] = itemsOf(this.state.messages);
+    this.#observer?.step(action, server, args, sent);
+    return sent;
+  }
+
+  /** Takes one of the steps Claim… of SafeSteps. They check a logged value, and change nothing. */
+  claim(action: string, server: number, ...args: Value[]): void {
+    this.#require(this.#steps, this.state, action, server, args);
+    this.#observer?.step(action, server, args, undefined);
+  }
+
+  /**
+   * Takes a step of SafeClients. The sets of the returned state have what the step added.
+   *
+   * @param members what its sets have. The caller must leave out nothing that could forbid the step.
+   */
+  takeForClients(
+    action: string,
+    server: number,
+    args: readonly Value[],
+    members: State = {},
+  ): State {
+    const spec = compile(buildClients, this.#size);
+    const now = Object.assign(spec.copy(this.state), NO_MEMBERS, members, this.#clients);
+    const after = this.#require(spec, now, action, server, args);
+    this.#clients = { clock: after.clock, answeredUpTo: after.answeredUpTo };
+    this.#observer?.step(action, server, args, undefined);
+    return after;
+  }
+
+  /** The vector clock of a server. */
+  clock(server: number): Value {
+    return itemsOf(this.#clients.clock)[server - 1] as Value;
+  }
+
+  /** The value of a variable at a server. */
+  of<Result = number>(variable: string, server: number): Result {
+    const value = (this.state[variable] as R.FunctionValue).values[server - 1] as Value;
+    this.#observer?.read(variable, server, 0, value);
+    return value as Result;
+  }
+
+  lastIndex(server: number): number {
+    const length = this.#log(server).domain.size;
+    this.#observer?.read("lastIndex", server, 0, length);
+    return length;
+  }
+
+  entry(server: number, index: number): Value {
+    const log = this.#log(server);
+    if (!(index >= 1 && index <= log.domain.size)) reject(`the spec's log has no entry ${index}`);
+    const entry = log.values[index - 1] as Value;
+    this.#observer?.read("entry", server, index, entry);
+    return entry;
+  }
+
+  termAt(server: number, index: number): number {
+    return index === 0 ? 0 : termOf(this.entry(server, index));
+  }
+
+  #log(server: number): R.FunctionValue {
+    return (this.state.log as R.FunctionValue).values[server - 1] as R.FunctionValue;
+  }
+
+  /** The state after an action. If it is not enabled, the rejection names the false guard. */
+  #require(spec: Compiled, now: State, action: string, server: number, args: readonly Value[]) {
+    const after = this.#evaluate(spec, now, action, server, args);
+    if (after !== undefined) return after;
+    const again = () => this.#evaluate(spec, now, action, server, args);
+    const { failed } = R.failedConjuncts.during(again, { waivesGuards: false });
+    const guard = spec.conjuncts[failed.at(-1)?.conjunct ?? -1];
+    reject(
+      `the spec does not enable ${action}: ${guard?.text?.match(/^\w+\(/) ? guard.name : guard?.text} is false`,
+    );
+  }
+
+  #evaluate(spec: Compiled, now: State, action: string, server: number, args: readonly Value[]) {
+    constants = this.#constants;
+    const next = spec.blank();
+    let after: State | undefined;
+    // A compiled action fills `next`, calls the function if it is enabled, and empties `next` again.
+    (spec.operators[action] as Operator)(now, next, server, ...args, () => {
+      after = spec.copy(next);
+    });
+    return after;
+  }
+}
+
+function dialectOf({ voters, witnesses, goesByApplied, commitQuorum }: Header): Value {
+  // The smallest election quorum that meets every other one, and every commit quorum.
+  const count = new Set(voters).size;
+  const electionQuorum = commitQuorum && 1 + Math.max(Math.floor(count / 2), count - commitQuorum);
+  const sets = { voters: setOf(voters), witnesses: setOf(witnesses) };
+  return record({ ...sets, goesByApplied, electionQuorum, commitQuorum });
+}

@@ -1,0 +1,74 @@
+/** The constant Start of SafeRaft, from a certificate. */
+import type { Runs, Start } from "./certificate.ts";
+import type { Header } from "./header.ts";
+import { canonical, list, natural } from "./json.ts";
+import { record, setOf, tuple, type Value } from "./spec.ts";
+import { need } from "./verdict.ts";
+
+/**
+ * The most entries in a log at the start of a certified trace, with those of its snapshot.
+ * @limit traces
+ */
+export const MAX_CERTIFIED_START = 100_000;
+
+/**
+ * Builds the start. The initial lines of a handler trace are compared with it later. A wire trace
+ * has no such lines: its servers are new, and each has all of the first entries or none.
+ *
+ * @param newCommand gives the command of an entry that the start has
+ */
+export function startOf(start: Start, header: Header, newCommand: () => number): Value {
+  const configuration = record({ index: 0, voters: setOf(header.voters), newVoters: setOf([]) });
+  // An index and a term name one entry, in whichever log it stands.
+  const entries = new Map<string, Value>();
+  const logOf = (runs: Runs): Value => {
+    const log: Value[] = [];
+    for (const [term, count] of runs) {
+      const end = log.length + natural(count, "a count of entries");
+      need(
+        end <= MAX_CERTIFIED_START,
+        `a log begins with more than ${MAX_CERTIFIED_START} entries`,
+      );
+      while (log.length < end) {
+        const key = `${log.length} ${natural(term, "a term")}`;
+        if (!entries.has(key))
+          entries.set(key, record({ term, command: newCommand(), configuration }));
+        log.push(entries.get(key) as Value);
+      }
+    }
+    return tuple(log);
+  };
+  const server = (value: unknown) => {
+    need(natural(value, "a server") <= header.size, "the start names an unknown server");
+    return value as number;
+  };
+  const each = <Item>(items: readonly Item[], read: (item: Item) => Value) => {
+    need(list(items, "the start").length === header.size, "the start lacks a server");
+    return tuple(items.map(read));
+  };
+  const value = record({
+    currentTerm: each(start.currentTerm, (term) => natural(term, "a term")),
+    votedFor: each(start.votedFor, server),
+    log: each(start.log, logOf),
+    commitIndex: each(start.commitIndex, (index) => natural(index, "an index")),
+    committed: logOf(start.committed),
+    firstTerm: natural(start.firstTerm, "a term"),
+    leader: server(start.leader),
+  });
+  if (header.format === "wire") requireNewCluster(start, header);
+  return value;
+}
+
+/** How many entries these runs have. */
+export function entriesIn(runs: Runs): number {
+  return runs.reduce((sum, [, count]) => sum + count, 0);
+}
+
+function requireNewCluster(start: Start, { startIndex }: Header): void {
+  const isBlank = [...start.currentTerm, ...start.votedFor, start.leader].every((it) => it === 0);
+  const hasAllOrNone = (log: Runs) =>
+    log.length === 0 || canonical(log) === canonical(start.committed);
+  need(isBlank && start.log.every(hasAllOrNone), "a wire trace must begin with new servers");
+  const length = entriesIn(start.committed);
+  need((startIndex ?? length) === length, "the start is not as long as startIndex says");
+}

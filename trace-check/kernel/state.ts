@@ -1,0 +1,124 @@
+/** Compares the state that a line shows with the spec's. */
+import type { Entries } from "./entries.ts";
+import type { Host } from "./host.ts";
+import type { Log, State } from "./read-line.ts";
+import type { Reader } from "./reader.ts";
+import { itemsOf, type Spec, type Value } from "./spec.ts";
+import { need, needSame, reject } from "./verdict.ts";
+
+/** What all comparisons need. */
+export interface Context {
+  readonly spec: Spec;
+  readonly reader: Reader;
+  readonly entries: Entries;
+}
+
+/** Compares all of a state but lastApplied, which belongs to the state machine. */
+export function compareState(state: State, host: Host, context: Context): void {
+  const { spec } = context;
+  const { server } = host;
+  if (state.currentTerm !== undefined)
+    needSame("currentTerm", state.currentTerm, spec.of("currentTerm", server));
+  compareVote(state, host, context);
+  compareRole(state, server, context);
+  compareEnd(state, server, context);
+  if (state.log !== undefined) compareLog(state.log, state.snapshotIndex, host, context);
+  host.unchanged = state.log === undefined ? Number.POSITIVE_INFINITY : spec.lastIndex(server);
+
+  const { commitIndex, snapshotIndex, snapshotTerm } = state;
+  if (commitIndex !== undefined) claimCommitted("commitIndex", commitIndex, server, context);
+  if (snapshotIndex) claimCommitted("snapshotIndex", snapshotIndex, server, context);
+  if (!snapshotIndex) context.reader.leaveUnread("the term of an empty snapshot", snapshotTerm);
+  else if (snapshotTerm !== undefined)
+    needSame("snapshotTerm", snapshotTerm, spec.termAt(server, snapshotIndex));
+}
+
+/** A program may know less than the spec allows. Such a value is checked only against that limit. */
+export function noteIfLower(name: string, logged: number, limit: number, reader: Reader): void {
+  if (logged < limit) reader.leaveUnread(`${name} below its limit`, logged);
+}
+
+function claimCommitted(
+  name: string,
+  index: number,
+  server: number,
+  { spec, reader }: Context,
+): void {
+  const limit = spec.of("commitIndex", server);
+  if (index !== limit) spec.claim("ClaimCommit", server, index);
+  noteIfLower(name, index, limit, reader);
+}
+
+function compareVote(
+  { votedFor, currentTerm }: State,
+  host: Host,
+  { spec, reader }: Context,
+): void {
+  if (votedFor === undefined) return;
+  const vote = spec.of("votedFor", host.server);
+  if (votedFor === vote) return;
+  if (currentTerm === undefined) reader.leaveUnread("a vote without its term", votedFor);
+  // Some programs write the leader of the term into votedFor, after they have voted for another.
+  else if (vote !== 0 && host.fromLeader !== undefined)
+    spec.claim("ClaimLeader", host.server, host.fromLeader, votedFor);
+  else reject("votedFor is another server in the spec");
+}
+
+function compareRole(
+  { role, votesGranted, matchIndex }: State,
+  server: number,
+  { spec, reader }: Context,
+): void {
+  const own = spec.of<string>("role", server);
+  // The spec's candidate is one that may still win. A program may give up earlier, or later.
+  if (role === "Leader" || own === "Leader") needSame("role", role ?? own, own);
+  else if (role !== own) reader.leaveUnread("whether a server follows or campaigns", role);
+
+  if (role !== "Candidate" || own !== "Candidate")
+    reader.leaveUnread("votesGranted outside a campaign", votesGranted);
+  else for (const voter of votesGranted ?? []) spec.claim("ClaimVote", server, voter);
+
+  for (const [peer, index] of matchIndex ?? []) {
+    // A leader's own index promises nothing until a commit counts it.
+    if (own !== "Leader" || peer === server)
+      reader.leaveUnread("matchIndex that no commit rests on", index);
+    else {
+      const limit = itemsOf<number>(spec.of<Value>("matchIndex", server))[peer - 1] as number;
+      if (index !== limit) spec.claim("ClaimMatch", server, peer, index);
+      noteIfLower("matchIndex", index, limit, reader);
+    }
+  }
+}
+
+function compareEnd(state: State, server: number, { spec, reader }: Context): void {
+  const { lastLogIndex, lastLogTerm, snapshotIndex = 0 } = state;
+  if (lastLogIndex === undefined && lastLogTerm === undefined) return;
+  const lastIndex = spec.lastIndex(server);
+  // Some programs say 0 for the end of a log that a snapshot has emptied.
+  if (lastLogIndex === 0 && snapshotIndex > 0 && snapshotIndex === lastIndex) {
+    reader.leaveUnread("the end of an empty log", [lastLogIndex, lastLogTerm]);
+    return;
+  }
+  needSame("lastLogIndex", lastLogIndex ?? lastIndex, lastIndex);
+  if (lastLogTerm !== undefined)
+    needSame("lastLogTerm", lastLogTerm, spec.termAt(server, lastIndex));
+}
+
+function compareLog(
+  log: Log,
+  snapshotIndex: number | undefined,
+  host: Host,
+  { spec, entries }: Context,
+): void {
+  const { server, isWitness } = host;
+  const before = log.from - 1;
+  const end = Math.max(before + log.entries.length, snapshotIndex ?? 0);
+  needSame("the end of the log", end, spec.lastIndex(server));
+  // The line says that nothing before `from` has changed, unless a snapshot covers it.
+  const kept = Math.max(host.unchanged, snapshotIndex ?? host.installed);
+  need(before <= kept, "the spec changes entries that the line leaves as they were");
+  for (const [offset, logged] of log.entries.entries()) {
+    const index = log.from + offset;
+    entries.compare(logged, spec.entry(server, index), index, isWitness);
+  }
+}

@@ -1,0 +1,56 @@
+/** The table of names that a certificate brings: what the lenient decoders make of each name. */
+import type { Names } from "../kernel/certificate.ts";
+import { OWN_NAMES, type Place } from "../kernel/reader.ts";
+import { isPreVote, messageType, nameOfType } from "../lenient-decoding/messages.ts";
+import { normalizeName } from "../lenient-decoding/spelling.ts";
+import { roleOfCall } from "../lenient-decoding/values.ts";
+import { fieldsOf } from "../reading/fields.ts";
+
+const SENDER = "candidateid leaderid candidate leader sender source src";
+const RECEIVER = "receiver destination dest dst target";
+
+/** By place and by the format's own name: other names, in lower case and without punctuation. */
+const ALIASES: Partial<Record<Place, Readonly<Record<string, string>>>> = {
+  state: {
+    currentTerm: "term",
+    votedFor: "vote",
+    role: "state",
+    log: "entries",
+    votesGranted: "votes",
+  },
+  message: { from: SENDER, to: RECEIVER, voteGranted: "granted", leaderCommit: "commitindex" },
+  entry: { command: "data value op cmd" },
+};
+
+/** Answers the kernel's questions about names. */
+export const lenientNames: Names = (place, logged, object) => {
+  try {
+    if (place === "type") return typeOf(fieldsOf(object));
+    if (place === "role") return roleOfCall(object);
+  } catch {
+    // The decoders report such a name. For the kernel it is unknown.
+    return undefined;
+  }
+  const name = normalizeName(logged);
+  const own = [...OWN_NAMES[place as Place]].find(
+    (each) => !each.startsWith("$") && normalizeName(each) === name,
+  );
+  const aliases = Object.entries(ALIASES[place as Place] ?? {});
+  return own ?? aliases.find(([, others]) => others.split(" ").includes(name))?.[0];
+};
+
+function typeOf(message: Readonly<Record<string, unknown>>): string | undefined {
+  const name = normalizeName(String(nameOfType(message)));
+  // The answer holds for all messages with this name and these fields, whatever their `preVote` says.
+  const withoutFlag = Object.fromEntries(
+    Object.entries(message).filter(([key]) => normalizeName(key) !== "prevote"),
+  );
+  if (isPreVote(withoutFlag)) return "PreVote";
+  // The reply to a snapshot in Figure 13 of the paper has no field that shows its type.
+  const isTermAlone = Object.keys(message).every((key) =>
+    /^(term|from|to|id)$/.test(normalizeName(key)),
+  );
+  const type = isTermAlone ? "AppendEntriesResponse" : (messageType(withoutFlag) ?? undefined);
+  const isToSnapshot = type === "AppendEntriesResponse" && (isTermAlone || name.includes("snap"));
+  return isToSnapshot ? "InstallSnapshotResponse" : type;
+}
