@@ -68,10 +68,8 @@ export class Clients {
       const isSameKind = (request.command === undefined) === (command === undefined);
       need(isSameKind && isSame(request.command, command), "one id names two different requests");
     }
-    // A read that has its answers, and a command that is refused, begin anew.
-    const isOver =
-      request !== undefined && (command === undefined ? !isOpen(request) : isRefused(request));
-    if (request === undefined || isOver) {
+    // A read begins with its first attempt. A command that is refused begins anew.
+    if (request === undefined || (command !== undefined && isRefused(request))) {
       const counts = { number: ++this.#numbers, attempts: 0, answers: 0, refusals: 0 };
       request = { command, ...counts, askedAt: new Map(), copies: [], carriers: [] };
       this.#requests.set(id, request);
