@@ -57,3 +57,4 @@ export { judgeSteps, loadSteps, openSteps } from "./steps.ts";
 export { serveIfWorker } from "./threads.ts";
 export { createTlcEngine } from "./tlc/engine.ts";
 export { locateTlcInstallation, type TlcInstallation } from "./tlc/installation.ts";
+export { type Verified, verifyFiles } from "./verify-files.ts";

@@ -1,6 +1,6 @@
 --------------------------- MODULE TraceSafeRaft ----------------------------
 (***************************************************************************)
-(* TLC takes the steps that the lines of traces by handler were mapped to. *)
+(* TLC takes the steps of a certificate, or those of a handler trace.      *)
 (* A step is a record:                                                     *)
 (*   action, server, arguments                                             *)
 (*   uses    the position of the step that sent its message, or 0          *)
@@ -24,6 +24,19 @@ AnyDialect == [voters |-> Server, witnesses |-> {}, goesByApplied |-> FALSE, ele
 IsWaived(rule) ==
   LET waived == EventAt(trace, position + 1).waived
   IN  \E k \in 1 .. Len(waived) : waived[k] = rule
+
+\* The kernel compares logged values with those of the compiled spec.  TLC must have the same ones.
+ValueOf(s, name, i) ==
+  CASE name = "currentTerm" -> currentTerm[s]
+    [] name = "votedFor" -> votedFor[s]
+    [] name = "role" -> role[s]
+    [] name = "commitIndex" -> commitIndex[s]
+    [] name = "matchIndex" -> matchIndex[s]
+    [] name = "lastIndex" -> LastIndex(s)
+    [] name = "entry" -> log[s][i]
+    [] name = "committed" -> Len(committed)
+    [] name = "clock" -> clock[s]
+    [] name = "sent" -> CHOOSE m \in messages : TRUE
 
 Do(action, s, m, a) ==
   CASE action = "SendEntries" -> SendEntries(s, a[1], a[2], a[3], a[4])
@@ -62,6 +75,7 @@ Do(action, s, m, a) ==
     [] action = "StoreLog" -> StoreLog(s)
     [] action = "RecoverLog" -> RecoverLog(s, m)
     [] action = "Resume" -> Resume(s)
+    [] action = "HasValue" -> ValueOf(s, a[1], a[2]) = a[3] /\ UNCHANGED vars
 
 \* A step names a read or a status by its server and its time.  The compiled engine gives a step
 \* only the statuses that it has chosen.  Here the rules see all of them.

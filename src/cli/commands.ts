@@ -28,6 +28,11 @@ export const COMMANDS: readonly ListedCommand[] = [
     load: async () => (await import("./check/check.ts")).checkCommand,
   },
   {
+    name: "verify",
+    summary: "Check the certificate of a trace with the kernel alone.",
+    load: async () => (await import("./verify.ts")).verifyCommand,
+  },
+  {
     name: "trace-logger",
     summary: "Print a logger for your own Raft, in its language.",
     load: async () => (await import("./trace-logger.ts")).traceLoggerCommand,

@@ -14,7 +14,7 @@ import { type Line, readLine } from "./read-line.ts";
 import { claimsNothing } from "./read-message.ts";
 import { Reader } from "./reader.ts";
 import { Reads } from "./reads.ts";
-import { lengthOf, type Observer, Spec, setOf, type Value } from "./spec.ts";
+import { type Observer, Spec, setOf, type Value } from "./spec.ts";
 import { entriesIn, startOf } from "./start.ts";
 import { type Context, compareState, noteIfLower } from "./state.ts";
 import { type Certified, need, reject } from "./verdict.ts";
@@ -215,7 +215,7 @@ export class Replay {
       shownAsCommitted = Math.max(shownAsCommitted, commitIndex, lastApplied, snapshotIndex);
     }
     need(
-      lengthOf(spec.state.committed as Value) <= shownAsCommitted,
+      spec.committed() <= shownAsCommitted,
       "the start commits more than the initial states show",
     );
     entries.committedAtStart = shownAsCommitted;

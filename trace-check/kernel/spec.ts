@@ -131,7 +131,16 @@ export class Spec {
 
   /** The vector clock of a server. */
   clock(server: number): Value {
-    return itemsOf(this.#clients.clock)[server - 1] as Value;
+    const clock = itemsOf(this.#clients.clock)[server - 1] as Value;
+    this.#observer?.read("clock", server, 0, clock);
+    return clock;
+  }
+
+  /** How many entries are committed, whichever server knows it. */
+  committed(): number {
+    const length = lengthOf(this.state.committed as Value);
+    this.#observer?.read("committed", 1, 0, length);
+    return length;
   }
 
   /** The value of a variable at a server. */

@@ -1,48 +1,85 @@
 /**
  * A certificate as NDJSON: for each execution a header, and then one line for each move. The kernel
- * trusts nothing in it, so this file need not check what it reads.
+ * trusts nothing in it, so this file checks only enough to give a clear error.
  */
 import type { Certificate, Move } from "../kernel/certificate.ts";
 import type { ReadAs } from "../kernel/verdict.ts";
+import { fieldsOf } from "../reading/fields.ts";
+import { linesOf } from "../reading/lines.ts";
+import type { Source } from "../reading/source.ts";
+import { refuse, WHOLE_FILE } from "../reading/traces.ts";
 
-export const CERTIFICATE_FORMAT = "lockstep-certificate";
-export const CERTIFICATE_VERSION = 1;
+const FORMAT = "lockstep-certificate";
+const VERSION = 1;
+const WRITE_IT_AGAIN = "Write it again with lockstep check --certificate FILE";
 
-/** By place, the format's own name for each name of the trace. */
-type NameTable = Record<string, Record<string, string>>;
-
-/** The certificate with a fixed table: the names that the kernel has used. */
-export function withNames(certificate: Certificate, readAs: readonly ReadAs[]): Certificate {
-  const names = (place: string, logged: string) =>
-    readAs.find((it) => it.place === place && it.logged === logged)?.name;
-  return { ...certificate, names: Object.assign(names, { readAs }) };
+/** A certificate whose table of names is a list, so that it can be written. */
+export interface StoredCertificate extends Certificate {
+  readonly readAs: readonly ReadAs[];
 }
 
-/** The lines of one execution, without their line ends. Its certificate comes from `withNames`. */
+/** The certificate with this table of names, and no other. */
+export function withNames(
+  certificate: Omit<Certificate, "names">,
+  readAs: readonly ReadAs[],
+): StoredCertificate {
+  const names = (place: string, logged: string) =>
+    readAs.find((it) => it.place === place && it.logged === logged)?.name;
+  return { ...certificate, names, readAs };
+}
+
+/** The lines of one execution, without their line ends. */
 export function* certificateLines(
-  name: string,
-  { moves, names, ...others }: Certificate,
+  trace: string,
+  { moves, names: _, ...others }: Certificate,
 ): Iterable<string> {
-  const table: NameTable = {};
-  for (const { place, logged, name: own } of (names as { readAs?: readonly ReadAs[] }).readAs ?? [])
-    table[place] = { ...table[place], [logged]: own };
-  yield JSON.stringify({
-    format: CERTIFICATE_FORMAT,
-    version: CERTIFICATE_VERSION,
-    trace: name,
-    ...others,
-    names: table,
-  });
+  yield JSON.stringify({ format: FORMAT, version: VERSION, trace, ...others });
   for (const move of moves) yield JSON.stringify(move);
 }
 
-/** A certificate from its parsed header and its moves. */
-export function certificateOf(
-  header: Readonly<Record<string, unknown>>,
-  moves: Iterable<Move>,
-): Certificate {
-  const table = (header.names ?? {}) as NameTable;
-  const names = (place: string, logged: string) =>
-    Object.hasOwn(table[place] ?? {}, logged) ? table[place]?.[logged] : undefined;
-  return { ...(header as unknown as Certificate), names, moves };
+/**
+ * Reads the certificates of a file.
+ *
+ * @param maxCharacters the most that certificates of the given traces can have
+ * @throws TraceFormatError
+ */
+export async function readCertificates(
+  source: Source,
+  maxCharacters: number,
+): Promise<readonly Certificate[]> {
+  const { file } = source;
+  const certificates: Certificate[] = [];
+  let moves: Move[] | undefined;
+  let characters = 0;
+  for await (const lines of linesOf(source)) {
+    for (const { text, line } of lines) {
+      const fail = (problem: string) => refuse({ file, line }, "", problem, WRITE_IT_AGAIN);
+      characters += text.length;
+      if (characters > maxCharacters) fail("the certificate is far longer than its trace");
+      const value = parsed(text) ?? fail("the line is not JSON");
+      if (Array.isArray(value) && moves !== undefined) {
+        moves.push(value as unknown as Move);
+        continue;
+      }
+      const { format, version, readAs = [], ...others } = fieldsOf(value);
+      if (format !== FORMAT) fail("the line is neither the header of a certificate nor a move");
+      if (version !== VERSION) fail(`this reads only version ${VERSION} of certificates`);
+      if (!Array.isArray(readAs)) fail("readAs is not a list");
+      moves = [];
+      certificates.push(
+        withNames({ ...(others as unknown as Certificate), moves }, readAs as ReadAs[]),
+      );
+    }
+  }
+  if (certificates.length === 0)
+    refuse({ file, line: WHOLE_FILE }, "", "it has no certificate", WRITE_IT_AGAIN);
+  return certificates;
+}
+
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
 }

@@ -1,6 +1,7 @@
 /** Looks for the certificate of a trace that breaks no rule, and gives it to the kernel. */
-import { errorText } from "../../src/support/unknown.ts";
+
 import { requireHeap } from "../../src/support/heap.ts";
+import { errorText } from "../../src/support/unknown.ts";
 import type { CallJudge } from "../call-judge/judge.ts";
 import { groupOf } from "../handlers/groups.ts";
 import type { Certificate } from "../kernel/certificate.ts";

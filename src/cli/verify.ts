@@ -1,0 +1,91 @@
+/** `lockstep verify`: runs the kernel alone, on traces and their certificates. */
+
+import { listTraces, printable, type Verified, verifyFiles } from "../../trace-check/index.ts";
+import { TraceFormatError } from "../trace/error.ts";
+import { engineNamed } from "./check/engine.ts";
+import { badInput, type Command, type CommandIo, EXIT } from "./command.ts";
+import { jsonText, styled } from "./io.ts";
+import { optionsHelp, parseWords } from "./option-table.ts";
+import { oneOf, refuseEmptyPaths } from "./options.ts";
+import { counted, withCommas } from "./progress.ts";
+
+const OPTIONS = {
+  "engine compiled|tlc": `who takes the steps: the compiled spec (the default), or TLC as well, so
+    that Lockstep's compiler need not be trusted. TLC needs Java`,
+  verbose: "also list the unread values, and the names that the certificate gives another meaning",
+  json: "one JSON document: certified, engine, traces[]",
+};
+
+const HELP = `Checks that a certificate explains a trace, with the kernel alone. A certificate is a behavior of
+spec/SafeRaft.tla. It comes from lockstep check --certificate FILE, or from a search of your own.
+
+Usage: lockstep verify TRACE... CERTIFICATE [OPTIONS]
+
+TRACE is a wire trace, a trace by handler, a trace of etcd's raft, or a folder of them.
+
+Options:
+${optionsHelp(OPTIONS)}
+
+Examples:
+  lockstep verify run.ndjson run.certificate
+  lockstep verify --engine tlc traces/ all.certificate
+
+Exit codes: 0 every trace is certified; 1 the certificate does not explain a trace, which accuses
+nobody; 2 a file is missing or damaged; 3 the machine lacks something.
+`;
+
+export const verifyCommand: Command = {
+  name: "verify",
+  help: HELP,
+  options: OPTIONS,
+  run: async (args, io) => {
+    const { values, positionals: paths } = parseWords(args, OPTIONS);
+    refuseEmptyPaths(paths);
+    const certificate = paths.at(-1);
+    if (certificate === undefined || paths.length < 2)
+      throw badInput(
+        "name a trace and its certificate: lockstep verify TRACE CERTIFICATE (see --help).",
+      );
+    const engine = oneOf("engine", values.engine ?? "compiled", ["compiled", "tlc"]);
+    const { sources, malformed } = await listTraces(paths.slice(0, -1));
+    if (malformed[0] !== undefined) throw badInput(printable(malformed[0].message));
+    const tlc = engine === "tlc" ? engineNamed("tlc", 1, io) : undefined;
+    const traces = await verifyFiles(sources, { file: certificate }, tlc).catch((error) => {
+      throw error instanceof TraceFormatError ? badInput(printable(error.message)) : error;
+    });
+    const certified = traces.length > 0 && traces.every(({ isCertified }) => isCertified);
+    if (values.json) io.stdout(jsonText({ certified, engine, traces: traces.map(asJson) }));
+    else
+      for (const each of traces)
+        io.stdout(`${linesOf(each, engine, values.verbose === true, io).join("\n")}\n`);
+    return certified ? EXIT.holds : EXIT.violated;
+  },
+};
+
+function asJson({ isCertified: certified, ...others }: Verified) {
+  return { certified, ...others };
+}
+
+function linesOf(
+  verdict: Verified,
+  engine: string,
+  isVerbose: boolean,
+  io: CommandIo,
+): readonly string[] {
+  if (!verdict.isCertified) {
+    const { file, line, reason } = verdict;
+    return [`${styled(io, "yellow", "UNCERTIFIED")}  ${printable(`${file}:${line}  ${reason}`)}`];
+  }
+  const { trace, steps, values, unread, readAs } = verdict;
+  const count = withCommas(unread.reduce((sum, each) => sum + each.count, 0));
+  const taken = `${counted(steps, "step")} of SafeRaft${engine === "tlc" ? ", confirmed by TLC" : ""}`;
+  const details = [
+    ...unread.map((each) => `  unread: ${withCommas(each.count)} in ${each.kind}`),
+    ...readAs.map(({ place, logged, name }) => `  read as ${name}: the ${place} ${logged}`),
+  ];
+  const summary = `${trace}: ${taken}; ${count} of ${counted(values, "value")} unread`;
+  return [
+    `${styled(io, "green", "CERTIFIED")}  ${printable(summary)}`,
+    ...(isVerbose ? details.map(printable) : []),
+  ];
+}
