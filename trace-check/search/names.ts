@@ -35,9 +35,16 @@ export const lenientNames: Names = (place, logged, object) => {
   const own = [...OWN_NAMES[place as Place]].find(
     (each) => !each.startsWith("$") && normalizeName(each) === name,
   );
+  if (own === undefined && place === "entry" && isOnlyContent(fieldsOf(object))) return "command";
   const aliases = Object.entries(ALIASES[place as Place] ?? {});
   return own ?? aliases.find(([, others]) => others.split(" ").includes(name))?.[0];
 };
+
+/** Whether an entry has one field besides its term and its index. That is then its command. */
+function isOnlyContent(entry: Readonly<Record<string, unknown>>): boolean {
+  const names = Object.keys(entry).map(normalizeName);
+  return names.includes("term") && names.filter((it) => it !== "term" && it !== "index").length === 1;
+}
 
 function typeOf(message: Readonly<Record<string, unknown>>): string | undefined {
   const name = normalizeName(String(nameOfType(message)));

@@ -85,7 +85,7 @@ function entryAt({ state }: Line, index: number): Line | undefined {
 }
 
 /** By index. */
-function committedLog(calls: readonly Line[]): Line[] {
+export function committedLog(calls: readonly Line[]): Line[] {
   const log: Line[] = [];
   for (const call of calls) {
     for (let index = call.state.snapshotIndex + 1; index <= call.state.commitIndex; index++)
@@ -94,7 +94,7 @@ function committedLog(calls: readonly Line[]): Line[] {
   return log;
 }
 
-function addApplied(calls: readonly Line[], log: readonly Line[]): void {
+export function addApplied(calls: readonly Line[], log: readonly Line[]): void {
   const reached = new Map<string, number>();
   for (const call of calls) {
     const { server, state, restarted, received } = call;

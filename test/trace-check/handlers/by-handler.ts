@@ -1,3 +1,4 @@
+import { configurationIn } from "../../../src/core/configuration.ts";
 import type { TraceEntry, TraceEvent, TraceMessage } from "../../../src/trace/format.ts";
 import type { TraceToCheck } from "../../../trace-check/reading/traces.ts";
 
@@ -71,6 +72,13 @@ function withoutId({ id: _id, ...message }: TraceMessage): unknown {
   return message;
 }
 
+/** In a trace of steps, a configuration is a command. */
+function withConfiguration(_: string, value: unknown): unknown {
+  const { command } = (value ?? {}) as Partial<TraceEntry>;
+  const configuration = typeof command === "string" ? configurationIn(command) : null;
+  return configuration ? { ...(value as TraceEntry), configuration } : value;
+}
+
 /** An execution by handler, and the line from 1 on which each event of the original is. */
 export interface ByHandler {
   readonly text: string;
@@ -119,7 +127,7 @@ export function byHandler(trace: TraceToCheck, isInOrder = false): ByHandler {
   for (const server of servers) close(server);
   const positions = new Map(lines.map((line, position) => [line, position + 1]));
   return {
-    text: lines.map((line) => `${JSON.stringify(line)}\n`).join(""),
+    text: lines.map((line) => `${JSON.stringify(line, withConfiguration)}\n`).join(""),
     lineOf: calls.map((call) => positions.get(call) ?? 0),
   };
 }
