@@ -30,7 +30,7 @@ export interface Section {
 /** One run of one Raft. A certificate names a line by its position in all sections, from 0. */
 export type Execution = readonly Section[];
 
-const CHUNK_BYTES = 16 * 1024 * 1024;
+const CHUNK_BYTES = 256 * 1024 * 1024;
 
 /** Only such a line can be a header or name a group. An escape may stand for a letter. */
 const MAY_BEGIN_SECTION = /format"|group"|\\u00/;
@@ -55,7 +55,7 @@ export async function sectionsOf({ name: file, bytes }: TraceFile): Promise<read
       if (whole.trim() !== "") textLines++;
       continue;
     }
-    const fields = MAY_BEGIN_SECTION.test(text) ? parseLine(text) : undefined;
+    const fields = MAY_BEGIN_SECTION.test(text) ? parseLine(text).fields : undefined;
     if (typeof fields?.format === "string") {
       header = fields;
       headerLine = position + 1;
@@ -117,7 +117,9 @@ function linesOf(bytes: Uint8Array): readonly string[] {
   const lines = [""];
   // A string is limited to about 500 million characters, and a file is not.
   for (let start = 0; start < bytes.length; start += CHUNK_BYTES) {
-    const chunk = decoder.decode(bytes.subarray(start, start + CHUNK_BYTES), { stream: true });
+    // Node decodes much faster if it is not asked to stream.
+    const stream = bytes.length > CHUNK_BYTES;
+    const chunk = decoder.decode(bytes.subarray(start, start + CHUNK_BYTES), { stream });
     const text = lines.pop() + chunk;
     for (const line of text.split(text.includes("\n") ? "\n" : "\r")) lines.push(line);
   }

@@ -7,6 +7,9 @@ export type Fields = Readonly<Record<string, unknown>>;
 /** A number that a double may not hold exactly becomes a string of this mark and its digits. */
 export const EXACT_NUMBER = "\0#";
 
+/** The compiled spec counts with 32 bits, as TLC does. */
+const MAX_NATURAL = 2 ** 31 - 1;
+
 const STRINGS = /"[^"\\]*(?:\\.[^"\\]*)*"/g;
 const STRINGS_AND_NUMBERS = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 const MAY_BE_ROUNDED = /[\d.]{16}|\d[eE][-+]?\d{3}|-0(?![.\d]*[1-9])/;
@@ -15,22 +18,29 @@ export function isObject(value: unknown): value is Fields {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** Parses the object in a line. JSON.parse alone would round numbers, and drop a repeated key. */
-export function parseLine(text: string): Fields {
-  let value: unknown;
+/**
+ * Parses the object in a line, and counts its values. JSON.parse alone would round numbers, and drop
+ * a repeated key.
+ */
+export function parseLine(text: string): { readonly fields: Fields; readonly values: number } {
+  let fields: unknown;
   try {
-    value = JSON.parse(text);
+    fields = JSON.parse(text);
   } catch {
     reject("the line is not JSON");
   }
-  if (MAY_BE_ROUNDED.test(text) || text.includes("\\u0000"))
-    value = JSON.parse(text.replace(STRINGS_AND_NUMBERS, exactToken));
-  need(isObject(value), "the line is not a JSON object");
+  const counts = { keys: 0, values: 0, hasLargeNumber: false };
+  count(fields, counts);
+  // Most lines have only small integers. But a number with a dot or a minus may be rounded to one.
+  const mayBeRounded = counts.hasLargeNumber || text.includes(".") || text.includes("-");
+  if ((mayBeRounded && MAY_BE_ROUNDED.test(text)) || text.includes("\\u0000"))
+    fields = JSON.parse(text.replace(STRINGS_AND_NUMBERS, exactToken));
+  need(isObject(fields), "the line is not a JSON object");
   // Each key has one colon. Other colons stand only inside strings.
-  const keys = countKeys(value);
+  const { keys, values } = counts;
   const hasAllKeys = countColons(text) === keys || countColons(text.replace(STRINGS, "")) === keys;
   need(hasAllKeys, "a field is there twice");
-  return value;
+  return { fields, values };
 }
 
 function exactToken(token: string): string {
@@ -40,26 +50,29 @@ function exactToken(token: string): string {
 }
 
 function countColons(text: string): number {
-  let count = 0;
-  for (let at = text.indexOf(":"); at >= 0; at = text.indexOf(":", at + 1)) count++;
-  return count;
+  let colons = 0;
+  for (let at = text.indexOf(":"); at >= 0; at = text.indexOf(":", at + 1)) colons++;
+  return colons;
 }
 
-function countKeys(value: unknown): number {
-  if (typeof value !== "object" || value === null) return 0;
-  let count = 0;
-  if (Array.isArray(value)) for (const item of value) count += countKeys(item);
-  else for (const key in value) count += 1 + countKeys((value as Fields)[key]);
-  return count;
+function count(value: unknown, counts: { keys: number; values: number; hasLargeNumber: boolean }) {
+  if (Array.isArray(value)) for (const item of value) count(item, counts);
+  else if (typeof value === "object" && value !== null) {
+    for (const key in value) {
+      counts.keys++;
+      count((value as Fields)[key], counts);
+    }
+  } else if (value !== undefined) {
+    counts.values++;
+    if (typeof value === "number" && value > MAX_NATURAL) counts.hasLargeNumber = true;
+  }
 }
 
 /** How many numbers, strings, booleans and nulls a value has. */
 export function countValues(value: unknown): number {
-  if (typeof value !== "object" || value === null) return value === undefined ? 0 : 1;
-  let count = 0;
-  if (Array.isArray(value)) for (const item of value) count += countValues(item);
-  else for (const key in value) count += countValues((value as Fields)[key]);
-  return count;
+  const counts = { keys: 0, values: 0, hasLargeNumber: false };
+  count(value, counts);
+  return counts.values;
 }
 
 /** JSON with sorted keys. Two values are equal exactly if these texts are. */
@@ -80,9 +93,6 @@ export function nameOf(value: unknown): string {
   if (typeof value !== "string") return canonical(value);
   return value.startsWith(EXACT_NUMBER) ? value.slice(EXACT_NUMBER.length) : value;
 }
-
-/** The compiled spec counts with 32 bits, as TLC does. */
-const MAX_NATURAL = 2 ** 31 - 1;
 
 /** Returns the value if it is a natural number of the spec. */
 export function natural(value: unknown, name: string): number {

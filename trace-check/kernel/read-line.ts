@@ -92,6 +92,8 @@ function oneOrMany(value: unknown): readonly unknown[] {
 
 function readState(own: Fields, reader: Reader): State {
   const snapshotIndex = reader.position(own.snapshotIndex, "snapshotIndex");
+  // It only says what a leader sends next, and the spec allows any choice.
+  reader.leaveUnread("nextIndex", own.nextIndex);
   const { role = null, votesGranted = null, matchIndex = null } = own;
   return {
     currentTerm: reader.term(own.currentTerm, "currentTerm"),

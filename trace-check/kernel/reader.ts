@@ -11,7 +11,7 @@ export const OWN_NAMES = {
     startIndex votersChange server execution group`),
   line: words("server group seq initial restarted received sent state applied asked answered"),
   state: words(`currentTerm votedFor role log lastLogIndex lastLogTerm commitIndex lastApplied
-    snapshotIndex snapshotTerm votesGranted matchIndex`),
+    snapshotIndex snapshotTerm votesGranted matchIndex nextIndex`),
   message: words(`type from to term id preVote voteGranted success done lastLogIndex lastLogTerm
     prevLogIndex prevLogTerm entries leaderCommit matchIndex lastIncludedIndex lastIncludedTerm
     commit commitTerm`),

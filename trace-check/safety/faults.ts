@@ -14,7 +14,7 @@ export interface SpecStep {
   readonly message: Message | null;
   readonly args: readonly Value[];
   /** The rules that are false in it, and allowed. */
-  readonly waived?: readonly string[];
+  readonly waived?: readonly string[] | undefined;
 }
 
 /** The spec does not allow a step that the line shows. */
@@ -23,7 +23,7 @@ export interface Refused {
   readonly step: SpecStep;
   readonly guard: Conjunct;
   /** The rules before that guard that are false too, and allowed. */
-  readonly waived?: readonly string[];
+  readonly waived?: readonly string[] | undefined;
 }
 
 /** The line has a different value than the steps produced. */

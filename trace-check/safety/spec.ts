@@ -317,7 +317,9 @@ export class SafeSpec {
     }
     this.state = after;
     this.#time++;
-    this.steps?.push({ ...step, sent, time: this.#time });
+    // A literal is much faster than a spread, and this runs for every step.
+    const { action, server, message, args, waived } = step;
+    this.steps?.push({ action, server, message, args, waived, sent, time: this.#time });
     return sent;
   }
 

@@ -40,6 +40,8 @@ export class Message {
   readonly index: number;
   /** The highest index that it is about. */
   readonly last: number;
+  /** In a certificate, the number of the step that sent it. 0 until that is known. */
+  step = 0;
 
   constructor(value: Value) {
     this.value = value;

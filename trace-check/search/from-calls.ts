@@ -31,7 +31,6 @@ function movesOf(judge: CallJudge, execution: Execution, isEtcd: boolean): reado
   const initial = judge.initial.map(positionOf);
   const skipped = isEtcd ? linesLeftOut(judge, execution, positionOf) : [];
   const moves: Move[] = [];
-  const steps = new Map<Message | null, number>();
   let stepCount = 0;
   let hasBegun = false;
   let reads: ReadAnswer[] = [];
@@ -42,9 +41,9 @@ function movesOf(judge: CallJudge, execution: Execution, isEtcd: boolean): reado
     if (!("mark" in each)) {
       const { action, server, args, sent } = each;
       if (ACTIONS.has(action)) {
-        moves.push(stepOf(each, steps));
+        moves.push(stepOf(each));
         stepCount++;
-        if (sent !== null) steps.set(sent, stepCount);
+        if (sent !== null) sent.step = stepCount;
       } else if (action === "TakeStatus" || action === "BeginRead")
         moves.push([action, server, ...args]);
       else if (action === "AnswerRead" || action === "AnswerReadByEntry")
@@ -56,7 +55,7 @@ function movesOf(judge: CallJudge, execution: Execution, isEtcd: boolean): reado
       skipUpTo(positionOf(each.call));
       moves.push(["begin", positionOf(each.call)]);
     } else {
-      moves.push(endOf(each.call, reads, steps));
+      moves.push(endOf(each.call, reads));
       if (reads.length > 0) reads = [];
     }
   }
@@ -64,12 +63,8 @@ function movesOf(judge: CallJudge, execution: Execution, isEtcd: boolean): reado
   return moves;
 }
 
-/** @param steps by message, the number of the step that has sent it */
-function stepOf(
-  { action, server, message, args }: RecordedStep,
-  steps: ReadonlyMap<Message | null, number>,
-): Move {
-  if (message !== null) return [action, server, steps.get(message), ...args];
+function stepOf({ action, server, message, args }: RecordedStep): Move {
+  if (message !== null) return [action, server, message.step, ...args];
   // The first argument of these two is a command, which the kernel chooses.
   if (action === "Propose") return [action, server];
   if (action === "ChangeConfiguration")
@@ -84,14 +79,10 @@ function readOf(action: ReadAnswer["action"], { args, evidence = [] }: RecordedS
 
 const END: Move = ["end"];
 
-function endOf(
-  { sent, commits, applied }: RecordedCall,
-  reads: readonly ReadAnswer[],
-  steps: ReadonlyMap<Message | null, number>,
-): Move {
+function endOf({ sent, commits, applied }: RecordedCall, reads: readonly ReadAnswer[]): Move {
   if (sent.length + commits.length + applied.length + reads.length === 0) return END;
   const stepOfMessage = (message: Message | null) =>
-    message?.type === "Ack" && message.index === 0 ? 0 : (steps.get(message) ?? 0);
+    message?.type === "Ack" && message.index === 0 ? 0 : (message?.step ?? 0);
   const matches: Matches = {
     sent: sent.length > 0 ? sent.map(stepOfMessage) : undefined,
     commits: commits.length > 0 ? commits.map(stepOfMessage) : undefined,
