@@ -16,6 +16,9 @@ inputs:
   options:
     description: More options of lockstep check or lockstep fuzz, with blanks between them.
     default: ""
+  require-certificate:
+    description: Whether the step fails if the verdict is UNCERTIFIED. Otherwise that is a warning.
+    default: "false"
   minimise:
     description: Whether to keep a short form of each trace that fails.
     default: "true"
@@ -31,7 +34,7 @@ inputs:
 
 outputs:
   exit-code:
-    description: 0 if it passed, 1 for a divergence, 2 for bad input, 3 if the machine lacks something.
+    description: 0 if it passed, 1 for a divergence or a missing certificate that is required, 2 for bad input, 3 if the machine lacks something.
     value: ${{ steps.judge.outputs.exit-code }}
   reports:
     description: The absolute path of the folder with the reports.
@@ -50,6 +53,7 @@ runs:
         LOCKSTEP_EXEC: ${{ inputs.exec }}
         LOCKSTEP_MAELSTROM: ${{ inputs.maelstrom }}
         LOCKSTEP_OPTIONS: ${{ inputs.options }}
+        LOCKSTEP_REQUIRE_CERTIFICATE: ${{ inputs.require-certificate }}
         LOCKSTEP_MINIMISE: ${{ inputs.minimise }}
         LOCKSTEP_REPORTS: ${{ inputs.reports }}
         LOCKSTEP_ARTIFACT: ${{ inputs.artifact }}

@@ -461,17 +461,36 @@ type Test interface {
 }
 
 // Check fails a test with Lockstep's report, unless these traces pass. It runs Node.js on the file that
-// the variable LOCKSTEP names, or on a lockstep.mjs in the current folder or above it.
+// the variable LOCKSTEP names, or on a lockstep.mjs in the current folder or above it. The verdict
+// UNCERTIFIED goes to the test's log, and does not fail it.
 func Check(test Test, paths ...string) {
+	test.Helper()
+	runCheck(test, nil, paths)
+}
+
+// CheckCertified is like Check, but the verdict UNCERTIFIED fails the test too.
+func CheckCertified(test Test, paths ...string) {
+	test.Helper()
+	runCheck(test, []string{"--require-certificate"}, paths)
+}
+
+func runCheck(test Test, options []string, paths []string) {
 	test.Helper()
 	program := findLockstep()
 	if program == "" {
 		test.Fatalf("lockstep.mjs was not found. Put it into your repository, or set LOCKSTEP to its path.")
 		return
 	}
-	arguments := append([]string{program, "check", "--engine", "compiled", "--"}, paths...)
-	if report, err := exec.Command("node", arguments...).CombinedOutput(); err != nil {
+	arguments := append([]string{program, "check", "--engine", "compiled"}, options...)
+	arguments = append(append(arguments, "--"), paths...)
+	report, err := exec.Command("node", arguments...).CombinedOutput()
+	if err != nil {
 		test.Fatalf("lockstep check: %v\n%s", err, report)
+		return
+	}
+	logger, hasLog := test.(interface{ Logf(string, ...interface{}) })
+	if hasLog && strings.Contains(string(report), "UNCERTIFIED") {
+		logger.Logf("lockstep check:\n%s", report)
 	}
 }
 

@@ -36,6 +36,9 @@ var errNoReply = errors.New("rafttrace: no reply")
 
 // Network logs the calls between servers, and disturbs them. Any goroutine may call its methods.
 type Network struct {
+	// RequireCertificate lets the verdict UNCERTIFIED fail the test of CheckedNetwork.
+	RequireCertificate bool
+
 	trace  *WireTrace
 	closed chan struct{}
 
@@ -98,7 +101,11 @@ func CheckedNetwork(test NetworkTest, servers []string, more ...Header) *Network
 	network := NewNetwork(trace)
 	test.Cleanup(func() {
 		must(network.Close())
-		Check(test, file.Name())
+		if network.RequireCertificate {
+			CheckCertified(test, file.Name())
+		} else {
+			Check(test, file.Name())
+		}
 		if !test.Failed() {
 			must(os.Remove(file.Name()))
 		}

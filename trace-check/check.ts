@@ -1,5 +1,6 @@
 /**
- * Checks the traces at some paths. Each trace is read, judged, explained and added to the result.
+ * Checks the traces at some paths. Each trace is read, judged, certified or explained, and added
+ * to the result.
  */
 import { EnvironmentError } from "../src/support/environment-error.ts";
 import { HeapFullError } from "../src/support/heap.ts";
@@ -7,6 +8,12 @@ import { TraceFormatError } from "../src/trace/error.ts";
 import type { CallJudge } from "./call-judge/judge.ts";
 import { countsOf, runOf } from "./call-judge/summary.ts";
 import { judgeCalls } from "./calls.ts";
+import {
+  type CertifiedPart,
+  certifyMessages,
+  judgeAndCertifyCalls,
+  NOT_SOUGHT,
+} from "./certifying.ts";
 import { executionKey, formatOf, groupSectionsOf, type JudgingOptions } from "./executions.ts";
 import { asEvents } from "./explaining/calls/as-events.ts";
 import { diagnosisOf } from "./explaining/calls/diagnosis.ts";
@@ -23,7 +30,7 @@ import type { Section } from "./reading/sections.ts";
 import type { Source } from "./reading/source.ts";
 import { type LoadedTrace, malformedBy } from "./reading/traces.ts";
 import { type CheckResult, Tally } from "./reporting/result.ts";
-import { faultsOf, judgeSteps, loadSteps, stepCounter } from "./steps.ts";
+import { faultsOf, judgeSteps, type LoadedSteps, loadSteps, stepCounter } from "./steps.ts";
 import { inThreads } from "./threads.ts";
 import { judgeIfStateless, judgeWire, type WireResult } from "./wire/check.ts";
 
@@ -40,6 +47,10 @@ export interface CheckOptions extends JudgingOptions {
   readonly needsEvents?: boolean;
   /** Writes a minimal diverging trace to a file. Returns the file and its number of events. */
   readonly minimise?: (judged: Judged) => Promise<Explanation["minimal"]>;
+  /** Whether to judge calls and messages without a certificate. They then count as not certified. */
+  readonly skipsCertificates?: boolean;
+  /** Gets the lines of each certificate that the kernel has accepted. A trace of steps needs none. */
+  readonly onCertificate?: (lines: Iterable<string>) => void;
   /** Is called after each trace, with the totals so far. */
   readonly onProgress?: (traces: number, events: number) => void;
 }
@@ -51,17 +62,24 @@ export interface Judged {
   readonly explanation: Explanation | null;
   /** The judge of a trace by handler. Its events then stand for the calls that the judge kept. */
   readonly calls?: CallJudge;
+  /** Whether it is certified, and what was unread. */
+  readonly certificates?: CertifiedPart["counts"];
 }
 
 /**
  * What one trace adds to the result. `judged` is there if it diverges, or if its events are needed.
  */
-type TraceResult = readonly [counts: Partial<CheckResult>, judged?: Judged];
+type TraceResult = readonly [
+  counts: Partial<CheckResult>,
+  judged?: Judged | undefined,
+  part?: CertifiedPart,
+];
 
 interface JudgedCalls {
   readonly name: string;
   readonly judge: CallJudge;
   readonly group: string | undefined;
+  readonly part: CertifiedPart;
 }
 
 /** How many events to have in memory before TLC gets them. */
@@ -145,7 +163,7 @@ class Check {
   /** 0 if traces of steps must be loaded whole for the engine. */
   readonly #workers: number;
   /** The current batch: traces of steps to judge, and judged calls for the engine to confirm. */
-  readonly #steps: (LoadedTrace & { readonly name: string })[] = [];
+  readonly #steps: (LoadedSteps & { readonly name: string })[] = [];
   readonly #calls: JudgedCalls[] = [];
   #eventsWaiting = 0;
   #engineFaults = 0;
@@ -171,7 +189,7 @@ class Check {
     items: readonly Item[],
     read: (item: Item) => Promise<void>,
   ): Promise<void> {
-    const { from, strict, allow } = this.#options;
+    const { from, strict, allow, skipsCertificates, onCertificate } = this.#options;
     const tasks = items.map(({ files, execution }) => ({
       files,
       execution,
@@ -180,7 +198,8 @@ class Check {
       allow,
       rules: this.#rules,
     }));
-    const answers = inThreads(tasks, this.#workers);
+    // A thread always certifies, and sends back only counts.
+    const answers = skipsCertificates || onCertificate ? [] : inThreads(tasks, this.#workers);
     for (const [position, item] of items.entries()) {
       const counts = await answers[position];
       if (counts) await this.#report(counts);
@@ -192,7 +211,8 @@ class Check {
   async add(sections: readonly Section[]): Promise<void> {
     const format = formatOf(sections, this.#options);
     try {
-      if (format === "wire") await this.#reportWire(await judgeWire(sections, this.#options));
+      if (format === "wire")
+        await this.#reportWire(sections, await judgeWire(sections, this.#options));
       else if (format === "calls") await this.#addCalls(sections);
       else await this.#addSteps(sections);
     } catch (error) {
@@ -226,28 +246,31 @@ class Check {
     const options = this.#options;
     const { engine, needsEvents, minimise } = options;
     const keeps = { recordsSteps: !!engine.confirm, keepsCalls: needsEvents || !!minimise };
-    let replayed: Awaited<ReturnType<typeof judgeCalls>>;
+    const settings = { ...options, ...keeps, rules: this.#rules };
+    let replayed: Awaited<ReturnType<typeof judgeAndCertifyCalls>>;
     try {
-      replayed = await judgeCalls(sections, { ...options, ...keeps, rules: this.#rules });
+      replayed = options.skipsCertificates
+        ? { ...(await judgeCalls(sections, settings)), part: NOT_SOUGHT }
+        : await judgeAndCertifyCalls(sections, settings);
     } catch (error) {
       if (!(error instanceof TraceFormatError)) throw error;
       // The replay has refused the trace. If it shows no state, its messages may still be enough
       // for a verdict. Null means that the refusal stands.
       const byMessages = await judgeIfStateless(sections, options, error.message);
       if (byMessages === null) throw error;
-      return await this.#reportWire(byMessages);
+      return await this.#reportWire(sections, byMessages);
     }
-    const { judge, notes } = replayed;
+    const { judge, notes, part } = replayed;
     // Threads in the program may explain a failure, but not a message that nobody sent.
     if (judge.failure !== null && judge.failure.fault.kind !== "notSent") {
       const { file, line } = judge.failure.call;
       const [rule] = diagnosisOf(judge, judge.failure);
       const fault = `${file}:${line}: as a call, this line breaks ${rule}.`;
       const byMessages = await judgeIfStateless(sections, options, fault);
-      if (byMessages !== null) return await this.#reportWire(byMessages);
+      if (byMessages !== null) return await this.#reportWire(sections, byMessages);
     }
     this.tally.add({ notes });
-    const calls = { name: judge.name, judge, group: groupOf(sections[0]?.header.value) };
+    const calls = { name: judge.name, judge, group: groupOf(sections[0]?.header.value), part };
     if (engine.confirm && options.isDefaultEngine && hidesManyEntries(judge))
       return await this.#reportWithoutTlc(calls);
     // The verdict is known, but `endBatch` reports it only after the engine has confirmed it.
@@ -255,9 +278,12 @@ class Check {
     this.#eventsWaiting += judge.cluster.spec.steps?.length ?? 0;
   }
 
-  async #reportWire({ counts, judged }: WireResult): Promise<void> {
+  async #reportWire(sections: readonly Section[], wire: WireResult): Promise<void> {
     await this.endBatch();
-    await this.#report(counts, judged);
+    const part = this.#options.skipsCertificates
+      ? NOT_SOUGHT
+      : await certifyMessages(sections, wire);
+    await this.#report(wire.counts, wire.judged, part);
   }
 
   /**
@@ -321,22 +347,23 @@ class Check {
   }
 
   /** Counts the events up to the engine's verdict, and explains a divergence. */
-  #resultOfSteps(loaded: LoadedTrace, verdict: Verdict): TraceResult {
+  #resultOfSteps(loaded: LoadedSteps, verdict: Verdict): TraceResult {
     const { trace } = loaded;
     const { eventsChecked, divergence } = verdict;
-    const { counts, count } = stepCounter(trace.header, this.#rules);
+    const { counts, count, certified } = stepCounter(trace.header, this.#rules);
     if (counts.rules !== null) judge(trace, counts);
     trace.events.slice(0, eventsChecked).forEach(count);
     const explanation = divergence && explain(loaded, divergence, this.#words);
-    return [counts, { loaded, verdict, explanation }];
+    const part = divergence === null ? { counts: certified(loaded.values) } : NOT_SOUGHT;
+    return [counts, { loaded, verdict, explanation }, part];
   }
 
   /**
    * Takes the verdict from the judge, and explains a failure. The failing call is the last event.
    */
-  #resultOfCalls({ judge: calls, group }: JudgedCalls): TraceResult {
+  #resultOfCalls({ judge: calls, group, part }: JudgedCalls): TraceResult {
     const { needsEvents } = this.#options;
-    if (calls.failure === null && !needsEvents) return [countsOf(calls)];
+    if (calls.failure === null && !needsEvents) return [countsOf(calls), undefined, part];
     const loaded = asEvents(calls);
     const explanation = calls.failure && {
       ...explainCall(calls, calls.failure, loaded, this.#words),
@@ -344,16 +371,18 @@ class Check {
     };
     const divergence = explanation && { ...explanation, event: loaded.trace.events.length - 1 };
     const verdict = { trace: calls.name, eventsChecked: calls.calls, divergence };
-    return [countsOf(calls), { loaded, verdict, explanation, calls }];
+    return [countsOf(calls), { loaded, verdict, explanation, calls }, part];
   }
 
   /** Adds one trace to the result, and tells the caller of `checkPaths`. */
-  async #report(counts: Partial<CheckResult>, judged?: Judged): Promise<void> {
-    const { minimise, onVerdict, onProgress } = this.#options;
+  async #report(...[counts, judged, part = NOT_SOUGHT]: TraceResult): Promise<void> {
+    const { minimise, onVerdict, onCertificate, onProgress } = this.#options;
     const minimal = (judged?.explanation && (await minimise?.(judged))) ?? null;
     const explanation = judged?.explanation ? { ...judged.explanation, minimal } : null;
-    this.tally.add({ ...counts, traces: 1, divergences: explanation ? [explanation] : [] });
-    if (judged !== undefined) onVerdict?.({ ...judged, explanation });
+    const divergences = explanation ? [explanation] : [];
+    this.tally.add({ ...counts, ...part.counts, traces: 1, divergences });
+    if (part.lines !== undefined) onCertificate?.(part.lines());
+    if (judged !== undefined) onVerdict?.({ ...judged, explanation, certificates: part.counts });
     onProgress?.(this.tally.traces, this.tally.events);
   }
 

@@ -1,7 +1,7 @@
 /** The header of a section decides which decoder reads it, and which execution it belongs to. */
 
 import { countsOf } from "./call-judge/summary.ts";
-import { judgeCalls } from "./calls.ts";
+import { certifyMessages, judgeAndCertifyCalls } from "./certifying.ts";
 import { isHandlerHeader } from "./handlers/call.ts";
 import { groupOf, splitByGroup } from "./handlers/groups.ts";
 import { fieldNamed } from "./lenient-decoding/spelling.ts";
@@ -83,8 +83,9 @@ export function executionKey(header: unknown, { from }: JudgingOptions): string 
 }
 
 /**
- * The work of a thread: judges the files of one trace, and returns its counts. Null unless they are
- * exactly one valid trace. The main thread then reads them again, to explain the failure.
+ * The work of a thread: judges and certifies the files of one trace, and returns its counts. Null
+ * unless they are exactly one valid trace. The main thread then reads them again, to explain the
+ * failure.
  *
  * @throws TraceFormatError
  */
@@ -101,9 +102,10 @@ export async function validCounts(task: Task) {
   const format = formatOf(sections, task);
   if (format === "steps") return await judgeSteps(sections, task.rules);
   if (format === "wire") {
-    const { counts, judged } = await judgeWire(sections, task);
-    return judged ? null : counts;
+    const wire = await judgeWire(sections, task);
+    if (wire.judged) return null;
+    return { ...wire.counts, ...(await certifyMessages(sections, wire)).counts };
   }
-  const { judge, notes } = await judgeCalls(sections, task);
-  return judge.failure === null ? { ...countsOf(judge), notes } : null;
+  const { judge, notes, part } = await judgeAndCertifyCalls(sections, task);
+  return judge.failure === null ? { ...countsOf(judge), notes, ...part.counts } : null;
 }

@@ -26,12 +26,18 @@ export { encodingOf } from "./reading/lines.ts";
 export { isTraceFile, listTraces } from "./reading/list.ts";
 export { executionsOf, type Section, sectionsOf } from "./reading/sections.ts";
 export { allowedLines, isCoveredByProof, joinAllowed, proofWarning } from "./reporting/allowed.ts";
+export { type UncertifiedTrace, uncertifiedText } from "./reporting/certification.ts";
 export { githubReport } from "./reporting/github.ts";
 export { htmlReport, type PicturedDivergence } from "./reporting/html.ts";
 export { itfText } from "./reporting/itf.ts";
 export { junitReport } from "./reporting/junit.ts";
 export { markdownReport } from "./reporting/markdown.ts";
-export { type Outline, outlineOf, type ReportedFailure } from "./reporting/outline.ts";
+export {
+  type Outline,
+  outlineOf,
+  type ReportedFailure,
+  uncertifiedReport,
+} from "./reporting/outline.ts";
 export {
   lastLogsHtml,
   recordingOf,
@@ -41,13 +47,13 @@ export {
 export * from "./reporting/result.ts";
 export { sarifReport } from "./reporting/sarif.ts";
 export * from "./reporting/shiviz.ts";
+export { PLAIN, runLines, type Style, verdictLine } from "./reporting/summary.ts";
 export {
   type CheckReport,
+  hasFailures,
   jsonReport,
-  PLAIN,
-  type Style,
+  summary,
   textReport,
-  verdictLine,
 } from "./reporting/text.ts";
 export { timelineOf } from "./reporting/timeline.ts";
 export type { AllowedRule } from "./safety/allowed.ts";

@@ -6,6 +6,7 @@ import { readWords } from "./explaining/words.ts";
 import { createFileEngine } from "./judging/watch.ts";
 import { parseJson } from "./reading/json.ts";
 import type { Source } from "./reading/source.ts";
+import { requireCertificate } from "./reporting/result.ts";
 import { type CheckReport, jsonReport } from "./reporting/text.ts";
 import { createTlcEngine } from "./tlc/engine.ts";
 import { locateTlcInstallation } from "./tlc/installation.ts";
@@ -33,11 +34,13 @@ export interface CheckTracesOptions {
   readonly from?: "etcd-raft";
   /** Whether to count what each rule answered. */
   readonly coverage?: boolean;
+  /** Whether `passed` needs a certificate for each trace. By default it needs only that no rule is broken. */
+  readonly requireCertificate?: boolean;
 }
 
 /**
  * Checks files, folders and traces in memory, and gives the report of `lockstep check --json`.
- * Assert that `passed` is true: a trace that fails or cannot be read does not throw.
+ * Assert that `certified` is true: a trace that fails or cannot be read does not throw.
  */
 export async function checkTraces(
   traces: string | TraceLines | readonly (string | TraceLines)[],
@@ -47,6 +50,7 @@ export async function checkTraces(
     allow = [],
     from,
     coverage = false,
+    requireCertificate: isRequired = false,
   }: CheckTracesOptions = {},
 ): Promise<CheckReport> {
   if (!["compiled", "tlc"].includes(engine) || ![undefined, "etcd-raft"].includes(from))
@@ -64,7 +68,9 @@ export async function checkTraces(
     allow,
     from,
   });
-  return JSON.parse(jsonReport(result));
+  const [first = ""] = sources;
+  const file = typeof first === "string" ? first : first.file;
+  return JSON.parse(jsonReport(isRequired ? requireCertificate(result, file) : result));
 }
 
 /** A path stays as it is. Lines become a file in memory. @throws TypeError */

@@ -6,16 +6,20 @@ import { checkPaths, type Judged } from "./check.ts";
 import { readWords } from "./explaining/words.ts";
 import { createCompiledEngine } from "./judging/watch.ts";
 import type { Source } from "./reading/source.ts";
+import { uncertifiedText, unreadText } from "./reporting/certification.ts";
 import { type Recording, recordingOf, recordingOfMessages } from "./reporting/recording.ts";
 
 export { notesOf } from "./reporting/result.ts";
 
-/** Reads as `lockstep check` does. Keeps the first trace that fails, or else the first one. */
+/**
+ * Reads as `lockstep check` does. Keeps the first trace that fails. Without one, it keeps the first
+ * that has no certificate, or else the first of all.
+ */
 export async function judgeForViewer(
   paths: readonly (string | Source)[],
   from: "etcd-raft" | undefined,
 ) {
-  const kept: { first?: Judged; failed?: Judged } = {};
+  const kept: { first?: Judged; uncertified?: Judged; failed?: Judged } = {};
   const result = await checkPaths(paths, {
     engine: createCompiledEngine(),
     words: readWords(),
@@ -23,10 +27,11 @@ export async function judgeForViewer(
     ...(from && { from }),
     onVerdict: (judged) => {
       kept.first ??= judged;
+      if (judged.certificates?.certifiedTraces !== 1) kept.uncertified ??= judged;
       if (judged.explanation !== null) kept.failed ??= judged;
     },
   });
-  return { judged: kept.failed ?? kept.first, result };
+  return { judged: kept.failed ?? kept.uncertified ?? kept.first, result };
 }
 
 /**
@@ -34,7 +39,18 @@ export async function judgeForViewer(
  */
 export function recordingOfJudged(judged: Judged): Recording | null {
   const { loaded, verdict, calls, explanation } = judged;
-  if (loaded.trace.isWire)
-    return recordingOfMessages(loaded, verdict.divergence?.event, explanation);
-  return calls === undefined ? null : recordingOf(loaded, calls, explanation);
+  const recording = loaded.trace.isWire
+    ? recordingOfMessages(loaded, verdict.divergence?.event, explanation)
+    : calls && recordingOf(loaded, calls, explanation);
+  if (recording === undefined) return null;
+  return explanation === null ? { ...recording, verdict: verdictSentence(judged) } : recording;
+}
+
+/** PASSED or UNCERTIFIED, for one trace that breaks no rule. */
+function verdictSentence({ certificates = {} }: Judged): string {
+  const { certifiedTraces, uncertified: [first] = [], values = 0, unread = [] } = certificates;
+  if (certifiedTraces === 1)
+    return `PASSED, certified. Unread: ${unreadText({ values, unread }, true)}.`;
+  const where = first === undefined ? "" : ` ${uncertifiedText(first)}.`;
+  return `UNCERTIFIED: nothing failed, but no certificate was found.${where}`;
 }

@@ -1,5 +1,10 @@
 /** Reads the events of a trace of steps, and judges them while they are read. */
-import { noActions, type TraceEvent, type TraceHeader } from "../src/trace/format.ts";
+import {
+  noActions,
+  type TraceChanges,
+  type TraceEvent,
+  type TraceHeader,
+} from "../src/trace/format.ts";
 import { isSeveralSteps } from "../src/trace/lint-steps.ts";
 import { addEvent, emptyBasis } from "./judging/basis.ts";
 import { emptyRuleCounts } from "./judging/coverage.ts";
@@ -8,6 +13,7 @@ import { judge, Watch } from "./judging/watch.ts";
 import { References } from "./lenient-decoding/references.ts";
 import { mistakeAt, splitSteps } from "./lenient-decoding/split-steps.ts";
 import { StepReader } from "./lenient-decoding/steps.ts";
+import { UnreadValues } from "./lenient-decoding/unread-values.ts";
 import { mergeStreams } from "./reading/causal-order.ts";
 import { executionOf, isOfExecution, refuseEmpty, type StepLine } from "./reading/merge.ts";
 import type { Section } from "./reading/sections.ts";
@@ -76,19 +82,49 @@ export async function faultsOf(sections: readonly Section[]): Promise<readonly u
   return faults;
 }
 
+/** The variables that spec/traces/TraceRaft.tla compares only in one role, after the step. */
+const ONLY_IN_ROLE = Object.entries({
+  votesGranted: "Candidate",
+  nextIndex: "Leader",
+  matchIndex: "Leader",
+  round: "Leader",
+  confirmedRound: "Leader",
+}) as readonly [keyof TraceChanges, string][];
+
 /**
- * Counts the coverage and the basis of a trace.
+ * Counts the coverage and the basis of a trace, and the values that the spec does not compare.
  *
  * @param rules the rules whose results are counted
  */
 export function stepCounter(header: TraceHeader, rules: readonly string[] | null) {
   const counts = { events: 0, coverage: noActions(), basis: emptyBasis(header) };
+  const skipped = new UnreadValues();
+  // If a trace does not log the role, none is known, and the variables of roles count as unread.
+  const roles = new Map<string, string>();
   const count = (event: TraceEvent) => {
+    const { server, action, changed } = event;
     counts.events++;
-    counts.coverage[event.action]++;
+    counts.coverage[action]++;
     addEvent(counts.basis, event);
+    if (action === "Restart") roles.delete(server);
+    if (changed === undefined) return;
+    if (changed.role !== undefined) roles.set(server, changed.role);
+    for (const [name, role] of ONLY_IN_ROLE)
+      if (name in changed && roles.get(server) !== role)
+        skipped.add(`changed.${name}`, changed[name]);
   };
-  return { counts: Object.assign(counts, { rules: rules && emptyRuleCounts(rules) }), count };
+  /**
+   * What a valid trace adds to the result. It names its actions, so it is its own certificate.
+   *
+   * @param decoded the values that the decoder of each file has counted
+   */
+  const certified = (decoded: readonly UnreadValues[]) => ({
+    certifiedTraces: 1,
+    values: decoded.reduce((sum, { values }) => sum + values, 0),
+    unread: [...decoded, skipped].flatMap(({ unread }) => unread),
+  });
+  const all = Object.assign(counts, { rules: rules && emptyRuleCounts(rules) });
+  return { counts: all, count, certified };
 }
 
 /**
@@ -98,8 +134,8 @@ export function stepCounter(header: TraceHeader, rules: readonly string[] | null
  * @throws TraceFormatError
  */
 export async function judgeSteps(sections: readonly Section[], rules: readonly string[] | null) {
-  const { trace, read, references } = openSteps(sections);
-  const { counts, count } = stepCounter(trace.header, rules);
+  const { trace, readers, read, references } = openSteps(sections);
+  const { counts, count, certified } = stepCounter(trace.header, rules);
   const options = { ...trace, rules: counts.rules, receipts: await Receipts.in(sections) };
   const watch = new Watch(trace.name, trace.header, options);
   const isValid = () => watch.divergence === null && references.writtenIds.size === 0;
@@ -108,16 +144,20 @@ export async function judgeSteps(sections: readonly Section[], rules: readonly s
     count(event);
     return true;
   });
-  return isValid() ? { ...counts, notes } : null;
+  return isValid() ? { ...counts, notes, ...certified(readers.map((it) => it.values)) } : null;
+}
+
+/** A whole trace of steps, with the notes and the counts of its decoders. */
+export interface LoadedSteps extends LoadedTrace {
+  readonly notes: string[];
+  readonly values: readonly UnreadValues[];
 }
 
 /**
  * Loads the whole trace. If it diverges at an event that is several steps, all such events are
  * split.
  */
-export async function loadSteps(
-  sections: readonly Section[],
-): Promise<LoadedTrace & { notes: string[] }> {
+export async function loadSteps(sections: readonly Section[]): Promise<LoadedSteps> {
   const { trace: head, readers, references, read } = openSteps(sections);
   // All lines are read first, because a receipt may have a logger's id from another file.
   const streams = (await readAllLines(readers, references)).map(asOneBatch);
@@ -131,6 +171,7 @@ export async function loadSteps(
     trace: { ...head, events },
     locationOf: (at: number) => locations[at] as FileLocation,
     notes,
+    values: readers.map((it) => it.values),
   };
   // This run only decides whether to split. The caller's engine gives the verdict.
   const divergence = events.some(isSeveralSteps) ? judge(loaded.trace).divergence : null;
@@ -147,5 +188,5 @@ export async function loadSteps(
     `${head.name}: events that are several steps of the spec were taken apart. One event for each step is checked faster (spec/TRACE.md, The actions)`,
   );
   // Every position in `trace` has an origin. The 0 only satisfies the type.
-  return { trace, mistake, notes, locationOf: (at) => loaded.locationOf(origins[at] ?? 0) };
+  return { ...loaded, trace, mistake, locationOf: (at) => loaded.locationOf(origins[at] ?? 0) };
 }

@@ -61,13 +61,13 @@ export class ReportFiles {
   }
 
   /** Creates the file now, so that a wrong path fails before the work. @throws CommandError */
-  open({ file, format }: FileReport<string>): Write {
+  open({ file, format }: FileReport<string>, option = `--report ${format}`): Write {
     let descriptor: number;
     try {
       makeFolder(dirname(file));
       descriptor = openSync(file, "w");
     } catch (error) {
-      throw cannotWrite(`${file} of --report ${format}`, error, "name another file");
+      throw cannotWrite(`${file} of ${option}`, error, "name another file");
     }
     this.#descriptors.push(descriptor);
     let hasFailed = false;

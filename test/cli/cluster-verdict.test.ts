@@ -13,7 +13,7 @@ import type { CommandIo } from "../../src/cli/command.ts";
 import { noChaos } from "../../src/fuzz/cluster/chaos/injector.ts";
 import { History, type HistoryJudgement } from "../../src/fuzz/cluster/workload/history.ts";
 import { ACTIONS } from "../../src/trace/format.ts";
-import { emptyBasis } from "../../trace-check/index.ts";
+import { emptyBasis, Tally } from "../../trace-check/index.ts";
 
 const io: CommandIo = { stdout: () => {}, stderr: () => {}, env: {}, color: false };
 
@@ -37,7 +37,7 @@ function runWith(history: HistoryJudgement): JudgedRun {
       seconds: 1,
     },
     check: {
-      engine: "compiled",
+      ...new Tally("compiled").result(),
       traces: 1,
       events: 9,
       valid: 1,

@@ -50,7 +50,9 @@ test.each([
 
 test("the example passes, and stores its state in its own folder", async () => {
   const { stdout } = await fuzzExample("--timeout 150", "--for=0.1s", "--election-timeout=150");
-  const [run] = JSON.parse(stdout).runs;
+  const { runs, verdict, certificates } = JSON.parse(stdout);
+  const [run] = runs;
+  if (verdict === "holds") expect(certificates).toMatchObject({ tried: 1, certified: 1 });
   expect(run).toMatchObject({ nodeFault: null, sharesFolder: false, reading: { problems: [] } });
   expect(existsSync(join(run.folder, "n0", "n0.state.json"))).toBe(true);
   // A busy machine may leave a run undecided, but never makes it fail.

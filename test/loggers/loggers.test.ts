@@ -223,22 +223,28 @@ describe.for(SERIALISERS)(
 
 /** A test that logs a leader without votes, if BUG is set, and ends with the logger's check. */
 const USERS_TESTS = {
-  python: ["python3", "-m", "unittest", "users_test"],
-  go: ["go", "test", "-vet=off", "-count=1", "-trimpath", "."],
+  python: ["python3", "-W", "error::UserWarning", "-m", "unittest", "users_test"],
+  go: ["go", "test", "-vet=off", "-count=1", "-trimpath", "-v", "."],
 };
 
 describe.for(Object.entries(USERS_TESTS))("a user's test in %s", ([name, [program, ...args]]) => {
   const define = !LANGUAGES[name]?.isHere ? test.skip : name === "go" ? nightly : test;
-  define("passes, and fails with the report once a bug is planted", () => {
+  define("fails for a planted bug, and for a certificate that it requires", () => {
     const home = afterCommands(`users-${name}`, "cases/users", []);
     for (const file of readdirSync(LOGGERS)) if (file.endsWith(".go")) rmSync(join(home, file));
     copyFileSync(resolve(HERE, "../../dist/lockstep.mjs"), join(home, "lockstep.mjs"));
-    const outcome = (BUG: string) =>
-      spawnSync(program ?? "", args, { cwd: home, env: { ...process.env, BUG }, encoding: "utf8" });
-    expect(outcome("").status).toBe(0);
-    const { status, stdout, stderr } = outcome("1");
-    expect(status).toBe(1);
-    expect(stdout + stderr).toMatch(/trace\.ndjson:2 [\s\S]*IsMajority is false/);
+    const outcome = (settings: object) => {
+      const env = { ...process.env, BUG: "", ALLOW: "", REQUIRE: "", ...settings };
+      const { status, stdout, stderr } = spawnSync(program ?? "", args, { cwd: home, env });
+      return [status, `${stdout}${stderr}`];
+    };
+    expect(outcome({ REQUIRE: "1" })[0]).toBe(0);
+    const failure = expect.stringMatching(/trace\.ndjson:2 [\s\S]*IsMajority is false/);
+    expect(outcome({ BUG: "1" })).toEqual([1, failure]);
+    const allowed = { BUG: "1", ALLOW: "IsMajority" };
+    const uncertified = expect.stringContaining("UNCERTIFIED");
+    expect(outcome(allowed)).toEqual([0, uncertified]);
+    expect(outcome({ ...allowed, REQUIRE: "1" })).toEqual([1, uncertified]);
   });
 });
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { noActions, RAFT_ACTIONS, SNAPSHOT_ACTIONS } from "../../src/trace/format.ts";
-import { type CheckResult, coverageGaps, emptyBasis } from "../../trace-check/index.ts";
+import { type CheckResult, coverageGaps, Tally } from "../../trace-check/index.ts";
 import { coverageOf } from "../../trace-check/judging/coverage.ts";
 
 function result(
@@ -8,20 +8,9 @@ function result(
   rules: CheckResult["rules"],
 ): CheckResult {
   return {
-    engine: "compiled",
-    traces: 1,
-    events: 1,
-    valid: 1,
-    invalid: 0,
+    ...new Tally("compiled").result(),
     coverage: { ...noActions(), ...coverage },
     rules,
-    eventsPerSecond: 0,
-    divergences: [],
-    differences: [],
-    allowed: [],
-    basis: emptyBasis(),
-    malformed: [],
-    notes: [],
   };
 }
 

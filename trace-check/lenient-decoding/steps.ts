@@ -25,6 +25,7 @@ import { atLine } from "../reading/traces.ts";
 import { fieldsOfMessage, messageType } from "./messages.ts";
 import type { References } from "./references.ts";
 import { fieldNamed, normalizeName, Spelling } from "./spelling.ts";
+import { UnreadValues } from "./unread-values.ts";
 import { commandText, numberOf, roleNamed } from "./values.ts";
 
 type MutableFields = Record<string, unknown>;
@@ -64,6 +65,7 @@ const NO_VOTE: ReadonlySet<unknown> = new Set(["", -1, 0]);
 export class StepReader {
   readonly header: TraceHeader;
   readonly section: Section;
+  readonly values = new UnreadValues();
   readonly #references: References;
   readonly #form: TraceForm;
   /** For the notes: unknown fields, and spellings that were converted. */
@@ -87,6 +89,7 @@ export class StepReader {
       checkHeader(this.#withValues(this.#fieldsOf(header.value, HEADER), DOMAINS), { keys: 0 }),
     );
     this.#form = traceForm(this.header);
+    this.values.see(header.value);
   }
 
   /**
@@ -154,7 +157,9 @@ export class StepReader {
       written = this.#event(value);
       events = this.#numbered(written as MutableFields).map((event) => this.#checked(event));
     }
-    const { server, seq, changed } = written as TraceEvent;
+    const { server, seq, changed, note } = written as TraceEvent;
+    this.values.see(value);
+    this.values.add("note", note);
     if (changed?.snapshotIndex !== undefined)
       this.#logStarts.set(server, changed.snapshotIndex + 1);
     return { file: this.section.file, line, server, seq, events };
@@ -186,7 +191,7 @@ export class StepReader {
     const isBroadcast = ACTIONS.some((name) => name === whole.action && messageToPeer(name));
     // Each split adds events, so all later numbers of this server move up by that many.
     const added = this.#added.get(server) ?? 0;
-    const events = isBroadcast ? oneForEachMessage(whole) : [whole];
+    const events = isBroadcast ? oneForEachMessage(whole, this.values) : [whole];
     this.#added.set(server, added + events.length - 1);
     return events.map((event, position) => {
       // A `seq` that is no number stays, so that the format check reports it.
@@ -230,9 +235,14 @@ export class StepReader {
       const fieldValue: unknown = fieldsOf(value)[name];
       if (NAMES.has(name) || (name === "note" && typeof fieldValue === "string"))
         kept[name] = fieldValue;
-      else this.#ignored.add(`${where}${name}`);
+      else this.#ignore(`${where}${name}`, fieldValue);
     }
     return kept;
+  }
+
+  #ignore(name: string, value: unknown): void {
+    this.#ignored.add(name);
+    this.values.add(name, value);
   }
 
   /** Converts each field that `domains` lists, in place. */
@@ -253,9 +263,12 @@ export class StepReader {
     const { fields, unknown } = new Spelling(`a message ${type}`, fieldsOfMessage(type)).read(
       value,
     );
-    for (const name of unknown) this.#ignored.add(`${type}.${name}`);
+    for (const name of unknown) this.#ignore(`${type}.${name}`, object[name]);
     const form = formOf(type, { success: this.#valueOf("boolean", fields.success) === true });
     const own = Object.entries(fields).filter(([name]) => name in form);
+    for (const name in fields)
+      if (!(name in form || name === "id" || name === "type"))
+        this.values.add(`${type}.${name}`, fields[name]);
     return this.#withValues({ id: fields.id, ...Object.fromEntries(own), type }, form);
   }
 
@@ -268,6 +281,7 @@ export class StepReader {
     for (const name of VARIABLES.filter((each) => each in changed && each !== "log")) {
       const { isByPeer, domain } = VARIABLE[name];
       const fieldValue = changed[name];
+      if (isByPeer) this.values.add(`changed.${name}`, fieldsOf(fieldValue)[`${server}`]);
       changed[name] = isByPeer ? indexesOf(fieldValue, server) : this.#valueOf(domain, fieldValue);
     }
     const { log, snapshotIndex } = changed;
@@ -339,10 +353,12 @@ export class StepReader {
 }
 
 /** An event for each message that a leader sends, with what changed for its receiver. */
-function oneForEachMessage(event: MutableFields): readonly MutableFields[] {
+function oneForEachMessage(event: MutableFields, values: UnreadValues): readonly MutableFields[] {
   const { sent, changed, ...rest } = event;
   if (!Array.isArray(sent) || sent.length < 2) return [event];
   const { nextIndex, ...others } = fieldsOf(changed);
+  for (const [peer, index] of Object.entries(fieldsOf(nextIndex)))
+    if (!sent.some(({ to }) => to === peer)) values.add("changed.nextIndex", index);
   return sent.map((message, position) => {
     const next = fieldsOf(nextIndex)[message.to];
     const moved = next !== undefined && { nextIndex: { [message.to]: next } };

@@ -12,7 +12,7 @@ const MAX_ANNOTATIONS = 10;
 const MAX_CHARACTERS = 4096;
 
 /** The annotations, and then the text of each failure that they do not show in full. */
-export function githubReport({ failures, warning, summary }: Outline): string {
+export function githubReport({ failures, uncertified = [], warning, summary }: Outline): string {
   const all = distinctKindsFirst(failures);
   const shown = all.length > MAX_ANNOTATIONS ? all.slice(0, MAX_ANNOTATIONS - 1) : all;
   const others = all.slice(shown.length);
@@ -24,18 +24,21 @@ export function githubReport({ failures, warning, summary }: Outline): string {
   }));
   const notShownInFull = [...shown.filter(({ text }) => text.length > MAX_CHARACTERS), ...others];
   return [
-    ...[...shown, ...more].map(annotation),
+    ...[...shown, ...more].map((failure) => annotation("error", failure)),
+    // GitHub shows ten warnings too, and the next line may need one.
+    ...uncertified.slice(0, MAX_ANNOTATIONS - 1).map((each) => annotation("warning", each)),
     ...(warning === null ? [] : [`::warning title=not proved::${escaped(warning, IN_TEXT)}`]),
     withoutRunnerCommands([...notShownInFull.map(({ text }) => text), summary].join("\n")),
   ].join("\n");
 }
 
 /** One workflow command. GitHub needs a line, so an error about a whole file is at line 1. */
-function annotation({ file, line, title, text }: ReportedFailure): string {
+function annotation(level: "error" | "warning", failure: ReportedFailure): string {
+  const { file, line, title, text } = failure;
   const location =
     file === "" ? "" : `file=${escaped(pathInRepository(file))},line=${Math.max(1, line)},`;
   const message = cutAtLine(withoutRunnerCommands(text), MAX_CHARACTERS);
-  return `::error ${location}title=${escaped(title)}::${escaped(message, IN_TEXT)}`;
+  return `::${level} ${location}title=${escaped(title)}::${escaped(message, IN_TEXT)}`;
 }
 
 const IN_TEXT = /[%\r\n]/g;

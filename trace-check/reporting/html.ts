@@ -9,10 +9,12 @@ import type { Reason } from "../explaining/reasons.ts";
 import { coverageGaps, coverageOf } from "../judging/coverage.ts";
 import type { Value } from "../judging/engine.ts";
 import { isCoveredByProof } from "./allowed.ts";
+import { uncertifiedText } from "./certification.ts";
 import { STYLE } from "./html-style.ts";
 import { logsHtml, type ShownEntry, table } from "./html-tables.ts";
-import { basisLines, type CheckResult, hasPassed, notesOf } from "./result.ts";
+import { type CheckResult, hasOther, notesOf, printable, verdictWordOf } from "./result.ts";
 import { reportSections } from "./sections.ts";
+import { basisLines } from "./summary.ts";
 import { factsOf, headlineOf } from "./text.ts";
 import type { Timeline } from "./timeline.ts";
 import { legendHtml, timelineSvg } from "./timeline-svg.ts";
@@ -31,12 +33,27 @@ export interface PicturedDivergence {
 const code = (content: string) => `<code>${text(content)}</code>`;
 const row = (name: string, html: string) => `<dt>${name}</dt><dd>${html}</dd>`;
 
+const MARKS = {
+  PASSED: ["good", "✓"],
+  UNCERTIFIED: ["open", "?"],
+  FAILED: ["bad", "✗"],
+  "NO VERDICT": ["bad", "✗"],
+} as const;
+
 /** @param pictured the divergences of the result, or only the first ones if there are many */
 export function htmlReport(result: CheckResult, pictured: readonly PicturedDivergence[]): string {
   const { traces, valid, invalid, malformed, events, otherFailures = [] } = result;
-  const [mark, sign] = hasPassed(result) ? ["good", "✓"] : ["bad", "✗"];
+  const [mark, sign] = hasOther(result, "certificate")
+    ? MARKS.FAILED
+    : MARKS[verdictWordOf(result)];
   const headline = titleOf(result);
-  const counts = { Traces: traces, Valid: valid, Diverging: invalid, Malformed: malformed.length };
+  const counts = {
+    Traces: traces,
+    Valid: valid,
+    Certified: result.certifiedTraces,
+    Diverging: invalid,
+    Malformed: malformed.length,
+  };
   const cells = Object.entries({ ...counts, "Events checked": events }).map(([name, value]) =>
     row(name, withCommas(value)),
   );
@@ -59,10 +76,13 @@ export function htmlReport(result: CheckResult, pictured: readonly PicturedDiver
       ({ message }, position) =>
         `<section aria-label="Malformed trace ${position + 1}"><h2>Not a trace, or not all of one</h2><p>${code(message)}</p></section>`,
     ),
-    ...otherFailures.map(
-      ({ message, details }) =>
-        `<section aria-label="${text(message)}"><h2>Failed: ${text(message)}</h2><p>${details.map(code).join("<br>")}</p></section>`,
-    ),
+    uncertifiedHtml(result),
+    ...otherFailures
+      .filter(({ kind }) => kind !== "certificate")
+      .map(
+        ({ message, details }) =>
+          `<section aria-label="${text(message)}"><h2>Failed: ${text(message)}</h2><p>${details.map(code).join("<br>")}</p></section>`,
+      ),
     ...pictured.map(divergenceHtml),
     invalid > pictured.length
       ? `<p>${more} left out here; the text and JSON reports have them all.</p>`
@@ -78,12 +98,24 @@ function titleOf(result: CheckResult): string {
   const { byMessages = 0 } = result.basis;
   if (invalid > 0 && byMessages === traces) return "No correct Raft sends these messages";
   if (invalid > 0) return "Not every step is a step of Raft";
+  if (hasOther(result, "certificate")) return "Uncertified, and a certificate is required";
   if (otherFailures[0]) return `Failed: ${text(otherFailures[0].message)}`;
   if (traces === 0) return "No trace could be checked";
-  if (hasPassed(result) && !isCoveredByProof(result.allowed))
-    return "Passed with allowed rules: the proof does not cover this verdict";
   if (malformed.length > 0) return "Not every trace could be checked";
-  return byMessages > 0 ? "The messages break no rule of Raft" : "Every step is a step of Raft";
+  if (!isCoveredByProof(result.allowed))
+    return "Uncertified: the proof does not cover a verdict with allowed rules";
+  if (verdictWordOf(result) !== "PASSED")
+    return "Uncertified: nothing failed, but no certificate was found";
+  return byMessages > 0
+    ? "Certified: a safe Raft can send these messages"
+    : "Certified: every step is a step of Raft";
+}
+
+/** The section of the traces without a certificate. Empty if there are none. */
+function uncertifiedHtml({ uncertified }: CheckResult): string {
+  if (uncertified.length === 0) return "";
+  const items = uncertified.map((each) => `<li>${code(printable(uncertifiedText(each)))}</li>`);
+  return `<section aria-label="No certificate"><h2>No certificate</h2><p>These traces do not fail. Each has no certificate because of this line:</p><ul>${items.join("")}</ul></section>`;
 }
 
 /** The section of one divergence: its reasons, its picture, and its facts. */

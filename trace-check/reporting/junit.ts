@@ -1,11 +1,13 @@
 import { escapeXml } from "../../src/support/xml.ts";
-import { locationText, type Outline } from "./outline.ts";
+import { locationText } from "./certification.ts";
+import type { Outline } from "./outline.ts";
 
 /**
- * Writes a verdict as JUnit XML, which most CI servers can show. Each failure is a test case. One
- * more test case stands for everything that passed.
+ * Writes a verdict as JUnit XML, which most CI servers can show. Each failure is a test case, and
+ * each trace without a certificate is a skipped one. One more stands for everything that passed.
  */
-export function junitReport({ command, failures, passed, warning, notes }: Outline): string {
+export function junitReport(outline: Outline): string {
+  const { command, failures, uncertified = [], passed, warning, notes } = outline;
   const start = (name: string) => `    <testcase classname="${command}" name="${escapeXml(name)}"`;
   const cases = failures.map((failure) =>
     [
@@ -14,11 +16,16 @@ export function junitReport({ command, failures, passed, warning, notes }: Outli
       "    </testcase>",
     ].join("\n"),
   );
+  for (const each of uncertified) {
+    const skipped = `<skipped message="${escapeXml(each.brief ?? each.title)}">${escapeXml(each.text)}</skipped>`;
+    cases.push(`${start(locationText(each))}>\n      ${skipped}\n    </testcase>`);
+  }
+  const skipped = uncertified.length > 0 ? ` skipped="${uncertified.length}"` : "";
   if (passed !== null) cases.push(`${start(warning ? `${passed} (${warning})` : passed)}/>`);
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     "<testsuites>",
-    `  <testsuite name="${command}" tests="${cases.length}" failures="${failures.length}">`,
+    `  <testsuite name="${command}" tests="${cases.length}" failures="${failures.length}"${skipped}>`,
     ...cases,
     `    <system-out>${escapeXml(notes.join("\n"))}</system-out>`,
     "  </testsuite>",

@@ -1,6 +1,7 @@
 /** A verdict in Markdown, for the summary of a CI job or a comment on a pull request. */
 import { counted } from "../../src/support/counted.ts";
-import { cutAtLine, distinctKindsFirst, locationText, type Outline } from "./outline.ts";
+import { locationText } from "./certification.ts";
+import { cutAtLine, distinctKindsFirst, type Outline, type ReportedFailure } from "./outline.ts";
 import { printable } from "./result.ts";
 
 /** GitHub drops a summary of more than 1 MiB. These limits keep it far below that. */
@@ -9,7 +10,8 @@ const MAX_CHARACTERS = 8000;
 const MAX_INLINE_CHARACTERS = 500;
 
 /** The verdict, the first failures, and what the verdict rests on. */
-export function markdownReport({ command, verdict, failures, warning, notes }: Outline): string {
+export function markdownReport(outline: Outline): string {
+  const { command, verdict, failures, uncertified = [], warning, notes } = outline;
   const shown = distinctKindsFirst(failures).slice(0, MAX_FAILURES);
   const more = counted(failures.length - shown.length, "more failure is", "more failures are");
   const paragraphs = [
@@ -21,9 +23,17 @@ export function markdownReport({ command, verdict, failures, warning, notes }: O
       block(failure.text),
     ]),
     ...(shown.length < failures.length ? [`${more} in the text and JSON reports.`] : []),
+    ...(uncertified.length === 0
+      ? []
+      : ["### No certificate", block(uncertifiedLines(uncertified))]),
     ...(notes.length === 0 ? [] : ["### What the verdict rests on", block(notes.join("\n"))]),
   ];
   return `${paragraphs.join("\n\n")}\n`;
+}
+
+/** The first line of each text has the place and the reason. */
+function uncertifiedLines(uncertified: readonly ReportedFailure[]): string {
+  return uncertified.map(({ text }) => text.split("\n", 1)[0]).join("\n");
 }
 
 /** Text from a trace must not become a link, a picture or HTML. */

@@ -3,8 +3,10 @@ import { counted } from "../../src/support/counted.ts";
 import type { Explanation } from "../explaining/explain.ts";
 import type { FileLocation } from "../reading/traces.ts";
 import { proofWarning } from "./allowed.ts";
-import { basisLines, type CheckResult, notesOf, printable } from "./result.ts";
-import { explanationText, ruleOf, summary, verdictLine } from "./text.ts";
+import { locationText, UNCERTIFIED_MEANS, type UncertifiedTrace } from "./certification.ts";
+import { type CheckResult, hasOther, notesOf, type OtherFailure, printable } from "./result.ts";
+import { basisLines, verdictLine } from "./summary.ts";
+import { explanationText, ruleOf, summary } from "./text.ts";
 
 /** One reason why a command fails. Its file is empty if it has none; line 0 is the whole file. */
 export interface ReportedFailure extends FileLocation {
@@ -20,10 +22,12 @@ export interface ReportedFailure extends FileLocation {
 export interface Outline {
   /** Such as `lockstep check`. */
   readonly command: string;
-  /** One line that begins with PASSED or FAILED. */
+  /** One line that begins with the word of the verdict. */
   readonly verdict: string;
-  /** Empty exactly if the verdict is PASSED. */
+  /** Empty exactly if the exit code is 0. */
   readonly failures: readonly ReportedFailure[];
+  /** The traces without a certificate. If one is required, they are among the failures instead. */
+  readonly uncertified?: readonly ReportedFailure[];
   /** What has passed, such as "3 valid traces"; null if nothing has. */
   readonly passed: string | null;
   /** A warning, if the proof does not cover the verdict. */
@@ -35,7 +39,11 @@ export interface Outline {
 }
 
 /** The outline of a check of traces. */
-export function outlineOf(result: CheckResult): Outline {
+export function outlineOf(result: CheckResult, isVerbose = false): Outline {
+  const uncertified = result.uncertified.map(uncertifiedReport);
+  // The traces stand for a missing certificate, because they have its line and its reason.
+  const isRequired = hasOther(result, "certificate") && uncertified.length > 0;
+  const passed = result.valid - uncertified.length;
   return {
     command: "lockstep check",
     verdict: verdictLine(result),
@@ -51,14 +59,30 @@ export function outlineOf(result: CheckResult): Outline {
           text: message,
         };
       }),
-      ...(result.otherFailures ?? []).map(({ kind, file, message, details }) => {
-        return { file, line: 0, kind, title: message, text: [message, ...details].join("\n") };
-      }),
+      ...(isRequired ? uncertified : (result.otherFailures ?? []).map(otherReport)),
     ],
-    passed: result.valid === 0 ? null : counted(result.valid, "valid trace"),
+    uncertified: isRequired ? [] : uncertified,
+    passed: passed === 0 ? null : counted(passed, "valid trace"),
     warning: proofWarning(result.allowed),
     notes: [...basisLines(result), ...notesOf(result)],
-    summary: summary(result),
+    summary: summary(result, { isVerbose }),
+  };
+}
+
+function otherReport({ kind, file, message, details }: OtherFailure): ReportedFailure {
+  return { file, line: 0, kind, title: message, text: [message, ...details].join("\n") };
+}
+
+/** A trace without a certificate, for CI. */
+export function uncertifiedReport({ file, line, reason }: UncertifiedTrace): ReportedFailure {
+  const text = printable(`UNCERTIFIED  ${locationText({ file, line })}  ${reason}`);
+  return {
+    file,
+    line,
+    kind: "uncertified",
+    title: "no certificate",
+    brief: printable(`uncertified: ${reason}`),
+    text: `${text}\nThis means that ${UNCERTIFIED_MEANS}.`,
   };
 }
 
@@ -75,11 +99,6 @@ function failureOf(divergence: Explanation): ReportedFailure {
     brief: `${kind}: ${action} of ${where}`,
     text: explanationText(divergence),
   };
-}
-
-/** `file:line`, or only the file if the failure has no line. */
-export function locationText({ file, line }: FileLocation): string {
-  return line > 0 ? `${file}:${line}` : file;
 }
 
 /** One bug often fails many traces. So the first failure of each kind comes before all others. */

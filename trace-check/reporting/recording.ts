@@ -39,6 +39,8 @@ export interface Recording {
   readonly calls: readonly RecordedCall[];
   /** Why the last call fails; null if none does. */
   readonly explanation: Explanation | null;
+  /** The verdict of a check in which no call fails, as a sentence. */
+  readonly verdict?: string;
   /** From the fuzzer, in place of `explanation`: what is wrong after the last call. */
   readonly failure?: { readonly title: string; readonly lines: readonly string[] };
 }

@@ -1,17 +1,17 @@
-/** The result of a check, and the sentences about it that all reports share. */
+/** The result of a check, and its verdict. */
 import { counted } from "../../src/support/counted.ts";
 import { noActions, type TraceAction } from "../../src/trace/format.ts";
 import type { Explanation } from "../explaining/explain.ts";
-import { truncate } from "../explaining/text.ts";
 import { type Basis, emptyBasis, joinBases } from "../judging/basis.ts";
 import { type CoverageCounts, coverageGaps, type RuleCounts } from "../judging/coverage.ts";
 import type { MalformedTrace } from "../reading/traces.ts";
 import type { AllowedRule } from "../safety/allowed.ts";
 import { type Difference, NOTES } from "../safety/notes.ts";
-import { allowedLines, joinAllowed } from "./allowed.ts";
+import { joinAllowed } from "./allowed.ts";
+import { type CertificateCounts, CertificateTally } from "./certification.ts";
 
 /** The result of checking traces. */
-export interface CheckResult extends CoverageCounts {
+export interface CheckResult extends CoverageCounts, CertificateCounts {
   readonly engine: string;
   readonly traces: number;
   /**
@@ -32,15 +32,13 @@ export interface CheckResult extends CoverageCounts {
   /** The rules that were allowed to be false, by the option or by a header. */
   readonly allowed: readonly AllowedRule[];
   readonly basis: Basis;
-  /** For each item that was not compared: in how many traces. */
-  readonly notComparedIn?: Readonly<Record<string, number>>;
   readonly otherFailures?: readonly OtherFailure[];
 }
 
 /** Why a check fails, although no single trace is at fault. */
 export interface OtherFailure {
-  /** The required coverage is missing, or an error has stopped the check. */
-  readonly kind: "coverage" | "stopped";
+  /** The required coverage or a required certificate is missing, or an error has stopped the check. */
+  readonly kind: "coverage" | "certificate" | "stopped";
   /** The first path that was named, for reports that need a file. */
   readonly file: string;
   /** One line. */
@@ -49,19 +47,51 @@ export interface OtherFailure {
 }
 
 /**
- * The one verdict that every report and the exit code come from. The order of the tests matters: a
- * divergence counts even if other traces could not be checked.
+ * What the exit code says. The order of the tests matters: a divergence counts even if other traces
+ * could not be checked.
  */
 export function verdictOf(result: CheckResult): "holds" | "violated" | "badInput" | "environment" {
-  const { traces, invalid, malformed, otherFailures = [] } = result;
-  if (invalid > 0 || otherFailures.some(({ kind }) => kind === "coverage")) return "violated";
-  if (otherFailures.length > 0 || malformed.some(({ isInternal }) => isInternal))
-    return "environment";
-  return malformed.length > 0 || traces === 0 ? "badInput" : "holds";
+  const word = verdictWordOf(result);
+  if (word === "FAILED") return "violated";
+  if (word !== "NO VERDICT") return hasOther(result, "certificate") ? "violated" : "holds";
+  const isInternal = result.malformed.some((fault) => fault.isInternal);
+  return isInternal || hasOther(result, "stopped") ? "environment" : "badInput";
 }
 
+/** The word that every report for people begins its verdict with. */
+export function verdictWordOf(
+  result: CheckResult,
+): "PASSED" | "UNCERTIFIED" | "FAILED" | "NO VERDICT" {
+  const { traces, invalid, malformed, certifiedTraces, uncertified } = result;
+  if (invalid > 0 || hasOther(result, "coverage")) return "FAILED";
+  if (malformed.length > 0 || traces === 0 || hasOther(result, "stopped")) return "NO VERDICT";
+  return certifiedTraces === traces && uncertified.length === 0 ? "PASSED" : "UNCERTIFIED";
+}
+
+/** Whether the result has another failure of this kind. */
+export function hasOther({ otherFailures = [] }: CheckResult, kind: OtherFailure["kind"]): boolean {
+  return otherFailures.some((each) => each.kind === kind);
+}
+
+/** Whether the exit code is 0. A result without a certificate passes, unless one is required. */
 export function hasPassed(result: CheckResult): boolean {
   return verdictOf(result) === "holds";
+}
+
+/** Whether nothing has failed, and each trace was counted as certified. */
+export function isCertified(result: CheckResult): boolean {
+  return verdictWordOf(result) === "PASSED";
+}
+
+/**
+ * The result of `--require-certificate`: UNCERTIFIED fails it. Any other verdict stays as it is.
+ *
+ * @param file the first path that was named
+ */
+export function requireCertificate(result: CheckResult, file: string): CheckResult {
+  if (verdictWordOf(result) !== "UNCERTIFIED") return result;
+  const message = "a certificate is required";
+  return { ...result, otherFailures: [{ kind: "certificate", file, message, details: [] }] };
 }
 
 /** The result of `--require-coverage`: a gap fails it. @param file the first path that was named */
@@ -91,7 +121,7 @@ export class Tally {
   readonly #notes = new Set<string>();
   readonly #differences = new Map<string, Difference>();
   #allowed: readonly AllowedRule[] = [];
-  readonly #notComparedIn: Record<string, number> = {};
+  readonly #certificates = new CertificateTally();
   #basis = emptyBasis();
 
   /** @param rules the counts to which the results of rules are added, or null to count none */
@@ -124,10 +154,7 @@ export class Tally {
     }
     if (part.allowed?.length) this.#allowed = joinAllowed(this.#allowed, part.allowed);
     if (part.basis !== undefined) this.#basis = joinBases(this.#basis, part.basis);
-    const sums = this.#notComparedIn;
-    // A single trace has no counts of its own, and counts once.
-    for (const what of part.basis?.notCompared ?? [])
-      sums[what] = (sums[what] ?? 0) + (part.notComparedIn?.[what] ?? 1);
+    this.#certificates.add(part);
   }
 
   /** The sums so far. @param seconds how long the events took. Without it, the speed is 0. */
@@ -148,7 +175,7 @@ export class Tally {
       differences: [...this.#differences.values()],
       allowed: this.#allowed,
       basis: this.#basis,
-      notComparedIn: this.#notComparedIn,
+      ...this.#certificates.counts,
     };
   }
 }
@@ -162,50 +189,6 @@ export function differenceText({ kind, file, line, server, count }: Difference):
 /** All notes, a line each. */
 export function notesOf({ notes, differences }: CheckResult): readonly string[] {
   return [...notes, ...differences.map(differenceText)].map(printable);
-}
-
-const MAX_SERVERS_LENGTH = 60;
-
-/**
- * What the verdict rests on. The last lines are those of `warningsOf`: `summary` in text.ts finds
- * them by their text, and prints them after the verdict.
- */
-export function basisLines(result: CheckResult): readonly string[] {
-  const { basis, traces, notComparedIn } = result;
-  if (traces === 0) return [];
-  const seen = [
-    `${counted(basis.servers.length, "server")} (${printable(truncate(basis.servers.join(", "), MAX_SERVERS_LENGTH))})`,
-    `terms up to ${basis.highestTerm}`,
-    counted(basis.leaders, "leader"),
-    counted(basis.committed, "committed entry", "committed entries"),
-    counted(basis.restarts, "restart"),
-  ];
-  const notCompared = basis.notCompared.map((what) => {
-    const count = notComparedIn?.[what] ?? traces;
-    return count < traces ? `${what} (in ${count} of ${counted(traces, "trace")})` : what;
-  });
-  return [
-    `seen: ${seen.join(", ")}`,
-    ...(notCompared.length === 0 ? [] : [printable(`not compared: ${notCompared.join("; ")}`)]),
-    ...allowedLines(result.allowed).map(printable),
-    ...warningsOf(result),
-  ];
-}
-
-/** The lines that a text report ends with, so that nobody reads a bare PASSED. */
-export function warningsOf(result: CheckResult): readonly string[] {
-  const { undecided = 0, undecidedEntries: entries = 0, byMessages = 0 } = result.basis;
-  const open = [
-    undecided > 0 && `${counted(undecided, "request")} of clients`,
-    entries > 0 && `${counted(entries, "entry", "entries")} that a state machine may have skipped`,
-  ].filter((part) => part !== false);
-  const some = byMessages < result.traces ? ` in ${counted(byMessages, "trace")}` : "";
-  const weaker = `by messages alone${some}: a fault that no message shows is not found, so this pass is weaker than one by handler`;
-  return [
-    ...(byMessages > 0 && hasPassed(result) ? [weaker] : []),
-    ...littleSeen(result),
-    ...(open.length > 0 ? [`not decided: ${open.join(", and ")}; "not compared" says why`] : []),
-  ];
 }
 
 /** The warning for a pass that shows little, because the traces lack an election or a commit. */

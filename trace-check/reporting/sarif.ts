@@ -3,16 +3,18 @@ import type { Log, Result } from "sarif";
 import type { Explanation } from "../explaining/explain.ts";
 import type { FileLocation } from "../reading/traces.ts";
 import { allowedText, proofWarning } from "./allowed.ts";
+import { UNCERTIFIED_MEANS } from "./certification.ts";
 import { pathInRepository } from "./repository.ts";
-import { basisLines, type CheckResult, notesOf } from "./result.ts";
+import { type CheckResult, hasOther, notesOf, printable } from "./result.ts";
 import { paragraphsOf, reportSections } from "./sections.ts";
+import { basisLines } from "./summary.ts";
 import { headlineOf } from "./text.ts";
 
 const HELP =
   "The message says what the server did, why the specification does not have that, and what it should have done. lockstep check --open shows the steps that led there.";
 
 /**
- * The ids are the kinds of divergences and of other failures, and two more. `resultOf` looks them
+ * The ids are the kinds of divergences and of other failures, and three more. `resultOf` looks them
  * up, so a new kind must be added here.
  */
 const RULES = Object.entries({
@@ -24,6 +26,8 @@ const RULES = Object.entries({
   allowed: "A rule is false, and was allowed. The proof does not cover the verdict.",
   coverage: "The traces lack an action, or an answer of a rule, and coverage is required.",
   stopped: "An error has stopped the check.",
+  uncertified: "Nothing failed, but no certificate was found. It accuses nobody.",
+  certificate: "A trace has no certificate, and one is required.",
 }).map(([id, text]) => ({
   id,
   shortDescription: { text },
@@ -33,14 +37,15 @@ const RULES = Object.entries({
 }));
 
 /**
- * One result for each divergence, malformed trace, other failure and allowed rule.
+ * One result for each divergence, malformed trace, other failure, allowed rule, and trace without a
+ * certificate.
  *
  * @param version of this program
  */
 export function sarifReport(result: CheckResult, version: string): string {
   const notes = [...basisLines(result), ...notesOf(result)];
   const { otherFailures = [] } = result;
-  const isStopped = otherFailures.some(({ kind }) => kind === "stopped");
+  const isStopped = hasOther(result, "stopped");
   const invocation = {
     executionSuccessful: !isStopped && !result.malformed.some(({ isInternal }) => isInternal),
     toolExecutionNotifications: notes.map((text) => ({
@@ -57,11 +62,24 @@ export function sarifReport(result: CheckResult, version: string): string {
       ? resultOf("allowed", `${allowedText(each)}: ${proofWarning([each])}.`, each.first)
       : [],
   );
+  const uncertified = result.uncertified.map(({ reason, ...location }) =>
+    resultOf(
+      "uncertified",
+      `${printable(reason)}.\nThis means that ${UNCERTIFIED_MEANS}.`,
+      location,
+    ),
+  );
   const run: Log["runs"][number] = {
     tool: { driver: { name: "lockstep check", version, rules: RULES } },
     invocations: [invocation],
     columnKind: "utf16CodeUnits",
-    results: [...result.divergences.map(divergenceResult), ...faults, ...others, ...allowed],
+    results: [
+      ...result.divergences.map(divergenceResult),
+      ...faults,
+      ...others,
+      ...allowed,
+      ...uncertified,
+    ],
   };
   const $schema = "https://json.schemastore.org/sarif-2.1.0.json";
   return `${JSON.stringify({ version: "2.1.0", $schema, runs: [run] } satisfies Log, null, 2)}\n`;
@@ -87,7 +105,7 @@ function divergenceResult(divergence: Explanation): Result {
 }
 
 function levelOf(ruleId: string): "warning" | "error" {
-  return ruleId === "allowed" ? "warning" : "error";
+  return ruleId === "allowed" || ruleId === "uncertified" ? "warning" : "error";
 }
 
 /** A result of one of RULES, at one place. */

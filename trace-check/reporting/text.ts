@@ -1,25 +1,22 @@
-import { counted, withCommas } from "../../src/support/counted.ts";
+import { counted } from "../../src/support/counted.ts";
 import type { Explanation } from "../explaining/explain.ts";
 import { firstDifference, truncate, wrapped } from "../explaining/text.ts";
-import { coverageGaps, coverageOf } from "../judging/coverage.ts";
+import { coverageGaps } from "../judging/coverage.ts";
 import type { Finding } from "../judging/engine.ts";
 import { list } from "../judging/plain-values.ts";
 import { isCoveredByProof, proofWarning } from "./allowed.ts";
 import {
-  basisLines,
   type CheckResult,
   hasPassed,
+  isCertified,
   littleSeen,
   notesOf,
   printable,
-  warningsOf,
+  verdictWordOf,
 } from "./result.ts";
 import { paragraphsOf, reportSections } from "./sections.ts";
-
-/** How to mark words in text: colours for a terminal, or nothing. */
-export type Style = Readonly<Record<"bad" | "good" | "strong", (text: string) => string>>;
-
-export const PLAIN: Style = { bad: (text) => text, good: (text) => text, strong: (text) => text };
+import { PLAIN, type Style } from "./summary.ts";
+import { failureSummary, passText, type TextOptions } from "./summary-text.ts";
 
 /** The version of the JSON report. spec/report.schema.json describes its fields. */
 export const REPORT_VERSION = 1;
@@ -27,7 +24,8 @@ export const REPORT_VERSION = 1;
 const MAX_VALUE_LENGTH = 400;
 
 /** The result as text for people: every divergence explained, then a summary. */
-export function textReport(result: CheckResult, style: Style = PLAIN): string {
+export function textReport(result: CheckResult, style: Style = PLAIN, isVerbose = false): string {
+  if (!hasFailures(result)) return passText(result, { style, isVerbose });
   return [
     ...result.malformed.map((fault) => `${style.bad("malformed")}  ${fault.message}\n`),
     ...result.divergences.map((divergence) => explanationText(divergence, style)),
@@ -35,16 +33,32 @@ export function textReport(result: CheckResult, style: Style = PLAIN): string {
       ({ kind, details }) => `${labelled(kind, details).join("\n")}\n`,
     ),
     ...notesOf(result).map((note) => `note  ${note}\n`),
-    summary(result, style),
+    summary(result, { style, isVerbose }),
   ].join("\n");
 }
 
+/** The text report without its failures. It has the notes only if `hasFailures` is false. */
+export function summary(result: CheckResult, options: TextOptions = {}): string {
+  if (!hasFailures(result)) return passText(result, options);
+  return failureSummary(result, result.divergences.map(ruleOf), options);
+}
+
+/** Whether the text report has failures or errors before its summary. */
+export function hasFailures(result: CheckResult): boolean {
+  return ["FAILED", "NO VERDICT"].includes(verdictWordOf(result));
+}
+
 /** The report of `lockstep check --json`. spec/report.schema.json describes its fields. */
-export interface CheckReport extends Omit<CheckResult, "rules" | "notComparedIn"> {
+export interface CheckReport extends Omit<CheckResult, "rules"> {
   readonly report: typeof REPORT_VERSION;
   /** Whether there were traces, all of them were read and are valid, and nothing else failed. */
   readonly passed: boolean;
-  /** False if an allowed rule was false, or if a trace was judged by its messages alone. */
+  /** Whether it has passed, and each trace has a certificate. Only then is the verdict PASSED. */
+  readonly certified: boolean;
+  /**
+   * False if an allowed rule was false. Also false if a trace was judged by its messages alone,
+   * unless `certified` is true.
+   */
   readonly coveredByProof: boolean;
   readonly rules?: NonNullable<CheckResult["rules"]>;
   readonly coverageGaps: readonly string[];
@@ -55,15 +69,17 @@ export interface CheckReport extends Omit<CheckResult, "rules" | "notComparedIn"
 /** The result as the one document of `--json`. */
 export function jsonReport(result: CheckResult): string {
   const warning = proofWarning(result.allowed);
+  const certified = isCertified(result);
   const report = {
     report: REPORT_VERSION,
     passed: hasPassed(result),
-    coveredByProof: isCoveredByProof(result.allowed) && result.basis.byMessages === undefined,
+    certified,
+    coveredByProof:
+      isCoveredByProof(result.allowed) && (certified || result.basis.byMessages === undefined),
     ...result,
     // `JSON.stringify` leaves out a field that is undefined. Here that removes a field of `result`.
     rules: result.rules ?? undefined,
     notes: warning === null ? notesOf(result) : [...notesOf(result), warning],
-    notComparedIn: undefined,
     coverageGaps: result.traces === 0 ? [] : coverageGaps(result),
     littleSeen: littleSeen(result)[0],
   };
@@ -171,56 +187,4 @@ function sidesText({ name, expected, actual }: Finding): readonly string[] {
     return commonLength > 0 ? `the first ${commonLength} are the same, then ${text}` : text;
   });
   return [name, `  expected by the spec   ${own}`, `  actual in the trace    ${other}`];
-}
-
-/** PASSED or FAILED, and the counts. Two equal runs have the same line, so it has no speed. */
-export function verdictLine(result: CheckResult, style: Style = PLAIN): string {
-  const { traces, valid, invalid, malformed, events, engine, otherFailures = [] } = result;
-  const word = hasPassed(result) ? style.good("PASSED") : style.bad("FAILED");
-  const counts = `${counted(traces, "trace")}, ${withCommas(valid)} valid, ${withCommas(invalid)} invalid, ${withCommas(malformed.length)} malformed`;
-  const judged = traces === 0 ? [] : [`${counted(events, "event")} by ${engine}`];
-  const reasons = otherFailures.map(({ message }) => message);
-  return `${word}: ${[...reasons, counts, ...judged].join("; ")}`;
-}
-
-/** The counts, at the end. */
-export function summary(result: CheckResult, style: Style = PLAIN): string {
-  if (result.traces === 0) return `${verdictLine(result, style)}\n`;
-  const { actions, rules, neverTaken, neverGranting, neverRefusing } = coverageOf(result);
-  const answers = rules.map(([rule, it]) =>
-    row(rule, withCommas(it.granted), withCommas(it.refused)),
-  );
-  const warning = warningsOf(result);
-  return [
-    ...actions.map(([action, count]) => row(action, withCommas(count))),
-    ...(result.rules === null ? [] : ["", row("rule", "granted", "refused"), ...answers]),
-    "",
-    ...listed("failed by", failuresByRule(result)),
-    ...basisLines(result).filter((line) => !warning.includes(line)),
-    verdictLine(result, style),
-    ...listed("not seen in these traces", neverTaken),
-    ...listed("rules that never allowed a step", neverGranting),
-    ...listed("rules that never refused one", neverRefusing),
-    ...warning,
-    "",
-  ].join("\n");
-}
-
-function listed(label: string, names: readonly string[]): readonly string[] {
-  return names.length === 0 ? [] : [`${label}: ${names.join(", ")}`];
-}
-
-const NAME_WIDTH = 32;
-const COUNT_WIDTH = 10;
-
-function row(name: string, ...cells: readonly string[]): string {
-  return `  ${name.padEnd(NAME_WIDTH)}${cells.map((cell) => cell.padStart(COUNT_WIDTH)).join("")}`;
-}
-
-/** One bug fails many runs. This line shows how many bugs there may be. */
-function failuresByRule({ divergences }: CheckResult): readonly string[] {
-  const counts = new Map<string, number>();
-  for (const name of divergences.length < 2 ? [] : divergences.map(ruleOf))
-    counts.set(name, (counts.get(name) ?? 0) + 1);
-  return [...counts].sort(([, a], [, b]) => b - a).map(([name, count]) => `${name} (${count})`);
 }

@@ -26,7 +26,9 @@ interface WireOptions {
 }
 
 export interface WireResult {
-  readonly counts: Partial<CheckResult>;
+  /** What reports call the execution. */
+  readonly name: string;
+  readonly counts: Partial<CheckResult> & Pick<CheckResult, "allowed">;
   /** Present if the trace fails, or if its events are needed. */
   readonly judged?: {
     readonly loaded: LoadedTrace;
@@ -93,10 +95,10 @@ export async function judgeWire(
   const counts = { events: judge.events, coverage: judge.coverage, notes, allowed, basis };
   const name = executionName(first, header);
   if (finding === undefined) {
-    if (!options.needsEvents) return { counts };
+    if (!options.needsEvents) return { name, counts };
     const { loaded } = pictureOf(name, header, all);
     const verdict = { trace: name, eventsChecked: loaded.trace.events.length, divergence: null };
-    return { counts, judged: { loaded, verdict, explanation: null } };
+    return { name, counts, judged: { loaded, verdict, explanation: null } };
   }
 
   // This throws if the finding may come only from what the trace leaves out.
@@ -109,6 +111,7 @@ export async function judgeWire(
   const picture = pictureOf(name, header, options.needsEvents ? all : drawn);
   const hints = (await mayBeUnsentChange(reader, ended, finding)) ? [UNSENT_CHANGE] : [];
   return {
+    name,
     // Only a pass lists what was not compared.
     counts: { ...counts, basis: { ...basis, notCompared: [] } },
     judged: explained(finding, picture, drawn, { first, header, hints }),

@@ -21,6 +21,7 @@ export interface Inputs {
   readonly maelstrom: string;
   readonly options: readonly string[];
   readonly minimises: boolean;
+  readonly requiresCertificate: boolean;
   /** The folder that is uploaded. The user and other steps may have files in it too. */
   readonly reports: string;
   /** The name under which the reports of a failure are uploaded. Empty for no upload. */
@@ -43,6 +44,8 @@ export function inputsOf(env: NodeJS.ProcessEnv): Inputs {
     maelstrom,
     options: listed("OPTIONS", /\s+/),
     minimises: input("MINIMISE") === "true",
+    // A misspelled value must not switch the requirement off.
+    requiresCertificate: !["", "false"].includes(input("REQUIRE_CERTIFICATE").toLowerCase()),
     reports: input("REPORTS"),
     artifact: input("ARTIFACT"),
   };
@@ -55,7 +58,8 @@ export function argumentsOf(inputs: Inputs, sarifFile: string): readonly string[
   const reports = Object.entries(REPORTS).map(
     ([format, name]) => `--report=${format}=${join(inputs.reports, name)}`,
   );
-  return [...command, ...inputs.options, "--format=github", ...reports];
+  const required = inputs.requiresCertificate ? ["--require-certificate"] : [];
+  return [...command, ...required, ...inputs.options, "--format=github", ...reports];
 }
 
 function checkArguments(inputs: Inputs, sarifFile: string): readonly string[] {

@@ -1,6 +1,7 @@
 /** The command line of `lockstep check`. */
 
 import { availableParallelism } from "node:os";
+import { resolve } from "node:path";
 import { badInput } from "../command.ts";
 import { parseWords } from "../option-table.ts";
 import { ENGINES, given, integerOption, oneOf, refuseEmpty, refuseEmptyPaths } from "../options.ts";
@@ -31,6 +32,11 @@ export const CHECK_OPTIONS = {
   strict: "fail also where a trace by handler differs safely from the paper",
   "allow RULE...": `count where RULE is false in a trace by handler, and go on. The proof then does
     not cover the verdict. The outcome is always judged`,
+  "require-certificate": "exit with 1 if the verdict is UNCERTIFIED",
+  "certificate FILE": `write the certificate of each certified trace to FILE. A trace of steps is its
+    own certificate`,
+  verbose: `also show every note, every kind of unread value, the names that were read as the
+    format's own, and the table of actions`,
   "workers N": "number of threads of the compiled engine (the number of cores)",
   "format FORMAT": `the report on standard output: text (the default), json (its schema is
     spec/report.schema.json), junit, github (annotations for GitHub Actions), markdown, sarif, html,
@@ -69,6 +75,7 @@ export function parseCheckArguments(args: readonly string[]) {
   }
   refuseEmpty("--out", values.out);
   refuseEmpty("--resume", values.resume);
+  refuseEmpty("--certificate", values.certificate);
   const from = values.from === undefined ? null : oneOf("--from", values.from, SOURCES);
   const { format, fileReports } = reportOptions(values, FORMATS);
   const [unsupported] = given(values, ["lint", "resume"]);
@@ -79,6 +86,8 @@ export function parseCheckArguments(args: readonly string[]) {
   }
   if (values.lint) refuseWithLint(format, values);
   if (values.resume !== undefined) refuseWithResume(format, fileReports);
+  if (values.certificate !== undefined)
+    refuseWithCertificate(values.certificate, values.resume, fileReports);
   return {
     paths: positionals,
     /** Null if none is named. */
@@ -96,6 +105,10 @@ export function parseCheckArguments(args: readonly string[]) {
     lint: values.lint,
     countRules: values.coverage || values["require-coverage"],
     requireCoverage: values["require-coverage"],
+    requireCertificate: values["require-certificate"],
+    /** The file for the certificates, or null. */
+    certificateFile: values.certificate ?? null,
+    isVerbose: values.verbose,
     /** The folder for the minimal trace of each divergence. Null without `--minimise`. */
     minimiseInto: values.minimise ? (values.out ?? "check-minimal") : null,
     open: values.open,
@@ -115,6 +128,8 @@ function refuseWithLint(format: Format, values: Readonly<Record<string, unknown>
     "resume",
     "report",
     "require-coverage",
+    "require-certificate",
+    "certificate",
     "coverage",
     "strict",
     "allow",
@@ -122,6 +137,17 @@ function refuseWithLint(format: Format, values: Readonly<Record<string, unknown>
   const [other] = given(values, others);
   if (other === undefined) return;
   throw badInput(`--lint checks no step, and --${other} needs it: leave one out.`);
+}
+
+function refuseWithCertificate(
+  file: string,
+  journal: string | undefined,
+  fileReports: readonly FileReport<Format>[],
+): void {
+  if (journal !== undefined)
+    throw badInput("--resume keeps no certificates, and --certificate needs them: leave one out.");
+  if (fileReports.some((report) => resolve(report.file) === resolve(file)))
+    throw badInput(`--certificate and --report both name ${file}: name another file.`);
 }
 
 /** The journal does not keep the events, which these reports consist of. */

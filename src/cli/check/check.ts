@@ -3,18 +3,18 @@
 import { pathToFileURL } from "node:url";
 import {
   allowableRules,
-  basisLines,
   type CheckOptions,
   type CheckResult,
   checkPaths,
+  hasFailures,
   lintFile,
   notesOf,
   PLAIN,
+  requireCertificate,
   requireCoverage,
   stoppedResult,
-  verdictLine,
+  summary,
   verdictOf,
-  warningsOf,
 } from "../../../trace-check/index.ts";
 import { statsOf } from "../../support/folders.ts";
 import type { LintReport } from "../../trace/lint.ts";
@@ -34,6 +34,7 @@ import {
   type Format,
   parseCheckArguments,
 } from "./arguments.ts";
+import { certificateWriter } from "./certificate.ts";
 import { defaultEngine, engineNamed, styleOf } from "./engine.ts";
 import { HISTORY_OPTION, judgeHistoryFile, namesHistory } from "./history.ts";
 import { minimalWriter } from "./minimal.ts";
@@ -64,6 +65,7 @@ ${optionsHelp(OPTIONS)}
 Examples:
   lockstep check traces/
   lockstep check node1.ndjson node2.ndjson node3.ndjson
+  lockstep check --require-certificate traces/
   lockstep check --engine both traces/
   lockstep check --minimise --open traces/
   lockstep check --format github --report junit=junit.xml --report html=report.html traces/
@@ -72,7 +74,10 @@ Examples:
   lockstep check --json traces/ > result.json
   lockstep check --history cluster-42/history.jsonl
 
-Exit codes: 0 every event is a step of the spec; 1 a trace diverges, or the required coverage is
+The verdict is PASSED if each trace has a certificate, and FAILED if a rule is broken. It is
+UNCERTIFIED if no rule is broken and no certificate was found.
+
+Exit codes: 0 PASSED or UNCERTIFIED; 1 a trace diverges, or the required coverage or certificate is
 missing; 2 a trace is malformed, a path is missing or a folder has no trace; 3 there is no Java or
 no TLC (--engine compiled needs neither), or Lockstep itself failed on a trace.
 `;
@@ -112,7 +117,7 @@ async function checkAndReport(
     fileReports,
     paths: [firstPath = ""],
   } = options;
-  const context = { version: version(), style: PLAIN };
+  const context = { version: version(), style: PLAIN, isVerbose: options.isVerbose };
   const printed = reportTo(printerOf(format, io), format, { ...context, style: styleOf(io) });
   const reports = [printed];
   const add = (report: FileReport<Format>) =>
@@ -137,28 +142,30 @@ async function checkAndReport(
     for (const report of reports.slice(isPrintedByDispatch ? 1 : 0)) report.finish?.(stopped, []);
     throw error;
   }
-  const result = options.requireCoverage
-    ? requireCoverage(judged.result, firstPath)
-    : judged.result;
+  let { result } = judged;
+  if (options.requireCoverage) result = requireCoverage(result, firstPath);
+  if (options.requireCertificate) result = requireCertificate(result, firstPath);
   for (const report of reports) report.finish?.(result, judged.pictured);
-  for (const line of stderrLines(format, result)) io.stderr(`${line}\n`);
+  for (const line of stderrLines(options, result)) io.stderr(`${line}\n`);
   if (options.open && page !== undefined) await show(page, explored.write(), io);
   return EXIT[verdictOf(result)];
 }
 
 /** The lines for standard error, which the format on standard output cannot include. */
-function stderrLines(format: Format, result: CheckResult): readonly string[] {
-  const notes = notesOf(result).map((note) => `note  ${note}`);
+function stderrLines(
+  { format, isVerbose }: CheckArguments,
+  result: CheckResult,
+): readonly string[] {
+  // The summary of any other verdict has the notes itself.
+  const notes = hasFailures(result) ? notesOf(result).map((note) => `note  ${note}`) : [];
   const gaps = result.otherFailures?.flatMap(({ details }) => details) ?? [];
   const lines = gaps.map((gap) => `coverage: ${gap}`);
   if (format === "github") lines.push(...notes);
   if (format === "shiviz" || format === "itf") {
     const faults = result.malformed.map(({ message }) => `malformed  ${message}`);
-    const warnings = warningsOf(result);
-    const basis = basisLines(result).filter((line) => !warnings.includes(line));
-    lines.push(...faults, ...notes, ...basis, verdictLine(result), ...warnings);
+    lines.push(...faults, ...notes, summary(result, { isVerbose }).trimEnd());
   }
-  if (format === "text" && result.eventsPerSecond > 0)
+  if (format === "text" && isVerbose && result.eventsPerSecond > 0)
     lines.push(`${withCommas(result.eventsPerSecond)} events a second`);
   return lines;
 }
@@ -184,8 +191,10 @@ async function judge(
   if (!areSmall(files)) tuneV8();
   if (options.journal === null) {
     const reportProgress = progressReporter(io, { everySeconds: SECONDS_BETWEEN_PROGRESS });
+    const certificates = certificateWriter(options.certificateFile, reportFiles);
     const result = await checkPaths(options.paths, {
       ...check,
+      ...(certificates && { onCertificate: certificates.write }),
       needsEvents: reports.some(({ needsEvents }) => needsEvents),
       onVerdict: (judged) => {
         for (const report of reports) report.take?.(judged);
@@ -196,7 +205,8 @@ async function judge(
             `checked ${counted(traces, "trace")} of ${counted(files.length, "file")}, ${counted(events, "event")}`,
         ),
     });
-    return { result, pictured: [] };
+    const notes = [...result.notes, ...(certificates?.notesOn(result) ?? [])];
+    return { result: { ...result, notes }, pictured: [] };
   }
 
   const judgedBy = {

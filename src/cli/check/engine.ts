@@ -74,6 +74,7 @@ export function styleOf(io: CommandIo): Style {
   return {
     bad: (text) => styled(io, "red", text),
     good: (text) => styled(io, "green", text),
+    open: (text) => styled(io, "yellow", text),
     strong: (text) => styled(io, "bold", text),
   };
 }

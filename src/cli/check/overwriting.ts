@@ -7,20 +7,26 @@ import { badInput } from "../command.ts";
 import type { CheckArguments } from "./arguments.ts";
 
 /**
- * Checks that no report or minimal trace would overwrite a trace.
+ * Checks that no report, certificate or minimal trace would overwrite a trace.
  *
  * @throws CommandError if one would, before anything is written
  */
 export async function refuseOverwriting(
-  options: Pick<CheckArguments, "paths" | "fileReports" | "minimiseInto">,
+  options: Pick<CheckArguments, "paths" | "fileReports" | "minimiseInto" | "certificateFile">,
 ): Promise<void> {
-  const { paths, fileReports, minimiseInto } = options;
+  const { paths, fileReports, minimiseInto, certificateFile } = options;
   // Identities are compared, since a link gives one file several paths. A path that does not exist
   // yet has none, and cannot be a trace.
   const reports = fileReports.flatMap(({ file }) => identityOf(file) ?? []);
   const folder = minimiseInto === null ? null : identityOf(minimiseInto);
-  if (reports.length === 0 && folder === null) return;
+  const certificate = certificateFile === null ? null : identityOf(certificateFile);
+  if (reports.length === 0 && folder === null && certificate === null) return;
   for (const { file } of (await listTraces(paths)).sources) {
+    if (certificate !== null && certificate === identityOf(file)) {
+      throw badInput(
+        `--certificate ${file} would overwrite a trace that is checked: name another file.`,
+      );
+    }
     if (reports.includes(identityOf(file) ?? "")) {
       throw badInput(
         `--report ${file} would overwrite a trace that is checked: name another file.`,

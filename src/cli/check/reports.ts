@@ -41,6 +41,7 @@ export interface ReportContext {
   /** The version of Lockstep. */
   readonly version: string;
   readonly style: Style;
+  readonly isVerbose: boolean;
 }
 
 /** A divergence beyond these is counted in the HTML report and not drawn. */
@@ -51,10 +52,10 @@ export function reportTo(write: Write, format: Format, context: ReportContext): 
   if (format === "shiviz") return shivizTo(write);
   if (format === "itf") return itfTo(write);
   const ofResult = {
-    text: (result: CheckResult) => textReport(result, context.style),
+    text: (result: CheckResult) => textReport(result, context.style, context.isVerbose),
     json: jsonReport,
     junit: (result: CheckResult) => junitReport(outlineOf(result)),
-    github: (result: CheckResult) => githubReport(outlineOf(result)),
+    github: (result: CheckResult) => githubReport(outlineOf(result, context.isVerbose)),
     markdown: (result: CheckResult) => markdownReport(outlineOf(result)),
     sarif: (result: CheckResult) => sarifReport(result, context.version),
   };

@@ -9,6 +9,7 @@ import {
   type ReportedFailure,
 } from "../../../trace-check/index.ts";
 import type { FuzzReport } from "../../fuzz/adapter/campaign.ts";
+import { NONE_TRIED } from "../../fuzz/adapter/certified-runs.ts";
 import { reachLines } from "../../fuzz/adapter/reach.ts";
 import type { Story } from "../../fuzz/adapter/story.ts";
 import { storyPage } from "../../fuzz/adapter/story-page.ts";
@@ -17,6 +18,13 @@ import { type CommandIo, exitCodeOf, messageOf } from "../command.ts";
 import { jsonText } from "../io.ts";
 import { counted } from "../progress.ts";
 import { printerOf, ReportFiles, type Write } from "../report-files.ts";
+import {
+  certificateLines,
+  certificatesJson,
+  type PassedRuns,
+  passLine,
+  passOutline,
+} from "./certificates.ts";
 import type { ExecFormat, FuzzOptions } from "./options.ts";
 import { reportText, wrap } from "./report.ts";
 
@@ -27,13 +35,21 @@ export interface SavedStory {
   readonly json: { readonly traceFile: string | null };
 }
 
-/**
- * The runs and their failure, or the error that stopped them. Without a failure, `saved` is
- * undefined.
- */
-export type ExecResult =
-  | { readonly report: FuzzReport; readonly saved: SavedStory | undefined }
-  | { readonly error: unknown };
+/** The runs and their failure. Without a failure, `saved` is undefined. */
+interface EndedRuns {
+  readonly report: FuzzReport;
+  readonly saved: SavedStory | undefined;
+  readonly requiresCertificate: boolean;
+}
+
+/** The runs, or the error that stopped them. */
+export type ExecResult = EndedRuns | { readonly error: unknown };
+
+/** What decides between PASSED and UNCERTIFIED, if no run has failed. */
+export function passedRuns({ report, requiresCertificate }: EndedRuns): PassedRuns {
+  const { runs, allowed, certificates = NONE_TRIED } = report;
+  return { runs, allowed, certificates, requiresCertificate };
+}
 
 /** The formats that are made from an outline. */
 export const OUTLINE_REPORTS = {
@@ -85,13 +101,18 @@ export function execReport(format: ExecFormat, result: ExecResult, io: CommandIo
 function documentOf(result: ExecResult): object {
   if ("error" in result)
     return { error: messageOf(result.error), exitCode: exitCodeOf(result.error) };
-  return { ...result.report, failures: result.saved ? [result.saved.json] : [] };
+  const { report, saved } = result;
+  if (saved) return { ...report, certificates: undefined, failures: [saved.json] };
+  return { ...report, certificates: certificatesJson(passedRuns(result)) };
 }
 
 function textOf(result: ExecResult, io: CommandIo): string {
   if ("error" in result) return `FAILED  ${messageOf(result.error)}\n`;
   const { report, saved } = result;
-  return reportText(io, coverageLines(report), saved?.text ?? null);
+  if (saved) return reportText(io, coverageLines(report), saved.text);
+  const passed = passedRuns(result);
+  const notes = [...coverageLines(report), ...certificateLines(passed)];
+  return reportText(io, notes, null, passLine(passed, "nothing went wrong", io));
 }
 
 function pageOf(result: ExecResult, io: CommandIo): string {
@@ -120,17 +141,20 @@ function outlineOf(result: ExecResult): Outline {
   const { report, saved } = result;
   const [story] = report.failures;
   const runs = counted(report.runs, "run");
-  const outcome = story === undefined ? `PASSED: ${runs}` : `FAILED: ${story.property}, in ${runs}`;
-  const verdict = `${outcome}, judged by compiled`;
-  const notes = coverageLines(report);
+  const passed = passedRuns(result);
+  const judged = `${runs}, judged by compiled`;
+  const outcome =
+    story && saved
+      ? { verdict: `FAILED: ${story.property}, in ${judged}`, failures: [failureOf(story, saved)] }
+      : passOutline(passed, judged);
+  const notes = [...coverageLines(report), ...(story ? [] : certificateLines(passed))];
   return {
     command,
-    verdict,
-    failures: story && saved ? [failureOf(story, saved)] : [],
+    ...outcome,
     passed: story === undefined ? runs : null,
     warning: proofWarning(report.allowed),
     notes,
-    summary: [...notes, verdict, ""].join("\n"),
+    summary: [...notes, outcome.verdict, ""].join("\n"),
   };
 }
 

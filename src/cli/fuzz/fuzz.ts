@@ -84,8 +84,8 @@ ${optionsHelp(COMMON_OPTIONS)}
 For your own Raft, in any language (docs/fuzzing.md):
 ${optionsHelp(EXEC_OPTIONS)}
 
-For an unchanged node of Maelstrom (docs/maelstrom.md); --allow, --timeout, --format and --report
-work here too:
+For an unchanged node of Maelstrom (docs/maelstrom.md); --allow, --require-certificate, --timeout,
+--format and --report work here too:
 ${optionsHelp(MAELSTROM_OPTIONS)}
 
 Examples:
@@ -98,8 +98,8 @@ Examples:
   lockstep fuzz --replay ${FAILURE_FOLDER}/failure-seed-3.schedule.json
 
 Exit codes: 0 nothing wrong was found, also with --forget; 1 something wrong was found, also with
---forget; 2 bad usage or input; 3 TLC was asked for and there is no Java, or a history is too
-large to check for linearizability (--json: "verdict": "undecided").
+--forget, or a required certificate is missing; 2 bad usage or input; 3 TLC was asked for and there
+is no Java, or a history is too large to check for linearizability (--json: "verdict": "undecided").
 `;
 
 export const fuzzCommand: Command = {

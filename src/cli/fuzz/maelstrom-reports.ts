@@ -5,6 +5,7 @@ import {
   proofWarning,
   type ReportedFailure,
 } from "../../../trace-check/index.ts";
+import type { RunCertificates } from "../../fuzz/adapter/certified-runs.ts";
 import type { JudgedRun } from "../../fuzz/maelstrom/campaign.ts";
 import { HARD_CASES } from "../../fuzz/maelstrom/observer.ts";
 import { allowText } from "../check/allow.ts";
@@ -12,6 +13,13 @@ import type { CommandIo, RunVerdict } from "../command.ts";
 import { jsonText, verdictWord } from "../io.ts";
 import { counted, table, withCommas } from "../progress.ts";
 import { LOCKSTEP, quoted } from "../quoted.ts";
+import {
+  certificateLines,
+  certificatesJson,
+  type PassedRuns,
+  passLine,
+  passOutline,
+} from "./certificates.ts";
 import { OUTLINE_REPORTS, textPage } from "./exec-reports.ts";
 import { readingLines } from "./maelstrom-reading.ts";
 import type { ExecFormat } from "./options.ts";
@@ -21,6 +29,9 @@ export interface MaelstromResult {
   readonly allow: readonly string[];
   /** True after Ctrl-C. Runs may be missing then, even if all of these are whole. */
   readonly isInterrupted: boolean;
+  /** Runs are tried only if all of them have passed. */
+  readonly certificates: RunCertificates;
+  readonly requiresCertificate: boolean;
 }
 
 const JUDGES = ["messages", "answers", "progress"] as const;
@@ -53,6 +64,11 @@ export function verdictOfRun(run: JudgedRun): RunVerdict {
 
 export function verdictOf({ runs, isInterrupted }: MaelstromResult): RunVerdict {
   return worst([...runs.map(verdictOfRun), isInterrupted ? "undecided" : "holds"]);
+}
+
+/** What decides between PASSED and UNCERTIFIED, if every run has passed. */
+export function passedRuns(result: MaelstromResult): PassedRuns {
+  return { ...result, runs: result.runs.length, allowed: allowedIn(result.runs) };
 }
 
 function worst(verdicts: readonly RunVerdict[]): RunVerdict {
@@ -98,6 +114,7 @@ function documentOf(result: MaelstromResult): object {
   const { runs, allow } = result;
   return {
     verdict: verdictOf(result),
+    ...(verdictOf(result) === "holds" && { certificates: certificatesJson(passedRuns(result)) }),
     judges: Object.fromEntries(JUDGES.map((judge) => [judge, countsOf(runs, judge)])),
     faults: totals(runs.map(({ faults }) => faults)),
     hardCases: totals(runs.map(({ hardCases }) => hardCases)),
@@ -245,6 +262,7 @@ function conclusion(result: MaelstromResult): string {
 function textOf(result: MaelstromResult, io: CommandIo): string {
   const { runs, allow } = result;
   const shown = runs.find((run) => verdictOfRun(run) === "violated") ?? runs[0];
+  const passed = passedRuns(result);
   const check = shown && checkCommands(shown, allow);
   // A trace with misread fields would get a verdict that means nothing.
   const again = check ? [...(shown.messages.isUnread ? [] : [check.messages]), check.answers] : [];
@@ -255,22 +273,32 @@ function textOf(result: MaelstromResult, io: CommandIo): string {
     ...(check ? [`kept      ${shown.folder}`] : []),
     ...again.map((command, index) => `${index === 0 ? "again" : "     "}     ${command}`),
     ...judgeLines(runs),
-    `${verdictWord(io, verdictOf(result))}  ${conclusion(result)}\n`,
+    ...(verdictOf(result) === "holds"
+      ? [...certificateLines(passed), passLine(passed, conclusion(result), io)]
+      : [`${verdictWord(io, verdictOf(result))}  ${conclusion(result)}`]),
+    "",
   ].join("\n");
 }
 
 function outlineOf(result: MaelstromResult): Outline {
   const { runs } = result;
   const holds = verdictOf(result) === "holds";
-  const verdict = `${WORDS[verdictOf(result)].toUpperCase()}: ${conclusion(result)}`;
-  const notes = [...coverageLines(result), ...judgeLines(runs)];
+  const passed = passedRuns(result);
+  const word = WORDS[verdictOf(result)].toUpperCase();
+  const outcome = holds
+    ? passOutline(passed, conclusion(result))
+    : { verdict: `${word}: ${conclusion(result)}`, failures: failuresOf(result) };
+  const notes = [
+    ...coverageLines(result),
+    ...judgeLines(runs),
+    ...(holds ? certificateLines(passed) : []),
+  ];
   return {
     command: "lockstep fuzz",
-    verdict,
-    failures: failuresOf(result),
+    ...outcome,
     passed: holds ? counted(runs.length, "run") : null,
     warning: proofWarning(allowedIn(runs)),
     notes,
-    summary: [...notes, verdict, ""].join("\n"),
+    summary: [...notes, outcome.verdict, ""].join("\n"),
   };
 }

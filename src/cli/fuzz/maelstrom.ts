@@ -1,14 +1,22 @@
 /** `lockstep fuzz --maelstrom`: an unchanged node of Maelstrom's `lin-kv` under faults. */
+import {
+  CertificateBudget,
+  certifyRun,
+  joinCertificates,
+  NONE_TRIED,
+} from "../../fuzz/adapter/certified-runs.ts";
 import { isBadInput, type JudgedRun, runCampaign } from "../../fuzz/maelstrom/campaign.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode, exitCodeOfVerdict } from "../command.ts";
 import { outFolder } from "../out-folder.ts";
 import { interruption } from "../signals.ts";
+import { lacksRequiredCertificate } from "./certificates.ts";
 import { withReports } from "./exec-reports.ts";
 import type { MaelstromOptions } from "./maelstrom-options.ts";
 import {
   type MaelstromResult,
   maelstromReport,
   nodeFaultText,
+  passedRuns,
   runLine,
   verdictOf,
   verdictOfRun,
@@ -20,23 +28,24 @@ export async function fuzzMaelstrom(
   options: FuzzOptions,
   io: CommandIo,
 ): Promise<ExitCode> {
-  const { allow } = options;
   const { result, writeError } = await withReports(
     options,
     io,
-    () => runAll(settings, allow, io),
+    () => runAll(settings, options, io),
     maelstromReport,
   );
   const verdict = verdictOf(result);
   const isUnread = result.runs.some(({ messages }) => messages.isUnread);
   // The user can correct unread messages with --read, so they count as bad input.
   if (verdict === "undecided" && isUnread && !result.isInterrupted) return EXIT.badInput;
-  return verdict === "holds" ? (writeError?.exitCode ?? EXIT.holds) : exitCodeOfVerdict(verdict);
+  if (verdict !== "holds") return exitCodeOfVerdict(verdict);
+  if (lacksRequiredCertificate(passedRuns(result))) return EXIT.violated;
+  return writeError?.exitCode ?? EXIT.holds;
 }
 
 async function runAll(
   settings: MaelstromOptions,
-  allow: readonly string[],
+  { allow, requiresCertificate }: FuzzOptions,
   io: CommandIo,
 ): Promise<MaelstromResult> {
   outFolder(settings.out);
@@ -45,10 +54,18 @@ async function runAll(
     if (!isBadInput(run)) io.stderr(`${runLine(run)}\n`);
   };
   io.stderr(`Running the nodes in real time. The files of each run go to ${settings.out}.\n`);
+  const budget = new CertificateBudget();
   const runs = await runCampaign({ ...settings, env: io.env, allow, signal, onRun }).finally(end);
   const fault = runs.find(isBadInput)?.nodeFault;
   // A run that does not start must not hide the failure of an earlier one.
   if (fault && !runs.some((run) => !isBadInput(run) && verdictOfRun(run) === "violated"))
     throw badInput(nodeFaultText(fault));
-  return { runs, allow, isInterrupted: signal.aborted };
+  const isInterrupted = signal.aborted;
+  const result = { runs, allow, isInterrupted, requiresCertificate, certificates: NONE_TRIED };
+  // Only now, because the nodes run in real time, and a search would hold up their messages.
+  for (const { traceFile } of verdictOf(result) === "holds" ? runs : []) {
+    const tried = await budget.spend(() => certifyRun({ file: traceFile }, allow));
+    result.certificates = joinCertificates(result.certificates, tried);
+  }
+  return result;
 }

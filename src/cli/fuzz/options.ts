@@ -64,6 +64,8 @@ export const EXEC_OPTIONS = {
   strict: "a safe difference from the paper fails too",
   "allow RULE...":
     "count where RULE is false, and go on; the proof then does not cover the verdict",
+  "require-certificate": `exit with 1 if a run that was tried has no certificate; as many are tried as
+    a tenth of the time allows`,
   "harm-moves N": "after a broken rule, search N moves for harm (100000; with --replay 0)",
   "timeout T": "seconds that an answer may take (5; six times as many for the first)",
   open: "play a failure in the browser",
@@ -156,6 +158,7 @@ export function parseOptions(args: readonly string[]) {
       (values.replay === undefined ? HARM_MOVES : 0),
     isStrict: values.strict,
     allow: allowOption(values.allow),
+    requiresCertificate: values["require-certificate"],
     opens: values.open,
     ...reportOptions(values, EXEC_FORMATS),
     /** Where traces go; null: only a failure is written, to FAILURE_FOLDER. */
@@ -196,6 +199,7 @@ function checkExec(values: Readonly<Record<string, unknown>>, engine: string): v
       "timeout",
       "strict",
       "allow",
+      "require-certificate",
       "harm-moves",
       "open",
       "format",

@@ -6,6 +6,7 @@ import type { SimulationParameters } from "../sim/parameters.ts";
 import type { Schedule } from "../sim/schedule.ts";
 import { Corpus } from "../sim/search/corpus.ts";
 import { readAnswer } from "./answer.ts";
+import { joinCertificates, NONE_TRIED, type RunCertificates } from "./certified-runs.ts";
 import { findOf } from "./find.ts";
 import { replayToHarm } from "./harm.ts";
 import type { Judging } from "./judged-trace.ts";
@@ -16,6 +17,7 @@ import { replay } from "./replay.ts";
 import { emptySchedule } from "./run.ts";
 import {
   adapterRunner,
+  certifyWorld,
   countsOf,
   type RunCounts,
   type RunnerOptions,
@@ -58,6 +60,8 @@ export interface FuzzReport {
   readonly allowed: readonly AllowedRule[];
   /** False if an allowed rule was false. */
   readonly coveredByProof: boolean;
+  /** How many runs were certified. Only the command has it, because it depends on the clock. */
+  readonly certificates?: RunCertificates;
   readonly failures: readonly Story[];
 }
 
@@ -102,6 +106,7 @@ export function adapterTarget(
   const notes = new Map<string, string>();
   const reach = new ReachCounter(subject.offers);
   let hasDisk = false;
+  let certificates = NONE_TRIED;
   return {
     runner: adapterRunner(subject, options),
     clusterOf: (seed) => emptySchedule(parametersOf(seed), seed),
@@ -110,6 +115,7 @@ export function adapterTarget(
       addFaults(totals.faults, run.faults);
       reach.add({ ...run, seed: plan.seed });
       hasDisk ||= run.hasDisk;
+      certificates = joinCertificates(certificates, run.certificates);
       for (const { kind, text } of run.notes) {
         if (!notes.has(kind)) notes.set(kind, `${text} (in the run with seed ${plan.seed})`);
       }
@@ -125,6 +131,7 @@ export function adapterTarget(
         features,
         notes: [...notes.values()],
         reach: reach.result(),
+        ...(options.certifies && { certificates }),
         failures: story === null ? [] : [story],
       };
     },
@@ -136,11 +143,13 @@ export function adapterTarget(
  *
  * @param harmMoves above 0, a broken rule without harm is shrunk, and its harm is searched for.
  * With 0, the story records that no search was made. If it is undefined, the story stays as it is.
+ * @param certifies whether to certify the run, if it passes
  */
 export async function replayReport(
   subject: Subject,
   schedule: Schedule,
   harmMoves?: number,
+  certifies = false,
 ): Promise<FuzzReport> {
   const talking = { ...subject, keepsOutput: true };
   const world = await replay(talking, schedule);
@@ -167,7 +176,8 @@ export async function replayReport(
   notes.push(...world.progressNotes.map(({ text }) => text));
   if (world.progressExcuse !== null)
     notes.push(`Progress was not demanded: ${world.progressExcuse}.`);
-  return { verdict: "holds", ...totals, notes, failures: [] };
+  const tried = certifies && { certificates: await certifyWorld(world, world.seed, subject) };
+  return { verdict: "holds", ...totals, notes, ...tried, failures: [] };
 }
 
 function noTotals() {

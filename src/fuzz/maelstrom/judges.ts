@@ -3,8 +3,10 @@ import {
   type CheckResult,
   checkPaths,
   createCompiledEngine,
+  notesOf,
   outlineOf,
   type ReportedFailure,
+  runLines,
 } from "../../../trace-check/index.ts";
 import { counted } from "../../support/counted.ts";
 import { checkLinearizability, type HistoryOperation } from "../history/linearizability.ts";
@@ -39,8 +41,11 @@ export async function judgeMessages(
   if (reading.problems.length > 0) return unread(reading.problems.join("\n"));
   if (!reading.types.some(({ as }) => as.endsWith("Request")))
     return unread("The nodes sent each other no message of Raft.");
-  const result = await checkPaths([file], { engine: createCompiledEngine(), allow });
-  const { failures, notes } = outlineOf(result);
+  // A search for a certificate would hold up the clusters that run beside this one in real time.
+  const options = { engine: createCompiledEngine(), allow, skipsCertificates: true };
+  const result = await checkPaths([file], options);
+  const { failures } = outlineOf(result);
+  const notes = [...runLines(result), ...notesOf(result)];
   const [failure] = failures;
   const [divergence] = result.divergences;
   const judged = { ...nothing, notes, allowed: result.allowed };

@@ -75,6 +75,18 @@ describe.skipIf(process.platform === "win32")("in a repository", () => {
     expect(uploadedRuns()).toMatchObject([{ results: [] }]);
   });
 
+  test("UNCERTIFIED fails the page's step, and is a warning without the input", async () => {
+    const inputs = { traces: "sub/traces", options: "--allow VoteIsFree" };
+    const onItsLine = { file: "sub/traces/bad.ndjson", line: "5", title: "no certificate" };
+    const required = await runAction({ ...checks, with: { ...checks.with, ...inputs } });
+    expect(required.exitCode).toBe(1);
+    expect(required.annotations[0]).toMatchObject({ name: "error", properties: onItsLine });
+    expect(required.summary).toContain("UNCERTIFIED: a certificate is required");
+    const released = await runAction({ ...checks, with: inputs });
+    expect(released.exitCode).toBe(0);
+    expect(released.annotations[0]).toMatchObject({ name: "warning", properties: onItsLine });
+  });
+
   test("a divergence fails the step, with the rule on its line", async () => {
     const inputs = { "working-directory": "sub", traces: "traces\n../traces\n" };
     const result = await runAction({ ...checks, with: inputs });

@@ -53,14 +53,19 @@ function saysPassed(text: string, passed: RegExp, failed: RegExp): boolean | und
   return passed.test(text) === failed.test(text) ? undefined : passed.test(text);
 }
 
-const byWords = (text: string) => saysPassed(text, /^PASSED/m, /^FAILED/m);
+/** The verdicts that go with the exit code 0, and those that go with any other. */
+const PASSES = "(PASSED|UNCERTIFIED(:|  )(?!.*certificate is required))";
+const FAILS = "(FAILED|NO VERDICT|UNCERTIFIED.*certificate is required)";
+
+const byWords = (text: string, start = "^") =>
+  saysPassed(text, new RegExp(start + PASSES, "m"), new RegExp(start + FAILS, "m"));
 
 /** Whether a report says that all has passed, as the program that reads it would see it. */
 const READERS: Readonly<Record<string, (text: string) => boolean | undefined>> = {
   text: byWords,
   json: (text) => {
     const report = JSON.parse(text);
-    if (!("report" in report)) return report.verdict === "holds";
+    if (!("report" in report)) return report.verdict === "holds" && !report.certificates.isMissing;
     const { passed } = report;
     expect(isReport(report), JSON.stringify(isReport.errors)).toBe(true);
     return passed;
@@ -74,10 +79,10 @@ const READERS: Readonly<Record<string, (text: string) => boolean | undefined>> =
     const hasErrors = commandsIn(text).some(({ name }) => name === "error");
     return byWords(text) === !hasErrors ? !hasErrors : undefined;
   },
-  markdown: (text) => saysPassed(text, /^## .*: PASSED/, /^## .*: FAILED/),
+  markdown: (text) => byWords(text, "^## lockstep \\w+: "),
   sarif: (text) =>
     JSON.parse(text).runs[0].results.every(({ level }: { level: string }) => level !== "error"),
-  html: (text) => /<h1>(<span class="good"|lockstep fuzz: PASSED)/.test(text),
+  html: (text) => new RegExp(`<h1>(<span class="(good|open)"|lockstep fuzz: ${PASSES})`).test(text),
 };
 
 /** These hold events and no verdict. If one is on standard output, standard error has the verdict. */
@@ -125,6 +130,8 @@ test.each<[string, number, ...string[]]>([
   ["a pass", 0, valid],
   ["a pass of steps", 0, saved(steps)],
   ["a pass with an allowed rule", 0, notEnabled, "--allow=IsMajority"],
+  ["a required certificate", 0, valid, "--require-certificate"],
+  ["a missing certificate", 1, valid, notEnabled, "--allow=IsMajority", "--require-certificate"],
   ["a step that is not allowed", 1, notEnabled],
   ["another result, with orders in a command", 1, trace(changesEntry)],
   ["a message that nobody sent", 1, trace([{ server: "n1", received: vote("n2"), state: {} }])],
@@ -148,11 +155,11 @@ test.each<[string, number, ...string[]]>([
   await expectAgreement(["check", ...args], FORMATS, code);
   const { exitCode, stdout, stderr } = await lockstep(["check", ...args]);
   expect({ exitCode, orders: commandsIn(stdout + stderr) }).toEqual({ exitCode: code, orders: [] });
-  expect(/^PASSED/m.test(stdout)).toBe(code === 0);
+  expect(byWords(stdout) === true).toBe(code === 0);
   for (const format of EVENT_FORMATS) {
     const events = await lockstep(["check", ...args, `--format=${format}`]);
     expect(events.exitCode === 0, format).toBe(code === 0);
-    expect(/^PASSED/m.test(events.stderr), format).toBe(code === 0);
+    expect(byWords(events.stderr) === true, format).toBe(code === 0);
     expect(commandsIn(events.stdout + events.stderr), format).toEqual([]);
   }
 });
@@ -181,12 +188,12 @@ const THROWS = saved(
   "throws.sh",
 );
 
-test.each([
-  ["a pass", 0, MISBEHAVING, "1"],
+test.each<[string, number, string, string, ...string[]]>([
+  ["a pass", 0, MISBEHAVING, "1", "--require-certificate"],
   ["a step that is not allowed", 1, MISBEHAVING, "3"],
   ["an exception with orders in it", 1, `/bin/sh "${THROWS}"`, "3"],
   ["an adapter that does not start", 2, "printf '::error::a\\n##[group]b' >&2", "3"],
-])("fuzz --exec: %s", async (_, code, command, servers) => {
+])("fuzz --exec: %s", async (_, code, command, servers, ...more) => {
   const args = ["--exec", command, "--runs=1", "--servers", servers, "--out", join(folder, "out")];
-  await expectAgreement(["fuzz", ...args], EXEC_FORMATS, code);
+  await expectAgreement(["fuzz", ...args, ...more], EXEC_FORMATS, code);
 });

@@ -27,7 +27,7 @@ export function commandsIn(output: string): readonly RunnerCommand[] {
 /** A step of a workflow that uses the action. */
 export interface ActionStep {
   readonly uses: string;
-  readonly with?: Readonly<Record<string, string>>;
+  readonly with?: Readonly<Record<string, string | boolean>>;
   /** A named pipe. When the step opens it, the step is killed, as by `timeout-minutes`. */
   readonly killedAt?: string;
 }
@@ -76,7 +76,10 @@ export class Job {
       ["strategy.job-index", String(this.#index)],
     ]);
     for (const name of Object.keys(inputs))
-      context.set(`inputs.${name}`, filled(step.with?.[name] ?? inputs[name].default, context));
+      context.set(
+        `inputs.${name}`,
+        filled(String(step.with?.[name] ?? inputs[name].default), context),
+      );
 
     const [script, ...uploads]: [InnerStep, ...InnerStep[]] = runs.steps;
     const result = await this.#runScript(script, folder, context, step.killedAt);

@@ -47,7 +47,7 @@ export function rulesPage(): string {
     sentences(WIRE_RULES),
     `\`--allow\` does not apply to ${codeList(HARMS)}.`,
     "## Not compared",
-    "A pass by handler may list these gaps, beside those of fields that the trace lacks.",
+    "The field `basis.notCompared` of `--json` may list these gaps of the rules, beside those of fields that the trace lacks. The other reports list the unread values instead.",
     "### Requests that are not decided",
     bullets(REASONS),
     "### Other gaps of requests",

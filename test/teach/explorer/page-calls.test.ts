@@ -25,7 +25,7 @@ describe.skipIf(CHROMIUM === null)(`a trace by handler in Chromium${WITHOUT_CHRO
   nightly.each([
     ["docs/examples/votes-twice.ndjson", /does not allow call 4.*VoteIsFree is false/s],
     ["docs/examples/wire-votes-twice.ndjson", /does not allow.*wire-votes-twice.ndjson:\d/s],
-    ["test/peers/recorded/etcd-tracer.ndjson.gz", /calls, and the spec allows each/],
+    ["test/peers/recorded/etcd-tracer.ndjson.gz", /calls\. PASSED, certified\. Unread: /],
   ])("%s can be dropped on the front page", async (path, shown) => {
     const page = await chromium.open("#home");
     const drop = ([name = "", base64 = ""]: readonly string[]): void => {

@@ -1,7 +1,7 @@
 /** A pass that rests on a guess says so. Its twin, which needs no guess, says nothing. */
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
-import { warningsOf } from "../../../trace-check/reporting/result.ts";
+import { warningLines } from "../../../trace-check/reporting/summary.ts";
 import { written } from "../clients/cases.ts";
 import { ScriptedRun } from "../clients/scripted-run.ts";
 import { fullRun, type Line } from "../damage/correct-runs.ts";
@@ -200,10 +200,10 @@ test("behind an allowed rule, a log that the last lines leave out may have lost 
   expect(await outcomeOf([...lines, lost("n3")])).toBe("AcknowledgedIsKept");
 });
 
-test("the last line counts an entry that a state machine may have skipped", async () => {
+test("a warning counts an entry that a state machine may have skipped", async () => {
   const report = await checkTraces({ lines: skipped({ op: 0, key: 0, value: null }) });
-  expect(warningsOf({ ...report, rules: null }).at(-1)).toBe(
-    'not decided: 1 entry that a state machine may have skipped; "not compared" says why',
+  expect(warningLines({ ...report, rules: null }).at(-1)).toBe(
+    "not decided: 1 entry that a state machine may have skipped; --json says why",
   );
 });
 

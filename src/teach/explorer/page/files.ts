@@ -121,7 +121,7 @@ function openCalls(recording: Recording, { notes, isEmbedded, hasMalformed }: Or
   if (recording.failure) note = `fails after ${counted(recording.calls.length, "move")}.`;
   if (divergesAt === null) {
     const calls = counted(recording.calls.length, "call");
-    note = hasMalformed ? NO_VERDICT : `${calls}, and the spec allows each.`;
+    note = hasMalformed ? NO_VERDICT : `${calls}. ${recording.verdict ?? "No rule is broken."}`;
   }
   store.show(
     { spec, path, position: divergesAt ?? 0, branches: [] },
@@ -154,7 +154,7 @@ function outcome(path: RecordedPath, firstViolation: number | undefined): string
   }
   if (firstViolation !== undefined)
     return `${steps}, all of the spec’s actions; a property is violated at step ${firstViolation}.`;
-  return `${steps}, every one a step of the spec, and every property holds.`;
+  return `${steps}, every one a step of the spec, and every property holds. PASSED, certified.`;
 }
 
 /** Lets the user drop files and folders anywhere on the page. */

@@ -3,17 +3,23 @@ package users
 import (
 	"cases/rafttrace"
 	"os"
+	"strings"
 	"testing"
 )
 
 func TestElection(t *testing.T) {
 	folder := t.TempDir()
-	trace, _ := rafttrace.Open(folder+"/trace.ndjson", []string{"a", "b", "c"}, "")
+	allow := rafttrace.Header{"allow": append([]string{}, strings.Fields(os.Getenv("ALLOW"))...)}
+	trace, _ := rafttrace.Open(folder+"/trace.ndjson", []string{"a", "b", "c"}, "", allow)
 	role := "Candidate"
 	if os.Getenv("BUG") != "" {
 		role = "Leader"
 	}
 	trace.Call("a", rafttrace.State{CurrentTerm: 1, VotedFor: "a", Role: role, Log: []int{}})
 	trace.Close()
-	rafttrace.Check(t, folder)
+	if os.Getenv("REQUIRE") != "" {
+		rafttrace.CheckCertified(t, folder)
+	} else {
+		rafttrace.Check(t, folder)
+	}
 }

@@ -5,7 +5,7 @@ from raft_trace import RaftTrace, check
 class Election(unittest.TestCase):
     def test_election(self):
         with tempfile.TemporaryDirectory() as folder:
-            trace = RaftTrace(f"{folder}/trace.ndjson", ["a", "b", "c"])
+            trace = RaftTrace(f"{folder}/trace.ndjson", ["a", "b", "c"], allow=os.environ["ALLOW"].split())
             role = "Leader" if os.environ["BUG"] else "Candidate"
             trace.call("a", dict(current_term=1, voted_for="a", role=role, log=[]))
-            check(folder)
+            check(folder, require_certificate=bool(os.environ["REQUIRE"]))

@@ -1,0 +1,93 @@
+/** What the reports of `fuzz --exec` and `fuzz --maelstrom` say about certificates. */
+import {
+  type AllowedRule,
+  isCoveredByProof,
+  type Outline,
+  printable,
+  type ReportedFailure,
+  uncertifiedReport,
+  uncertifiedText,
+} from "../../../trace-check/index.ts";
+import type { RunCertificates } from "../../fuzz/adapter/certified-runs.ts";
+import type { CommandIo } from "../command.ts";
+import { styled, verdictWord } from "../io.ts";
+import { byNumber, counted, withCommas } from "../progress.ts";
+
+/** Runs in which nothing went wrong. */
+export interface PassedRuns {
+  readonly runs: number;
+  readonly certificates: RunCertificates;
+  readonly allowed: readonly AllowedRule[];
+  readonly requiresCertificate: boolean;
+}
+
+/** The text names at most this many runs without a certificate. */
+const MAX_NAMED = 3;
+
+/** Why the verdict is UNCERTIFIED. Null if it is PASSED. */
+function whyUncertified({ certificates, allowed }: PassedRuns): string | null {
+  const { tried, certified } = certificates;
+  if (!isCoveredByProof(allowed)) return "an allowed rule was false";
+  if (tried === 0) return "no run was certified";
+  const left = tried - certified;
+  return left === 0
+    ? null
+    : `${counted(left, "run")} ${byNumber(left, "has", "have")} no certificate`;
+}
+
+/** Whether `--require-certificate` fails the command. */
+export function lacksRequiredCertificate(passed: PassedRuns): boolean {
+  return passed.requiresCertificate && whyUncertified(passed) !== null;
+}
+
+/** The field `certificates` of the JSON report. */
+export function certificatesJson(passed: PassedRuns) {
+  return { ...passed.certificates, isMissing: lacksRequiredCertificate(passed) };
+}
+
+/** How many runs were certified, and where the first others end. */
+export function certificateLines({ runs, certificates }: PassedRuns): readonly string[] {
+  const { tried, certified, uncertified } = certificates;
+  const others =
+    tried < runs ? `; there was no time for the other ${withCommas(runs - tried)}` : "";
+  return [
+    `certified ${withCommas(certified)} of ${counted(tried, "run")} tried${others}`,
+    ...uncertified
+      .slice(0, MAX_NAMED)
+      .map((each) => printable(`no certificate: ${uncertifiedText(each)}`)),
+  ];
+}
+
+function reservation(passed: PassedRuns): string {
+  const required = passed.requiresCertificate ? ", and a certificate is required" : "";
+  return `but ${whyUncertified(passed)}${required}`;
+}
+
+/** The last line of the text report. @param conclusion such as "nothing went wrong" */
+export function passLine(passed: PassedRuns, conclusion: string, io: CommandIo): string {
+  if (whyUncertified(passed) === null) return `${verdictWord(io, "holds")}  ${conclusion}`;
+  return `${styled(io, "yellow", "UNCERTIFIED")}  ${conclusion}, ${reservation(passed)}`;
+}
+
+/** The part of an outline that the certificates decide. @param conclusion follows the verdict */
+export function passOutline(
+  passed: PassedRuns,
+  conclusion: string,
+): Pick<Outline, "verdict" | "failures" | "uncertified"> {
+  const why = whyUncertified(passed);
+  if (why === null) return { verdict: `PASSED: ${conclusion}`, failures: [] };
+  const verdict = `UNCERTIFIED: ${conclusion}, ${reservation(passed)}`;
+  const listed = passed.certificates.uncertified.map(uncertifiedReport);
+  // An allowed rule may have been false only in runs that were not tried.
+  const general = {
+    file: "",
+    line: 0,
+    kind: "uncertified",
+    title: "no certificate",
+    text: verdict,
+  };
+  const reports: readonly ReportedFailure[] = listed.length > 0 ? listed : [general];
+  return passed.requiresCertificate
+    ? { verdict, failures: reports }
+    : { verdict, failures: [], uncertified: reports };
+}

@@ -1,0 +1,90 @@
+/** The fuzzer certifies some of its runs, and says how many. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { passLine, passOutline } from "../../../src/cli/fuzz/certificates.ts";
+import { fuzzCommand } from "../../../src/cli/fuzz/fuzz.ts";
+import {
+  CertificateBudget,
+  certifyRun,
+  NONE_TRIED,
+} from "../../../src/fuzz/adapter/certified-runs.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "lockstep-certified-runs-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const ONE = { tried: 1, certified: 1, uncertified: [] };
+const QUIET = { stdout() {}, stderr() {}, env: process.env, color: false };
+
+async function fuzz(command: string, ...args: readonly string[]) {
+  let stdout = "";
+  const io = { ...QUIET, stdout: (text: string) => (stdout += text) };
+  const exitCode = await fuzzCommand.run(["--exec", command, "--out", folder, ...args], io);
+  return { exitCode, stdout };
+}
+
+test.each([
+  [1, 112],
+  [9, 12],
+  [5000, 1],
+])("if a certificate costs %i times a run, %i of 1,000 get one", async (cost, expected) => {
+  let now = 0;
+  let tried = 0;
+  const budget = new CertificateBudget(() => now);
+  for (let run = 0; run < 1000; run++) {
+    now++;
+    const result = await budget.spend(async () => {
+      now += cost;
+      return ONE;
+    });
+    tried += result.tried;
+  }
+  expect(Math.abs(tried - expected)).toBeLessThanOrEqual(1);
+});
+
+const ALONE = `node ${join(import.meta.dirname, "misbehaving.mjs")}`;
+
+test("a search certifies at least one run, and counts those that it has tried", async () => {
+  const json = join(folder, "report.json");
+  const args = ["--servers=1", "--runs=3", "--require-certificate", `--report=json=${json}`];
+  const { exitCode, stdout } = await fuzz(ALONE, ...args);
+  const { tried, certified } = JSON.parse(readFileSync(json, "utf8")).certificates;
+  expect([exitCode, certified, tried > 0]).toEqual([0, tried, true]);
+  expect(stdout).toMatch(new RegExp(`^certified ${tried} of ${tried} runs? tried.*\nPASSED`, "m"));
+});
+
+test("a replayed run is certified too", async () => {
+  await fuzz(ALONE, "--servers=3", "--runs=1", "--harm-moves=0");
+  const file = join(folder, "failure-seed-1.schedule.json");
+  const allowed = await fuzz(ALONE, "--replay", file, "--allow=IsMajority");
+  expect(allowed.exitCode).toBe(0);
+  expect(allowed.stdout).toMatch(/certified 0 of 1 run tried\nno certificate: seed-1.ndjson:\d+: /);
+  expect(allowed.stdout).toMatch(/^UNCERTIFIED {2}nothing went wrong, but an allowed rule/m);
+  const required = ["--allow=IsMajority", "--require-certificate", "--format=junit"];
+  const { exitCode, stdout } = await fuzz(ALONE, "--replay", file, ...required);
+  expect([exitCode, stdout]).toEqual([1, expect.stringContaining('<failure message="uncertified')]);
+  // Without its moves, the schedule breaks no rule.
+  writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, "utf8")), moves: [] }));
+  expect((await fuzz(ALONE, "--replay", file)).stdout).toMatch(
+    /certified 1 of 1 run tried\nPASSED/,
+  );
+});
+
+test("a run that lockstep check does not pass is not certified", async () => {
+  const file = join(import.meta.dirname, "../../../docs/examples/votes-twice.ndjson");
+  expect(await certifyRun({ file })).toMatchObject({ certified: 0, uncertified: [{ line: 5 }] });
+});
+
+const WAS_FALSE = [{ rule: "IsMajority", count: 1, first: null }];
+
+test.each([
+  ["no run was certified", NONE_TRIED, []],
+  ["1 run has no certificate", { ...ONE, tried: 2 }, []],
+  ["an allowed rule was false", ONE, WAS_FALSE],
+])("the verdict is UNCERTIFIED if %s", (why, certificates, allowed) => {
+  const passed = { runs: 9, certificates, allowed, requiresCertificate: false };
+  expect(passLine(passed, "fine", QUIET)).toBe(`UNCERTIFIED  fine, but ${why}`);
+  expect(passOutline(passed, "fine").failures).toEqual([]);
+  expect(passOutline({ ...passed, requiresCertificate: true }, "fine").failures).toHaveLength(1);
+});

@@ -1,0 +1,196 @@
+/** PASSED, UNCERTIFIED and NO VERDICT, in each report. */
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { checkTraces } from "../../../src/check.ts";
+import {
+  type CheckResult,
+  checkPaths,
+  createCompiledEngine,
+  isCertified,
+  Tally,
+  textReport,
+} from "../../../trace-check/index.ts";
+import { committed, HEADER, leading } from "../handlers/lines.ts";
+import { check, valid, write } from "./run-check.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "lockstep-verdicts-"));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+function saved(name: string, calls: readonly object[]): string {
+  const lines = [HEADER, ...calls].map((line) => `${JSON.stringify(line)}\n`);
+  writeFileSync(join(folder, name), lines.join(""));
+  return join(folder, name);
+}
+
+const good = saved("good.ndjson", committed);
+/** Its line 6 commits without a majority. */
+const alone = saved("alone.ndjson", [
+  ...leading,
+  { server: "n1", state: { role: "Leader", commitIndex: 3 } },
+]);
+const ALLOW = "--allow=IsMajority";
+const linesOf = (text: string) => text.trimEnd().split("\n");
+
+function resultOf(...parts: readonly Partial<CheckResult>[]): CheckResult {
+  const tally = new Tally("compiled");
+  for (const part of parts) tally.add({ traces: 1, ...part });
+  return tally.result();
+}
+
+describe("PASSED", () => {
+  test("says the verdict, what it means, what was seen, and what was unread", async () => {
+    const { exitCode, stdout, stderr } = await check(good, "--require-certificate");
+    expect([exitCode, stderr]).toEqual([0, ""]);
+    expect(linesOf(stdout).slice(0, 4)).toEqual([
+      expect.stringMatching(/^PASSED: 1 trace, certified; \d+ events by compiled$/),
+      expect.stringMatching(/^means: .* proved safe, explains every line/),
+      expect.stringMatching(/^seen: .* 1 leader, 3 committed entries/),
+      expect.stringMatching(/^unread: none of \d+ values$/),
+    ]);
+  });
+
+  test("counts a field that nothing compares, in the text and in JSON", async () => {
+    const file = saved(
+      "extra.ndjson",
+      committed.map((call) => ({ ...call, weather: "fine" })),
+    );
+    const count = committed.length;
+    const { unread } = await checkTraces(file);
+    expect(unread).toEqual([{ kind: expect.stringContaining("weather"), count }]);
+    expect((await check(file)).stdout).toMatch(new RegExp(`^unread: ${count} of .*weather`, "m"));
+  });
+
+  const unread = Array.from({ length: 30 }, (_, count) => ({
+    kind: `k${count}`,
+    count: count + 1,
+  }));
+  const crowded = resultOf({
+    certifiedTraces: 1,
+    values: 1000,
+    unread,
+    readAs: [{ place: "state", logged: "voted_for", name: "votedFor" }],
+    notes: ["first", "second", "third\nPASSED"],
+    allowed: [{ rule: "IsMajority", count: 0, first: null }],
+  });
+
+  test("has six lines however much there is to say, and counts what it leaves out", () => {
+    expect(linesOf(textReport(crowded)).slice(3)).toEqual([
+      expect.stringMatching(/^unread: 465 of 1,000 values: k29 \(30\), .*, and 23 more kinds$/),
+      expect.stringMatching(/^little was seen/),
+      "4 more notes: add --verbose",
+    ]);
+  });
+
+  test("leaves out nothing with --verbose", async () => {
+    const text = textReport(crowded, undefined, true);
+    for (const part of ["k0 (1)", "note  third", "IsMajority was never false"])
+      expect(text).toContain(part);
+    expect(text).toMatch(/^ {2}voted_for +votedFor +state$/m);
+    expect((await check(good, "--verbose")).stdout).toMatch(/^ {2}BecomeLeader +1$/m);
+  });
+});
+
+describe("nothing is certified by default", () => {
+  test("a trace that was not counted as certified makes the result UNCERTIFIED", () => {
+    expect(isCertified(resultOf({ certifiedTraces: 1 }))).toBe(true);
+    expect(isCertified(resultOf())).toBe(false);
+    expect(textReport(resultOf({ certifiedTraces: 1 }, {}))).toMatch(/^UNCERTIFIED: 1 of 2 traces/);
+  });
+
+  test("nor is a trace whose certificate was not sought", async () => {
+    const options = { engine: createCompiledEngine(), skipsCertificates: true };
+    expect(await checkPaths([good], options)).toMatchObject({ valid: 1, certifiedTraces: 0 });
+  });
+
+  test("nor a result with a failure or a malformed trace beside a certified one", async () => {
+    for (const other of [alone, join(folder, "missing")])
+      expect(await checkTraces([good, other])).toMatchObject({
+        certified: false,
+        certifiedTraces: 1,
+      });
+  });
+});
+
+describe("UNCERTIFIED", () => {
+  test("names the line and the reason, and fails only if a certificate is required", async () => {
+    const { exitCode, stdout } = await check(good, alone, ALLOW);
+    expect(exitCode).toBe(0);
+    expect(stdout).toMatch(/^UNCERTIFIED: 1 of 2 traces;/);
+    expect(stdout).toContain(`no certificate: ${alone}:6: IsMajority is false`);
+    const required = await check(good, alone, ALLOW, "--require-certificate");
+    expect(required.exitCode).toBe(1);
+    expect(required.stdout).toMatch(/^UNCERTIFIED: a certificate is required; 1 of 2 traces;/);
+    expect(stdout + required.stdout).not.toMatch(/PASSED|FAILED/);
+  });
+
+  test("is the same in the library", async () => {
+    const allow = ["IsMajority"];
+    const uncertified = [{ trace: alone, file: alone, line: 6 }];
+    const report = await checkTraces([good, alone], { allow });
+    expect(report).toMatchObject({ passed: true, certified: false, uncertified });
+    const required = await checkTraces([good, alone], { allow, requireCertificate: true });
+    expect(required).toMatchObject({ passed: false, certified: false, invalid: 0, uncertified });
+    const unused = await checkTraces(good, { allow, requireCertificate: true });
+    expect(unused).toMatchObject({ passed: true, certified: true, uncertified: [] });
+  });
+
+  test.each([
+    ["junit", /skipped="1".*alone\.ndjson:6">\s+<skipped message="uncertified: IsMajority/s],
+    ["github", /^::warning file=.*alone\.ndjson,line=6,title=no certificate::UNCERTIFIED/],
+    ["markdown", /^## lockstep check: UNCERTIFIED.*### No certificate.*alone\.ndjson:6 {2}IsM/s],
+    ["sarif", /"ruleId": "uncertified",\s+"ruleIndex": \d+,\s+"level": "warning".*"startLine": 6/s],
+    ["html", /<h1><span class="open".*Uncertified.*<h2>No certificate.*alone\.ndjson:6: IsM/s],
+  ])("is on its line in %s", async (format, pattern) => {
+    expect((await check(good, alone, ALLOW, "--format", format)).stdout).toMatch(pattern);
+  });
+
+  test("stays when a check is resumed", async () => {
+    const args = [good, alone, ALLOW, "--resume", join(folder, "journal")];
+    const first = await check(...args);
+    expect(first.stdout).toMatch(/^UNCERTIFIED: 1 of 2 traces;.*unread in 1 certified trace/s);
+    expect((await check(...args)).stdout).toBe(first.stdout);
+  });
+});
+
+test("bad input is no failure of a Raft", async () => {
+  const missing = join(folder, "missing");
+  expect(linesOf((await check(missing)).stdout).at(-1)).toBe(
+    "NO VERDICT: 1 input cannot be checked",
+  );
+  const { exitCode, stdout } = await check(good, missing, "--require-certificate");
+  expect(exitCode).toBe(2);
+  expect(linesOf(stdout).at(-1)).toMatch(/^NO VERDICT: 1 input .*; 1 other trace breaks no rule/);
+});
+
+describe("--certificate", () => {
+  const file = join(folder, "out", "certificate");
+
+  test("writes the certificates of the certified traces, one after the other", async () => {
+    const other = saved("other.ndjson", leading);
+    const textOf = async (...args: readonly string[]) => {
+      expect((await check(...args, "--certificate", file)).exitCode).toBe(0);
+      return readFileSync(file, "utf8");
+    };
+    const [one, two] = [await textOf(good), await textOf(other)];
+    expect(linesOf(one).map((line) => JSON.parse(line)).length).toBeGreaterThan(1);
+    expect(await textOf(good, alone, other, ALLOW)).toBe(one + two);
+  });
+
+  test("says that a trace of steps needs none", async () => {
+    const steps = await write(join(folder, "steps.ndjson"), valid);
+    expect((await check(steps, "--certificate", file)).stdout).toContain("its own certificate");
+  });
+
+  test.each([
+    [["--certificate", good], "would overwrite a trace"],
+    [["--certificate", file, "--resume", join(folder, "unused")], "--resume keeps no certificates"],
+    [["--certificate", file, `--report=json=${file}`], "both name"],
+    [["--certificate", folder], "of --certificate"],
+    [["--certificate", file, "--lint"], "--lint checks no step"],
+  ])("refuses %j", async (args, message) => {
+    await expect(check(good, ...args)).rejects.toThrow(message);
+    expect(existsSync(join(folder, "unused"))).toBe(false);
+  });
+});

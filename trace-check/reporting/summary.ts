@@ -1,0 +1,137 @@
+/** The verdict of a check, and the lines that say what it rests on. All reports share them. */
+import { byNumber, counted, withCommas } from "../../src/support/counted.ts";
+import { truncate } from "../explaining/text.ts";
+import { allowedLines } from "./allowed.ts";
+import { readAsText, UNCERTIFIED_MEANS, uncertifiedText, unreadText } from "./certification.ts";
+import { type CheckResult, littleSeen, printable, verdictWordOf } from "./result.ts";
+
+/** How to mark words in text: colours for a terminal, or nothing. */
+export type Style = Readonly<Record<"bad" | "good" | "open" | "strong", (text: string) => string>>;
+
+const unchanged = (text: string) => text;
+export const PLAIN: Style = { bad: unchanged, good: unchanged, open: unchanged, strong: unchanged };
+
+const STYLE_OF = {
+  PASSED: "good",
+  UNCERTIFIED: "open",
+  FAILED: "bad",
+  "NO VERDICT": "bad",
+} as const;
+
+/** The verdict and the counts. Two equal runs have the same line, so it has no speed. */
+export function verdictLine(result: CheckResult, style: Style = PLAIN): string {
+  const { traces, events, engine, otherFailures = [] } = result;
+  const word = verdictWordOf(result);
+  const parts = [
+    ...otherFailures.map(({ message }) => message),
+    ...countsOf(result),
+    ...(traces === 0 ? [] : [`${counted(events, "event")} by ${engine}`]),
+  ];
+  return `${style[STYLE_OF[word]](word)}: ${parts.join("; ")}`;
+}
+
+function countsOf(result: CheckResult): readonly string[] {
+  const { traces, valid, invalid, malformed, certifiedTraces, otherFailures = [] } = result;
+  const all = counted(traces, "trace");
+  switch (verdictWordOf(result)) {
+    case "PASSED":
+      return [`${all}, certified`];
+    case "UNCERTIFIED":
+      return [`${withCommas(traces - certifiedTraces)} of ${all}`];
+    case "FAILED":
+      return [
+        `${all}, ${withCommas(valid)} valid, ${withCommas(invalid)} invalid, ${withCommas(malformed.length)} malformed`,
+      ];
+    case "NO VERDICT":
+      if (malformed.length === 0) return otherFailures.length > 0 ? [] : ["there is no trace"];
+      return [
+        `${counted(malformed.length, "input")} cannot be checked`,
+        ...(traces === 0
+          ? []
+          : [`${counted(traces, "other trace")} ${byNumber(traces, "breaks", "break")} no rule`]),
+      ];
+  }
+}
+
+/** What PASSED or UNCERTIFIED establishes. Empty for any other verdict. */
+export function meaningLines(result: CheckResult): readonly string[] {
+  const word = verdictWordOf(result);
+  if (word === "UNCERTIFIED") return [`means: ${UNCERTIFIED_MEANS}`];
+  if (word !== "PASSED") return [];
+  const { byMessages = 0 } = result.basis;
+  const some = byMessages < result.traces ? ` in ${counted(byMessages, "trace")}` : "";
+  const limit = byMessages > 0 ? `only messages were seen${some}` : "other runs may differ";
+  return [
+    `means: a behavior of the specification, which is proved safe, explains every line; ${limit}`,
+  ];
+}
+
+/** A line for each trace without a certificate. */
+export function uncertifiedLines({ uncertified }: CheckResult): readonly string[] {
+  return uncertified.map((each) => printable(`no certificate: ${uncertifiedText(each)}`));
+}
+
+const MAX_SERVERS_LENGTH = 60;
+
+/** What happened in the runs. */
+export function seenLine({ basis }: CheckResult): string {
+  const servers = printable(truncate(basis.servers.join(", "), MAX_SERVERS_LENGTH));
+  const seen = [
+    `${counted(basis.servers.length, "server")} (${servers})`,
+    `terms up to ${basis.highestTerm}`,
+    counted(basis.leaders, "leader"),
+    counted(basis.committed, "committed entry", "committed entries"),
+    counted(basis.restarts, "restart"),
+  ];
+  return `seen: ${seen.join(", ")}`;
+}
+
+/** How much was not compared. Empty if no trace is certified, because only those are counted. */
+export function unreadLines(result: CheckResult, isShort: boolean): readonly string[] {
+  const { certifiedTraces, traces } = result;
+  if (certifiedTraces === 0) return [];
+  const where =
+    certifiedTraces < traces ? ` in ${counted(certifiedTraces, "certified trace")}` : "";
+  return [printable(`unread${where}: ${unreadText(result, isShort)}`)];
+}
+
+/** What limits a verdict that is no failure, with the most important line first. */
+export function warningLines(result: CheckResult): readonly string[] {
+  const { undecided = 0, undecidedEntries: entries = 0 } = result.basis;
+  const open = [
+    undecided > 0 && `${counted(undecided, "request")} of clients`,
+    entries > 0 && `${counted(entries, "entry", "entries")} that a state machine may have skipped`,
+  ].filter((part) => part !== false);
+  return [
+    ...littleSeen(result),
+    ...(open.length > 0 ? [`not decided: ${open.join(", and ")}; --json says why`] : []),
+  ];
+}
+
+/** The entries that the certificates had to assume, if there are any. */
+export function hiddenLines({ hiddenEntries }: CheckResult): readonly string[] {
+  if (hiddenEntries === 0) return [];
+  return [`assumed: ${counted(hiddenEntries, "entry", "entries")} that no line shows`];
+}
+
+/**
+ * All that the verdict rests on, for a report that has room for it. The traces without a
+ * certificate are not among these lines, because each report marks them in its own way.
+ */
+export function basisLines(result: CheckResult): readonly string[] {
+  return [...meaningLines(result), ...runLines(result)];
+}
+
+/** The same, without the line about the verdict. */
+export function runLines(result: CheckResult): readonly string[] {
+  if (result.traces === 0) return [];
+  const names = result.readAs.map(readAsText);
+  return [
+    seenLine(result),
+    ...unreadLines(result, false),
+    ...hiddenLines(result),
+    ...(names.length === 0 ? [] : [printable(`read: ${names.join(", ")}`)]),
+    ...allowedLines(result.allowed).map(printable),
+    ...warningLines(result),
+  ];
+}
