@@ -40,9 +40,9 @@ function senderFor(server: string): string {
   return valid.header.servers.find((other) => other !== server) ?? "";
 }
 
-test("two equal runs have the same report, and their speed goes to standard error", async () => {
+test("two equal runs have the same report, and with --verbose their speed goes to standard error", async () => {
   const file = await write(join(folder, "good.ndjson"), valid);
-  const [first, second] = [await check(file), await check(file)];
+  const [first, second] = [await check(file, "--verbose"), await check(file, "--verbose")];
   expect(second.stdout).toBe(first.stdout);
   expect(first.stderr).toMatch(/ events a second$/m);
 });

@@ -65,7 +65,7 @@ describe("lockstep check --report html=FILE", () => {
     });
     expect(await Promise.all(heads)).toEqual([
       "Not every step is a step of Raft",
-      "Every step is a step of Raft",
+      "Certified: every step is a step of Raft",
       "No trace could be checked",
       "Not every trace could be checked",
     ]);
