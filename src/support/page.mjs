@@ -230,8 +230,9 @@ function modulesOfPage() {
       }));
       // The page shares the checker's decoder. Only the access to bytes differs.
       build.onResolve({ filter: /^node:(buffer|fs)$|\/heap\.ts$/ }, () => ({ path: WITHOUT_NODE }));
-      build.onResolve({ filter: /^\.\/bytes\.ts$/ }, ({ resolveDir }) =>
-        resolveDir === join(ROOT, "trace-check", "reading") ? { path: BYTES_IN_BROWSER } : null,
+      const bytesOfNode = join(ROOT, "trace-check", "reading", "bytes.ts");
+      build.onResolve({ filter: /\/bytes\.ts$/ }, ({ resolveDir, path }) =>
+        join(resolveDir, path) === bytesOfNode ? { path: BYTES_IN_BROWSER } : null,
       );
     },
   };
