@@ -69,9 +69,9 @@ describe.each(["tlc", "compiled"])("lockstep check --engine %s", (engine) => {
   test("exits with 0 and a table where every trace is valid", options, async () => {
     await write("valid/a.ndjson", valid);
     await write("valid/deeper/b.ndjson", record({ seed: 12, servers: 5, events: 100 }));
-    const { exitCode, stdout } = await run(join(folder, "valid"));
+    const { exitCode, stdout } = await run("--verbose", join(folder, "valid"));
     expect(exitCode).toBe(0);
-    expect(stdout).toContain("PASSED: 2 traces, 2 valid, 0 invalid, 0 malformed");
+    expect(stdout).toContain("PASSED: 2 traces, certified");
     expect(stdout).toMatch(/SendAppendEntries +\d+/);
   });
 
@@ -129,8 +129,8 @@ describe.each(["tlc", "compiled"])("lockstep check --engine %s", (engine) => {
     const { exitCode, stdout } = await run(join(folder, "mixed"));
     expect(exitCode).toBe(2);
     expect(stdout).toContain(`malformed  ${bad}:1:`);
-    expect(stdout).toContain("1 trace, 1 valid, 0 invalid, 1 malformed");
-    expect(stdout).not.toContain("PASSED:  ");
+    expect(stdout).toContain("1 input cannot be checked; 1 other trace breaks no rule");
+    expect(stdout).not.toContain("PASSED");
   });
 
   test("counts nothing if nothing was checked", async () => {
@@ -142,7 +142,7 @@ describe.each(["tlc", "compiled"])("lockstep check --engine %s", (engine) => {
     expect(fault).toContain(`malformed  ${bad}:1:`);
     expect({ nothing, verdict, rest }).toEqual({
       nothing: "",
-      verdict: "FAILED: 0 traces, 0 valid, 0 invalid, 1 malformed",
+      verdict: "NO VERDICT: 1 input cannot be checked",
       rest: [""],
     });
   });

@@ -53,17 +53,14 @@ function countsOf(result: CheckResult): readonly string[] {
   }
 }
 
+const PASSED_MEANS =
+  "a behavior of the specification, which is proved safe, explains every line; other runs may differ";
+
 /** What PASSED or UNCERTIFIED establishes. Empty for any other verdict. */
 export function meaningLines(result: CheckResult): readonly string[] {
   const word = verdictWordOf(result);
   if (word === "UNCERTIFIED") return [`means: ${UNCERTIFIED_MEANS}`];
-  if (word !== "PASSED") return [];
-  const { byMessages = 0 } = result.basis;
-  const some = byMessages < result.traces ? ` in ${counted(byMessages, "trace")}` : "";
-  const limit = byMessages > 0 ? `only messages were seen${some}` : "other runs may differ";
-  return [
-    `means: a behavior of the specification, which is proved safe, explains every line; ${limit}`,
-  ];
+  return word === "PASSED" ? [`means: ${PASSED_MEANS}`] : [];
 }
 
 /** A line for each trace without a certificate. */
@@ -74,7 +71,7 @@ export function uncertifiedLines({ uncertified }: CheckResult): readonly string[
 const MAX_SERVERS_LENGTH = 60;
 
 /** What happened in the runs. */
-export function seenLine({ basis }: CheckResult): string {
+export function seenLine({ basis, traces }: CheckResult): string {
   const servers = printable(truncate(basis.servers.join(", "), MAX_SERVERS_LENGTH));
   const seen = [
     `${counted(basis.servers.length, "server")} (${servers})`,
@@ -83,7 +80,10 @@ export function seenLine({ basis }: CheckResult): string {
     counted(basis.committed, "committed entry", "committed entries"),
     counted(basis.restarts, "restart"),
   ];
-  return `seen: ${seen.join(", ")}`;
+  // Messages do not show a fault that has stayed inside a server.
+  const { byMessages = 0 } = basis;
+  const some = byMessages < traces ? ` in ${counted(byMessages, "trace")}` : "";
+  return `seen: ${seen.join(", ")}${byMessages > 0 ? `; by messages alone${some}` : ""}`;
 }
 
 /** How much was not compared. Empty if no trace is certified, because only those are counted. */

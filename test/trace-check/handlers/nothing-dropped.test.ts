@@ -104,7 +104,7 @@ test("a term alone is compared, unless the rest has unknown names", async () => 
   expect(verdictOf(await reportOn([inTerm(1, { wal: [] })]))).toContain("nothing in it can be");
 });
 
-test("the summary counts failures by rule, and the traces in which something was not compared", async () => {
+test("the summary counts failures by rule", async () => {
   const applying = [...committed, { server: "n1", applied: [], state: {} }];
   const forgetting = [...elected, { server: "n2", state: { votedFor: null } }];
   const sources = [applying, committed, forgetting, forgetting].map((calls, position) => ({
@@ -113,7 +113,6 @@ test("the summary counts failures by rule, and the traces in which something was
   }));
   const result = await checkPaths(sources, { engine: createCompiledEngine(), words: new Map() });
   expect(textReport(result)).toContain("failed by: VoteIsFree (2)");
-  expect(textReport(result)).toContain("applied commands (in 1 of 4 traces)");
 });
 
 test("what a restart found on the disk is not described as something that the server did", async () => {
