@@ -9,6 +9,7 @@
 (* has every field, and its log begins at index 1:                         *)
 (*                                                                         *)
 (*   server, term, isLeader, isRestart, isWitness                          *)
+(*   isInitial the line shows a state from before the first request        *)
 (*   commitIndex, lastApplied                                              *)
 (*   log       a sequence of [term, commands].  A batch has several        *)
 (*             commands.  An empty entry has none, and so has a change of  *)
@@ -139,6 +140,11 @@ AcknowledgedIsCommitted(t) ==
             /\ \A d \in decided : d.index = a.index => Cardinality(requests) <= Copies(d.commands, a.command)
             /\ \A b \in served : b.line < a.began => b.index < a.index
 
+\* The entry at a committed index was in a log before the trace began, so no request has caused it.
+IsFromBefore(t, i) ==
+  \E k \in Lines(t) : /\ t[k].isInitial /\ i <= Len(t[k].log)
+                      /\ \E c \in Committed(t) : c.index = i /\ c.entry = t[k].log[i]
+
 \* A refusal is about one attempt.  A command may run as long as another attempt is not refused.
 \* An acknowledged request has run, even if another request has an equal command.
 RefusedNeverRuns(t) ==
@@ -146,7 +152,8 @@ RefusedNeverRuns(t) ==
       refusals == {a \in Answers(t) : a.isRefused}
       MayRun(attempts, refused) == refused # {} => Cardinality(refused) < Cardinality(attempts)
   IN  /\ \A d \in Decided(t) : \A i \in 1 .. Len(d.commands) :
-           MayRun({a \in asks : a.command = d.commands[i]}, {a \in refusals : a.command = d.commands[i]})
+           \/ MayRun({a \in asks : a.command = d.commands[i]}, {a \in refusals : a.command = d.commands[i]})
+           \/ IsFromBefore(t, d.index)
       /\ \A b \in Acknowledged(t) :
            MayRun({a \in asks : a.request = b.request}, {a \in refusals : a.request = b.request})
 

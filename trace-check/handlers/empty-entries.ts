@@ -9,12 +9,17 @@
  * - `hasMoreThanCommand` decides whether an entry may do more than the command of a request.
  */
 
+import { normalizeName } from "../lenient-decoding/spelling.ts";
+
 /** Commands that programs put into a leader's first entry. */
 const EMPTY = /^(null|\{\}|\[\]|""|"no.?op")$/i;
 /** A longer command is not tested, to save time. */
 const LONGEST_EMPTY = '"no-op"'.length;
+/** The same for an object that calls itself a no-op. */
+const LONGEST_NO_OP = 200;
 const NO_OP = /^"(entry|log)?_?no.?op"$/i;
 const ZERO = /^(0|false)$/;
+const UNSET = /^(null|\{\}|\[\]|"")$/;
 
 /** Fields that say which kind of entry it is, and their values that name no operation. */
 const KIND = /^((entry|log|record|value)?(type|kind)|op|operation)$/;
@@ -38,7 +43,27 @@ type EntryFields = ReadonlyMap<string, string> | undefined;
 
 /** Whether a command is one that does nothing. */
 export function isEmptyCommand(json: string | undefined): boolean {
-  return json !== undefined && json.length <= LONGEST_EMPTY && EMPTY.test(json);
+  if (json === undefined) return false;
+  return json.length <= LONGEST_EMPTY ? EMPTY.test(json) : isNoOpObject(json);
+}
+
+/**
+ * Whether a command is an object such as {"type":"noop"}, or a variant such as {"Noop":null}. Its
+ * other fields must be unset, as in a struct of Go.
+ */
+function isNoOpObject(json: string): boolean {
+  if (json[0] !== "{" || json.length > LONGEST_NO_OP || !/no.?op"/i.test(json)) return false;
+  let isNamed = false;
+  const object = JSON.parse(json);
+  for (const [key, value] of Object.entries(object)) {
+    const text = JSON.stringify(value);
+    const isKind = KIND.test(normalizeName(key)) && NO_OP.test(text);
+    // The word "noop" in a field such as `key` is an operand.
+    if (!isKind && !ZERO.test(text) && !UNSET.test(text)) return false;
+    isNamed ||=
+      isKind || (NO_OP.test(`"${key}"`) && Object.keys(object).length === 1 && UNSET.test(text));
+  }
+  return isNamed;
 }
 
 /** Whether a field that names the entry's kind calls it a no-op. */

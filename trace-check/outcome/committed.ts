@@ -22,6 +22,7 @@ import {
   termsAgree,
 } from "../handlers/entries.ts";
 import { haveSameTypes, joinedTypes } from "../handlers/entry-types.ts";
+import { InitialEntries } from "./initial-entries.ts";
 import { lineText, type Origin, originOf, Violation, valueText } from "./violation.ts";
 
 /** A command that an answer, or a list of applied commands, claims to be at an index. */
@@ -77,6 +78,7 @@ export class Committed {
   onCommand: ((index: number, call: Call, answered?: string) => void) | null = null;
   /** Is called when a line shows the entry of a value that a list had earlier. */
   onListedShown: ((value: AppliedValue, entry: LoggedEntry) => void) | null = null;
+  readonly initial = new InitialEntries();
   readonly #slots: (Slot | undefined)[] = [undefined];
   /** The indexes whose content a check needed before a log or a message showed it. */
   readonly #neededBeforeShown = new Set<number>();

@@ -288,6 +288,8 @@ export class OutcomeJudge {
     const { log, commitIndex = 0, lastApplied = 0, snapshotIndex = 0 } = state;
     if (state.snapshotTerm && !state.snapshotIndex) this.#inferences.add("snapshotTermAlone");
     if (isInitial) this.#committed.noteInitialSnapshot(snapshotIndex);
+    // The log of a server that joins later may have the command of an earlier request.
+    if (isInitial && log && !this.#answers.hasRequests) this.#committed.initial.add(log);
     if (isInitial && !isBlank(state)) this.#inferences.add("initialStates");
     this.#committed.noteCommitted(Math.max(commitIndex, lastApplied, snapshotIndex));
     if (answered !== undefined)

@@ -86,11 +86,13 @@ export class Refusals {
   }
 
   /**
-   * An entry is committed. So each command that it may hold has run.
+   * An entry is committed. So each command that it may hold has run, unless the entry is from
+   * before the trace.
    *
    * @param flat the command of a request that has exactly the fields of the entry
    */
   commit(entry: LoggedEntry, flat: string | undefined, index: number, call: Call): void {
+    if (this.#committed.initial.has(index, entry)) return;
     // If a client asked for all of the fields, no single field is a command.
     if (flat !== undefined && entry.command !== flat) {
       this.#ran(flat, index, call);

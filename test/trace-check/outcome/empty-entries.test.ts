@@ -20,6 +20,9 @@ test.each([
   { payload: null, context: null },
   { type: "blank", node: 1, data: null },
   { origin: "n1", data: null },
+  { command: { type: "noop" } },
+  { command: { Op: "NoOp", Key: "", ClientId: 0 } },
+  { command: { Noop: null } },
 ])("%j may be skipped", (entry) => {
   expect(applying(entry)).toBeNull();
 });
@@ -36,6 +39,10 @@ test.each([
   { session: 7, data: null },
   { payload: "x=1", context: null },
   { payload: 0, context: null },
+  { command: { type: "noop", key: "x" } },
+  { command: { key: "noop" } },
+  { command: { noop: false } },
+  { command: { noop: null, key: 0 } },
 ])("%j must be applied", (entry) => {
   expect(applying(entry)).toBe("AppliedInOrder");
   expect(applying(entry, { term: 1, ...entry })).toBeNull();

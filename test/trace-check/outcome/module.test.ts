@@ -71,6 +71,7 @@ function asCall(line: ModuleLine) {
   return withSerials({
     server,
     restarted: isRestart,
+    initial: line.isInitial,
     state: {
       commitIndex,
       lastApplied,

@@ -12,6 +12,7 @@ export interface ModuleLine {
   readonly server: string;
   readonly term: number;
   readonly isLeader: boolean;
+  readonly isInitial: boolean;
   readonly isRestart: boolean;
   readonly isWitness: boolean;
   readonly log: readonly Entry[];
@@ -96,6 +97,15 @@ export function randomTrace(seed: number): readonly ModuleLine[] {
     return choices[random(choices.length)] as ModuleLine["applied"];
   };
 
+  // A log from before the trace has the command of a request that is in no new entry.
+  if (seed % 5 === 0) {
+    shown = truth.push({ term, commands: ["set old"] });
+    add({ command: "set old", index: 0 });
+    const flags = { isInitial: true, isRestart: false, isLeader: false, isWitness: false };
+    const nothing = { commitIndex: 0, lastApplied: 0, applied: [], asked: [], answered: [] };
+    lines.push({ server: "n1", term, log: [...truth], ...flags, ...nothing });
+  }
+
   /** So many of the last lines are restarts with an empty disk. */
   const wipes = random(3) === 0 ? 3 : 0;
   while (lines.length < LINES) {
@@ -121,6 +131,7 @@ export function randomTrace(seed: number): readonly ModuleLine[] {
     lines.push({
       server,
       term,
+      isInitial: false,
       isRestart,
       isWitness,
       log,

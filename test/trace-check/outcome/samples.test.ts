@@ -7,6 +7,7 @@ import { FORMATS } from "../../../src/cli/check/arguments.ts";
 import { allowableRules } from "../../../trace-check/call-judge/allowable.ts";
 import { filesOf, verdictOf } from "../handlers/lines.ts";
 import { check } from "../reports/run-check.ts";
+import { outcomeOf } from "./second-judge.ts";
 
 const path = (name: string) => join(import.meta.dirname, "samples", `${name}.ndjson`);
 const parsed = (text: string): object[] =>
@@ -39,6 +40,29 @@ test.each(SAMPLES)("%s fails line by line too", (name, line, rule) => {
   for (const call of calls) judge.take(call);
   expect(judge.finish()).toMatchObject({ line, rule });
   expect(judge.explain()).toMatchObject({ line, property: rule });
+});
+
+test.each([
+  ["noop-inside-command", '{"type":"noop"}', '{"type":"clear"}', "applied"],
+  ["noop-inside-command", '{"type":"noop"}', '{"type":"delete","key":"noop"}', "applied"],
+  // The leader appends the refused command, behind the equal one from before the trace.
+  ["refused-equals-initial-entry", '"command":null', '"command":"incr"', "RefusedStaysOut"],
+])("%s passes, and fails if %s is %s", async (name, right, wrong, property) => {
+  const text = readFileSync(path(name), "utf8");
+  const lines = parsed(text.replaceAll(right, wrong));
+  expect(verdictOf(await checkTraces(path(name)))).toBe("passes");
+  expect(verdictOf(await checkTraces(filesOf(parsed(text))))).toBe("passes");
+  expect(verdictOf(await checkTraces({ lines }))).toBe(property);
+});
+
+test("only the entry from before the trace may have a refused command", () => {
+  const calls = parsed(readFileSync(path("refused-equals-initial-entry"), "utf8")).slice(1, 5);
+  const committing = (term: number) => {
+    const state = { log: [{ term, command: "incr" }], commitIndex: 1 };
+    return outcomeOf([...calls, { server: "n1", state }]);
+  };
+  expect(committing(1)).toBeNull();
+  expect(committing(2)).toBe("RefusedNeverRuns");
 });
 
 test.each(FORMATS)("the second judge fails a check with --format %s", async (format) => {
