@@ -26,12 +26,13 @@ EXTENDS Integers, Sequences, FiniteSets
 (*   "Vote"                                                                *)
 (*   "Ack"       matchIndex, or -1                                         *)
 (*   "Commit"    commit, indexTerm: any message may name a committed entry *)
-(*   "Other"     a message that Raft does not have                         *)
+(*   "Refusal"   of: "Vote" or "Ack"                                       *)
+(*   "Other"     commit: the highest index in a message of an unknown type *)
 (*                                                                         *)
 (* An entry has term, command, voters and newVoters.  Its voters are empty *)
-(* unless it is a configuration.  Indexes count from 1.  A refusal or a    *)
-(* pre-vote claims nothing, so it is not an event.  Nor is a message to    *)
-(* oneself, except a vote that is sent.                                    *)
+(* unless it is a configuration.  Indexes count from 1.  A pre-vote claims *)
+(* nothing, so it is not an event.  Nor is a message to oneself, except a  *)
+(* vote that is sent.                                                      *)
 (***************************************************************************)
 CONSTANT Trace
 
@@ -74,6 +75,41 @@ TakesEntries(n) == E[n].ids # {} /\ \A k \in Answers[n] : E[k].entries # <<>>
 Promised(n)     == IF E[n].ids # {} /\ \E k \in Answers[n] : E[k].type = "Snapshot" THEN -1
                    ELSE IF E[n].matchIndex >= 0 THEN E[n].matchIndex
                    ELSE IF TakesEntries(n) THEN Min({End(k) : k \in Answers[n]}) ELSE -1
+
+-----------------------------------------------------------------------------
+(* The two ends of a message *)
+
+\* A file may be cut at its end, so a send may be missing.  But servers whose lines are mixed write
+\* to one file.  That file has each send whose receipt it has.
+ShareFile(s, r) == (\E j \in By(s, Events), k \in By(r, Events) : j < k) /\ (\E j \in By(s, Events), k \in By(r, Events) : j > k)
+
+\* The messages that the sender of n has sent to its receiver with the same term.
+SentLike(n, types) == {j \in By(E[n].from, InTerm(E[n].term, Logged("sent", types))) : E[j].to = E[n].to}
+
+\* The trace has the send of this reply.  A logger may leave out all replies that a server sends.
+HasSend(n) ==
+  /\ ShareFile(E[n].from, E[n].to)
+  /\ \E j \in By(E[n].from, Logged("sent", {E[n].type, "Refusal"})) : E[j].type = "Refusal" => E[j].of = E[n].type
+
+\* The two servers may use different ids for a request.  So replies are compared by what they acknowledge.
+Ends(n)  == {End(k) : k \in Answers[n]}
+Reach(n) == Max({E[n].matchIndex} \cup Ends(n))
+MayBeSendOf(j, n) ==
+  IF E[n].matchIndex >= 0 THEN E[n].matchIndex <= Reach(j)
+  ELSE E[n].ids # {} /\ Cardinality(Ends(n)) = 1 =>
+         IF E[j].ids = {} THEN Reach(n) <= Reach(j) ELSE Ends(n) \subseteq Ends(j)
+
+WasSent ==
+  /\ \A n \in Logged("received", {"Vote", "Ack"}) :
+       HasSend(n) /\ TermsOf(n) = {E[n].term} => \E j \in SentLike(n, {E[n].type}) : E[n].type = "Ack" => MayBeSendOf(j, n)
+  /\ \A n \in Logged("received", {"Ask"}) :
+       ShareFile(E[n].from, E[n].to) /\ SentLike(n, {"Ask"}) # {} =>
+         \E j \in SentLike(n, {"Ask"}) :
+           E[j].indexTerm > E[n].indexTerm \/ (E[j].indexTerm = E[n].indexTerm /\ E[j].index >= E[n].index)
+  /\ \A n \in Logged("received", {"Entries"}) :
+       ShareFile(E[n].from, E[n].to) /\ SentLike(n, OfLeader) # {} =>
+         /\ \E j \in SentLike(n, OfLeader) : End(j) >= End(n)
+         /\ \E j \in By(E[n].from, InTerm(E[n].term, Logged("sent", OfLeader))) : E[j].commit >= E[n].commit
 
 -----------------------------------------------------------------------------
 (* Logs.  A point names an entry by its index and its term. *)
@@ -218,30 +254,82 @@ IsMajority ==
 -----------------------------------------------------------------------------
 (* What a server may have (section 5.3) *)
 
-\* It has received the entry or a snapshot, or it may have led that term.
-Received(n)  == {c \in UNION {{Point(i, TermIn(k, i)) : i \in (E[k].index + 1) .. End(k)} :
-                                k \in Before(n, Logged("received", {"Entries"}))} : c.term > 0}
-Snapshots(n) == Before(n, Logged("received", {"Snapshot"}))
-MayHaveLed(n) == UNION {TermsOf(k) : k \in Before(n, Logged("received", {"Vote"}))}
-
-MayHave(n, i, t) ==
-  \/ t = 0 \/ t \in MayHaveLed(n) \/ Point(i, t) \in Received(n)
-  \/ \E k \in Snapshots(n) : E[k].index >= i
-
-IsFounded(n) == \E k \in Answers[n] : E[k].type = "Snapshot" \/ MayHave(n, E[k].index, E[k].indexTerm)
 SentAcks     == Logged("sent", {"Ack"})
+Snapshots(n) == Before(n, Logged("received", {"Snapshot"}))
+Carries(k, p) == p \in PointsIn(k) /\ p.index > E[k].index
+
+\* It has received a vote, and no message shows that it has lost the election.
+MayHaveLed(n) ==
+  LET votes == Before(n, Logged("received", {"Vote"}))
+  IN  {t \in UNION {TermsOf(k) : k \in votes} :
+         IF t \in Led THEN Leader(t) = E[n].server
+         ELSE MayChange \/ Elect({E[n].server} \cup {E[k].from : k \in {j \in votes : t \in TermsOf(j)}}, t)}
+
+\* The server of n may have had an entry: from its own term, from a snapshot, or from a request that it
+\* could accept.  Threads may handle the received requests in any order.
+RECURSIVE MayHaveHad(_, _), MayHaveAccepted(_, _)
+MayHaveHad(n, p) ==
+  \/ p.term = 0 \/ p.term \in MayHaveLed(n)
+  \/ \E k \in Snapshots(n) : E[k].index >= p.index
+  \/ \E k \in Before(n, Logged("received", {"Entries"})) : Carries(k, p) /\ MayHaveAccepted(n, k)
+MayHaveAccepted(n, k) ==
+  /\ ShownBefore(k) <= E[k].term
+  /\ \/ E[k].index <= Start \/ MayHaveWritten(E[n].server, E[k].indexTerm)
+     \/ MayHaveHad(n, Point(E[k].index, E[k].indexTerm))
+
+\* The last entry that s has acknowledged in a term, and the last term before t that has such an entry.
+Acknowledged(s, t)    == At(Log[t], Max({-1} \cup {Promised(n) : n \in SurelyIn(t, By(s, SentAcks))}))
+LastAcknowledged(s, t) == Max({0} \cup {u \in Terms : u < t /\ Acknowledged(s, u) # {}})
+
+\* The terms that the log up to p is known to have at an index.
+TermsBelow(p, i) == IF \E j \in IndexesOf(p.term) : j <= i THEN {p.term} ELSE {q.term : q \in At(LogUpTo(p), i)}
+
+\* Before term t the server has acknowledged a log that contradicts p, and nothing has brought p back.
+IsReplaced(n, t, p) ==
+  LET u == LastAcknowledged(E[n].server, t)
+  IN  /\ p.term < u
+      /\ \E q \in Acknowledged(E[n].server, u) :
+           LET i == Min({p.index, q.index}) IN i > Start /\ \E a \in TermsBelow(p, i), b \in TermsBelow(q, i) : a # b
+      /\ \A k \in Snapshots(n) : E[k].index < p.index
+      /\ \A k \in Before(n, Logged("received", {"Entries"})) : E[k].term > u => ~Carries(k, p)
+
+Named(k)     == Point(E[k].index, E[k].indexTerm)
+IsFounded(n) == \E k \in Answers[n] : E[k].type = "Snapshot" \/ MayHaveHad(n, Named(k))
 
 PreviousTermMatches ==
   \A n \in SentAcks :
     (/\ TakesEntries(n) /\ Cardinality(TermsOf(n)) = 1
      /\ \A k \in Answers[n] : E[k].index \in (Start + 1) .. Promised(n))
-    => IsFounded(n) \/ \E k \in Answers[n] : MayHaveWritten(E[n].server, E[k].indexTerm)
+    => \E k \in Answers[n] : \/ MayHaveHad(n, Named(k)) /\ ~IsReplaced(n, E[k].term, Named(k))
+                             \/ MayHaveWritten(E[n].server, E[k].indexTerm)
+
+\* If a first candidate claims more than the servers began with, lastLogIndex may be a length.
+Excess   == IF \E n \in FirstCandidates : E[n].index > Start THEN 1 ELSE 0
+Claim(n) == Point(E[n].index - Excess, E[n].indexTerm)
+
+\* The log of the server of n may have been at least as up to date as one that ends with p.
+MayHaveReached(n, p) ==
+  \/ \E t \in MayHaveLed(n) : t >= p.term
+  \/ \E k \in Snapshots(n) : ~IsLater(p, Named(k))
+  \/ \E k \in Before(n, Logged("received", {"Entries"})) :
+       E[k].entries # <<>> /\ ~IsLater(p, Point(End(k), TermIn(k, End(k)))) /\ MayHaveAccepted(n, k)
+
+\* It claims an entry that it has replaced by earlier ones.
+ClaimsReplaced(n) ==
+  LET u == LastAcknowledged(E[n].server, E[n].term)
+  IN  /\ IsReplaced(n, E[n].term, Claim(n)) /\ ~MayHaveReached(n, Point(0, u))
+      /\ \A q \in Acknowledged(E[n].server, u) : q.term < E[n].indexTerm
+
+\* It wins, and writes its own entries behind less than it has claimed.
+LeadsWithLess(n) ==
+  /\ E[n].server \in Leaders(E[n].term) /\ E[n].indexTerm \in 1 .. E[n].term - 1
+  /\ \/ \E i \in IndexesOf(E[n].term) : i <= Claim(n).index
+     \/ \E b \in Bases(E[n].term) : b.term < E[n].indexTerm
 
 ClaimsOwnLog ==
   \A n \in Logged("sent", {"Ask"}) :
-    \/ E[n].server \in Loners \/ E[n].index <= Trace.startIndex \/ E[n].indexTerm < FirstTerm
-    \/ \E t \in MayHaveLed(n) \cup {p.term : p \in Received(n)} \cup {E[k].indexTerm : k \in Snapshots(n)} :
-         t >= E[n].indexTerm
+    \/ E[n].server \in Loners \/ Claim(n).index <= Trace.startIndex \/ E[n].indexTerm < FirstTerm
+    \/ MayHaveReached(n, Claim(n)) /\ ~ClaimsReplaced(n) /\ ~LeadsWithLess(n)
 
 -----------------------------------------------------------------------------
 (* Commits (sections 5.3 and 5.4.2) *)
@@ -254,9 +342,11 @@ IsVoid(n, k) ==
                      E[j].to = E[n].to /\ E[j].ids = E[n].ids /\ E[j].matchIndex < 0 /\ ~TakesEntries(j)}
      IN  sends # {} /\ \A j \in sends : ~IsFounded(j)
 
+\* A yes without an id counts only for a request that its sender had received.
 Credit == [n \in Logged("received", {"Ack"}), t \in Terms |->
   IF t \notin TermsOf(n) THEN -1
   ELSE IF E[n].matchIndex >= 0 THEN E[n].matchIndex
+  ELSE IF E[n].ids = {} /\ HasSend(n) THEN Min({Reach(n), Max({-1} \cup {Reach(j) : j \in SentLike(n, {"Ack"})})})
   ELSE Max({-1} \cup {End(k) : k \in {j \in InTerm(t, Answers[n]) : ~IsVoid(n, j)}})]
 
 \* Who has acknowledged i to the leader of t, before its event n.
@@ -361,7 +451,12 @@ IsUpToDate(n, k) ==
       kept == {p \in CutBy(Kept(E[n].server, t), E[n].server, t, n) : \A u \in TakenBack(n, t) : p \in Log[u]}
   IN  \A p \in Last(kept) : p.index <= Start \/ ~IsLater(p, Point(E[k].index, E[k].indexTerm))
 
-KeepsPromise  == \A n \in Logged("sent", {"Ask"}) : IsUpToDate(n, n)
+\* It claims the last entry of a snapshot, without the term of that entry.
+ForgetsSnapshotTerm(n) ==
+  /\ E[n].indexTerm = 0 /\ Claim(n).index > Start
+  /\ \E k \in Snapshots(n) : E[k].index = Claim(n).index /\ E[k].indexTerm > 0
+
+KeepsPromise  == \A n \in Logged("sent", {"Ask"}) : IsUpToDate(n, n) /\ ~ForgetsSnapshotTerm(n)
 LogIsUpToDate == \A n \in SentYes : E[n].type = "Vote" /\ Answers[n] # {} => \E k \in Answers[n] : IsUpToDate(n, k)
 
 -----------------------------------------------------------------------------
@@ -369,8 +464,33 @@ LogIsUpToDate == \A n \in SentYes : E[n].type = "Vote" /\ Answers[n] # {} => \E 
 
 Applied == {n \in Events : E[n].kind = "applied"}
 
-\* The last entry that the leader of t has called committed, and that of the leaders before t.
-Called(t) == At(Log[t], Min({Claimed(t), LastIndex(Log[t])}))
+\* What a server could know once, it can know again after a restart.
+FirstApplied == {n \in Applied : \A k \in Before(n, Applied) : E[k].index # E[n].index \/ E[k].command # E[n].command}
+
+\* The terms in which the server of n has led before n.
+LedBefore(n) == {E[k].term : k \in Before(n, Logged("sent", {"Entries"}))}
+Covers(k, i) == IF E[k].matchIndex >= 0 THEN E[k].matchIndex >= i ELSE \E j \in Answers[k] : End(j) >= i
+
+\* A server learns of a commit from a message that names it, or from a yes in a term that it does not lead.
+IsTold(n, i) ==
+  \/ \E k \in Before(n, Logged("received", OfLeader \cup {"Commit", "Other"})) : E[k].commit >= i
+  \/ \E k \in Before(n, Logged("received", {"Ack"})) :
+       \E t \in TermsOf(k) \ LedBefore(k) :
+         IF E[k].matchIndex >= 0 THEN E[k].matchIndex >= i ELSE \E j \in InTerm(t, Answers[k]) : End(j) >= i
+
+\* Or it has counted the acknowledgements itself, in its last term as a leader or before.
+HasCounted(n, i) ==
+  /\ \E k \in Before(n, Logged("received", {"Ack"})) : Covers(k, i)
+  /\ LedBefore(n) # {} /\ Knows(Max(LedBefore(n)), n, i)
+
+\* What the leader of t has called committed, or has applied by its own count.
+Decided == [t \in Led |-> Max({Claimed(t)} \cup
+  {E[n].index : n \in {k \in By(Leader(t), FirstApplied) :
+                         /\ Leader(t) \notin Loners /\ E[k].index \in (Start + 1) .. CommittedBy(t)
+                         /\ ~IsTold(k, E[k].index) /\ HasCounted(k, E[k].index) /\ Max(LedBefore(k)) = t}})]
+
+\* The last entry that the leader of t has decided, and that of the leaders before t.
+Called(t) == At(Log[t], Min({Decided[t], LastIndex(Log[t])}))
 MustStay(t) ==
   LET earlier == {u \in Led : u < t}
       highest == {u \in earlier : \A v \in earlier : LastIndex(Called(v)) <= LastIndex(Called(u))}
@@ -381,24 +501,28 @@ OneEntryPerIndex ==
                     IN  i > Start => Cardinality(At(MustStay(t) \cup Log[t], i)) <= 1
   /\ \A n, k \in Applied : E[n].index = E[k].index => E[n].command = E[k].command
 
-\* If no leader has called an index committed, any term that may have committed it can have its entry.
-Committers(i) == LET claiming == {t \in Led : Claimed(t) >= i}
+\* If no leader has decided an index, any term that may have committed it can have its entry.
+Committers(i) == LET claiming == {t \in Led : Decided[t] >= i}
                  IN  IF claiming # {} THEN {Min(claiming)}
                      ELSE {t \in Terms : (t \in Led \/ Unchecked(t) # {}) /\ CommittedBy(t) >= i}
 
-\* A server can know of a commit only from a message.  One of an unknown type may say anything.
-MayKnow(n, i) ==
-  \/ \E k \in Before(n, Logged("received", OfLeader \cup {"Commit"})) : E[k].commit >= i
-  \/ \E k \in Before(n, Logged("received", {"Ack"})) :
-       IF E[k].matchIndex >= 0 THEN E[k].matchIndex >= i ELSE \E j \in Answers[k] : End(j) >= i
-  \/ Before(n, Logged("received", {"Other"})) # {}
-
 MayApply ==
-  \A n \in Applied : E[n].index > Start =>
+  \A n \in FirstApplied : E[n].index > Start =>
     LET i == E[n].index
-    IN  /\ E[n].server \in Loners \/ (Committers(i) # {} /\ MayKnow(n, i))
+    IN  /\ E[n].server \in Loners \/ (Committers(i) # {} /\ (IsTold(n, i) \/ HasCounted(n, i)))
         /\ Committers(i) # {} =>
              \E t \in Committers(i) : \A p \in At(Log[t], i) : \A entry \in EntriesAt(p) : entry.command = E[n].command
+
+\* The events of a server since its last restart, up to n.
+Life(n) == {k \in Before(n, Events) : \A j \in Before(n, Events) : E[j].kind = "restarted" => j < k}
+GoesBack(n) == LET earlier == Life(n) \cap Applied IN earlier # {} /\ E[n].index <= E[Max(earlier)].index
+
+\* A state machine goes back only in a restart, or once for each snapshot.  A logger may leave out entries.
+AppliedInOrder ==
+  \A n \in Applied : GoesBack(n) =>
+    LET snapshots == Life(n) \cap Snapshots(n)
+    IN  /\ \E k \in snapshots : E[k].index < E[n].index
+        /\ Cardinality({k \in Life(n) \cap Applied : GoesBack(k)}) < Cardinality(snapshots)
 
 -----------------------------------------------------------------------------
 False(rules) == {name \in DOMAIN rules : ~rules[name]}
@@ -411,7 +535,8 @@ BrokenLogs == IF ~IsLeader THEN {"IsLeader"}
 \* The trace passes if this set is empty.
 Broken ==
   IF BrokenLogs # {} THEN BrokenLogs
-  ELSE False([KeepsShownTerm |-> KeepsShownTerm, VoteIsFree |-> VoteIsFree, IsMajority |-> IsMajority,
+  ELSE False([WasSent |-> WasSent, AppliedInOrder |-> AppliedInOrder,
+              KeepsShownTerm |-> KeepsShownTerm, VoteIsFree |-> VoteIsFree, IsMajority |-> IsMajority,
               ClaimsOwnLog |-> ClaimsOwnLog, KeepsPromise |-> KeepsPromise, LogIsUpToDate |-> LogIsUpToDate,
               PreviousTermMatches |-> PreviousTermMatches, AcknowledgedIndex |-> AcknowledgedIndex,
               EntryIsOfThisTerm |-> EntryIsOfThisTerm, IsCommitted |-> IsCommitted,

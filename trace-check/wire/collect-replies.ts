@@ -8,11 +8,13 @@
  */
 import { FormatError } from "../../src/trace/error.ts";
 import type { LoggedMessage } from "../handlers/call.ts";
+import { noteReceivedYes, noteSentYes } from "./both-ends.ts";
+import { obtain } from "./collections.ts";
 import { type Claim, type Facts, heartbeatKey, type WireServer } from "./facts.ts";
 import type { At, MessageEvent } from "./format.ts";
 import { NO_INDEX } from "./format.ts";
 import type { Gaps } from "./gaps.ts";
-import { endOf, isBetter, type WireRequest } from "./requests.ts";
+import { endOf, isBetter, isJudged, type WireRequest } from "./requests.ts";
 
 /** A yes, and the requests that it may answer. */
 interface Yes {
@@ -44,6 +46,8 @@ export function collectYes(
   if (yes === undefined) return;
   gaps.sawYes(event, yes.requests.length > 0, yes.term !== undefined);
   const isSent = event.kind === "sent";
+  if (isSent) noteSentYes(server, event, yes.requests);
+  else if (yes.term === yes.message.term) noteReceivedYes(server, event, yes.requests);
   if (yes.message.type === "RequestVoteResponse") {
     recordVote(facts, yes);
     if (isSent) grant(facts, server, yes);
@@ -80,12 +84,12 @@ function pair(server: WireServer, { kind, message, at }: MessageEvent): Yes | un
     return { message, at, requests: all ? [all.first, all.best] : [], term: message.term };
   }
   const named = route.named(message.id);
-  const requests = named.filter((it) => it.kind !== "other" && (it.kind === "vote") === isVote);
+  const requests = named.filter((it) => isJudged(it) && (it.kind === "vote") === isVote);
   const [first] = requests;
   if (first === undefined) {
     // The id names no request of the reply's kind. That is an error, unless it names a pre-vote or
     // a message that Raft does not have.
-    if (named.some((it) => it.kind === "other")) return undefined;
+    if (!named.every(isJudged)) return undefined;
     const how = isSent ? `received no request from ${peer}` : `sent no request to ${peer}`;
     const problem = `${server.name} has ${how} with the id ${message.id}`;
     const remedy =
@@ -93,7 +97,7 @@ function pair(server: WireServer, { kind, message, at }: MessageEvent): Yes | un
     throw new FormatError("id", problem, remedy);
   }
   // Without a certain term, the yes does not bind its sender. Its receiver may still count it.
-  const mayBePreVote = isVote && named.some((it) => it.kind === "other");
+  const mayBePreVote = isVote && named.some((it) => it.kind === "preVote");
   const isSure = !mayBePreVote && requests.every((it) => it.term === first.term);
   const term = isSure ? first.term : undefined;
   return { message, at, requests, term };
@@ -127,8 +131,6 @@ function countVote(server: WireServer, { message, at, requests }: Yes): void {
   for (const { term } of message.id === undefined ? [message] : requests) {
     const { voters } = server.tenure(term);
     if (!voters.has(message.from)) voters.set(message.from, at);
-    // It may lead now, and write entries of this term.
-    server.highestEntryTerm = Math.max(server.highestEntryTerm, term);
   }
 }
 
@@ -154,31 +156,16 @@ function checkAndShowTerm(
 }
 
 /**
- * Whether a server may have the entry that a request names: from a snapshot, from its own
- * leadership, or from a request.
- */
-function mayHaveNamedEntry(server: WireServer, { index, indexTerm }: WireRequest): boolean {
-  if (indexTerm === 0 || index <= server.highestSnapshot) return true;
-  const mayHaveLed = (server.tenures.get(indexTerm)?.voters.size ?? 0) > 0;
-  return mayHaveLed || server.entries.get(indexTerm)?.has(index) === true;
-}
-
-/**
  * Records what a sent acknowledgement promises. The rules in followers.ts judge that at the end.
  */
 function acknowledge(facts: Facts, server: WireServer, yes: Yes): void {
   const { message, at, requests, term } = yes;
   const { id, matchIndex, to } = message;
-  // Whether the server can have the entry that one of the requests follows on.
-  const isFounded = () =>
-    requests.some((it) => it.kind === "snapshot" || mayHaveNamedEntry(server, it));
   // Some Rafts say yes to a heartbeat without a look at their log. So only entries are promised.
   const hasEntries = id !== undefined && requests.every((it) => it.count > 0);
   if (id !== undefined && !hasEntries && matchIndex === undefined) {
-    // `#isValidCredit` in leaders.ts withdraws the leader's credit if this ends as false. One
-    // founded yes with this id is enough, so true stays.
-    const key = heartbeatKey(to, id);
-    if (server.heartbeats.get(key) !== true) server.heartbeats.set(key, isFounded());
+    // `#isValidCredit` in leaders.ts withdraws the leader's credit if the server lacked the entry.
+    obtain(server.heartbeats, heartbeatKey(to, id), () => []).push({ at, requests });
   }
   if (term === undefined || (!hasEntries && matchIndex === undefined)) return;
   // A snapshot has only committed entries, so a server may install it in any later term.
@@ -188,10 +175,8 @@ function acknowledge(facts: Facts, server: WireServer, yes: Yes): void {
   // As in SafeRaft, an acknowledgement of 0 does not bind its sender to the term.
   if (index > 0) checkAndShowTerm(facts, server, yes, term);
   // A matchIndex below the entry that a request names does not claim to have that entry.
-  if (hasEntries && !isFounded() && requests.every((it) => index >= it.index)) {
-    const request = requests.reduce((low, each) => (each.index < low.index ? each : low));
-    server.unfounded.push({ at, term, request });
-  }
+  if (hasEntries && requests.every((it) => index >= it.index))
+    server.acceptances.push({ at, requests });
   recordPromise(server, term, {
     index,
     at,
@@ -220,12 +205,15 @@ function recordPromise(server: WireServer, term: number, claim: Claim): void {
  */
 function countAcknowledgement(server: WireServer, { message, at, requests }: Yes): void {
   const { id, matchIndex, from } = message;
+  const isBare = id === undefined && matchIndex === undefined;
   const credit = (term: number, index: number, request?: At, heartbeat?: string) => {
-    const { credits, credited } = server.tenure(term);
-    // With this acknowledgement the leader may have a quorum, and so may apply up to the index.
-    server.mayKnow = Math.max(server.mayKnow, index);
+    const tenure = server.tenure(term);
+    server.acknowledged = Math.max(server.acknowledged, index);
+    // Only the count of a leader is judged. A design may also send acknowledgements to followers.
+    if (tenure.led === undefined) server.told = Math.max(server.told, index);
+    const credited = isBare ? tenure.creditedBare : tenure.credited;
     if (index <= (credited.get(from) ?? NO_INDEX)) return;
-    credits.push({ from, index, at, request, heartbeat });
+    tenure.credits.push({ from, index, at, request, heartbeat, isBare });
     // A credit that may be withdrawn must not hide a later one for the same or a lower index.
     if (heartbeat === undefined) credited.set(from, index);
   };

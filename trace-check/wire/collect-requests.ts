@@ -1,10 +1,11 @@
 /** Adds a request to the facts. It reads only the earlier lines of the server that logged it. */
 import { FormatError } from "../../src/trace/error.ts";
 import type { LoggedEntry, LoggedMessage } from "../handlers/call.ts";
-import { obtain } from "./collections.ts";
+import { noteReceivedEntries } from "./both-ends.ts";
 import type { Claim, Facts, WireServer } from "./facts.ts";
 import type { At, MessageEvent } from "./format.ts";
 import { NO_INDEX } from "./format.ts";
+import type { LogPoint } from "./logs.ts";
 import type { WireRequest } from "./requests.ts";
 
 const NO_ENTRIES: readonly LoggedEntry[] = [];
@@ -93,13 +94,15 @@ function askForVote(server: WireServer, request: WireRequest): void {
     last.request.indexTerm === request.indexTerm;
   if (isRepeated) return;
   ballots.push({ request, at: request.at, candidate: server.name });
-  if (request.indexTerm > server.highestEntryTerm) server.overclaims.push(request);
 }
 
 /** Checks OneLeaderPerTerm: whoever sends entries or a heartbeat leads that term. */
 function lead(facts: Facts, { kind, message: { from, term }, at }: MessageEvent): void {
   const server = facts.server(from);
-  if (kind === "sent") server.tenure(term).led ??= at;
+  if (kind === "sent") {
+    server.tenure(term).led ??= at;
+    server.lastLed = Math.max(server.lastLed ?? term, term);
+  }
   const leader = facts.leaders.get(term);
   if (leader === undefined) facts.leaders.set(term, { server, at });
   else if (leader.server !== server) {
@@ -170,10 +173,7 @@ function claimCommit(
 /** What the receiver may have from now on. No line shows whether it really took the request. */
 function hear(server: WireServer, message: LoggedMessage, request: WireRequest): void {
   const { entries = NO_ENTRIES, leaderCommit = NO_INDEX } = message;
-  server.mayKnow = Math.max(
-    server.mayKnow,
-    request.kind === "snapshot" ? request.index : leaderCommit,
-  );
+  server.told = Math.max(server.told, request.kind === "snapshot" ? request.index : leaderCommit);
   // `compared` is how far the requests of this term reach. `recordPromise` notes an acknowledgement
   // beyond it.
   const tenure = server.tenure(request.term);
@@ -183,15 +183,18 @@ function hear(server: WireServer, message: LoggedMessage, request: WireRequest):
   const mustRefuse = request.term < (server.shown?.term ?? 0);
   if (showsLog && !mustRefuse) tenure.heard ??= request.at;
   if (request.kind === "snapshot") {
-    server.highestSnapshot = Math.max(server.highestSnapshot, request.index);
-    // A snapshot without lastIncludedTerm may have entries up to the term of its request.
-    server.highestEntryTerm = Math.max(server.highestEntryTerm, request.indexTerm || request.term);
+    server.snapshots.push(request);
+    server.applyOrder.sawSnapshot(request.index);
     return;
   }
-  let { index } = request;
-  for (const { term = 0 } of entries) {
-    index++;
-    obtain(server.entries, term, () => new Set()).add(index);
-    if (term > server.highestEntryTerm) server.highestEntryTerm = term;
-  }
+  noteReceivedEntries(server, message, request);
+  if (entries.length > 0) server.receipts.push({ request, runs: runsOf(request, entries) });
+}
+
+/** The last entry of each term in a request. */
+function runsOf({ index }: WireRequest, entries: readonly LoggedEntry[]): LogPoint[] {
+  const runs: LogPoint[] = [];
+  for (const [position, { term = 0 }] of entries.entries())
+    if (entries[position + 1]?.term !== term) runs.push({ index: index + position + 1, term });
+  return runs;
 }

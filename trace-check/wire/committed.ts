@@ -3,7 +3,7 @@
 import { truncate } from "../explaining/text.ts";
 import { carries, hasNoContent } from "../handlers/entries.ts";
 import { firstPosition } from "./collections.ts";
-import type { Applied } from "./facts.ts";
+import type { Applied, Claim, WireServer } from "./facts.ts";
 import type { At } from "./format.ts";
 import { NO_INDEX } from "./format.ts";
 import { BY_SINGLE_VOTER, type Ended, highestClaim, Leadership } from "./leaders.ts";
@@ -13,7 +13,7 @@ import { type CarriedEntry, type LogPoint, nameOf } from "./logs.ts";
 interface TermReach {
   readonly term: number;
   readonly index: number;
-  /** How much the leaders up to this term have called committed. */
+  /** How much the leaders up to this term have decided. */
   readonly claimed: number;
 }
 
@@ -41,7 +41,7 @@ function uncheckedCommits({ facts, members }: Ended): ReadonlyMap<number, number
 }
 
 export class Commits {
-  /** The highest index that a leader has called committed. */
+  /** The highest index that a leader has called committed, or has applied by its own count. */
   claimed = NO_INDEX;
   /** Whether an applied command could not be compared with an entry. */
   hasUncomparedCommands = false;
@@ -51,7 +51,7 @@ export class Commits {
   /**
    * Judges the leader of each term, the earliest first. It carries two values from term to term.
    * `reach` is the most that may be committed, and excuses later commits up to there. `mustStay` is
-   * the highest entry that a leader has called committed, which each later leader must have.
+   * the highest entry that a leader has decided, which each later leader must have.
    */
   constructor(ended: Ended) {
     this.#ended = ended;
@@ -71,7 +71,7 @@ export class Commits {
         );
       }
       if (server !== undefined && mustStay !== undefined) this.#requireKept(mustStay, term);
-      const claim = server && highestClaim(ended, server.tenure(term));
+      const claim = server && this.#decidedBy(server, term, reach);
       this.claimed = Math.max(this.claimed, claim?.index ?? NO_INDEX);
       this.#reaches.push({ term, index: reach, claimed: this.claimed });
       if (claim === undefined) continue;
@@ -79,6 +79,24 @@ export class Commits {
       if (point && point.index > (mustStay?.index ?? ended.start))
         mustStay = { ...point, at: claim.at };
     }
+  }
+
+  /**
+   * The highest index that a leader has called committed, or has applied by its own count.
+   *
+   * @param reach how much may be committed when the term ends
+   */
+  #decidedBy(server: WireServer, term: number, reach: number): Claim | undefined {
+    const { members, start } = this.#ended;
+    const tenure = server.tenure(term);
+    let highest = highestClaim(this.#ended, tenure);
+    // A single voter may have committed the entry in a later term, without a message.
+    if (members.mayLeadAlone.has(server.name)) return highest;
+    for (const applied of tenure.counted) {
+      const isHigher = applied.index > Math.max(start, highest?.index ?? NO_INDEX);
+      if (isHigher && !applied.isEarly && applied.index <= reach) highest = applied;
+    }
+    return highest;
   }
 
   /** How much may be committed when a term ends. */
@@ -162,7 +180,7 @@ export class Commits {
   }
 
   /** Checks MayApply: some leader may have committed the index, and the server can know that. */
-  #requireCommitted({ server, at, isEarly }: Applied, index: number): void {
+  #requireCommitted({ server, at, isEarly, count }: Applied, index: number): void {
     const { facts, members } = this.#ended;
     // Undefined if no term can have committed the index. `isEarly` says that nothing which the
     // server had received showed the index as committed.
@@ -176,10 +194,18 @@ export class Commits {
       term === undefined
         ? "which no leader can have committed"
         : "before it can know that it is committed";
-    const text = `${server} applies index ${index}, ${why}`;
-    const finding = { term: term ?? facts.lastTerm, at, evidence: [], text };
-    const lacksMajority = term === undefined && this.#hasLed(server);
+    const text = `${server} applies index ${index}, ${why}${count ? `: ${count.text}` : ""}`;
+    const evidence = count?.evidence ?? this.#lastRequestBefore(server, at);
+    const finding = { term: count?.term ?? term ?? facts.lastTerm, at, evidence, text };
+    const lacksMajority = count !== undefined || (term === undefined && this.#hasLed(server));
     facts.findings.add({ rule: "MayApply", ...finding, lacksMajority });
+  }
+
+  /** The last request with entries that a server has received before a line. It shows a commit index. */
+  #lastRequestBefore(server: string, at: At): At[] {
+    const { receipts } = this.#ended.facts.server(server);
+    const last = receipts[firstPosition(receipts, (it) => it.request.at > at) - 1];
+    return last === undefined ? [] : [last.request.at];
   }
 
   /**

@@ -1,10 +1,12 @@
 /** What the lines of a wire trace have shown. The rules read this when the trace has ended. */
 import type { AppliedValue } from "../handlers/call.ts";
+import { ApplyOrder } from "./applying.ts";
+import { Exchange } from "./both-ends.ts";
 import { obtain } from "./collections.ts";
 import { Findings } from "./findings.ts";
 import type { At, WireHeader } from "./format.ts";
 import { NO_INDEX } from "./format.ts";
-import { Logs } from "./logs.ts";
+import { type LogPoint, Logs } from "./logs.ts";
 import { Numbering } from "./numbering.ts";
 import { RequestRoute, type Shown, type WireRequest } from "./requests.ts";
 
@@ -26,6 +28,8 @@ export interface Credit extends Claim {
    * If it answers a heartbeat: its id. It then counts only if its sender may have had the entry.
    */
   readonly heartbeat?: string | undefined;
+  /** Whether the reply has no id and no matchIndex. It then counts only as far as its sender got. */
+  readonly isBare?: boolean;
 }
 
 /** The follower's lines set this key, and the judge of the leader looks it up. */
@@ -49,6 +53,10 @@ export class Tenure {
   readonly credits: Credit[] = [];
   /** By follower: the highest of the credits that always count. */
   readonly credited = new Map<string, number>();
+  /** By follower: the highest of the credits that are bare. */
+  readonly creditedBare = new Map<string, number>();
+  /** What it has applied by its own count, while this was the last term that it had led. */
+  readonly counted: Applied[] = [];
   /**
    * What it has called committed, in rising order. An index comes twice if a snapshot repeats a
    * leaderCommit.
@@ -68,52 +76,69 @@ export class Tenure {
   uncompared: Claim | undefined;
   /** The first request of this term that could change its log. */
   heard: At | undefined;
+  /** By peer. */
+  readonly exchanges = new Map<string, Exchange>();
+
+  exchange(peer: string): Exchange {
+    return obtain(this.exchanges, peer, () => new Exchange());
+  }
 }
 
-/** A yes to entries behind an entry that the server's own lines do not show it to have. */
-export interface Unfounded {
-  readonly at: At;
-  readonly term: number;
-  /** Of the requests that it may answer, the one that names the lowest index. */
+/** A received request with entries. */
+export interface Receipt {
   readonly request: WireRequest;
+  /** Its last entry of each term. */
+  readonly runs: readonly LogPoint[];
+}
+
+/** A yes that a server has sent, with the requests that it may answer. */
+export interface Acceptance {
+  readonly at: At;
+  readonly requests: readonly WireRequest[];
 }
 
 export class WireServer {
   readonly name: string;
-  hasLines = false;
+  /** Its first event and its last. */
+  firstAt: At = Number.POSITIVE_INFINITY;
+  lastAt: At = Number.NEGATIVE_INFINITY;
   readonly tenures = new Map<number, Tenure>();
   readonly restarts: At[] = [];
-  /**
-   * The highest index that a message to it has called committed, or has acknowledged. Infinity
-   * after a message of an unknown type, which may name any commit.
-   */
-  mayKnow = NO_INDEX;
+  /** The highest index that a message has told it to be committed: `IsTold` of spec/Wire.tla. */
+  told = NO_INDEX;
+  /** The highest index that any server has acknowledged to it. */
+  acknowledged = NO_INDEX;
+  /** The highest term in which it has sent entries or a heartbeat. */
+  lastLed: number | undefined;
+  applyOrder = new ApplyOrder();
   readonly sent = new Map<string, RequestRoute>();
   readonly received = new Map<string, RequestRoute>();
   /** The highest term that it has shown to others. Undefined until it shows one. */
   shown: Shown | undefined;
   /** Its last restart, and what it had shown before that. Undefined if it had shown no term. */
   restart: { readonly at: At; readonly shown: Shown } | undefined;
-  /** By term: the indexes of the entries that it has received. */
-  readonly entries = new Map<number, Set<number>>();
-  highestSnapshot = NO_INDEX;
+  readonly receipts: Receipt[] = [];
+  /** The snapshots that it has received. */
+  readonly snapshots: WireRequest[] = [];
   /**
    * The highest committed entry that a message to it has named with its term, besides a snapshot.
    */
   highestNamed = NO_INDEX;
-  /** The highest term that an entry of its log may have. */
-  highestEntryTerm = 0;
-  /** Its requests for votes that claim a higher term than that. */
-  readonly overclaims: WireRequest[] = [];
-  readonly unfounded: Unfounded[] = [];
-  /**
-   * By `heartbeatKey`: whether it may have had the entry in any yes to that heartbeat. A key is
-   * missing if its own lines have no such yes. Only `false` takes the leader's credit away.
-   */
-  readonly heartbeats = new Map<string, boolean>();
+  /** Each yes that says that it has the entry before new ones. */
+  readonly acceptances: Acceptance[] = [];
+  /** By `heartbeatKey`: each yes that it has sent to that heartbeat. */
+  readonly heartbeats = new Map<string, Acceptance[]>();
+  /** The types of the replies that it has logged as sent. */
+  readonly replyTypes = new Set<string>();
+  /** The refusals that it has sent, by type, term and receiver. */
+  readonly refusals = new Map<string, At[]>();
 
   constructor(name: string) {
     this.name = name;
+  }
+
+  get hasLines(): boolean {
+    return this.firstAt <= this.lastAt;
   }
 
   tenure(term: number): Tenure {
@@ -128,11 +153,17 @@ export class WireServer {
 
 export interface Applied {
   readonly server: string;
+  readonly index: number;
   readonly at: At;
   /** Undefined if the line has no command, or if the server is a witness. */
   readonly command: AppliedValue | undefined;
-  /** Whether no earlier line of the server lets it know that the index is committed. */
-  readonly isEarly: boolean;
+  /**
+   * Whether no earlier line of the server lets it know that the index is committed. The judge of a
+   * leader clears this if the leader's own count does.
+   */
+  isEarly: boolean;
+  /** For a leader whose count is too low: what it had counted. */
+  count?: { readonly term: number; readonly text: string; readonly evidence: readonly At[] };
   /** The highest term that the server had shown. */
   readonly term: number;
 }

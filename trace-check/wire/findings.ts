@@ -47,6 +47,11 @@ export class Findings {
     return [...this.#byRule.values()].map(({ first }) => first).sort(compare);
   }
 
+  /** Whether the messages contradict each other about a log. What the logs show is then no evidence. */
+  get hasBrokenLog(): boolean {
+    return this.#byRule.has("LogMatching") || this.#byRule.has("LeaderAppendOnly");
+  }
+
   countOf(rule: string): number {
     return this.#byRule.get(rule)?.count ?? 0;
   }

@@ -1,30 +1,28 @@
 /** The rules for what a server acknowledges, and for what it must remember afterwards. */
 import { byKey } from "./collections.ts";
-import { type Ballot, type Claim, eventsOf, type WireServer } from "./facts.ts";
+import { type Acceptance, type Ballot, type Claim, eventsOf, type WireServer } from "./facts.ts";
 import type { At } from "./format.ts";
-import { NO_INDEX } from "./format.ts";
 import { BY_SINGLE_VOTER, type Ended } from "./leaders.ts";
-import { type LogPoint, nameOf } from "./logs.ts";
+import { isLater, type LogPoint, nameOf } from "./logs.ts";
+import { namedBy, type WireRequest } from "./requests.ts";
 
 /** The last entry that a server must have, and the acknowledgement that says so. */
 interface PromisedEntry extends LogPoint {
   readonly promise: Claim;
 }
 
-const isLater = (one: LogPoint, other: LogPoint) =>
-  one.term > other.term || (one.term === other.term && one.index > other.index);
-
 /**
- * Checks that a server has what it claims: the entry before those that it accepts, each index that
- * it acknowledges, and the log with which it asks for votes.
+ * Checks that a server has what it claims: the entry before those that it accepts, and each index
+ * that it acknowledges.
  *
  * @param committedBy how much may be committed when a term ends
  */
 export function judgeAcknowledgements(
-  { facts, members, start }: Ended,
+  ended: Ended,
   server: WireServer,
   committedBy: (term: number) => number,
 ): void {
+  const { facts, members, start } = ended;
   const { findings } = facts;
   // A single voter writes entries without a message. Each excuse is recorded for the report, so it
   // is the last test of each rule.
@@ -32,12 +30,16 @@ export function judgeAcknowledgements(
     if (mayHaveBeenAlone) facts.admissions.add(BY_SINGLE_VOTER);
     return mayHaveBeenAlone;
   };
-  for (const { at, term, request } of server.unfounded) {
-    if (request.index <= start || isExcused(members.mayHaveWritten(server.name, request.indexTerm)))
+  const holdings = ended.holdingsOf(server.name);
+  for (const acceptance of server.acceptances) {
+    const { at, requests } = acceptance;
+    const isFounded = (it: WireRequest) =>
+      it.index <= start ||
+      (holdings.mayHaveHad(namedBy(it), at) && !holdings.replacementOf(namedBy(it), it.term, at));
+    if (requests.some(isFounded)) continue;
+    if (isExcused(requests.some((it) => members.mayHaveWritten(server.name, it.indexTerm))))
       continue;
-    const previous = nameOf({ index: request.index, term: request.indexTerm });
-    const text = `${server.name} accepts entries behind ${previous}, which it has never received`;
-    findings.add({ rule: "PreviousTermMatches", term, at, evidence: [request.at], text });
+    accuseOfAccepting(ended, server, acceptance);
   }
   for (const [term, { uncompared }] of server.tenures) {
     // A follower may answer with its commit index. This term must not count: the answer commits in it.
@@ -52,13 +54,30 @@ export function judgeAcknowledgements(
       text,
     });
   }
-  for (const { term, index, indexTerm, at } of server.overclaims) {
-    // The server may have had that entry before the trace began.
-    if (indexTerm < facts.firstTerm || index <= (facts.header.startIndex ?? NO_INDEX)) continue;
-    if (isExcused(members.mayLeadAlone.has(server.name))) continue;
-    const text = `${server.name} claims a log that ends with ${nameOf({ index, term: indexTerm })}, but it has neither received nor written an entry of so late a term`;
-    findings.add({ rule: "ClaimsOwnLog", term, at, evidence: [], text });
-  }
+}
+
+/** Reports a yes to entries behind an entry that the server does not have. */
+function accuseOfAccepting(ended: Ended, server: WireServer, { at, requests }: Acceptance): void {
+  const { findings } = ended.facts;
+  const holdings = ended.holdingsOf(server.name);
+  const request = requests.reduce((low, each) => (each.index < low.index ? each : low));
+  const { term } = request;
+  const previous = namedBy(request);
+  const accuse = (why: string, evidence: readonly At[]) => {
+    const text = `${server.name} accepts entries behind ${nameOf(previous)}, ${why}`;
+    const all = [...evidence, request.at];
+    findings.add({ rule: "PreviousTermMatches", term, at, evidence: all, text });
+  };
+  const other = holdings.replacementOf(previous, term, at);
+  // Only the first finding of a rule is shown, and the search takes long.
+  const isFirst = findings.countOf("PreviousTermMatches") === 0;
+  const receipt = isFirst ? holdings.receiptOf(previous, at) : undefined;
+  if (other !== undefined) {
+    const why = `but it acknowledged another log in term ${other.inTerm}, up to ${nameOf(other.point)}`;
+    accuse(why, eventsOf(other.promise));
+  } else if (receipt !== undefined)
+    accuse("which came only in a request that it could not accept", [receipt.at]);
+  else accuse(isFirst ? "which it has never received" : "which it does not have", []);
 }
 
 /**
@@ -130,7 +149,8 @@ function accuse(
   const isOwn = candidate === server.name;
   // SafeRaft lets a candidate claim less than it has, and a trace by handler is judged by SafeRaft.
   if (isOwn && facts.header.isByHandler) return;
-  const end = claimed.term === 0 ? "is empty" : `ends with ${nameOf(claimed)}`;
+  const isEmpty = claimed.term === 0 && claimed.index <= Math.max(0, facts.numbering.empty);
+  const end = isEmpty ? "is empty" : `ends with ${nameOf(claimed)}`;
   const does = isOwn ? "claims a log that" : `votes for ${candidate}, whose log`;
   const text = `${server.name} has acknowledged ${nameOf(kept)}, and in term ${term} it ${does} ${end}`;
   const rule = isOwn ? "KeepsPromise" : "LogIsUpToDate";

@@ -46,6 +46,8 @@ export interface OtherEvent extends EventPlace {
   readonly kind: "other";
   readonly isSent: boolean;
   readonly message: OtherMessage;
+  /** The highest index that it may call committed, in a field of its own. */
+  readonly highestIndex: number;
 }
 
 export interface AppliedEvent extends EventPlace {

@@ -3,13 +3,14 @@
  *
  * Threads may put any delay between a decision and its `sent`, and between a `received` and its
  * handler. So the judge orders two decisions only by their terms, or by the lines of one server. It
- * never compares lines of different servers, and so the layout of the files cannot change a
- * verdict.
+ * never orders lines of different servers. The layout of the files says only whether the lines of a
+ * sender may be cut: see `both-ends.ts`.
  *
  * It works in two stages. `take` adds each event to `Facts`, through the files `collect-*.ts`, and
  * checks the rules that need no later line. `end` checks the others: `leaders.ts` for each leader,
- * `committed.ts` across the terms, and `followers.ts` for each server. A rule does not throw. It
- * adds a finding, and `check.ts` reports the first one that is not allowed.
+ * `committed.ts` across the terms, and `followers.ts`, `claims.ts` and `both-ends.ts` for each server.
+ * A rule does not throw. It adds a finding, and `check.ts` reports the first one that is not
+ * allowed.
  *
  * Two words recur. A server's *tenure* is what it did in one term, in any role. An *admission* says
  * that a rule holds only because no message can rule something out. A pass lists the admissions.
@@ -18,6 +19,9 @@ import { noActions, type TraceAction } from "../../src/trace/format.ts";
 import type { LoggedMessage, OtherMessage } from "../handlers/call.ts";
 import { maySkip } from "../handlers/entries.ts";
 import type { Basis } from "../judging/basis.ts";
+import { ApplyOrder } from "./applying.ts";
+import { judgeReceipts, noteSentReply } from "./both-ends.ts";
+import { judgeClaims } from "./claims.ts";
 import { collectOwnVote, collectYes, isYes } from "./collect-replies.ts";
 import { collectRequest } from "./collect-requests.ts";
 import { obtain } from "./collections.ts";
@@ -27,6 +31,7 @@ import { judgeAcknowledgements, judgePromises } from "./followers.ts";
 import type { AppliedEvent, OtherEvent, WireEvent, WireHeader } from "./format.ts";
 import { NO_INDEX } from "./format.ts";
 import { Gaps } from "./gaps.ts";
+import { Holdings } from "./holdings.ts";
 import { type Ended, highestClaim } from "./leaders.ts";
 import { Members } from "./members.ts";
 
@@ -74,17 +79,19 @@ export class WireJudge {
     this.gaps = new Gaps(header.isByHandler);
   }
 
-  /** Takes the next event. Only the order of one server's events matters. @throws FormatError */
+  /** Takes the next event. @throws FormatError */
   take(event: WireEvent): void {
     const { facts, gaps } = this;
     const server = facts.server(event.server);
-    server.hasLines = true;
+    server.firstAt = Math.min(server.firstAt, event.at);
+    server.lastAt = event.at;
     this.events++;
     if (event.kind === "received" || (event.kind === "other" && !event.isSent))
       hearNamedCommit(facts, server, event.message);
     if (event.kind === "restarted") {
       this.coverage.Restart++;
       server.restarts.push(event.at);
+      server.applyOrder = new ApplyOrder();
       if (server.shown !== undefined) server.restart = { at: event.at, shown: server.shown };
     } else if (event.kind === "applied") this.#apply(server, event);
     else if (event.kind === "other") rememberOther(server, event);
@@ -95,6 +102,7 @@ export class WireJudge {
       // A reply that is sent belongs to the same action as the receipt of its request.
       if (isRequest || event.kind === "received") this.coverage[actionOf(event) as TraceAction]++;
       gaps.saw(event);
+      if (!isRequest && event.kind === "sent") noteSentReply(server, event, isYes(message));
       if (isRequest) collectRequest(facts, server, event);
       else if (isYes(message)) collectYes(facts, gaps, server, event);
     } else if (event.kind === "sent" && event.message.voteGranted)
@@ -103,22 +111,29 @@ export class WireJudge {
   }
 
   /** Records that a server has applied an index. `Commits` judges that at the end. */
-  #apply(server: WireServer, { at, index, command: logged }: AppliedEvent): void {
-    const { name } = server;
+  #apply(server: WireServer, event: AppliedEvent): void {
+    const { at, index, command: logged } = event;
+    const { name, lastLed } = server;
+    const term = server.shown?.term ?? 0;
+    server.applyOrder.apply(event, term, this.facts.findings);
     this.coverage.Apply++;
     const command = this.facts.header.witnesses?.includes(name) ? undefined : logged;
     const all = obtain(this.facts.applied, index, () => []);
     const own = all.filter((it) => it.server === name);
     const hasSameCommand = (it: Applied) => it.command?.json === command?.json;
     if (own.length >= MAX_APPLIED_PER_INDEX || own.some(hasSameCommand)) return;
-    all.push({
+    const applied = {
       server: name,
+      index,
       at,
       // Equal commands share one object, to save memory.
       command: all.find(hasSameCommand)?.command ?? command,
-      isEarly: index > server.mayKnow,
-      term: server.shown?.term ?? 0,
-    });
+      isEarly: index > server.told,
+      term,
+    };
+    all.push(applied);
+    if (applied.isEarly && index <= server.acknowledged && lastLed !== undefined)
+      server.tenure(lastLed).counted.push(applied);
   }
 
   /** Applies the rules that need the whole trace. The findings are in `facts`. Call it once. */
@@ -126,13 +141,21 @@ export class WireJudge {
     const { facts } = this;
     facts.logs.close();
     const start = startOf(facts);
-    const ended = { facts, start, members: new Members(facts, start) };
+    const members = new Members(facts, start);
+    const holdings = new Map<string, Holdings>();
+    const holdingsOf = (name: string) =>
+      obtain(holdings, name, () => new Holdings(facts, members, start, facts.server(name)));
+    // `Commits` adds to the promises of leaders, so the holdings come first.
+    for (const name of facts.servers.keys()) holdingsOf(name);
+    const ended = { facts, start, members, holdingsOf };
     const committed = new Commits(ended);
     committed.judgeSnapshots();
     committed.judgeApplied();
     for (const server of facts.servers.values()) {
       judgeAcknowledgements(ended, server, (term) => committed.committedBy(term));
       judgePromises(ended, server);
+      judgeClaims(ended, server);
+      judgeReceipts(facts, server);
     }
     this.#countDecisions(ended);
     return { ended, basis: this.#basis(ended, committed) };
@@ -195,31 +218,31 @@ export class WireJudge {
 
 /**
  * Records the id of a pre-vote, or of a message that Raft does not have. The reply to a pre-vote
- * may look like a vote. Its id tells them apart.
+ * may look like a vote. Its id tells them apart. A message of an unknown type may also name a commit
+ * in a field of its own.
  *
  * @throws FormatError
  */
-function rememberOther(server: WireServer, { isSent, message, at }: OtherEvent): void {
+function rememberOther(server: WireServer, event: OtherEvent): void {
+  const { isSent, message, at } = event;
+  const kind = message.type === "PreVote" ? "preVote" : "other";
+  if (kind === "other" && !isSent) server.told = Math.max(server.told, event.highestIndex);
   const peer = isSent ? message.to : message.from;
   if (peer === undefined || message.id === undefined) return;
   const request = { term: 0, index: 0, indexTerm: 0, count: 0, at, shownBefore: undefined };
-  server.route(isSent, peer).add({ kind: "other", ...request }, message.id);
+  server.route(isSent, peer).add({ kind, ...request }, message.id);
 }
 
-/**
- * Records the committed entry that a received message names. A message of an unknown type may name
- * any commit in a field of its own, so its receiver may then know everything.
- */
+/** Records the committed entry that a received message names. */
 function hearNamedCommit(
   facts: Facts,
   server: WireServer,
   message: LoggedMessage | OtherMessage,
 ): void {
-  const { commit, commitTerm, type } = message;
-  if ("isOther" in message && type !== "PreVote") server.mayKnow = Number.POSITIVE_INFINITY;
+  const { commit, commitTerm } = message;
   if (commit === undefined || commitTerm === undefined) return;
   server.highestNamed = Math.max(server.highestNamed, commit);
-  server.mayKnow = Math.max(server.mayKnow, commit);
+  server.told = Math.max(server.told, commit);
   facts.named.set(commitTerm, Math.max(facts.named.get(commitTerm) ?? NO_INDEX, commit));
 }
 

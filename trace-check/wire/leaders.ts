@@ -2,7 +2,9 @@
  * The rules for what a leader decides: its election, its commits, and its changes of the voters.
  */
 import { joined } from "../explaining/text.ts";
+import { reachOf } from "./both-ends.ts";
 import {
+  type Applied,
   type Claim,
   type Credit,
   eventsOf,
@@ -14,8 +16,10 @@ import {
 import type { WireFinding } from "./findings.ts";
 import type { At } from "./format.ts";
 import { NO_INDEX } from "./format.ts";
+import type { Holdings } from "./holdings.ts";
 import { nameOf } from "./logs.ts";
 import { isJoint, isSameSet, type Members, type Phase, votersText } from "./members.ts";
+import { namedBy, type WireRequest } from "./requests.ts";
 
 /** What all rules read when the trace has ended. */
 export interface Ended {
@@ -23,6 +27,7 @@ export interface Ended {
   readonly members: Members;
   /** The index of the last entry that all servers begin with. */
   readonly start: number;
+  readonly holdingsOf: (server: string) => Holdings;
 }
 
 /** For the list of what a pass has not compared. */
@@ -62,15 +67,18 @@ export class Leadership {
   }
 
   /**
-   * Checks the election, and then each commit and change against the acknowledgements that the
+   * Checks the election, and then each commit, change and applied entry against the acknowledgements that the
    * leader had received before it.
    *
    * @returns how much may be committed when this term ends
    */
   judge(): number {
     this.#judgeElection();
-    const needs = [...this.#commitChecks(), ...this.#changeChecks()].sort((a, b) => a.at - b.at);
-    const credits = this.#tenure.credits.filter((credit) => this.#isValidCredit(credit));
+    const needs = [...this.#commitChecks(), ...this.#changeChecks(), ...this.#applyChecks()];
+    needs.sort((a, b) => a.at - b.at);
+    const credits = this.#tenure.credits
+      .filter((it) => this.#isValidCredit(it))
+      .map((it) => this.#bounded(it));
     let taken = 0;
     const takeCreditsBefore = (at: At) => {
       for (; taken < credits.length && (credits[taken] as Credit).at < at; taken++) {
@@ -118,12 +126,24 @@ export class Leadership {
   #isValidCredit({ from, index, heartbeat }: Credit): boolean {
     const { facts, members, start } = this.#ended;
     if (heartbeat === undefined || index <= start) return true;
-    if (facts.server(from).heartbeats.get(heartbeatKey(this.#server.name, heartbeat)) !== false)
+    const replies = facts.server(from).heartbeats.get(heartbeatKey(this.#server.name, heartbeat));
+    const holdings = this.#ended.holdingsOf(from);
+    const isFounded = (it: WireRequest, at: At) =>
+      it.kind === "snapshot" || holdings.mayHaveHad(namedBy(it), at);
+    // One founded yes with this id is enough. So is none at all: the sender's lines may be cut.
+    if (replies?.some(({ at, requests }) => requests.some((it) => isFounded(it, at))) !== false)
       return true;
     const entryTerm = facts.logs.pointAt(this.#term, index)?.term ?? 0;
     if (!members.mayHaveWritten(from, entryTerm)) return false;
     facts.admissions.add(BY_SINGLE_VOTER);
     return true;
+  }
+
+  /** A yes without an id counts only for a request that its sender had received. */
+  #bounded(credit: Credit): Credit {
+    if (!credit.isBare) return credit;
+    const reach = reachOf(this.#ended.facts, credit.from, this.#server, this.#term);
+    return reach < credit.index ? { ...credit, index: reach } : credit;
   }
 
   #followersWith(index: number): string[] {
@@ -182,6 +202,30 @@ export class Leadership {
     });
   }
 
+  /** One check for each entry that the leader has applied by its own count. */
+  #applyChecks(): Need[] {
+    return this.#tenure.counted.map((it) => ({
+      index: it.index,
+      at: it.at,
+      check: () => this.#judgeApplied(it),
+    }));
+  }
+
+  /** Records whether the leader can know that the index is committed. `Commits` reports it if not. */
+  #judgeApplied(applied: Applied): void {
+    const { index } = applied;
+    applied.isEarly = !this.#isCommitted(index);
+    if (!applied.isEarly) return;
+    const term = this.#term;
+    const followers = this.#followersWith(index);
+    const who = followers.length === 0 ? "no follower has" : `only ${joined(followers)}`;
+    const text =
+      index <= this.#lastOld && this.#hasQuorum(index)
+        ? `no majority has acknowledged an entry of term ${term} (Figure 8 of the paper)`
+        : `${who} acknowledged it in term ${term}`;
+    applied.count = { term, text, evidence: this.#evidence };
+  }
+
   /** The leader calls an index committed. It must be able to know that. */
   #judgeCommit(index: number, at: At): void {
     if (index <= this.#inherited) return;
@@ -217,12 +261,13 @@ export class Leadership {
     }
     const followers = this.#followersWith(index);
     const who = followers.length === 0 ? "no follower has" : `only ${joined(followers)}`;
-    // A credit that is high enough and did not count is one that `#isValidCredit` has withdrawn.
+    // A credit that is high enough and did not count is one that was withdrawn or bounded.
     const ignored = (isFirst ? tenure.credits : []).find(
       (it) => it.at < at && it.index >= index && !followers.includes(it.from),
     );
+    const reply = ignored?.isBare ? "without an id" : "to a heartbeat";
     const why = ignored
-      ? `; ${ignored.from} said yes to a heartbeat, but had not received that entry`
+      ? `; ${ignored.from} said yes ${reply}, but had not received that entry`
       : "";
     const voters = members.mayChange ? votersOf(members.inLog(term, index - 1)) : "";
     const behind = [...this.#acknowledged.values()]

@@ -48,6 +48,10 @@ interface Tip {
 
 export const nameOf = ({ index, term }: LogPoint) => `entry ${index} of term ${term}`;
 
+/** Whether a log that ends with one entry is more up to date than one that ends with the other. */
+export const isLater = (one: LogPoint, other: LogPoint) =>
+  one.term > other.term || (one.term === other.term && one.index > other.index);
+
 export class Logs {
   readonly stretches = new Map<number, Stretch>();
   readonly #findings: Findings;

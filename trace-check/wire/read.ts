@@ -10,6 +10,7 @@ import { requireSame } from "../reading/merge.ts";
 import type { Section } from "../reading/sections.ts";
 import { atLine } from "../reading/traces.ts";
 import { readWireHeader, type WireEvent, type WireHeader } from "./format.ts";
+import { highestIndexIn } from "./named-index.ts";
 
 const UNREAD = { note: "note", group: "group", time: "time" };
 const LINE = new Spelling("a line", "server restarted received sent applied seq t", UNREAD);
@@ -128,7 +129,8 @@ class LineReader {
     const at = shared.count++;
     if (message === null || message.type === "PreVote") {
       const other = readOther(value as Fields);
-      shared.take({ kind: "other", at, file, line, server, isSent, message: other });
+      const highestIndex = highestIndexIn(value, other.type);
+      shared.take({ kind: "other", at, file, line, server, isSent, message: other, highestIndex });
       return;
     }
     if (message[end] !== server) {

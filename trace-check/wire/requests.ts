@@ -11,8 +11,8 @@ export interface Shown {
 
 /** What the rules need of a request. */
 export interface WireRequest {
-  /** "other" is a pre-vote, or a message that Raft does not have. */
-  readonly kind: "vote" | "entries" | "snapshot" | "other";
+  /** "other" is a message that Raft does not have. */
+  readonly kind: "vote" | "entries" | "snapshot" | "preVote" | "other";
   readonly term: number;
   /**
    * The entry that it names: the candidate's last, the one before the entries, or the snapshot's.
@@ -38,6 +38,12 @@ const MAX_REQUESTS_PER_ID = 64;
 
 export const endOf = ({ index, count }: WireRequest) => index + count;
 
+/** The entry that a request names. */
+export const namedBy = ({ index, indexTerm }: WireRequest) => ({ index, term: indexTerm });
+
+/** Whether the rules read this request, and the replies to it. */
+export const isJudged = ({ kind }: WireRequest) => kind !== "preVote" && kind !== "other";
+
 /** The requests that one server has sent to another, or received from it. */
 export class RequestRoute {
   readonly #byId = new Map<string, WireRequest | WireRequest[]>();
@@ -47,7 +53,7 @@ export class RequestRoute {
   /** Records a request by its id, and among those of its term. @throws FormatError */
   add(request: WireRequest, id: string | undefined): void {
     if (id !== undefined) this.#addById(request, id);
-    if (request.kind === "other") return;
+    if (!isJudged(request)) return;
     const byTerm = request.kind === "vote" ? this.#votes : this.#entries;
     const known = byTerm.get(request.term);
     if (known === undefined) byTerm.set(request.term, { first: request, best: request });
@@ -88,6 +94,11 @@ export class RequestRoute {
     if (!Array.isArray(list)) return [];
     const textOf = (each: unknown) => (typeof each === "string" ? each : canonicalJson(each));
     return list.flatMap((each) => this.#byId.get(textOf(each)) ?? []);
+  }
+
+  /** By term. */
+  get requestsForVotes(): ReadonlyMap<number, RequestsOfTerm> {
+    return this.#votes;
   }
 
   ofTerm(isVote: boolean, term: number): RequestsOfTerm | undefined {

@@ -24,6 +24,13 @@ export const UNSENT_CHANGE =
 
 /** In the order in which one broken rule causes the next. */
 export const WIRE_RULES = {
+  WasSent: {
+    section: "5.1",
+    sentence: "A server receives no more than its peer has sent.",
+    instead:
+      "A message arrives unchanged, or not at all. Each call gets a reply object of its own.",
+    hint: "Log each message as sent before it leaves. If the lines of one server may end early, give each server a file of its own.",
+  },
   KeepsShownTerm: {
     section: "5.1",
     sentence: "A server never goes back behind a term that it has shown to others.",
@@ -39,7 +46,7 @@ export const WIRE_RULES = {
   ClaimsOwnLog: {
     section: "5.4.1",
     sentence: "A candidate claims no later log than it has.",
-    instead: "It sends the term of its last entry as lastLogTerm.",
+    instead: "It sends the index and the term of the last entry that its log has now.",
     hint: 'If all servers begin with entries, write the index of the last as "startIndex" in the header.',
   },
   KeepsPromise: {
@@ -148,16 +155,26 @@ export const WIRE_RULES = {
     section: "5.3",
     sentence: "A server applies only committed entries.",
     instead: "It applies the entry at an index once its commit index has reached it.",
-    hint: "Number the index of an applied entry as prevLogIndex, and log its command as in the entry.",
+    hint:
+      "Number the index of an applied entry as prevLogIndex, and log its command as in the entry. " +
+      'If a message of another type carries the commit index, call that field "commit".',
+  },
+  AppliedInOrder: {
+    section: "5.3",
+    sentence: "A server applies entries in the order of their indexes, and each one once.",
+    instead: "One thread applies the entries. It goes back only in a restart, or to a snapshot.",
+    hint: 'Log each applied entry once, in the thread that applies it. Log "restarted" when a server starts again.',
   },
 } as const satisfies Record<string, WireRule>;
 
 export type WireRuleName = keyof typeof WIRE_RULES;
 
-/** `--allow` does not apply to these. Harm is done, or the other rules have no log to speak of. */
+/** `--allow` does not apply to these. Harm is done, or the other rules have no log or message to rely on. */
 export const HARMS: readonly string[] = [
   "OneLeaderPerTerm",
   "LogMatching",
   "LeaderAppendOnly",
   "OneEntryPerIndex",
+  "AppliedInOrder",
+  "WasSent",
 ];

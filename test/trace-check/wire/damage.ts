@@ -44,6 +44,11 @@ export function damaged(run: readonly Line[], random: Random): Line[] {
     () => {
       for (const message of messages) if (typeof message.id === "number") message.id %= 2;
     },
+    () => {
+      const reply = pick(replies) ?? {};
+      for (const field of ["success", "voteGranted"])
+        if (field in reply) reply[field] = !reply[field];
+    },
     () => Object.assign(header, { goesByApplied: !header.goesByApplied }),
     () => Object.assign(header, { votersChange: !header.votersChange }),
     () => Object.assign(header, { voters: header.servers.slice(0, 1 + random(4)) }),

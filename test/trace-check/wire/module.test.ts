@@ -14,8 +14,10 @@ import { runProgram } from "../../cli/program.ts";
 import { isLong } from "../../nightly.ts";
 import { recordBeside, textsIn } from "../../record.ts";
 import { type Line, randomFrom } from "../damage/correct-runs.ts";
+import { linesOf } from "../handlers/lines.ts";
 import { damaged } from "./damage.ts";
-import { TWINS } from "./twins.ts";
+import { SAMPLES } from "./samples.ts";
+import { ALL_TWINS } from "./twins-of-state.ts";
 
 const isOnRecord = recordBeside(import.meta.filename);
 
@@ -29,6 +31,7 @@ const TYPES: Readonly<Record<string, string>> = {
   AppendEntriesRequest: "Entries",
   AppendEntriesResponse: "Ack",
   InstallSnapshotRequest: "Snapshot",
+  InstallSnapshotResponse: "Ack",
   ReadReply: "Commit",
 };
 
@@ -44,11 +47,13 @@ function eventOf({ server, sent, received, applied }: Line): Line {
   const message = sent ?? received;
   if (applied) return { server, kind: "applied", ...applied };
   if (!message) return { server, kind: "restarted" };
-  const { from, to, term, id = [], entries = [], matchIndex = -1 } = message;
+  const { from = server, to = server, term, id = [], entries = [], matchIndex = -1 } = message;
+  const type = TYPES[message.type] ?? "Other";
+  const isRefusal = (message.success ?? message.voteGranted) === false;
   return {
     server,
     kind: sent ? "sent" : "received",
-    type: TYPES[message.type],
+    ...(isRefusal ? { type: "Refusal", of: type } : { type }),
     from,
     to,
     term,
@@ -71,12 +76,6 @@ function eventOf({ server, sent, received, applied }: Line): Line {
   };
 }
 
-/** A message of an unknown type that names a committed entry is two events. */
-function eventsOf(line: Line): Line[] {
-  const event = eventOf(line);
-  return event.type === "Commit" ? [event, { ...event, type: "Other" }] : [event];
-}
-
 function traceOf([header = {}, ...lines]: readonly Line[]): string {
   const { servers, voters = servers, goesByApplied = false, commitQuorum = 0 } = header;
   const sets = { servers: new Set(servers), voters: new Set(voters) };
@@ -86,7 +85,7 @@ function traceOf([header = {}, ...lines]: readonly Line[]): string {
     goesByApplied,
     commitQuorum,
     startIndex: 0,
-    events: lines.flatMap(eventsOf),
+    events: lines.map(eventOf),
   });
 }
 
@@ -133,9 +132,9 @@ test("the judge of messages gives the verdicts of spec/Wire.tla", {
   timeout: 3_600_000,
 }, async () => {
   // Reading drops the commands of witnesses, so the module knows nothing of them.
-  const runs = TWINS.flatMap(([, , run]) => [run(true).lines, run(false).lines]).filter(
-    ([header]) => header?.witnesses === undefined,
-  );
+  const twins = ALL_TWINS.flatMap(([, , run]) => [run(true).lines, run(false).lines]);
+  const samples = SAMPLES.flatMap(({ safe, unsafe }) => [linesOf(safe), linesOf(unsafe)]);
+  const runs = [...twins, ...samples].filter(([header]) => header?.witnesses === undefined);
   const copies = runs.flatMap((run, position) =>
     Array.from({ length: DAMAGED_COPIES }, (_, copy) =>
       damaged(run, randomFrom(1000 * position + copy)),

@@ -35,7 +35,8 @@ test.each(["late-request", "late-step-down", "no-log", "reply-with-old-term"])(
 function run(isSafe: boolean, header: Line = {}): Line[] {
   const script = new Script("123", header).elect(1, "2", 1).copy(1, "2", 1, EMPTY, [entry(1)]);
   script.copy(1, isSafe ? "2" : "", 1, [1, 1], [entry(1)]).commit(1, 1, [2, 1]);
-  return JSON.parse(JSON.stringify(script.elect(2, "3", 2, [2, 1]).lines));
+  script.elect(2, "3", 2, [isSafe ? 2 : 1, 1]);
+  return JSON.parse(JSON.stringify(script.lines));
 }
 
 /** Changes each field of each line. A field is left out if it becomes undefined. */
@@ -55,6 +56,8 @@ test.each<[string, (lines: readonly Line[]) => Line[]]>([
   ["indexes from 0, and a commit index that is a length", shifted(/LogIndex/, -1)],
   ["a placeholder at index 1", shifted(/LogIndex|leaderCommit/, 1)],
   ["a lastLogIndex from 0", shifted(/lastLogIndex/, -1)],
+  ["indexes from 0, and a lastLogIndex that is a length", shifted(/prevLogIndex|leaderCommit/, -1)],
+  ["a lastLogIndex that counts a placeholder", shifted(/lastLogIndex/, 1)],
   [
     "no field that is 0",
     (lines) => changed(lines, (_, value) => (value === 0 ? undefined : value)),
@@ -204,4 +207,35 @@ test("two files of one server are refused", async () => {
   const lines = run(true, { execution: "run", voters: names("123") });
   const { malformed } = await checkTraces([{ lines }, { lines }]);
   expect(malformed[0]?.message).toMatch(/has lines of n1 too/);
+});
+
+test("two servers may give one request different ids", async () => {
+  const lines = run(true).map((line) => {
+    const end = line.sent ? "sent" : "received";
+    return line.server === "n2" ? { ...line, [end]: { ...line[end], id: line[end].id + 1 } } : line;
+  });
+  expect(verdictOf(await checkTraces({ lines }))).toBe("passes");
+});
+
+test("a logger may leave out all replies that are sent", async () => {
+  const lines = without((it) => /Response/.test(it.sent?.type));
+  expect(verdictOf(await checkTraces({ lines }))).toBe("passes");
+});
+
+test.each<[Line, string]>([
+  [{ type: "Ping", time: 99, round: 99 }, "MayApply"],
+  [{ type: "CommitNotice" }, "MayApply"],
+  [{ type: "Ping", committedIndex: 0, commitTerm: 9 }, "MayApply"],
+  [{ type: "CommitNotice", upTo: 1 }, "passes"],
+  [{ type: "Ping", state: { committedIndex: "1" } }, "passes"],
+])("applying after %j: %s", async (fields, verdict) => {
+  const script = new Script().elect(1, "2", 1).copy(1, "2", 1, EMPTY, [entry(1)]);
+  script.receive(script.send(1, 2, { term: 1, ...fields }));
+  expect(verdictOf(await checkTraces(script.apply(2, 1, "set 1")))).toBe(verdict);
+});
+
+test("a logger may leave out applied entries, and repeat an index without a command", async () => {
+  const applied = [{ index: 2, command: "set 1" }, { index: 2 }];
+  const lines = [...run(true), { server: "n1", applied }];
+  expect(verdictOf(await checkTraces({ lines }))).toBe("passes");
 });

@@ -47,6 +47,12 @@ export class Script {
     return message;
   }
 
+  /** Logs a refusal at its sender. */
+  no(request: Line): Line {
+    const field = request.type === "RequestVoteRequest" ? "voteGranted" : "success";
+    return this.yes(request, { [field]: false });
+  }
+
   /** The request arrives, is accepted, and the reply arrives. */
   accept(request: Line, fields: Line = {}): this {
     this.receive(this.yes(this.receive(request), fields));

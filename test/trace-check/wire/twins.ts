@@ -2,17 +2,17 @@
 import type { WireRuleName } from "../../../trace-check/wire/rules.ts";
 import { change, EMPTY, entry, names, Script } from "./script.ts";
 
-type Twins = readonly [rule: WireRuleName, safe: string, run: (isSafe: boolean) => Script];
+export type Twins = readonly [rule: WireRuleName, safe: string, run: (isSafe: boolean) => Script];
 
 /** n1 leads term 1, and n2 has its first entry. */
-const begun = (servers = "123", header = {}, others = "2") =>
+export const begun = (servers = "123", header = {}, others = "2") =>
   new Script(servers, header).elect(1, others, 1).copy(1, others, 1, EMPTY, [entry(1)]);
 
 const ofFive = (voters: string, header = {}) =>
   begun("12345", { voters: names(voters), ...header });
 
 /** Runs more of a script than a chain of calls can. */
-function and(script: Script, more: (script: Script) => unknown): Script {
+export function and(script: Script, more: (script: Script) => unknown): Script {
   more(script);
   return script;
 }
@@ -99,7 +99,7 @@ const ELECTIONS: readonly Twins[] = [
 ];
 
 /** n2 has acknowledged entry 1 of term 1, which is not committed, and n5 leads term 2 without it. */
-const overtaken = () =>
+export const overtaken = () =>
   new Script("12345")
     .elect(1, "23", 1)
     .copy(1, "2", 1, EMPTY, [entry(1)])

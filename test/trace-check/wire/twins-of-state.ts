@@ -1,0 +1,260 @@
+/** More twins: for what a server has, claims and applies, and for the two ends of a message. */
+import { EMPTY, entry, Script } from "./script.ts";
+import { and, begun, overtaken, TWINS, type Twins } from "./twins.ts";
+
+/** n2 has replaced entry 1 of term 1 by that of term 2, and n1 leads term 3 with the old one. */
+const replaced = () =>
+  overtaken()
+    .copy(5, "2", 2, EMPTY, [entry(2)])
+    .elect(1, "34", 3, [1, 1]);
+
+const HOLDINGS: readonly Twins[] = [
+  [
+    "PreviousTermMatches",
+    "threads handle requests in another order than they came",
+    (isSafe) =>
+      and(new Script().elect(1, "2", 1), (it) => {
+        const first = it.append(1, 2, 1, EMPTY, [entry(1)]);
+        const second = it.append(1, 2, 1, [1, 1], [entry(1)]);
+        const third = it.receive(it.append(1, 2, 1, [2, 1], [entry(1)]));
+        it.receive(second);
+        if (isSafe) it.receive(first);
+        it.yes(third);
+        it.receive(first);
+      }),
+  ],
+  [
+    "PreviousTermMatches",
+    "a later leader brings a replaced entry back",
+    (isSafe) =>
+      and(replaced(), (it) => {
+        const request = it.append(1, 2, 3, EMPTY, [entry(1)]);
+        if (isSafe) it.receive(request);
+        it.copy(1, "2", 3, [1, 1], [entry(3)]).receive(request);
+      }),
+  ],
+  [
+    "PreviousTermMatches",
+    "an entry may stay until its replacement is acknowledged",
+    (isSafe) =>
+      and(overtaken(), (it) => {
+        const request = it.receive(it.append(5, 2, 2, EMPTY, [entry(2)]));
+        if (!isSafe) it.yes(request);
+        it.elect(1, "34", 3, [1, 1]).copy(1, "2", 3, [1, 1], [entry(3)]);
+      }),
+  ],
+  [
+    "ClaimsOwnLog",
+    "a candidate claims an entry that came before it had shown a later term",
+    (isSafe) =>
+      and(begun(), (it) => {
+        const request = it.append(1, 3, 1, EMPTY, [entry(1)]);
+        if (isSafe) it.receive(request);
+        it.ask(3, 2, 2);
+        it.receive(request);
+        it.ask(3, 2, 3, [1, 1]);
+      }),
+  ],
+  [
+    "ClaimsOwnLog",
+    "a candidate claims no more than its snapshot",
+    (isSafe) =>
+      and(begun(), (it) => {
+        it.accept(it.snapshot(1, 3, 1, [1, 1])).ask(3, 2, 2, [isSafe ? 1 : 2, 1]);
+      }),
+  ],
+  [
+    "ClaimsOwnLog",
+    "a candidate with too few votes has written no entry",
+    (isSafe) =>
+      and(new Script("12345").elect(1, isSafe ? "23" : "2", 1), (it) => it.ask(1, 2, 2, [1, 1])),
+  ],
+  [
+    "ClaimsOwnLog",
+    "the loser of an election has written no entry",
+    (isSafe) =>
+      and(new Script("12345", { votersChange: true }).elect(1, "2", 1), (it) => {
+        it.elect(3, "45", 1).copy(3, "4", 1, EMPTY, []);
+        it.ask(isSafe ? 3 : 1, 2, 2, [1, 1]);
+      }),
+  ],
+  [
+    "ClaimsOwnLog",
+    "a candidate claims the earlier entry that has replaced a later one",
+    (isSafe) =>
+      and(replaced().copy(1, "2", 3, EMPTY, [entry(1)]), (it) => {
+        it.ask(2, 3, 4, [1, isSafe ? 1 : 2]);
+      }),
+  ],
+  [
+    "ClaimsOwnLog",
+    "a leader writes behind the index that it has claimed",
+    (isSafe) =>
+      and(begun(), (it) => {
+        it.receive(it.append(1, 2, 1, [1, 1], [entry(1)]));
+        it.elect(2, "3", 2, [2, 1]).append(2, 3, 2, [isSafe ? 2 : 1, 1], [entry(2)]);
+      }),
+  ],
+  [
+    "ClaimsOwnLog",
+    "a leader writes behind the term that it has claimed",
+    (isSafe) =>
+      and(overtaken(), (it) => {
+        it.receive(it.append(5, 2, 2, EMPTY, [entry(2)]));
+        it.elect(2, "34", 3, [1, 2]).append(2, 3, 3, [1, isSafe ? 2 : 1], [entry(3)]);
+      }),
+  ],
+];
+
+/** n1 has committed two entries, and n2 has applied both. */
+const applied = () =>
+  begun()
+    .copy(1, "2", 1, [1, 1], [entry(1)])
+    .copy(1, "2", 1, [2, 1], [], 2)
+    .apply(2, 1, "set 1")
+    .apply(2, 2, "set 1");
+
+const APPLYING: readonly Twins[] = [
+  [
+    "AppliedInOrder",
+    "a server applies an entry again behind an older snapshot",
+    (isSafe) =>
+      and(applied(), (it) =>
+        it.accept(it.snapshot(1, 2, 1, [isSafe ? 1 : 2, 1])).apply(2, 2, "set 1"),
+      ),
+  ],
+  [
+    "AppliedInOrder",
+    "one snapshot takes a state machine back once",
+    (isSafe) =>
+      and(applied(), (it) => {
+        const snapshot = it.receive(it.snapshot(1, 2, 1, [1, 1]));
+        it.apply(2, 2, "set 1");
+        if (isSafe) it.receive(snapshot);
+        it.apply(2, 2, "set 1");
+      }),
+  ],
+  [
+    "MayApply",
+    "a message of an unknown type tells only of the commit that it names",
+    (isSafe) =>
+      and(begun(), (it) => {
+        it.receive(it.send(1, 2, { type: "Ping", term: 1, round: 7, commit: isSafe ? 1 : 0 }));
+        it.apply(2, 1, "set 1");
+      }),
+  ],
+  [
+    "VoteIsFree",
+    "a message of an unknown type with the id of a request hides no vote",
+    (isSafe) =>
+      and(new Script().elect(1, "2", 1), (it) => {
+        const request = it.ask(3, 2, isSafe ? 2 : 1);
+        it.receive(it.send(3, 2, { type: "Ping", id: request.id, term: 1 }));
+        it.accept(request);
+      }),
+  ],
+  [
+    "MayApply",
+    "a leader applies in a later term what it could commit in an earlier one",
+    (isSafe) =>
+      new Script("12345")
+        .elect(1, "23", 1)
+        .copy(1, isSafe ? "23" : "2", 1, EMPTY, [entry(1)])
+        .elect(1, "23", 2, [1, 1])
+        .commit(1, 2, [1, 1], 0)
+        .apply(1, 1, "set 1")
+        .copy(1, "23", 2, EMPTY, [entry(1), entry(2)]),
+  ],
+  [
+    "OneEntryPerIndex",
+    "a leader replaces an entry that nobody has applied",
+    (isSafe) =>
+      and(new Script().elect(1, "2", 1), (it) => {
+        it.receive(it.append(1, 2, 1, EMPTY, [entry(1)]));
+        it.copy(1, "2", 1, [1, 1], []);
+        if (!isSafe) it.apply(1, 1, "set 1");
+        it.restart(2)
+          .elect(3, "2", 2)
+          .copy(3, "2", 2, EMPTY, [entry(2)]);
+      }),
+  ],
+];
+
+/** The fault shows only if the sender's lines are known to be whole. */
+export const IN_ONE_FILE: readonly Twins[] = [
+  [
+    "WasSent",
+    "a candidate receives the vote that was sent",
+    (isSafe) =>
+      and(new Script(), (it) => {
+        const request = it.receive(it.ask(1, 2, 1));
+        it.receive({ ...(isSafe ? it.yes(request) : it.no(request)), voteGranted: true });
+      }),
+  ],
+  [
+    "WasSent",
+    "a refusal stays one, although the follower later gets that far",
+    (isSafe) =>
+      and(new Script().elect(1, "2", 1), (it) => {
+        const refusal = it.no(it.receive(it.append(1, 2, 1, [1, 1], [entry(1)])));
+        it.receive({ ...refusal, success: !isSafe });
+        it.copy(1, "2", 1, EMPTY, [entry(1), entry(1), entry(1)]);
+      }),
+  ],
+  [
+    "WasSent",
+    "a matchIndex arrives as it was sent",
+    (isSafe) =>
+      and(begun(), (it) => {
+        const reply = it.yes(it.receive(it.append(1, 2, 1, [1, 1])), { matchIndex: 1 });
+        it.receive({ ...reply, matchIndex: isSafe ? 1 : 2 });
+      }),
+  ],
+  [
+    "WasSent",
+    "a reply without an id arrives in its own term",
+    (isSafe) =>
+      and(begun(), (it) => {
+        const reply = it.yes(it.receive(it.append(1, 2, 1, [1, 1])), { id: undefined });
+        it.elect(1, "3", 2, [1, 1]).append(1, 2, 2, [1, 1]);
+        it.receive({ ...reply, term: isSafe ? 1 : 2 });
+      }),
+  ],
+  [
+    "WasSent",
+    "a request for votes arrives with the log that it claimed",
+    (isSafe) =>
+      and(begun(), (it) =>
+        it.receive({ ...it.ask(2, 1, 2, [1, 1]), lastLogIndex: isSafe ? 1 : 2 }),
+      ),
+  ],
+  [
+    "WasSent",
+    "a request arrives with the entries that were sent",
+    (isSafe) =>
+      and(begun(), (it) =>
+        it.receive({ ...it.append(1, 2, 1, [1, 1]), entries: isSafe ? [] : [entry(1)] }),
+      ),
+  ],
+  [
+    "WasSent",
+    "a request arrives with the commit index that was sent",
+    (isSafe) =>
+      and(begun(), (it) =>
+        it.receive({ ...it.append(1, 2, 1, [1, 1]), leaderCommit: isSafe ? 0 : 1 }),
+      ),
+  ],
+  [
+    "IsCommitted",
+    "a yes without an id counts for a request that the follower has received",
+    (isSafe) =>
+      and(begun(), (it) => {
+        const request = it.append(1, 2, 1, [1, 1], [entry(1)]);
+        if (isSafe) it.receive(request);
+        it.receive(it.yes(request, { id: undefined }));
+        it.commit(1, 1, [2, 1]).receive(request);
+      }),
+  ],
+];
+
+export const ALL_TWINS = [...TWINS, ...HOLDINGS, ...APPLYING, ...IN_ONE_FILE];

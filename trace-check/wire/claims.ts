@@ -1,0 +1,109 @@
+/** The rules for the log that a candidate claims. */
+import { obtain } from "./collections.ts";
+import { eventsOf, type WireServer } from "./facts.ts";
+import type { At } from "./format.ts";
+import { NO_INDEX } from "./format.ts";
+import type { Holdings } from "./holdings.ts";
+import { BY_SINGLE_VOTER, type Ended } from "./leaders.ts";
+import { isLater, type LogPoint, nameOf } from "./logs.ts";
+import { namedBy, type WireRequest } from "./requests.ts";
+
+/** Why a claim is false. */
+interface Disproof {
+  readonly why: string;
+  readonly evidence: readonly At[];
+}
+
+/** Checks ClaimsOwnLog for each request for votes that a server has sent. */
+export function judgeClaims(ended: Ended, server: WireServer): void {
+  const { facts, members, start } = ended;
+  const holdings = ended.holdingsOf(server.name);
+  // If a first candidate claims more than the servers began with, lastLogIndex may be a length.
+  const excess = (facts.longestCandidate.get(facts.firstTerm) ?? NO_INDEX) > start ? 1 : 0;
+  const snapshots = new Map<number, WireRequest>();
+  for (const it of server.snapshots) if (it.indexTerm > 0) obtain(snapshots, it.index, () => it);
+  for (const [term, { ballots }] of server.tenures) {
+    for (const { request, candidate, at } of ballots) {
+      if (candidate !== server.name) continue;
+      const claim = { index: request.index - excess, term: request.indexTerm };
+      if (claim.term === 0 && claim.index > start)
+        requireSnapshotTerm(ended, server, request, snapshots.get(claim.index));
+      // The server may have had that entry before the trace began.
+      if (claim.term < facts.firstTerm || claim.index <= (facts.header.startIndex ?? NO_INDEX))
+        continue;
+      const disproof =
+        neverReached(ended, holdings, claim, at) ??
+        replaced(holdings, claim, request) ??
+        ledWithLess(ended, server, claim, term);
+      if (disproof === undefined) continue;
+      if (members.mayLeadAlone.has(server.name)) {
+        facts.admissions.add(BY_SINGLE_VOTER);
+        continue;
+      }
+      const text = `${server.name} claims a log that ends with ${nameOf(namedBy(request))}, but ${disproof.why}`;
+      facts.findings.add({ rule: "ClaimsOwnLog", term, at, evidence: disproof.evidence, text });
+    }
+  }
+}
+
+/** The server has never had so late a log. */
+function neverReached(
+  { facts }: Ended,
+  holdings: Holdings,
+  claim: LogPoint,
+  at: At,
+): Disproof | undefined {
+  const latest = holdings.latestBefore(at);
+  if (claim.term === 0 || (latest !== undefined && !isLater(claim, latest))) return undefined;
+  // Only the first finding of a rule is shown, and the search takes long.
+  const isFirst = facts.findings.countOf("ClaimsOwnLog") === 0;
+  const receipt = isFirst ? holdings.receiptOf(claim, at) : undefined;
+  if (receipt !== undefined)
+    return { why: "it could not accept the request with that entry", evidence: [receipt.at] };
+  if (latest?.term === claim.term)
+    return { why: `it has received no entry after ${nameOf(latest)}`, evidence: [latest.at] };
+  return { why: "it has neither accepted nor written an entry of so late a term", evidence: [] };
+}
+
+/** The server has replaced the entry by earlier ones. */
+function replaced(
+  holdings: Holdings,
+  claim: LogPoint,
+  { term, at }: WireRequest,
+): Disproof | undefined {
+  const other = holdings.replacementOf(claim, term, at);
+  if (other === undefined || other.point.term >= claim.term) return undefined;
+  // With an entry of that later leader, the claim would be less than the server has.
+  if ((holdings.latestBefore(at)?.term ?? 0) >= other.inTerm) return undefined;
+  const why = `it has replaced that entry: it acknowledged ${nameOf(other.point)} in term ${other.inTerm}`;
+  return { why, evidence: eventsOf(other.promise) };
+}
+
+/** The server wins, and writes its own entries behind less than it has claimed. */
+function ledWithLess(
+  { facts }: Ended,
+  server: WireServer,
+  claim: LogPoint,
+  term: number,
+): Disproof | undefined {
+  const own = facts.logs.stretches.get(term);
+  if (!own || facts.leaders.get(term)?.server !== server) return undefined;
+  if (claim.term === 0 || claim.term >= term || facts.findings.hasBrokenLog) return undefined;
+  if (own.low <= claim.index)
+    return { why: `it then leads with ${nameOf({ index: own.low, term })}`, evidence: [own.lowAt] };
+  if (own.base === undefined || own.base.term >= claim.term) return undefined;
+  return { why: `it then writes its entries behind ${nameOf(own.base)}`, evidence: [own.base.at] };
+}
+
+/** Checks KeepsPromise: a server that claims the last entry of a snapshot must know its term. */
+function requireSnapshotTerm(
+  { facts }: Ended,
+  server: WireServer,
+  { term, index, at }: WireRequest,
+  snapshot: WireRequest | undefined,
+): void {
+  // SafeRaft lets a candidate claim less than it has, and a trace by handler is judged by SafeRaft.
+  if (snapshot === undefined || snapshot.at > at || facts.header.isByHandler) return;
+  const text = `${server.name} has received a snapshot that ends with ${nameOf(namedBy(snapshot))}, and in term ${term} it claims a log that ends with ${nameOf({ index, term: 0 })}`;
+  facts.findings.add({ rule: "KeepsPromise", term, at, evidence: [snapshot.at], text });
+}
