@@ -159,7 +159,7 @@ function judgeReplies(link: Link, received: Exchange): void {
   const accuseOf = (type: LoggedMessage["type"], claim: Claim, what: string, other?: At) => {
     // The refusal that was changed is most likely the last one before the receipt.
     const refusals = sender.refusals.get(refusalKey({ type, to: receiver.name }, term)) ?? [];
-    const isFirst = facts.findings.countOf("WasSent") === 0;
+    const isFirst = facts.findings.wouldBeFirst({ rule: "WasSent", term, at: claim.at });
     const refusal = isFirst ? refusals.findLast((it) => it < claim.at) : undefined;
     const evidence = [...eventsOf(claim), refusal ?? other ?? claim.at];
     const why = refusal === undefined ? "has sent none" : "has sent a refusal, and no such reply";

@@ -31,12 +31,15 @@ export function judgeClaims(ended: Ended, server: WireServer): void {
       // The server may have had that entry before the trace began.
       if (claim.term < facts.firstTerm || claim.index <= (facts.header.startIndex ?? NO_INDEX))
         continue;
+      const isExcused = members.mayLeadAlone.has(server.name);
+      const isReported =
+        !isExcused && facts.findings.wouldBeFirst({ rule: "ClaimsOwnLog", term, at });
       const disproof =
-        neverReached(ended, holdings, claim, at) ??
+        neverReached(holdings, claim, at, isReported) ??
         replaced(holdings, claim, request) ??
         ledWithLess(ended, server, claim, term);
       if (disproof === undefined) continue;
-      if (members.mayLeadAlone.has(server.name)) {
+      if (isExcused) {
         facts.admissions.add(BY_SINGLE_VOTER);
         continue;
       }
@@ -46,18 +49,20 @@ export function judgeClaims(ended: Ended, server: WireServer): void {
   }
 }
 
-/** The server has never had so late a log. */
+/**
+ * The server has never had so late a log.
+ *
+ * @param isReported whether the best evidence is worth a search
+ */
 function neverReached(
-  { facts }: Ended,
   holdings: Holdings,
   claim: LogPoint,
   at: At,
+  isReported: boolean,
 ): Disproof | undefined {
   const latest = holdings.latestBefore(at);
   if (claim.term === 0 || (latest !== undefined && !isLater(claim, latest))) return undefined;
-  // Only the first finding of a rule is shown, and the search takes long.
-  const isFirst = facts.findings.countOf("ClaimsOwnLog") === 0;
-  const receipt = isFirst ? holdings.receiptOf(claim, at) : undefined;
+  const receipt = isReported ? holdings.receiptOf(claim, at) : undefined;
   if (receipt !== undefined)
     return { why: "it could not accept the request with that entry", evidence: [receipt.at] };
   if (latest?.term === claim.term)

@@ -9,7 +9,6 @@
 import { FormatError } from "../../src/trace/error.ts";
 import type { LoggedMessage } from "../handlers/call.ts";
 import { noteReceivedYes, noteSentYes } from "./both-ends.ts";
-import { obtain } from "./collections.ts";
 import { type Claim, type Facts, heartbeatKey, type WireServer } from "./facts.ts";
 import type { At, MessageEvent } from "./format.ts";
 import { NO_INDEX } from "./format.ts";
@@ -165,7 +164,7 @@ function acknowledge(facts: Facts, server: WireServer, yes: Yes): void {
   const hasEntries = id !== undefined && requests.every((it) => it.count > 0);
   if (id !== undefined && !hasEntries && matchIndex === undefined) {
     // `#isValidCredit` in leaders.ts withdraws the leader's credit if the server lacked the entry.
-    obtain(server.heartbeats, heartbeatKey(to, id), () => []).push({ at, requests });
+    server.heartbeats.set(heartbeatKey(to, id), { at, requests });
   }
   if (term === undefined || (!hasEntries && matchIndex === undefined)) return;
   // A snapshot has only committed entries, so a server may install it in any later term.

@@ -126,8 +126,8 @@ export class WireServer {
   highestNamed = NO_INDEX;
   /** Each yes that says that it has the entry before new ones. */
   readonly acceptances: Acceptance[] = [];
-  /** By `heartbeatKey`: each yes that it has sent to that heartbeat. */
-  readonly heartbeats = new Map<string, Acceptance[]>();
+  /** By `heartbeatKey`: its last yes to that heartbeat. If any yes is founded, the last is. */
+  readonly heartbeats = new Map<string, Acceptance>();
   /** The types of the replies that it has logged as sent. */
   readonly replyTypes = new Set<string>();
   /** The refusals that it has sent, by type, term and receiver. */

@@ -19,10 +19,12 @@ export interface WireFinding {
   readonly lacksMajority?: boolean;
 }
 
+type Place = Pick<WireFinding, "rule" | "term" | "at">;
+
 const ORDER = Object.keys(WIRE_RULES);
 
 /** The earlier term comes first, and then the rule that may have caused the other. */
-function compare(one: WireFinding, other: WireFinding): number {
+function compare(one: Place, other: Place): number {
   return (
     one.term - other.term ||
     ORDER.indexOf(one.rule) - ORDER.indexOf(other.rule) ||
@@ -40,6 +42,12 @@ export class Findings {
     if (compare(finding, known.first) < 0) known.first = finding;
     known.count++;
     this.#byRule.set(finding.rule, known);
+  }
+
+  /** Whether a finding there would be the first of its rule. Only that one is worth a search for evidence. */
+  wouldBeFirst(place: Place): boolean {
+    const known = this.#byRule.get(place.rule);
+    return known === undefined || compare(place, known.first) < 0;
   }
 
   /** The first finding of each rule, the earliest first. Later ones may be its consequences. */

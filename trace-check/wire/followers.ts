@@ -69,15 +69,14 @@ function accuseOfAccepting(ended: Ended, server: WireServer, { at, requests }: A
     findings.add({ rule: "PreviousTermMatches", term, at, evidence: all, text });
   };
   const other = holdings.replacementOf(previous, term, at);
-  // Only the first finding of a rule is shown, and the search takes long.
-  const isFirst = findings.countOf("PreviousTermMatches") === 0;
+  const isFirst = findings.wouldBeFirst({ rule: "PreviousTermMatches", term, at });
   const receipt = isFirst ? holdings.receiptOf(previous, at) : undefined;
   if (other !== undefined) {
     const why = `but it acknowledged another log in term ${other.inTerm}, up to ${nameOf(other.point)}`;
     accuse(why, eventsOf(other.promise));
   } else if (receipt !== undefined)
     accuse("which came only in a request that it could not accept", [receipt.at]);
-  else accuse(isFirst ? "which it has never received" : "which it does not have", []);
+  else accuse("which it has never received", []);
 }
 
 /**

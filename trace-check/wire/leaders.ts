@@ -126,13 +126,13 @@ export class Leadership {
   #isValidCredit({ from, index, heartbeat }: Credit): boolean {
     const { facts, members, start } = this.#ended;
     if (heartbeat === undefined || index <= start) return true;
-    const replies = facts.server(from).heartbeats.get(heartbeatKey(this.#server.name, heartbeat));
+    const reply = facts.server(from).heartbeats.get(heartbeatKey(this.#server.name, heartbeat));
+    // The sender's lines may be cut.
+    if (reply === undefined) return true;
     const holdings = this.#ended.holdingsOf(from);
-    const isFounded = (it: WireRequest, at: At) =>
-      it.kind === "snapshot" || holdings.mayHaveHad(namedBy(it), at);
-    // One founded yes with this id is enough. So is none at all: the sender's lines may be cut.
-    if (replies?.some(({ at, requests }) => requests.some((it) => isFounded(it, at))) !== false)
-      return true;
+    const isFounded = (it: WireRequest) =>
+      it.kind === "snapshot" || holdings.mayHaveHad(namedBy(it), reply.at);
+    if (reply.requests.some(isFounded)) return true;
     const entryTerm = facts.logs.pointAt(this.#term, index)?.term ?? 0;
     if (!members.mayHaveWritten(from, entryTerm)) return false;
     facts.admissions.add(BY_SINGLE_VOTER);
