@@ -134,7 +134,8 @@ test("the judge of messages gives the verdicts of spec/Wire.tla", {
   // Reading drops the commands of witnesses, so the module knows nothing of them.
   const twins = ALL_TWINS.flatMap(([, , run]) => [run(true).lines, run(false).lines]);
   const samples = SAMPLES.flatMap(({ safe, unsafe }) => [linesOf(safe), linesOf(unsafe)]);
-  const runs = [...twins, ...samples].filter(([header]) => header?.witnesses === undefined);
+  const all: Line[][] = [...twins, ...samples];
+  const runs = all.filter(([header]) => header?.witnesses === undefined);
   const copies = runs.flatMap((run, position) =>
     Array.from({ length: DAMAGED_COPIES }, (_, copy) =>
       damaged(run, randomFrom(1000 * position + copy)),

@@ -3,6 +3,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
+import type { Line } from "../damage/correct-runs.ts";
 import { filesOf, linesOf, verdictOf } from "../handlers/lines.ts";
 import { check } from "../reports/run-check.ts";
 import { SAMPLES } from "./samples.ts";
@@ -21,7 +22,7 @@ test.each(SAMPLES)("$name breaks $rule in line $line", async ({ unsafe, rule, li
 
 test.each(SAMPLES)("the safe twin of $name passes, also if its files are cut", async ({ safe }) => {
   expect((await check(safe)).exitCode).toBe(0);
-  const [header = {}, ...lines] = linesOf(safe);
+  const [header = {}, ...lines]: Line[] = linesOf(safe);
   for (let end = 1; end <= lines.length; end++) {
     const { server } = lines[end - 1] ?? {};
     const cutAll = { lines: [header, ...lines.slice(0, end)] };
