@@ -26,7 +26,11 @@ export { encodingOf } from "./reading/lines.ts";
 export { isTraceFile, listTraces } from "./reading/list.ts";
 export { executionsOf, type Section, sectionsOf } from "./reading/sections.ts";
 export { allowedLines, isCoveredByProof, joinAllowed, proofWarning } from "./reporting/allowed.ts";
-export { type UncertifiedTrace, uncertifiedText } from "./reporting/certification.ts";
+export {
+  type CertificateCounts,
+  type UncertifiedTrace,
+  uncertifiedText,
+} from "./reporting/certification.ts";
 export { githubReport } from "./reporting/github.ts";
 export { htmlReport, type PicturedDivergence } from "./reporting/html.ts";
 export { itfText } from "./reporting/itf.ts";

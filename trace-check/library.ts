@@ -6,7 +6,7 @@ import { readWords } from "./explaining/words.ts";
 import { createFileEngine } from "./judging/watch.ts";
 import { parseJson } from "./reading/json.ts";
 import type { Source } from "./reading/source.ts";
-import { requireCertificate } from "./reporting/result.ts";
+import { requireCertificate as withRequiredCertificate } from "./reporting/result.ts";
 import { type CheckReport, jsonReport } from "./reporting/text.ts";
 import { createTlcEngine } from "./tlc/engine.ts";
 import { locateTlcInstallation } from "./tlc/installation.ts";
@@ -34,7 +34,7 @@ export interface CheckTracesOptions {
   readonly from?: "etcd-raft";
   /** Whether to count what each rule answered. */
   readonly coverage?: boolean;
-  /** Whether `passed` needs a certificate for each trace. By default it needs only that no rule is broken. */
+  /** Whether `passed` is false if the verdict is UNCERTIFIED. */
   readonly requireCertificate?: boolean;
 }
 
@@ -50,7 +50,7 @@ export async function checkTraces(
     allow = [],
     from,
     coverage = false,
-    requireCertificate: isRequired = false,
+    requireCertificate = false,
   }: CheckTracesOptions = {},
 ): Promise<CheckReport> {
   if (!["compiled", "tlc"].includes(engine) || ![undefined, "etcd-raft"].includes(from))
@@ -70,7 +70,9 @@ export async function checkTraces(
   });
   const [first = ""] = sources;
   const file = typeof first === "string" ? first : first.file;
-  return JSON.parse(jsonReport(isRequired ? requireCertificate(result, file) : result));
+  return JSON.parse(
+    jsonReport(requireCertificate ? withRequiredCertificate(result, file) : result),
+  );
 }
 
 /** A path stays as it is. Lines become a file in memory. @throws TypeError */

@@ -36,12 +36,15 @@ const PARTS: Readonly<Record<string, readonly [from: string, to: string]>> = {
     "FAILED",
     "instead",
   ],
-  "npx lockstep check spec/examples": ["8 traces", "8 traces"],
+  "npx lockstep check --engine compiled --allow VoteIsFree docs/examples/votes-twice.ndjson": [
+    "UNCERTIFIED",
+    "no certificate:",
+  ],
   "npx lockstep fuzz --forget VoteIsFree": ["FAILED  OneVoteATerm", "3  deliver"],
 };
 
 /** These find a bug, and end with 1. */
-const FINDS_BUG = /--forget|votes-twice/;
+const FINDS_BUG = /--forget|compiled \S*votes-twice/;
 
 /** A folder of its own, since a failure leaves files; it sees the spec as a clone does. */
 let folder: string;

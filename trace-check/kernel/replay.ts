@@ -285,7 +285,9 @@ export class Replay {
       this.#clients.append(line.server, index, entry, line.asked);
     this.#apply(line, applied, host, machine);
     let served = 0;
-    const nextRead = () => reads[served++] ?? reject("the certificate has no evidence for this read, and a lease is none");
+    const nextRead = () =>
+      reads[served++] ??
+      reject("the certificate has no evidence for this read, and a lease is none");
     for (const answered of line.answered) this.#clients.answer(line.server, answered, nextRead);
   }
 

@@ -43,7 +43,9 @@ export const lenientNames: Names = (place, logged, object) => {
 /** Whether an entry has one field besides its term and its index. That is then its command. */
 function isOnlyContent(entry: Readonly<Record<string, unknown>>): boolean {
   const names = Object.keys(entry).map(normalizeName);
-  return names.includes("term") && names.filter((it) => it !== "term" && it !== "index").length === 1;
+  return (
+    names.includes("term") && names.filter((it) => it !== "term" && it !== "index").length === 1
+  );
 }
 
 function typeOf(message: Readonly<Record<string, unknown>>): string | undefined {
