@@ -44,7 +44,7 @@ test("an option with a fixed set of values offers them", async () => {
 /** A line, and what the Tab key offers at its end. The folder has the file Smile.cfg. */
 const CASES = [
   ["che", ["check"]],
-  ["check --requ", ["--require-coverage"]],
+  ["check --require-co", ["--require-coverage"]],
   ["fuzz --runs 1 --en", ["--engine"]],
   ["check a --engine ", ["both", "compiled", "tlc"]],
   ["check --format s", ["sarif", "shiviz"]],
