@@ -1,6 +1,7 @@
 /** The verdict of a check, and the lines that say what it rests on. All reports share them. */
 import { byNumber, counted, withCommas } from "../../src/support/counted.ts";
 import { truncate } from "../explaining/text.ts";
+import { CORE_VARIABLES } from "../judging/basis.ts";
 import { allowedLines } from "./allowed.ts";
 import { readAsText, UNCERTIFIED_MEANS, uncertifiedText, unreadText } from "./certification.ts";
 import { type CheckResult, littleSeen, printable, verdictWordOf } from "./result.ts";
@@ -80,10 +81,15 @@ export function seenLine({ basis, traces }: CheckResult): string {
     counted(basis.committed, "committed entry", "committed entries"),
     counted(basis.restarts, "restart"),
   ];
-  // Messages do not show a fault that has stayed inside a server.
-  const { byMessages = 0 } = basis;
+  // A pass cannot show a fault in what was never logged, although no value is unread.
+  const { byMessages = 0, notCompared } = basis;
   const some = byMessages < traces ? ` in ${counted(byMessages, "trace")}` : "";
-  return `seen: ${seen.join(", ")}${byMessages > 0 ? `; by messages alone${some}` : ""}`;
+  const missing = CORE_VARIABLES.filter((name) => notCompared.includes(name));
+  const limits = [
+    ...(byMessages > 0 ? [`by messages alone${some}`] : []),
+    ...(missing.length > 0 ? [`not always logged: ${missing.join(", ")}`] : []),
+  ];
+  return `seen: ${[seen.join(", "), ...limits].join("; ")}`;
 }
 
 /** How much was not compared. Empty if no trace is certified, because only those are counted. */

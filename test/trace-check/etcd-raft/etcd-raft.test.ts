@@ -93,7 +93,7 @@ test("without --from, the error names that option", async () => {
 test("lockstep check --from etcd-raft reads the file as it is", async () => {
   const { exitCode, stdout } = await check("--from", "etcd-raft", FILE);
   expect(exitCode).toBe(0);
-  expect(stdout).toMatch(/1 trace, 1 valid/);
+  expect(stdout).toMatch(/^PASSED: 1 trace, certified/);
   expect((await check("--from", "etcd-raft", import.meta.filename)).exitCode).toBe(2);
   await expect(check("--from", "etcd-raft", "--lint", FILE)).rejects.toThrow(/leave one out/);
 });
