@@ -56,6 +56,17 @@ test("a trace that fills the heap has no verdict, and the report says how to get
   });
 });
 
+test.each([
+  ["its steps", 64, 400],
+  ["its certificate", 56, 200],
+])("a trace is UNCERTIFIED if only %s would fill the heap", async (_, mebibytes, entries) => {
+  expect(await checkWithHeap(mebibytes, appending(entries), "--engine=compiled")).toMatchObject({
+    exitCode: 0,
+    certified: false,
+    uncertified: [{ reason: expect.stringContaining("--max-old-space-size") }],
+  });
+});
+
 nightly("too many entries that no line shows are refused", async () => {
   expect(await checkWithHeap(2048, appending(MAX_UNSHOWN_ENTRIES))).toMatchObject({
     exitCode: 2,
