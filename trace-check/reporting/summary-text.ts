@@ -38,7 +38,7 @@ export function passText(result: CheckResult, options: TextOptions): string {
     ...someUncertified(result, isVerbose),
     ...(wasAllowed ? allowed : []),
     seenLine(result),
-    ...unreadLines(result, !isVerbose),
+    ...unreadLines(result, true),
   ];
   const remarks = [
     ...warningLines(result),
@@ -89,10 +89,18 @@ function someUncertified(result: CheckResult, isVerbose: boolean): readonly stri
 /** The paragraphs of `--verbose`. `--coverage` asks for those about actions and rules. */
 function detailsOf(result: CheckResult, isVerbose: boolean): readonly (readonly string[])[] {
   const paragraphs = [
-    ...(isVerbose ? [namesTable(result), hiddenLines(result)] : []),
+    ...(isVerbose ? [unreadTable(result), namesTable(result), hiddenLines(result)] : []),
     ...(isVerbose || result.rules !== null ? coverageTables(result) : []),
   ];
   return paragraphs.filter((lines) => lines.length > 0);
+}
+
+function unreadTable({ unread }: CheckResult): readonly string[] {
+  if (unread.length === 0) return [];
+  const rows = unread.map(({ kind, count }) => [withCommas(count), kind] as const);
+  return [["unread", "kind"] as const, ...rows].map(([count, kind]) =>
+    printable(`${count.padStart(COUNT_WIDTH)}  ${kind}`),
+  );
 }
 
 function namesTable({ readAs }: CheckResult): readonly string[] {
