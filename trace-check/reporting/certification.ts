@@ -101,8 +101,3 @@ export function unreadText(
   const more = left > 0 ? [`and ${counted(left, "more kind")}`] : [];
   return `${withCommas(total)} of ${counted(values, "value")}: ${[...shown, ...more].join(", ")}`;
 }
-
-/** One name of a trace, and the format's name that it was read as. */
-export function readAsText({ place, logged, name }: ReadAs): string {
-  return `${logged} as ${name} (${place})`;
-}

@@ -70,13 +70,13 @@ export function htmlReport(result: CheckResult, pictured: readonly PicturedDiver
     `<style>${STYLE}</style></head>\n<body><main>`,
     `<h1><span class="${mark}" aria-hidden="true">${sign}</span> ${headline}</h1>`,
     `<dl class="counts"><div>${[...cells, row("Judged by", text(result.engine))].join("</div><div>")}</div></dl>`,
+    uncertifiedHtml(result),
     ...notes.map((line) => `<p class="soft" style="overflow-wrap:anywhere">${text(line)}</p>`),
     links.length < 2 ? "" : `<nav aria-label="The divergences"><ol>${links.join("")}</ol></nav>`,
     ...malformed.map(
       ({ message }, position) =>
         `<section aria-label="Malformed trace ${position + 1}"><h2>Not a trace, or not all of one</h2><p>${code(message)}</p></section>`,
     ),
-    uncertifiedHtml(result),
     ...otherFailures
       .filter(({ kind }) => kind !== "certificate")
       .map(
@@ -111,11 +111,11 @@ function titleOf(result: CheckResult): string {
     : "Certified: every step is a step of Raft";
 }
 
-/** The section of the traces without a certificate. Empty if there are none. */
+/** The list of the traces without a certificate. Empty if there are none. */
 function uncertifiedHtml({ uncertified }: CheckResult): string {
   if (uncertified.length === 0) return "";
   const items = uncertified.map((each) => `<li>${code(printable(uncertifiedText(each)))}</li>`);
-  return `<section aria-label="No certificate"><h2>No certificate</h2><p>These traces do not fail. Each has no certificate because of this line:</p><ul>${items.join("")}</ul></section>`;
+  return `<h2>No certificate</h2><p>These traces do not fail. Each has no certificate because of this line:</p><ul>${items.join("")}</ul>`;
 }
 
 /** The section of one divergence: its reasons, its picture, and its facts. */

@@ -3,7 +3,7 @@ import { byNumber, counted, withCommas } from "../../src/support/counted.ts";
 import { truncate } from "../explaining/text.ts";
 import { CORE_VARIABLES } from "../judging/basis.ts";
 import { allowedLines } from "./allowed.ts";
-import { readAsText, UNCERTIFIED_MEANS, uncertifiedText, unreadText } from "./certification.ts";
+import { UNCERTIFIED_MEANS, uncertifiedText, unreadText } from "./certification.ts";
 import { type CheckResult, littleSeen, printable, verdictWordOf } from "./result.ts";
 
 /** How to mark words in text: colours for a terminal, or nothing. */
@@ -131,12 +131,10 @@ export function basisLines(result: CheckResult): readonly string[] {
 /** The same, without the line about the verdict. */
 export function runLines(result: CheckResult): readonly string[] {
   if (result.traces === 0) return [];
-  const names = result.readAs.map(readAsText);
   return [
     seenLine(result),
     ...unreadLines(result, false),
     ...hiddenLines(result),
-    ...(names.length === 0 ? [] : [printable(`read: ${names.join(", ")}`)]),
     ...allowedLines(result.allowed).map(printable),
     ...warningLines(result),
   ];
