@@ -1,10 +1,126 @@
-/** Looks for a behavior of SafeRaft that explains a wire trace. */
-import type { Certificate } from "../../kernel/certificate.ts";
+/**
+ * Looks for a behavior of SafeRaft that explains a wire trace. Nothing here is trusted: a mistake
+ * costs a certificate, and the kernel accepts no wrong one.
+ *
+ * The messages show who has led each term, and with which log (history.ts). After that, a server
+ * depends on the others only through what it receives. So each is explained by itself
+ * (explain-server.ts), and the steps are merged at the end (moves.ts).
+ */
+import type { Certificate, Numbering } from "../../kernel/certificate.ts";
 import type { Execution } from "../../kernel/files.ts";
-import type { NotCertified } from "../../kernel/verdict.ts";
+import { type NotCertified, Rejection } from "../../kernel/verdict.ts";
+import { lenientNames } from "../names.ts";
+import { Agenda } from "./agenda.ts";
+import { explainServer } from "./explain-server.ts";
+import { History } from "./history.ts";
+import { movesOf, startOf } from "./moves.ts";
+import { inCausalOrder } from "./order.ts";
+import type { Server } from "./server.ts";
+import { Stuck } from "./stuck.ts";
+import { type Line, readTrace, type Send } from "./trace.ts";
+
+/** How often a leader is explained anew, because a yes promises less than it has counted. */
+const MAX_ROUNDS = 8;
 
 /** A certificate, or the line at which the search has given up. */
-export function searchWire([first]: Execution): Certificate | NotCertified {
-  const place = { file: first?.file ?? "", line: first?.headerLine ?? 1 };
-  return { isCertified: false, ...place, reason: "there is no search for wire traces" };
+export function searchWire(execution: Execution): Certificate | NotCertified {
+  let furthest: Stuck | undefined;
+  for (const numbering of numberingsOf(execution)) {
+    try {
+      return searchWith(execution, numbering);
+    } catch (error) {
+      const stuck = error instanceof Rejection ? new Stuck(-1, error.message) : error;
+      if (!(stuck instanceof Stuck)) throw error;
+      if (furthest === undefined || stuck.position > furthest.position) furthest = stuck;
+    }
+  }
+  const { position, reason } = furthest as Stuck;
+  const [first] = execution;
+  const line = execution.flatMap(({ lines }) => lines)[position];
+  const place = {
+    file: line?.file ?? first?.file ?? "",
+    line: line?.number ?? first?.headerLine ?? 1,
+  };
+  return { isCertified: false, ...place, reason };
+}
+
+const INDEX_OF_MINUS_ONE = /(index|idx|commit)"\s*:\s*"?-1\b/i;
+
+/** The ways in which the trace may count, the most likely first. A log from 0 is empty at -1. */
+function numberingsOf(execution: Execution): readonly Numbering[] {
+  const shifted = (positions: number, progress: number) => ({
+    positions,
+    progress,
+    logFrom: 0,
+    hasPlaceholder: false,
+  });
+  const hasMinusOne = execution.some(({ lines }) =>
+    lines.some(({ text }) => text.includes("-1") && INDEX_OF_MINUS_ONE.test(text)),
+  );
+  return hasMinusOne ? [shifted(1, 1), shifted(1, 0), shifted(0, 0)] : [shifted(0, 0)];
+}
+
+/** @throws Stuck */
+function searchWith(execution: Execution, numbering: Numbering): Certificate {
+  const trace = readTrace(execution, numbering);
+  const { header, otherServers } = trace;
+  const order = inCausalOrder(trace);
+  const history = new History(header, order);
+  const linesOf = Array.from({ length: header.size }, (): Line[] => []);
+  for (const line of order) linesOf[line.server - 1]?.push(line);
+  const agendas = linesOf.map((lines, offset) => new Agenda(offset + 1, lines, history));
+  for (const agenda of agendas) agenda.fillInboxes();
+  const servers = explainAll(agendas, history, order);
+  return {
+    isWire: true,
+    otherServers,
+    numbering,
+    names: lenientNames,
+    start: startOf(history, servers),
+    moves: movesOf(order, servers),
+  };
+}
+
+/**
+ * Some replies do not say how much they promise. A leader first counts the most that each could. If
+ * its sender turns out to promise less, the leader is explained again.
+ *
+ * @throws Stuck at the first line that has no explanation
+ */
+function explainAll(agendas: readonly Agenda[], history: History, order: readonly Line[]) {
+  const servers: Server[] = [];
+  const counted: (readonly (readonly [ack: Send, promise: number])[])[] = [];
+  let open = agendas;
+  for (let round = 0; open.length > 0 && round < MAX_ROUNDS; round++) {
+    const stuck = new Map<number, Stuck>();
+    for (const agenda of open) {
+      const server = explainServer(agenda, history);
+      if (server instanceof Stuck) stuck.set(server.position, server);
+      else {
+        servers[server.id - 1] = server;
+        counted[server.id - 1] = countedBy(server).map((ack) => [ack, ack.promise]);
+        settlePromises(server);
+      }
+    }
+    const first = stuck.size > 0 && order.find(({ position }) => stuck.has(position));
+    if (first) throw stuck.get(first.position);
+    open = agendas.filter(({ server }) =>
+      counted[server - 1]?.some(([ack, promise]) => ack.promise < promise),
+    );
+  }
+  return servers;
+}
+
+function countedBy({ steps }: Server): readonly Send[] {
+  const acks: Send[] = [];
+  for (const { action, source } of steps)
+    if (action === "CountAck" && source !== undefined && "promise" in source) acks.push(source);
+  return acks;
+}
+
+/** Notes what each acknowledgement of a server does promise. */
+function settlePromises({ agenda, matches }: Server): void {
+  for (const { send, isOptional } of agenda.decisions) if (isOptional) send.promise = 0;
+  for (const { send, step } of matches)
+    if (step.action === "Acknowledge") send.promise = step.args[1] as number;
 }

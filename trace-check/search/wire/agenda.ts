@@ -1,0 +1,140 @@
+/** What one server must do, and what it has received by each of its lines. */
+import { type Decision, decisionsOf } from "./decisions.ts";
+import type { History } from "./history.ts";
+import type { Entry } from "./log-tree.ts";
+import { type Copies, endOf, type Line, type Send } from "./trace.ts";
+
+/** A message, and the position of the line that receives it. */
+export interface Arrival {
+  readonly position: number;
+  readonly send: Send;
+}
+
+/** A request with entries, or a heartbeat. */
+export interface Request extends Arrival {
+  /** The leader's log up to the last of the entries. */
+  readonly end: Entry;
+  /** Of the term's requests up to this one, that with the highest leaderCommit. */
+  readonly mostCommitted: Send;
+}
+
+/** A snapshot, or another message that names a committed entry. */
+export interface News extends Arrival {
+  readonly entry: Entry;
+  /** The term that the server must have reached to use it. */
+  readonly term: number;
+  /** Whether it is the `commit` of the message, and not the message itself. */
+  readonly isNamed: boolean;
+}
+
+/** What a server receives in one term. Each list is in the order of arrival. */
+export class Inbox {
+  readonly requests: Request[] = [];
+  readonly votes: Arrival[] = [];
+  readonly acks: Arrival[] = [];
+  /** The first position at which the server may have a reason to be in this term. */
+  opensAt = Number.POSITIVE_INFINITY;
+}
+
+export class Agenda {
+  readonly server: number;
+  readonly lines: readonly Line[];
+  readonly decisions: readonly Decision[];
+  /** Whole snapshots, and the messages that only name a committed entry. */
+  readonly snapshots: News[] = [];
+  readonly commits: News[] = [];
+  readonly inboxes = new Map<number, Inbox>();
+  /** The terms of the inboxes, in ascending order. */
+  terms: readonly number[] = [];
+  /** Whether it begins with the entries from before the trace. A server that joins has none. */
+  readonly hasStart: boolean;
+  readonly #history: History;
+  readonly #lowestTerms: number[];
+
+  /** @throws Stuck at a yes that answers no request */
+  constructor(server: number, lines: readonly Line[], history: History) {
+    this.server = server;
+    this.lines = lines;
+    this.#history = history;
+    this.decisions = decisionsOf(lines, history);
+    this.hasStart = !this.decisions.some(
+      ({ claim }) => claim !== undefined && (claim.index ?? 0) < history.start.index,
+    );
+    for (const [number, { send }] of this.decisions.entries()) send.decision = number;
+    let lowest = Number.POSITIVE_INFINITY;
+    let later = (this.decisions.at(-1)?.incarnation ?? -1) + 1;
+    this.#lowestTerms = new Array(later);
+    for (const { incarnation, term, isOptional } of this.decisions.toReversed()) {
+      this.#lowestTerms.fill(lowest, incarnation, later);
+      if (!isOptional) lowest = Math.min(lowest, term);
+      this.#lowestTerms[incarnation] = lowest;
+      later = incarnation;
+    }
+    this.#lowestTerms.fill(lowest, 0, later);
+  }
+
+  /** The lowest term in which the server must decide, in this incarnation or a later one. */
+  lowestTermFrom(incarnation: number): number {
+    return this.#lowestTerms[incarnation] ?? Number.POSITIVE_INFINITY;
+  }
+
+  /** Sorts what the server receives. All agendas must exist, because they give replies their terms. */
+  fillInboxes(): void {
+    for (const { position, received, delivered } of this.lines) {
+      for (const message of received) this.#receive(message, position);
+      for (const last of delivered)
+        for (let send: Send | undefined = last; send; send = send.earlier) {
+          const inbox = this.#inboxOf(send.term);
+          if (send.promise > 0)
+            (send.message.kind === "Ack" ? inbox.acks : inbox.votes).push({ position, send });
+        }
+    }
+    for (const { term, leader } of this.#history.leaderships.values())
+      if (leader === this.server) this.#inboxOf(term).opensAt = 0;
+    this.terms = [...this.inboxes.keys()].sort((a, b) => a - b);
+  }
+
+  #inboxOf(term: number): Inbox {
+    const inbox = this.inboxes.get(term) ?? new Inbox();
+    this.inboxes.set(term, inbox);
+    return inbox;
+  }
+
+  #open(term: number, position: number): Inbox {
+    const inbox = this.#inboxOf(term);
+    inbox.opensAt = Math.min(inbox.opensAt, position);
+    return inbox;
+  }
+
+  #receive(message: Copies, position: number): void {
+    const { kind, term, first: send, index = 0, indexTerm, commit, isDone } = message;
+    if (send === undefined) return;
+    const addNews = (list: News[], entry: Entry | undefined, isNamed: boolean) => {
+      if (entry === undefined) return;
+      list.push({ position, send, entry, term: Math.max(term, entry.term), isNamed });
+      this.#open(Math.max(term, entry.term), position);
+    };
+    if (commit !== undefined) addNews(this.commits, this.#history.find(...commit), true);
+    if (kind === "Commit")
+      addNews(isDone ? this.snapshots : this.commits, this.#history.find(index, indexTerm), false);
+    if (kind !== "Entries") return;
+    const end = this.#history.leaderships.get(term)?.last.upTo(endOf(message));
+    if (end === undefined) return;
+    const { requests } = this.#open(term, position);
+    const before = requests.at(-1)?.mostCommitted ?? send;
+    const mostCommitted = before.message.leaderCommit >= message.leaderCommit ? before : send;
+    requests.push({ position, send, end, mostCommitted });
+  }
+}
+
+/** How many items of a list come before the first that is too late. */
+export function countBefore<Item>(items: readonly Item[], isLate: (item: Item) => boolean): number {
+  let low = 0;
+  let high = items.length;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (isLate(items[middle] as Item)) high = middle;
+    else low = middle + 1;
+  }
+  return low;
+}

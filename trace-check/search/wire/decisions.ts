@@ -1,0 +1,200 @@
+/**
+ * The messages of a server that need a step in a certain term. A thread may log a send late, so the
+ * order of the lines is not that of the decisions. They are taken in the order of their terms.
+ */
+import type { History } from "./history.ts";
+import type { Entry } from "./log-tree.ts";
+import { Stuck } from "./stuck.ts";
+import { type Copies, endOf, type Line, NONE, type Send } from "./trace.ts";
+
+export interface Decision {
+  readonly send: Send;
+  /** A reply counts in the term of its request. */
+  readonly term: number;
+  /** How often the server has restarted before. */
+  readonly incarnation: number;
+  /** The positions of the first and of the last line at which it can be taken. */
+  readonly earliest: number;
+  readonly latest: number;
+  /** The request for votes that it sends or grants. */
+  readonly claim: Copies | undefined;
+  /** For an acknowledgement: the indexes that it may stand for, the highest first. */
+  readonly indexes: readonly number[];
+  /** Whether it may also stand for no message of the spec. */
+  readonly isOptional: boolean;
+  /** A log that the server has when it decides. */
+  readonly holds: Entry | undefined;
+}
+
+interface Received {
+  readonly message: Copies;
+  readonly position: number;
+}
+
+/** A yes with neither an id nor a matchIndex is tried for this many of the latest requests. */
+const RECENT_REQUESTS = 8;
+
+/**
+ * The decisions of one server, in the order in which it takes them.
+ *
+ * @throws Stuck at a yes that answers no request
+ */
+export function decisionsOf(lines: readonly Line[], history: History): readonly Decision[] {
+  const decisions: Decision[] = [];
+  let incarnation = new Incarnation(0, history, new Map());
+  for (const { position, isRestart, received, sent } of lines) {
+    if (isRestart) incarnation = incarnation.next();
+    for (const message of received) incarnation.receive({ message, position });
+    for (const send of sent) {
+      const decision = incarnation.decisionOf(send, position);
+      if (decision === undefined) continue;
+      decisions.push(decision);
+      send.term = decision.term;
+      send.promise = send.message.kind === "Vote" ? 1 : (decision.indexes[0] ?? 0);
+    }
+  }
+  return decisions.sort(
+    (a, b) => a.incarnation - b.incarnation || a.term - b.term || turnOf(a) - turnOf(b),
+  );
+}
+
+/** Within a term, a server campaigns and votes as early as it can: before its log grows. */
+export function turnOf({ claim, earliest, latest }: Decision): number {
+  return claim === undefined ? latest : earliest - 0.5;
+}
+
+/** Pairs the replies between two restarts with their requests, as the kernel's requests.ts does. */
+class Incarnation {
+  readonly #number: number;
+  readonly #history: History;
+  /** By term: the first request of each candidate, also from before a restart. */
+  readonly #asks: Map<number, Received[]>;
+  /** By sender and id. */
+  readonly #byId = new Map<string, Received[]>();
+  /** By sender and term: the ends of its latest requests. */
+  readonly #ends = new Map<string, number[]>();
+
+  constructor(number: number, history: History, asks: Map<number, Received[]>) {
+    this.#number = number;
+    this.#history = history;
+    this.#asks = asks;
+  }
+
+  next(): Incarnation {
+    return new Incarnation(this.#number + 1, this.#history, this.#asks);
+  }
+
+  receive(received: Received): void {
+    const { message } = received;
+    const { kind, from, term, ids } = message;
+    if (kind === "Ask" && this.#askOf(from, term) === undefined)
+      this.#asks.set(term, [...(this.#asks.get(term) ?? []), received]);
+    if (isFromLeader(message)) {
+      const ends = this.#ends.get(`${from} ${term}`) ?? [];
+      this.#ends.set(`${from} ${term}`, ends);
+      if (!ends.includes(endOf(message))) ends.push(endOf(message));
+      if (ends.length > RECENT_REQUESTS) ends.shift();
+    } else if (kind !== "Ask" && kind !== "PreVote") return;
+    if (ids === undefined) return;
+    const known = this.#byId.get(`${from} ${ids}`);
+    const isAlike = ({ message: it }: Received) =>
+      it.kind === kind && it.term === term && endOf(it) === endOf(message);
+    if (known === undefined) this.#byId.set(`${from} ${ids}`, [received]);
+    else if (!known.some(isAlike)) known.push(received);
+  }
+
+  /** Undefined if the message needs no step in its own term. */
+  decisionOf(send: Send, position: number): Decision | undefined {
+    const { message } = send;
+    const { kind, term, index = 0, indexTerm } = message;
+    if (kind === "Vote") return this.#vote(send, position);
+    if (kind === "Ack") return this.#acknowledgement(send, position);
+    if (kind !== "Ask" && kind !== "Entries") return undefined;
+    const decision = this.#plain(send, term, 0, position);
+    decision.claim = kind === "Ask" ? message : undefined;
+    decision.holds = this.#history.find(index, indexTerm);
+    return decision;
+  }
+
+  #plain(send: Send, term: number, earliest: number, latest: number): Mutable<Decision> {
+    return {
+      send,
+      term,
+      incarnation: this.#number,
+      earliest,
+      latest,
+      claim: undefined,
+      indexes: NONE,
+      isOptional: false,
+      holds: undefined,
+    };
+  }
+
+  #askOf(candidate: number, term: number): Received | undefined {
+    return this.#asks.get(term)?.find(({ message }) => message.from === candidate);
+  }
+
+  /** The requests that a reply names. Undefined if it has no id. */
+  #named({ ids, to }: Copies): readonly Received[] | undefined {
+    if (ids === undefined) return undefined;
+    const withId = (id: string) => this.#byId.get(`${to} ${id}`) ?? NONE;
+    return typeof ids === "string" ? withId(ids) : ids.flatMap(withId);
+  }
+
+  #vote(send: Send, position: number): Decision | undefined {
+    const { message } = send;
+    const named = this.#named(message);
+    const asks = named?.filter((it) => it.message.kind === "Ask");
+    const term = asks === undefined ? message.term : termAmong(asks, message);
+    const mayBePreVote = named?.some((it) => it.message.kind === "PreVote") === true;
+    const ask = term === undefined ? undefined : this.#askOf(message.to, term);
+    if (ask === undefined && mayBePreVote) return undefined;
+    if (ask === undefined) throw new Stuck(position, NO_REQUEST);
+    const decision = this.#plain(send, ask.message.term, ask.position, position);
+    decision.claim = ask.message;
+    return decision;
+  }
+
+  #acknowledgement(send: Send, position: number): Decision | undefined {
+    const { message } = send;
+    const named = this.#named(message)?.filter((it) => isFromLeader(it.message));
+    const isOptional = mayPromiseNothing(message, named);
+    if (isOptional && !send.isDelivered) return undefined;
+    const term = named === undefined ? message.term : termAmong(named, message);
+    if (term === undefined && isOptional) return undefined;
+    if (term === undefined) throw new Stuck(position, NO_REQUEST);
+    const requests = named?.filter((it) => it.message.term === term);
+    let indexes: readonly number[];
+    if (message.index !== undefined) indexes = [message.index];
+    else if (requests !== undefined) indexes = requests.map((it) => endOf(it.message));
+    else indexes = this.#ends.get(`${message.to} ${term}`) ?? NONE;
+    if (isOptional && !indexes.some((index) => index > 0)) return undefined;
+
+    let earliest = requests === undefined && isOptional ? position : 0;
+    for (const request of requests ?? NONE) earliest = Math.max(earliest, request.position);
+    const decision = this.#plain(send, term, earliest, position);
+    decision.indexes = indexes.toSorted((a, b) => b - a);
+    decision.isOptional = isOptional;
+    decision.holds = this.#history.leaderships.get(term)?.last.upTo(decision.indexes[0] ?? 0);
+    return decision;
+  }
+}
+
+type Mutable<Type> = { -readonly [Key in keyof Type]: Type[Key] };
+
+const NO_REQUEST = "a yes answers no request that its server has received";
+
+function isFromLeader({ kind }: Copies): boolean {
+  return kind === "Entries" || kind === "Commit";
+}
+
+/** The term of the request that a reply answers: its own if it can be, or else the latest. */
+function termAmong(requests: readonly Received[], { term }: Copies): number | undefined {
+  return requests.some((it) => it.message.term === term) ? term : requests.at(-1)?.message.term;
+}
+
+function mayPromiseNothing({ index, isYes }: Copies, named: readonly Received[] | undefined) {
+  if (index !== undefined) return index === 0;
+  if (isYes === undefined || named === undefined) return true;
+  return named.some(({ message }) => message.entries.length === 0 && !message.isDone);
+}

@@ -1,0 +1,137 @@
+/** Who has led each term, and with which log. The messages nearly always leave only one answer. */
+import type { Header } from "../../kernel/header.ts";
+import { reject } from "../../kernel/verdict.ts";
+import { Entry } from "./log-tree.ts";
+import { Mentions, type TermMentions } from "./mentions.ts";
+import { isQuorum, smallerQuorums } from "./quorums.ts";
+import type { Line } from "./trace.ts";
+
+/**
+ * The search for a certificate of a wire trace makes up at most this many entries that no message
+ * carries, and one more for each line.
+ * @limit traces
+ */
+export const MAX_UNSENT_ENTRIES = 200_000;
+
+export interface Leadership {
+  readonly term: number;
+  readonly leader: number;
+  /** Its log when it was elected. */
+  readonly base: Entry;
+  /** Its log with all its entries that any message names. */
+  last: Entry;
+}
+
+export class History {
+  readonly header: Header;
+  /** The entries from before the trace. */
+  readonly start: Entry;
+  /** By term, in ascending order. */
+  readonly leaderships = new Map<number, Leadership>();
+  /** The log of the last leader. It has all entries that were committed up to its term. */
+  readonly trunk: Entry;
+  /** No server can have committed more. */
+  readonly longestLog: number;
+  readonly #mentions: Mentions;
+  /** The leaderships so far that have entries. */
+  readonly #writers: Leadership[] = [];
+  #entriesLeft: number;
+
+  /** @throws Rejection if the logs are too long */
+  constructor(header: Header, order: readonly Line[]) {
+    this.header = header;
+    this.#mentions = new Mentions(order);
+    const terms = [...this.#mentions.terms].sort(([a], [b]) => a - b);
+    const shown = terms.reduce((sum, [, { shown }]) => sum + shown.size, 0);
+    this.longestLog = MAX_UNSENT_ENTRIES + order.length + shown;
+    this.#entriesLeft = this.longestLog;
+    this.start = this.#startOf(terms);
+    let trunk = this.start;
+    for (const [term, mentions] of terms) {
+      const isOfStart = mentions.highest > 0 && mentions.highest <= this.start.index;
+      const isLed = term > 0 && mentions.leader > 0 && (!isOfStart || mentions.claims.size > 0);
+      if (isLed) trunk = this.#lead(term, mentions).last;
+    }
+    this.trunk = trunk;
+    this.#configure();
+  }
+
+  /** The log that ends with this entry. Undefined if no leader can have written it. */
+  find(index: number, term: number): Entry | undefined {
+    const log = index <= this.start.index ? this.start : this.leaderships.get(term)?.last;
+    const entry = log?.upTo(index);
+    return entry?.index === index && entry.term === term ? entry : undefined;
+  }
+
+  #extend(log: Entry, index: number, term: number): Entry {
+    this.#entriesLeft -= Math.max(0, index - log.index);
+    if (this.#entriesLeft < 0)
+      reject(`the logs have more than ${MAX_UNSENT_ENTRIES} entries that no message carries`);
+    let last = log;
+    while (last.index < index) last = new Entry(last, term);
+    return last;
+  }
+
+  #startOf(terms: readonly (readonly [number, TermMentions])[]): Entry {
+    const { voters, startIndex } = this.header;
+    const sorted = [...new Set(voters)].sort((a, b) => a - b);
+    let log = new Entry({ voters: sorted, newVoters: [], index: 0, previous: undefined }, 0);
+    // A single voter may have written the entries of earlier terms itself, without a message.
+    const firstTerm = sorted.length === 1 ? 1 : this.#mentions.firstTerm;
+    for (const [term, { lowest, highest }] of terms) {
+      if (startIndex === undefined ? term < firstTerm : lowest <= startIndex)
+        log = this.#extend(log, Math.min(highest, startIndex ?? highest), term);
+    }
+    return this.#extend(log, startIndex ?? 0, log.term);
+  }
+
+  #lead(term: number, mentions: TermMentions): Leadership {
+    const { leader, claims, before, highest } = mentions;
+    const point = claims.get(leader) ?? before;
+    const base = (point && this.find(...point)) ?? this.#guessBase(mentions);
+    const leadership = { term, leader, base, last: this.#extend(base, highest, term) };
+    this.leaderships.set(term, leadership);
+    this.#writers.push(leadership);
+    return leadership;
+  }
+
+  /** A single voter asks nobody for a vote. It has the latest entries that it can have. */
+  #guessBase({ leader, lowest }: TermMentions): Entry {
+    for (let position = this.#writers.length - 1; position >= 0; position--) {
+      const earlier = this.#writers[position] as Leadership;
+      const { term, base, last } = earlier;
+      if (base.index >= lowest) continue;
+      if (earlier.leader === leader) {
+        // The entries between may be of either term. The earlier one needs no further election.
+        if (Number.isFinite(lowest)) earlier.last = this.#extend(last, lowest - 1, term);
+        return earlier.last.upTo(lowest - 1);
+      }
+      const received = this.#mentions.terms.get(term)?.received.get(leader) ?? 0;
+      if (received > 0) return last.upTo(Math.min(received, lowest - 1));
+    }
+    return this.start;
+  }
+
+  /** Gives each entry its voters. */
+  #configure(): void {
+    const committed = this.trunk.upTo(this.#mentions.committed);
+    for (const { term, leader, base, last } of this.leaderships.values()) {
+      const { shown } = this.#mentions.terms.get(term) as TermMentions;
+      for (let index = base.index + 1; index <= last.index; index++) {
+        const entry = last.upTo(index);
+        const isShown = shown.has(index);
+        entry.isPrivate = !isShown && !committed.has(entry);
+        entry.voters = isShown || entry.isPrivate ? shown.get(index) : this.#alone(entry, leader);
+        entry.configure(entry.voters);
+      }
+    }
+  }
+
+  /** A leader has committed an entry that it has sent to nobody. So it must be the only voter. */
+  #alone({ parent: { configuration } }: Entry, leader: number): Entry["voters"] {
+    const { votersChange, commitQuorum } = this.header;
+    const isLeader = (server: number) => server === leader;
+    if (!votersChange || isQuorum(configuration, commitQuorum, isLeader)) return undefined;
+    return smallerQuorums(configuration, leader).find((it) => isQuorum(it, 0, isLeader));
+  }
+}

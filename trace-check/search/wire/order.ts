@@ -1,0 +1,73 @@
+/** Puts the lines of all servers into one order, in which each message is sent before it arrives. */
+import { Stuck } from "./stuck.ts";
+import { type Copies, isEvidence, type Line, type Trace } from "./trace.ts";
+
+/**
+ * Orders the lines, and notes which sends each receipt delivers. It keeps the order of the trace
+ * where it can.
+ *
+ * @throws Stuck at a receipt that no send can come before
+ */
+export function inCausalOrder({ header, lines }: Trace): readonly Line[] {
+  // Each queue has the first line of its server last.
+  const queues = Array.from({ length: header.size }, (): Line[] => []);
+  for (const line of lines.toReversed()) queues[line.server - 1]?.push(line);
+  const firstWhere = (isChosen: (line: Line) => boolean) => {
+    let first: Line | undefined;
+    for (const queue of queues) {
+      const line = queue[queue.length - 1];
+      if (line === undefined || (first !== undefined && first.position < line.position)) continue;
+      if (isChosen(line)) first = line;
+    }
+    return first;
+  };
+  const order: Line[] = [];
+  while (order.length < lines.length) {
+    const line = firstWhere(gainsNothingByWaiting) ?? firstWhere(mayBeNext);
+    if (line === undefined) {
+      const { position } = firstWhere(() => true) as Line;
+      throw new Stuck(position, "no earlier line sends this message");
+    }
+    queues[line.server - 1]?.pop();
+    deliver(line);
+    order.push(line);
+  }
+  return order;
+}
+
+function mayBeNext({ received }: Line): boolean {
+  return received.every(mayArrive);
+}
+
+function mayArrive(message: Copies): boolean {
+  const isEmptyAck = message.kind === "Ack" && message.index === 0 && message.commit === undefined;
+  return message.first !== undefined || !isEvidence(message) || isEmptyAck;
+}
+
+function gainsNothingByWaiting(line: Line): boolean {
+  return mayBeNext(line) && !line.received.some(mayMeanMoreLater);
+}
+
+/** Replies with neither an id nor a matchIndex all look the same, and a later one promises more. */
+function mayMeanMoreLater({ kind, ids, index, unsent }: Copies): boolean {
+  return kind === "Ack" && ids === undefined && index === undefined && unsent > 0;
+}
+
+/** As in the kernel, a receipt delivers all copies that are under way. */
+function deliver(line: Line): void {
+  for (const message of line.received) {
+    const { underWay, kind } = message;
+    if (underWay === undefined) continue;
+    message.underWay = undefined;
+    if (kind === "Ack" || kind === "Vote") line.delivered = [...line.delivered, underWay];
+    for (let send: typeof underWay | undefined = underWay; send; send = send.earlier)
+      send.isDelivered = true;
+  }
+  for (const send of line.sent) {
+    const { message } = send;
+    message.first ??= send;
+    message.unsent--;
+    send.earlier = message.underWay;
+    message.underWay = send;
+  }
+}
