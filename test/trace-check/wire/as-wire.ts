@@ -24,6 +24,7 @@ function withConfigurations(message: Line): Line {
 export function callsOfSteps([header = {}, ...events]: readonly Line[]): Line[] {
   const messages = new Map<string, Line>();
   const logs = new Map<string, Line[]>(header.servers.map((server: string) => [server, []]));
+  const lastApplied = new Map<string, number>();
   const calls = events.map(({ server, action, index, received, changed, sent: steps = [] }) => {
     const log = logs.get(server) as Line[];
     if (changed?.log) {
@@ -32,16 +33,15 @@ export function callsOfSteps([header = {}, ...events]: readonly Line[]): Line[] 
     }
     const sent = steps.map(withConfigurations);
     for (const message of sent) messages.set(message.id, message);
-    const state =
-      action === "Apply"
-        ? { lastApplied: index, snapshotIndex: index - 1, log: [log[index - 1]] }
-        : {};
+    const before = lastApplied.get(server) ?? 0;
+    lastApplied.set(server, changed?.lastApplied ?? before);
     return {
       server,
       restarted: action === "Restart",
       received: messages.get(received),
       sent,
-      state,
+      applied: action === "Apply" ? log.slice(before, index) : [],
+      state: { lastApplied: lastApplied.get(server) },
     };
   });
   // A leader may never send its change, so the messages alone may not show it.
@@ -65,10 +65,12 @@ function logged(message: Line, call: Line, hasIds: boolean): Line {
   return { ...message, id: request.id, ...(isImplied && { matchIndex: undefined }) };
 }
 
-/** What a call has applied last, with the command if its log still shows it. */
-function appliedIn({ lastApplied: index, snapshotIndex = 0, log }: Line): Line {
-  const isWhole = Array.isArray(log) && typeof log[0] !== "number";
-  return { index, command: isWhole ? log[index - snapshotIndex - 1]?.command : undefined };
+/** The entries that a call has applied. The last one is at `lastApplied`. */
+function appliedIn({ applied = [], state }: Line): Line[] {
+  return applied.map(({ index, command }: Line, offset: number) => ({
+    index: index ?? state.lastApplied - applied.length + 1 + offset,
+    command,
+  }));
 }
 
 /** @param run a trace by handler in the order of time, in which each message has an id of its own */
@@ -78,7 +80,7 @@ export function asWire([header = {}, ...calls]: readonly Line[], random: Random)
   const lives = new Map<string, Timed["life"]>();
   const sends = new Map<string, Timed>();
   for (const [time, call] of calls.entries()) {
-    const { server, received, state = {} } = call;
+    const { server, received } = call;
     const ended = lives.get(server);
     if (ended && call.restarted) ended.to = time;
     const life = ended && !call.restarted ? ended : { from: time, to: Infinity };
@@ -97,7 +99,7 @@ export function asWire([header = {}, ...calls]: readonly Line[], random: Random)
       const sent = logged({ from: server, ...message }, call, hasIds);
       sends.set(`${server} ${message.id}`, add({ sent }));
     }
-    if (state.lastApplied > 0) add({ applied: appliedIn(state) });
+    for (const applied of appliedIn(call)) add({ applied });
   }
   for (const send of sends.values()) shift(send, random);
   const { servers, voters, votersChange, witnesses, goesByApplied, commitQuorum } = header;

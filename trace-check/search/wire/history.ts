@@ -3,8 +3,8 @@ import type { Header } from "../../kernel/header.ts";
 import { reject } from "../../kernel/verdict.ts";
 import { Entry } from "./log-tree.ts";
 import { Mentions, type TermMentions } from "./mentions.ts";
-import { isQuorum, smallerQuorums } from "./quorums.ts";
 import type { Line } from "./trace.ts";
+import { assignVoters } from "./voters.ts";
 
 /**
  * The search for a certificate of a wire trace makes up at most this many entries that no message
@@ -26,15 +26,14 @@ export class History {
   readonly header: Header;
   /** The entries from before the trace. */
   readonly start: Entry;
-  /** By term, in ascending order. */
+  /** By term. */
   readonly leaderships = new Map<number, Leadership>();
   /** The log of the last leader. It has all entries that were committed up to its term. */
   readonly trunk: Entry;
   /** No server can have committed more. */
   readonly longestLog: number;
   readonly #mentions: Mentions;
-  /** The leaderships so far that have entries. */
-  readonly #writers: Leadership[] = [];
+  readonly #inOrder: Leadership[] = [];
   #entriesLeft: number;
 
   /** @throws Rejection if the logs are too long */
@@ -53,7 +52,8 @@ export class History {
       if (isLed) trunk = this.#lead(term, mentions).last;
     }
     this.trunk = trunk;
-    this.#configure();
+    const committed = trunk.upTo(this.#mentions.committed);
+    assignVoters(header, this.#inOrder, this.#mentions, committed);
   }
 
   /** The log that ends with this entry. Undefined if no leader can have written it. */
@@ -91,14 +91,14 @@ export class History {
     const base = (point && this.find(...point)) ?? this.#guessBase(mentions);
     const leadership = { term, leader, base, last: this.#extend(base, highest, term) };
     this.leaderships.set(term, leadership);
-    this.#writers.push(leadership);
+    this.#inOrder.push(leadership);
     return leadership;
   }
 
   /** A single voter asks nobody for a vote. It has the latest entries that it can have. */
   #guessBase({ leader, lowest }: TermMentions): Entry {
-    for (let position = this.#writers.length - 1; position >= 0; position--) {
-      const earlier = this.#writers[position] as Leadership;
+    for (let position = this.#inOrder.length - 1; position >= 0; position--) {
+      const earlier = this.#inOrder[position] as Leadership;
       const { term, base, last } = earlier;
       if (base.index >= lowest) continue;
       if (earlier.leader === leader) {
@@ -110,28 +110,5 @@ export class History {
       if (received > 0) return last.upTo(Math.min(received, lowest - 1));
     }
     return this.start;
-  }
-
-  /** Gives each entry its voters. */
-  #configure(): void {
-    const committed = this.trunk.upTo(this.#mentions.committed);
-    for (const { term, leader, base, last } of this.leaderships.values()) {
-      const { shown } = this.#mentions.terms.get(term) as TermMentions;
-      for (let index = base.index + 1; index <= last.index; index++) {
-        const entry = last.upTo(index);
-        const isShown = shown.has(index);
-        entry.isPrivate = !isShown && !committed.has(entry);
-        entry.voters = isShown || entry.isPrivate ? shown.get(index) : this.#alone(entry, leader);
-        entry.configure(entry.voters);
-      }
-    }
-  }
-
-  /** A leader has committed an entry that it has sent to nobody. So it must be the only voter. */
-  #alone({ parent: { configuration } }: Entry, leader: number): Entry["voters"] {
-    const { votersChange, commitQuorum } = this.header;
-    const isLeader = (server: number) => server === leader;
-    if (!votersChange || isQuorum(configuration, commitQuorum, isLeader)) return undefined;
-    return smallerQuorums(configuration, leader).find((it) => isQuorum(it, 0, isLeader));
   }
 }

@@ -6,9 +6,13 @@ import { tryToLead } from "./election.ts";
 import { matchCommits } from "./follower.ts";
 import type { Leadership } from "./history.ts";
 import { Entry } from "./log-tree.ts";
-import { isQuorum, needsOwnCommit, smallerQuorums } from "./quorums.ts";
+import { isQuorum, mayFollow, needsOwnCommit, smallerQuorums } from "./quorums.ts";
 import type { Server } from "./server.ts";
+import { Stuck } from "./stuck.ts";
 import { endOf } from "./trace.ts";
+
+const NEEDS_VOTERS_CHANGE =
+  "must change the voters, but no message carries it and the header has no votersChange";
 
 export function sendEntries(server: Server, { send, holds }: Decision): void {
   const { state, leadership } = server;
@@ -100,6 +104,9 @@ function append(server: Server, entry: Entry, voters: Voters | undefined): strin
   const next = entry.configuration;
   if (next === now) server.take("Propose");
   else {
+    if (!entry.isShown && !history.header.votersChange)
+      throw new Stuck(server.now, `entry ${entry.index} ${NEEDS_VOTERS_CHANGE}`);
+    if (!mayFollow(now, next)) return "MayFollow";
     // After the change, the configuration before the latest one commits nothing more.
     commitMost(server);
     matchCommits(server);

@@ -19,8 +19,10 @@ export class Entry {
   configuration: Configuration;
   /** The voters that a message shows in it, or that it must have for the run to make sense. */
   voters: Voters | undefined;
-  /** Whether no message carries it, and no other server than its leader can have it. */
-  isPrivate = true;
+  /** Whether a message carries it. The entries from before the trace count as shown. */
+  isShown = true;
+  /** Whether no other server than its leader can have it: it is neither shown nor committed. */
+  isPrivate = false;
   /** An ancestor. The distances are those of a skew-binary list, so any is a few jumps away. */
   readonly #jump: Entry;
 
@@ -48,6 +50,13 @@ export class Entry {
     let entry: Entry = this;
     while (entry.index > index) entry = entry.#jump.index >= index ? entry.#jump : entry.parent;
     return entry;
+  }
+
+  /** The entries of this log that follow one of its entries, in their order. */
+  after({ index }: Entry): readonly Entry[] {
+    const entries: Entry[] = [];
+    for (let entry: Entry = this; entry.index > index; entry = entry.parent) entries.push(entry);
+    return entries.reverse();
   }
 
   has(entry: Entry): boolean {

@@ -1,7 +1,7 @@
 /** SafeRaft's rules for quorums and changes of the voters. The kernel checks them again. */
 import type { Header } from "../../kernel/header.ts";
 import type { Voters } from "../../kernel/read-entry.ts";
-import type { Configuration } from "./log-tree.ts";
+import { areSame, type Configuration } from "./log-tree.ts";
 
 /** Whether a server has voted, or holds an entry. */
 export type Agrees = (server: number) => boolean;
@@ -42,6 +42,36 @@ function countOf(servers: readonly number[], agrees: Agrees): number {
   let count = 0;
   for (const server of servers) if (agrees(server)) count++;
   return count;
+}
+
+/** Whether an entry with these voters may come next, once enough is committed. */
+export function mayFollow(now: Voters, next: Voters): boolean {
+  if (areSame(now, next)) return true;
+  const keepsVoters = `${next.voters}` === `${now.voters}`;
+  if (now.newVoters.length > 0) return keepsVoters || `${next.voters}` === `${now.newVoters}`;
+  if (next.newVoters.length > 0) return keepsVoters;
+  const kept = now.voters.filter((voter) => next.voters.includes(voter)).length;
+  return now.voters.length + next.voters.length - 2 * kept <= 1;
+}
+
+/**
+ * A change that may follow `now`, and that `next` may follow.
+ *
+ * @param servers those that it may add, the likeliest first
+ */
+export function changeBetween(
+  now: Voters,
+  next: Voters,
+  servers: readonly number[],
+): Voters | undefined {
+  const settled = now.newVoters.length > 0 ? now.newVoters : now.voters;
+  const added = servers.filter((server) => !settled.includes(server));
+  const candidates = [
+    plain(settled),
+    ...added.map((server) => plain([...settled, server].sort((a, b) => a - b))),
+    { voters: settled, newVoters: next.voters },
+  ];
+  return candidates.find((between) => mayFollow(now, between) && mayFollow(between, next));
 }
 
 /** Whether a leader must have committed an entry of its term before this change. */

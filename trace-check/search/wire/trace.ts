@@ -2,7 +2,7 @@
 import type { Certificate, Numbering } from "../../kernel/certificate.ts";
 import type { Execution, Section, TextLine } from "../../kernel/files.ts";
 import { type Header, readHeader } from "../../kernel/header.ts";
-import { list, nameOf, parseLine } from "../../kernel/json.ts";
+import { type Fields, list, nameOf, parseLine } from "../../kernel/json.ts";
 import { keyOf } from "../../kernel/network.ts";
 import type { Voters } from "../../kernel/read-entry.ts";
 import { readLine } from "../../kernel/read-line.ts";
@@ -22,7 +22,7 @@ export interface Copies {
   readonly kind: Kind;
   readonly from: number;
   readonly to: number;
-  /** 0 in a message that claims nothing, and whose term is not read. */
+  /** In a message that claims nothing, it is only a hint. */
   readonly term: number;
   /** Its id, or the ids that a reply lists. */
   readonly ids: string | readonly string[] | undefined;
@@ -151,7 +151,7 @@ function copiesOf(message: Message, known: Map<string, Copies>): Copies {
     kind: message.kind,
     from: message.from,
     to: message.to,
-    term: message.term ?? 0,
+    term: message.term ?? termOfSender(message),
     ids: Array.isArray(id) ? id.map(nameOf) : id === undefined ? undefined : nameOf(id),
     isYes: message.isYes,
     index: message.index,
@@ -169,6 +169,12 @@ function copiesOf(message: Message, known: Map<string, Copies>): Copies {
   };
   known.set(key, copies);
   return copies;
+}
+
+/** The kernel does not read this term. A pre-vote has the term that its sender would begin. */
+function termOfSender({ kind, logged }: Message): number {
+  const { term } = logged as Fields;
+  return typeof term === "number" ? term - Number(kind === "PreVote") : 0;
 }
 
 function sendOf(message: Copies): Send {

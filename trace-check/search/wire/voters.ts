@@ -1,0 +1,59 @@
+/**
+ * Gives each entry its voters. Most changes are in a message. But a single voter commits without
+ * one, and a snapshot hides what it covers.
+ */
+import type { Header } from "../../kernel/header.ts";
+import type { Voters } from "../../kernel/read-entry.ts";
+import type { Leadership } from "./history.ts";
+import type { Entry } from "./log-tree.ts";
+import type { Mentions, TermMentions } from "./mentions.ts";
+import { changeBetween, isQuorum, mayFollow, smallerQuorums } from "./quorums.ts";
+
+/**
+ * @param leaderships in the order of their terms
+ * @param committed the longest log that a line takes for committed
+ */
+export function assignVoters(
+  header: Header,
+  leaderships: readonly Leadership[],
+  mentions: Mentions,
+  committed: Entry,
+): void {
+  for (const { term, leader, base, last } of leaderships) {
+    const { shown } = mentions.terms.get(term) as TermMentions;
+    for (const entry of last.after(base)) {
+      entry.isShown = shown.has(entry.index);
+      entry.isPrivate = !entry.isShown && !committed.has(entry);
+      entry.voters = shown.get(entry.index);
+      if (entry.isShown) insertChangeBefore(entry, mentions);
+      else if (!entry.isPrivate && (header.votersChange || entry.parent.configuration.index > 0))
+        entry.voters = votersAlone(entry, leader);
+      entry.configure(entry.voters);
+    }
+  }
+  // An inserted change also counts in the logs that had branched off after it.
+  for (const { base, last } of leaderships)
+    for (const entry of last.after(base)) entry.configure(entry.voters);
+}
+
+/** A leader has committed an entry that it has sent to nobody. So it must be the only voter. */
+function votersAlone({ parent: { configuration } }: Entry, leader: number): Voters | undefined {
+  const isEnough = (voters: Voters) => isQuorum(voters, 0, (server) => server === leader);
+  return isEnough(configuration) ? undefined : smallerQuorums(configuration, leader).find(isEnough);
+}
+
+/** If this change cannot follow the one before, the last unsent entry between them is a third. */
+function insertChangeBefore({ voters, parent, term }: Entry, mentions: Mentions): void {
+  const { configuration } = parent;
+  if (voters === undefined || mayFollow(configuration, voters)) return;
+  let unsent = parent;
+  while (unsent.index > configuration.index && unsent.isShown) unsent = unsent.parent;
+  if (unsent.index === configuration.index) return;
+  // A server that leads or keeps up has more likely been a voter already.
+  const { leader } = mentions.terms.get(term) as TermMentions;
+  const progressOf = (server: number) =>
+    server === leader ? Infinity : (mentions.terms.get(parent.term)?.received.get(server) ?? 0);
+  const likeliest = voters.voters.toSorted((a, b) => progressOf(b) - progressOf(a));
+  unsent.voters = changeBetween(configuration, voters, likeliest);
+  for (const entry of parent.after(unsent.parent)) entry.configure(entry.voters);
+}
