@@ -211,7 +211,7 @@ export class Network {
 }
 
 /** All that a line shows of a message, but its entries. Those are compared with the spec's. */
-export function keyOf(it: Message): string {
+function keyOf(it: Message): string {
   const id = it.id === undefined ? "" : canonical(nameOf(it.id));
   const claim = `${it.isYes} ${it.index} ${it.indexTerm} ${it.leaderCommit} ${it.count} ${it.isDone}`;
   return `${it.kind} ${it.from} ${it.to} ${it.term} ${claim} ${it.commit} ${id} ${it.rest}`;

@@ -21,7 +21,7 @@ interface Request {
   readonly time: number;
 }
 
-const MAX_REQUESTS_OF_ONE_ID = 64;
+export const MAX_REQUESTS_OF_ONE_ID = 64;
 
 export class Requests {
   readonly #format: Header["format"];

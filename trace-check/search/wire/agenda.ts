@@ -1,8 +1,10 @@
 /** What one server must do, and what it has received by each of its lines. */
+
+import { type Copies, endOf } from "./copies.ts";
 import { type Decision, decisionsOf } from "./decisions.ts";
 import type { History } from "./history.ts";
 import type { Entry } from "./log-tree.ts";
-import { type Copies, endOf, type Line, type Send } from "./trace.ts";
+import type { Line, Send } from "./trace.ts";
 
 /** A message, and the position of the line that receives it. */
 export interface Arrival {

@@ -2,10 +2,12 @@
  * The messages of a server that need a step in a certain term. A thread may log a send late, so the
  * order of the lines is not that of the decisions. They are taken in the order of their terms.
  */
+import { MAX_REQUESTS_OF_ONE_ID } from "../../kernel/requests.ts";
+import { type Copies, endOf, NONE } from "./copies.ts";
 import type { History } from "./history.ts";
 import type { Entry } from "./log-tree.ts";
 import { Stuck } from "./stuck.ts";
-import { type Copies, endOf, type Line, NONE, type Send } from "./trace.ts";
+import type { Line, Send } from "./trace.ts";
 
 export interface Decision {
   readonly send: Send;
@@ -69,10 +71,10 @@ class Incarnation {
   readonly #history: History;
   /** By term: the first request of each candidate, also from before a restart. */
   readonly #asks: Map<number, Received[]>;
-  /** By sender and id. */
-  readonly #byId = new Map<string, Received[]>();
-  /** By sender and term: the ends of its latest requests. */
-  readonly #ends = new Map<string, number[]>();
+  /** By sender, and then by id. */
+  readonly #byId: Map<string, Received[]>[] = [];
+  /** By sender, and then by term: the ends of its latest requests. */
+  readonly #ends: Map<number, number[]>[] = [];
 
   constructor(number: number, history: History, asks: Map<number, Received[]>) {
     this.#number = number;
@@ -90,17 +92,20 @@ class Incarnation {
     if (kind === "Ask" && this.#askOf(from, term) === undefined)
       this.#asks.set(term, [...(this.#asks.get(term) ?? []), received]);
     if (isFromLeader(message)) {
-      const ends = this.#ends.get(`${from} ${term}`) ?? [];
-      this.#ends.set(`${from} ${term}`, ends);
+      this.#ends[from] ??= new Map();
+      const ends = this.#ends[from].get(term) ?? [];
+      this.#ends[from].set(term, ends);
       if (!ends.includes(endOf(message))) ends.push(endOf(message));
       if (ends.length > RECENT_REQUESTS) ends.shift();
     } else if (kind !== "Ask" && kind !== "PreVote") return;
     if (ids === undefined) return;
-    const known = this.#byId.get(`${from} ${ids}`);
+    this.#byId[from] ??= new Map();
+    const known = this.#byId[from].get(`${ids}`);
     const isAlike = ({ message: it }: Received) =>
       it.kind === kind && it.term === term && endOf(it) === endOf(message);
-    if (known === undefined) this.#byId.set(`${from} ${ids}`, [received]);
-    else if (!known.some(isAlike)) known.push(received);
+    if (known === undefined) this.#byId[from].set(`${ids}`, [received]);
+    // The kernel accepts no more than this, and a longer list would make the search slow.
+    else if (known.length <= MAX_REQUESTS_OF_ONE_ID && !known.some(isAlike)) known.push(received);
   }
 
   /** Undefined if the message needs no step in its own term. */
@@ -137,7 +142,7 @@ class Incarnation {
   /** The requests that a reply names. Undefined if it has no id. */
   #named({ ids, to }: Copies): readonly Received[] | undefined {
     if (ids === undefined) return undefined;
-    const withId = (id: string) => this.#byId.get(`${to} ${id}`) ?? NONE;
+    const withId = (id: string) => this.#byId[to]?.get(id) ?? NONE;
     return typeof ids === "string" ? withId(ids) : ids.flatMap(withId);
   }
 
@@ -167,7 +172,7 @@ class Incarnation {
     let indexes: readonly number[];
     if (message.index !== undefined) indexes = [message.index];
     else if (requests !== undefined) indexes = requests.map((it) => endOf(it.message));
-    else indexes = this.#ends.get(`${message.to} ${term}`) ?? NONE;
+    else indexes = this.#ends[message.to]?.get(term) ?? NONE;
     if (isOptional && !indexes.some((index) => index > 0)) return undefined;
 
     let earliest = requests === undefined && isOptional ? position : 0;

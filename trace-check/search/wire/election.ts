@@ -1,10 +1,11 @@
 /** A server campaigns, votes, and becomes the leader. */
+
+import type { Copies } from "./copies.ts";
 import type { Decision } from "./decisions.ts";
 import { absorb } from "./follower.ts";
 import type { Entry } from "./log-tree.ts";
 import { mayElect } from "./quorums.ts";
 import type { Server } from "./server.ts";
-import type { Copies } from "./trace.ts";
 
 export function askForVote(server: Server, { send, holds }: Decision): void {
   const { state } = server;

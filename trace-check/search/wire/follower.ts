@@ -4,10 +4,10 @@
  * is a real choice.
  */
 import { countBefore, type News, type Request } from "./agenda.ts";
+import { NONE } from "./copies.ts";
 import type { Decision } from "./decisions.ts";
 import type { Entry } from "./log-tree.ts";
 import type { Server } from "./server.ts";
-import { NONE } from "./trace.ts";
 
 /** How many of the latest requests that did not fit, and of the latest snapshots, are tried again. */
 const RECENT_REQUESTS = 64;

@@ -1,6 +1,7 @@
 /** A leader appends its entries and commits them, each as late as it can. */
 import type { Voters } from "../../kernel/read-entry.ts";
 import { commitMost, tryToCommit } from "./commits.ts";
+import { endOf } from "./copies.ts";
 import type { Decision } from "./decisions.ts";
 import { tryToLead } from "./election.ts";
 import { matchCommits } from "./follower.ts";
@@ -9,7 +10,6 @@ import { Entry } from "./log-tree.ts";
 import { isQuorum, mayFollow, needsOwnCommit, smallerQuorums } from "./quorums.ts";
 import type { Server } from "./server.ts";
 import { Stuck } from "./stuck.ts";
-import { endOf } from "./trace.ts";
 
 const NEEDS_VOTERS_CHANGE =
   "must change the voters, but no message carries it and the header has no votersChange";

@@ -1,6 +1,7 @@
 /** What the messages of a trace say about each term. */
 import type { Voters } from "../../kernel/read-entry.ts";
-import { type Copies, endOf, type Line } from "./trace.ts";
+import { type Copies, endOf } from "./copies.ts";
+import type { Line } from "./trace.ts";
 
 export type Point = readonly [index: number, term: number];
 

@@ -1,6 +1,8 @@
 /** Puts the lines of all servers into one order, in which each message is sent before it arrives. */
+
+import type { Copies } from "./copies.ts";
 import { Stuck } from "./stuck.ts";
-import { type Copies, isEvidence, type Line, type Trace } from "./trace.ts";
+import { isEvidence, type Line, type Trace } from "./trace.ts";
 
 /**
  * Orders the lines, and notes which sends each receipt delivers. It keeps the order of the trace

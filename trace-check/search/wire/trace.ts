@@ -2,46 +2,14 @@
 import type { Certificate, Numbering } from "../../kernel/certificate.ts";
 import type { Execution, Section, TextLine } from "../../kernel/files.ts";
 import { type Header, readHeader } from "../../kernel/header.ts";
-import { type Fields, list, nameOf, parseLine } from "../../kernel/json.ts";
-import { keyOf } from "../../kernel/network.ts";
-import type { Voters } from "../../kernel/read-entry.ts";
+import { list, nameOf, parseLine } from "../../kernel/json.ts";
 import { readLine } from "../../kernel/read-line.ts";
-import { claimsNothing, type Kind, type Message } from "../../kernel/read-message.ts";
+import { claimsNothing, type Message } from "../../kernel/read-message.ts";
 import { Reader } from "../../kernel/reader.ts";
 import { Rejection } from "../../kernel/verdict.ts";
 import { lenientNames } from "../names.ts";
+import { type Copies, CopiesTable, NONE } from "./copies.ts";
 import { Stuck } from "./stuck.ts";
-
-export interface LoggedEntry {
-  readonly term: number;
-  readonly configuration: Voters | undefined;
-}
-
-/** All logged messages that look the same. A receipt may be a copy of any that was sent. */
-export interface Copies {
-  readonly kind: Kind;
-  readonly from: number;
-  readonly to: number;
-  /** In a message that claims nothing, it is only a hint. */
-  readonly term: number;
-  /** Its id, or the ids that a reply lists. */
-  readonly ids: string | readonly string[] | undefined;
-  readonly isYes: boolean | undefined;
-  /** Undefined in an acknowledgement without matchIndex. */
-  readonly index: number | undefined;
-  readonly indexTerm: number;
-  readonly leaderCommit: number;
-  readonly entries: readonly LoggedEntry[];
-  /** Whether it completes a snapshot. */
-  readonly isDone: boolean;
-  readonly commit: Message["commit"];
-  /** The copy that was sent first. order.ts sets these three. */
-  first: Send | undefined;
-  /** The last of the copies that were sent since the last receipt. */
-  underWay: Send | undefined;
-  /** How many copies are still to be sent. */
-  unsent: number;
-}
 
 /** One logged send. */
 export interface Send {
@@ -78,8 +46,6 @@ export interface Trace {
   readonly lines: readonly Line[];
 }
 
-export const NONE: readonly never[] = [];
-
 /** Takes each new name for a further server, and does not count the unread values. */
 class SearchReader extends Reader {
   override server(value: unknown): number {
@@ -96,7 +62,7 @@ export function readTrace(execution: Execution, numbering: Numbering): Trace {
   const reader = new SearchReader(lenientNames, numbering);
   const asWire = { isWire: true, otherServers: NONE } as unknown as Certificate;
   const header = readHeader(execution, asWire, reader);
-  const known = new Map<string, Copies>();
+  const known = new CopiesTable(execution.reduce((sum, { lines }) => sum + lines.length, 0));
   const lines: Line[] = [];
   try {
     for (const section of execution)
@@ -119,62 +85,30 @@ function lineOf(
   position: number,
   section: Section,
   reader: Reader,
-  known: Map<string, Copies>,
+  known: CopiesTable,
 ): Line {
-  const value = LONG_NUMBER.test(text) ? parseLine(text) : JSON.parse(text);
+  const value = LONG_NUMBER.test(text) ? parseLine(text).fields : JSON.parse(text);
   const line = readLine(value, section, true, reader);
   let received: readonly Copies[] = NONE;
   let sent: readonly Send[] = NONE;
-  // The yes to a pre-vote may look like a vote. Only its id shows the difference.
-  const matters = (it: Message) => isEvidence(it) || (it.kind === "PreVote" && it.id !== undefined);
   if (line.received.length > 0)
-    received = line.received.filter(matters).map((it) => copiesOf(it, known));
+    received = line.received.filter(matters).map((it) => known.copiesOf(it));
   if (line.sent.length > 0)
-    sent = line.sent.filter(isEvidence).map((it) => sendOf(copiesOf(it, known)));
+    sent = line.sent.filter(isEvidence).map((it) => sendOf(known.copiesOf(it)));
   let applied = 0;
   for (const { index = 0 } of line.applied ?? NONE) applied = Math.max(applied, index);
   const { server, isRestart } = line;
   return { position, server, isRestart, received, sent, applied, delivered: NONE };
 }
 
+/** The yes to a pre-vote may look like a vote. Only its id shows the difference. */
+function matters(received: Message): boolean {
+  return isEvidence(received) || (received.kind === "PreVote" && received.id !== undefined);
+}
+
 /** Whether a step of the spec may send or use it. */
 export function isEvidence({ kind, commit }: Message | Copies): boolean {
   return !claimsNothing(kind) || commit !== undefined;
-}
-
-function copiesOf(message: Message, known: Map<string, Copies>): Copies {
-  const key = keyOf(message);
-  const found = known.get(key);
-  if (found !== undefined) return found;
-  const { id, entries = NONE } = message;
-  const copies: Copies = {
-    kind: message.kind,
-    from: message.from,
-    to: message.to,
-    term: message.term ?? termOfSender(message),
-    ids: Array.isArray(id) ? id.map(nameOf) : id === undefined ? undefined : nameOf(id),
-    isYes: message.isYes,
-    index: message.index,
-    indexTerm: message.indexTerm ?? 0,
-    leaderCommit: message.leaderCommit ?? 0,
-    entries:
-      entries.length === 0
-        ? NONE
-        : entries.map(({ term = 0, configuration }) => ({ term, configuration })),
-    isDone: message.isDone === true,
-    commit: message.commit,
-    first: undefined,
-    underWay: undefined,
-    unsent: 0,
-  };
-  known.set(key, copies);
-  return copies;
-}
-
-/** The kernel does not read this term. A pre-vote has the term that its sender would begin. */
-function termOfSender({ kind, logged }: Message): number {
-  const { term } = logged as Fields;
-  return typeof term === "number" ? term - Number(kind === "PreVote") : 0;
 }
 
 function sendOf(message: Copies): Send {
@@ -190,9 +124,4 @@ function sendOf(message: Copies): Send {
     step: 0,
     commitStep: 0,
   };
-}
-
-/** The index up to which a yes to this request speaks. A part of a snapshot has none. */
-export function endOf({ kind, index = 0, entries, isDone }: Copies): number {
-  return kind === "Entries" || isDone ? index + entries.length : 0;
 }

@@ -1,0 +1,131 @@
+/** Finds the logged messages that look the same, by the kernel's standard in `keyOf`. */
+import { type Fields, nameOf } from "../../kernel/json.ts";
+import type { Voters } from "../../kernel/read-entry.ts";
+import type { Kind, Message } from "../../kernel/read-message.ts";
+import type { Send } from "./trace.ts";
+
+export const NONE: readonly never[] = [];
+
+export interface LoggedEntry {
+  readonly term: number;
+  readonly configuration: Voters | undefined;
+}
+
+/** All logged messages that look the same. A receipt may be a copy of any that was sent. */
+export interface Copies {
+  readonly kind: Kind;
+  readonly from: number;
+  readonly to: number;
+  /** In a message that claims nothing, it is only a hint. */
+  readonly term: number;
+  /** Its id, or the ids that a reply lists. */
+  readonly ids: string | readonly string[] | undefined;
+  readonly isYes: boolean | undefined;
+  /** Undefined in an acknowledgement without matchIndex. */
+  readonly index: number | undefined;
+  readonly indexTerm: number;
+  readonly leaderCommit: number;
+  readonly entries: readonly LoggedEntry[];
+  /** Whether it completes a snapshot. */
+  readonly isDone: boolean;
+  readonly commit: Message["commit"];
+  readonly rest: string | undefined;
+  /** Other messages with the same hash. */
+  next: Copies | undefined;
+  /** The copy that was sent first. order.ts sets these three. */
+  first: Send | undefined;
+  /** The last of the copies that were sent since the last receipt. */
+  underWay: Send | undefined;
+  /** How many copies are still to be sent. */
+  unsent: number;
+}
+
+/** A hash table. A Map with a text for each message would cost more than the rest of the search. */
+export class CopiesTable {
+  readonly #buckets: (Copies | undefined)[];
+
+  constructor(lines: number) {
+    this.#buckets = new Array(Math.max(1024, lines)).fill(undefined);
+  }
+
+  copiesOf(message: Message): Copies {
+    const { id } = message;
+    const ids = Array.isArray(id) ? id.map(nameOf) : id === undefined ? undefined : nameOf(id);
+    const term = message.term ?? termOfSender(message);
+    const bucket = hashOf(message, term, `${ids}`) % this.#buckets.length;
+    for (let known = this.#buckets[bucket]; known; known = known.next)
+      if (known.term === term && `${known.ids}` === `${ids}` && isCopy(message, known))
+        return known;
+    const copies = newCopies(message, term, ids);
+    copies.next = this.#buckets[bucket];
+    this.#buckets[bucket] = copies;
+    return copies;
+  }
+}
+
+/** The kernel does not read this term. A pre-vote has the term that its sender would begin. */
+function termOfSender({ kind, logged }: Message): number {
+  const { term } = logged as Fields;
+  return typeof term === "number" ? term - Number(kind === "PreVote") : 0;
+}
+
+function hashOf(message: Message, term: number, ids: string): number {
+  const { from, to, index = 0, leaderCommit = 0, count = 0, commit, rest = "" } = message;
+  let hash = mix(mix(mix(mix(mix(mix(0, from), to), term), index), leaderCommit), count);
+  for (let at = 0; at < ids.length; at++) hash = mix(hash, ids.charCodeAt(at));
+  for (let at = 0; at < rest.length; at++) hash = mix(hash, rest.charCodeAt(at));
+  return mix(hash, commit?.[0] ?? 0) >>> 2;
+}
+
+function mix(hash: number, value: number): number {
+  const product = Math.imul(hash ^ value, 0x9e3779b1);
+  return product ^ (product >>> 15);
+}
+
+function isCopy(message: Message, known: Copies): boolean {
+  return (
+    message.kind === known.kind &&
+    message.from === known.from &&
+    message.to === known.to &&
+    message.isYes === known.isYes &&
+    message.index === known.index &&
+    (message.indexTerm ?? 0) === known.indexTerm &&
+    (message.leaderCommit ?? 0) === known.leaderCommit &&
+    (message.count ?? 0) === known.entries.length &&
+    (message.isDone === true) === known.isDone &&
+    message.commit?.[0] === known.commit?.[0] &&
+    message.commit?.[1] === known.commit?.[1] &&
+    message.rest === known.rest
+  );
+}
+
+function newCopies(message: Message, term: number, ids: Copies["ids"]): Copies {
+  const { entries = NONE } = message;
+  return {
+    kind: message.kind,
+    from: message.from,
+    to: message.to,
+    term,
+    ids,
+    isYes: message.isYes,
+    index: message.index,
+    indexTerm: message.indexTerm ?? 0,
+    leaderCommit: message.leaderCommit ?? 0,
+    entries:
+      entries.length === 0
+        ? NONE
+        : entries.map(({ term = 0, configuration }) => ({ term, configuration })),
+    isDone: message.isDone === true,
+    commit: message.commit,
+    rest: message.rest,
+    next: undefined,
+    first: undefined,
+    underWay: undefined,
+    unsent: 0,
+  };
+}
+
+/** The index up to which a yes to this request speaks. A part of a snapshot has none. */
+export function endOf({ kind, index = 0, entries, isDone }: Copies): number {
+  return kind === "Entries" || isDone ? index + entries.length : 0;
+}
