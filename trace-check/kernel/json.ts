@@ -10,6 +10,9 @@ export const EXACT_NUMBER = "\0#";
 /** The compiled spec counts with 32 bits, as TLC does. */
 const MAX_NATURAL = 2 ** 31 - 1;
 
+/** The codes of all white space in JSON are lower than that of a quote. */
+const QUOTE = 34;
+
 const STRINGS = /"[^"\\]*(?:\\.[^"\\]*)*"/g;
 const STRINGS_AND_NUMBERS = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 const MAY_BE_ROUNDED = /[\d.]{16}|\d[eE][-+]?\d{3}|-0(?![.\d]*[1-9])/;
@@ -36,9 +39,10 @@ export function parseLine(text: string): { readonly fields: Fields; readonly val
   if ((mayBeRounded && MAY_BE_ROUNDED.test(text)) || text.includes("\\u0000"))
     fields = JSON.parse(text.replace(STRINGS_AND_NUMBERS, exactToken));
   need(isObject(fields), "the line is not a JSON object");
-  // Each key has one colon. Other colons stand only inside strings.
+  // Each key has one colon. Other colons stand only inside strings, where few follow a quote.
   const { keys, values } = counts;
-  const hasAllKeys = countColons(text) === keys || countColons(text.replace(STRINGS, "")) === keys;
+  const hasAllKeys =
+    countColons(text) === keys || countColons(text.replace(STRINGS, '""')) === keys;
   need(hasAllKeys, "a field is there twice");
   return { fields, values };
 }
@@ -49,9 +53,11 @@ function exactToken(token: string): string {
   return MAY_BE_ROUNDED.test(token) ? JSON.stringify(EXACT_NUMBER + token) : token;
 }
 
+/** Counts the colons that may follow a key: those after a quote or white space. */
 function countColons(text: string): number {
   let colons = 0;
-  for (let at = text.indexOf(":"); at >= 0; at = text.indexOf(":", at + 1)) colons++;
+  for (let at = text.indexOf(":"); at >= 0; at = text.indexOf(":", at + 1))
+    if (text.charCodeAt(at - 1) <= QUOTE) colons++;
   return colons;
 }
 
