@@ -20,21 +20,27 @@ export interface Decision {
   readonly latest: number;
   /** The request for votes that it sends or grants. */
   readonly claim: Copies | undefined;
-  /** For an acknowledgement: the indexes that it may stand for, the highest first. */
-  readonly indexes: readonly number[];
+  /** For an acknowledgement: what it may stand for, the highest index first. */
+  readonly readings: readonly Reading[];
   /** Whether it may also stand for no message of the spec. */
   readonly isOptional: boolean;
   /** A log that the server has when it decides. */
   readonly holds: Entry | undefined;
 }
 
-interface Received {
-  readonly message: Copies;
+/** An index that a yes may promise, once the request at this position has arrived. */
+export interface Reading {
+  readonly index: number;
   readonly position: number;
 }
 
+/** A request. Its index is where its entries end. */
+interface Received extends Reading {
+  readonly message: Copies;
+}
+
 /** A yes with neither an id nor a matchIndex is tried for this many of the latest requests. */
-const RECENT_REQUESTS = 8;
+const RECENT_REQUESTS = 16;
 
 /**
  * The decisions of one server, in the order in which it takes them.
@@ -46,13 +52,14 @@ export function decisionsOf(lines: readonly Line[], history: History): readonly 
   let incarnation = new Incarnation(0, history, new Map());
   for (const { position, isRestart, received, sent } of lines) {
     if (isRestart) incarnation = incarnation.next();
-    for (const message of received) incarnation.receive({ message, position });
+    for (const message of received)
+      incarnation.receive({ message, position, index: endOf(message) });
     for (const send of sent) {
       const decision = incarnation.decisionOf(send, position);
       if (decision === undefined) continue;
       decisions.push(decision);
       send.term = decision.term;
-      send.promise = send.message.kind === "Vote" ? 1 : (decision.indexes[0] ?? 0);
+      send.promise = send.message.kind === "Vote" ? 1 : (decision.readings[0]?.index ?? 0);
     }
   }
   return decisions.sort(
@@ -73,8 +80,8 @@ class Incarnation {
   readonly #asks: Map<number, Received[]>;
   /** By sender, and then by id. */
   readonly #byId: Map<string, Received[]>[] = [];
-  /** By sender, and then by term: the ends of its latest requests. */
-  readonly #ends: Map<number, number[]>[] = [];
+  /** By sender, and then by term: its latest requests with different ends. */
+  readonly #recent: Map<number, Received[]>[] = [];
 
   constructor(number: number, history: History, asks: Map<number, Received[]>) {
     this.#number = number;
@@ -92,11 +99,11 @@ class Incarnation {
     if (kind === "Ask" && this.#askOf(from, term) === undefined)
       this.#asks.set(term, [...(this.#asks.get(term) ?? []), received]);
     if (isFromLeader(message)) {
-      this.#ends[from] ??= new Map();
-      const ends = this.#ends[from].get(term) ?? [];
-      this.#ends[from].set(term, ends);
-      if (!ends.includes(endOf(message))) ends.push(endOf(message));
-      if (ends.length > RECENT_REQUESTS) ends.shift();
+      this.#recent[from] ??= new Map();
+      const recent = this.#recent[from].get(term) ?? [];
+      this.#recent[from].set(term, recent);
+      if (!recent.some(({ index }) => index === received.index)) recent.push(received);
+      if (recent.length > RECENT_REQUESTS) recent.shift();
     } else if (kind !== "Ask" && kind !== "PreVote") return;
     if (ids === undefined) return;
     this.#byId[from] ??= new Map();
@@ -129,7 +136,7 @@ class Incarnation {
       earliest,
       latest,
       claim: undefined,
-      indexes: NONE,
+      readings: NONE,
       isOptional: false,
       holds: undefined,
     };
@@ -169,18 +176,16 @@ class Incarnation {
     if (term === undefined && isOptional) return undefined;
     if (term === undefined) throw new Stuck(position, NO_REQUEST);
     const requests = named?.filter((it) => it.message.term === term);
-    let indexes: readonly number[];
-    if (message.index !== undefined) indexes = [message.index];
-    else if (requests !== undefined) indexes = requests.map((it) => endOf(it.message));
-    else indexes = this.#ends[message.to]?.get(term) ?? NONE;
-    if (isOptional && !indexes.some((index) => index > 0)) return undefined;
-
-    let earliest = requests === undefined && isOptional ? position : 0;
-    for (const request of requests ?? NONE) earliest = Math.max(earliest, request.position);
-    const decision = this.#plain(send, term, earliest, position);
-    decision.indexes = indexes.toSorted((a, b) => b - a);
+    const readings =
+      message.index === undefined
+        ? (requests ?? this.#recent[message.to]?.get(term) ?? NONE).toSorted(byIndex)
+        : [{ index: message.index, position: requests === undefined ? 0 : firstOf(requests) }];
+    const highest = readings[0]?.index ?? 0;
+    if (isOptional && highest === 0) return undefined;
+    const decision = this.#plain(send, term, firstOf(readings), position);
+    decision.readings = readings;
     decision.isOptional = isOptional;
-    decision.holds = this.#history.leaderships.get(term)?.last.upTo(decision.indexes[0] ?? 0);
+    decision.holds = this.#history.leaderships.get(term)?.last.upTo(highest);
     return decision;
   }
 }
@@ -188,6 +193,14 @@ class Incarnation {
 type Mutable<Type> = { -readonly [Key in keyof Type]: Type[Key] };
 
 const NO_REQUEST = "a yes answers no request that its server has received";
+
+function byIndex(one: Reading, other: Reading): number {
+  return other.index - one.index;
+}
+
+function firstOf(readings: readonly Reading[]): number {
+  return readings.reduce((first, { position }) => Math.min(first, position), Infinity);
+}
 
 function isFromLeader({ kind }: Copies): boolean {
   return kind === "Entries" || kind === "Commit";

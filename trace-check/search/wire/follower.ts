@@ -18,7 +18,8 @@ const LOOKAHEAD = 64;
 /** Sends a yes to entries or to a snapshot. An optional one promises as much as it safely can. */
 export function acknowledge(server: Server, decision: Decision): void {
   const { state, choices } = server;
-  const { send, indexes, isOptional } = decision;
+  const { send, readings, isOptional } = decision;
+  const indexes = readings.filter(({ position }) => position <= server.now).map((it) => it.index);
   const [highest = 0] = indexes;
   const lowest = indexes.at(-1) ?? 0;
   const known = () => Math.max(state.agreed, state.commitIndex);

@@ -1,7 +1,6 @@
 /** Merges the steps of all servers into the moves of a certificate. */
 import type { Matches, Move, Runs, Start } from "../../kernel/certificate.ts";
 import { claimsNothing } from "../../kernel/read-message.ts";
-import type { History } from "./history.ts";
 import type { Entry } from "./log-tree.ts";
 import type { Server, Source } from "./server.ts";
 import type { Line } from "./trace.ts";
@@ -57,7 +56,8 @@ function matchesOf({ sent }: Line): Matches {
   return { sent: steps, commits: naming.map(({ commitStep }) => commitStep) };
 }
 
-export function startOf({ start }: History, servers: readonly Server[]): Start {
+export function startOf(servers: readonly Server[]): Start {
+  const { start } = (servers[0] as Server).history;
   const committed = runsOf(start);
   return {
     currentTerm: servers.map(() => 0),

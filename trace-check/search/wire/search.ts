@@ -8,6 +8,7 @@
  */
 import type { Certificate, Numbering } from "../../kernel/certificate.ts";
 import type { Execution } from "../../kernel/files.ts";
+import type { Header } from "../../kernel/header.ts";
 import { type NotCertified, Rejection } from "../../kernel/verdict.ts";
 import { lenientNames } from "../names.ts";
 import { Agenda } from "./agenda.ts";
@@ -24,24 +25,33 @@ const MAX_ROUNDS = 8;
 
 /** A certificate, or the line at which the search has given up. */
 export function searchWire(execution: Execution): Certificate | NotCertified {
+  try {
+    return firstThatWorks(numberingsOf(execution), (numbering) => searchWith(execution, numbering));
+  } catch (error) {
+    if (!(error instanceof Stuck)) throw error;
+    const [first] = execution;
+    const header = { file: first?.file ?? "", number: first?.headerLine ?? 1 };
+    const { file, number } = execution.flatMap(({ lines }) => lines)[error.position] ?? header;
+    return { isCertified: false, file, line: number, reason: error.reason };
+  }
+}
+
+/** @throws Stuck from the guess that has got furthest */
+function firstThatWorks<Guess, Result>(
+  guesses: readonly Guess[],
+  attempt: (guess: Guess) => Result,
+): Result {
   let furthest: Stuck | undefined;
-  for (const numbering of numberingsOf(execution)) {
+  for (const guess of guesses) {
     try {
-      return searchWith(execution, numbering);
+      return attempt(guess);
     } catch (error) {
       const stuck = error instanceof Rejection ? new Stuck(-1, error.message) : error;
       if (!(stuck instanceof Stuck)) throw error;
       if (furthest === undefined || stuck.position > furthest.position) furthest = stuck;
     }
   }
-  const { position, reason } = furthest as Stuck;
-  const [first] = execution;
-  const line = execution.flatMap(({ lines }) => lines)[position];
-  const place = {
-    file: line?.file ?? first?.file ?? "",
-    line: line?.number ?? first?.headerLine ?? 1,
-  };
-  return { isCertified: false, ...place, reason };
+  throw furthest;
 }
 
 const INDEX_OF_MINUS_ONE = /(index|idx|commit)"\s*:\s*"?-1\b/i;
@@ -60,23 +70,33 @@ function numberingsOf(execution: Execution): readonly Numbering[] {
   return hasMinusOne ? [shifted(1, 1), shifted(1, 0), shifted(0, 0)] : [shifted(0, 0)];
 }
 
+/**
+ * The values to try for `startIndex`. If a single voter's first request follows some entries, it has
+ * written them alone, or all servers have begun with them.
+ */
+function startsOf({ startIndex, voters }: Header, order: readonly Line[]) {
+  if (startIndex !== undefined || voters.length > 1) return [startIndex];
+  let lowest = Number.POSITIVE_INFINITY;
+  for (const { sent } of order)
+    for (const { message } of sent)
+      if (message.kind === "Entries") lowest = Math.min(lowest, message.index ?? 0);
+  return lowest > 0 && Number.isFinite(lowest) ? [undefined, lowest] : [undefined];
+}
+
 /** @throws Stuck */
 function searchWith(execution: Execution, numbering: Numbering): Certificate {
   const trace = readTrace(execution, numbering);
   const { header, otherServers } = trace;
   const order = inCausalOrder(trace);
-  const history = new History(header, order);
-  const linesOf = Array.from({ length: header.size }, (): Line[] => []);
-  for (const line of order) linesOf[line.server - 1]?.push(line);
-  const agendas = linesOf.map((lines, offset) => new Agenda(offset + 1, lines, history));
-  for (const agenda of agendas) agenda.fillInboxes();
-  const servers = explainAll(agendas, history, order);
+  const servers = firstThatWorks(startsOf(header, order), (startIndex) =>
+    explainAll(new History({ ...header, startIndex }, order), order),
+  );
   return {
     isWire: true,
     otherServers,
     numbering,
     names: lenientNames,
-    start: startOf(history, servers),
+    start: startOf(servers),
     moves: movesOf(order, servers),
   };
 }
@@ -87,7 +107,11 @@ function searchWith(execution: Execution, numbering: Numbering): Certificate {
  *
  * @throws Stuck at the first line that has no explanation
  */
-function explainAll(agendas: readonly Agenda[], history: History, order: readonly Line[]) {
+function explainAll(history: History, order: readonly Line[]): readonly Server[] {
+  const linesOf = Array.from({ length: history.header.size }, (): Line[] => []);
+  for (const line of order) linesOf[line.server - 1]?.push(line);
+  const agendas = linesOf.map((lines, offset) => new Agenda(offset + 1, lines, history));
+  for (const agenda of agendas) agenda.fillInboxes();
   const servers: Server[] = [];
   const counted: (readonly (readonly [ack: Send, promise: number])[])[] = [];
   let open = agendas;
