@@ -1,0 +1,97 @@
+/** The commands and the reads of clients. */
+import type { Move, ReadAnswer } from "../../../../trace-check/kernel/certificate.ts";
+import type { Fields } from "../../../../trace-check/kernel/json.ts";
+import { A, APPEND, type Case, handlers, type Run } from "../run.ts";
+
+const WRITE = { id: "w", command: "a" };
+const READ = { id: "r", read: true };
+const REFUSED = { id: "w", refused: true };
+
+const asks = (run: Run, ...asked: Fields[]) => run.call(1, { asked });
+const answers = (run: Run, ...answered: Fields[]) => run.call(1, { answered });
+
+/** The leader n1 has taken these requests, and has sent the entry A. */
+const appended = (...asked: Fields[]) => asks(handlers().elected(), ...asked).sends();
+const written = (...asked: Fields[]) =>
+  appended(...asked)
+    .stores()
+    .commits();
+
+const refused = () => answers(asks(handlers().elected(), WRITE), REFUSED);
+
+const equalRequests = (count: number) =>
+  Array.from({ length: count }, (_, id) => ({ id, command: "a" }));
+
+const BEGIN_READ: Move = ["BeginRead", 1, 0];
+
+/** n2 takes a status, and n1 hears of it. Only n1's first status comes before. */
+function confirms(run: Run): Run {
+  run.call(1, { sent: { type: "Ping", to: "n2", from: "n1" } });
+  run.receives(2, { sent: { type: "Pong", to: "n1", from: "n2" } }, ["TakeStatus", 2, 0]);
+  return run.receives(1, {});
+}
+
+/** n1 has committed an entry, and has begun a read. */
+const reading = (entry = A, begin = BEGIN_READ) =>
+  handlers()
+    .committed(entry)
+    .call(1, { asked: [READ] }, begin);
+
+const STEP: ReadAnswer = {
+  action: "AnswerRead",
+  read: [1, 1],
+  leader: [1, 1],
+  evidence: [
+    [1, 1],
+    [2, 1],
+  ],
+  index: 1,
+};
+
+const serves = (run: Run, index: number, step: Partial<ReadAnswer> = {}) =>
+  answers(run, { id: "r", index }).matching({ reads: [{ ...STEP, ...step }] });
+
+/** The read waits for an entry of its own. */
+function readsByEntry(isCommitted: boolean): Run {
+  const sent = { ...APPEND, entries: [{ term: 1, command: null }] };
+  const run = handlers()
+    .elected()
+    .call(1, { asked: [READ], sent }, BEGIN_READ, ["Propose", 1], ["SendEntries", 1, 2, 0, 1, 0]);
+  if (isCommitted) run.stores().commits();
+  return serves(run, 0, { action: "AnswerReadByEntry", evidence: [[1, 1]], index: 0 });
+}
+
+/** n1 has a request, and appends a second entry. @param isLogged whether a line shows it as empty */
+function appendsUnseen(isLogged: boolean): Run {
+  const run = asks(handlers().committed(), WRITE);
+  if (!isLogged) return run.call(1, {}, ["Propose", 1]);
+  return run.shows(1, { log: [A, { term: 1, command: null }] }, ["Propose", 1]);
+}
+
+// biome-ignore format: one case a line
+export const CLIENTS: readonly Case[] = [
+  ["a request without a command", "neither a command nor a read", (ok) => asks(handlers().elected(), ok ? WRITE : { id: "w" })],
+  ["an answer without an index", "an answer has no index", (ok) => answers(asks(handlers().elected(), WRITE), { id: "w", refused: ok })],
+  ["one id for two commands", "one id names two different requests", (ok) => asks(handlers().elected(), WRITE, { id: "w", command: ok ? "a" : "b" })],
+  ["an answer without a request", "no earlier line asks", (ok) => answers(written(WRITE), { id: ok ? "w" : "v", index: 1 })],
+  ["an answer before the commit", "does not enable AnswerCommand", (ok) => answers((ok ? written : appended)(WRITE), { id: "w", index: 1 })],
+  ["an answer with the entry of another command", "was not appended for this request", (ok) => answers(written({ id: "w", command: ok ? "a" : "b" }), { id: "w", index: 1 })],
+  ["an answer with an entry from before the request", "was not appended for this request", (ok) => answers(ok ? written(WRITE) : asks(written(), WRITE), { id: "w", index: 1 })],
+  ["two answers with one entry", "was not appended for this request", (ok) => answers(written(WRITE, { id: "v", command: "a" }), { id: "w", index: 1 }, { id: ok ? "w" : "v", index: 1 })],
+  ["the refusal of an appended command", "does not enable Refuse", (ok) => answers(appended({ id: "w", command: ok ? "b" : "a" }, { id: "v", command: "a" }), REFUSED)],
+  ["a refused command that is appended", "does not enable Carry", (ok) => (ok ? asks(refused(), WRITE) : refused()).sends()],
+  ["a refusal beside an entry that no line shows", "an entry that no request explains", (ok) => answers(appendsUnseen(ok), REFUSED)],
+  ["too many equal requests", "too many unanswered requests", (ok) => appended(...equalRequests(ok ? 100 : 101))],
+  ["another order than the clients have seen", "reorders a trace with clients", (ok) => (ok ? handlers().elected() : refused()).call(2, {}).call(3, {}).swapped()],
+
+  ["a read without its step", "no step answers this read", (ok) => serves(confirms(reading()), 1).matching(ok ? {} : { reads: [] })],
+  ["a read without a quorum", "does not enable AnswerRead", (ok) => serves(confirms(reading()), 1, ok ? {} : { evidence: [[1, 1]] })],
+  ["a read with a status that the leader has not heard of", "does not enable AnswerRead", (ok) => serves(ok ? confirms(reading()) : reading().take(["TakeStatus", 2, 0]), 1)],
+  ["a read with a status that nobody has taken", "a status that no step has taken", (ok) => serves(confirms(reading()), 1, { leader: [1, ok ? 1 : 2] })],
+  ["a read by another action", "no such action answers a read", (ok) => serves(confirms(reading()), 1, ok ? {} : { action: "TakeStatus" as never })],
+  ["a read with evidence from before its request", "a read begins before its request", (ok) => serves(ok ? confirms(reading()) : asks(confirms(handlers().committed().take(BEGIN_READ)), READ), 1)],
+  ["a read of more than the spec serves", "from an earlier state than the trace", (ok) => serves(confirms(reading()), ok ? 1 : 2)],
+  ["a stale read", "a read does not see entry 1", (ok) => serves(confirms(reading({ term: 1, command: ok ? "noop" : "a" })), 0)],
+  ["a read whose entry is not committed", "does not enable AnswerReadByEntry", readsByEntry],
+  ["a status beyond the log", "an entry that its log lacks", (ok) => reading(A, ["BeginRead", 1, ok ? 1 : 2])],
+];

@@ -1,0 +1,87 @@
+/** The events of etcd's raft. */
+import type { Move } from "../../../../trace-check/kernel/certificate.ts";
+import type { Fields } from "../../../../trace-check/kernel/json.ts";
+import { CAMPAIGN, type Case, LAST, Run } from "../run.ts";
+
+const VOTERS = ["1", "2", "3"];
+
+function event(nid: number, name: string, fields: Fields = {}): Fields {
+  const state = { term: 0, vote: "0", commit: 0 };
+  return { name, nid: `${nid}`, state, role: "StateFollower", log: 0, conf: [VOTERS, []], ...fields };
+}
+
+/** The servers 1 and 2 begin with these events. */
+const etcd = (second = "InitState", voters = VOTERS) =>
+  new Run()
+    .begins(event(1, "InitState"), event(2, second))
+    .with({ otherServers: VOTERS, voters });
+
+const idle = () => etcd().line(event(1, "Ready"));
+const skips = (run: Run, line: Fields) => run.take(["skip", run.lines.length]).write(line);
+
+const IN_TERM_1 = { state: { term: 1, vote: "1", commit: 0 } };
+const CANDIDATE = { ...IN_TERM_1, role: "StateCandidate" };
+const ASK = { type: "MsgVote", from: "1", to: "2", term: 1, index: 0, logTerm: 0 };
+
+/** Server 1 asks server 2 for its vote. */
+const asks = (msg: Fields = ASK, fields: Fields = {}) =>
+  etcd().line(event(1, "SendRequestVoteRequest", { ...CANDIDATE, msg, ...fields }), ...CAMPAIGN, [
+    "AskForVote",
+    1,
+    2,
+  ]);
+
+/** Server 2 receives this request, and votes in its next line. */
+const votes = (msg: Fields) =>
+  asks()
+    .line(event(2, "ReceiveRequestVoteRequest", { msg }))
+    .line(
+      event(2, "BecomeFollower", IN_TERM_1),
+      ["RaiseTerm", 2, 1],
+      ["RecordVote", 2, 1],
+      ["GrantVote", 2, LAST],
+    );
+
+/** Server 1 is the only voter. It announces these changes, and adds server 2 in the spec. */
+function grows(changes: readonly unknown[]): Run {
+  const leader = { ...IN_TERM_1, role: "StateLeader", conf: [["1"], []] };
+  const change: Move = ["ChangeConfiguration", 1, [1, 2], []];
+  return etcd("InitState", ["1"])
+    .line(event(1, "ChangeConf", { ...leader, cc: { changes } }), ...CAMPAIGN, ["Lead", 1])
+    .line(event(1, "Replicate", { ...leader, log: 1 }), change);
+}
+
+const ADDS = (nid: string) => ({ nid, action: "AddNewServer" });
+
+/** The first event of server 2 is skipped, and the second is its initial state. */
+const beginsAfter = (name: string) =>
+  new Run()
+    .with({ otherServers: VOTERS, voters: VOTERS })
+    .write(event(2, name))
+    .write(event(2, "BecomeFollower"))
+    .take(["initial", [1]], ["skip", 0])
+    .line(event(2, "Ready"));
+
+const restarted = (run: Run) => skips(run, event(1, "InitState"));
+const undone = () => skips(idle(), event(1, "BecomeCandidate", CANDIDATE));
+
+// biome-ignore format: one case a line
+export const ETCD: readonly Case[] = [
+  ["a line of another logger as an event", "no event of etcd's raft", (ok) => (ok ? skips(idle(), { level: "info" }) : idle().line({ level: "info" }))],
+  ["an event without a state", "the event has no state", (ok) => idle().line(event(2, "Ready", ok ? {} : { state: undefined }))],
+  ["an unknown role", "StateChief is no role", (ok) => idle().line(event(2, "Ready", ok ? {} : { role: "StateChief" }))],
+  ["a commit without a quorum", "does not enable ClaimCommit", (ok) => idle().line(event(2, "Commit", { state: { term: 0, vote: "0", commit: ok ? 0 : 1 } }))],
+  ["a first event that is no start", "does not begin with its start", (ok) => etcd(ok ? "InitState" : "Commit").line(event(1, "Ready"))],
+  ["an action before the start", "acts before its start", (ok) => beginsAfter(ok ? "InitState" : "BecomeLeader")],
+  ["a server whose lines are all skipped", "a server has no start", (ok) => skips(idle(), event(ok ? 2 : 3, "InitState"))],
+  ["a skipped line, and then no crash", "no crash follows them", (ok) => (ok ? restarted(undone()) : undone()).line(event(1, "BecomeFollower"))],
+  ["a skipped last line", "no crash follows them", (ok) => (ok ? restarted(undone()) : undone())],
+  ["a skipped line after a restart", "the first line after a restart is skipped", (ok) => skips(restarted(idle()), event(1, ok ? "ApplyConfChange" : "BecomeFollower"))],
+  ["a crash that is taken from a later line", "changes the order of a server's lines", (ok) => { const run = idle().write(event(ok ? 2 : 1, "Ready")); return restarted(run).take(["begin", 3], ["end"]); }],
+  ["a message in another server's name", "in another server's name", (ok) => idle().line(event(2, "SendRequestVoteResponse", { msg: { type: "MsgVoteResp", from: ok ? "2" : "3", to: "1", term: 0, reject: true } }))],
+  ["an unknown message", "writes no MsgMagic", (ok) => asks({ ...ASK, type: ok ? "MsgVote" : "MsgMagic" })],
+  ["a received message that nobody sent", "no earlier line sends", (ok) => votes({ ...ASK, index: ok ? 0 : 1 })],
+  ["a candidate with other voters", "other voters than in the spec", (ok) => asks(ASK, { conf: [ok ? VOTERS : ["1"], []] })],
+  ["a change that is no object", "a change is not an object", (ok) => grows(ok ? [ADDS("2")] : [ADDS("2"), null])],
+  ["another change than the announced one", "no line shows that", (ok) => grows([ADDS(ok ? "2" : "3")])],
+];

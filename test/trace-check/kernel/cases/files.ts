@@ -1,0 +1,75 @@
+/** Files, JSON, headers and names. */
+import type { Fields } from "../../../../trace-check/kernel/json.ts";
+import { APPEND, type Case, FROM_ONE, fileOf, handlers, type Run, wire } from "../run.ts";
+
+const FOLLOWER = { role: "Follower" };
+
+const idle = (header: Fields = {}) => handlers(header).shows(1, FOLLOWER);
+const withText = (text: string) => idle().line(text);
+const numbered = (count: number) => Array.from({ length: count }, (_, number) => `x${number}`);
+
+/** Each of two lines gets a file of its own. */
+function inTwoFiles(run: Run, secondHeader: Fields = {}): Run {
+  const header = { ...run.header, execution: "run" };
+  return run.storedAs(({ lines: [first, second] }) => [
+    fileOf("a", [header, first]),
+    fileOf("b", [{ ...header, ...secondHeader }, second]),
+  ]);
+}
+
+/** n1 shows an entry with the command 1 in a request, and again in its log. The texts replace the 1. */
+function showsTwice(first: string, second: string): Run {
+  const entry = { term: 1, command: 1 };
+  const run = handlers().elected();
+  run.sends({ entries: [entry] }).shows(1, { log: [entry] });
+  const [sent, log] = run.lines.splice(-2).map((line) => JSON.stringify(line));
+  return run
+    .write(`${sent}`.replace('"command":1', `"command":${first}`))
+    .write(`${log}`.replace('"command":1', `"command":${second}`));
+}
+
+/** A file whose line has this byte in a string. */
+function withByte(byte: number): Run {
+  return handlers()
+    .call(1, { state: FOLLOWER, note: "@" })
+    .storedAs(({ files }) =>
+      files.map(({ name, bytes }) => ({ name, bytes: bytes.map((it) => (it === 64 ? byte : it)) })),
+    );
+}
+
+// biome-ignore format: one case a line
+export const FILES: readonly Case[] = [
+  ["a file without lines", "the trace has no lines", (ok) => (ok ? idle() : handlers())],
+  ["a byte that is not UTF-8", "not valid", (ok) => withByte(ok ? 65 : 0xff)],
+  ["a line that is cut in the middle of the file", "the line is not JSON", (ok) => withText(`{"server":"n2"${ok ? "}" : ""}`)],
+  ["a repeated field", "a field is there twice", (ok) => withText(`{"server":"n2","state":{"${ok ? "x" : "currentTerm"}":7,"currentTerm":0}}`)],
+  ["a repeated field beside a colon in a string", "a field is there twice", (ok) => withText(`{"server":"n2","a":":","${ok ? "b" : "a"}":":"}`)],
+  ["two integers that are one double", "entry 1 differs", (ok) => showsTwice("9007199254740993", ok ? "9007199254740993" : "9007199254740992")],
+  ["two numbers beyond a double", "entry 1 differs", (ok) => showsTwice("1e400", ok ? "1e400" : "2e400")],
+  ["zero and minus zero", "entry 1 differs", (ok) => showsTwice("0", ok ? "0" : "-0")],
+  ["a string that looks like the mark of a number", "entry 1 differs", (ok) => showsTwice("1e400", ok ? "1e400" : '"\\u0000#1e400"')],
+  ["a number and its digits", "entry 1 differs", (ok) => showsTwice("1", ok ? "1" : '"1"')],
+  ["objects, whose order of keys does not matter", "entry 1 differs", (ok) => showsTwice('{"a":1,"b":2}', `{"b":2,"a":${ok ? 1 : 2}}`)],
+  ["a fraction for an index", "commitIndex is not a natural number", (ok) => handlers().committed().shows(1, { commitIndex: ok ? 1 : 0.5 })],
+  ["a number for a list", "asked is not a list", (ok) => idle().call(2, { asked: ok ? [] : 1 })],
+  ["a string for a flag", "restarted is neither true nor false", (ok) => idle().call(2, { restarted: ok || "true" })],
+  ["a number for a state", "the state is not an object", (ok) => idle().call(2, { state: ok ? {} : 1 })],
+  ["a line of an unknown server", "n4 is not a server", (ok) => idle().call(ok ? 3 : 4, {})],
+  ["a line of another group", "reads a group only from `group`", (ok) => idle().call(2, ok ? {} : { Group: "b" }).with({ names: () => "group" })],
+
+  ["a server that is listed twice", "the server n3 is listed twice", (ok) => idle().with({ otherServers: ok ? [] : ["n3"] })],
+  ["too many servers", "more than 1000 servers", (ok) => idle().with({ otherServers: numbered(ok ? 0 : 998) })],
+  ["another version", "only version 1", (ok) => idle({ version: ok ? 1 : 2 })],
+  ["another format", "only wire traces and handler traces", (ok) => idle(ok ? {} : { format: "lockstep-raft-trace" })],
+  ["a commit quorum of the header that is not reached", "does not enable Commit", (ok) => handlers({ commitQuorum: ok ? 2 : 3 }).committed()],
+  ["two headers that differ", "the headers of the execution differ", (ok) => inTwoFiles(idle().call(2, {}), ok ? {} : { voters: ["n2"] })],
+  ["a server in two files", "a server has lines in two files", (ok) => inTwoFiles(idle().call(ok ? 2 : 1, {}))],
+
+  ["a name that the certificate hides", "does not read voted_for as votedFor", (ok) => handlers().shows(1, { ...FOLLOWER, voted_for: null }).with({ names: () => (ok ? "votedFor" : undefined) })],
+  ["a name that the certificate invents", "ballot is no name of the format", (ok) => handlers().shows(1, { ...FOLLOWER, vote: null }).with({ names: () => (ok ? "votedFor" : "ballot") })],
+  ["a value under another name", "currentTerm is 1 in the trace", (ok) => handlers().shows(1, { ...FOLLOWER, term: ok ? 0 : 1 }).with({ names: () => "currentTerm" })],
+  ["another name that would replace the format's own", "currentTerm is 1 in the trace", (ok) => handlers().shows(1, { ...FOLLOWER, currentTerm: ok ? 0 : 1, term: 0 }).with({ names: () => "currentTerm" })],
+  ["too many unknown names", "more than 1000 unknown names", (ok) => idle().call(2, Object.fromEntries(numbered(ok ? 1000 : 1001).map((name) => [name, 0])))],
+  ["an unknown numbering", "an unknown numbering", (ok) => handlers().committed().shows(1, { log: [ok ? 0 : -1, APPEND.entries] }).with({ numbering: { ...FROM_ONE, logFrom: ok ? 1 : 2 } })],
+  ["a state in a wire trace", "a wire trace has no states", (ok) => wire().asks().call(2, ok ? {} : { state: FOLLOWER })],
+];
