@@ -1,4 +1,4 @@
-/** Loads a copy of the source in which changes can be switched on, one at a time. */
+/** Loads a copy of the source in which changes can be switched on. */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
@@ -8,15 +8,15 @@ import { build } from "esbuild";
 export const ROOT = resolve(import.meta.dirname, "../../..");
 
 /** The expression that says in changed source whether a change is on. */
-export const isOn = (change: number) => `(globalThis.lockstepChange === ${change})`;
+export const isOn = (change: number) => `(globalThis.lockstepChanges?.[${change}] === true)`;
 
-/** Runs a function while one change is on. */
-export async function withChange<Result>(change: number, run: () => Promise<Result>) {
-  Reflect.set(globalThis, "lockstepChange", change);
+/** Runs a function while these changes are on. */
+export async function withChanges<Result>(changes: readonly number[], run: () => Promise<Result>) {
+  Reflect.set(globalThis, "lockstepChanges", Object.fromEntries(changes.map((it) => [it, true])));
   try {
     return await run();
   } finally {
-    Reflect.deleteProperty(globalThis, "lockstepChange");
+    Reflect.deleteProperty(globalThis, "lockstepChanges");
   }
 }
 
@@ -53,4 +53,34 @@ export async function changedCopy<Exports>(
   } finally {
     rmSync(folder, { recursive: true });
   }
+}
+
+/**
+ * A change of one expression in a file below trace-check. In `text`, « and » mark the expression,
+ * and the rest finds its place.
+ */
+export type Edit = readonly [file: string, text: string, replacement: string];
+
+/** Puts the edits of a file behind switches. Each has the number of its position in the list. */
+export function withEdits(file: string, source: string, edits: readonly Edit[]): string {
+  const insertions = edits.flatMap(([name, text, replacement], number): Insertion[] => {
+    if (`trace-check/${name}` !== file) return [];
+    const plain = text.replace(/[«»]/g, "");
+    const count = source.split(plain).length - 1;
+    if (count !== 1) throw new Error(`${file} has ${text} ${count} times. Update the edit.`);
+    const start = source.indexOf(plain);
+    return [
+      [start + text.indexOf("«"), `(${isOn(number)} ? (${replacement}) : `],
+      [start + text.indexOf("»") - 1, ")"],
+    ];
+  });
+  return inserted(source, insertions);
+}
+
+export type Insertion = readonly [position: number, text: string];
+
+export function inserted(source: string, insertions: readonly Insertion[]): string {
+  return insertions
+    .toSorted(([a], [b]) => b - a)
+    .reduce((all, [at, added]) => all.slice(0, at) + added + all.slice(at), source);
 }

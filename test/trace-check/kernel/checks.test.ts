@@ -3,7 +3,7 @@ import { ts } from "ts-morph";
 import { expect } from "vitest";
 import { nightly } from "../../nightly.ts";
 import { answerOf, CASES, CERTIFIED, type Kernel } from "./cases/index.ts";
-import { changedCopy, isOn, withChange } from "./changed-copy.ts";
+import { changedCopy, type Insertion, inserted, isOn, withChanges } from "./changed-copy.ts";
 
 const REJECTS = /^(need|needSame|reject)$/;
 
@@ -14,7 +14,7 @@ const TAKES_STEP = /spec\.(claim|take|takeForClients)$/;
 function withSwitches(file: string, text: string, checks: string[]): string {
   if (!file.startsWith("trace-check/kernel/")) return text;
   const source = ts.createSourceFile(file, text, ts.ScriptTarget.Latest, true);
-  const insertions: [position: number, text: string][] = [];
+  const insertions: Insertion[] = [];
   const visit = (node: ts.Node): void => {
     const name = ts.isCallExpression(node) ? node.expression.getText() : "";
     if (REJECTS.test(name) || (TAKES_STEP.test(name) && ts.isExpressionStatement(node.parent))) {
@@ -24,9 +24,7 @@ function withSwitches(file: string, text: string, checks: string[]): string {
     node.forEachChild(visit);
   };
   visit(source);
-  return insertions
-    .sort(([a], [b]) => b - a)
-    .reduce((all, [at, added]) => all.slice(0, at) + added + all.slice(at), text);
+  return inserted(text, insertions);
 }
 
 /**
@@ -54,7 +52,7 @@ nightly("each check of the kernel has a case that fails without it", async () =>
   const unnoticed: string[] = [];
   const onlyEarlier: string[] = [];
   for (const [number, check] of checks.entries()) {
-    const changed = (await withChange(number, answers))
+    const changed = (await withChanges([number], answers))
       .map((answer, position) => [answer, right[position]])
       .filter(([answer, expected]) => answer !== expected);
     // A TypeError rejects a trace too, but only by luck.

@@ -1,0 +1,68 @@
+/** The way from a file to its verdict, in the real source or in a changed copy. */
+import * as calls from "../../../trace-check/calls.ts";
+import * as executions from "../../../trace-check/executions.ts";
+import type { Section } from "../../../trace-check/reading/sections.ts";
+import * as certify from "../../../trace-check/search/certify.ts";
+import * as wire from "../../../trace-check/wire/check.ts";
+import { changedCopy, type Edit, withChanges, withEdits } from "./changed-copy.ts";
+import type { Trace } from "./traces.ts";
+
+export const REAL = { ...calls, ...executions, ...certify, ...wire };
+
+export type Checker = typeof REAL;
+
+const MODULES = ["calls", "executions", "search/certify", "wire/check"];
+
+/** Checks a trace while some edits are switched on. */
+export type ChangedCheck = (trace: Trace, edits: readonly Edit[]) => Promise<Outcome>;
+
+/** Builds one copy of the checker for all these edits. */
+export async function checkerWith(edits: readonly Edit[]): Promise<ChangedCheck> {
+  const all = [...new Set(edits)];
+  const modules = MODULES.map((name) => `trace-check/${name}.ts`);
+  const copy = await changedCopy<Checker>(modules, (file, text) => withEdits(file, text, all));
+  return (trace, chosen) =>
+    withChanges(
+      chosen.map((edit) => all.indexOf(edit)),
+      () => outcomeOf(copy, trace),
+    );
+}
+
+export interface Outcome {
+  /** `invalid`: the checker has thrown. `fails`: a rule is broken. Otherwise all rules hold. */
+  readonly verdict: "invalid" | "fails" | "uncertified" | "certified";
+  /** One for each execution that passes the rules. */
+  readonly certifications: readonly certify.Certification[];
+}
+
+/** Checks a trace by the rules, and then asks for its certificates. */
+export async function outcomeOf(checker: Checker, { files, from }: Trace): Promise<Outcome> {
+  const certifications: certify.Certification[] = [];
+  try {
+    const all = new Map<unknown, Section[]>();
+    for (const { name: file, bytes: content } of files)
+      for (const section of await checker.groupSectionsOf({ file, content }, { from })) {
+        const key = checker.executionKey(section.header.value, { from }) ?? section;
+        all.set(key, [...(all.get(key) ?? []), section]);
+      }
+    for (const sections of all.values()) {
+      const certification = await certificationOf(checker, sections, from);
+      if (certification === null) return { verdict: "fails", certifications };
+      certifications.push(certification);
+    }
+  } catch {
+    return { verdict: "invalid", certifications };
+  }
+  const isCertified = certifications.every(({ verdict }) => verdict.isCertified);
+  return { verdict: isCertified ? "certified" : "uncertified", certifications };
+}
+
+/** Null if a rule is broken. */
+async function certificationOf(checker: Checker, sections: Section[], from: Trace["from"]) {
+  if (checker.formatOf(sections, { from }) === "wire") {
+    const { judged } = await checker.judgeWire(sections, {});
+    return judged?.explanation ? null : await checker.certifyWire(sections);
+  }
+  const { judge } = await checker.judgeCalls(sections, { from, recordsSteps: true });
+  return judge.failure === null ? await checker.certifyCalls(sections, judge) : null;
+}
