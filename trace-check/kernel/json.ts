@@ -19,11 +19,11 @@ export function isObject(value: unknown): value is Fields {
 }
 
 /**
- * Parses the object in a line, and counts its values. JSON.parse alone would round numbers, and drop
- * a repeated key.
+ * Parses a text that begins with a brace, and counts its values. JSON.parse alone would round
+ * numbers, and drop a repeated key.
  */
 export function parseLine(text: string): { readonly fields: Fields; readonly values: number } {
-  let fields: unknown;
+  let fields: Fields;
   try {
     fields = JSON.parse(text);
   } catch {
@@ -35,7 +35,6 @@ export function parseLine(text: string): { readonly fields: Fields; readonly val
   const mayBeRounded = counts.hasLargeNumber || text.includes(".") || text.includes("-");
   if ((mayBeRounded && MAY_BE_ROUNDED.test(text)) || text.includes("\\u0000"))
     fields = JSON.parse(text.replace(STRINGS_AND_NUMBERS, exactToken));
-  need(isObject(fields), "the line is not a JSON object");
   // Each key has one colon. Other colons stand only inside strings.
   const { keys, values } = counts;
   const hasAllKeys = countColons(text) === keys || countColons(text.replace(STRINGS, "")) === keys;

@@ -1,7 +1,7 @@
 /** A server's state machine. It gets the committed entries in their order, and each once. */
 import type { Entries } from "./entries.ts";
 import type { Spec } from "./spec.ts";
-import { need, reject } from "./verdict.ts";
+import { reject } from "./verdict.ts";
 
 export class Machine {
   /** Whether a line has logged what it got. Only then must each command be in a list. */
@@ -47,7 +47,6 @@ export class Machine {
 
   /** It gets the entry at this index. @param value undefined if the line leaves it out */
   apply(index: number, value: unknown): void {
-    need(index > 0, "an applied entry has the index 0");
     this.#spec.take("Apply", this.#server, index);
     this.#comeTo(index - 1);
     const entry = this.#spec.entry(this.#server, index);

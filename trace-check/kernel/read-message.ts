@@ -2,7 +2,7 @@
 import { canonical, countValues, type Fields, flag, list, nameOf } from "./json.ts";
 import { type Entry, readEntry } from "./read-entry.ts";
 import type { Reader } from "./reader.ts";
-import { need, reject } from "./verdict.ts";
+import { need } from "./verdict.ts";
 
 /** The type of the spec's message. The last three claim nothing, so the spec has none for them. */
 export type Kind = "Ask" | "Vote" | "Entries" | "Ack" | "Commit" | "Refusal" | "PreVote" | "Other";
@@ -152,7 +152,7 @@ function meaningOf(own: Fields, logged: Fields, isWire: boolean, reader: Reader)
   const type = isOwn ? (own.type as string) : reader.ownName("type", name(), logged);
   if (type === undefined) return OTHER;
   if (type === "PreVote") return PRE_VOTE;
-  const found = MEANINGS[type] ?? reject(`${type} is no type of a message`);
+  const found = MEANINGS[type] as Meaning;
   if (found.fields.has("preVote") && flag(own.preVote, "preVote") === true) return PRE_VOTE;
   if (found.yes === undefined) return found;
   // The paper's reply to a snapshot has no field for a yes.

@@ -84,7 +84,7 @@ export const CLIENTS: readonly Case[] = [
   ["too many equal requests", "too many unanswered requests", (ok) => appended(...equalRequests(ok ? 100 : 101))],
   ["another order than the clients have seen", "reorders a trace with clients", (ok) => (ok ? handlers().elected() : refused()).call(2, {}).call(3, {}).swapped()],
 
-  ["a read without its step", "no step answers this read", (ok) => serves(confirms(reading()), 1).matching(ok ? {} : { reads: [] })],
+  ["a read without its step", "no evidence for this read", (ok) => serves(confirms(reading()), 1).matching(ok ? {} : { reads: [] })],
   ["a read without a quorum", "does not enable AnswerRead", (ok) => serves(confirms(reading()), 1, ok ? {} : { evidence: [[1, 1]] })],
   ["a read with a status that the leader has not heard of", "does not enable AnswerRead", (ok) => serves(ok ? confirms(reading()) : reading().take(["TakeStatus", 2, 0]), 1)],
   ["a read with a status that nobody has taken", "a status that no step has taken", (ok) => serves(confirms(reading()), 1, { leader: [1, ok ? 1 : 2] })],

@@ -55,9 +55,10 @@ export const FILES: readonly Case[] = [
   ["a string for a flag", "restarted is neither true nor false", (ok) => idle().call(2, { restarted: ok || "true" })],
   ["a number for a state", "the state is not an object", (ok) => idle().call(2, { state: ok ? {} : 1 })],
   ["a line of an unknown server", "n4 is not a server", (ok) => idle().call(ok ? 3 : 4, {})],
+  ["a vote for an unknown server", "n4 is not a server", (ok) => idle().shows(2, { votedFor: ok ? "n3" : "n4" })],
   ["a line of another group", "reads a group only from `group`", (ok) => idle().call(2, ok ? {} : { Group: "b" }).with({ names: () => "group" })],
 
-  ["a server that is listed twice", "the server n3 is listed twice", (ok) => idle().with({ otherServers: ok ? [] : ["n3"] })],
+  ["a server that is listed twice", "the server n2 is listed twice", (ok) => idle(ok ? {} : { servers: ["n1", "n2", "n2", "n3"] })],
   ["too many servers", "more than 1000 servers", (ok) => idle().with({ otherServers: numbered(ok ? 0 : 998) })],
   ["another version", "only version 1", (ok) => idle({ version: ok ? 1 : 2 })],
   ["another format", "only wire traces and handler traces", (ok) => idle(ok ? {} : { format: "lockstep-raft-trace" })],

@@ -112,5 +112,5 @@ export const STATES: readonly Case[] = [
   ["a jump of the state machine without a whole snapshot", "did not get entry 1", catchesUp],
   ["a wire trace that applies in another order", "did not get entry", (ok) => alone(wire({ voters: ["n1"] })).call(1, { applied: (ok ? [1, 2] : [2]).map((index) => ({ index })) }).call(1, { restarted: true, applied: { index: 1 } })],
   ["an applied command without an index", "no index is applied", (ok) => wire().committed().call(1, { applied: { index: ok ? 1 : undefined, command: "a" } }).matching({ applied: [1] })],
-  ["an applied command at the index 0", "has the index 0", (ok) => wire().committed().call(1, { applied: { index: ok ? 1 : 0, command: "a" } })],
+  ["an applied command at the index 0", "has no entry 0", (ok) => wire().committed().call(1, { applied: { index: ok ? 1 : 0, command: "a" } })],
 ];
