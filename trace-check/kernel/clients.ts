@@ -116,16 +116,23 @@ export class Clients {
   /**
    * A server answers a request.
    *
+   * @param applied how far its state machine is, at most
    * @param nextRead gives the certificate's step for the answer, if the request is a read
    */
-  answer(server: number, { id, index }: Answered, nextRead: () => ReadAnswer): void {
+  answer(
+    server: number,
+    { id, index }: Answered,
+    applied: number,
+    nextRead: () => ReadAnswer,
+  ): void {
     const { spec } = this.#context;
     const request = this.#requests.get(id) ?? reject("no earlier line asks what this line answers");
     this.hasAnswers = true;
     request.answers++;
     if (index === undefined) request.refusals++;
     if (request.command === undefined) {
-      if (index !== undefined) this.#reads.answer(server, index, request.askedAt, nextRead());
+      if (index !== undefined)
+        this.#reads.answer(server, index, request.askedAt, applied, nextRead());
       return;
     }
     const equals = this.#byCommand.get(canonical(request.command)) as Equals;

@@ -24,6 +24,11 @@ export class Machine {
     this.#entries = entries;
   }
 
+  /** The most that it holds now. Only lists show each step. */
+  get limit(): number {
+    return this.hasLists ? this.#stored : Number.POSITIVE_INFINITY;
+  }
+
   /** It may begin with up to this many entries from before the trace. */
   beginWith(index: number): void {
     this.#stored = index;

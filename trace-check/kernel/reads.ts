@@ -47,11 +47,13 @@ export class Reads {
    * A server answers a read from the state after this index.
    *
    * @param askedAt by each server that was asked, how many statuses it had taken before that
+   * @param applied how far its state machine is, at most
    */
   answer(
     server: number,
     index: number,
     askedAt: ReadonlyMap<number, number>,
+    applied: number,
     step: ReadAnswer,
   ): void {
     const { spec, entries } = this.#context;
@@ -75,7 +77,7 @@ export class Reads {
     const statuses = setOf(evidence.map((name) => find(this.#statuses, name)));
     spec.takeForClients(action, server, args, { statuses });
     need(index <= step.index, "the spec serves a read from an earlier state than the trace");
-    for (let later = index + 1; later <= step.index; later++)
+    for (let later = Math.min(index, applied) + 1; later <= step.index; later++)
       if (!entries.isEmpty(spec.entry(server, later))) reject(`a read does not see entry ${later}`);
   }
 }

@@ -288,7 +288,9 @@ export class Replay {
     const nextRead = () =>
       reads[served++] ??
       reject("the certificate has no evidence for this read, and a lease is none");
-    for (const answered of line.answered) this.#clients.answer(line.server, answered, nextRead);
+    const held = host.isWitness ? 0 : (state.lastApplied ?? machine.limit);
+    for (const answered of line.answered)
+      this.#clients.answer(line.server, answered, held, nextRead);
   }
 
   /** @param indexes of the applied values, if the line does not have them */

@@ -48,8 +48,8 @@ const STEP: ReadAnswer = {
   index: 1,
 };
 
-const serves = (run: Run, index: number, step: Partial<ReadAnswer> = {}) =>
-  answers(run, { id: "r", index }).matching({ reads: [{ ...STEP, ...step }] });
+const serves = (run: Run, index: number, step: Partial<ReadAnswer> = {}, fields: Fields = {}) =>
+  run.call(1, { answered: [{ id: "r", index }], ...fields }).matching({ reads: [{ ...STEP, ...step }] });
 
 /** The read waits for an entry of its own. */
 function readsByEntry(isCommitted: boolean): Run {
@@ -92,6 +92,8 @@ export const CLIENTS: readonly Case[] = [
   ["a read with evidence from before its request", "a read begins before its request", (ok) => serves(ok ? confirms(reading()) : asks(confirms(handlers().committed().take(BEGIN_READ)), READ), 1)],
   ["a read of more than the spec serves", "from an earlier state than the trace", (ok) => serves(confirms(reading()), ok ? 1 : 2)],
   ["a stale read", "a read does not see entry 1", (ok) => serves(confirms(reading({ term: 1, command: ok ? "noop" : "a" })), 0)],
+  ["a read before lastApplied has its entry", "a read does not see entry 1", (ok) => serves(confirms(reading()), 1, {}, { state: { lastApplied: ok ? 1 : 0 } })],
+  ["a read before a list has its entry", "a read does not see entry 1", (ok) => serves(confirms(reading()).call(1, { applied: ok ? ["a"] : [] }).matching({ applied: [1] }), 1)],
   ["a read whose entry is not committed", "does not enable AnswerReadByEntry", readsByEntry],
   ["a status beyond the log", "an entry that its log lacks", (ok) => reading(A, ["BeginRead", 1, ok ? 1 : 2])],
 ];
