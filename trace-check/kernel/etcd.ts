@@ -76,6 +76,11 @@ export class EtcdLines {
     const message = isObject(msg) ? readMessage(msg, reader) : undefined;
     const sent = nameOf(name).startsWith("Send") ? message : undefined;
     need((sent?.from ?? server) === server, "a message is sent in another server's name");
+    const lastLogIndex = natural(log, "log");
+    need(
+      sent?.kind !== "Ack" || (sent.index ?? 0) <= lastLogIndex,
+      "a server acknowledges entries that it lacks",
+    );
     pending.phase = "running";
     pending.received = sent === undefined ? message : undefined;
     const [incoming, outgoing] = list(conf, "conf");
@@ -96,7 +101,7 @@ export class EtcdLines {
         votedFor: vote ?? (sent?.kind === "Vote" ? sent.to : 0),
         role: ROLES.get(nameOf(role)) ?? reject(`${nameOf(role)} is no role`),
         commitIndex: natural(state.commit, "commit"),
-        lastLogIndex: natural(log, "log"),
+        lastLogIndex,
       },
       asked: [],
       answered: [],

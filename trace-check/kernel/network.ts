@@ -125,8 +125,11 @@ export class Network {
       if (host.fromLeader === undefined || message.term >= termOf(host.fromLeader))
         host.fromLeader = message.value;
     }
-    if (message === undefined && !claimsNothing(logged.kind))
+    if (message === undefined && !claimsNothing(logged.kind)) {
+      // In etcd's raft, an acknowledgement that arrives shows that its entries were stored.
+      need(!logged.index, "an acknowledgement arrives, and no step has sent it");
       reader.leaveUnread("replies that promise nothing", logged.logged);
+    }
     this.#requests.receive(logged, message, host, this.steps);
     return copies;
   }

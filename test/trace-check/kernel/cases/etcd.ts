@@ -51,6 +51,27 @@ function grows(changes: readonly unknown[]): Run {
     .line(event(1, "Replicate", { ...leader, log: 1 }), change);
 }
 
+const LEADER = { ...IN_TERM_1, role: "StateLeader", log: 1, conf: [["1"], []] };
+
+/** Server 1 is the only voter. It has sent an entry, which server 2 has received. */
+function stored(): Run {
+  const msg = { ...ASK, type: "MsgApp", entries: 1, commit: 0 };
+  return etcd("InitState", ["1"])
+    .take(...CAMPAIGN, ["Lead", 1], ["Propose", 1])
+    .line(event(1, "SendAppendEntriesRequest", { ...LEADER, msg }), ["SendEntries", 1, 2, 0, 1, 0])
+    .line(event(2, "ReceiveAppendEntriesRequest", { msg }))
+    .line(event(2, "Ready", inTermOne(1)), ["RaiseTerm", 2, 1], ["Take", 2, LAST]);
+}
+
+const inTermOne = (log: number) => ({ state: { term: 1, vote: "0", commit: 0 }, log });
+const ack = (index: number) => ({ type: "MsgAppResp", from: "2", to: "1", term: 1, index });
+
+/** Server 2 logs an acknowledgement that no step sends. */
+const acknowledges = (run: Run, index: number, log: number) =>
+  run
+    .line(event(2, "SendAppendEntriesResponse", { ...(log > 0 && inTermOne(log)), msg: ack(index) }))
+    .matching({ sent: [0] });
+
 const ADDS = (nid: string) => ({ nid, action: "AddNewServer" });
 
 /** The first event of server 2 is skipped, and the second is its initial state. */
@@ -79,6 +100,8 @@ export const ETCD: readonly Case[] = [
   ["a skipped line after a restart", "the first line after a restart is skipped", (ok) => skips(restarted(idle()), event(1, ok ? "ApplyConfChange" : "BecomeFollower"))],
   ["a crash that is taken from a later line", "changes the order of a server's lines", (ok) => { const run = idle().write(event(ok ? 2 : 1, "Ready")); return restarted(run).take(["begin", 3], ["end"]); }],
   ["a message in another server's name", "in another server's name", (ok) => idle().line(event(2, "SendRequestVoteResponse", { msg: { type: "MsgVoteResp", from: ok ? "2" : "3", to: "1", term: 0, reject: true } }))],
+  ["an acknowledgement beyond the log", "acknowledges entries that it lacks", (ok) => acknowledges(idle(), ok ? 0 : 1, 0)],
+  ["an acknowledgement that arrives and promises nothing", "an acknowledgement arrives", (ok) => acknowledges(stored(), 1, 1).line(event(1, ok ? "Ready" : "ReceiveAppendEntriesResponse", { ...LEADER, msg: ok ? undefined : ack(1) })).line(event(1, "Ready", LEADER))],
   ["an unknown message", "writes no MsgMagic", (ok) => asks({ ...ASK, type: ok ? "MsgVote" : "MsgMagic" })],
   ["a received message that nobody sent", "no earlier line sends", (ok) => votes({ ...ASK, index: ok ? 0 : 1 })],
   ["a candidate with other voters", "other voters than in the spec", (ok) => asks(ASK, { conf: [ok ? VOTERS : ["1"], []] })],
