@@ -100,7 +100,10 @@ export class Clients {
       index <= spec.lastIndex(server) && commandOf(spec.entry(server, index)) === commandOf(entry);
     const commands = shown !== undefined && isInLog ? this.#commandsIn(shown) : [];
     if (commands.length === 0 && !entries.isEmpty(entry)) this.#hasUnexplainedEntry = true;
-    if (commands.length > 0) entries.use(entry, index);
+    if (commands.length > 0) {
+      entries.use(entry, index);
+      entries.contentOf(entry).isConfirmed = true;
+    }
     const own = asked.map(({ id }) => this.#requests.get(id) as Request);
     for (const equals of commands) {
       const copy = { command: commandOf(entry) };
@@ -125,11 +128,14 @@ export class Clients {
     applied: number,
     nextRead: () => ReadAnswer,
   ): void {
-    const { spec } = this.#context;
+    const { spec, reader } = this.#context;
     const request = this.#requests.get(id) ?? reject("no earlier line asks what this line answers");
     this.hasAnswers = true;
     request.answers++;
     if (index === undefined) request.refusals++;
+    // The same answer may be right for many requests.
+    if (index === undefined || request.command === undefined)
+      reader.leaveUnread("the id in a refusal or in the answer to a read", id);
     if (request.command === undefined) {
       if (index !== undefined)
         this.#reads.answer(server, index, request.askedAt, applied, nextRead());
@@ -157,9 +163,11 @@ export class Clients {
   finish(): void {
     const mayHaveRun = this.#hasRefusedCommand && this.#hasUnexplainedEntry;
     need(!mayHaveRun, "a command is refused, and an entry that no request explains may hold it");
-    for (const request of this.#requests.values())
-      if (request.answers === request.refusals && request.copies.length === 0)
-        this.#context.reader.leaveUnread("requests without an effect", undefined, request.attempts);
+    for (const [id, request] of this.#requests)
+      if (request.answers === request.refusals) {
+        const command = request.copies.length === 0 ? request.command : undefined;
+        this.#context.reader.leaveUnread("requests without a result", [id, command]);
+      }
   }
 
   /** The requested commands in an entry: its command, its fields beside the term, or a batch. */

@@ -20,6 +20,8 @@ export interface Content {
   isSkipped?: true;
   /** Whether a state machine got it, or a client asked for it. */
   isUsed?: true;
+  /** Whether its command was compared with a second value of the trace. */
+  isConfirmed?: true;
 }
 
 export const commandOf = fieldOf("command");
@@ -78,6 +80,7 @@ export class Entries {
     if (content.shown !== undefined) {
       if (!hasSameContent(logged, content.shown))
         reject(`entry ${index} differs from what an earlier line shows`);
+      content.isConfirmed = true;
       return;
     }
     content.shown = logged;
@@ -90,6 +93,7 @@ export class Entries {
     const content = this.contentOf(entry);
     const { shown } = content;
     this.use(entry, index);
+    if ((shown ?? content.applied) !== undefined) content.isConfirmed = true;
     if (shown === undefined) {
       content.applied ??= { value };
       if (!isSame(value, content.applied.value))
@@ -131,6 +135,16 @@ export class Entries {
     if ((shown.command ?? null) === null && shown.others === undefined) return true;
     // A client may send "" or "noop" as well. Such an entry is empty only if nobody has used it.
     return isUsed !== true && looksEmpty(shown);
+  }
+
+  finish(): void {
+    for (const { shown, applied, isConfirmed } of this.contents)
+      if (!isConfirmed)
+        this.#reader.leaveUnread("commands that are logged once", [
+          shown?.command,
+          shown?.others,
+          applied,
+        ]);
   }
 
   #compareVoters({ configuration: logged }: Entry, entry: Value, index: number): void {

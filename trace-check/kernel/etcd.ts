@@ -3,7 +3,7 @@
  * which. It logs a step before the step is stored, so a crash may undo the last lines of a server.
  */
 import { configurationOf, indexOf, votersOf } from "./entries.ts";
-import { countValues, type Fields, isObject, isSame, list, nameOf, natural } from "./json.ts";
+import { type Fields, isObject, isSame, list, nameOf, natural } from "./json.ts";
 import { serverSet } from "./read-entry.ts";
 import type { Line } from "./read-line.ts";
 import type { Message } from "./read-message.ts";
@@ -45,12 +45,8 @@ export class EtcdLines {
     const { reader } = this.#context;
     const event = eventOf(value) ?? reject("the line is no event of etcd's raft");
     const { name, nid, state, role, log, msg, conf, ...others } = event;
-    reader.leaveUnread(
-      "the fields around an event",
-      value,
-      countValues(value) - countValues(event),
-    );
-    reader.leaveUnread("other fields of an event", others);
+    if (event !== value) reader.leaveUnread("the fields around an event", { ...value, event: [] });
+    reader.leaveUnread("the name and other fields of an event", [name, others]);
     need(isObject(state), "the event has no state");
     const server = reader.server(nid);
     const known = this.#pending.get(server);
@@ -151,10 +147,12 @@ export class EtcdLines {
       reader.leaveUnread("the voters of a follower", logged);
       return;
     }
-    for (let index = spec.of("commitIndex", server); index > 0; ) {
+    const commitIndex = spec.of("commitIndex", server);
+    for (let index = commitIndex; index > 0; ) {
       const configuration = configurationOf(spec.entry(server, index));
       const { voters, newVoters } = votersOf(configuration);
       if (isSame(logged, newVoters.length > 0 ? newVoters : voters)) return;
+      if (index === commitIndex) reader.leaveUnread("voters that are not the latest", logged);
       index = indexOf(configuration) - 1;
     }
     need(
@@ -197,14 +195,17 @@ function votersAfter(
 
 /** Undefined for a message of a server to itself, which the spec does not need. */
 function readMessage(logged: Fields, reader: Reader): Message | undefined {
-  const { type, from, to, term, reject: isRefusal, ...rest } = logged;
+  const { from, to, term, ...rest } = logged;
+  const { type, reject: isRefusal } = rest;
   const envelope = {
     from: reader.server(from),
     to: reader.server(to),
     term: natural(term, "term"),
     logged,
   };
-  const read = new Set<string>();
+  // The spec does not tell a heartbeat from other entries, and only a reply can refuse.
+  const read = new Set(nameOf(type).startsWith("MsgHeartbeat") ? [] : ["type"]);
+  if (nameOf(type).endsWith("Resp")) read.add("reject");
   const number = (name: string) => natural(read.add(name) && rest[name], name);
   const claim =
     envelope.from === envelope.to ? undefined : claimOf(type, isRefusal === true, number);

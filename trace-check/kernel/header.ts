@@ -35,8 +35,9 @@ export function readHeader(execution: Execution, certificate: Certificate, reade
   const shared = all.map(({ server, execution, group, ...others }) => canonical(others));
   need(new Set(shared).size === 1, "the headers of the execution differ");
   // A read needs evidence whatever `reads` says, and the name of the execution only joins its files.
-  for (const { reads, execution } of all)
-    reader.leaveUnread("labels in the header", [reads, execution]);
+  // The others decide which steps the spec allows, and no step confirms them.
+  for (const { format, version, servers, server, startIndex, ...settings } of all)
+    reader.leaveUnread("settings in the header", settings);
 
   const format = formatOf(first, certificate);
   const servers = (value: unknown, name: string) =>

@@ -20,8 +20,8 @@ export interface Copies {
   underWay: SpecMessage[];
   /** The sender's vector clock when it sent the last one. */
   clock: Value;
-  /** How many have an id that nothing has been compared with. */
-  unreadIds: number;
+  /** Their ids, while no receipt has been compared with them. */
+  unreadIds: unknown[];
 }
 
 export class Network {
@@ -94,11 +94,11 @@ export class Network {
 
     const key = keyOf(logged);
     const clock = spec.clock(host.server);
-    const copies = this.#copies.get(key) ?? { message, underWay: [], clock, unreadIds: 0 };
+    const copies = this.#copies.get(key) ?? { message, underWay: [], clock, unreadIds: [] };
     this.#copies.set(key, copies);
     copies.message = message ?? copies.message;
     copies.clock = clock;
-    if (message !== undefined && logged.id !== undefined) copies.unreadIds++;
+    if (message !== undefined && logged.id !== undefined) copies.unreadIds.push(logged.id);
     for (const each of [message, this.#namedCommit(logged, commits, host)]) {
       if (each === undefined) continue;
       each.isLogged = true;
@@ -117,7 +117,7 @@ export class Network {
     } else {
       for (const each of copies.underWay) each.isReceived = true;
       copies.underWay = [];
-      copies.unreadIds = 0;
+      copies.unreadIds = [];
     }
     const message = copies?.message;
     if (message?.type === "Entries") {
@@ -140,7 +140,7 @@ export class Network {
       "a request without entries has some in the spec",
     );
     for (const { unreadIds } of this.#copies.values())
-      this.#context.reader.leaveUnread("the id of a lost message", undefined, unreadIds);
+      this.#context.reader.leaveUnread("the id of a lost message", unreadIds);
   }
 
   /** Compares a sent message with the spec's. */

@@ -123,7 +123,10 @@ function readVote(value: unknown, reader: Reader): number {
 function readVotes(value: unknown, reader: Reader): readonly number[] {
   if (!isObject(value)) return list(value, "votesGranted").map((name) => reader.server(name));
   const granted = Object.keys(value).filter((name) => flag(value[name], "a vote") === true);
-  reader.leaveUnread("refusals", value, Object.keys(value).length - granted.length);
+  reader.leaveUnread(
+    "refusals",
+    Object.values(value).filter((vote) => vote !== true),
+  );
   return granted.map((name) => reader.server(name));
 }
 

@@ -1,5 +1,5 @@
 /** Reads a logged message: what it claims, and which of its fields say that. */
-import { canonical, countValues, type Fields, flag, list, nameOf } from "./json.ts";
+import { canonical, type Fields, flag, list, nameOf } from "./json.ts";
 import { type Entry, readEntry } from "./read-entry.ts";
 import type { Reader } from "./reader.ts";
 import { need } from "./verdict.ts";
@@ -139,8 +139,9 @@ export function readMessage(
       reader.leaveUnread("a commit that names no entry", [own.commit, own.commitTerm]);
   } else {
     const what = { Refusal: "refusals", PreVote: "pre-votes" }[kind as string];
-    const count = countValues(logged) - (message.commit?.length ?? 0);
-    reader.leaveUnread(what ?? `messages of the type ${nameOf(own.type)}`, logged, count);
+    const { commit, commitTerm, ...unnamed } = own;
+    const unread = message.commit === undefined ? logged : [unnamed, others];
+    reader.leaveUnread(what ?? `messages of the type ${nameOf(own.type)}`, unread);
   }
   return message;
 }

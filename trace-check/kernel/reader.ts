@@ -51,7 +51,8 @@ export class Reader {
   }
 
   /** Counts the values of something that is not compared. */
-  leaveUnread(kind: string, value: unknown, count = countValues(value)): void {
+  leaveUnread(kind: string, value: unknown): void {
+    const count = countValues(value);
     if (count === 0) return;
     const key = this.unread.has(kind) || this.unread.size < MAX_KINDS ? kind : "other kinds";
     this.unread.set(key, (this.unread.get(key) ?? 0) + count);

@@ -95,6 +95,7 @@ export class Replay {
       !hasHiddenChange || this.#header.votersChange,
       "the certificate changes the voters, and no line shows that",
     );
+    entries.finish();
     this.#network.finish();
     this.#clients.finish();
     this.#etcd?.finish();
@@ -248,6 +249,7 @@ export class Replay {
     this.#open = line;
     const { host, machine } = this.#server(line.server);
     if (line.isRestart) {
+      this.#context.reader.leaveUnread("restarts, which only allow more", true);
       host.incarnation++;
       host.isRecovering = true;
       machine.restart();

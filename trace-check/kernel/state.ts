@@ -28,14 +28,20 @@ export function compareState(state: State, host: Host, context: Context): void {
   const { commitIndex, snapshotIndex, snapshotTerm } = state;
   if (commitIndex !== undefined) claimCommitted("commitIndex", commitIndex, server, context);
   if (snapshotIndex) claimCommitted("snapshotIndex", snapshotIndex, server, context);
+  else noteIfLower("snapshotIndex", snapshotIndex, spec.of("commitIndex", server), context.reader);
   if (!snapshotIndex) context.reader.leaveUnread("the term of an empty snapshot", snapshotTerm);
   else if (snapshotTerm !== undefined)
     needSame("snapshotTerm", snapshotTerm, spec.termAt(server, snapshotIndex));
 }
 
 /** A program may know less than the spec allows. Such a value is checked only against that limit. */
-export function noteIfLower(name: string, logged: number, limit: number, reader: Reader): void {
-  if (logged < limit) reader.leaveUnread(`${name} below its limit`, logged);
+export function noteIfLower(
+  name: string,
+  logged: number | undefined,
+  limit: number,
+  reader: Reader,
+): void {
+  if ((logged ?? limit) < limit) reader.leaveUnread(`${name} below its limit`, logged);
 }
 
 function claimCommitted(
@@ -76,7 +82,11 @@ function compareRole(
 
   if (role !== "Candidate" || own !== "Candidate")
     reader.leaveUnread("votesGranted outside a campaign", votesGranted);
-  else for (const voter of votesGranted ?? []) spec.claim("ClaimVote", server, voter);
+  else if (votesGranted !== undefined) {
+    for (const voter of votesGranted) spec.claim("ClaimVote", server, voter);
+    if (new Set(votesGranted).size < itemsOf(spec.of<Value>("votesGranted", server)).length)
+      reader.leaveUnread("votesGranted below its limit", votesGranted);
+  }
 
   for (const [peer, index] of matchIndex ?? []) {
     // A leader's own index promises nothing until a commit counts it.
@@ -108,12 +118,14 @@ function compareLog(
   log: Log,
   snapshotIndex: number | undefined,
   host: Host,
-  { spec, entries }: Context,
+  { spec, entries, reader }: Context,
 ): void {
   const { server, isWitness } = host;
   const before = log.from - 1;
   const end = Math.max(before + log.entries.length, snapshotIndex ?? 0);
   needSame("the end of the log", end, spec.lastIndex(server));
+  if (log.entries.length === 0 && before < end)
+    reader.leaveUnread("the end of an empty log", log.from);
   // The line says that nothing before `from` has changed, unless a snapshot covers it.
   const kept = Math.max(host.unchanged, snapshotIndex ?? host.installed);
   need(before <= kept, "the spec changes entries that the line leaves as they were");
