@@ -1,10 +1,11 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { filesUnder, importedFiles, ROOT } from "./import-graph.ts";
+import { filesUnder, importedFiles, ROOT, specifiersOf } from "./import-graph.ts";
 
 /** From file to report. The files at the top of trace-check come last. */
 const LAYERS = [
+  "kernel",
   "reading",
   "lenient-decoding",
   "handlers",
@@ -18,6 +19,7 @@ const LAYERS = [
   "explaining",
   "reporting",
   "wire",
+  "search",
 ];
 
 function layerOf(file: string): number {
@@ -55,4 +57,25 @@ test("the second judge imports nothing of the spec or of the mapping to it", () 
   expect(imported).toContain("trace-check/handlers/call.ts");
   const isReader = (file: string) => /^trace-check\/(outcome|handlers|reading)\//.test(file);
   expect(imported.filter((file) => !isReader(file))).toEqual([]);
+});
+
+test("the kernel imports only itself and the compiled spec, and nothing of Node", () => {
+  const kernel = filesUnder("trace-check/kernel");
+  const imported = new Set(kernel.flatMap(importedFiles));
+  const outside = [...imported].filter((file) => !kernel.includes(file));
+  expect(outside.sort()).toEqual([
+    "src/tla/engine/generated/safe-clients.ts",
+    "src/tla/engine/generated/safe-steps.ts",
+    "src/tla/engine/runtime.ts",
+  ]);
+  // A set also visits the members that are added during the loop.
+  const reached = new Set(kernel);
+  for (const file of reached) for (const target of importedFiles(file)) reached.add(target);
+  const isTrusted = (file: string) => /^(trace-check\/kernel|src\/tla\/engine)\//.test(file);
+  expect([...reached].filter((file) => !isTrusted(file))).toEqual([]);
+  expect([...reached].flatMap(specifiersOf).filter((name) => !name.startsWith("."))).toEqual([]);
+  // Node has these without an import.
+  const usesNode = (file: string) =>
+    /\b(process\.\w|Buffer\b|require\(|import\()/.test(readFileSync(join(ROOT, file), "utf8"));
+  expect(kernel.filter(usesNode)).toEqual([]);
 });

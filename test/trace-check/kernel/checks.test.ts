@@ -31,7 +31,14 @@ function withSwitches(file: string, text: string, checks: string[]): string {
  * Without one of these checks, a later one still rejects its cases. By a part of its text: why each
  * is there all the same.
  */
-const ONLY_EARLIER: Readonly<Record<string, string>> = {};
+const ONLY_EARLIER: Readonly<Record<string, string>> = {
+  MAX_SERVERS: "It bounds time and memory.",
+  MAX_CERTIFIED_START: "It bounds time and memory.",
+  "the state machine goes back": "Otherwise the reason would be that a log has no entry 0.",
+};
+
+/** No header makes this false today. It is an assumption of the proof, so the spec must confirm it. */
+const UNREACHABLE = "(IsDialect)";
 
 // `npm test` runs the table against the unchanged kernel.
 nightly("each check of the kernel has a case that fails without it", async () => {
@@ -64,7 +71,7 @@ nightly("each check of the kernel has a case that fails without it", async () =>
   }
   console.log(`${checks.length} checks, ${runs.length / 2} cases`);
   expect(checks.length).toBeGreaterThan(100);
-  expect.soft(unnoticed).toEqual([]);
+  expect.soft(unnoticed).toEqual([expect.stringContaining(UNREACHABLE)]);
   const listed = Object.keys(ONLY_EARLIER);
   const names = onlyEarlier.map((check) => listed.find((part) => check.includes(part)) ?? check);
   expect(names.toSorted()).toEqual(listed.toSorted());

@@ -66,17 +66,21 @@ test("the certificate of a safe run does not certify its unsafe twin", async () 
 });
 
 // `npm test` has only the certificates of the twins.
-nightly("no failing trace is certified, unless the proof covers it", { timeout: 1_200_000 }, async () => {
-  const failing: Trace[] = [...scriptedTraces(), ...changedEtcdTraces()];
-  for (const { name, ...rest } of failing)
-    expect.soft((await outcomeOf(REAL, { name, ...rest })).verdict, name).toBe("fails");
-  for (const trace of await storedTraces())
-    if (/unsafe/.test(trace.name) || (await outcomeOf(REAL, trace)).verdict === "fails")
-      failing.push(trace);
-  const { certified, reachKernel } = await tryAll(failing);
-  expect(certified.toSorted()).toEqual(Object.keys(COVERED_BY_THE_PROOF).toSorted());
-  expect(reachKernel).toBeGreaterThan(0.9 * failing.length);
-});
+nightly(
+  "no failing trace is certified, unless the proof covers it",
+  { timeout: 1_200_000 },
+  async () => {
+    const failing: Trace[] = [...scriptedTraces(), ...changedEtcdTraces()];
+    for (const { name, ...rest } of failing)
+      expect.soft((await outcomeOf(REAL, { name, ...rest })).verdict, name).toBe("fails");
+    for (const trace of await storedTraces())
+      if (/unsafe/.test(trace.name) || (await outcomeOf(REAL, trace)).verdict === "fails")
+        failing.push(trace);
+    const { certified, reachKernel } = await tryAll(failing);
+    expect(certified.toSorted()).toEqual(Object.keys(COVERED_BY_THE_PROOF).toSorted());
+    expect(reachKernel).toBeGreaterThan(0.9 * failing.length);
+  },
+);
 
 nightly("no damaged run that shows harm is certified", { timeout: 1_200_000 }, async () => {
   const seeds = Array.from({ length: 20 }, (_, position) => position + 1);

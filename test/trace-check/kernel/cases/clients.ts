@@ -49,7 +49,9 @@ const STEP: ReadAnswer = {
 };
 
 const serves = (run: Run, index: number, step: Partial<ReadAnswer> = {}, fields: Fields = {}) =>
-  run.call(1, { answered: [{ id: "r", index }], ...fields }).matching({ reads: [{ ...STEP, ...step }] });
+  run
+    .call(1, { answered: [{ id: "r", index }], ...fields })
+    .matching({ reads: [{ ...STEP, ...step }] });
 
 /** The read waits for an entry of its own. */
 function readsByEntry(isCommitted: boolean): Run {

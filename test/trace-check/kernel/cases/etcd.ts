@@ -7,14 +7,20 @@ const VOTERS = ["1", "2", "3"];
 
 function event(nid: number, name: string, fields: Fields = {}): Fields {
   const state = { term: 0, vote: "0", commit: 0 };
-  return { name, nid: `${nid}`, state, role: "StateFollower", log: 0, conf: [VOTERS, []], ...fields };
+  return {
+    name,
+    nid: `${nid}`,
+    state,
+    role: "StateFollower",
+    log: 0,
+    conf: [VOTERS, []],
+    ...fields,
+  };
 }
 
 /** The servers 1 and 2 begin with these events. */
 const etcd = (second = "InitState", voters = VOTERS) =>
-  new Run()
-    .begins(event(1, "InitState"), event(2, second))
-    .with({ otherServers: VOTERS, voters });
+  new Run().begins(event(1, "InitState"), event(2, second)).with({ otherServers: VOTERS, voters });
 
 const idle = () => etcd().line(event(1, "Ready"));
 const skips = (run: Run, line: Fields) => run.take(["skip", run.lines.length]).write(line);
@@ -69,7 +75,9 @@ const ack = (index: number) => ({ type: "MsgAppResp", from: "2", to: "1", term: 
 /** Server 2 logs an acknowledgement that no step sends. */
 const acknowledges = (run: Run, index: number, log: number) =>
   run
-    .line(event(2, "SendAppendEntriesResponse", { ...(log > 0 && inTermOne(log)), msg: ack(index) }))
+    .line(
+      event(2, "SendAppendEntriesResponse", { ...(log > 0 && inTermOne(log)), msg: ack(index) }),
+    )
     .matching({ sent: [0] });
 
 const ADDS = (nid: string) => ({ nid, action: "AddNewServer" });
