@@ -95,6 +95,8 @@ export class Replay {
       !hasHiddenChange || this.#header.votersChange,
       "the certificate changes the voters, and no line shows that",
     );
+    const silent = [...reader.servers].filter(([, it]) => this.#server(it).host.lastLine < 0);
+    for (const [name] of silent) reader.leaveUnread("servers without lines", name);
     entries.finish();
     this.#network.finish();
     this.#clients.finish();
@@ -311,7 +313,6 @@ export class Replay {
     }
     if (lastApplied === undefined) return;
     machine.reach(lastApplied);
-    if (!machine.hasLists)
-      noteIfLower("lastApplied", lastApplied, spec.of("commitIndex", host.server), reader);
+    noteIfLower("lastApplied", lastApplied, spec.of("commitIndex", host.server), reader);
   }
 }
