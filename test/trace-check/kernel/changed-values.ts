@@ -1,10 +1,10 @@
 /** Changes one value of a certified trace, and gives the kernel the old certificate. */
 import type { Certificate } from "../../../trace-check/kernel/certificate.ts";
 import { executionsOf, sectionsOf } from "../../../trace-check/kernel/files.ts";
-import { countValues } from "../../../trace-check/kernel/json.ts";
+import { canonical, countValues } from "../../../trace-check/kernel/json.ts";
 import { Reader } from "../../../trace-check/kernel/reader.ts";
 import { verify } from "../../../trace-check/kernel/verify.ts";
-import type { Random } from "../damage/correct-runs.ts";
+import type { Line, Random } from "../damage/correct-runs.ts";
 import { fileOf } from "./run.ts";
 import { traceOf } from "./traces.ts";
 import { outcomeOf, REAL } from "./whole-path.ts";
@@ -52,10 +52,11 @@ async function unreadIn(lines: readonly unknown[], certificate: Certificate) {
   return unread;
 }
 
-export type Result = "rejected" | "unread" | "accepted";
+/** `also true`: the kernel has compared the new value, and the trace shows that it is right too. */
+export type Result = "rejected" | "unread" | "also true" | "accepted";
 
 export class CertifiedTrace {
-  readonly #lines: readonly unknown[];
+  readonly #lines: readonly Line[];
   readonly #texts: readonly string[];
   readonly #certificate: Certificate;
   readonly #unread: ReadonlyMap<string, number>;
@@ -95,8 +96,9 @@ export class CertifiedTrace {
     // A value that the field has elsewhere is the most likely one to pass.
     const other = pick(field).value;
     const next = other !== value && random(2) === 0 ? other : nearby(value, random);
-    const text = JSON.stringify(replaced(this.#lines[line], path, next));
-    const after = await unreadIn(this.#texts.with(line, text), this.#certificate);
+    const changed = replaced(this.#lines[line], path, next) as Line;
+    const texts = this.#texts.with(line, JSON.stringify(changed));
+    const after = await unreadIn(texts, this.#certificate);
     const what = `line ${line + 1}: ${path.join(".")} from ${value} to ${next}`;
     if (after === undefined) return { result: "rejected", what };
     // If the changed value is unread, its old form leaves the unread values, or its new form joins them.
@@ -104,7 +106,9 @@ export class CertifiedTrace {
     const isUnread =
       this.#formsOf(value).some((form) => growth(form) < 0) ||
       this.#formsOf(next).some((form) => growth(form) > 0);
-    return { result: isUnread ? "unread" : "accepted", what };
+    if (isUnread) return { result: "unread", what };
+    const isTrue = isAlsoTrue(changed, path, this.#lines.toSpliced(line, 1));
+    return { result: isTrue ? "also true" : "accepted", what };
   }
 
   /** The kernel may have turned a server into its number, and a role into the format's name. */
@@ -113,6 +117,37 @@ export class CertifiedTrace {
     const role = /Follower|Candidate|Leader/.exec(`${value}`) ?? [];
     return [`${value}`, ...(server > 0 || value === null ? [`${server}`] : []), ...role];
   }
+}
+
+/**
+ * Two changes can give another correct trace. A received message may become a copy of another sent
+ * one. And a line without messages may move to a server that shows the same state.
+ */
+function isAlsoTrue(changed: Line, path: readonly string[], others: readonly Line[]): boolean {
+  const line = partsOf(changed);
+  const parts = others.map(partsOf);
+  if (path.includes("received") || path.includes("msg")) {
+    const sent = new Set(parts.flatMap((it) => it.sent));
+    return line.received.length > 0 && line.received.every((message) => sent.has(message));
+  }
+  const isIdle = line.received.length + line.sent.length === 0;
+  const isRepeated = parts.some((it) => it.server === line.server && it.state === line.state);
+  return /^(server|(event\.)?nid)$/.test(path.join(".")) && isIdle && isRepeated;
+}
+
+/** The server of a line of any format, and its state and messages as texts. */
+function partsOf(whole: Line) {
+  const line = whole.event ?? whole;
+  const server = line.server ?? line.nid;
+  const ofEvent = (prefix: string) => (line.name?.startsWith(prefix) ? line.msg : undefined);
+  const texts = (messages: unknown, end: string) =>
+    [messages ?? []].flat().map((it) => canonical({ [end]: server, ...it }));
+  return {
+    server,
+    state: canonical([line.state, line.role, line.log]),
+    received: texts(line.received ?? ofEvent("Receive"), "to"),
+    sent: texts(line.sent ?? ofEvent("Send"), "from"),
+  };
 }
 
 function nearby(value: unknown, random: Random): unknown {

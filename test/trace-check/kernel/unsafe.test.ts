@@ -4,6 +4,7 @@ import type { Move } from "../../../trace-check/kernel/certificate.ts";
 import { executionsOf, sectionsOf } from "../../../trace-check/kernel/files.ts";
 import { verify } from "../../../trace-check/kernel/verify.ts";
 import { nightly } from "../../nightly.ts";
+import { correctRun } from "../damage/correct-runs.ts";
 import { GULLIBLE } from "./gullible.ts";
 import { COVERED_BY_THE_PROOF } from "./safe-but-failing.ts";
 import {
@@ -13,7 +14,7 @@ import {
   storedTraces,
   type Trace,
 } from "./traces.ts";
-import { checkerWith, outcomeOf, REAL } from "./whole-path.ts";
+import { certifiedSeeds, checkerWith, outcomeOf, REAL } from "./whole-path.ts";
 
 /** The moves for a trace with another number of lines. A line too many gets no steps. */
 function fitted(moves: readonly Move[], length: number): readonly Move[] {
@@ -83,7 +84,8 @@ nightly(
 );
 
 nightly("no damaged run that shows harm is certified", { timeout: 1_200_000 }, async () => {
-  const seeds = Array.from({ length: 20 }, (_, position) => position + 1);
+  // Only then is the damage the reason for a rejection.
+  const seeds = await certifiedSeeds(40, correctRun);
   const harmful = seeds.flatMap((seed) => harmfulTraces(seed, 25));
   const { certified, reachKernel } = await tryAll(harmful);
   expect(certified).toEqual([]);

@@ -5,7 +5,7 @@ import type { Section } from "../../../trace-check/reading/sections.ts";
 import * as certify from "../../../trace-check/search/certify.ts";
 import * as wire from "../../../trace-check/wire/check.ts";
 import { changedCopy, type Edit, withChanges, withEdits } from "./changed-copy.ts";
-import type { Trace } from "./traces.ts";
+import { type Trace, traceOf } from "./traces.ts";
 
 export const REAL = { ...calls, ...executions, ...certify, ...wire };
 
@@ -65,4 +65,14 @@ async function certificationOf(checker: Checker, sections: Section[], from: Trac
   }
   const { judge } = await checker.judgeCalls(sections, { from, recordsSteps: true });
   return judge.failure === null ? await checker.certifyCalls(sections, judge) : null;
+}
+
+/** The first seeds whose runs are certified. Many others read under a lease, or hide their commands. */
+export async function certifiedSeeds(count: number, runOf: (seed: number) => readonly object[]) {
+  const seeds: number[] = [];
+  for (let seed = 1; seed <= 10 * count && seeds.length < count; seed++)
+    if ((await outcomeOf(REAL, traceOf("run", runOf(seed)))).verdict === "certified")
+      seeds.push(seed);
+  if (seeds.length < count) throw new Error(`Only ${seeds.length} runs are certified.`);
+  return seeds;
 }
