@@ -45,6 +45,9 @@ interface Equals {
 /** An entry is tied to each unanswered request with its command, unless its own line asks for it. */
 const MAX_EQUAL_REQUESTS = 100;
 
+/** The same answer may be right for many of these requests. */
+const UNREAD_IDS = "the ids of reads and refusals";
+
 export class Clients {
   hasAnswers = false;
   readonly #requests = new Map<string, Request>();
@@ -76,6 +79,7 @@ export class Clients {
     }
     request.attempts++;
     if (command === undefined) {
+      this.#context.reader.leaveUnread(UNREAD_IDS, id);
       if (!request.askedAt.has(server)) request.askedAt.set(server, this.#reads.timeAt(server));
       return;
     }
@@ -133,9 +137,7 @@ export class Clients {
     this.hasAnswers = true;
     request.answers++;
     if (index === undefined) request.refusals++;
-    // The same answer may be right for many requests.
-    if (index === undefined || request.command === undefined)
-      reader.leaveUnread("the id in a refusal or in the answer to a read", id);
+    if (index === undefined || request.command === undefined) reader.leaveUnread(UNREAD_IDS, id);
     if (request.command === undefined) {
       if (index !== undefined)
         this.#reads.answer(server, index, request.askedAt, applied, nextRead());
@@ -164,7 +166,7 @@ export class Clients {
     const mayHaveRun = this.#hasRefusedCommand && this.#hasUnexplainedEntry;
     need(!mayHaveRun, "a command is refused, and an entry that no request explains may hold it");
     for (const [id, request] of this.#requests)
-      if (request.answers === request.refusals) {
+      if (request.answers === request.refusals && request.command !== undefined) {
         const command = request.copies.length === 0 ? request.command : undefined;
         this.#context.reader.leaveUnread("requests without a result", [id, command]);
       }
