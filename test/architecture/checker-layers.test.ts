@@ -76,6 +76,8 @@ test("the kernel imports only itself and the compiled spec, and nothing of Node"
   expect([...reached].flatMap(specifiersOf).filter((name) => !name.startsWith("."))).toEqual([]);
   // Node has these without an import.
   const usesNode = (file: string) =>
-    /\b(process\.\w|Buffer\b|require\(|import\()/.test(readFileSync(join(ROOT, file), "utf8"));
+    /(?<![#\w])(process\.\w|Buffer\b|require\(|import\()/.test(
+      readFileSync(join(ROOT, file), "utf8"),
+    );
   expect(kernel.filter(usesNode)).toEqual([]);
 });
