@@ -22,22 +22,24 @@ export interface Entry {
 export function readEntry(logged: unknown, reader: Reader): Entry {
   const [own, others] = reader.split("entry", logged);
   reader.leaveUnread("$types", own.$types);
-  const configuration = readVoters(own.configuration, reader);
+  const [members, rest] = isObject(own.configuration)
+    ? reader.split("configuration", own.configuration)
+    : [{}];
+  const configuration = readVoters(members, reader);
   // A command may have a field of this name that is about something else.
-  const isContent = configuration === undefined && (own.configuration ?? null) !== null;
+  const content = (configuration === undefined ? own.configuration : rest) ?? null;
   return {
     term: reader.term(own.term, "an entry's term"),
     index: reader.position(own.index, "an entry's index"),
     command: own.command,
-    others: isContent ? { ...others, configuration: own.configuration } : others,
+    others: content === null ? others : { ...others, configuration: content },
     configuration,
     logged: logged as Fields,
   };
 }
 
-function readVoters(value: unknown, reader: Reader): Voters | undefined {
-  if (!isObject(value)) return undefined;
-  const own = reader.fields("configuration", value);
+function readVoters(own: Fields, reader: Reader): Voters | undefined {
+  reader.leaveUnread("learners", own.learners);
   const voters = serverSet(own.voters, reader);
   return voters.length === 0 ? undefined : { voters, newVoters: serverSet(own.newVoters, reader) };
 }

@@ -16,7 +16,7 @@ export const OWN_NAMES = {
     prevLogIndex prevLogTerm entries leaderCommit matchIndex lastIncludedIndex lastIncludedTerm
     commit commitTerm`),
   entry: words("term index command configuration $types"),
-  configuration: words("voters newVoters"),
+  configuration: words("voters newVoters learners"),
   applied: words("index command"),
   asked: words("id command read"),
   answered: words("id index refused"),
