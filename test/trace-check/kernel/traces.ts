@@ -2,12 +2,12 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { sectionsOf, type TraceFile } from "../../../trace-check/kernel/files.ts";
-import { UNSAFE } from "../clients/cases.ts";
+import { UNSAFE, written } from "../clients/cases.ts";
 import { correctRun, randomFrom } from "../damage/correct-runs.ts";
 import { damaged } from "../damage/damage.ts";
 import { harmsIn } from "../damage/oracle.ts";
 import { TWINS as DESIGNS } from "../designs/twins.ts";
-import { HEADER, linesOf } from "../handlers/lines.ts";
+import { election, HEADER, linesOf } from "../handlers/lines.ts";
 import { TWINS as HANDLERS } from "../handlers/twins.ts";
 import { TWINS as WIRE } from "../wire/twins.ts";
 import { ROOT } from "./changed-copy.ts";
@@ -34,11 +34,19 @@ export function storedFile(path: string): TraceFile {
 export function scriptedTraces(): readonly Trace[] {
   const twins = (folder: string, name: string, write: (isSafe: boolean) => readonly unknown[]) =>
     traceOf(`${folder}: ${name}`, write(false), write(true));
+  const runsTwice = written().write("n1", "c").append("n1", "c").commit("n1", "n2");
+  runsTwice.answer("n1", "c", 2).answer("n1", "c", 3);
   return [
     ...DESIGNS.map(([name, , write]) => twins("designs", name, (isSafe) => write(isSafe).lines)),
     ...HANDLERS.map(([name, , write]) => twins("handlers", name, (it) => [HEADER, ...write(it)])),
     ...WIRE.map(([, name, write]) => twins("wire", name, (isSafe) => write(isSafe).lines)),
     ...UNSAFE.map(([, name, write]) => traceOf(`clients: ${name}`, write().lines)),
+    traceOf("a vote that is gone, in a line without a term", [
+      HEADER,
+      ...election(["n2"]),
+      { server: "n2", state: { votedFor: null } },
+    ]),
+    traceOf("one attempt that is acknowledged at two indexes", runsTwice.lines),
   ];
 }
 

@@ -96,6 +96,7 @@ export const STATES: readonly Case[] = [
   ["an entry with another unknown field", "entry 1 differs", (ok) => committed({ ...A, key: 1 }).shows(2, { log: [{ ...A, key: ok ? 1 : 2 }] })],
   ["an entry without its command, outside a witness", "entry 1 differs", (ok) => handlers({ witnesses: ok ? ["n2"] : [] }).elected().sends().stores().shows(2, { log: [{ term: 1 }] })],
   ["a change of the voters that the entry lacks", "and not in the trace", (ok) => changes(ok ? { voters: ["n1", "n2"] } : null)],
+  ["a configuration with other addresses", "entry 2 differs", (ok) => changes({ voters: ["n1", "n2"], at: "x" }).shows(1, { log: [2, [{ ...B, configuration: { voters: ["n2", "n1"], at: ok ? "x" : "y" } }]] })],
   ["a change to other voters", "other voters than in the spec", (ok) => changes({ voters: ["n1", ok ? "n2" : "n3"] })],
 
   ["an applied entry that is not committed", "does not enable Apply", (ok) => applies(ok ? committed() : stored(), { 1: "a" })],
