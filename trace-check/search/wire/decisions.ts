@@ -2,10 +2,12 @@
  * The messages of a server that need a step in a certain term. A thread may log a send late, so the
  * order of the lines is not that of the decisions. They are taken in the order of their terms.
  */
+import { MAX_REQUESTS_OF_ONE_ID } from "../../kernel/requests.ts";
+import { type Copies, endOf, NONE } from "./copies.ts";
 import type { History } from "./history.ts";
 import type { Entry } from "./log-tree.ts";
 import { Stuck } from "./stuck.ts";
-import { type Copies, endOf, type Line, NONE, type Send } from "./trace.ts";
+import type { Line, Send } from "./trace.ts";
 
 export interface Decision {
   readonly send: Send;
@@ -18,21 +20,27 @@ export interface Decision {
   readonly latest: number;
   /** The request for votes that it sends or grants. */
   readonly claim: Copies | undefined;
-  /** For an acknowledgement: the indexes that it may stand for, the highest first. */
-  readonly indexes: readonly number[];
+  /** For an acknowledgement: what it may stand for, the highest index first. */
+  readonly readings: readonly Reading[];
   /** Whether it may also stand for no message of the spec. */
   readonly isOptional: boolean;
   /** A log that the server has when it decides. */
   readonly holds: Entry | undefined;
 }
 
-interface Received {
-  readonly message: Copies;
+/** An index that a yes may promise, once the request at this position has arrived. */
+export interface Reading {
+  readonly index: number;
   readonly position: number;
 }
 
+/** A request. Its index is where its entries end. */
+interface Received extends Reading {
+  readonly message: Copies;
+}
+
 /** A yes with neither an id nor a matchIndex is tried for this many of the latest requests. */
-const RECENT_REQUESTS = 8;
+const RECENT_REQUESTS = 16;
 
 /**
  * The decisions of one server, in the order in which it takes them.
@@ -44,13 +52,14 @@ export function decisionsOf(lines: readonly Line[], history: History): readonly 
   let incarnation = new Incarnation(0, history, new Map());
   for (const { position, isRestart, received, sent } of lines) {
     if (isRestart) incarnation = incarnation.next();
-    for (const message of received) incarnation.receive({ message, position });
+    for (const message of received)
+      incarnation.receive({ message, position, index: endOf(message) });
     for (const send of sent) {
       const decision = incarnation.decisionOf(send, position);
       if (decision === undefined) continue;
       decisions.push(decision);
       send.term = decision.term;
-      send.promise = send.message.kind === "Vote" ? 1 : (decision.indexes[0] ?? 0);
+      send.promise = send.message.kind === "Vote" ? 1 : (decision.readings[0]?.index ?? 0);
     }
   }
   return decisions.sort(
@@ -69,10 +78,10 @@ class Incarnation {
   readonly #history: History;
   /** By term: the first request of each candidate, also from before a restart. */
   readonly #asks: Map<number, Received[]>;
-  /** By sender and id. */
-  readonly #byId = new Map<string, Received[]>();
-  /** By sender and term: the ends of its latest requests. */
-  readonly #ends = new Map<string, number[]>();
+  /** By sender, and then by id. */
+  readonly #byId: Map<string, Received[]>[] = [];
+  /** By sender, and then by term: its latest requests with different ends. */
+  readonly #recent: Map<number, Received[]>[] = [];
 
   constructor(number: number, history: History, asks: Map<number, Received[]>) {
     this.#number = number;
@@ -90,17 +99,20 @@ class Incarnation {
     if (kind === "Ask" && this.#askOf(from, term) === undefined)
       this.#asks.set(term, [...(this.#asks.get(term) ?? []), received]);
     if (isFromLeader(message)) {
-      const ends = this.#ends.get(`${from} ${term}`) ?? [];
-      this.#ends.set(`${from} ${term}`, ends);
-      if (!ends.includes(endOf(message))) ends.push(endOf(message));
-      if (ends.length > RECENT_REQUESTS) ends.shift();
+      this.#recent[from] ??= new Map();
+      const recent = this.#recent[from].get(term) ?? [];
+      this.#recent[from].set(term, recent);
+      if (!recent.some(({ index }) => index === received.index)) recent.push(received);
+      if (recent.length > RECENT_REQUESTS) recent.shift();
     } else if (kind !== "Ask" && kind !== "PreVote") return;
     if (ids === undefined) return;
-    const known = this.#byId.get(`${from} ${ids}`);
+    this.#byId[from] ??= new Map();
+    const known = this.#byId[from].get(`${ids}`);
     const isAlike = ({ message: it }: Received) =>
       it.kind === kind && it.term === term && endOf(it) === endOf(message);
-    if (known === undefined) this.#byId.set(`${from} ${ids}`, [received]);
-    else if (!known.some(isAlike)) known.push(received);
+    if (known === undefined) this.#byId[from].set(`${ids}`, [received]);
+    // The kernel accepts no more than this, and a longer list would make the search slow.
+    else if (known.length <= MAX_REQUESTS_OF_ONE_ID && !known.some(isAlike)) known.push(received);
   }
 
   /** Undefined if the message needs no step in its own term. */
@@ -124,7 +136,7 @@ class Incarnation {
       earliest,
       latest,
       claim: undefined,
-      indexes: NONE,
+      readings: NONE,
       isOptional: false,
       holds: undefined,
     };
@@ -137,7 +149,7 @@ class Incarnation {
   /** The requests that a reply names. Undefined if it has no id. */
   #named({ ids, to }: Copies): readonly Received[] | undefined {
     if (ids === undefined) return undefined;
-    const withId = (id: string) => this.#byId.get(`${to} ${id}`) ?? NONE;
+    const withId = (id: string) => this.#byId[to]?.get(id) ?? NONE;
     return typeof ids === "string" ? withId(ids) : ids.flatMap(withId);
   }
 
@@ -164,18 +176,16 @@ class Incarnation {
     if (term === undefined && isOptional) return undefined;
     if (term === undefined) throw new Stuck(position, NO_REQUEST);
     const requests = named?.filter((it) => it.message.term === term);
-    let indexes: readonly number[];
-    if (message.index !== undefined) indexes = [message.index];
-    else if (requests !== undefined) indexes = requests.map((it) => endOf(it.message));
-    else indexes = this.#ends.get(`${message.to} ${term}`) ?? NONE;
-    if (isOptional && !indexes.some((index) => index > 0)) return undefined;
-
-    let earliest = requests === undefined && isOptional ? position : 0;
-    for (const request of requests ?? NONE) earliest = Math.max(earliest, request.position);
-    const decision = this.#plain(send, term, earliest, position);
-    decision.indexes = indexes.toSorted((a, b) => b - a);
+    const readings =
+      message.index === undefined
+        ? (requests ?? this.#recent[message.to]?.get(term) ?? NONE).toSorted(byIndex)
+        : [{ index: message.index, position: requests === undefined ? 0 : firstOf(requests) }];
+    const highest = readings[0]?.index ?? 0;
+    if (isOptional && highest === 0) return undefined;
+    const decision = this.#plain(send, term, firstOf(readings), position);
+    decision.readings = readings;
     decision.isOptional = isOptional;
-    decision.holds = this.#history.leaderships.get(term)?.last.upTo(decision.indexes[0] ?? 0);
+    decision.holds = this.#history.leaderships.get(term)?.last.upTo(highest);
     return decision;
   }
 }
@@ -183,6 +193,14 @@ class Incarnation {
 type Mutable<Type> = { -readonly [Key in keyof Type]: Type[Key] };
 
 const NO_REQUEST = "a yes answers no request that its server has received";
+
+function byIndex(one: Reading, other: Reading): number {
+  return other.index - one.index;
+}
+
+function firstOf(readings: readonly Reading[]): number {
+  return readings.reduce((first, { position }) => Math.min(first, position), Infinity);
+}
 
 function isFromLeader({ kind }: Copies): boolean {
   return kind === "Entries" || kind === "Commit";

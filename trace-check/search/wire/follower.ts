@@ -4,10 +4,10 @@
  * is a real choice.
  */
 import { countBefore, type News, type Request } from "./agenda.ts";
+import { NONE } from "./copies.ts";
 import type { Decision } from "./decisions.ts";
 import type { Entry } from "./log-tree.ts";
 import type { Server } from "./server.ts";
-import { NONE } from "./trace.ts";
 
 /** How many of the latest requests that did not fit, and of the latest snapshots, are tried again. */
 const RECENT_REQUESTS = 64;
@@ -18,7 +18,8 @@ const LOOKAHEAD = 64;
 /** Sends a yes to entries or to a snapshot. An optional one promises as much as it safely can. */
 export function acknowledge(server: Server, decision: Decision): void {
   const { state, choices } = server;
-  const { send, indexes, isOptional } = decision;
+  const { send, readings, isOptional } = decision;
+  const indexes = readings.filter(({ position }) => position <= server.now).map((it) => it.index);
   const [highest = 0] = indexes;
   const lowest = indexes.at(-1) ?? 0;
   const known = () => Math.max(state.agreed, state.commitIndex);
