@@ -45,6 +45,9 @@ interface Equals {
 /** An entry is tied to each unanswered request with its command, unless its own line asks for it. */
 const MAX_EQUAL_REQUESTS = 100;
 
+/** The same answer may be right for many of these requests. */
+const UNREAD_IDS = "the ids of reads and refusals";
+
 export class Clients {
   hasAnswers = false;
   readonly #requests = new Map<string, Request>();
@@ -76,6 +79,7 @@ export class Clients {
     }
     request.attempts++;
     if (command === undefined) {
+      this.#context.reader.leaveUnread(UNREAD_IDS, id);
       if (!request.askedAt.has(server)) request.askedAt.set(server, this.#reads.timeAt(server));
       return;
     }
@@ -100,7 +104,10 @@ export class Clients {
       index <= spec.lastIndex(server) && commandOf(spec.entry(server, index)) === commandOf(entry);
     const commands = shown !== undefined && isInLog ? this.#commandsIn(shown) : [];
     if (commands.length === 0 && !entries.isEmpty(entry)) this.#hasUnexplainedEntry = true;
-    if (commands.length > 0) entries.use(entry, index);
+    if (commands.length > 0) {
+      entries.use(entry, index);
+      entries.contentOf(entry).isConfirmed = true;
+    }
     const own = asked.map(({ id }) => this.#requests.get(id) as Request);
     for (const equals of commands) {
       const copy = { command: commandOf(entry) };
@@ -116,16 +123,24 @@ export class Clients {
   /**
    * A server answers a request.
    *
+   * @param applied how far its state machine is, at most
    * @param nextRead gives the certificate's step for the answer, if the request is a read
    */
-  answer(server: number, { id, index }: Answered, nextRead: () => ReadAnswer): void {
-    const { spec } = this.#context;
+  answer(
+    server: number,
+    { id, index }: Answered,
+    applied: number,
+    nextRead: () => ReadAnswer,
+  ): void {
+    const { spec, reader } = this.#context;
     const request = this.#requests.get(id) ?? reject("no earlier line asks what this line answers");
     this.hasAnswers = true;
     request.answers++;
     if (index === undefined) request.refusals++;
+    if (index === undefined || request.command === undefined) reader.leaveUnread(UNREAD_IDS, id);
     if (request.command === undefined) {
-      if (index !== undefined) this.#reads.answer(server, index, request.askedAt, nextRead());
+      if (index !== undefined)
+        this.#reads.answer(server, index, request.askedAt, applied, nextRead());
       return;
     }
     const equals = this.#byCommand.get(canonical(request.command)) as Equals;
@@ -150,9 +165,11 @@ export class Clients {
   finish(): void {
     const mayHaveRun = this.#hasRefusedCommand && this.#hasUnexplainedEntry;
     need(!mayHaveRun, "a command is refused, and an entry that no request explains may hold it");
-    for (const request of this.#requests.values())
-      if (request.answers === request.refusals && request.copies.length === 0)
-        this.#context.reader.leaveUnread("requests without an effect", undefined, request.attempts);
+    for (const [id, request] of this.#requests)
+      if (request.answers === request.refusals && request.command !== undefined) {
+        const command = request.copies.length === 0 ? request.command : undefined;
+        this.#context.reader.leaveUnread("requests without a result", [id, command]);
+      }
   }
 
   /** The requested commands in an entry: its command, its fields beside the term, or a batch. */

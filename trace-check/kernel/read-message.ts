@@ -1,8 +1,8 @@
 /** Reads a logged message: what it claims, and which of its fields say that. */
-import { canonical, countValues, type Fields, flag, list, nameOf } from "./json.ts";
+import { canonical, type Fields, flag, list, nameOf } from "./json.ts";
 import { type Entry, readEntry } from "./read-entry.ts";
 import type { Reader } from "./reader.ts";
-import { need, reject } from "./verdict.ts";
+import { need } from "./verdict.ts";
 
 /** The type of the spec's message. The last three claim nothing, so the spec has none for them. */
 export type Kind = "Ask" | "Vote" | "Entries" | "Ack" | "Commit" | "Refusal" | "PreVote" | "Other";
@@ -139,8 +139,9 @@ export function readMessage(
       reader.leaveUnread("a commit that names no entry", [own.commit, own.commitTerm]);
   } else {
     const what = { Refusal: "refusals", PreVote: "pre-votes" }[kind as string];
-    const count = countValues(logged) - (message.commit?.length ?? 0);
-    reader.leaveUnread(what ?? `messages of the type ${nameOf(own.type)}`, logged, count);
+    const { commit, commitTerm, ...unnamed } = own;
+    const unread = message.commit === undefined ? logged : [unnamed, others];
+    reader.leaveUnread(what ?? `messages of the type ${nameOf(own.type)}`, unread);
   }
   return message;
 }
@@ -152,7 +153,7 @@ function meaningOf(own: Fields, logged: Fields, isWire: boolean, reader: Reader)
   const type = isOwn ? (own.type as string) : reader.ownName("type", name(), logged);
   if (type === undefined) return OTHER;
   if (type === "PreVote") return PRE_VOTE;
-  const found = MEANINGS[type] ?? reject(`${type} is no type of a message`);
+  const found = MEANINGS[type] as Meaning;
   if (found.fields.has("preVote") && flag(own.preVote, "preVote") === true) return PRE_VOTE;
   if (found.yes === undefined) return found;
   // The paper's reply to a snapshot has no field for a yes.

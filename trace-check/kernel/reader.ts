@@ -16,7 +16,7 @@ export const OWN_NAMES = {
     prevLogIndex prevLogTerm entries leaderCommit matchIndex lastIncludedIndex lastIncludedTerm
     commit commitTerm`),
   entry: words("term index command configuration $types"),
-  configuration: words("voters newVoters"),
+  configuration: words("voters newVoters learners"),
   applied: words("index command"),
   asked: words("id command read"),
   answered: words("id index refused"),
@@ -51,7 +51,8 @@ export class Reader {
   }
 
   /** Counts the values of something that is not compared. */
-  leaveUnread(kind: string, value: unknown, count = countValues(value)): void {
+  leaveUnread(kind: string, value: unknown): void {
+    const count = countValues(value);
     if (count === 0) return;
     const key = this.unread.has(kind) || this.unread.size < MAX_KINDS ? kind : "other kinds";
     this.unread.set(key, (this.unread.get(key) ?? 0) + count);

@@ -2,7 +2,7 @@
 import type { ReadAnswer, StatusName } from "./certificate.ts";
 import { natural } from "./json.ts";
 import { fieldOf, itemsOf, record, setOf, type Value } from "./spec.ts";
-import type { Context } from "./state.ts";
+import { type Context, noteIfLower } from "./state.ts";
 import { need, reject } from "./verdict.ts";
 
 const timeOf = fieldOf("time");
@@ -47,14 +47,16 @@ export class Reads {
    * A server answers a read from the state after this index.
    *
    * @param askedAt by each server that was asked, how many statuses it had taken before that
+   * @param applied how far its state machine is, at most
    */
   answer(
     server: number,
     index: number,
     askedAt: ReadonlyMap<number, number>,
+    applied: number,
     step: ReadAnswer,
   ): void {
-    const { spec, entries } = this.#context;
+    const { spec, entries, reader } = this.#context;
     const { action, read, leader, evidence } = step;
     need(
       action === "AnswerRead" || action === "AnswerReadByEntry",
@@ -75,7 +77,8 @@ export class Reads {
     const statuses = setOf(evidence.map((name) => find(this.#statuses, name)));
     spec.takeForClients(action, server, args, { statuses });
     need(index <= step.index, "the spec serves a read from an earlier state than the trace");
-    for (let later = index + 1; later <= step.index; later++)
+    noteIfLower("the index of a read", index, step.index, reader);
+    for (let later = Math.min(index, applied) + 1; later <= step.index; later++)
       if (!entries.isEmpty(spec.entry(server, later))) reject(`a read does not see entry ${later}`);
   }
 }

@@ -95,6 +95,9 @@ export class Replay {
       !hasHiddenChange || this.#header.votersChange,
       "the certificate changes the voters, and no line shows that",
     );
+    const silent = [...reader.servers].filter(([, it]) => this.#server(it).host.lastLine < 0);
+    for (const [name] of silent) reader.leaveUnread("servers without lines", name);
+    entries.finish();
     this.#network.finish();
     this.#clients.finish();
     this.#etcd?.finish();
@@ -248,6 +251,7 @@ export class Replay {
     this.#open = line;
     const { host, machine } = this.#server(line.server);
     if (line.isRestart) {
+      this.#context.reader.leaveUnread("restarts, which only allow more", true);
       host.incarnation++;
       host.isRecovering = true;
       machine.restart();
@@ -288,7 +292,9 @@ export class Replay {
     const nextRead = () =>
       reads[served++] ??
       reject("the certificate has no evidence for this read, and a lease is none");
-    for (const answered of line.answered) this.#clients.answer(line.server, answered, nextRead);
+    const held = host.isWitness ? 0 : (state.lastApplied ?? machine.limit);
+    for (const answered of line.answered)
+      this.#clients.answer(line.server, answered, held, nextRead);
   }
 
   /** @param indexes of the applied values, if the line does not have them */
@@ -307,7 +313,6 @@ export class Replay {
     }
     if (lastApplied === undefined) return;
     machine.reach(lastApplied);
-    if (!machine.hasLists)
-      noteIfLower("lastApplied", lastApplied, spec.of("commitIndex", host.server), reader);
+    noteIfLower("lastApplied", lastApplied, spec.of("commitIndex", host.server), reader);
   }
 }
