@@ -36,6 +36,8 @@ export class Inbox {
   readonly acks: Arrival[] = [];
   /** The first position at which the server may have a reason to be in this term. */
   opensAt = Number.POSITIVE_INFINITY;
+  /** The same for this term or any later one. */
+  anyOpensAt = Number.POSITIVE_INFINITY;
 }
 
 export class Agenda {
@@ -94,6 +96,11 @@ export class Agenda {
     for (const { term, leader } of this.#history.leaderships.values())
       if (leader === this.server) this.#inboxOf(term).opensAt = 0;
     this.terms = [...this.inboxes.keys()].sort((a, b) => a - b);
+    let first = Number.POSITIVE_INFINITY;
+    for (const inbox of this.terms.toReversed().map((term) => this.#inboxOf(term))) {
+      first = Math.min(first, inbox.opensAt);
+      inbox.anyOpensAt = first;
+    }
   }
 
   #inboxOf(term: number): Inbox {

@@ -9,6 +9,9 @@ import type { Server } from "./server.ts";
 import { advanceTo, decideBefore, nextTerm } from "./terms.ts";
 import type { Line, Send } from "./trace.ts";
 
+/** How many of the decisions before a yes are looked at. A retry finds any others. */
+const LOOKBACK = 256;
+
 /** @throws Stuck */
 export function explainLine(server: Server, line: Line): void {
   const { state, agenda } = server;
@@ -29,7 +32,7 @@ function isWorthDeciding({ state, agenda, choices, now }: Server, number: number
   if (!isOptional) return true;
   if (term > agenda.lowestTermFrom(state.incarnation + 1)) return false;
   if (term <= state.term) return true;
-  for (let before = state.decided; before < number; before++) {
+  for (let before = Math.max(state.decided, number - LOOKBACK); before < number; before++) {
     const earlier = agenda.decisions[before] as Decision;
     if (!earlier.isOptional && earlier.earliest > now) return false;
   }

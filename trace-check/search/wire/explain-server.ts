@@ -45,7 +45,9 @@ export function explainServer(agenda: Agenda, history: History): Server | Stuck 
   let stuck = run.goOn();
   while (stuck !== undefined) {
     const next = getPast(run, stuck);
-    if (next === stuck) return stuck;
+    if (next === stuck && run.linesLeft > 0) return stuck;
+    if (next === stuck)
+      return new Stuck(stuck.position, `${stuck.reason}, and the search has reached its limit`);
     stuck = next;
   }
   return run.server;

@@ -136,7 +136,7 @@ function makeRoom(server: Server, length: number, mustTruncate: boolean): boolea
   const { state, choices } = server;
   if (length < state.log.index) {
     const first = state.log.upTo(length + 1);
-    const name = `truncates ${first.index} of ${first.term} in ${state.term}`;
+    const name = `truncates ${first.index} of ${first.term} in ${state.term}, ${state.incarnation}`;
     if (!mustTruncate && !choices.decide(name, server.now, !goesOnWith(server, first)))
       return false;
     state.stored = { term: state.term, log: state.log, step: server.take("StoreLog") };

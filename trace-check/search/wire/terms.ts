@@ -27,8 +27,9 @@ export function nextTerm({ agenda, state, now }: Server, below = Infinity): numb
   const { terms, inboxes } = agenda;
   for (let at = countBefore(terms, (term) => term > state.term); at < terms.length; at++) {
     const term = terms[at] as number;
-    if (term >= below) break;
-    if ((inboxes.get(term) as Inbox).opensAt <= now) return term;
+    const { opensAt, anyOpensAt } = inboxes.get(term) as Inbox;
+    if (term >= below || anyOpensAt > now) break;
+    if (opensAt <= now) return term;
   }
   return undefined;
 }
