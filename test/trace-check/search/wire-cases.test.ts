@@ -1,6 +1,7 @@
 /** Short runs that need a rare step or a second try. Each has an unsafe twin that is not certified. */
 import { expect, test } from "vitest";
 import { change, EMPTY, entry, names, Script } from "../wire/script.ts";
+import { TWINS } from "../wire/twins.ts";
 import { searchLines } from "./wire-verdicts.ts";
 
 type Case = readonly [name: string, needs: string, stops: RegExp, run: (isSafe: boolean) => Script];
@@ -195,6 +196,11 @@ test.each([...RESTARTS, ...FOLLOWERS, ...QUORUMS])("%s", async (_, needs, stops,
   expect(verdict).toBe("certified");
   expect([...actions]).toEqual(expect.arrayContaining(needs.split(" ")));
   expect((await searchLines(run(false).lines)).verdict).toMatch(stops);
+});
+
+test("no unsafe twin of a rule for messages is certified", async () => {
+  for (const [rule, name, run] of TWINS)
+    expect((await searchLines(run(false).lines)).verdict, `${rule}: ${name}`).not.toBe("certified");
 });
 
 /** n2 loses one more entry in each restart. Each time, the search must go further back. */
