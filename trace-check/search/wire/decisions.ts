@@ -149,7 +149,7 @@ class Incarnation {
   /** The requests that a reply names. Undefined if it has no id. */
   #named({ ids, to }: Copies): readonly Received[] | undefined {
     if (ids === undefined) return undefined;
-    const withId = (id: string) => this.#byId[to]?.get(id) ?? NONE;
+    const withId = (id: string): readonly Received[] => this.#byId[to]?.get(id) ?? NONE;
     return typeof ids === "string" ? withId(ids) : ids.flatMap(withId);
   }
 
