@@ -14,57 +14,26 @@ import {
   judgeAndCertifyCalls,
   NOT_SOUGHT,
 } from "./certifying.ts";
-import { executionKey, formatOf, groupSectionsOf, type JudgingOptions } from "./executions.ts";
+import type { CheckOptions, Judged } from "./check-options.ts";
+import { executionKey, formatOf, groupSectionsOf } from "./executions.ts";
 import { asEvents } from "./explaining/calls/as-events.ts";
 import { diagnosisOf } from "./explaining/calls/diagnosis.ts";
 import { explainCall } from "./explaining/calls/explain-call.ts";
-import { type Explanation, explain } from "./explaining/explain.ts";
+import { explain } from "./explaining/explain.ts";
 import { rulesIn, type Words } from "./explaining/meanings.ts";
 import { readWords } from "./explaining/words.ts";
 import { groupOf } from "./handlers/groups.ts";
 import { emptyRuleCounts } from "./judging/coverage.ts";
-import { type Engine, EngineError, type Verdict } from "./judging/engine.ts";
+import { EngineError, type Verdict } from "./judging/engine.ts";
 import { judge } from "./judging/watch.ts";
 import { listTraces } from "./reading/list.ts";
 import type { Section } from "./reading/sections.ts";
 import type { Source } from "./reading/source.ts";
-import { type LoadedTrace, malformedBy } from "./reading/traces.ts";
+import { malformedBy } from "./reading/traces.ts";
 import { type CheckResult, Tally } from "./reporting/result.ts";
 import { faultsOf, judgeSteps, type LoadedSteps, loadSteps, stepCounter } from "./steps.ts";
 import { inThreads } from "./threads.ts";
 import { judgeIfStateless, judgeWire, type WireResult } from "./wire/check.ts";
-
-export interface CheckOptions extends JudgingOptions {
-  readonly engine: Engine;
-  /** True if the user chose no engine. TLC then skips a trace that is too large for it. */
-  readonly isDefaultEngine?: boolean;
-  /** By default those of the package, which are read only if a trace needs them. */
-  readonly words?: Words;
-  /** Whether to count how often each rule allowed and refused a step. */
-  readonly countRules?: boolean;
-  /** Is called for each trace that diverges. With `needsEvents`, also for each valid trace. */
-  readonly onVerdict?: (judged: Judged) => void;
-  readonly needsEvents?: boolean;
-  /** Writes a minimal diverging trace to a file. Returns the file and its number of events. */
-  readonly minimise?: (judged: Judged) => Promise<Explanation["minimal"]>;
-  /** Whether to judge calls and messages without a certificate. They then count as not certified. */
-  readonly skipsCertificates?: boolean;
-  /** Gets the lines of each certificate that the kernel has accepted. A trace of steps needs none. */
-  readonly onCertificate?: (lines: Iterable<string>) => void;
-  /** Is called after each trace, with the totals so far. */
-  readonly onProgress?: (traces: number, events: number) => void;
-}
-
-/** One trace, its verdict, and the explanation of its divergence. */
-export interface Judged {
-  readonly loaded: LoadedTrace;
-  readonly verdict: Verdict;
-  readonly explanation: Explanation | null;
-  /** The judge of a trace by handler. Its events then stand for the calls that the judge kept. */
-  readonly calls?: CallJudge;
-  /** Whether it is certified, and what was unread. */
-  readonly certificates?: CertifiedPart["counts"];
-}
 
 /**
  * What one trace adds to the result. `judged` is there if it diverges, or if its events are needed.

@@ -8,7 +8,8 @@
 
 export * from "./browser.ts";
 export { allowableRules, faultInAllowed, requireAllowable } from "./call-judge/allowable.ts";
-export { type CheckOptions, checkPaths, type Judged } from "./check.ts";
+export { checkPaths } from "./check.ts";
+export type { CheckOptions, Judged } from "./check-options.ts";
 export { executionKey, hasCalls } from "./executions.ts";
 export { minimiseCalls } from "./explaining/calls/minimise.ts";
 export { diagnose } from "./explaining/diagnose.ts";

@@ -2,7 +2,8 @@
  * Chooses the trace that a viewer shows. A page runs this in a worker, so it imports nothing of
  * TLC.
  */
-import { checkPaths, type Judged } from "./check.ts";
+import { checkPaths } from "./check.ts";
+import type { Judged } from "./check-options.ts";
 import { readWords } from "./explaining/words.ts";
 import { createCompiledEngine } from "./judging/watch.ts";
 import type { Source } from "./reading/source.ts";

@@ -17,7 +17,7 @@ import { WireReader } from "./read.ts";
 import { HARMS, UNSENT_CHANGE } from "./rules.ts";
 import { showsState } from "./stateless.ts";
 
-interface WireOptions {
+export interface WireOptions {
   readonly from?: string | undefined;
   readonly strict?: boolean | undefined;
   readonly allow?: readonly string[] | undefined;

@@ -1,0 +1,40 @@
+/** What a caller gives to `checkPaths`, and what it is told about each trace. */
+import type { CallJudge } from "./call-judge/judge.ts";
+import type { CertifiedPart } from "./certifying.ts";
+import type { JudgingOptions } from "./executions.ts";
+import type { Explanation } from "./explaining/explain.ts";
+import type { Words } from "./explaining/meanings.ts";
+import type { Engine, Verdict } from "./judging/engine.ts";
+import type { LoadedTrace } from "./reading/traces.ts";
+
+export interface CheckOptions extends JudgingOptions {
+  readonly engine: Engine;
+  /** True if the user chose no engine. TLC then skips a trace that is too large for it. */
+  readonly isDefaultEngine?: boolean;
+  /** By default those of the package, which are read only if a trace needs them. */
+  readonly words?: Words;
+  /** Whether to count how often each rule allowed and refused a step. */
+  readonly countRules?: boolean;
+  /** Is called for each trace that diverges. With `needsEvents`, also for each valid trace. */
+  readonly onVerdict?: (judged: Judged) => void;
+  readonly needsEvents?: boolean;
+  /** Writes a minimal diverging trace to a file. Returns the file and its number of events. */
+  readonly minimise?: (judged: Judged) => Promise<Explanation["minimal"]>;
+  /** Whether to judge calls and messages without a certificate. They then count as not certified. */
+  readonly skipsCertificates?: boolean;
+  /** Gets the lines of each certificate that the kernel has accepted. A trace of steps needs none. */
+  readonly onCertificate?: (lines: Iterable<string>) => void;
+  /** Is called after each trace, with the totals so far. */
+  readonly onProgress?: (traces: number, events: number) => void;
+}
+
+/** One trace, its verdict, and the explanation of its divergence. */
+export interface Judged {
+  readonly loaded: LoadedTrace;
+  readonly verdict: Verdict;
+  readonly explanation: Explanation | null;
+  /** The judge of a trace by handler. Its events then stand for the calls that the judge kept. */
+  readonly calls?: CallJudge;
+  /** Whether it is certified, and what was unread. */
+  readonly certificates?: CertifiedPart["counts"];
+}
