@@ -44,6 +44,7 @@ export const FILES: readonly Case[] = [
   ["a line that is cut in the middle of the file", "the line is not JSON", (ok) => withText(`{"server":"n2"${ok ? "}" : ""}`)],
   ["a repeated field", "a field is there twice", (ok) => withText(`{"server":"n2","state":{"${ok ? "x" : "currentTerm"}":7,"currentTerm":0}}`)],
   ["a repeated field beside a colon in a string", "a field is there twice", (ok) => withText(`{"server":"n2","a":":","${ok ? "b" : "a"}":":"}`)],
+  ["a repeated field with a tab before its colon", "a field is there twice", (ok) => withText(`{"server":"n2","a"\t:1,"${ok ? "b" : "a"}":2}`)],
   ["two integers that are one double", "entry 1 differs", (ok) => showsTwice("9007199254740993", ok ? "9007199254740993" : "9007199254740992")],
   ["two numbers beyond a double", "entry 1 differs", (ok) => showsTwice("1e400", ok ? "1e400" : "2e400")],
   ["zero and minus zero", "entry 1 differs", (ok) => showsTwice("0", ok ? "0" : "-0")],
