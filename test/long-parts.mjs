@@ -44,6 +44,7 @@ export const PARTS = [
   { name: "engine", paths: ["tla/engine/"] },
   { name: "tla", paths: ["tla/"] },
   ...cut("damage", "trace-check/damage/damage", [/seeds (1|251) to/]),
+  { name: "kernel", paths: ["trace-check/kernel/"] },
   { name: "wire", paths: ["trace-check/wire/"] },
   { name: "loggers", paths: ["loggers/"] },
   { name: "trace-check", paths: ["trace-check/", "trace/"] },

@@ -7,9 +7,9 @@ import * as wire from "../../../trace-check/wire/check.ts";
 import { changedCopy, type Edit, withChanges, withEdits } from "./changed-copy.ts";
 import { type Trace, traceOf } from "./traces.ts";
 
-export const REAL = { ...calls, ...executions, ...certify, ...wire };
+export type Checker = typeof calls & typeof executions & typeof certify & typeof wire;
 
-export type Checker = typeof REAL;
+export const REAL: Checker = { ...calls, ...executions, ...certify, ...wire };
 
 const MODULES = ["calls", "executions", "search/certify", "wire/check"];
 
