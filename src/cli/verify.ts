@@ -12,7 +12,7 @@ import { counted, withCommas } from "./progress.ts";
 const OPTIONS = {
   "engine compiled|tlc": `who takes the steps: the compiled spec (the default), or TLC as well, so
     that Lockstep's compiler need not be trusted. TLC needs Java`,
-  verbose: "also list the unread values, and the names that the certificate gives another meaning",
+  verbose: "also list the unread values",
   json: "one JSON document: certified, engine, traces[]",
 };
 
@@ -79,13 +79,13 @@ function linesOf(
   const { trace, steps, values, unread, readAs } = verdict;
   const count = withCommas(unread.reduce((sum, each) => sum + each.count, 0));
   const taken = `${counted(steps, "step")} of SafeRaft${engine === "tlc" ? ", confirmed by TLC" : ""}`;
+  // The certificate chooses what these names mean, so the reader must always see them.
   const details = [
-    ...unread.map((each) => `  unread: ${withCommas(each.count)} in ${each.kind}`),
     ...readAs.map(({ place, logged, name }) => `  read as ${name}: the ${place} ${logged}`),
+    ...(isVerbose ? unread : []).map(
+      (each) => `  unread: ${withCommas(each.count)} in ${each.kind}`,
+    ),
   ];
   const summary = `${trace}: ${taken}; ${count} of ${counted(values, "value")} unread`;
-  return [
-    `${styled(io, "green", "CERTIFIED")}  ${printable(summary)}`,
-    ...(isVerbose ? details.map(printable) : []),
-  ];
+  return [`${styled(io, "green", "CERTIFIED")}  ${printable(summary)}`, ...details.map(printable)];
 }

@@ -92,11 +92,11 @@ test("one file has the certificates of several executions, and each execution ne
   });
 });
 
-test("--verbose prints the table of names, and the kernel applies only that table", async () => {
+test("it prints the table of names, and the kernel applies only that table", async () => {
   const spelled = join(folder, "spelled.ndjson");
   writeFileSync(spelled, readFileSync(trace, "utf8").replaceAll("votedFor", "voted_for"));
   const own = await certificateOf("spelled", spelled);
-  expect((await verify("--verbose", spelled, own)).text).toContain(
+  expect((await verify(spelled, own)).text).toContain(
     "read as votedFor: the state voted_for",
   );
   expect((await verify(spelled, certificate)).text).toContain(

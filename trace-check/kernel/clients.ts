@@ -40,6 +40,8 @@ interface Equals {
   /** Those that were answered last. A network may repeat a request that a server has forwarded. */
   last: Request;
   lastRefused?: Request;
+  /** Whether there are more entries than attempts. One of them may be a refused request's. */
+  hasSurplus?: boolean;
 }
 
 /** An entry is tied to each unanswered request with its command, unless its own line asks for it. */
@@ -56,10 +58,13 @@ export class Clients {
   #hasRefusedCommand = false;
   /** Whether an entry is neither empty nor a request's. It may be a refused command in other words. */
   #hasUnexplainedEntry = false;
+  readonly #isOneFile: boolean;
   readonly #reads: Reads;
   readonly #context: Context;
 
-  constructor(reads: Reads, context: Context) {
+  /** @param isOneFile whether the lines are in the order of time */
+  constructor(reads: Reads, context: Context, isOneFile: boolean) {
+    this.#isOneFile = isOneFile;
     this.#reads = reads;
     this.#context = context;
   }
@@ -98,20 +103,23 @@ export class Clients {
    */
   append(server: number, index: number, entry: Value, asked: readonly Asked[]): void {
     const { spec, entries } = this.#context;
-    if (this.#byCommand.size === 0) return;
+    // In separate files, a certificate could put an entry before the request that led to it.
+    if (this.#requests.size === 0 && this.#isOneFile) return;
     const { shown } = entries.contentOf(entry);
     const isInLog =
       index <= spec.lastIndex(server) && commandOf(spec.entry(server, index)) === commandOf(entry);
     const commands = shown !== undefined && isInLog ? this.#commandsIn(shown) : [];
     if (commands.length === 0 && !entries.isEmpty(entry)) this.#hasUnexplainedEntry = true;
     if (commands.length > 0) {
-      entries.use(entry, index);
+      entries.use(entry, index, "isAsked");
       entries.contentOf(entry).isConfirmed = true;
     }
     const own = asked.map(({ id }) => this.#requests.get(id) as Request);
     for (const equals of commands) {
       const copy = { command: commandOf(entry) };
-      for (const request of candidatesFor(equals, own)) {
+      const candidates = candidatesFor(equals, own);
+      equals.hasSurplus ||= candidates.every(({ copies, attempts }) => copies.length >= attempts);
+      for (const request of candidates) {
         const refused = setOf(isRefused(request) ? [request.number] : []);
         const after = spec.takeForClients("Carry", server, [request.number, index], { refused });
         request.carriers.push(itemsOf(after.carriers)[0] as Value);
@@ -165,6 +173,11 @@ export class Clients {
   finish(): void {
     const mayHaveRun = this.#hasRefusedCommand && this.#hasUnexplainedEntry;
     need(!mayHaveRun, "a command is refused, and an entry that no request explains may hold it");
+    for (const { hasSurplus, lastRefused } of this.#byCommand.values())
+      need(
+        !(hasSurplus && lastRefused),
+        "a command is refused, and has more entries than attempts",
+      );
     for (const [id, request] of this.#requests)
       if (request.answers === request.refusals && request.command !== undefined) {
         const command = request.copies.length === 0 ? request.command : undefined;
@@ -174,6 +187,7 @@ export class Clients {
 
   /** The requested commands in an entry: its command, its fields beside the term, or a batch. */
   #commandsIn({ command, others, logged }: Entry): readonly Equals[] {
+    if (this.#byCommand.size === 0) return [];
     const { term, index, ...flat } = logged;
     const requested = (values: readonly unknown[]) =>
       values.flatMap((it) => this.#byCommand.get(canonical(it)) ?? []);

@@ -14,12 +14,14 @@ export interface Content {
   shown?: Entry;
   /** What a state machine got for it, while no log or message had shown it. */
   applied?: { readonly value: unknown };
-  /** Whether it changes the voters in the spec, and no line has shown that yet. */
+  /** Whether it changes the voters in the spec, and whether no line has shown that yet. */
+  readonly isChange: boolean;
   isHiddenChange: boolean;
   /** Whether a state machine went past it without getting it. */
   isSkipped?: true;
-  /** Whether a state machine got it, or a client asked for it. */
-  isUsed?: true;
+  /** Whether a state machine got it, and whether a client asked for it. */
+  isApplied?: true;
+  isAsked?: true;
   /** Whether its command was compared with a second value of the trace. */
   isConfirmed?: true;
 }
@@ -50,8 +52,8 @@ export class Entries {
   }
 
   /** The command for a new entry. */
-  newCommand(isHiddenChange = false): number {
-    return this.contents.push({ isHiddenChange }) - 1;
+  newCommand(isChange = false): number {
+    return this.contents.push({ isChange, isHiddenChange: isChange }) - 1;
   }
 
   contentOf(entry: Value): Content {
@@ -92,7 +94,7 @@ export class Entries {
   apply(value: unknown, entry: Value, index: number): void {
     const content = this.contentOf(entry);
     const { shown } = content;
-    this.use(entry, index);
+    this.use(entry, index, "isApplied");
     if ((shown ?? content.applied) !== undefined) content.isConfirmed = true;
     if (shown === undefined) {
       content.applied ??= { value };
@@ -113,9 +115,9 @@ export class Entries {
   }
 
   /** A state machine or a client takes this entry for a command. */
-  use(entry: Value, index: number): void {
+  use(entry: Value, index: number, how: "isApplied" | "isAsked"): void {
     const content = this.contentOf(entry);
-    content.isUsed = true;
+    content[how] = true;
     if (content.isSkipped) this.skip(entry, index);
   }
 
@@ -123,18 +125,18 @@ export class Entries {
   skip(entry: Value, index: number): void {
     const content = this.contentOf(entry);
     content.isSkipped = true;
-    if (content.shown === undefined ? content.isUsed : !this.isEmpty(entry))
+    if (content.shown === undefined ? content.isApplied : !this.isEmpty(entry))
       reject(`the state machine did not get entry ${index} in its turn`);
   }
 
   /** Whether lines have shown that a state machine need not get this entry. */
   isEmpty(entry: Value): boolean {
-    const { shown, isUsed } = this.contentOf(entry);
+    const { shown, isChange, isApplied, isAsked } = this.contentOf(entry);
     if (shown === undefined) return false;
-    if (shown.configuration !== undefined) return true;
     if ((shown.command ?? null) === null && shown.others === undefined) return true;
-    // A client may send "" or "noop" as well. Such an entry is empty only if nobody has used it.
-    return isUsed !== true && looksEmpty(shown);
+    // A command may be "" or "noop", or stand beside a configuration. Its use then shows that.
+    if (isApplied || (isAsked && !isChange)) return false;
+    return shown.configuration !== undefined || looksEmpty(shown);
   }
 
   finish(): void {

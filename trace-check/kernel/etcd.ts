@@ -22,6 +22,8 @@ interface Pending {
   /** The voters that it has applied, and those that its last ChangeConf leads to. */
   voters: readonly number[];
   announced: readonly number[] | undefined;
+  /** The most that it has committed as a leader in its skipped lines. */
+  skippedCommit: number;
 }
 
 const START_EVENTS = ["InitState", "ApplyConfChange", "BecomeFollower"];
@@ -34,6 +36,8 @@ const ROLES = new Map([
 
 export class EtcdLines {
   readonly #pending = new Map<number, Pending>();
+  /** By term. */
+  readonly #leaders = new Map<unknown, number>();
   readonly #context: Context;
 
   constructor(context: Context) {
@@ -56,6 +60,7 @@ export class EtcdLines {
       phase: "running",
       voters: [],
       announced: undefined,
+      skippedCommit: 0,
     };
     this.#pending.set(server, pending);
     if (known === undefined)
@@ -77,6 +82,9 @@ export class EtcdLines {
       sent?.kind !== "Ack" || (sent.index ?? 0) <= lastLogIndex,
       "a server acknowledges entries that it lacks",
     );
+    need(pending.skippedCommit <= lastLogIndex, "a leader has lost entries that it had committed");
+    this.#noteLeader(server, event);
+    pending.skippedCommit = 0;
     pending.phase = "running";
     pending.received = sent === undefined ? message : undefined;
     const [incoming, outgoing] = list(conf, "conf");
@@ -126,10 +134,20 @@ export class EtcdLines {
       return undefined;
     }
     reader.leaveUnread("lines that a crash has undone", value);
+    const commit = this.#noteLeader(server as number, event);
+    pending.skippedCommit = Math.max(pending.skippedCommit, commit);
     if (event.name === "InitState") pending.phase = "restarting";
     else if (pending.phase !== "restarting") pending.phase = "undone";
     else need(event.name === "ApplyConfChange", "the first line after a restart is skipped");
     return server;
+  }
+
+  /** No step explains a skipped line, so it must show no harm. Returns a leader's commit index, or 0. */
+  #noteLeader(server: number, { role, state }: Fields): number {
+    if (role !== "StateLeader" || !isObject(state)) return 0;
+    need((this.#leaders.get(state.term) ?? server) === server, "two servers lead one term");
+    this.#leaders.set(state.term, server);
+    return natural(state.commit, "commit");
   }
 
   /** Whether a leader's lines show a change to these voters: it is announced, or ends a joint phase. */
@@ -165,7 +183,8 @@ export class EtcdLines {
   }
 
   finish(): void {
-    for (const { phase, received } of this.#pending.values()) {
+    for (const { phase, received, skippedCommit } of this.#pending.values()) {
+      need(skippedCommit === 0, "a leader's lines are skipped, and no line shows what it has kept");
       need(phase !== "undone", "lines are skipped, and no crash follows them");
       this.#context.reader.leaveUnread("a message that no line handles", received?.logged);
     }

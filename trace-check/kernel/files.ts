@@ -49,7 +49,7 @@ export async function sectionsOf({ name: file, bytes }: TraceFile): Promise<read
   const texts = linesOf(await decompressed(bytes));
   for (const [position, whole] of texts.entries()) {
     // A logger may write a prefix before the JSON, and lines of its own between those of the trace.
-    const start = whole.indexOf("{");
+    const start = whole.startsWith("{") ? 0 : startOfJson(whole);
     const text = whole.slice(start);
     if (start < 0 || (position === texts.length - 1 && !isJson(text))) {
       if (whole.trim() !== "") textLines++;
@@ -117,13 +117,19 @@ function linesOf(bytes: Uint8Array): readonly string[] {
   const lines = [""];
   // A string is limited to about 500 million characters, and a file is not.
   for (let start = 0; start < bytes.length; start += CHUNK_BYTES) {
-    // Node decodes much faster if it is not asked to stream.
-    const stream = bytes.length > CHUNK_BYTES;
+    // A chunk or a cut file may end inside a character. Otherwise Node is faster without this.
+    const stream = bytes.length > CHUNK_BYTES || (bytes.at(-1) as number) > 0x7f;
     const chunk = decoder.decode(bytes.subarray(start, start + CHUNK_BYTES), { stream });
     const text = lines.pop() + chunk;
     for (const line of text.split(text.includes("\n") ? "\n" : "\r")) lines.push(line);
   }
   return lines;
+}
+
+/** A prefix may have braces too, as in `node{id=1}:`. -1 if the line has none at all. */
+function startOfJson(line: string): number {
+  const start = line.search(/\{\s*"/);
+  return start < 0 ? line.indexOf("{") : start;
 }
 
 function encodingOf([first, second]: Uint8Array): string {

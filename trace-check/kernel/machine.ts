@@ -12,6 +12,8 @@ export class Machine {
   #stored = 0;
   /** The snapshots that the server has received, and that it has not loaded. */
   readonly #snapshots = new Set<number>();
+  /** The highest snapshot that the server has received since it started. */
+  #lastSnapshot = 0;
   /** The first entry that it passed before it had a list, and that is not known to be empty. */
   #unlisted: number | undefined;
   readonly #server: number;
@@ -26,7 +28,8 @@ export class Machine {
 
   /** The most that it holds now. Only lists show each step. */
   get limit(): number {
-    return this.hasLists ? this.#stored : Number.POSITIVE_INFINITY;
+    if (!this.hasLists) return Number.POSITIVE_INFINITY;
+    return Math.max(this.#position ?? this.#stored, this.#lastSnapshot);
   }
 
   /** It may begin with up to this many entries from before the trace. */
@@ -36,10 +39,12 @@ export class Machine {
 
   restart(): void {
     this.#position = undefined;
+    this.#lastSnapshot = 0;
   }
 
   receiveSnapshot(index: number): void {
     this.#snapshots.add(index);
+    this.#lastSnapshot = Math.max(this.#lastSnapshot, index);
     this.#stored = Math.max(this.#stored, index);
   }
 
@@ -55,7 +60,7 @@ export class Machine {
     this.#spec.take("Apply", this.#server, index);
     this.#comeTo(index - 1);
     const entry = this.#spec.entry(this.#server, index);
-    if (value === undefined) this.#entries.use(entry, index);
+    if (value === undefined) this.#entries.use(entry, index, "isApplied");
     else this.#entries.apply(value, entry, index);
     this.#moveTo(index);
   }

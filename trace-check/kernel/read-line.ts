@@ -155,6 +155,10 @@ function readApplied(all: unknown, isWire: boolean, reader: Reader): readonly Ap
   if (!isWire) return list(all, "applied").map((value) => ({ index: undefined, value }));
   return oneOrMany(all).map((each) => {
     const { index, command } = reader.fields("applied", each);
+    need(
+      command !== undefined || Object.keys(each as Fields).length === 1,
+      "an applied entry has fields, and no command",
+    );
     return {
       index: reader.position(index, "index") ?? reject("no index is applied"),
       value: command,

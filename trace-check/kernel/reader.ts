@@ -40,6 +40,7 @@ export class Reader {
   readonly unread = new Map<string, number>();
   readonly readAs: ReadAs[] = [];
   readonly #names: Names;
+  readonly #hasMinusOne = { positions: false, progress: false };
   /** The answers of the table. Each is asked for once, so a name has one meaning in all lines. */
   readonly #answers = new Map<string, string | undefined>();
 
@@ -67,9 +68,12 @@ export class Reader {
     need(this.#answers.size < MAX_NAMES, `the trace has more than ${MAX_NAMES} unknown names`);
     const name = this.#names(place, logged, object);
     // Otherwise a certificate could hide `voted_for`, or take it for another field.
-    const obvious = [...own].find((each) => plain(each) === plain(logged));
+    const obvious = obviousName(place, logged);
     if (obvious !== undefined && name !== obvious)
       reject(`the certificate does not read ${logged} as ${obvious}`);
+    // These names decide who may lead and commit, so the certificate has no choice.
+    if ((place === "header" || name === "Leader") && name !== obvious)
+      reject(`the certificate reads ${logged} as ${name}`);
     if (name !== undefined && !own.has(name)) reject(`${name} is no name of the format`);
     if (name !== undefined) this.readAs.push({ place, logged, name });
     this.#answers.set(key, name);
@@ -110,12 +114,23 @@ export class Reader {
 
   /** The index of an entry, counted from 1. In any numbering, -1 stands for no entry. */
   position(value: unknown, name: string): number | undefined {
+    if (value === -1) this.#hasMinusOne.positions = true;
     return value === -1 ? 0 : this.#shifted(value, name, this.numbering.positions);
   }
 
   /** How many entries are committed or applied. A -1 shows that the trace counts them from 0. */
   progress(value: unknown, name: string): number | undefined {
+    if (value === -1) this.#hasMinusOne.progress = true;
     return this.#shifted(value, name, this.numbering.progress);
+  }
+
+  /** Only a -1 shows that a trace counts from 0. A free shift could lower every commit by one. */
+  finish(): void {
+    for (const kind of ["positions", "progress"] as const)
+      need(
+        this.numbering[kind] === 0 || this.#hasMinusOne[kind],
+        "no line counts from 0, as the certificate does",
+      );
   }
 
   #shifted(value: unknown, name: string, shift: number): number | undefined {
@@ -123,6 +138,14 @@ export class Reader {
     const number = typeof value === "string" && /^\d+$/.test(value) ? Number(value) : value;
     return natural(typeof number === "number" ? number + shift : number, name);
   }
+}
+
+/** The format's name that differs from a logged one only in case and punctuation. */
+function obviousName(place: Place, logged: string): string | undefined {
+  // A role may have a prefix, as in StateLeader. The name of a type is followed by its fields.
+  if (place === "role") return plain(logged).endsWith("leader") ? "Leader" : undefined;
+  const name = plain(place === "type" ? logged.replace(/ \{.*/s, "") : logged);
+  return [...OWN_NAMES[place]].find((each) => plain(each) === name);
 }
 
 function hasOnly(object: Fields, names: ReadonlySet<string>): boolean {

@@ -57,7 +57,7 @@ export class Replay {
     }));
     this.#network = new Network(header, this.#context);
     this.#reads = new Reads(this.#context);
-    this.#clients = new Clients(this.#reads, this.#context);
+    this.#clients = new Clients(this.#reads, this.#context, lines.isOneFile);
     this.#etcd = header.format === "etcd" ? new EtcdLines(this.#context) : undefined;
     this.#hasBegun = header.format === "wire";
     entries.committedAtStart = entriesIn(certificate.start.committed);
@@ -97,6 +97,7 @@ export class Replay {
     );
     const silent = [...reader.servers].filter(([, it]) => this.#server(it).host.lastLine < 0);
     for (const [name] of silent) reader.leaveUnread("servers without lines", name);
+    reader.finish();
     entries.finish();
     this.#network.finish();
     this.#clients.finish();

@@ -96,17 +96,22 @@ const keyOf = (headerLine: number, group: string | undefined) =>
 async function executionOf(sections: readonly Section[]): Promise<Execution> {
   const sources = [...new Set(sections.map(({ source }) => source))];
   for (const source of sources) if (!read.has(source)) read.set(source, kernelSectionsOf(source));
-  const [{ source, header }] = sections as [Section];
-  const own = await read.get(source);
-  // A file of etcd's raft has no header.
-  const first =
-    own?.get(keyOf(header.line, groupOf(header.value))) ?? own?.get(keyOf(0, undefined));
-  if (first !== undefined && (first.header.execution ?? null) === null) return [first];
+  const found = await Promise.all(
+    sections.map(async ({ source, header }) => {
+      const own = await read.get(source);
+      // A file of etcd's raft has no header.
+      return own?.get(keyOf(header.line, groupOf(header.value))) ?? own?.get(keyOf(0, undefined));
+    }),
+  );
+  // The kernel has no section for a header without lines.
+  const first = found.find((section) => section !== undefined);
+  if (first === undefined) throw new Error("the kernel finds no lines behind this header");
+  if ((first.header.execution ?? null) === null) return [first];
   const all = await Promise.all(
     sources.map(async (each) => [...((await read.get(each))?.values() ?? [])]),
   );
   const isOwn = ({ header: { execution }, group }: KernelSection) =>
-    String(execution) === String(first?.header.execution) && group === first?.group;
+    String(execution) === String(first.header.execution) && group === first.group;
   const [execution, other] = executionsOf(all.flat().filter(isOwn));
   if (execution === undefined || other !== undefined)
     throw new Error("the kernel finds other executions in the files");

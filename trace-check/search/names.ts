@@ -7,6 +7,7 @@ import { roleOfCall } from "../lenient-decoding/values.ts";
 import { fieldsOf } from "../reading/fields.ts";
 
 const SENDER = "candidateid leaderid candidate leader sender source src";
+const COMMAND = "data value op cmd";
 const RECEIVER = "receiver destination dest dst target";
 
 /** By place and by the format's own name: other names, in lower case and without punctuation. */
@@ -19,7 +20,8 @@ const ALIASES: Partial<Record<Place, Readonly<Record<string, string>>>> = {
     votesGranted: "votes",
   },
   message: { from: SENDER, to: RECEIVER, voteGranted: "granted", leaderCommit: "commitindex" },
-  entry: { command: "data value op cmd" },
+  entry: { command: COMMAND },
+  applied: { command: COMMAND },
 };
 
 /** Answers the kernel's questions about names. */
@@ -35,17 +37,16 @@ export const lenientNames: Names = (place, logged, object) => {
   const own = [...OWN_NAMES[place as Place]].find(
     (each) => !each.startsWith("$") && normalizeName(each) === name,
   );
-  if (own === undefined && place === "entry" && isOnlyContent(fieldsOf(object))) return "command";
+  if (own === undefined && isOnlyContent(place, fieldsOf(object))) return "command";
   const aliases = Object.entries(ALIASES[place as Place] ?? {});
   return own ?? aliases.find(([, others]) => others.split(" ").includes(name))?.[0];
 };
 
 /** Whether an entry has one field besides its term and its index. That is then its command. */
-function isOnlyContent(entry: Readonly<Record<string, unknown>>): boolean {
+function isOnlyContent(place: string, entry: Readonly<Record<string, unknown>>): boolean {
   const names = Object.keys(entry).map(normalizeName);
-  return (
-    names.includes("term") && names.filter((it) => it !== "term" && it !== "index").length === 1
-  );
+  const isEntry = place === "applied" || (place === "entry" && names.includes("term"));
+  return isEntry && names.filter((it) => it !== "term" && it !== "index").length === 1;
 }
 
 function typeOf(message: Readonly<Record<string, unknown>>): string | undefined {
@@ -60,6 +61,8 @@ function typeOf(message: Readonly<Record<string, unknown>>): string | undefined 
     /^(term|from|to|id)$/.test(normalizeName(key)),
   );
   const type = isTermAlone ? "AppendEntriesResponse" : (messageType(withoutFlag) ?? undefined);
-  const isToSnapshot = type === "AppendEntriesResponse" && (isTermAlone || name.includes("snap"));
+  const mayBeToSnapshot =
+    name.includes("snap") || (isTermAlone && name !== "appendentriesresponse");
+  const isToSnapshot = type === "AppendEntriesResponse" && mayBeToSnapshot;
   return isToSnapshot ? "InstallSnapshotResponse" : type;
 }

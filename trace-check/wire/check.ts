@@ -26,6 +26,8 @@ export interface WireOptions {
 }
 
 export interface WireResult {
+  /** How many lines were judged. A certificate must explain as many. */
+  readonly lines: number;
   /** What reports call the execution. */
   readonly name: string;
   readonly counts: Partial<CheckResult> & Pick<CheckResult, "allowed">;
@@ -94,11 +96,12 @@ export async function judgeWire(
   const allowed = allow.map((rule) => allowedRule(rule, findings, eventAt));
   const counts = { events: judge.events, coverage: judge.coverage, notes, allowed, basis };
   const name = executionName(first, header);
+  const { lines } = reader;
   if (finding === undefined) {
-    if (!options.needsEvents) return { name, counts };
+    if (!options.needsEvents) return { name, lines, counts };
     const { loaded } = pictureOf(name, header, all);
     const verdict = { trace: name, eventsChecked: loaded.trace.events.length, divergence: null };
-    return { name, counts, judged: { loaded, verdict, explanation: null } };
+    return { name, lines, counts, judged: { loaded, verdict, explanation: null } };
   }
 
   // This throws if the finding may come only from what the trace leaves out.
@@ -112,6 +115,7 @@ export async function judgeWire(
   const hints = (await mayBeUnsentChange(reader, ended, finding)) ? [UNSENT_CHANGE] : [];
   return {
     name,
+    lines,
     // Only a pass lists what was not compared.
     counts: { ...counts, basis: { ...basis, notCompared: [] } },
     judged: explained(finding, picture, drawn, { first, header, hints }),

@@ -32,6 +32,8 @@ interface Writer {
 /** Reads the sections of one execution, one after the other. */
 export class WireReader {
   readonly header: WireHeader;
+  /** How many lines the last reading had. */
+  lines = 0;
   /** The rules that the headers allow. */
   readonly allow: readonly string[];
   readonly #sections: readonly (readonly [Section, WireHeader])[];
@@ -63,13 +65,16 @@ export class WireReader {
    * @throws TraceFormatError also for a FormatError of `take`
    */
   async read(take: (event: WireEvent) => void): Promise<void> {
+    this.lines = 0;
     const shared = { count: 0, writers: new Map<string, Writer>(), take };
     for (const [section, header] of this.#sections) {
       const reader = new LineReader(section.file, header, shared);
       try {
-        for await (const lines of section.read())
+        for await (const lines of section.read()) {
+          this.lines += lines.length;
           for (const { value, line } of lines)
             atLine(section.file, line, () => reader.read(value, line));
+        }
       } finally {
         for (const notice of reader.parts.notices) section.notices.add(notice);
       }

@@ -1,7 +1,7 @@
 /** The commands and the reads of clients. */
 import type { Move, ReadAnswer } from "../../../../trace-check/kernel/certificate.ts";
 import type { Fields } from "../../../../trace-check/kernel/json.ts";
-import { A, APPEND, type Case, handlers, type Run } from "../run.ts";
+import { A, APPEND, type Case, fileOf, handlers, type Run } from "../run.ts";
 
 const WRITE = { id: "w", command: "a" };
 const READ = { id: "r", read: true };
@@ -21,6 +21,15 @@ const refused = () => answers(asks(handlers().elected(), WRITE), REFUSED);
 
 const equalRequests = (count: number) =>
   Array.from({ length: count }, (_, id) => ({ id, command: "a" }));
+
+const proposals = (count: number) => new Array<Move>(count).fill(["Propose", 1]);
+const WITH_VOTERS = { ...A, configuration: { voters: ["n1", "n2", "n3"] } };
+
+const inOneFile = ({ header, lines }: Run) => [fileOf("a", [header, ...lines])];
+const withLastLineApart = ({ header, lines }: Run) => [
+  fileOf("a", [header, ...lines.slice(0, -1)]),
+  fileOf("b", [header, lines.at(-1)]),
+];
 
 const BEGIN_READ: Move = ["BeginRead", 1, 0];
 
@@ -83,6 +92,8 @@ export const CLIENTS: readonly Case[] = [
   ["the refusal of an appended command", "does not enable Refuse", (ok) => answers(appended({ id: "w", command: ok ? "b" : "a" }, { id: "v", command: "a" }), REFUSED)],
   ["a refused command that is appended", "does not enable Carry", (ok) => (ok ? asks(refused(), WRITE) : refused()).sends()],
   ["a refusal beside an entry that no line shows", "an entry that no request explains", (ok) => answers(appendsUnseen(ok), REFUSED)],
+  ["a refused command that runs as a second entry of an equal request", "more entries than attempts", (ok) => asks(refused(), { id: "v", command: "a" }).shows(1, { log: ok ? [A] : [A, A] }, ...proposals(ok ? 1 : 2))],
+  ["an entry before its refused request, in separate files", "an entry that no request explains", (ok) => answers(asks(handlers({ execution: "e" }).committed(), WRITE), REFUSED).call(3, {}).storedAs(ok ? inOneFile : withLastLineApart)],
   ["too many equal requests", "too many unanswered requests", (ok) => appended(...equalRequests(ok ? 100 : 101))],
   ["another order than the clients have seen", "reorders a trace with clients", (ok) => (ok ? handlers().elected() : refused()).call(2, {}).call(3, {}).swapped()],
 
@@ -94,6 +105,8 @@ export const CLIENTS: readonly Case[] = [
   ["a read with evidence from before its request", "a read begins before its request", (ok) => serves(ok ? confirms(reading()) : asks(confirms(handlers().committed().take(BEGIN_READ)), READ), 1)],
   ["a read of more than the spec serves", "from an earlier state than the trace", (ok) => serves(confirms(reading()), ok ? 1 : 2)],
   ["a stale read", "a read does not see entry 1", (ok) => serves(confirms(reading({ term: 1, command: ok ? "noop" : "a" })), 0)],
+  ["a stale read of a command beside a configuration", "a read does not see entry 1", (ok) => serves(confirms(asks(handlers().elected(), ...(ok ? [] : [WRITE])).sends({ entries: [WITH_VOTERS] }).stores().commits().call(1, { asked: [READ] }, BEGIN_READ)), 0)],
+  ["a read of what a restart has taken from the state machine", "a read does not see entry 1", (ok) => serves(confirms(reading().call(1, { applied: ["a"] }).matching({ applied: [1] }).call(1, { restarted: true, applied: [], state: { lastApplied: ok ? 1 : 0 } })), 1)],
   ["a read before lastApplied has its entry", "a read does not see entry 1", (ok) => serves(confirms(reading()), 1, {}, { state: { lastApplied: ok ? 1 : 0 } })],
   ["a read before a list has its entry", "a read does not see entry 1", (ok) => serves(confirms(reading()).call(1, { applied: ok ? ["a"] : [] }).matching({ applied: [1] }), 1)],
   ["a read whose entry is not committed", "does not enable AnswerReadByEntry", readsByEntry],

@@ -68,6 +68,11 @@ export const FILES: readonly Case[] = [
   ["a server in two files", "a server has lines in two files", (ok) => inTwoFiles(idle().call(ok ? 2 : 1, {}))],
 
   ["a name that the certificate hides", "does not read voted_for as votedFor", (ok) => handlers().shows(1, { ...FOLLOWER, voted_for: null }).with({ names: () => (ok ? "votedFor" : undefined) })],
+  ["a type that the certificate hides", "does not read append_entries_request", (ok) => wire().elected().sends({ type: "append_entries_request" }).with({ names: () => (ok ? "AppendEntriesRequest" : undefined) })],
+  ["a leader that the certificate hides", "does not read StateLeader as Leader", (ok) => handlers().elected().shows(1, { role: "StateLeader" }).with({ names: () => (ok ? "Leader" : "Candidate") })],
+  ["a field of the header that the certificate renames", "reads seeds as voters", (ok) => idle({ seeds: ["n1"] }).with({ names: () => (ok ? undefined : "voters") })],
+  ["a shift that no line shows", "no line counts from 0", (ok) => handlers().shows(1, { ...FOLLOWER, ...(ok && { commitIndex: -1 }) }).with({ numbering: { ...FROM_ONE, progress: 1 } })],
+  ["an applied command under an unknown name", "has fields, and no command", (ok) => wire().committed().call(1, { applied: { index: 1, [ok ? "command" : "data"]: "a" } })],
   ["a name that the certificate invents", "ballot is no name of the format", (ok) => handlers().shows(1, { ...FOLLOWER, vote: null }).with({ names: () => (ok ? "votedFor" : "ballot") })],
   ["a value under another name", "currentTerm is 1 in the trace", (ok) => handlers().shows(1, { ...FOLLOWER, term: ok ? 0 : 1 }).with({ names: () => "currentTerm" })],
   ["another name that would replace the format's own", "currentTerm is 1 in the trace", (ok) => handlers().shows(1, { ...FOLLOWER, currentTerm: ok ? 0 : 1, term: 0 }).with({ names: () => "currentTerm" })],
