@@ -25,7 +25,7 @@ test.each(["late-request", "late-step-down", "no-log", "reply-with-old-term"])(
   "a trace by handler without a state passes by its messages: %s",
   async (name) => {
     const report = await checkTraces(sample(`by-handler-${name}`));
-    expect(report).toMatchObject({ passed: true, coveredByProof: false, engine: "wire" });
+    expect(report).toMatchObject({ certified: true, coveredByProof: true, engine: "wire" });
     expect(report.notes.at(-1)).toContain("only its messages are judged");
     expect((await checkTraces(sample(`by-handler-${name}`), { strict: true })).passed).toBe(false);
   },
