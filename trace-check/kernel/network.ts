@@ -4,7 +4,7 @@
  */
 import type { Header } from "./header.ts";
 import type { Host } from "./host.ts";
-import { canonical, nameOf } from "./json.ts";
+import { nameOf } from "./json.ts";
 import { claimsNothing, type Message } from "./read-message.ts";
 import { Requests } from "./requests.ts";
 import { itemsOf, termOf, type Value } from "./spec.ts";
@@ -92,6 +92,7 @@ export class Network {
         "a refusal has a later term than its sender",
       );
 
+    if (this.#isIgnored(logged)) return;
     const key = keyOf(logged);
     const clock = spec.clock(host.server);
     const copies = this.#copies.get(key) ?? { message, underWay: [], clock, unreadIds: [] };
@@ -109,7 +110,8 @@ export class Network {
   /** A line receives a message. Returns what was sent, or undefined if it needs no sender. */
   receive(logged: Message, host: Host): Copies | undefined {
     const { reader } = this.#context;
-    const copies = logged.to === host.server ? this.#copies.get(keyOf(logged)) : undefined;
+    const mayHaveSender = logged.to === host.server && !this.#isIgnored(logged);
+    const copies = mayHaveSender ? this.#copies.get(keyOf(logged)) : undefined;
     const isEmptyAck = logged.kind === "Ack" && logged.index === 0;
     if (copies === undefined) {
       const mayBeUnsent = (claimsNothing(logged.kind) || isEmptyAck) && logged.commit === undefined;
@@ -141,6 +143,11 @@ export class Network {
     );
     for (const { unreadIds } of this.#copies.values())
       this.#context.reader.leaveUnread("the id of a lost message", unreadIds);
+  }
+
+  /** A message that claims nothing matters only as evidence for a read. A wire trace has no reads. */
+  #isIgnored({ kind, commit }: Message): boolean {
+    return this.#header.format === "wire" && claimsNothing(kind) && commit === undefined;
   }
 
   /** Compares a sent message with the spec's. */
@@ -215,7 +222,11 @@ export class Network {
 
 /** All that a line shows of a message, but its entries. Those are compared with the spec's. */
 function keyOf(it: Message): string {
-  const id = it.id === undefined ? "" : canonical(nameOf(it.id));
-  const claim = `${it.isYes} ${it.index} ${it.indexTerm} ${it.leaderCommit} ${it.count} ${it.isDone}`;
-  return `${it.kind} ${it.from} ${it.to} ${it.term} ${claim} ${it.commit} ${id} ${it.rest}`;
+  const { isYes, index = "", indexTerm = "", leaderCommit = "", count = "", isDone } = it;
+  const { commit = "", rest = "" } = it;
+  // The length shows where an id ends, whatever characters it has.
+  const name = it.id === undefined ? undefined : nameOf(it.id);
+  const id = name === undefined ? "" : `${name.length}:${name}`;
+  const claim = `${isYes ?? ""} ${index} ${indexTerm} ${leaderCommit} ${count} ${isDone ?? ""}`;
+  return `${it.kind} ${it.from} ${it.to} ${it.term} ${claim} ${commit} ${id} ${rest}`;
 }
