@@ -50,6 +50,7 @@ export function explainServer(agenda: Agenda, history: History): Server | Stuck 
       return new Stuck(stuck.position, `${stuck.reason}, and the search has reached its limit`);
     stuck = next;
   }
+  run.server.forgetUnusedLogs();
   return run.server;
 }
 

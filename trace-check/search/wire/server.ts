@@ -88,7 +88,7 @@ export class Server {
   readonly agenda: Agenda;
   readonly history: History;
   readonly choices: Choices;
-  readonly steps: Step[] = [];
+  steps: Step[] = [];
   readonly matches: Match[] = [];
   state: State;
   /** The position of the line that it is in. */
@@ -126,6 +126,13 @@ export class Server {
 
   match(send: Send, step: Step, isNamed = false): void {
     this.matches.push({ send, step, isNamed });
+  }
+
+  /** Removes each StoreLog whose log never comes back. The kernel would have to keep that log. */
+  forgetUnusedLogs(): void {
+    const recoveries = this.steps.filter(({ action }) => action === "RecoverLog");
+    const used = new Set(recoveries.map(({ source }) => source));
+    this.steps = this.steps.filter((step) => step.action !== "StoreLog" || used.has(step));
   }
 
   /** @throws Stuck always */
