@@ -16,7 +16,7 @@ import { Reader } from "./reader.ts";
 import { Reads } from "./reads.ts";
 import { type Observer, Spec, setOf, type Value } from "./spec.ts";
 import { entriesIn, startOf } from "./start.ts";
-import { type Context, compareState, noteIfLower } from "./state.ts";
+import { type Context, compareState, noteIfLower, noteSnapshot } from "./state.ts";
 import { type Certified, need, reject } from "./verdict.ts";
 
 /** A server, with its state machine and the entries that it has appended since its last line. */
@@ -134,11 +134,9 @@ export class Replay {
     );
     if (count !== given.length) reject(`${name} has too many arguments`);
 
-    if (name === "InstallSnapshot")
-      host.unchanged = Math.min(host.unchanged, spec.of("commitIndex", server));
+    if (name === "InstallSnapshot") noteSnapshot(this.#network.sentBy(given[0]), host, spec);
     const sent = spec.take(name, server, ...args);
     this.#network.addStep(host, sends && sent);
-    if (name === "InstallSnapshot") host.installed = spec.lastIndex(server);
     if (name === "Drop" && host.unchanged < Number.POSITIVE_INFINITY)
       host.unchanged = Math.min(host.unchanged, spec.lastIndex(server));
     if (sorts[0] !== "command") return;

@@ -3,7 +3,8 @@ import type { Entries } from "./entries.ts";
 import type { Host } from "./host.ts";
 import type { Log, State } from "./read-line.ts";
 import type { Reader } from "./reader.ts";
-import { itemsOf, type Spec, type Value } from "./spec.ts";
+import { itemsOf, type Spec, termOf, type Value } from "./spec.ts";
+import type { SpecMessage } from "./spec-message.ts";
 import { need, needSame, reject } from "./verdict.ts";
 
 /** What all comparisons need. */
@@ -32,6 +33,16 @@ export function compareState(state: State, host: Host, context: Context): void {
   if (!snapshotIndex) context.reader.leaveUnread("the term of an empty snapshot", snapshotTerm);
   else if (snapshotTerm !== undefined)
     needSame("snapshotTerm", snapshotTerm, spec.termAt(server, snapshotIndex));
+}
+
+/** A snapshot is about to replace a log. The entries up to the last equal term stay as they are. */
+export function noteSnapshot({ entries, count }: SpecMessage, host: Host, spec: Spec): void {
+  host.installed = count;
+  if (entries === undefined || host.unchanged === Number.POSITIVE_INFINITY) return;
+  const own = itemsOf(entries);
+  let same = Math.min(host.unchanged, count);
+  while (same > 0 && spec.termAt(host.server, same) !== termOf(own[same - 1] as Value)) same--;
+  host.unchanged = same;
 }
 
 /** A program may know less than the spec allows. Such a value is checked only against that limit. */
