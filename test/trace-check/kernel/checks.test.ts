@@ -34,6 +34,7 @@ function withSwitches(file: string, text: string, checks: string[]): string {
 const ONLY_EARLIER: Readonly<Record<string, string>> = {
   MAX_SERVERS: "It bounds time and memory.",
   MAX_CERTIFIED_START: "It bounds time and memory.",
+  "is not JSON": "Otherwise the reason would be that a field is there twice.",
   "the state machine goes back": "Otherwise the reason would be that a log has no entry 0.",
 };
 
@@ -41,38 +42,46 @@ const ONLY_EARLIER: Readonly<Record<string, string>> = {
 const UNREACHABLE = "(IsDialect)";
 
 // `npm test` runs the table against the unchanged kernel.
-nightly("each check of the kernel has a case that fails without it", async () => {
-  const checks: string[] = [];
-  const kernel = await changedCopy<Kernel>(
-    ["trace-check/kernel/files.ts", "trace-check/kernel/verify.ts"],
-    (file, text) => withSwitches(file, text, checks),
-  );
-  const runs = Object.values(CASES)
-    .flat()
-    .flatMap(([, , write]) => [write(false), write(true)]);
-  const answers = async () => {
-    const all: string[] = [];
-    for (const run of runs) all.push(await answerOf(kernel, run));
-    return all;
-  };
-  const right = await answers();
-  const unnoticed: string[] = [];
-  const onlyEarlier: string[] = [];
-  for (const [number, check] of checks.entries()) {
-    const changed = (await withChanges([number], answers))
-      .map((answer, position) => [answer, right[position]])
-      .filter(([answer, expected]) => answer !== expected);
-    // A TypeError rejects a trace too, but only by luck.
-    const isNeeded = changed.some(
-      (both) => both.includes(CERTIFIED) || both[0]?.includes("is damaged"),
+nightly(
+  "each check of the kernel has a case that fails without it",
+  { timeout: 1_200_000 },
+  async () => {
+    const checks: string[] = [];
+    const kernel = await changedCopy<Kernel>(
+      ["trace-check/kernel/files.ts", "trace-check/kernel/verify.ts"],
+      (file, text) => withSwitches(file, text, checks),
     );
-    if (changed.length === 0) unnoticed.push(check);
-    else if (!isNeeded) onlyEarlier.push(check);
-  }
-  console.log(`${checks.length} checks, ${runs.length / 2} cases`);
-  expect(checks.length).toBeGreaterThan(100);
-  expect.soft(unnoticed).toEqual([expect.stringContaining(UNREACHABLE)]);
-  const listed = Object.keys(ONLY_EARLIER);
-  const names = onlyEarlier.map((check) => listed.find((part) => check.includes(part)) ?? check);
-  expect(names.toSorted()).toEqual(listed.toSorted());
-});
+    // Most checks are noticed before the longest certificate has its turn.
+    const runs = Object.values(CASES)
+      .flat()
+      .flatMap(([, , write]) => [write(false), write(true)])
+      .sort((a, b) => a.moves.length - b.moves.length);
+    const right: string[] = [];
+    for (const run of runs) right.push(await answerOf(kernel, run));
+    const effectOfChange = async () => {
+      let effect = "none";
+      for (const [position, run] of runs.entries()) {
+        const answer = await answerOf(kernel, run);
+        if (answer === right[position]) continue;
+        // A TypeError rejects a trace too, but only by luck.
+        if ([answer, right[position]].includes(CERTIFIED) || answer.includes("is damaged"))
+          return "verdict";
+        effect = "reason";
+      }
+      return effect;
+    };
+    const unnoticed: string[] = [];
+    const onlyEarlier: string[] = [];
+    for (const [number, check] of checks.entries()) {
+      const effect = await withChanges([number], effectOfChange);
+      if (effect === "none") unnoticed.push(check);
+      if (effect === "reason") onlyEarlier.push(check);
+    }
+    console.log(`${checks.length} checks, ${runs.length / 2} cases`);
+    expect(checks.length).toBeGreaterThan(100);
+    expect.soft(unnoticed).toEqual([expect.stringContaining(UNREACHABLE)]);
+    const listed = Object.keys(ONLY_EARLIER);
+    const names = onlyEarlier.map((check) => listed.find((part) => check.includes(part)) ?? check);
+    expect(names.toSorted()).toEqual(listed.toSorted());
+  },
+);

@@ -24,7 +24,9 @@ function saved(name: string, calls: readonly object[]): string {
   return join(folder, name);
 }
 
-const good = saved("good.ndjson", committed);
+/** Each server has a line, so nothing is unread. */
+const whole = [...committed, { server: "n3" }];
+const good = saved("good.ndjson", whole);
 /** Its line 6 commits without a majority. */
 const alone = saved("alone.ndjson", [
   ...leading,
@@ -54,9 +56,9 @@ describe("PASSED", () => {
   test("counts a field that nothing compares, in the text and in JSON", async () => {
     const file = saved(
       "extra.ndjson",
-      committed.map((call) => ({ ...call, weather: "fine" })),
+      whole.map((call) => ({ ...call, weather: "fine" })),
     );
-    const count = committed.length;
+    const count = whole.length;
     const { unread } = await checkTraces(file);
     expect(unread).toContainEqual({ kind: expect.stringContaining("weather"), count });
     expect((await check(file)).stdout).toMatch(
