@@ -1,10 +1,11 @@
 /** What one server must do, and what it has received by each of its lines. */
 
+import type { Send } from "./copies.ts";
 import { type Copies, endOf } from "./copies.ts";
 import { type Decision, decisionsOf } from "./decisions.ts";
 import type { History } from "./history.ts";
 import type { Entry } from "./log-tree.ts";
-import type { Line, Send } from "./trace.ts";
+import type { Line } from "./trace.ts";
 
 /** A message, and the position of the line that receives it. */
 export interface Arrival {

@@ -2,13 +2,28 @@
 import { type Fields, nameOf } from "../../kernel/json.ts";
 import type { Voters } from "../../kernel/read-entry.ts";
 import type { Kind, Message } from "../../kernel/read-message.ts";
-import type { Send } from "./trace.ts";
 
 export const NONE: readonly never[] = [];
 
 export interface LoggedEntry {
   readonly term: number;
   readonly configuration: Voters | undefined;
+}
+
+/** One logged send. */
+export interface Send {
+  readonly message: Copies;
+  /** The copy before it, if both were under way together. */
+  earlier: Send | undefined;
+  isDelivered: boolean;
+  /** The number of its decision in the agenda of its sender, or -1. */
+  decision: number;
+  /** For a yes: its term in the spec, and the most that its receiver may count. A vote is 1. */
+  term: number;
+  promise: number;
+  /** The numbers of the steps that send it, and that tell the commit which it names. 0 for none. */
+  step: number;
+  commitStep: number;
 }
 
 /** All logged messages that look the same. A receipt may be a copy of any that was sent. */

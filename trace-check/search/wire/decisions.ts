@@ -3,11 +3,12 @@
  * order of the lines is not that of the decisions. They are taken in the order of their terms.
  */
 import { MAX_REQUESTS_OF_ONE_ID } from "../../kernel/requests.ts";
+import type { Send } from "./copies.ts";
 import { type Copies, endOf, NONE } from "./copies.ts";
 import type { History } from "./history.ts";
 import type { Entry } from "./log-tree.ts";
 import { Stuck } from "./stuck.ts";
-import type { Line, Send } from "./trace.ts";
+import type { Line } from "./trace.ts";
 
 export interface Decision {
   readonly send: Send;

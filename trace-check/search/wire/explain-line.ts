@@ -1,4 +1,6 @@
 /** Takes the steps that one line of a server needs. */
+
+import type { Send } from "./copies.ts";
 import type { Decision } from "./decisions.ts";
 import { tryToLead } from "./election.ts";
 import { absorb } from "./follower.ts";
@@ -7,7 +9,7 @@ import { mayElect } from "./quorums.ts";
 import { restart } from "./restart.ts";
 import type { Server } from "./server.ts";
 import { advanceTo, decideBefore, nextTerm } from "./terms.ts";
-import type { Line, Send } from "./trace.ts";
+import type { Line } from "./trace.ts";
 
 /** How many of the decisions before a yes are looked at. A retry finds any others. */
 const LOOKBACK = 256;

@@ -1,7 +1,7 @@
 /** Who has led each term, and with which log. The messages nearly always leave only one answer. */
 import type { Header } from "../../kernel/header.ts";
 import { reject } from "../../kernel/verdict.ts";
-import { Entry } from "./log-tree.ts";
+import { Entry, type Leadership } from "./log-tree.ts";
 import { Mentions, type TermMentions } from "./mentions.ts";
 import type { Line } from "./trace.ts";
 import { assignVoters } from "./voters.ts";
@@ -12,15 +12,6 @@ import { assignVoters } from "./voters.ts";
  * @limit traces
  */
 export const MAX_UNSENT_ENTRIES = 200_000;
-
-export interface Leadership {
-  readonly term: number;
-  readonly leader: number;
-  /** Its log when it was elected. */
-  readonly base: Entry;
-  /** Its log with all its entries that any message names. */
-  last: Entry;
-}
 
 export class History {
   readonly header: Header;

@@ -5,7 +5,7 @@ import { endOf } from "./copies.ts";
 import type { Decision } from "./decisions.ts";
 import { tryToLead } from "./election.ts";
 import { matchCommits } from "./follower.ts";
-import type { Leadership } from "./history.ts";
+import type { Leadership } from "./log-tree.ts";
 import { Entry } from "./log-tree.ts";
 import { isQuorum, mayFollow, needsOwnCommit, smallerQuorums } from "./quorums.ts";
 import type { Server } from "./server.ts";

@@ -86,3 +86,13 @@ export class Entry {
 export function areSame(one: Voters, other: Voters): boolean {
   return `${one.voters} ${one.newVoters}` === `${other.voters} ${other.newVoters}`;
 }
+
+/** One term of one leader. */
+export interface Leadership {
+  readonly term: number;
+  readonly leader: number;
+  /** Its log when it was elected. */
+  readonly base: Entry;
+  /** Its log with all its entries that any message names. */
+  last: Entry;
+}

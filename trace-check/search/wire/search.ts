@@ -12,13 +12,14 @@ import type { Header } from "../../kernel/header.ts";
 import { type NotCertified, Rejection } from "../../kernel/verdict.ts";
 import { lenientNames } from "../names.ts";
 import { Agenda } from "./agenda.ts";
+import type { Send } from "./copies.ts";
 import { explainServer } from "./explain-server.ts";
 import { History } from "./history.ts";
 import { movesOf, startOf } from "./moves.ts";
 import { inCausalOrder } from "./order.ts";
 import type { Server } from "./server.ts";
 import { Stuck } from "./stuck.ts";
-import { type Line, readTrace, type Send } from "./trace.ts";
+import { type Line, readTrace } from "./trace.ts";
 
 /** How often a leader is explained anew, because a yes promises less than it has counted. */
 const MAX_ROUNDS = 8;

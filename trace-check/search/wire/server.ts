@@ -1,12 +1,12 @@
 /** One server during the search: its variables of SafeRaft, and the steps that it has taken. */
 import { type Agenda, Inbox, type Request } from "./agenda.ts";
 import type { Choices } from "./choices.ts";
+import type { Send } from "./copies.ts";
 import { NONE } from "./copies.ts";
-import type { History, Leadership } from "./history.ts";
-import type { Entry } from "./log-tree.ts";
+import type { History } from "./history.ts";
+import type { Entry, Leadership } from "./log-tree.ts";
 import type { Counting } from "./quorums.ts";
 import { Stuck } from "./stuck.ts";
-import type { Send } from "./trace.ts";
 
 /** The message that a step uses: a logged one, the commit that it names, or one to the server itself. */
 export type Source = Send | { readonly namedBy: Send } | Step;

@@ -8,24 +8,8 @@ import { claimsNothing, type Message } from "../../kernel/read-message.ts";
 import { Reader } from "../../kernel/reader.ts";
 import { Rejection } from "../../kernel/verdict.ts";
 import { lenientNames } from "../names.ts";
-import { type Copies, CopiesTable, NONE } from "./copies.ts";
+import { type Copies, CopiesTable, NONE, type Send } from "./copies.ts";
 import { Stuck } from "./stuck.ts";
-
-/** One logged send. */
-export interface Send {
-  readonly message: Copies;
-  /** The copy before it, if both were under way together. */
-  earlier: Send | undefined;
-  isDelivered: boolean;
-  /** The number of its decision in the agenda of its sender, or -1. */
-  decision: number;
-  /** For a yes: its term in the spec, and the most that its receiver may count. A vote is 1. */
-  term: number;
-  promise: number;
-  /** The numbers of the steps that send it, and that tell the commit which it names. 0 for none. */
-  step: number;
-  commitStep: number;
-}
 
 export interface Line {
   /** The kernel's name for it. It grows from each line of a server to the next. */

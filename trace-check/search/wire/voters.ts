@@ -4,8 +4,7 @@
  */
 import type { Header } from "../../kernel/header.ts";
 import type { Voters } from "../../kernel/read-entry.ts";
-import type { Leadership } from "./history.ts";
-import type { Entry } from "./log-tree.ts";
+import type { Entry, Leadership } from "./log-tree.ts";
 import type { Mentions, TermMentions } from "./mentions.ts";
 import { changeBetween, isQuorum, mayFollow, smallerQuorums } from "./quorums.ts";
 
