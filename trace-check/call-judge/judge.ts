@@ -24,7 +24,7 @@ import { type Fault, LineFails, type Refused } from "../safety/faults.ts";
 import { noteGuesses, refuseIfGuessed } from "../safety/guesses.ts";
 import { isIdle } from "../safety/idle-lines.ts";
 import type { Sent } from "../safety/inbox.ts";
-import { isRefusal, sentAs } from "../safety/matching.ts";
+import { sentAs } from "../safety/matching.ts";
 import { waitOf } from "../safety/order.ts";
 import { continueLeadership } from "../safety/start-leader.ts";
 import type { ServerView } from "../safety/state.ts";
@@ -75,8 +75,8 @@ export class CallJudge {
   calls = 0;
   /** The actions of Raft that the calls stand for. A call that stands for none counts as one. */
   events = 0;
-  /** How many messages the calls had, and how many received successes had no matchIndex or id. */
-  readonly seen = { messages: 0, bareReplies: 0 };
+  /** How many messages the calls had. */
+  messages = 0;
   readonly #options: JudgeOptions;
   readonly #history: History;
   /** By server, how many of its calls had a message or a client. Only separate files count them. */
@@ -179,6 +179,7 @@ export class CallJudge {
    */
   end(): void {
     const isWaived = this.cluster.allowed.all.some(({ count }) => count > 0);
+    this.undecided.line = null;
     this.clients.end(isWaived);
     const violation = this.failure === null ? this.outcome.end({ isWaived }) : null;
     const pending = violation && this.#pendingFailures.get(violation);
@@ -259,6 +260,7 @@ export class CallJudge {
 
   /** Counts a call, whatever its verdict will be. */
   #beginCall(server: Server, call: Call): void {
+    this.undecided.line = call;
     server.calls++;
     this.calls++;
     // `#count` adds the other actions of the call, if it passes.
@@ -343,19 +345,11 @@ export class CallJudge {
     return failure;
   }
 
-  /**
-   * Adds a call to the coverage, and to what a pass lists as not compared. Returns its first
-   * action.
-   */
+  /** Adds a call to the coverage. Returns its first action. */
   #count(taken: TakenCall): TraceAction | undefined {
     const { received, sent } = taken.call;
     const { rules } = this;
-    const { harmless } = this.cluster;
-    if ((received !== null && isRefusal(received)) || sent.some(isRefusal)) harmless.add("refusal");
-    harmless.takeCounts(taken.call, taken.server.role === "Leader");
-    this.seen.messages += sent.length + Number(received !== null);
-    if (received?.success === true && (received.matchIndex ?? received.id) === undefined)
-      this.seen.bareReplies++;
+    this.messages += sent.length + Number(received !== null);
     const actions = actionsOf(taken);
     // `#beginCall` has counted one event already.
     this.events += Math.max(0, actions.length - 1);

@@ -24,31 +24,12 @@ export function countsOf(judge: CallJudge) {
   return { events, coverage, rules, basis: basisOf(judge), differences, allowed };
 }
 
-/**
- * What the verdict rests on: what the trace has shown, and for a pass all that was not compared.
- */
+/** What the verdict rests on: what the trace has shown, and for a pass what it has not. */
 export function basisOf(judge: CallJudge): Basis {
-  const { cluster, clients, outcome, undecided, coverage, seen, failure } = judge;
+  const { cluster, outcome, undecided, coverage, failure } = judge;
   const active = cluster.servers.filter(({ calls }) => calls > 0);
-  const hasSnapshots = coverage.SendInstallSnapshot + coverage.CompactLog > 0;
-  const { commands, header } = cluster;
   const { undecidedEntries } = outcome;
-  const notCompared = [
-    ...CORE_VARIABLES.filter((name) => !active.every((server) => shows(server, name))),
-    commands.unknown > 0 && "entries whose commands are not logged",
-    ...(header.notCompared ?? []),
-    ...outcome.notCompared(outcome.hasLists),
-    commands.hasHiddenEntry &&
-      "the commands that a server sends or stores behind an initial snapshot, until it shows them as committed (log an initial log from index 1, without snapshotIndex)",
-    commands.lacksConfiguration && "configurations that only some logs show",
-    header.witnesses !== undefined &&
-      "the commands that witnesses receive or store, what they apply, and the members in their entries",
-    hasSnapshots && "the contents of snapshots",
-    seen.bareReplies > 0 && "which request a reply without matchIndex or id answers",
-    ...cluster.harmless.notCompared,
-    ...clients.notCompared,
-    ...undecided.reasons,
-  ].filter((what) => what !== false);
+  const unlogged = CORE_VARIABLES.filter((name) => !active.every((server) => shows(server, name)));
   return {
     servers: active.map(({ name }) => name),
     highestTerm: Math.max(0, ...active.map(({ term }) => term)),
@@ -56,7 +37,7 @@ export function basisOf(judge: CallJudge): Basis {
     committed: Len(cluster.spec.state.committed as Value),
     restarts: coverage.Restart,
     // These three fields say what a pass leaves open, so a failure has none of them.
-    notCompared: failure === null ? [...new Set(notCompared)] : [],
+    notCompared: failure === null ? unlogged : [],
     ...(failure === null && undecided.count > 0 && { undecided: undecided.count }),
     ...(failure === null && undecidedEntries > 0 && { undecidedEntries }),
   };
@@ -105,7 +86,7 @@ function requireEvidence(file: string, judge: CallJudge, notices: readonly strin
   const showsState = judge.cluster.servers.some((server) =>
     names.some((name) => shows(server, name)),
   );
-  if (showsState || judge.seen.messages > 0) return;
+  if (showsState || judge.messages > 0) return;
   const nothing = "it has no vote, role, log, commit index or message of Raft";
   lacks(`nothing in it can be compared: ${nothing}`, "Use the names of docs/trace-fields.md");
 }

@@ -3,7 +3,7 @@
  * spec.
  */
 import { type Answered, type Call, sendsAnything } from "../handlers/call.ts";
-import { REPEATED_READ, type Undecided } from "../handlers/undecided.ts";
+import type { Undecided } from "../handlers/undecided.ts";
 import type { Wait } from "../reading/causal-order.ts";
 import type { Cluster, Server } from "../safety/cluster.ts";
 import { commitUpTo, firstOfOwnTerm } from "../safety/commits.ts";
@@ -15,21 +15,9 @@ import { Evidence, type Read } from "./evidence.ts";
 import { Likeness } from "./likeness.ts";
 import { lacksDoubtfulEntry, nearestBasis, type ReadBasis, readStep, tryAnswer } from "./reads.ts";
 import { Reordering } from "./reordering.ts";
-import { REMEMBERED_REQUESTS, type Request, Requests } from "./requests.ts";
+import { type Request, Requests } from "./requests.ts";
 import { ClientSpec } from "./spec.ts";
 import { type ClientLine, Writes } from "./writes.ts";
-
-/** What a report lists as not compared. */
-export const GAPS = {
-  clients: "reads and answers to clients",
-  reads: "reads",
-  commands: "answers to commands",
-  lease: "the evidence for reads under a lease (only their outcome is judged)",
-  retry: REPEATED_READ,
-  unasked: "answers whose request no line has asked",
-  unshown: "acknowledged commands that the log does not show",
-  equal: "refusals of commands that several requests have",
-};
 
 /** The request that the last step was about. It is used to explain a failure. */
 export interface Subject {
@@ -65,14 +53,11 @@ export class Clients {
   readonly #earlyReceipts: EarlyReceipts;
   /** Null while the lines are in the order of time, and none has a read that needs evidence. */
   #deliveries: Deliveries | null = null;
-  readonly #gaps = new Set<keyof typeof GAPS>(["reads", "commands"]);
   #isInOrder = true;
   #calls = 0;
   #lastLine = 0;
   /** Whether any line has sent a message. If tracking begins later, it has missed some. */
   #hasSent = false;
-  /** The commands that were appended before the first request for one. No request can have them. */
-  #beforeClients: ReadonlySet<string | undefined> | undefined;
   /** How many requests were answered. All count as undecided if the order proves to be wrong. */
   #answers = 0;
 
@@ -96,18 +81,6 @@ export class Clients {
     return carried === null ? this.#subject : { id: carried.request.id, ...carried };
   }
 
-  /**
-   * What a pass has not looked at. A trace without any answer gets one line for reads and commands
-   * together.
-   */
-  get notCompared(): readonly string[] {
-    const gaps = this.#gaps;
-    if (this.#writes.hasEqualRefusals) gaps.add("equal");
-    const hasNoAnswer = gaps.has("reads") && gaps.has("commands");
-    const names = [...gaps].filter((it) => !hasNoAnswer || (it !== "reads" && it !== "commands"));
-    return [...(hasNoAnswer ? [GAPS.clients] : []), ...names.map((name) => GAPS[name])];
-  }
-
   /** The lines that fail in every order of the files, unless a later line clears them. */
   get suspects(): readonly string[] {
     return [...this.#writes.suspects.places, ...this.#reordering.suspects.places];
@@ -117,7 +90,7 @@ export class Clients {
   leaveOrder(): void {
     if (!this.#isInOrder) return;
     this.#isInOrder = false;
-    this.#undecided.addAll(this.#answers, "orderBeforeDisorder");
+    this.#undecided.addAll(this.#answers);
     this.#trackMessages().isInOrder = false;
   }
 
@@ -184,10 +157,8 @@ export class Clients {
    */
   end(isWaived: boolean): void {
     this.#likeness.end();
-    if (this.#requests.hasForgotten) this.#undecided.note("forgottenRequests");
-    if (this.#earlyReceipts.isFound) this.#undecided.addAll(this.#answers, "receiptBeforeSend");
-    if (isWaived && !this.#isInOrder)
-      this.#undecided.addAll(this.#answers, "orderBehindAllowedRule");
+    if (this.#earlyReceipts.isFound) this.#undecided.addAll(this.#answers);
+    if (isWaived && !this.#isInOrder) this.#undecided.addAll(this.#answers);
   }
 
   /**
@@ -218,29 +189,23 @@ export class Clients {
     for (const asked of call.asked ?? []) {
       // This must come before the request is recorded: `catchUp` acts only while no command is
       // known.
-      if (asked.command !== null) this.#noteEarlierEntries(server, asked.command);
+      if (asked.command !== null && this.#isInOrder) this.#writes.catchUp(server);
+      const wasAnswered = this.#requests.isAnswered(asked.id);
       const request = this.#requests.ask(asked, call, this.#cluster.commands.last);
       const { reads, command } = request;
       this.#writes.ask(line, request);
       // The rest collects evidence for a read. A read under a lease needs none.
       if (command !== null || this.#cluster.header.reads === "lease") continue;
-      if (reads.length > 0) this.#gaps.add("retry");
-      // A read that is asked again at one server is judged by its first attempt there.
+      // A read that is asked again at one server is judged by its first attempt there. After
+      // an answer, the id may also name a new read.
       const isAgain = reads.some(({ start }) => start.server === server.id);
-      if (isAgain && this.#isInOrder) continue;
+      if (isAgain && (this.#isInOrder || !wasAnswered)) continue;
       read ??= this.#evidence.begin(server, call, this.#calls, moment);
       // Each request that keeps the read releases it later, through `Evidence.release`.
       read.requests++;
       if (isAgain) this.#askAgain(request, read);
       else reads.push(read);
     }
-  }
-
-  /** An entry from before the first request may have the same command. A pass then says so. */
-  #noteEarlierEntries(server: Server, command: string): void {
-    if (this.#isInOrder) this.#writes.catchUp(server);
-    this.#beforeClients ??= this.#cluster.commands.lastCommands(REMEMBERED_REQUESTS);
-    if (this.#beforeClients.has(command)) this.#undecided.note("entryBeforeRequest");
   }
 
   /**
@@ -267,14 +232,12 @@ export class Clients {
     this.#writes.carried = null;
     if (request === undefined) {
       this.#answers++;
-      this.#gaps.add("unasked");
       // The request may be in a line of another file that is still to come.
-      if (!this.#isInOrder) this.#undecided.add(id, "answerBeforeRequest");
+      if (!this.#isInOrder) this.#undecided.add(id);
       if (index !== null) this.#answerUnasked(server, id, index);
       return;
     }
     this.#subject = { id, request, index: index ?? 0 };
-    if (request.command !== null) this.#gaps.delete("commands");
     if (index === null) {
       // False means that the request stays open: another attempt may run, or this refusal is a
       // copy.
@@ -282,8 +245,7 @@ export class Clients {
     } else {
       commitFor(server, index);
       if (request.command === null) this.#serve(line, request, index);
-      // False means that no line has shown the entry's command. A wrong answer throws.
-      else if (!this.#writes.acknowledge(line, request, index)) this.#gaps.add("unshown");
+      else this.#writes.acknowledge(line, request, index);
     }
     if (this.#requests.close(request)) this.#answers++;
   }
@@ -307,10 +269,8 @@ export class Clients {
    */
   #serve({ server, call }: ClientLine, request: Request, index: number): void {
     const { id, reads } = request;
-    this.#gaps.delete("reads");
     if (this.#cluster.header.reads === "lease") {
-      this.#gaps.add("lease");
-      if (!this.#isInOrder) this.#undecided.add(id, "staleLease");
+      if (!this.#isInOrder) this.#undecided.add(id);
       // Even with a lease, the index of the answer must be committed.
       if (index > server.commitIndex) answerAt(this.spec, server, index);
       return;
@@ -319,13 +279,12 @@ export class Clients {
     const answeredAt = tryAnswer(this.spec, server, reads, index);
     if (answeredAt !== null) {
       if (answeredAt > index && lacksDoubtfulEntry(server, index, this.#writes.askedAndEmpty))
-        this.#undecided.add(id, "readLacksEmptyEntry");
+        this.#undecided.add(id);
       const last = request.laterReads?.get(server.id);
       if (last !== undefined && tryAnswer(this.spec, server, [last], index) === null)
-        this.#undecided.add(id, "idAskedAgain");
+        this.#undecided.add(id);
       // The evidence may rest on a guess which message the server has received.
-      const guess = deliveries.guessSince(server, (reads[0] as Read).call);
-      if (guess !== null) this.#undecided.add(id, guess);
+      if (deliveries.hasGuessedSince(server, (reads[0] as Read).call)) this.#undecided.add(id);
     } else if (
       this.#isInOrder ||
       !this.#reordering.excuses(deliveries, server, call, request, index)

@@ -6,7 +6,6 @@
  */
 import { type Call, sendsAnything } from "../handlers/call.ts";
 import { type AnyMessage, Channels, namedOrAll, type Sources } from "../handlers/channel.ts";
-import type { UndecidedReason } from "../handlers/undecided.ts";
 import type { Wait } from "../reading/causal-order.ts";
 import type { Cluster, Server } from "../safety/cluster.ts";
 import { isRefusal, sentAs } from "../safety/matching.ts";
@@ -35,20 +34,13 @@ export function precedes(first: ServerLine, second: CausalMoment): boolean {
   return first.line <= lastLineOf(first.server, second);
 }
 
-/** A receipt at which the spec's clock may have become later than the true one. */
-interface Guess {
-  /** The number of the call. */
-  readonly call: number;
-  readonly reason: UndecidedReason;
-}
-
 /** What a server knows. Its messages carry that on. */
 interface Knowledge {
   earlier: Lines;
   /** The last receipts that a later line of their sender's file may have sent. */
   inexact: Lines;
-  /** The last guess that its clock rests on, its own or a sender's. Null if there is none. */
-  guess: Guess | null;
+  /** The last call at which its clock, or a sender's, may have become too late. 0 for none. */
+  guess: number;
 }
 
 /** What a sent message carries: the line that sent it, and what its sender knew then. */
@@ -92,10 +84,9 @@ export class Deliveries {
     return { server: server.id, line, earlier: this.#knownBy(server.id).earlier };
   }
 
-  /** Why a server's clock may be later than the true one, by a receipt after this call. */
-  guessSince(server: Server, call: number): UndecidedReason | null {
-    const { guess } = this.#knownBy(server.id);
-    return guess !== null && guess.call > call ? guess.reason : null;
+  /** Whether a server's clock may be later than the true one, by a receipt after this call. */
+  hasGuessedSince(server: Server, call: number): boolean {
+    return this.#knownBy(server.id).guess > call;
   }
 
   /** Whether another order of the files could have told a server more of what followed a moment. */
@@ -141,13 +132,10 @@ export class Deliveries {
       const certain = isSenderKnown ? sources.first : undefined;
       const known = this.#knownBy(server.id);
       // The spec gets the latest clock that the message may carry. If that is not certain, it is a guess.
-      if (last !== undefined && hear(last.clock) && certain?.clock !== last.clock) {
-        const isOld = found === undefined && message.id !== undefined && last.line !== NOT_LOGGED;
-        known.guess = { call: number, reason: isOld ? "oldMessage" : "alikeMessages" };
-      } else if (last?.guess && last.guess.call > (known.guess?.call ?? 0))
-        // This receipt adds no guess, but the sender's clock rests on a later guess than the
-        // server's.
-        known.guess = last.guess;
+      if (last !== undefined && hear(last.clock) && certain?.clock !== last.clock)
+        known.guess = number;
+      // This receipt adds no guess, but the sender's clock may rest on one.
+      else known.guess = Math.max(known.guess, last?.guess ?? 0);
       if (!this.isInOrder)
         this.#learnOrder({ server: server.id, line: call.line }, sender.id, sources, certain);
     }
@@ -219,7 +207,7 @@ export class Deliveries {
   }
 
   #knownBy(server: number): Knowledge {
-    this.#known[server] ??= { earlier: NO_LINES, inexact: NO_LINES, guess: null };
+    this.#known[server] ??= { earlier: NO_LINES, inexact: NO_LINES, guess: 0 };
     return this.#known[server];
   }
 

@@ -34,18 +34,17 @@ export class Likeness {
   }
 
   /**
-   * Compares an acknowledged command with its entry. Returns false if no line has shown the entry's
-   * content yet. The comparison is then repeated at the end, or when too many are waiting.
+   * Compares an acknowledged command with its entry. If no line has shown the entry's content
+   * yet, the comparison is repeated at the end, or when too many are waiting.
    */
-  take(acknowledgement: Acknowledgement): boolean {
-    if (this.#compare(acknowledgement)) return true;
+  take(acknowledgement: Acknowledgement): void {
+    if (this.#compare(acknowledgement)) return;
     const unshown = this.#unshown;
     if (unshown.add(acknowledgement).size > REMEMBERED_REQUESTS) {
       const oldest = unshown.values().next().value as Acknowledgement;
       unshown.delete(oldest);
       this.#compare(oldest);
     }
-    return false;
   }
 
   /** Call it after the last line. */
@@ -63,12 +62,10 @@ export class Likeness {
     if (hasNoContent(logged)) return false;
     // Another client may have asked for the entry's whole command.
     const isOthers = logged.command !== request.command && this.#isAsked(logged);
-    if (isInBatch(logged, request.command as string)) {
-      if (isOthers || !this.#isBatch(logged, index))
-        this.#undecided.add(request.id, "mayBeNoBatch");
-      else if (hasMoreThanCommand(logged.fields)) this.#undecided.add(request.id, "entryHasMore");
-    } else if (isOthers || !isExactly(logged, request))
-      this.#undecided.add(request.id, "entryHasMore");
+    const isOwn = isInBatch(logged, request.command as string)
+      ? this.#isBatch(logged, index) && !hasMoreThanCommand(logged.fields)
+      : isExactly(logged, request);
+    if (isOthers || !isOwn) this.#undecided.add(request.id);
     return true;
   }
 

@@ -23,7 +23,7 @@ export class Reordering {
   constructor(spec: ClientSpec, undecided: Undecided, convicted: ReadonlySet<string>) {
     this.#spec = spec;
     this.#undecided = undecided;
-    this.suspects = new Suspects(convicted, undecided, "evidenceOrder");
+    this.suspects = new Suspects(convicted, undecided);
   }
 
   /**
@@ -59,7 +59,7 @@ export class Reordering {
         return this.suspects.add(call, id, key, (receipt) => !precedes(answered, receipt));
       }
     }
-    this.#undecided.add(id, "evidenceOrder");
+    this.#undecided.add(id);
     return true;
   }
 

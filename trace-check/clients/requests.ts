@@ -69,10 +69,6 @@ export interface Request extends Asked {
 const NONE: ReadonlySet<Request> = new Set();
 
 export class Requests {
-  /**
-   * Whether an answered request was dropped: to bound the memory, or since its id names another.
-   */
-  hasForgotten = false;
   readonly #open = new Map<string, Request>();
   readonly #answered = new Map<string, Request>();
   readonly #byCommand = new Map<string, Set<Request>>();
@@ -143,7 +139,6 @@ export class Requests {
         throw new FormatError("asked", problem, "Give each request of a run an id of its own");
       }
       // The id of an answered request is used for a new one.
-      this.hasForgotten ||= request.refusal !== null;
       this.#forget(request);
       request = undefined;
     }
@@ -156,6 +151,11 @@ export class Requests {
     return request;
   }
 
+  /** Whether this id is that of a request whose answer is remembered. */
+  isAnswered(id: string): boolean {
+    return this.#answered.has(id);
+  }
+
   /**
    * Marks a request as answered, and forgets the oldest answered one. Returns false if it was
    * closed already.
@@ -164,7 +164,6 @@ export class Requests {
     if (!this.#open.delete(request.id)) return false;
     this.#answered.set(request.id, request);
     if (this.#answered.size <= REMEMBERED_REQUESTS) return true;
-    this.hasForgotten = true;
     this.#oldest ??= this.#answered.values();
     this.#forget(this.#oldest.next().value as Request);
     return true;

@@ -4,7 +4,7 @@
  * later line clears it, the trace is judged again, and the line then fails.
  */
 import type { Call } from "../handlers/call.ts";
-import type { Undecided, UndecidedReason } from "../handlers/undecided.ts";
+import type { Undecided } from "../handlers/undecided.ts";
 
 interface Suspect<Clue> {
   readonly place: string;
@@ -22,13 +22,11 @@ export class Suspects<Clue> {
   readonly #byKey = new Map<string, Suspect<Clue>[]>();
   readonly #convicted: ReadonlySet<string>;
   readonly #undecided: Undecided;
-  readonly #reason: UndecidedReason;
 
   /** @param convicted the places that an earlier judging of the same trace has left uncleared */
-  constructor(convicted: ReadonlySet<string>, undecided: Undecided, reason: UndecidedReason) {
+  constructor(convicted: ReadonlySet<string>, undecided: Undecided) {
     this.#convicted = convicted;
     this.#undecided = undecided;
-    this.#reason = reason;
   }
 
   get isEmpty(): boolean {
@@ -58,7 +56,7 @@ export class Suspects<Clue> {
     if (all === undefined) return;
     const left = all.filter(({ id, isClearedBy }) => {
       const isCleared = isClearedBy(clue);
-      if (isCleared) this.#undecided.add(id, this.#reason);
+      if (isCleared) this.#undecided.add(id);
       return !isCleared;
     });
     if (left.length > 0) this.#byKey.set(key, left);

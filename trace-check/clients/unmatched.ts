@@ -33,13 +33,12 @@ export class UnmatchedEntries {
     this.#lastNumber = number;
     if (command !== undefined) this.#commands.add(command);
     if (this.#refused.size === 0) return;
-    for (const id of this.#refused) this.#undecided.add(id, "rewordedCommand");
+    for (const id of this.#refused) this.#undecided.add(id);
     this.#refused.clear();
   }
 
   /** A refused request is asked again, so it may run. */
-  ask({ id, command }: Request): void {
-    if (command !== null && this.#commands.has(command)) this.#undecided.note("entryBeforeRequest");
+  ask({ id }: Request): void {
     if (this.#refused.size > 0) this.#refused.delete(id);
   }
 
@@ -49,11 +48,9 @@ export class UnmatchedEntries {
    */
   refuse({ id, command, lastEntry }: Request, isInTimeOrder: boolean): void {
     const refused = this.#refused;
-    if (this.#commands.hasForgotten) this.#undecided.note("forgottenRequests");
     // In the order of time, only an entry after the request counts. In separate files, any does.
-    if (this.#lastNumber > (isInTimeOrder ? lastEntry : 0))
-      this.#undecided.add(id, "rewordedCommand");
-    else if (this.#commands.has(command as string)) this.#undecided.add(id, "equalCommands");
+    const hasLaterEntry = this.#lastNumber > (isInTimeOrder ? lastEntry : 0);
+    if (hasLaterEntry || this.#commands.has(command as string)) this.#undecided.add(id);
     else if (refused.add(id).size > REMEMBERED_REQUESTS)
       refused.delete(refused.values().next().value as string);
   }

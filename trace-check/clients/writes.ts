@@ -39,8 +39,6 @@ const SEVERAL = "several";
 export class Writes {
   /** A clue is the moment at which the same command is asked. */
   readonly suspects: Suspects<CausalMoment>;
-  /** Whether a refused command equals that of an entry which may be another request's. */
-  hasEqualRefusals = false;
   /**
    * The request and the index of the last step Carry, for the report if that step fails.
    * `Clients.subject` prefers it to its own subject, so `Clients` resets it before each answer.
@@ -71,7 +69,7 @@ export class Writes {
     this.#requests = requests;
     this.#likeness = likeness;
     this.#undecided = undecided;
-    this.suspects = new Suspects(convicted, undecided, "retryOrder");
+    this.suspects = new Suspects(convicted, undecided);
     this.#unmatched = new UnmatchedEntries(undecided);
     this.#unmatchedChanges = new UnmatchedEntries(undecided);
   }
@@ -100,12 +98,9 @@ export class Writes {
     // These include the new request.
     const equals = this.#requests.withCommand(command);
     const appended = this.#unassigned.get(command);
-    if (appended !== undefined) {
-      if (equals.size === 1) this.#undecided.note("appendOrder");
-      // An entry that certainly came before the request is not its own. Of several, no moment is
-      // kept.
-      if (appended === SEVERAL || !precedes(appended, moment)) request.mayBeCarried = true;
-    }
+    // An entry that certainly came before the request is not its own. Of several, no moment is kept.
+    if (appended === SEVERAL || (appended !== undefined && !precedes(appended, moment)))
+      request.mayBeCarried = true;
     if (equals.size !== 2) return;
     // This is the second request with the command. An entry that was given to the first may be its own.
     const isOpenToDoubt = ({ isInferred, appended: at }: Carrier) =>
@@ -157,8 +152,7 @@ export class Writes {
     // A leader's own empty entry is not a client's empty command.
     if (isEmptyEntry(entry) && !line.call.asked?.some((each) => each.command === command)) {
       if (mayHideCommand(entry)) this.#unmatched.add(number);
-      for (const each of [command, flat])
-        if (each !== undefined) this.#leaveUnassigned(line, each, { mayBeOthers: true });
+      for (const each of [command, flat]) if (each !== undefined) this.#leaveUnassigned(line, each);
       return;
     }
     if (isFlat) this.#assign(line, index, flat, { fitsNoOtherCommand: !isAsked });
@@ -179,10 +173,9 @@ export class Writes {
    * Judges an acknowledgement. The client is told that its command is committed at an index.
    *
    * @claim AnswersAreTrue
-   * @returns whether the command could be compared with the entry
    * @throws LineFails
    */
-  acknowledge(line: ClientLine, request: Request, index: number): boolean {
+  acknowledge(line: ClientLine, request: Request, index: number): void {
     const { server, moment } = line;
     const command = request.command as string;
     const shown = commandAt(server, index);
@@ -196,11 +189,11 @@ export class Writes {
     // For another command than the entry's, the spec gets another number, and refuses.
     answerAt(this.#spec, server, index, numberAt(server, index) + (isOwn ? 0 : 1));
     // The spec has refused such an index, unless `--allow` waives the rule.
-    if (index < 1 || index > server.lastIndex) return shown !== undefined;
+    if (index < 1 || index > server.lastIndex) return;
     this.#carry(line, request, index, { isInferred: false });
     if (!this.#isAppendedAfterAsk(request, numberAt(server, index), moment === null))
-      this.#undecided.add(request.id, moment === null ? "entryBeforeRequest" : "appendOrder");
-    return this.#likeness.take({ request, index, entry: server.entryAt(index) });
+      this.#undecided.add(request.id);
+    this.#likeness.take({ request, index, entry: server.entryAt(index) });
   }
 
   /**
@@ -226,10 +219,10 @@ export class Writes {
     request.carriers = request.carriers.filter(
       (each) => !this.#spec.tryStep(refusal(server, each)),
     );
-    if (moment !== null && request.mayBeCarried) this.#undecided.add(id, "retryOrder");
+    if (moment !== null && request.mayBeCarried) this.#undecided.add(id);
     if (!isLast) {
       if (moment !== null && !request.carriers.every((it) => hasOpenAttempt(request, it.appended)))
-        this.#undecided.add(id, "retryOrder");
+        this.#undecided.add(id);
       return false;
     }
     this.#refuseLast(line, request, command);
@@ -245,11 +238,10 @@ export class Writes {
     const { server, call, moment } = line;
     const { id } = request;
     const equals = this.#requests.withCommand(command);
-    this.hasEqualRefusals ||= equals.size > 1;
     // Under another id, a command with a serial number is one more attempt of the same request.
     if (request.serial && [...equals].some(({ attempts }) => attempts.some(isOpen))) return;
     // In separate files, `refuse` has counted this doubt already.
-    if (request.mayBeCarried && moment === null) this.#undecided.add(id, "equalCommands");
+    if (request.mayBeCarried && moment === null) this.#undecided.add(id);
     this.#unmatched.refuse(request, moment === null);
     if (mayChangeMembers(command, server.cluster))
       this.#unmatchedChanges.refuse(request, moment === null);
@@ -290,7 +282,7 @@ export class Writes {
       // It was refused and then asked again, but no message shows that the retry came before the
       // entry.
       if (request.wasRefused && request.refusal === null && !hasOpenAttempt(request, moment))
-        this.#undecided.add(request.id, "retryOrder");
+        this.#undecided.add(request.id);
       // `#doubtEarlierEntries` may take an inferred entry back, if a second request has its
       // command.
       const isInferred = call.asked?.some(({ id }) => id === request.id) !== true;
@@ -298,31 +290,21 @@ export class Writes {
       return;
     }
     // No request gets the entry. If it were given to the wrong one, a correct refusal could fail.
-    if (all.size === 1 && !wasAsked(request as Request, moment))
-      this.#undecided.note("appendOrder");
     // In separate files its request may still come. `#doubtEarlierEntries` then looks here.
     if (moment !== null)
       this.#unassigned.set(command, this.#unassigned.has(command) ? SEVERAL : moment);
-    this.#leaveUnassigned(line, command, { mayBeOthers: all.size > 1 || !fitsNoOtherCommand });
+    this.#leaveUnassigned(line, command);
   }
 
   /**
    * An entry may be that of any request with this command. So a refusal of one of them is
    * undecided.
-   *
-   * @param mayBeOthers whether the entry also fits another request
    */
-  #leaveUnassigned(
-    { moment }: ClientLine,
-    command: string,
-    { mayBeOthers }: { mayBeOthers: boolean },
-  ): void {
+  #leaveUnassigned({ moment }: ClientLine, command: string): void {
     for (const each of this.#requests.takeFresh(command)) {
       each.mayBeCarried = true;
-      if (!each.wasRefused) continue;
-      if (moment !== null) this.#undecided.add(each.id, "retryOrder");
-      else if (each.refusal !== null) this.#undecided.add(each.id, "equalCommands");
-      this.hasEqualRefusals ||= mayBeOthers;
+      if (each.wasRefused && (moment !== null || each.refusal !== null))
+        this.#undecided.add(each.id);
     }
   }
 

@@ -43,7 +43,6 @@ export async function decodeEtcd(sections: readonly Section[]) {
     voters: survey.voters,
     goesByApplied: true,
     commitQuorum: null,
-    notCompared: ["the terms of entries, the field conf and rejectHint in etcd's traces"],
   };
   return { header, calls: calls() };
 }

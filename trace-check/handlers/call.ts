@@ -143,8 +143,6 @@ export interface Answered {
    * read. Null for a refusal: the command will never run.
    */
   readonly index: number | null;
-  /** Whether a refusal also names an entry. */
-  readonly hasIgnoredIndex?: true;
 }
 
 /** One call of a handler, and where it is written. */
@@ -163,8 +161,6 @@ export interface Call {
   /** Undefined if there are none. It is never an empty list. */
   readonly otherSent?: readonly OtherMessage[] | undefined;
   readonly state: LoggedState;
-  /** Whether reading has rounded a number that may be a part of a command. */
-  readonly isRounded?: boolean | undefined;
   /** An empty list says that the call applied nothing. Undefined says nothing about that. */
   readonly applied?: readonly AppliedValue[] | undefined;
   readonly asked?: readonly Asked[] | undefined;
@@ -213,8 +209,6 @@ export interface HandlerHeader {
   readonly replay?: string | null;
   /** Its fields that the check does not know. */
   readonly ignored?: readonly string[];
-  /** What the decoder of another format cannot convert. The report lists it as not compared. */
-  readonly notCompared?: readonly string[];
 }
 
 /** Whether a first line belongs to a trace by handler, even if the header is missing. */

@@ -5,7 +5,7 @@
  * The tests of fields look alike, and serve three questions:
  * - `hasKnownContent` and `hasAnyContent` decide whether an entry counts as empty. The first is for
  *   an entry with an empty `command`, and the second for an entry without that field.
- * - `mayHaveContent` decides whether that was a guess, which a pass must mention.
+ * - `mayHaveContent` decides whether that was a guess, which may leave a request undecided.
  * - `hasMoreThanCommand` decides whether an entry may do more than the command of a request.
  */
 

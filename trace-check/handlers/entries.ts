@@ -38,8 +38,8 @@ export function isEmptyEntry({ command, fields }: LoggedEntry): boolean {
 }
 
 /**
- * Whether it is a guess that an entry may be skipped. A pass says so if a list or a read lacks such
- * an entry. It is no guess for `"command":null`, for no content, or for a bare change of members.
+ * Whether it is a guess that an entry may be skipped. It is no guess for
+ * `"command":null`, for no content, or for a bare change of members.
  */
 export function looksEmpty(entry: LoggedEntry): boolean {
   const { command = "null", fields, names, types, configuration } = entry;

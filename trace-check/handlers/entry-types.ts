@@ -25,12 +25,6 @@ export function typesAgree(one: EntryTypes | undefined, other: EntryTypes | unde
   return true;
 }
 
-/** Whether both have a type for the same parts, and the same one. */
-export function haveSameTypes(one: EntryTypes | undefined, other: EntryTypes | undefined): boolean {
-  if ((one?.size ?? 0) !== (other?.size ?? 0)) return false;
-  return one === undefined || [...one].every(([path, type]) => other?.get(path) === type);
-}
-
 /** The types of both. It is `known` itself if `shown` has nothing new. */
 export function joinedTypes(
   known: EntryTypes | undefined,

@@ -20,8 +20,6 @@ const PROGRESS_FIELDS = ["commitIndex", "lastApplied", "leaderCommit", "commit",
 
 /** Infers the numbering from the first lines of an execution, while the logs are still empty. */
 export class Indexing {
-  /** Whether a log has shown a placeholder, or entries before it. */
-  hasSkippedEntries = false;
   /** Whether a line has had a -1, or a log from 0. Each -1 must go, also if nothing is shifted. */
   #needsConverting = false;
   /** Whether any index was -1, and whether one of PROGRESS_FIELDS was. */
@@ -83,12 +81,6 @@ export class Indexing {
     return this.#hasMinusOne && !this.#hasPositionsFromOne ? 1 : 0;
   }
 
-  /** A code that differs for any two ways to number: one decimal place for each of three shifts. */
-  get numbering(): number {
-    const logShift = Number(this.#hasLogFromZero) - Number(this.#hasPlaceholder === true);
-    return 100 * this.shift + 10 * this.#progressShift + logShift;
-  }
-
   /** The numbering as a certificate states it. */
   get shifts() {
     const hasPlaceholder = this.#hasPlaceholder === true;
@@ -138,7 +130,6 @@ export class Indexing {
     // A real entry in the place of the placeholder stays, so that the judge reports it.
     const isOverwritten = start === 1 && first === 0 && Boolean(state.log.entries[0]?.term);
     const skipped = isOverwritten ? 0 : Math.max(0, start - first);
-    this.hasSkippedEntries ||= skipped > 0 && state.log.entries.length > 0;
     return { ...state, log: { from: first + skipped, entries: state.log.entries.slice(skipped) } };
   }
 

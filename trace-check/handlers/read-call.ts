@@ -9,9 +9,7 @@ import {
   readOptional,
   roleOfCall,
 } from "../lenient-decoding/values.ts";
-import type { Fields } from "../reading/fields.ts";
 import { fieldsOf } from "../reading/fields.ts";
-import { canonicalJson, roundedIn } from "../reading/json.ts";
 import type {
   Answered,
   Asked,
@@ -93,7 +91,6 @@ export class CallReader {
       otherReceived: isOther ? received : undefined,
       otherSent,
       state: inField("state", () => this.#state(fields.state ?? {})),
-      isRounded: roundedIn(value)?.some((number) => mayBeInCommand(number, fields)),
       applied: readOptional(fields.applied, "applied", readApplied),
       asked: readOptional(fields.asked, "asked", (all) => this.#asked(all)),
       answered: readOptional(fields.answered, "answered", (all) => this.#answered(all)),
@@ -182,11 +179,6 @@ export class CallReader {
       indexes.set(this.#parts.server(peer), this.#parts.integer(object[peer], peer) ?? 0);
     return indexes;
   }
-}
-
-/** A time beside the fields of the format is no part of a command. */
-function mayBeInCommand(number: string, { state, applied, asked, sent, received }: Fields) {
-  return canonicalJson([state, applied, asked, sent, received]).includes(number);
 }
 
 /** Reads a whole log, or `[from, entries]`, which replaces the log from that index on. */

@@ -72,11 +72,7 @@ export function readAnswered(
   readIndex: (value: unknown) => number | undefined,
 ): Answered {
   const id = readId(fields.id);
-  if (readOptional(fields.refused, "refused", boolean) === true) {
-    // A Go struct logs an index of 0 together with "refused":true.
-    const namesEntry = Number(fields.index) > 0;
-    return namesEntry ? { id, index: null, hasIgnoredIndex: true } : { id, index: null };
-  }
+  if (readOptional(fields.refused, "refused", boolean) === true) return { id, index: null };
   const index = readIndex(fields.index);
   if (index !== undefined) return { id, index };
   throw new FormatError(

@@ -11,9 +11,9 @@ export interface Basis {
   /** How many entries were committed, added over all traces. */
   committed: number;
   restarts: number;
-  /** What at least one trace does not show. */
+  /** The core variables that some trace does not log. A report adds the kinds of unread values. */
   notCompared: string[];
-  /** How many requests of clients pass only because their traces cannot decide them, if any do. */
+  /** How many requests of clients their traces cannot decide, if any. These are not certified. */
   undecided?: number;
   /** How many traces were judged by their messages alone, if any were. */
   byMessages?: number;

@@ -4,14 +4,12 @@
  */
 import type { Answered, Asked, Call, HandlerHeader } from "../handlers/call.ts";
 import { flatNameOf, isEmptyEntry } from "../handlers/entries.ts";
-import type { Indexing } from "../handlers/indexing.ts";
 import { commandAsValue } from "../handlers/read-entry.ts";
 import { RelayedRefusals } from "../handlers/relayed-refusals.ts";
 import type { Undecided } from "../handlers/undecided.ts";
 import { type Answer, AnsweredBefore, answerText } from "./answered-before.ts";
 import type { Committed } from "./committed.ts";
 import { Copies } from "./copies.ts";
-import type { Inferences } from "./inferences.ts";
 import { PendingViolations } from "./pending-violations.ts";
 import { Reads } from "./reads.ts";
 import { Recent } from "./recent.ts";
@@ -43,8 +41,6 @@ interface AskedRequest {
   asks: number;
   /** How many of those attempts are not refused. */
   attempts: number;
-  /** How many answers it has got, refusals included. */
-  answers: number;
   /** Null for a read, and in one file. */
   readonly relayed: RelayedRefusals | null;
   /** The indexes at which it was acknowledged. */
@@ -59,8 +55,6 @@ const HOW_TO_LOG_RETRIES = "If it is the retry of an earlier request, log it wit
 
 export class Answers {
   hasRequests = false;
-  /** Whether a read was asked again after it had been served. */
-  hasRepeatedRead = false;
   /** The acknowledgement with the highest index. */
   lastWrite: Answer | null = null;
   /** By command: it was refused and it ran. */
@@ -82,7 +76,6 @@ export class Answers {
   readonly #order: AnsweredBefore;
   readonly #reads: Reads;
   readonly #copies: Copies;
-  readonly #inferences: Inferences;
   readonly #refusals: Refusals;
   readonly #requests = new Recent<string, AskedRequest>(({ command }) => {
     this.#forgottenUpTo = Math.max(this.#forgottenUpTo, command?.index ?? 0);
@@ -98,10 +91,8 @@ export class Answers {
 
   constructor(
     { servers }: HandlerHeader,
-    indexing: Indexing,
     committed: Committed,
     undecided: Undecided,
-    inferences: Inferences,
     onPending: (violation: Violation) => void,
   ) {
     this.#committed = committed;
@@ -109,8 +100,7 @@ export class Answers {
     this.#onPending = onPending;
     this.#order = new AnsweredBefore(servers);
     this.#reads = new Reads(committed, undecided);
-    this.#copies = new Copies(committed, indexing, undecided, inferences);
-    this.#inferences = inferences;
+    this.#copies = new Copies(committed, undecided);
     const onViolation = (violation: Violation) => {
       // In the order of time, no later line can show an earlier attempt.
       if (this.#hasTime) throw violation;
@@ -138,8 +128,6 @@ export class Answers {
   end(): void {
     this.#reads.end();
     this.#copies.end();
-    const memories = [this.#refusals, this.#requests, this.#numbered, this.#flat, this.#copies];
-    if (memories.some((each) => each.hasForgotten)) this.#undecided.note("forgottenRequests");
   }
 
   /**
@@ -182,19 +170,16 @@ export class Answers {
     // A command with a serial number is the same request under any id. Null for any other request.
     const numbered = asked.serial === undefined ? null : json;
     const known = numbered === null ? this.#requests.get(id) : this.#numbered.get(numbered);
-    if (numbered !== null && this.#requests.get(id) !== undefined)
-      this.#inferences.add("repeatedRequest");
     // A known id with another command is a new request. A read has null on both sides.
     const isRetry = known !== undefined && (known.command?.json ?? null) === json;
     const request = isRetry ? known : this.#newRequest(asked, before, call);
     if (isRetry) request.beforeRetry = before;
-    else if (known !== undefined) this.#undecided.add(id, "idAskedAgain");
+    else if (known !== undefined) this.#undecided.add(id);
     this.#countAttempt(request, id, before, call);
     // `close` stores an item among those that may be forgotten. `open` keeps it until it is closed.
     if (numbered !== null) this.#numbered.close(numbered, request);
     if (!request.isAnswered || numbered !== null) this.#requests.open(id, request);
     if (request.command === null) return;
-    if (known !== undefined) this.#inferences.add("repeatedRequest");
     this.#askCommand(request.command, asked, call);
   }
 
@@ -214,18 +199,13 @@ export class Answers {
     request.relayed?.ask(call.server);
     request.mayBeForwarded ||= call.state.role !== "Leader";
     if (request.asks >= request.indexes.length || request.mayBeForwarded) this.#doubled.clear(id);
-    this.hasRepeatedRead ||= request.command === null && request.isAnswered;
   }
 
   /** Tells the checks of commands about an attempt. */
   #askCommand(command: Command, asked: Asked, call: Call): void {
     const { json } = command;
     const { flatName } = asked;
-    if (flatName !== undefined) {
-      // An entry with this name does not show which of two commands it is.
-      if ((this.#flat.get(flatName) ?? json) !== json) this.#inferences.add("entryWithoutRequest");
-      this.#flat.close(flatName, json);
-    }
+    if (flatName !== undefined) this.#flat.close(flatName, json);
     this.#copies.ask(json, asked, call);
     this.#refusals.ask(command);
   }
@@ -246,7 +226,6 @@ export class Answers {
       forgottenUpTo,
       asks: 0,
       attempts: 0,
-      answers: 0,
       relayed: command === null || this.#hasTime ? null : new RelayedRefusals(),
       indexes: [],
       isAnswered: false,
@@ -258,23 +237,15 @@ export class Answers {
    *
    * @throws Violation
    */
-  #answer(
-    { id, index, hasIgnoredIndex }: Answered,
-    call: Call,
-    machine: StateMachine | null,
-  ): void {
+  #answer({ id, index }: Answered, call: Call, machine: StateMachine | null): void {
     const request = this.#requests.get(id);
     // Null for a read, and also for an unknown request. `isRead` tells these apart.
     const command = request?.command ?? null;
-    if (request !== undefined && ++request.answers > request.asks)
-      this.#inferences.add("extraAnswers");
-    if (hasIgnoredIndex) this.#inferences.add("refusedIndex");
     // An answer without an index is a refusal.
     if (index === null) {
       if (request !== undefined) this.#refuse(request, id, call);
       return;
     }
-    this.#inferences.add("answeredValues");
     const { file, line, server } = call;
     const isRead = request === undefined ? null : command === null;
     const answer = { file, line, server, id, index, isRead };
@@ -295,10 +266,10 @@ export class Answers {
    */
   #refuse(request: AskedRequest, id: string, call: Call): void {
     if (request.relayed?.takeAndMayRepeat(call.server)) {
-      this.#undecided.add(id, "retryOrder");
+      this.#undecided.add(id);
       return;
     }
-    // No attempt is left to refuse. `#answer` has noted that there are more answers than attempts.
+    // No attempt is left to refuse.
     if (request.attempts === 0) return;
     if (--request.attempts === 0 || request.isAnswered) this.#requests.close(id, request);
     const { command } = request;
@@ -323,14 +294,8 @@ export class Answers {
       );
     }
     // As a retry the read is fresh enough. As a new request with an old id it may be stale.
-    if (beforeRetry && this.#reads.mayBeBehind(answer, beforeRetry))
-      this.#undecided.add(id, "idAskedAgain");
+    if (beforeRetry && this.#reads.mayBeBehind(answer, beforeRetry)) this.#undecided.add(id);
     this.#reads.requireApplied(answer, machine, call);
-    // The read, or its state machine, is behind an entry that is only guessed to be empty.
-    if (
-      this.#committed.lastLookingEmpty > Math.min(answer.index, call.state.lastApplied ?? Infinity)
-    )
-      this.#inferences.add("entryLooksEmpty");
   }
 
   /**
@@ -381,7 +346,7 @@ export class Answers {
     if (request.indexes.includes(index)) {
       // A new request with an old id would need an entry of its own. A serial number shows a retry.
       const hasRetry = request.beforeRetry !== undefined;
-      if (hasRetry && !request.hasSerial) this.#undecided.add(id, "idAskedAgain");
+      if (hasRetry && !request.hasSerial) this.#undecided.add(id);
       return;
     }
     request.indexes.push(index);
@@ -390,7 +355,7 @@ export class Answers {
     const { before, line, forgottenUpTo } = request;
     if (hasCopy && (before === null || index > before.index)) return;
     // The entry is another request's, or is older than this one. A forgotten attempt may explain that.
-    if (index <= forgottenUpTo) this.#undecided.add(id, "forgottenRetry");
+    if (index <= forgottenUpTo) this.#undecided.add(id);
     else if (!hasCopy) {
       const taken = "Each copy of that command in the entry has answered another request.";
       throw violation(`${taken} ${HOW_TO_LOG_RETRIES}`);
@@ -408,7 +373,7 @@ export class Answers {
     // With a serial number, a state machine can drop the copies. `asks` lacks forgotten attempts.
     if (indexes.length <= asks || hasSerial || Math.min(...indexes) <= forgottenUpTo) return;
     const facts = `It was also acknowledged at index ${indexes[0]}, so it is in more entries than it has attempts. Log each attempt of a client.`;
-    if (request.mayBeForwarded) this.#undecided.add(id, "mayHaveRunTwice");
+    if (request.mayBeForwarded) this.#undecided.add(id);
     else this.#doubled.report(id, id, violation(facts, indexes[0]));
   }
 

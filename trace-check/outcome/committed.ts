@@ -15,13 +15,11 @@ import {
   hasNoContent,
   isEmptyCommand,
   isInBatch,
-  looksEmpty,
   mayHideCommand,
   maySkip,
-  namedIndexOf,
   termsAgree,
 } from "../handlers/entries.ts";
-import { haveSameTypes, joinedTypes } from "../handlers/entry-types.ts";
+import { joinedTypes } from "../handlers/entry-types.ts";
 import { InitialEntries } from "./initial-entries.ts";
 import { lineText, type Origin, originOf, Violation, valueText } from "./violation.ts";
 
@@ -61,31 +59,13 @@ const MAX_GAP = 4_000_000;
 export class Committed {
   /** No index above this one is known to have a command. */
   lastCommand = 0;
-  /** The highest index of an entry that only looks empty. */
-  lastLookingEmpty = 0;
-  /** Whether two lines show one entry with different names for its fields. */
-  hasRenamed = false;
-  /** Whether one log shows a type in an entry, and another log does not. */
-  lacksTypes = false;
-  /** Whether a line has added to an entry that was judged already. */
-  hasGrown = false;
-  /** Whether any entry changes the members. */
-  hasChange = false;
   /**
    * Is called when the command at an index is first shown, and again if the `answered` one proves
    * to be in a batch.
    */
   onCommand: ((index: number, call: Call, answered?: string) => void) | null = null;
-  /** Is called when a line shows the entry of a value that a list had earlier. */
-  onListedShown: ((value: AppliedValue, entry: LoggedEntry) => void) | null = null;
   readonly initial = new InitialEntries();
   readonly #slots: (Slot | undefined)[] = [undefined];
-  /** The indexes whose content a check needed before a log or a message showed it. */
-  readonly #neededBeforeShown = new Set<number>();
-  /** The highest index that any line calls committed. */
-  #highest = 0;
-  /** The entries up to this index were in a snapshot before the trace began. */
-  #beforeTrace = 0;
 
   /** An answer with a higher index is far past every log. This bounds the search below it. */
   get lastPossible(): number {
@@ -114,56 +94,9 @@ export class Committed {
     return this.#slots.flatMap((_, index) => this.at(index));
   }
 
-  /**
-   * Whether the field `index` of an entry is its position. The entry must come from `at` or
-   * `entries`, because this compares its `fields` by identity.
-   */
-  isAtNamedIndex(entry: LoggedEntry, shift: number): boolean {
-    return this.at(namedIndexOf(entry) + shift).fields === entry.fields;
-  }
-
   /** Whether a log or a message has shown the content of an index. */
   isShown(index: number): boolean {
     return !hasNoContent(this.#slots[index]?.entry ?? UNKNOWN);
-  }
-
-  /** A check needed the content of this index. A later line may still show it. */
-  noteNeeded(index: number): void {
-    if (!this.isShown(index)) this.#neededBeforeShown.add(index);
-  }
-
-  /** A line calls an index committed, in whatever way. */
-  noteCommitted(index: number): void {
-    if (index > this.#highest) this.#highest = index;
-  }
-
-  /** A server begins with a snapshot up to this index. */
-  noteInitialSnapshot(index: number): void {
-    this.#beforeTrace = Math.max(this.#beforeTrace, index);
-  }
-
-  /**
-   * Whether there is an entry whose content no log or message has shown, although it is committed
-   * or a check needed it.
-   *
-   * @param areLogsWhole whether an entry without content in a log is known to be empty
-   */
-  hasUnshownEntry(areLogsWhole: boolean): boolean {
-    for (let index = this.#beforeTrace + 1; index <= this.#highest; index++) {
-      const isEmpty = areLogsWhole && this.#slots[index]?.inLog !== undefined;
-      if (!isEmpty && !this.isShown(index)) return true;
-    }
-    return [...this.#neededBeforeShown].some((index) => !this.isShown(index));
-  }
-
-  /** Whether a check needed an entry that only a later line showed. Not every check is repeated. */
-  get hasLateEntry(): boolean {
-    return [...this.#neededBeforeShown].some((index) => this.isShown(index));
-  }
-
-  /** Whether any line has called an index committed. */
-  get hasAny(): boolean {
-    return this.#highest > 0;
   }
 
   /** The line that showed the content of an index. */
@@ -245,7 +178,6 @@ export class Committed {
    * @throws Violation
    */
   show(index: number, entry: LoggedEntry, place: EntryPlace, call: Call): void {
-    if (entry.configuration !== undefined) this.hasChange = true;
     const slot = this.#slots[index];
     if (slot !== undefined) {
       this.#requireSameEntry(slot, index, entry, place, call);
@@ -259,7 +191,7 @@ export class Committed {
   }
 
   /**
-   * Checks OneEntryPerIndex against the earlier lines, and notes what cannot be compared.
+   * Checks OneEntryPerIndex against the earlier lines.
    *
    * @throws Violation
    */
@@ -279,11 +211,7 @@ export class Committed {
       const facts = `${slot.server} shows ${valueText(first)} as committed at index ${index} (${lineText(slot, call)}). ${call.server} shows ${valueText(second)} there.`;
       throw new Violation("OneEntryPerIndex", call, facts, [first, second]);
     }
-    // The rest fails no line. It sets flags for what a pass lists as not compared.
-    if (inLog && !haveSameTypes(inLog.types, entry.types)) this.lacksTypes = true;
     if (place === "log") slot.inLog ??= entry;
-    if (known.names !== entry.names)
-      this.hasRenamed ||= !hasNoContent(known) && !hasNoContent(entry);
   }
 
   /**
@@ -303,13 +231,8 @@ export class Committed {
     if (hasNoContent(entry)) return;
     if (claimed !== undefined && !fitsClaim(slot.entry, claimed))
       throw wrongCommandAt(index, claimed, entryJson(entry), call, call);
-    if (claimed?.isAnswer === false) this.onListedShown?.(claimed.value, slot.entry);
-    // Earlier checks have used the entry without these parts. They are not repeated, so a pass says
-    // so.
-    if (!hasNoContent(known)) {
-      this.hasGrown ||= addsConfiguration || hasMore(entry, known);
-      return;
-    }
+    // Earlier checks have used the entry without these parts. They are not repeated.
+    if (!hasNoContent(known)) return;
     // This line is the first to show the command. An answered command may prove to be in a batch.
     Object.assign(slot, originOf(call));
     const isBatch = claimed?.isAnswer === true && isInBatch(entry, claimed.value.json);
@@ -333,7 +256,6 @@ export class Committed {
     const isAnswer = source === "answer";
     const slot = this.#slots[index] ?? this.#add(index, UNKNOWN, call);
     if (slot === undefined) return;
-    this.noteNeeded(index);
     const claimed = { file: call.file, line: call.line, server: call.server, value, isAnswer };
     const known = this.at(index);
     const origin = this.originAt(index) as Origin;
@@ -370,7 +292,6 @@ export class Committed {
   /** Is called when the command at an index becomes known. @param answered as in `onCommand` */
   #sawCommand(index: number, call: Call, answered?: string): void {
     this.lastCommand = Math.max(this.lastCommand, index);
-    if (index > this.lastLookingEmpty && looksEmpty(this.at(index))) this.lastLookingEmpty = index;
     this.onCommand?.(index, call, answered);
   }
 }

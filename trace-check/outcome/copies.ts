@@ -1,16 +1,9 @@
-/**
- * Counts the committed entries of each command against its requests. A pass is silent only if each
- * entry has an earlier request of its own, and no command or serial number is asked twice.
- */
+/** Counts the committed entries of each command against its requests. */
 import type { Asked, Call, LoggedEntry } from "../handlers/call.ts";
 import { batchOf, flatNameOf, hasNoContent, mayHideCommand, maySkip } from "../handlers/entries.ts";
-import { haveSameTypes } from "../handlers/entry-types.ts";
-import type { Indexing } from "../handlers/indexing.ts";
-import { commandAsValue } from "../handlers/read-entry.ts";
 import type { Undecided } from "../handlers/undecided.ts";
 import type { Committed } from "./committed.ts";
-import type { Inferences } from "./inferences.ts";
-import { Recent, RecentSet } from "./recent.ts";
+import { Recent } from "./recent.ts";
 
 interface CommandCount {
   /** The last request with this command; null if there is none. */
@@ -26,28 +19,14 @@ interface CommandCount {
 
 export class Copies {
   readonly #committed: Committed;
-  readonly #indexing: Indexing;
   readonly #undecided: Undecided;
-  readonly #inferences: Inferences;
   readonly #tallies = new Recent<string, CommandCount>((tally) => this.#settle(tally));
-  readonly #serials = new RecentSet<string>();
-  /** A trace that logs no command of a client says that once, and not for each entry. */
+  /** Whether a client has asked for a command. */
   #isCounting = false;
 
-  constructor(
-    committed: Committed,
-    indexing: Indexing,
-    undecided: Undecided,
-    inferences: Inferences,
-  ) {
+  constructor(committed: Committed, undecided: Undecided) {
     this.#committed = committed;
-    this.#indexing = indexing;
     this.#undecided = undecided;
-    this.#inferences = inferences;
-  }
-
-  get hasForgotten(): boolean {
-    return this.#tallies.hasForgotten || this.#serials.hasForgotten;
   }
 
   /**
@@ -56,9 +35,6 @@ export class Copies {
    */
   ask(command: string, { id, serial }: Asked, { state }: Call): void {
     const tally = this.#tallyOf(command);
-    if (tally.id !== null || (serial && this.#serials.has(serial)))
-      this.#inferences.add("repeatedRequest");
-    if (serial) this.#serials.add(serial);
     tally.id = id;
     tally.hasSerial = serial !== undefined;
     tally.isForwarded ||= state.role !== undefined && state.role !== "Leader";
@@ -67,7 +43,6 @@ export class Copies {
     if (this.#isCounting) return;
     this.#isCounting = true;
     for (const entry of this.#committed.entries()) {
-      if (!maySkip(entry)) this.#inferences.add("entryWithoutRequest");
       // A null from before the first request is a leader's own.
       if (entry.command !== "null" || mayHideCommand(entry)) this.commit(entry, undefined);
     }
@@ -95,42 +70,12 @@ export class Copies {
     // `#count` also makes tallies, for commands that nobody has asked for. Those have no id.
     const isAsked = (json: string) => (this.#tallies.get(json)?.id ?? null) !== null;
     // Leaders append empty entries and changes of members without a request.
-    if (maySkip(entry) && !isAsked(command)) {
-      if (entry.configuration === undefined && mayHideCommand(entry))
-        this.#inferences.add("entryWithoutRequest");
-      return;
-    }
+    if (maySkip(entry) && !isAsked(command)) return;
     // A list that a client has asked for as a whole is one command, and no batch.
     const parts = isAsked(command) ? undefined : batchOf(entry);
     const isBatch = parts !== undefined && [...parts.keys()].some(isAsked);
-    if (isBatch || isAsked(command)) this.#compareFields(entry, flat);
     if (isBatch) for (const [part, copies] of parts) this.#count(part, copies);
     else this.#count(command);
-  }
-
-  /**
-   * A request is matched with an entry by a name that leaves out some fields, the index and the
-   * types. This notes each of those in which the two may differ.
-   */
-  #compareFields(entry: LoggedEntry, flat: string | undefined): void {
-    const { fields, types } = entry;
-    // Whether the request's command is the whole entry, and not only its field `command`.
-    const isWhole = flat !== undefined && flat !== entry.command;
-    const asked = isWhole ? commandAsValue(flat).entry : undefined;
-    // `{"command":"x"}` may be a command of its own, and not the entry of "x".
-    if (isWhole && hasNoContent({ fields }) && (entry.names ?? entry.configuration) === undefined)
-      this.#inferences.add("entryWithoutRequest");
-    if (flat === undefined && !hasNoContent({ fields })) this.#inferences.add("entryHasMoreFields");
-    if (!haveSameTypes(asked?.types, types)) this.#inferences.add("unevenTypes");
-    // A client does not know the term of its entry. So its `term` is data, and the entry lacks it.
-    if (asked?.term !== undefined) this.#inferences.add("entryWithoutRequest");
-    const askedIndex = asked?.fields?.get("index");
-    if (askedIndex === fields?.get("index")) return;
-    // The fields `index` differ. In a request it is data that the entry lacks. In the entry alone,
-    // it is harmless only if it is the entry's position.
-    if (askedIndex !== undefined) this.#inferences.add("entryWithoutRequest");
-    else if (!this.#committed.isAtNamedIndex(entry, this.#indexing.shift))
-      this.#inferences.add("entryHasMoreFields");
   }
 
   /** Call it after the last line. */
@@ -138,11 +83,9 @@ export class Copies {
     for (const tally of this.#tallies.values()) this.#settle(tally);
   }
 
-  /** Counts entries with a command. A request that comes after the commit is not their cause. */
+  /** Counts entries with a command. */
   #count(command: string, copies = 1): void {
-    const tally = this.#tallyOf(command);
-    tally.copies += copies;
-    if (tally.id === null) this.#inferences.add("entryWithoutRequest");
+    this.#tallyOf(command).copies += copies;
   }
 
   /** The count of a command. It is created on first use. */
@@ -155,13 +98,11 @@ export class Copies {
   }
 
   /**
-   * A command's count is final. If it has more entries than attempts, a pass says that it may have
-   * run twice.
+   * A command's count is final. If it has more entries than attempts, it may have run twice. A
+   * serial number lets a state machine drop the copies, and a network may repeat what is forwarded.
    */
   #settle({ id, hasSerial, isForwarded, attempts, copies }: CommandCount): void {
     if (id === null || copies <= Math.max(1, attempts)) return;
-    if (hasSerial) this.#inferences.add("repeatedRequest");
-    else if (isForwarded) this.#inferences.add("forwardedTwice");
-    else this.#undecided.add(id, "mayHaveRunTwice");
+    if (!hasSerial && !isForwarded) this.#undecided.add(id);
   }
 }

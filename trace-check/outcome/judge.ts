@@ -8,31 +8,24 @@ import type {
   HandlerHeader,
   LoggedEntry,
   LoggedMessage,
-  LoggedState,
   OtherMessage,
 } from "../handlers/call.ts";
 import type { Indexing } from "../handlers/indexing.ts";
-import { REPEATED_READ, Undecided } from "../handlers/undecided.ts";
+import { Undecided } from "../handlers/undecided.ts";
 import { Answers } from "./answers.ts";
-import { AppliedGaps } from "./applied-gaps.ts";
 import type { KnownLog } from "./applied-list.ts";
 import { Committed } from "./committed.ts";
-import { EntryShapes } from "./entry-shapes.ts";
-import { Inferences } from "./inferences.ts";
 import { Kept } from "./kept.ts";
 import { Sequences } from "./sequences.ts";
 import { ShownLog } from "./shown-log.ts";
 import { type SharedByMachines, StateMachine } from "./state-machine.ts";
+import { UndecidedEntries } from "./undecided-entries.ts";
 import { lineText, type Origin, originOf, Violation } from "./violation.ts";
 
 interface ServerRecord {
   readonly log: ShownLog;
   /** Null for a witness, which has no commands. */
   readonly machine: StateMachine | null;
-  /** The highest commitIndex of its lines. */
-  committedUpTo: number;
-  /** Whether that has risen since its last line with `applied` or `lastApplied`. */
-  hasCommitsWithoutApplied: boolean;
   /** The term that it leads if it is shown as leader; undefined if no line has shown one. */
   term: number | undefined;
 }
@@ -70,16 +63,10 @@ export class OutcomeJudge {
    * stays.
    */
   readonly pendingViolations: Violation[] = [];
-  /** Whether a server that is no witness has had the field `applied`. */
-  hasLists = false;
   readonly #witnesses: ReadonlySet<string>;
   readonly #indexing: Indexing;
   readonly #committed = new Committed();
   readonly #answers: Answers;
-  readonly #inferences = new Inferences();
-  readonly #shapes: EntryShapes;
-  /** How the program numbered its entries when the first commit or answer was judged. */
-  #numbering: number | undefined;
   readonly #kept = new Kept();
   readonly #undecided: Undecided;
   readonly #servers = new Map<string, ServerRecord>();
@@ -88,25 +75,15 @@ export class OutcomeJudge {
   readonly #shared: SharedByMachines = {
     committed: this.#committed,
     sequences: new Sequences(),
-    inferences: this.#inferences,
     listsLate: false,
-    hasUnlisted: false,
-    gaps: new AppliedGaps(this.#committed),
+    gaps: new UndecidedEntries(this.#committed),
   };
 
   /** @param undecided gets the requests that the order of the lines cannot decide */
   constructor(header: HandlerHeader, indexing: Indexing, undecided = new Undecided()) {
     const onPending = (violation: Violation) => this.pendingViolations.push(violation);
-    this.#answers = new Answers(
-      header,
-      indexing,
-      this.#committed,
-      undecided,
-      this.#inferences,
-      onPending,
-    );
+    this.#answers = new Answers(header, this.#committed, undecided, onPending);
     this.#undecided = undecided;
-    this.#shapes = new EntryShapes(indexing);
     this.#witnesses = new Set(header.witnesses);
     this.#indexing = indexing;
   }
@@ -142,8 +119,7 @@ export class OutcomeJudge {
   end({ isWaived } = { isWaived: false }): Violation | null {
     this.#answers.end();
     const write = this.#answers.lastWrite;
-    if (write !== null && !this.#kept.isShown(write, isWaived))
-      this.#undecided.add(write.id, "lastWriteMayBeLost");
+    if (write !== null && !this.#kept.isShown(write, isWaived)) this.#undecided.add(write.id);
     const all = this.#answers.pendingViolations;
     if (this.#kept.violation !== null) all.push(this.#kept.violation);
     // If lists are logged later than lastApplied, the trace may have ended between the two.
@@ -153,7 +129,6 @@ export class OutcomeJudge {
     }
     // An initial state is no call that could fail, and must not hide one that does.
     const ofCalls = all.filter(({ call }) => !call.isInitial);
-    if (ofCalls.length < all.length) this.#inferences.add("lateInitial");
     return ofCalls.sort((a, b) => a.call.line - b.call.line)[0] ?? null;
   }
 
@@ -172,51 +147,6 @@ export class OutcomeJudge {
     return this.#shared.gaps.count;
   }
 
-  /** What a pass has not looked at. `hasLists` says whether any line had the field `applied`. */
-  notCompared(hasLists: boolean): readonly string[] {
-    const { hasUnlisted, gaps } = this.#shared;
-    const machines = [...this.#servers.values()].map(({ machine }) => machine);
-    const isUnlisted = () => hasUnlisted || machines.some((machine) => machine?.hasUnlisted);
-    this.#inferAtEnd(hasLists);
-    return [
-      !hasLists && "applied commands",
-      hasLists && isUnlisted() && "commands that lastApplied passed and no applied list has",
-      ...gaps.notCompared,
-      ...this.#inferences.notCompared(hasLists),
-      this.#answers.hasRepeatedRead && REPEATED_READ,
-    ].filter((what) => what !== false);
-  }
-
-  /**
-   * Turns the flags of the checks into lines for the report. inferences.ts has the text of each.
-   */
-  #inferAtEnd(hasLists: boolean): void {
-    const servers = [...this.#servers.values()];
-    // Only lists and requests are matched with entries. Without them, two of the guesses decide
-    // nothing.
-    const comparesValues = hasLists || this.#answers.hasRequests;
-    if (this.#shared.gaps.hasOtherSpelling || (comparesValues && this.#shapes.hasOtherSpelling))
-      this.#inferences.add("matchedByNames");
-    if (this.#committed.hasRenamed) this.#inferences.add("unevenFields");
-    if (this.#committed.hasUnshownEntry(!this.#shapes.areUneven))
-      this.#inferences.add("unshownEntry");
-    if (this.#committed.hasLateEntry) this.#inferences.add("entryShownLate");
-    // The numbering has changed after a commit or an answer was judged by the old one.
-    if ((this.#numbering ?? this.#indexing.numbering) !== this.#indexing.numbering)
-      this.#inferences.add("renumbered");
-    if (this.#shapes.areUneven || this.#committed.hasGrown) this.#inferences.add("unevenFields");
-    if (this.#committed.lacksTypes || this.#shapes.haveUnevenTypes)
-      this.#inferences.add("unevenTypes");
-    if (this.#shapes.hasTypes && this.#inferences.hasInexactLists && hasLists)
-      this.#inferences.add("unevenTypes");
-    if (this.#shapes.hasOtherIndex) this.#inferences.add("misplacedIndex");
-    if (this.#indexing.hasSkippedEntries) this.#inferences.add("placeholder");
-    if (servers.some(({ log }) => log.hasGuessed)) this.#inferences.add("logMayBeReplaced");
-    if (this.#committed.hasChange && comparesValues) this.#inferences.add("changeOfMembers");
-    if (servers.some((it) => it.machine !== null && it.hasCommitsWithoutApplied))
-      this.#inferences.add("commitsWithoutApplied");
-  }
-
   /**
    * Gives a line to each check. The requests come before the entries, because one call may accept a
    * command and commit it. The answers come last, because they rest on all the rest.
@@ -229,7 +159,9 @@ export class OutcomeJudge {
     if (this.pendingViolations.length > 0) this.pendingViolations.length = 0;
     this.#takeState(server, call);
     this.#answers.takeRequests(call, isInTimeOrder);
-    this.#noteShown(call);
+    // The log of a server that joins later may have the command of an earlier request.
+    if (call.isInitial && call.state.log && !this.#answers.hasRequests)
+      this.#committed.initial.add(call.state.log);
     log.take(call);
     this.#takeMessages(log, call);
     if (machine !== null) this.#takeApplied(machine, log, call);
@@ -241,15 +173,9 @@ export class OutcomeJudge {
     if (lost !== null) this.pendingViolations.push(lost);
   }
 
-  /** Follows a server's commit index, term and role. */
+  /** Follows a server's term and role. */
   #takeState(server: ServerRecord, call: Call): void {
-    const { currentTerm, role, commitIndex = 0, lastApplied } = call.state;
-    if (call.isRounded) this.#inferences.add("roundedNumber");
-    // A pass says so if a server's last commits come after its last line that shows applying.
-    if ((call.applied ?? lastApplied) !== undefined) server.hasCommitsWithoutApplied = false;
-    else if (commitIndex > server.committedUpTo) server.hasCommitsWithoutApplied = true;
-    server.committedUpTo = Math.max(server.committedUpTo, commitIndex);
-    if (call.isInitial && call.applied?.length) this.#inferences.add("appliedInInitialLine");
+    const { currentTerm, role } = call.state;
     server.term = currentTerm ?? termByMessages(call, server.term);
     if (role === "Leader" && server.term !== undefined) this.#requireOnlyLeader(server.term, call);
   }
@@ -271,7 +197,6 @@ export class OutcomeJudge {
   /** Checks what a state machine got. Its server has then shown those entries as committed. */
   #takeApplied(machine: StateMachine, log: ShownLog, call: Call): void {
     machine.take(call);
-    this.hasLists ||= call.applied !== undefined;
     if (machine.skipped?.violation.call === call)
       this.pendingViolations.push(machine.skipped.violation);
     if (call.applied?.length && !call.isInitial) log.decide(machine.listedUpTo, call);
@@ -281,36 +206,12 @@ export class OutcomeJudge {
     return term !== undefined && this.#leaders.get(term)?.server === name;
   }
 
-  /**
-   * Notes what a line shows, whichever check compares it. A pass lists what no check has compared.
-   */
-  #noteShown({ server, state, isInitial, answered }: Call): void {
-    const { log, commitIndex = 0, lastApplied = 0, snapshotIndex = 0 } = state;
-    if (state.snapshotTerm && !state.snapshotIndex) this.#inferences.add("snapshotTermAlone");
-    if (isInitial) this.#committed.noteInitialSnapshot(snapshotIndex);
-    // The log of a server that joins later may have the command of an earlier request.
-    if (isInitial && log && !this.#answers.hasRequests) this.#committed.initial.add(log);
-    if (isInitial && !isBlank(state)) this.#inferences.add("initialStates");
-    this.#committed.noteCommitted(Math.max(commitIndex, lastApplied, snapshotIndex));
-    if (answered !== undefined)
-      for (const { index } of answered) this.#committed.noteCommitted(index ?? 0);
-    if (log !== undefined && !this.#witnesses.has(server)) this.#shapes.take(log.from, log.entries);
-    // `#inferAtEnd` compares this with the last numbering.
-    if (this.#committed.hasAny || answered?.length) this.#numbering ??= this.#indexing.numbering;
-  }
-
   /** Creates the record of a server at its first line. */
   #add(name: string): ServerRecord {
     const log = new ShownLog(this.#committed, !this.#witnesses.has(name));
     const view = new LogView(log, this.#committed, this.#indexing);
     const machine = this.#witnesses.has(name) ? null : new StateMachine(view, this.#shared);
-    const server = {
-      log,
-      machine,
-      committedUpTo: 0,
-      hasCommitsWithoutApplied: false,
-      term: undefined,
-    };
+    const server = { log, machine, term: undefined };
     this.#servers.set(name, server);
     this.#kept.add(name, log);
     return server;
@@ -338,7 +239,6 @@ export class OutcomeJudge {
   #takeOtherMessage({ commit, commitTerm }: OtherMessage, call: Call): void {
     if (!commit || !commitTerm) return;
     this.#committed.show(commit, { term: commitTerm }, "message", call);
-    this.#committed.noteCommitted(commit);
   }
 
   /**
@@ -351,9 +251,7 @@ export class OutcomeJudge {
     const term = message.lastIncludedTerm ?? message.commitTerm;
     // An index or a term of 0 names no entry.
     if (index && term) this.#committed.show(index, { term }, "message", call);
-    this.#committed.noteCommitted(Math.max(index ?? 0, leaderCommit));
     if (prevLogIndex === undefined || entries === undefined) return;
-    if (this.#hasContents(message)) this.#shapes.take(prevLogIndex + 1, entries);
     // Entries above leaderCommit may still be replaced, so they must not reach `Committed`.
     const count = Math.min(entries.length, leaderCommit - prevLogIndex);
     for (let offset = 0; offset < count; offset++) {
@@ -362,13 +260,6 @@ export class OutcomeJudge {
       this.#committed.show(prevLogIndex + 1 + offset, shown, "message", call);
     }
   }
-}
-
-/** Whether a state shows only what a server has before it first runs. */
-function isBlank({ log, role = "Follower", ...others }: LoggedState): boolean {
-  const isSet = (value: unknown) =>
-    value instanceof Map || Array.isArray(value) ? [...value].length > 0 : Boolean(value);
-  return role === "Follower" && !log?.entries.length && !Object.values(others).some(isSet);
 }
 
 /**

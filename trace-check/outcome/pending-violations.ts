@@ -32,6 +32,6 @@ export class PendingViolations {
     const pending = this.#byKey.size === 0 ? undefined : this.#byKey.get(key);
     if (pending === undefined) return;
     this.#byKey.delete(key);
-    this.#undecided.add(pending.id, "retryOrder");
+    this.#undecided.add(pending.id);
   }
 }

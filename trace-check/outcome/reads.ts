@@ -50,9 +50,9 @@ export class Reads {
 
   /** Counts the reads as undecided that still wait for a line. Call it after the last line. */
   end(): void {
-    for (const { id } of this.#missed.values()) this.#undecided.add(id, "readLacksUnloggedEntry");
+    for (const { id } of this.#missed.values()) this.#undecided.add(id);
     if (this.#showsApplying || this.#readAtZero !== null)
-      this.#undecided.addMore(this.#doubtsBeforeApplying, "readMayBeUnapplied");
+      this.#undecided.addMore(this.#doubtsBeforeApplying);
     this.#doubtsBeforeApplying = 0;
   }
 
@@ -72,8 +72,7 @@ export class Reads {
     if (missed === undefined) return;
     this.#missed.delete(index);
     if (this.#committed.hasCommand(index)) missed.onMissed(index, call);
-    else if (this.#committed.isDoubtful(index))
-      this.#undecided.add(missed.id, "readLacksEmptyEntry");
+    else if (this.#committed.isDoubtful(index)) this.#undecided.add(missed.id);
   }
 
   /** Whether a read may lack a command that an answer has shown. */
@@ -147,7 +146,7 @@ export class Reads {
    */
   takeLine(call: Call, machine: StateMachine | null): void {
     for (const { id, hasIgnoredCommand } of call.asked ?? [])
-      if (hasIgnoredCommand) this.#undecided.add(id, "readWithCommand");
+      if (hasIgnoredCommand) this.#undecided.add(id);
     this.#showsApplying ||= call.applied !== undefined || (call.state.lastApplied ?? 0) > 0;
     if (this.#showsApplying && this.#readAtZero !== null)
       throw this.#notApplied(this.#readAtZero, "Its lastApplied there is 0.", call);
@@ -175,10 +174,10 @@ export class Reads {
 
   /**
    * Counts a read as undecided, because its state machine may have been behind. A trace that never
-   * shows applying says that once, and not for each read.
+   * shows applying claims nothing about that.
    */
   #doubt({ id }: Answer): void {
-    if (this.#showsApplying) this.#undecided.add(id, "readMayBeUnapplied");
+    if (this.#showsApplying) this.#undecided.add(id);
     else this.#doubtsBeforeApplying++;
   }
 
@@ -199,7 +198,7 @@ export class Reads {
       if (hasNoContent(entry) || this.#committed.hasCommand(index)) return index;
       isDoubtful ||= this.#committed.isDoubtful(index);
     }
-    if (isDoubtful) this.#undecided.add(id, "readLacksEmptyEntry");
+    if (isDoubtful) this.#undecided.add(id);
     return null;
   }
 
@@ -226,17 +225,16 @@ export class Reads {
       const entry = this.#committed.at(index);
       if (hasNoContent(entry)) {
         areAllShown = false;
-        this.#committed.noteNeeded(index);
         // Only one read waits at an index. Another read is not judged later, so it is undecided.
         const first = this.#missed.get(index);
         if (first === undefined) this.#missed.set(index, { id, onMissed });
-        else if (first.id !== id) this.#undecided.add(id, "readLacksUnloggedEntry");
+        else if (first.id !== id) this.#undecided.add(id);
       } else if (this.#committed.hasCommand(index)) {
         onMissed(index, call);
         return;
       } else if (index > doubtful && this.#committed.isDoubtful(index)) doubtful = index;
     }
-    if (doubtful > 0) this.#undecided.add(id, "readLacksEmptyEntry");
+    if (doubtful > 0) this.#undecided.add(id);
     // An entry that is not shown may still prove to be a command, so such a run is not cached.
     if (areAllShown)
       this.#emptyRun = { after, last: isInRun ? Math.max(end, run.last) : end, doubtful };

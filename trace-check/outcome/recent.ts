@@ -4,8 +4,6 @@
 export const MAX_CLOSED = 5000;
 
 export class Recent<Key, Item> {
-  /** Whether an item was dropped. A pass must then say so. */
-  hasForgotten = false;
   readonly #open = new Map<Key, Item>();
   #closed = new Map<Key, Item>();
   #older = new Map<Key, Item>();
@@ -40,7 +38,6 @@ export class Recent<Key, Item> {
     this.delete(key);
     this.#closed.set(key, item);
     if (this.#closed.size < MAX_CLOSED) return;
-    this.hasForgotten ||= this.#older.size > 0;
     if (this.#onForgotten) for (const old of this.#older.values()) this.#onForgotten(old);
     this.#older = this.#closed;
     this.#closed = new Map();

@@ -37,10 +37,6 @@ export class Refusals {
     return this.#commands.size;
   }
 
-  get hasForgotten(): boolean {
-    return this.#commands.hasForgotten;
-  }
-
   /** The record of a command that is not acknowledged yet, or a new one. */
   commandOf(json: string): Command {
     const known = this.#commands.get(json);
@@ -127,7 +123,7 @@ export class Refusals {
     // Where equal commands are committed, nothing shows which request an entry came from.
     if (!command.isAcknowledged && this.#committed.isExplained(commandAsValue(json), index)) {
       this.#commands.delete(json);
-      this.#undecided.add(refusal.id, "equalCommands");
+      this.#undecided.add(refusal.id);
       return;
     }
     const facts = `${refusal.server} told the client of ${refusal.id} that ${valueText(json)} will never run (${lineText(refusal, call)}). That command is committed at index ${index}.`;

@@ -52,8 +52,6 @@ const FIRST = 1;
 const LAST = Number.POSITIVE_INFINITY;
 
 export class ShownLog {
-  /** Whether entries were taken to be replaced, or to come back, without a line that shows it. */
-  hasGuessed = false;
   readonly #committed: Committed;
   readonly #hasContents: boolean;
   /** The entries of its log that are not known to be committed. */
@@ -70,8 +68,6 @@ export class ShownLog {
   #ledTerm = -1;
   /** The highest snapshotIndex since its last start. `#compact` has handled it. */
   #snapshotIndex = 0;
-  /** The last snapshotIndex that a line showed, also before a restart. */
-  #compacted = 0;
   /** The index of the last whole snapshot that it received. */
   #received = 0;
 
@@ -140,7 +136,6 @@ export class ShownLog {
    * @throws Violation
    */
   take(call: Call): void {
-    this.#noteRegained(call);
     this.#noteAbsorbed(call);
     if (this.#saysNothingNew(call)) return;
     this.#noteEnd(call);
@@ -156,11 +151,10 @@ export class ShownLog {
    * Replaces the stored entries from `from` on. Those up to `decided` go to `Committed` at once.
    */
   #takeEntries({ from, entries }: LoggedLog, decided: number, call: Call): void {
-    const { role, snapshotIndex = 0 } = call.state;
-    if (role === "Leader") this.#ledTerm = this.#term;
+    if (call.state.role === "Leader") this.#ledTerm = this.#term;
     this.#doubtful.remove(from, LAST);
     // A snapshot may have replaced the entries before these, although the line does not say so.
-    if (from - 1 === this.#received) this.#replaceUpTo(from - 1, snapshotIndex);
+    if (from - 1 === this.#received) this.#stored.remove(FIRST, from - 1);
     const end = from + entries.length - 1;
     if (this.#stored.end > end) this.#stored.remove(end + 1, LAST);
     if (this.#stored.end >= from && from <= decided) this.#stored.remove(from, decided);
@@ -203,10 +197,7 @@ export class ShownLog {
     const committed = this.#committed;
     this.#stored.remove(first, index, (at, entry) => this.#showStored(at, entry, call));
     this.#sent.remove(first, index, (at, entry) => committed.show(at, entry, "message", call));
-    this.#doubtful.remove(first, index, (at, entry) => {
-      if (this.#hasContents && !hasNoContent(entry)) committed.noteNeeded(at);
-      this.hasGuessed ||= entry.term !== committed.at(at).term;
-    });
+    this.#doubtful.remove(first, index);
   }
 
   /**
@@ -265,31 +256,13 @@ export class ShownLog {
     if (received?.type === "InstallSnapshotRequest" && received.done !== false) {
       this.#received = received.lastIncludedIndex ?? 0;
       // A snapshot without an index may replace every entry.
-      this.#replaceUpTo(received.lastIncludedIndex ?? LAST, state.snapshotIndex ?? 0);
+      this.#stored.remove(FIRST, received.lastIncludedIndex ?? LAST);
     }
     if (state.log !== undefined) return;
     const lastTerm = this.#stored.get(this.#stored.end)?.term ?? 0;
     // The line hides the log. A crash may have lost entries. A leader of a later term than the last
     // entry's may have replaced them, unless this server is that leader.
     if (isRestart || (lastTerm < term && this.#ledTerm < term)) this.#doubtUpTo(LAST);
-  }
-
-  /** Takes a received snapshot to replace the entries up to its index. */
-  #replaceUpTo(last: number, snapshotIndex: number): void {
-    this.#stored.remove(FIRST, last, (index) => {
-      this.hasGuessed ||= index > snapshotIndex;
-    });
-  }
-
-  /**
-   * Sets `hasGuessed` if entries come back from a snapshot unseen. If a snapshot gets shorter, only
-   * a line that shows its entries again says that they are kept.
-   */
-  #noteRegained({ state: { snapshotIndex, log } }: Call): void {
-    if (snapshotIndex === undefined) return;
-    const isShown = log !== undefined && log.from <= snapshotIndex + 1;
-    this.hasGuessed ||= snapshotIndex < this.#compacted && !isShown;
-    this.#compacted = snapshotIndex;
   }
 
   #doubtUpTo(last: number): void {

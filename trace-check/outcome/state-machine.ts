@@ -10,7 +10,6 @@
  */
 import type { AppliedValue, Call } from "../handlers/call.ts";
 import { hasNoContent } from "../handlers/entries.ts";
-import type { AppliedGaps } from "./applied-gaps.ts";
 import {
   bestMatches,
   beyondLogViolation,
@@ -29,11 +28,10 @@ import {
 } from "./applied-list.ts";
 import { asEntries, nextNewCommand } from "./as-entries.ts";
 import type { Committed } from "./committed.ts";
-import { ExactLists } from "./exact-lists.ts";
-import type { Inferences } from "./inferences.ts";
 import { startsByCommand, startsByEnd } from "./on-disk.ts";
 import { isNoOp, pointAfter, type Sequences } from "./sequences.ts";
 import { Snapshots } from "./snapshots.ts";
+import type { UndecidedEntries } from "./undecided-entries.ts";
 import { UnindexedCommands } from "./unindexed-commands.ts";
 import type { Violation } from "./violation.ts";
 
@@ -41,15 +39,12 @@ import type { Violation } from "./violation.ts";
 export interface SharedByMachines {
   readonly committed: Committed;
   readonly sequences: Sequences;
-  readonly inferences: Inferences;
   /**
    * Whether a command was listed late: an earlier line's lastApplied had passed it with an empty
    * list.
    */
   listsLate: boolean;
-  /** Whether a list began after commands that no list of its server has. */
-  hasUnlisted: boolean;
-  readonly gaps: AppliedGaps;
+  readonly gaps: UndecidedEntries;
 }
 
 /** If many commands are equal, a list matches at many positions. The lowest ones are kept. */
@@ -66,7 +61,6 @@ export class StateMachine {
   readonly #shared: SharedByMachines;
   readonly #snapshots = new Snapshots();
   readonly #unindexed = new UnindexedCommands();
-  readonly #exact: ExactLists;
   /** The possible positions according to its lists, the lowest first. */
   #positions: readonly Position[];
   #lastApplied = 0;
@@ -86,7 +80,6 @@ export class StateMachine {
   constructor(log: KnownLog, shared: SharedByMachines) {
     this.#log = log;
     this.#shared = shared;
-    this.#exact = new ExactLists(log, this.#snapshots, shared.gaps, shared.inferences);
     this.#positions = [this.#at(0)];
   }
 
@@ -113,13 +106,6 @@ export class StateMachine {
     return Math.min(Math.max(listed, this.#lastApplied), this.#snapshots.lowestUnseen);
   }
 
-  /** Whether lastApplied is past commands that no list of this server has. */
-  get hasUnlisted(): boolean {
-    const { own, received } = this.#snapshots;
-    const listed = Math.max(this.#highest, this.#keptOnDisk === null ? 0 : own, ...received);
-    return nextCommand(this.#log, listed, this.#lastApplied) !== null;
-  }
-
   /**
    * Checks a line's lastApplied and its list of applied commands, and advances the positions.
    *
@@ -129,8 +115,9 @@ export class StateMachine {
     const { lastApplied } = call.state;
     const applied = call.isInitial ? undefined : call.applied;
     this.#catchUp();
-    // This needs the state before the line, which `receive` and `#start` change.
-    if (call.isRestart || call.received?.type === "InstallSnapshotRequest") this.#noteUnlisted();
+    // After a restart or a snapshot, no list can make up for a command that is missing now.
+    if (call.isRestart || call.received?.type === "InstallSnapshotRequest")
+      this.#shared.gaps.noteUnlisted(this.skipped?.index ?? null);
     this.#snapshots.receive(call, this.#lastApplied);
     if (call.isRestart || call.isInitial) this.#start(call, applied);
     else if (lastApplied !== undefined && lastApplied < this.#lastApplied)
@@ -150,18 +137,11 @@ export class StateMachine {
     // A snapshot that this line makes may have what the line has applied, so it is judged after the
     // list.
     this.#takeSnapshots(call);
-    this.#exact.take(call);
-  }
-
-  /** After a restart or a snapshot, no list can make up for the commands that are missing now. */
-  #noteUnlisted(): void {
-    this.#shared.hasUnlisted ||= this.hasUnlisted;
-    this.#shared.gaps.noteUnlisted(this.skipped?.index ?? null);
   }
 
   /**
-   * Follows the snapshots that the line makes, keeps or sends. A pass names a command that one of
-   * them may lack.
+   * Follows the snapshots that the line makes, keeps or sends. A command that one of them may
+   * lack is undecided.
    */
   #takeSnapshots(call: Call): void {
     const snapshots = this.#snapshots;
@@ -312,12 +292,12 @@ export class StateMachine {
     }
     const start = fits.reduce((least, fit) => Math.min(least, fit.start.index), Infinity);
     this.listedFrom = fits.reduce((most, fit) => Math.max(most, fit.start.index), 0);
-    // Only a guessed start on disk fits, and no lastApplied confirms it. A pass says so.
+    // Only a guessed start on disk fits, and no lastApplied confirms it.
     if (reached === undefined && !fits.some((fit) => usual.includes(fit)))
       this.#shared.gaps.noteResumed(start);
-    // The order matters. `#noteGaps` reads the old positions, and `#recordCommands` the new ones.
-    // `#noteGaps` and `#advance` also read `#keptOnDisk`, which is reset last.
-    this.#noteGaps(start);
+    // The order matters. `#recordCommands` reads the new positions.
+    // `#clearSkipped` and `#advance` read `#keptOnDisk`, which is reset last.
+    this.#clearSkipped(start);
     this.#advance(fits, reached);
     this.#recordCommands(call, values, start, reached);
     if (reached === undefined && hasNoContent(this.#log.at(this.listedUpTo)))
@@ -404,11 +384,8 @@ export class StateMachine {
     if (this.#keptOnDisk !== null && this.#unlistedUpTo > this.#lastApplied) this.#unlistedUpTo = 0;
   }
 
-  /**
-   * A list begins after `start`. That may make up for a skipped command, or leave some commands in
-   * no list.
-   */
-  #noteGaps(start: number): void {
+  /** A list begins after `start`. That may make up for a skipped command. */
+  #clearSkipped(start: number): void {
     const shared = this.#shared;
     const isLoaded = this.#snapshots.received.includes(start);
     // A received snapshot has brought the skipped command, or this list begins before it.
@@ -418,8 +395,6 @@ export class StateMachine {
       shared.listsLate ||= !isLoaded && this.#keptOnDisk === null;
       this.skipped = null;
     }
-    if (start === this.#unlistedUpTo && !isLoaded)
-      shared.hasUnlisted ||= nextCommand(this.#log, this.listedUpTo, start) !== null;
   }
 
   /**
@@ -441,11 +416,10 @@ export class StateMachine {
       // Counted back from the end, because an inexact list may have skipped entries before its last
       // value.
       const index = end - (values.length - 1 - offset);
-      const entry = this.#log.at(index);
-      if (!hasNoContent(entry)) shared.gaps.noteFields(value, entry);
+      if (!hasNoContent(this.#log.at(index))) continue;
       // Other servers are compared with a recorded command, so its index must be certain. Without
       // lastApplied, `end` is only the lowest possible end.
-      else if (isExact && reached !== undefined && !isNoOp(value))
+      if (isExact && reached !== undefined && !isNoOp(value))
         shared.committed.recordCommand(index, value, "applied", call);
       else shared.gaps.noteUnshown(index);
     }

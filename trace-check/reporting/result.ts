@@ -2,7 +2,7 @@
 import { counted } from "../../src/support/counted.ts";
 import { noActions, type TraceAction } from "../../src/trace/format.ts";
 import type { Explanation } from "../explaining/explain.ts";
-import { type Basis, emptyBasis, joinBases } from "../judging/basis.ts";
+import { type Basis, CORE_VARIABLES, emptyBasis, joinBases } from "../judging/basis.ts";
 import { type CoverageCounts, coverageGaps, type RuleCounts } from "../judging/coverage.ts";
 import type { MalformedTrace } from "../reading/traces.ts";
 import type { AllowedRule } from "../safety/allowed.ts";
@@ -161,6 +161,10 @@ export class Tally {
   result(seconds = 0): CheckResult {
     const { traces, events } = this;
     const invalid = this.#divergences.length;
+    const { counts } = this.#certificates;
+    // A part that is itself a result has brought its kinds too. They are put in order again.
+    const unlogged = CORE_VARIABLES.filter((name) => this.#basis.notCompared.includes(name));
+    const notCompared = [...unlogged, ...counts.unread.map(({ kind }) => kind)];
     return {
       engine: this.#engine,
       traces,
@@ -174,8 +178,8 @@ export class Tally {
       notes: [...this.#notes],
       differences: [...this.#differences.values()],
       allowed: this.#allowed,
-      basis: this.#basis,
-      ...this.#certificates.counts,
+      basis: { ...this.#basis, notCompared },
+      ...counts,
     };
   }
 }

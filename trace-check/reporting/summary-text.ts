@@ -2,7 +2,7 @@
 import { counted, withCommas } from "../../src/support/counted.ts";
 import { coverageOf } from "../judging/coverage.ts";
 import { allowedLines, isCoveredByProof } from "./allowed.ts";
-import { type CheckResult, notesOf, printable } from "./result.ts";
+import { type CheckResult, littleSeen, notesOf, printable } from "./result.ts";
 import {
   hiddenLines,
   meaningLines,
@@ -12,7 +12,6 @@ import {
   uncertifiedLines,
   unreadLines,
   verdictLine,
-  warningLines,
 } from "./summary.ts";
 
 export interface TextOptions {
@@ -41,7 +40,7 @@ export function passText(result: CheckResult, options: TextOptions): string {
     ...unreadLines(result, true),
   ];
   const remarks = [
-    ...warningLines(result),
+    ...littleSeen(result),
     ...notesOf(result).map((note) => `note  ${note}`),
     ...(wasAllowed ? [] : allowed),
   ];
@@ -66,7 +65,7 @@ export function failureSummary(
     ...someUncertified(result, isVerbose),
     seenLine(result),
     ...allowedLines(result.allowed).map(printable),
-    ...warningLines(result),
+    ...littleSeen(result),
     verdictLine(result, style),
   ];
   return `${[...detailsOf(result, isVerbose), lines].map((part) => part.join("\n")).join("\n\n")}\n`;

@@ -101,19 +101,6 @@ export function unreadLines(result: CheckResult, isShort: boolean): readonly str
   return [printable(`unread${where}: ${unreadText(result, isShort)}`)];
 }
 
-/** What limits a verdict that is no failure, with the most important line first. */
-export function warningLines(result: CheckResult): readonly string[] {
-  const { undecided = 0, undecidedEntries: entries = 0 } = result.basis;
-  const open = [
-    undecided > 0 && `${counted(undecided, "request")} of clients`,
-    entries > 0 && `${counted(entries, "entry", "entries")} that a state machine may have skipped`,
-  ].filter((part) => part !== false);
-  return [
-    ...littleSeen(result),
-    ...(open.length > 0 ? [`not decided: ${open.join(", and ")}; --json says why`] : []),
-  ];
-}
-
 /** The entries that the certificates had to assume, if there are any. */
 export function hiddenLines({ hiddenEntries }: CheckResult): readonly string[] {
   if (hiddenEntries === 0) return [];
@@ -136,6 +123,6 @@ export function runLines(result: CheckResult): readonly string[] {
     ...unreadLines(result, false),
     ...hiddenLines(result),
     ...allowedLines(result.allowed).map(printable),
-    ...warningLines(result),
+    ...littleSeen(result),
   ];
 }

@@ -13,7 +13,6 @@ import type {
 import { Indexing } from "../handlers/indexing.ts";
 import { Allowed } from "./allowed.ts";
 import { Commands } from "./commands.ts";
-import { HarmlessValues } from "./harmless-values.ts";
 import { Inbox } from "./inbox.ts";
 import { Notes } from "./notes.ts";
 import { type Moment, SafeSpec } from "./spec.ts";
@@ -230,7 +229,6 @@ export class Cluster {
   readonly commands = new Commands();
   readonly indexing = new Indexing();
   readonly notes = new Notes();
-  readonly harmless = new HarmlessValues();
   readonly servers: Server[] = [];
   /** How many elections were won. A leader at the start counts as one. See `#isStartFixed`. */
   leaders = 0;

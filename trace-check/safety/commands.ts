@@ -4,7 +4,7 @@
  */
 import type { Value } from "../../src/tla/engine/values.ts";
 import type { EntryPlace, LoggedEntry } from "../handlers/call.ts";
-import { agrees, hasMore, hasNoContent, isEmptyCommand, maySkip } from "../handlers/entries.ts";
+import { agrees, hasMore, isEmptyCommand, maySkip } from "../handlers/entries.ts";
 import { joinedTypes } from "../handlers/entry-types.ts";
 import { commandOf, termOf } from "./state.ts";
 
@@ -30,10 +30,6 @@ interface EntryContent {
 }
 
 export class Commands {
-  /** Whether a log showed an entry that changes the members without its configuration. */
-  lacksConfiguration = false;
-  /** Whether a line showed an entry that is known only as a part of an initial snapshot. */
-  hasHiddenEntry = false;
   /** By the number of a command. Only IN_SNAPSHOT has undefined here. */
   readonly #contents: (EntryContent | undefined)[] = [undefined];
 
@@ -47,18 +43,6 @@ export class Commands {
   /** The number of the last entry that a leader has appended. */
   get last(): number {
     return this.#contents.length - 1;
-  }
-
-  /** The commands of the last entries, but for empty ones. */
-  lastCommands(count: number): ReadonlySet<string | undefined> {
-    const all = this.#contents.slice(-count).filter((it) => it !== undefined && !maySkip(it));
-    return new Set(all.map((content) => content?.command));
-  }
-
-  /** How many entries have a command that no line has shown. */
-  get unknown(): number {
-    return this.#contents.filter((content) => content !== undefined && hasNoContent(content))
-      .length;
   }
 
   /** An entry of the spec, as far as lines have shown it. */
@@ -77,17 +61,11 @@ export class Commands {
   shows(entry: Value, logged: LoggedEntry, place: EntryPlace): boolean {
     if (logged.term !== undefined && logged.term !== termOf(entry)) return false;
     const content = this.#contents[commandOf(entry)];
-    // The entry is IN_SNAPSHOT, and has no content to compare. A pass says so.
-    if (content === undefined) {
-      this.hasHiddenEntry = true;
-      return true;
-    }
+    // The entry is IN_SNAPSHOT, and has no content to compare.
+    if (content === undefined) return true;
     // An entry without a term may be one that the mapping has inferred, and that no line has shown.
     content.isSeen ||= logged.term !== undefined;
     const isInLog = place === "log";
-    const isShownInLog = isInLog && logged.term !== undefined;
-    this.lacksConfiguration ||=
-      isShownInLog && content.configuration !== undefined && logged.configuration === undefined;
     if (isInLog && !hasFieldsOfFirstLog(logged, content)) return false;
     if (!agrees(content, logged) || addsMembers(logged, content)) return false;
     // Content is recorded only after both tests. Callers also try entries that do not match.

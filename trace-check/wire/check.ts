@@ -112,8 +112,7 @@ export async function judgeWire(
   const hints = (await mayBeUnsentChange(reader, ended, finding)) ? [UNSENT_CHANGE] : [];
   return {
     name,
-    // Only a pass lists what was not compared.
-    counts: { ...counts, basis: { ...basis, notCompared: [] } },
+    counts,
     judged: explained(finding, picture, drawn, { first, header, hints }),
   };
 }

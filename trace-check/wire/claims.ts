@@ -4,7 +4,7 @@ import { eventsOf, type WireServer } from "./facts.ts";
 import type { At } from "./format.ts";
 import { NO_INDEX } from "./format.ts";
 import type { Holdings } from "./holdings.ts";
-import { BY_SINGLE_VOTER, type Ended } from "./leaders.ts";
+import type { Ended } from "./leaders.ts";
 import { isLater, type LogPoint, nameOf } from "./logs.ts";
 import { namedBy, type WireRequest } from "./requests.ts";
 
@@ -31,18 +31,14 @@ export function judgeClaims(ended: Ended, server: WireServer): void {
       // The server may have had that entry before the trace began.
       if (claim.term < facts.firstTerm || claim.index <= (facts.header.startIndex ?? NO_INDEX))
         continue;
-      const isExcused = members.mayLeadAlone.has(server.name);
-      const isReported =
-        !isExcused && facts.findings.wouldBeFirst({ rule: "ClaimsOwnLog", term, at });
+      // A single voter writes entries without a message.
+      if (members.mayLeadAlone.has(server.name)) continue;
+      const isReported = facts.findings.wouldBeFirst({ rule: "ClaimsOwnLog", term, at });
       const disproof =
         neverReached(holdings, claim, at, isReported) ??
         replaced(holdings, claim, request) ??
         ledWithLess(ended, server, claim, term);
       if (disproof === undefined) continue;
-      if (isExcused) {
-        facts.admissions.add(BY_SINGLE_VOTER);
-        continue;
-      }
       const text = `${server.name} claims a log that ends with ${nameOf(namedBy(request))}, but ${disproof.why}`;
       facts.findings.add({ rule: "ClaimsOwnLog", term, at, evidence: disproof.evidence, text });
     }

@@ -43,7 +43,7 @@ export function collectYes(
 ): void {
   const yes = pair(server, event);
   if (yes === undefined) return;
-  gaps.sawYes(event, yes.requests.length > 0, yes.term !== undefined);
+  gaps.sawYes(event, yes.requests.length > 0);
   const isSent = event.kind === "sent";
   if (isSent) noteSentYes(server, event, yes.requests);
   else if (yes.term === yes.message.term) noteReceivedYes(server, event, yes.requests);

@@ -121,8 +121,7 @@ function showLog(facts: Facts, { kind, message, at }: MessageEvent, request: Wir
   const { term: inTerm, entries = NO_ENTRIES } = message;
   // `before` is the term of the entry at `index`. The loop moves both along the entries.
   let { index, indexTerm: before } = request;
-  if (before === 0 && message.prevLogIndex !== undefined)
-    numbering.sawEmpty(index, { hasEntries: request.count > 0 });
+  if (before === 0 && message.prevLogIndex !== undefined) numbering.sawEmpty(index);
   logs.show(inTerm, at, index, before);
   if (request.count === 0) return;
   const isForWitness = header.witnesses?.includes(message.to) === true;
@@ -131,7 +130,7 @@ function showLog(facts: Facts, { kind, message, at }: MessageEvent, request: Wir
     if (term === undefined)
       throw new FormatError("entries", "an entry has no term", "Log the term of each entry");
     index++;
-    if (term === 0) numbering.sawEmpty(index, { hasEntries: true });
+    if (term === 0) numbering.sawEmpty(index);
     const stretch = logs.show(inTerm, at, index, term, before);
     before = term;
     // The entry has term 0, or a later term than its request. It is in no log.

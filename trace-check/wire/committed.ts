@@ -1,12 +1,12 @@
 /** Goes through the terms in their order: what may be committed, and what must then stay. */
 
 import { truncate } from "../explaining/text.ts";
-import { carries, hasNoContent } from "../handlers/entries.ts";
+import { carries } from "../handlers/entries.ts";
 import { firstPosition } from "./collections.ts";
 import type { Applied, Claim, WireServer } from "./facts.ts";
 import type { At } from "./format.ts";
 import { NO_INDEX } from "./format.ts";
-import { BY_SINGLE_VOTER, type Ended, highestClaim, Leadership } from "./leaders.ts";
+import { type Ended, highestClaim, Leadership } from "./leaders.ts";
 import { type CarriedEntry, type LogPoint, nameOf } from "./logs.ts";
 
 /** How much may be committed when a term ends. */
@@ -43,8 +43,6 @@ function uncheckedCommits({ facts, members }: Ended): ReadonlyMap<number, number
 export class Commits {
   /** The highest index that a leader has called committed, or has applied by its own count. */
   claimed = NO_INDEX;
-  /** Whether an applied command could not be compared with an entry. */
-  hasUncomparedCommands = false;
   readonly #ended: Ended;
   readonly #reaches: TermReach[] = [];
 
@@ -64,12 +62,7 @@ export class Commits {
     )) {
       const server = leaders.get(term)?.server;
       if (server !== undefined) reach = new Leadership(ended, term, server, reach).judge();
-      if ((unchecked.get(term) ?? NO_INDEX) > reach) {
-        reach = unchecked.get(term) as number;
-        ended.facts.admissions.add(
-          "commits that only a snapshot or another server's message shows",
-        );
-      }
+      reach = Math.max(reach, unchecked.get(term) ?? NO_INDEX);
       if (server !== undefined && mustStay !== undefined) this.#requireKept(mustStay, term);
       const claim = server && this.#decidedBy(server, term, reach);
       this.claimed = Math.max(this.claimed, claim?.index ?? NO_INDEX);
@@ -186,10 +179,7 @@ export class Commits {
     // server had received showed the index as committed.
     const [term] = this.#committers(index);
     if (term !== undefined && !isEarly) return;
-    if (members.mayLeadAlone.has(server)) {
-      facts.admissions.add(BY_SINGLE_VOTER);
-      return;
-    }
+    if (members.mayLeadAlone.has(server)) return;
     const why =
       term === undefined
         ? "which no leader can have committed"
@@ -223,15 +213,11 @@ export class Commits {
     for (const term of this.#committers(index)) {
       const point = facts.logs.pointAt(term, index);
       const shown = point && facts.logs.entryAt(point);
-      this.hasUncomparedCommands ||= shown === undefined || hasNoContent(shown.entry);
       if (!point || !shown || carries(shown.entry, command)) return;
       other ??= { term, point, shown };
     }
     // No term can have committed the index. `#requireCommitted` has judged that.
-    if (other === undefined) {
-      this.hasUncomparedCommands = true;
-      return;
-    }
+    if (other === undefined) return;
     const { term, point, shown } = other;
     const text = `${server} applies ${commandText(command.json)} at index ${index}, but the committed ${nameOf(point)} has ${commandText(shown.entry.command)}`;
     // The cause of a wrong entry may lie in a later term than its commit, and should be named first.

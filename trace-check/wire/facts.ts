@@ -187,8 +187,6 @@ export class Facts {
    * snapshot.
    */
   readonly named = new Map<number, number>();
-  /** Where a rule holds only because no message can rule something out. A pass lists these. */
-  readonly admissions = new Set<string>();
   /** The lowest and the highest term of a request. */
   firstTerm = Number.POSITIVE_INFINITY;
   lastTerm = 0;

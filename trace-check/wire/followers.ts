@@ -2,7 +2,7 @@
 import { byKey } from "./collections.ts";
 import { type Acceptance, type Ballot, type Claim, eventsOf, type WireServer } from "./facts.ts";
 import type { At } from "./format.ts";
-import { BY_SINGLE_VOTER, type Ended } from "./leaders.ts";
+import type { Ended } from "./leaders.ts";
 import { isLater, type LogPoint, nameOf } from "./logs.ts";
 import { namedBy, type WireRequest } from "./requests.ts";
 
@@ -24,12 +24,6 @@ export function judgeAcknowledgements(
 ): void {
   const { facts, members, start } = ended;
   const { findings } = facts;
-  // A single voter writes entries without a message. Each excuse is recorded for the report, so it
-  // is the last test of each rule.
-  const isExcused = (mayHaveBeenAlone: boolean) => {
-    if (mayHaveBeenAlone) facts.admissions.add(BY_SINGLE_VOTER);
-    return mayHaveBeenAlone;
-  };
   const holdings = ended.holdingsOf(server.name);
   for (const acceptance of server.acceptances) {
     const { at, requests } = acceptance;
@@ -37,14 +31,14 @@ export function judgeAcknowledgements(
       it.index <= start ||
       (holdings.mayHaveHad(namedBy(it), at) && !holdings.replacementOf(namedBy(it), it.term, at));
     if (requests.some(isFounded)) continue;
-    if (isExcused(requests.some((it) => members.mayHaveWritten(server.name, it.indexTerm))))
-      continue;
+    // A single voter writes entries without a message.
+    if (requests.some((it) => members.mayHaveWritten(server.name, it.indexTerm))) continue;
     accuseOfAccepting(ended, server, acceptance);
   }
   for (const [term, { uncompared }] of server.tenures) {
     // A follower may answer with its commit index. This term must not count: the answer commits in it.
     if (uncompared === undefined || uncompared.index <= committedBy(term - 1)) continue;
-    if (isExcused(members.mayLeadAlone.has(server.name))) continue;
+    if (members.mayLeadAlone.has(server.name)) continue;
     const text = `${server.name} acknowledges index ${uncompared.index} in term ${term}, but no request of that term has shown it that index`;
     findings.add({
       rule: "AcknowledgedIndex",

@@ -1,6 +1,6 @@
 /**
- * What a wire trace leaves out. A pass lists it. A rule that may be false only because of it
- * accuses nobody: the trace is refused, and the error names what to log.
+ * What a wire trace leaves out. A rule that may be false only because of it accuses nobody: the
+ * trace is refused, and the error names what to log.
  */
 import { withArticle } from "../../src/support/counted.ts";
 import { FormatError } from "../../src/trace/error.ts";
@@ -70,8 +70,6 @@ export class Gaps {
   readonly #received = new Set<string>();
   /** By type: the first yes without an id that fits no request of its own term. */
   readonly #orphans = new Map<string, FileLocation>();
-  #hasBareReplies = false;
-  #hasAmbiguousReplies = false;
 
   constructor(isByHandler: boolean) {
     this.#isByHandler = isByHandler;
@@ -104,31 +102,16 @@ export class Gaps {
    * Notes a yes that cannot be paired with one request for certain.
    *
    * @param hasRequest whether any request fits it
-   * @param hasOneTerm whether all that fit are of one term
    */
-  sawYes(event: MessageEvent, hasRequest: boolean, hasOneTerm: boolean): void {
+  sawYes(event: MessageEvent, hasRequest: boolean): void {
     const { type, id, matchIndex } = event.message;
-    this.#hasAmbiguousReplies ||= !hasOneTerm;
     if (id !== undefined) return;
-    this.#hasBareReplies ||= type === "AppendEntriesResponse";
     if (!hasRequest && matchIndex === undefined && !this.#orphans.has(type))
       this.#orphans.set(type, event);
   }
 
   get #neverLogged(): readonly (readonly [Field, FileLocation])[] {
     return [...this.#missing].filter(([field]) => !this.#logged.has(field));
-  }
-
-  get notCompared(): readonly string[] {
-    const fields = this.#neverLogged.map(([field]) => field);
-    return [
-      ...(fields.length > 0 ? [`fields that no message has (${fields.join(", ")})`] : []),
-      ...(this.#hasBareReplies ? ["which request a reply without an id answers"] : []),
-      ...(this.#orphans.size > 0 ? ["replies without an id that fit no request"] : []),
-      ...(this.#hasAmbiguousReplies
-        ? ["replies whose id names requests of several terms, or a pre-vote too"]
-        : []),
-    ];
   }
 
   /**

@@ -12,8 +12,7 @@
  * A rule does not throw. It adds a finding, and `check.ts` reports the first one that is not
  * allowed.
  *
- * Two words recur. A server's *tenure* is what it did in one term, in any role. An *admission* says
- * that a rule holds only because no message can rule something out. A pass lists the admissions.
+ * A server's *tenure* is what it did in one term, in any role.
  */
 import { noActions, type TraceAction } from "../../src/trace/format.ts";
 import type { LoggedMessage, OtherMessage } from "../handlers/call.ts";
@@ -32,7 +31,7 @@ import type { AppliedEvent, OtherEvent, WireEvent, WireHeader } from "./format.t
 import { NO_INDEX } from "./format.ts";
 import { Gaps } from "./gaps.ts";
 import { Holdings } from "./holdings.ts";
-import { type Ended, highestClaim } from "./leaders.ts";
+import type { Ended } from "./leaders.ts";
 import { Members } from "./members.ts";
 
 /** The action of the paper that an event belongs to. */
@@ -158,7 +157,7 @@ export class WireJudge {
       judgeReceipts(facts, server);
     }
     this.#countDecisions(ended);
-    return { ended, basis: this.#basis(ended, committed) };
+    return { ended, basis: this.#basis(committed) };
   }
 
   /**
@@ -177,31 +176,10 @@ export class WireJudge {
     }
   }
 
-  /** What the verdict rests on, and what messages alone could not show. */
-  #basis(ended: Ended, committed: Commits): Basis {
-    const { facts, members, start } = ended;
-    const { coverage } = this;
+  /** What the verdict rests on. */
+  #basis(committed: Commits): Basis {
+    const { facts, coverage } = this;
     const servers = [...facts.servers.values()];
-    const silent = servers.filter(
-      (server) => !server.hasLines && facts.header.voters.includes(server.name),
-    );
-    const notCompared = [
-      "the servers' states, and the answers to clients",
-      coverage.Apply === 0 && "what is applied",
-      committed.hasUncomparedCommands && "applied commands whose entry no message shows",
-      coverage.SendInstallSnapshot > 0 && "the contents of snapshots",
-      start > facts.numbering.empty && "the entries from before the first election",
-      facts.numbering.highestWithoutTerm > start && "entries of term 0, and what follows them",
-      facts.numbering.commitShift !== 0 && "whether leaderCommit is an index or a length",
-      facts.numbering.voteShift !== 0 && "whether lastLogIndex is numbered as prevLogIndex",
-      ...facts.admissions,
-      members.wereUnknown && "quorums of voters that no message shows",
-      facts.header.witnesses !== undefined && "the commands that witnesses receive or store",
-      hasUnloggedSends(ended) && "decisions of a leader whose own lines are missing",
-      silent.length > 0 &&
-        `the voters that logged no line (${silent.map((server) => server.name).join(", ")})`,
-      ...this.gaps.notCompared,
-    ];
     return {
       servers: servers.filter((server) => server.hasLines).map((server) => server.name),
       highestTerm: facts.lastTerm,
@@ -210,7 +188,7 @@ export class WireJudge {
       // count.
       committed: Math.max(0, committed.claimed - facts.numbering.empty),
       restarts: coverage.Restart,
-      notCompared: notCompared.filter((what) => what !== false),
+      notCompared: [],
       byMessages: 1,
     };
   }
@@ -265,15 +243,4 @@ function startOf({ header, numbering, logs, firstTerm, longestCandidate }: Facts
   for (const term of logs.terms)
     start = Math.max(start, logs.lastUpTo(term, firstTerm - 1)?.index ?? start);
   return start;
-}
-
-/**
- * Whether others received what a leader has not logged as sent. Its file may be cut, or missing.
- */
-function hasUnloggedSends(ended: Ended): boolean {
-  return [...ended.facts.leaders].some(([term, { server }]) => {
-    const tenure = server.tenure(term);
-    const claimed = highestClaim(ended, tenure)?.index ?? NO_INDEX;
-    return tenure.led === undefined || claimed > (tenure.commits.at(-1)?.index ?? NO_INDEX);
-  });
 }

@@ -30,12 +30,6 @@ export interface Ended {
   readonly holdingsOf: (server: string) => Holdings;
 }
 
-/** For the list of what a pass has not compared. */
-export const BY_SINGLE_VOTER = "what a single voter may have done without a message";
-export const LEADERS_OWN_COPY =
-  "whether a leader keeps an entry that its followers could commit after an unsent change";
-export const AFTER_UNKNOWN_VOTERS = "changes of the voters after an entry that no message shows";
-
 /** A decision that needs an index to be committed. */
 interface Need extends Claim {
   readonly check: () => void;
@@ -63,7 +57,6 @@ export class Leadership {
     const old = ended.facts.logs.lastUpTo(term, term - 1);
     this.#lastOld = Math.max(old?.index ?? ended.start, ended.start);
     this.#inherited = Math.max(committed, ended.members.aloneUpTo(old));
-    if (this.#inherited > committed) ended.facts.admissions.add(BY_SINGLE_VOTER);
   }
 
   /**
@@ -134,9 +127,7 @@ export class Leadership {
       it.kind === "snapshot" || holdings.mayHaveHad(namedBy(it), reply.at);
     if (reply.requests.some(isFounded)) return true;
     const entryTerm = facts.logs.pointAt(this.#term, index)?.term ?? 0;
-    if (!members.mayHaveWritten(from, entryTerm)) return false;
-    facts.admissions.add(BY_SINGLE_VOTER);
-    return true;
+    return members.mayHaveWritten(from, entryTerm);
   }
 
   /** A yes without an id counts only for a request that its sender had received. */
@@ -239,7 +230,7 @@ export class Leadership {
     const term = this.#term;
     const tenure = this.#tenure;
     const own = this.#ownFrom(index);
-    const needsItself = !members.canCommit(this.#followersWith(own), term, own, LEADERS_OWN_COPY);
+    const needsItself = !members.canCommit(this.#followersWith(own), term, own);
     if (needsItself && index > (tenure.promise?.index ?? NO_INDEX)) tenure.promise = { index, at };
   }
 
@@ -297,7 +288,6 @@ export class Leadership {
   #judgeChange({ index, members: next, previous }: Phase, at: At): void {
     const now = previous?.members;
     // Null stands for voters that no message shows. Such a change cannot be judged.
-    if (now === null) this.#ended.facts.admissions.add(AFTER_UNKNOWN_VOTERS);
     if (!previous || !now || !next) return;
     const term = this.#term;
     const change = `${this.#server.name} changes the voters from ${votersText(now)} to ${votersText(next)} in ${nameOf({ index, term })}`;

@@ -35,9 +35,6 @@ const isMajority = (servers: readonly string[], voters: readonly string[]) =>
 /** In place of the voters, from an entry on that no message shows. */
 const UNKNOWN_VOTERS = null;
 
-/** For the list of what a pass has not compared. */
-export const BY_UNSENT_CHANGE = "commits that need a change of the voters which no message shows";
-
 /**
  * The voters at each entry of the leaders' logs. Where they are unknown, any servers count as a
  * quorum.
@@ -50,8 +47,6 @@ export class Members {
   readonly mayChange: boolean;
   /** The servers that may have led without a message. */
   readonly mayLeadAlone = new Set<string>();
-  /** Whether a quorum was accepted because its voters are not known. */
-  wereUnknown = false;
   readonly #facts: Facts;
   readonly #logs: Logs;
   readonly #start: number;
@@ -172,17 +167,8 @@ export class Members {
     return leader === server && this.mayLeadAlone.has(server);
   }
 
-  /**
-   * Whether these servers can commit an entry of the leader's own term, at this index.
-   *
-   * @param admission what a pass says if they can only after a change that no message shows
-   */
-  canCommit(
-    servers: readonly string[],
-    term: number,
-    index: number,
-    admission = BY_UNSENT_CHANGE,
-  ): boolean {
+  /** Whether these servers can commit an entry of the leader's own term, at this index. */
+  canCommit(servers: readonly string[], term: number, index: number): boolean {
     const { voters, commitQuorum, goesByApplied } = this.#facts.header;
     // `judgeEvents` refuses a trace that has both a commitQuorum and changes of the voters.
     if (commitQuorum !== null) return countIn(servers, voters) >= commitQuorum;
@@ -194,9 +180,7 @@ export class Members {
     const next = changes[firstPosition(changes, (it) => it.index >= index)];
     if (next?.members) return isQuorumOf(servers, next.members);
     // The voters are known here: `#isQuorum` accepts any servers if they are not.
-    if (!isQuorumOfNext(servers, phase?.members as Voters)) return false;
-    this.#facts.admissions.add(admission);
-    return true;
+    return isQuorumOfNext(servers, phase?.members as Voters);
   }
 
   /**
@@ -207,7 +191,6 @@ export class Members {
     const all =
       phase === undefined ? [UNKNOWN_VOTERS] : this.#counting(phase).map((it) => it.members);
     if (all.some((members) => members !== null && isQuorumOf(servers, members))) return true;
-    this.wereUnknown ||= all.includes(UNKNOWN_VOTERS);
     return all.includes(UNKNOWN_VOTERS);
   }
 }

@@ -1,7 +1,7 @@
 /**
  * How a program numbers its log, and which entries all servers begin with. Some count from 0, some
  * begin with a placeholder of term 0, and some send a length where others send an index. Where that
- * is not certain, each rule gets the reading that accuses less, and a pass says so.
+ * is not certain, each rule gets the reading that accuses less.
  *
  * Indexes stay as the program writes them. So the empty log ends at -1, 0 or 1: see `empty`.
  */
@@ -15,13 +15,10 @@ export class Numbering {
   #hasMinusOneCommit = false;
   /** The lowest index of an entry that a leader of the trace has written. */
   #lowestWritten = Number.POSITIVE_INFINITY;
-  /** The highest index with the term 0 that has an entry, or has entries behind it. */
-  highestWithoutTerm = -1;
 
   /** A leader's request has the term 0 at this index. Above 1, that is a term which it left out. */
-  sawEmpty(index: number, { hasEntries }: { hasEntries: boolean }): void {
+  sawEmpty(index: number): void {
     if (index <= 1) this.#empty = Math.max(this.#empty, index);
-    if (hasEntries) this.highestWithoutTerm = Math.max(this.highestWithoutTerm, index);
     this.#hasMinusOne ||= index === -1;
   }
 

@@ -58,7 +58,7 @@ function compareEnds(server: Server, state: LoggedState): void {
   if (lastLogIndex === undefined || lastLogIndex >= snapshotIndex) {
     compare("lastLogIndex", server.lastIndex, lastLogIndex);
     compare("lastLogTerm", server.termAt(server.lastIndex), lastLogTerm);
-  } else server.cluster.harmless.add("ends");
+  }
   if (snapshotIndex > 0) compare("snapshotTerm", server.termAt(snapshotIndex), snapshotTerm);
 }
 

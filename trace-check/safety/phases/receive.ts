@@ -58,7 +58,6 @@ function receiveKnown(
  * @throws LineFails for any other message
  */
 function sendUnlogged(cluster: Cluster, logged: LoggedMessage): Sent {
-  cluster.harmless.add("unlogged");
   if (isUnloggedBallot(cluster, logged)) {
     const send = logged.type === "RequestVoteRequest" ? voteRequestOf : grantedVoteOf;
     const message = send(cluster.server(logged.from), cluster.server(logged.to), logged.term);
