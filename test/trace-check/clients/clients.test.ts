@@ -1,14 +1,13 @@
 /** Reads and answers in traces by handler. */
 import { describe, expect, test } from "vitest";
-import { type CheckReport, checkTraces } from "../../../src/check.ts";
+import { checkTraces } from "../../../src/check.ts";
 import { fieldsOf } from "../../../trace-check/reading/fields.ts";
 import { nightly } from "../../nightly.ts";
-import { committed, filesOf, HEADER, verdictOf } from "../handlers/lines.ts";
+import { committed, filesOf, HEADER, standingOf, verdictOf } from "../handlers/lines.ts";
 import { oldReply, SAFE, UNSAFE, written } from "./cases.ts";
-import { ScriptedRun, withoutIds } from "./scripted-run.ts";
+import { withoutIds } from "./scripted-run.ts";
 
 const check = (lines: readonly object[]) => checkTraces({ name: "calls", lines });
-const gapsOf = (report: CheckReport) => report.basis.notCompared.join("; ");
 
 describe.each(SAFE)("%s", (_, run) => {
   test("passes, with or without ids, in one file or in one for each server", async () => {
@@ -28,10 +27,9 @@ test.each(UNSAFE)("%s is false in the last line: %s", async (rule, _, run) => {
   expect(verdictOf(await checkTraces(filesOf(lines)))).toBe(rule);
 });
 
-test("without ids, a reply counts as the latest one that looks the same, and the report says so", async () => {
+test("without ids, a reply counts as the latest one that looks the same, and is not certified", async () => {
   const report = await check(withoutIds(oldReply().lines));
-  expect(report.passed).toBe(true);
-  expect(gapsOf(report)).toContain("no id");
+  expect(standingOf(report)).toBe("uncertified 1+0");
 });
 
 test("without ids, a read that nothing can have confirmed still fails, also in several files", async () => {
@@ -49,21 +47,13 @@ test("replies that only their receiver has logged confirm a read", async () => {
   expect(verdictOf(await check(quiet))).toBe("passes");
 });
 
-test("under a lease, a read needs no evidence, and the report says so", async () => {
+test("under a lease, a read needs no evidence, and is not certified", async () => {
   const report = await check(
     written({ reads: "lease" }).read("n1", "r").answer("n1", "r", 1).lines,
   );
-  expect(report.passed).toBe(true);
-  expect(gapsOf(report)).toContain("lease");
+  expect(standingOf(report)).toBe("uncertified");
 });
 
-test("a report says which answers it did not see", async () => {
-  const gaps = async ({ lines }: ScriptedRun) => (await check(lines)).basis.notCompared;
-  expect(await gaps(new ScriptedRun().elect("n1", "n2"))).toContain("reads and answers to clients");
-  expect(await gaps(written())).toContain("reads");
-  const both = written().read("n1", "r").round("n1", "n2").answer("n1", "r", 1);
-  expect((await gaps(both)).join()).not.toMatch(/read|answers to/);
-});
 
 test.each([
   ["asked[0]", { asked: [{ id: "c" }] }],
@@ -94,13 +84,11 @@ nightly("TLC takes the same steps, and refuses the same ones", { timeout: 600_00
   });
 });
 
-test("under a lease, separate files cannot show a stale read, and the report says so", async () => {
+test("under a lease, separate files cannot show a stale read, and the report counts it", async () => {
   const read = { asked: [{ id: "r", read: true }], answered: [{ id: "r", index: 0 }] };
   const lines = [{ ...HEADER, reads: "lease" }, ...committed, { server: "n3", ...read }];
-  const gapsOf = async (traces: Parameters<typeof checkTraces>[0]) =>
-    (await checkTraces(traces)).basis.notCompared.filter((gap) => gap.includes("is stale"));
-  expect(await gapsOf(filesOf(lines))).toHaveLength(1);
-  expect(await gapsOf({ lines })).toEqual([]);
+  expect(standingOf(await checkTraces(filesOf(lines)))).toBe("uncertified 1+0");
+  expect(standingOf(await checkTraces({ lines }))).toBe("uncertified");
 });
 
 test("under a lease, a read is still served from committed entries only", async () => {

@@ -11,7 +11,6 @@ const sample = (name: string) => linesOf(join(import.meta.dirname, name));
 
 test("etcd's reads pass, also without ids and with a file for each server", async () => {
   const lines = sample("samples/etcd-raft.ndjson.gz");
-  expect((await checkTraces({ lines })).basis.notCompared).not.toContain("reads");
   for (const each of [lines, withoutIds(lines)]) {
     expect(verdictOf(await checkTraces({ lines: each }))).toBe("passes");
     expect(verdictOf(await checkTraces(filesOf(each)))).toBe("passes");
@@ -47,9 +46,10 @@ test.each([
   ["acknowledged-then-lost", "AnswerIsCommitted"],
 ])("%s fails by %s once its clients' requests are logged", async (name, rule) => {
   const lines = sample(`samples/${name}.ndjson`);
+  // Messages of an unknown type claim nothing. A safe run writes the same lines.
   const { passed, basis } = await checkTraces({ lines });
   expect(passed).toBe(true);
-  expect(basis.notCompared).toContain("reads and answers to clients");
+  expect(basis.notCompared.join()).toContain("messages of the type");
   const withClients = lines.map((line) => {
     const { received, sent, ...call } = fieldsOf(line);
     const { from, command } = fieldsOf(received);

@@ -26,12 +26,6 @@ test.each(readdirSync(join(import.meta.dirname, "unchanged")))(
   },
 );
 
-test("a pass says that entries are not compared", async () => {
-  expect((await reportOn(textOf("conflict-kept"))).basis.notCompared).toContain(
-    "entries whose commands are not logged",
-  );
-});
-
 test("a change that leaves the members as they are is a command like others", async () => {
   const change = lines.findIndex((line) => line.includes('"ChangeConf"'));
   const until = lines.findIndex((line, at) => at > change && line.includes('"ApplyConfChange"'));

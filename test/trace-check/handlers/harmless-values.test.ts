@@ -1,15 +1,16 @@
-/** No rule needs these values, so a pass must say that it has not compared them. */
+/** No rule needs these values. So they are listed as unread, or the trace is not certified. */
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
 import { written } from "../clients/cases.ts";
+import { standingOf } from "./lines.ts";
 
 const vote = { type: "RequestVote", from: "n1", to: "n3", term: 1 };
 const denial = { type: "VoteReply", from: "n3", to: "n1", term: 1, voteGranted: false };
 
-async function notCompared(lines: readonly object[]): Promise<string> {
-  const { passed, basis } = await checkTraces({ lines }, { engine: "compiled" });
-  expect(passed).toBe(true);
-  return basis.notCompared.join("\n");
+/** The kinds of unread values, or the verdict if there is no certificate. */
+async function unreadIn(lines: readonly object[]): Promise<readonly string[]> {
+  const report = await checkTraces({ lines }, { engine: "compiled" });
+  return report.certified ? report.unread.map(({ kind }) => kind) : [standingOf(report)];
 }
 
 test.each([
@@ -19,14 +20,21 @@ test.each([
   ["own matchIndex", { server: "n1", state: { role: "Leader", matchIndex: { n1: 9 } } }],
   ["is below snapshotIndex", { server: "n1", state: { snapshotIndex: 1, lastLogIndex: 0 } }],
   ["of other servers", { server: "n2", state: { matchIndex: { n1: 9 } } }],
-])("a pass names: %s", async (text, line) => {
+])("%s: %j", async (text, line) => {
   const { lines } = written();
-  expect(await notCompared(lines)).not.toContain(text);
-  expect(await notCompared([...lines, line])).toContain(text);
+  expect(await unreadIn(lines)).not.toContain(text);
+  expect(await unreadIn([...lines, line])).toContain(text);
 });
 
 test("a command may have a field that an entry could not have", async () => {
   const command = { configuration: { voters: 3 } };
   const run = written().write("n1", "c2", command).commit("n1", "n2").answer("n1", "c2", 2);
-  expect(await notCompared(run.lines)).not.toContain("equals no earlier request");
+  expect(standingOf(await checkTraces(run))).toBe("certified");
+});
+
+test("notCompared has the variables that are not logged, and then the unread kinds", async () => {
+  const lines = [...written().lines, { server: "n2", state: { nextIndex: { n1: 9 } } }];
+  const { basis, unread } = await checkTraces([{ lines }, { lines }]);
+  expect(basis.notCompared).toContain("nextIndex");
+  expect(basis.notCompared).toEqual(["votedFor", ...unread.map(({ kind }) => kind)]);
 });

@@ -92,7 +92,7 @@ test("an empty list may be null, as Go writes an empty slice", async () => {
   expect(await verdictOf(nulls)).toBeNull();
 });
 
-test.each([0, 1])("a pass names the placeholder at snapshotIndex %i", async (snapshotIndex) => {
+test.each([0, 1])("the placeholder at snapshotIndex %i is unread", async (snapshotIndex) => {
   const header = { format: "lockstep-raft-handlers", version: 1, servers: ["n1"] };
   const log = [{ term: 0 }, { term: 1, command: "x" }];
   const leads = { role: "Leader", currentTerm: 1 };
@@ -104,7 +104,7 @@ test.each([0, 1])("a pass names the placeholder at snapshotIndex %i", async (sna
   const lines = [header, ...states.map((state) => ({ server: "n1", state }))];
   const { passed, basis } = await checkTraces({ lines }, { engine: "compiled" });
   expect(passed).toBe(true);
-  expect(basis.notCompared.join().includes("the placeholder")).toBe(true);
+  expect(basis.notCompared).toContain("placeholders");
 });
 
 const X = { term: 1, command: "x" };

@@ -18,6 +18,17 @@ export function verdictOf({ passed, divergences, malformed }: CheckReport): stri
   return passed ? "passes" : (malformed[0]?.message ?? divergences[0]?.property ?? "");
 }
 
+/**
+ * The rule that fails, "certified" or "uncertified". If the trace leaves anything undecided, the
+ * counts follow as requests+entries.
+ */
+export function standingOf(report: CheckReport): string {
+  if (!report.passed) return verdictOf(report);
+  const { undecided = 0, undecidedEntries = 0 } = report.basis;
+  const counts = undecided + undecidedEntries > 0 ? ` ${undecided}+${undecidedEntries}` : "";
+  return `${report.certified ? "certified" : "uncertified"}${counts}`;
+}
+
 /** The lines of a file, which may be compressed. */
 export function linesOf(path: string): object[] {
   const bytes = readFileSync(path);

@@ -83,15 +83,14 @@ test("a header is spelled like any line", async () => {
   expect(verdictOf(await reportOn(committed, header))).toBe("IsMajority");
 });
 
-test("fields that only applied entries have are named as not compared", async () => {
+test("fields that only applied entries have are not certified", async () => {
   const applying = (entry: object) =>
     reportOn([
       ...committed,
       { server: "n1", received: acknowledge("n2", 3), applied: [entry], state: {} },
     ]);
-  const named = "fields of applied entries that the log lacks";
-  expect((await applying({ ...LOG[0], index: 1 })).basis.notCompared).not.toContain(named);
-  expect((await applying({ ...LOG[0], result: 5 })).basis.notCompared).toContain(named);
+  expect((await applying({ ...LOG[0], index: 1 })).certified).toBe(true);
+  expect((await applying({ ...LOG[0], result: 5 })).certified).toBe(false);
 });
 
 test("a term alone is compared, unless the rest has unknown names", async () => {

@@ -1,39 +1,12 @@
-/** A pass that rests on a guess says so. Its twin, which needs no guess, says nothing. */
+/** A run that passes the rules only by a guess is not certified. Its twin needs no guess. */
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
-import { warningLines } from "../../../trace-check/reporting/summary.ts";
 import { written } from "../clients/cases.ts";
 import { ScriptedRun } from "../clients/scripted-run.ts";
 import { fullRun, type Line } from "../damage/correct-runs.ts";
-import { filesOf, verdictOf } from "../handlers/lines.ts";
+import { filesOf, standingOf } from "../handlers/lines.ts";
 
-const GUESSES = {
-  earlier: "older than its request",
-  batch: "is a batch",
-  contained: "has other fields too",
-  reworded: "an entry that no request has",
-  equal: "may be another request's",
-  empty: "a read had to see an entry that looks empty",
-  unlogged: "whose command no line shows",
-  again: "a retry or a new request",
-  kept: "still has the last acknowledged entry",
-  early: "received before it is sent",
-  partial: "that their applied values lack",
-  leftOut: "a state machine had to get",
-  applied: "had applied its index",
-  late: "only a later line shows",
-  resumed: "its first list after a restart",
-};
-
-/** The rule that fails, or the requests (+ entries) that are not decided, and the guesses. */
-async function outcomeOf(lines: readonly object[]): Promise<string> {
-  const report = await checkTraces({ lines });
-  if (!report.passed) return verdictOf(report);
-  const { undecided = 0, undecidedEntries, notCompared } = report.basis;
-  const named = Object.entries(GUESSES).filter(([, text]) => `${notCompared}`.includes(text));
-  const counts = undecidedEntries === undefined ? undecided : `${undecided}+${undecidedEntries}`;
-  return [counts, ...named.map(([name]) => name)].join(" ");
-}
+const outcomeOf = async (lines: readonly object[]) => standingOf(await checkTraces({ lines }));
 
 const asks = (id: string, command: unknown = id) => ({ asked: [{ id, command }] });
 const asked = (command: unknown, id = "c") => written().call("n1", asks(id, command));
@@ -120,93 +93,92 @@ function appliedFirst(applied: readonly string[], state: object) {
 
 // biome-ignore format: one run a line
 const CASES: readonly (readonly [name: string, lines: () => readonly object[], outcome: string])[] = [
-  ["the entry of an earlier, equal request", () => unanswered("incr").answer("n1", "c", 2).lines, "1 earlier"],
-  ["the same with a serial number", () => unanswered(NUMBERED).answer("n1", "c", 2).lines, "0"],
-  ["an entry of its own behind an equal one", () => runs(unanswered("incr"), "incr").answer("n1", "c", 3).lines, "0"],
-  ["a part of another client's list", () => runs(asked("x").call("n1", asks("w", ["del", "x"])), ["del", "x"]).answer("n1", "c", 2).lines, "1 batch"],
-  ["a part of a list that nobody asked for", () => runs(asked("x"), ["del", "x"]).answer("n1", "c", 2).lines, "1 batch"],
-  ["a list whose other part has run before", () => runs(asked("x"), ["c1", "x"]).answer("n1", "c", 2).lines, "2 batch"],
-  ["a command whose own term is the entry's", () => withEntry(runs(asked({ op: "find", term: 1 }), "E").answer("n1", "c", 2).lines, { op: "find" }), "1 contained"],
-  ["a list that has one request twice", () => runs(asked("x"), ["x", "x"]).answer("n1", "c", 2).lines, "1 batch"],
-  ["a list whose other part has run, and got no answer", () => runs(runs(asked("del"), "del").call("n1", asks("d", "x")), ["del", "x"]).answer("n1", "d", 3).lines, "2 batch"],
-  ["a list that is shown after its answer", () => answeredFirst(["del", "x"], ["x"]), "1 batch late"],
-  ["one field of an entry that has no command", () => withEntry(runs(asked("x"), "E").answer("n1", "c", 2).lines, { verb: "del", key: "x" }), "1 contained"],
-  ["all fields of such an entry", () => withEntry(runs(asked({ verb: "del" }), "E").answer("n1", "c", 2).lines, { verb: "del" }), "0"],
-  ["a batch of two requests", () => runs(asked("x").call("n1", asks("y")), ["y", "x"]).answer("n1", "c", 2).answer("n1", "y", 2).lines, "0"],
-  ["a list that is one command", () => acknowledged(["del", "x"]).lines, "0"],
-  ["an entry with more fields than the command", () => withEntry(runs(asked({ op: "put" }), "E").answer("n1", "c", 2).lines, { op: "put", key: "x" }), "1 contained"],
-  ["an entry of which the command is one field", () => withEntry(runs(asked("del"), "E").answer("n1", "c", 2).lines, { op: "del", account: "x" }), "1 contained"],
-  ["an entry with the command and a time", () => withEntry(runs(asked("x"), "E").answer("n1", "c", 2).lines, { command: "x", ts: 5, id: "c" }), "0"],
-  ["a refused command that runs with a time", () => runs(refused({ k: 1 }), { k: 1, ts: 5 }).lines, "1 reworded"],
-  ["the same, refused afterwards", () => runs(asked({ k: 1 }), { k: 1, ts: 5 }).refuse("n1", "c").lines, "1 reworded"],
-  ["a refusal behind an entry without a request", () => runs(written(), "own").call("n1", asks("c")).refuse("n1", "c").lines, "0"],
-  ["a refusal before another request's entry", () => refused({ k: 1 }).write("n1", "d").commit("n1", "n2").lines, "0"],
-  ["a refused request that is logged after its entry", () => runs(written(), "c").call("n1", asks("c")).refuse("n1", "c").lines, "1 earlier equal"],
-  ["the same as the first request", () => runs(new ScriptedRun().elect("n1", "n2"), "c").call("n1", asks("c")).refuse("n1", "c").lines, "1 earlier equal"],
-  ["a refused change, and a change without a request", () => refused("remove n3").append("n1", null, {}, ["n1", "n2"]).lines, "1 reworded"],
-  ["a refused write, and such a change", () => refused("x=1").append("n1", null, {}, ["n1", "n2"]).lines, "0"],
-  ["the same with the command of our adapters", () => refused("x=1").append("n1", "members", {}, ["n1", "n2"]).lines, "0"],
-  ["the same with another command", () => refused("x=1").append("n1", "x=1 at 5", {}, ["n1", "n2"]).lines, "1 reworded"],
-  ["a read behind an acknowledged empty value", () => readAt(acknowledged(""), 1), "1 empty"],
-  ["a read that has it", () => readAt(acknowledged(""), 2), "0"],
-  ["a read behind a leader's empty entry", () => readAt(runs(written(), null), 1), "0"],
-  ["a read behind a no-op with content", () => withEntry(readAt(runs(written(), "E"), 1), { type: "noop", body: "x" }), "1 empty"],
-  ["a read behind a command in a change of members", () => readAt(change("x=1", asks("c", "x=1")).answer("n1", "c", 2), 1), "1 empty"],
-  ["a read behind a change that names its members", () => readAt(change("members n1 n2 n3"), 1), "0"],
-  ["a read that goes back by an entry without content", () => withEntry(readAt(runs(written({ reads: "lease" }), "E").read("n1", "q").answer("n1", "q", 2), 1), { index: 2 }), "1 unlogged"],
-  ["a skipped entry of zeros", () => skipped({ op: 0, key: 0, value: null }), "0+1 leftOut"],
-  ["an applied value that is one field of its entry", () => withEntry(runs(written(), "E").call("n1", { applied: ["c1", "add"] }).lines, { op: "add", amount: 5 }), "0 partial"],
-  ["a skipped empty entry", () => skipped({ type: "EntryNormal", data: null }), "0"],
-  ["a skipped empty value of a client", () => runs(acknowledged(""), "b").call("n1", { applied: ["c1", "b"] }).lines, "0+1 leftOut"],
-  ["a read before the line that shows it as applied", () => [...readAt(written(), 1), { server: "n1", state: { lastApplied: 1 } }], "1 applied"],
-  ["a read behind the line that shows it as applied", () => readAt(written().call("n1", { applied: ["c1"] }), 1), "0"],
-  ["a read before any list has its index", () => readAt(written().call("n1", { applied: [] }), 1), "1 applied"],
-  ["a read from a snapshot that may not be loaded", () => fromSnapshot({}), "1 applied"],
-  ["such a read with lastApplied", () => fromSnapshot({ lastApplied: 1 }), "0"],
-  ["a list that resumes in the middle after a restart", () => resumed({}, ["b"]), "0+1 resumed"],
-  ["the same behind a lastApplied", () => resumed({ lastApplied: 1 }, ["b"]), "0"],
-  ["a skipped entry that only a later line shows", () => appliedFirst(["b"], { lastApplied: 2 }), "0+2 late"],
-  ["a wrong command for such an entry", () => appliedFirst(["a", "z"], {}), "0+2 late"],
+  ["the entry of an earlier, equal request", () => unanswered("incr").answer("n1", "c", 2).lines, "uncertified 1+0"],
+  ["the same with a serial number", () => unanswered(NUMBERED).answer("n1", "c", 2).lines, "certified"],
+  ["an entry of its own behind an equal one", () => runs(unanswered("incr"), "incr").answer("n1", "c", 3).lines, "certified"],
+  ["a part of another client's list", () => runs(asked("x").call("n1", asks("w", ["del", "x"])), ["del", "x"]).answer("n1", "c", 2).lines, "uncertified 1+0"],
+  ["a part of a list that nobody asked for", () => runs(asked("x"), ["del", "x"]).answer("n1", "c", 2).lines, "uncertified 1+0"],
+  ["a list whose other part has run before", () => runs(asked("x"), ["c1", "x"]).answer("n1", "c", 2).lines, "uncertified 2+0"],
+  ["a command whose own term is the entry's", () => withEntry(runs(asked({ op: "find", term: 1 }), "E").answer("n1", "c", 2).lines, { op: "find" }), "uncertified 1+0"],
+  ["a list that has one request twice", () => runs(asked("x"), ["x", "x"]).answer("n1", "c", 2).lines, "uncertified 1+0"],
+  ["a list whose other part has run, and got no answer", () => runs(runs(asked("del"), "del").call("n1", asks("d", "x")), ["del", "x"]).answer("n1", "d", 3).lines, "uncertified 2+0"],
+  ["a list that is shown after its answer", () => answeredFirst(["del", "x"], ["x"]), "uncertified 1+0"],
+  ["one field of an entry that has no command", () => withEntry(runs(asked("x"), "E").answer("n1", "c", 2).lines, { verb: "del", key: "x" }), "uncertified 1+0"],
+  ["all fields of such an entry", () => withEntry(runs(asked({ verb: "del" }), "E").answer("n1", "c", 2).lines, { verb: "del" }), "certified"],
+  ["a batch of two requests", () => runs(asked("x").call("n1", asks("y")), ["y", "x"]).answer("n1", "c", 2).answer("n1", "y", 2).lines, "certified"],
+  ["a list that is one command", () => acknowledged(["del", "x"]).lines, "certified"],
+  ["an entry with more fields than the command", () => withEntry(runs(asked({ op: "put" }), "E").answer("n1", "c", 2).lines, { op: "put", key: "x" }), "uncertified 1+0"],
+  ["an entry of which the command is one field", () => withEntry(runs(asked("del"), "E").answer("n1", "c", 2).lines, { op: "del", account: "x" }), "uncertified 1+0"],
+  ["an entry with the command and a time", () => withEntry(runs(asked("x"), "E").answer("n1", "c", 2).lines, { command: "x", ts: 5, id: "c" }), "certified"],
+  ["a refused command that runs with a time", () => runs(refused({ k: 1 }), { k: 1, ts: 5 }).lines, "uncertified 1+0"],
+  ["the same, refused afterwards", () => runs(asked({ k: 1 }), { k: 1, ts: 5 }).refuse("n1", "c").lines, "uncertified 1+0"],
+  ["a refusal behind an entry without a request", () => runs(written(), "own").call("n1", asks("c")).refuse("n1", "c").lines, "certified"],
+  ["a refusal before another request's entry", () => refused({ k: 1 }).write("n1", "d").commit("n1", "n2").lines, "certified"],
+  ["a refused request that is logged after its entry", () => runs(written(), "c").call("n1", asks("c")).refuse("n1", "c").lines, "uncertified 1+0"],
+  ["the same as the first request", () => runs(new ScriptedRun().elect("n1", "n2"), "c").call("n1", asks("c")).refuse("n1", "c").lines, "uncertified 1+0"],
+  ["a refused change, and a change without a request", () => refused("remove n3").append("n1", null, {}, ["n1", "n2"]).lines, "uncertified 1+0"],
+  ["a refused write, and such a change", () => refused("x=1").append("n1", null, {}, ["n1", "n2"]).lines, "certified"],
+  ["the same with the command of our adapters", () => refused("x=1").append("n1", "members", {}, ["n1", "n2"]).lines, "certified"],
+  ["the same with another command", () => refused("x=1").append("n1", "x=1 at 5", {}, ["n1", "n2"]).lines, "uncertified 1+0"],
+  ["a read behind an acknowledged empty value", () => readAt(acknowledged(""), 1), "uncertified 1+0"],
+  ["a read that has it", () => readAt(acknowledged(""), 2), "certified"],
+  ["a read behind a leader's empty entry", () => readAt(runs(written(), null), 1), "certified"],
+  ["a read behind a no-op with content", () => withEntry(readAt(runs(written(), "E"), 1), { type: "noop", body: "x" }), "uncertified 1+0"],
+  ["a read behind a command in a change of members", () => readAt(change("x=1", asks("c", "x=1")).answer("n1", "c", 2), 1), "uncertified 1+0"],
+  ["a read behind a change that names its members", () => readAt(change("members n1 n2 n3"), 1), "certified"],
+  ["a read that goes back by an entry without content", () => withEntry(readAt(runs(written({ reads: "lease" }), "E").read("n1", "q").answer("n1", "q", 2), 1), { index: 2 }), "uncertified 1+0"],
+  ["a skipped entry of zeros", () => skipped({ op: 0, key: 0, value: null }), "uncertified 0+1"],
+  ["an applied value that is one field of its entry", () => withEntry(runs(written(), "E").call("n1", { applied: ["c1", "add"] }).lines, { op: "add", amount: 5 }), "certified"],
+  ["a skipped empty entry", () => skipped({ type: "EntryNormal", data: null }), "certified"],
+  ["a skipped empty value of a client", () => runs(acknowledged(""), "b").call("n1", { applied: ["c1", "b"] }).lines, "uncertified 0+1"],
+  ["a read before the line that shows it as applied", () => [...readAt(written(), 1), { server: "n1", state: { lastApplied: 1 } }], "uncertified 1+0"],
+  ["a read behind the line that shows it as applied", () => readAt(written().call("n1", { applied: ["c1"] }), 1), "certified"],
+  ["a read before any list has its index", () => readAt(written().call("n1", { applied: [] }), 1), "uncertified 1+0"],
+  ["a read from a snapshot that may not be loaded", () => fromSnapshot({}), "uncertified 1+0"],
+  ["such a read with lastApplied", () => fromSnapshot({ lastApplied: 1 }), "certified"],
+  ["a list that resumes in the middle after a restart", () => resumed({}, ["b"]), "uncertified 0+1"],
+  ["the same behind a lastApplied", () => resumed({ lastApplied: 1 }, ["b"]), "certified"],
+  ["a skipped entry that only a later line shows", () => appliedFirst(["b"], { lastApplied: 2 }), "uncertified 0+2"],
+  ["a wrong command for such an entry", () => appliedFirst(["a", "z"], {}), "uncertified 0+2"],
   ["the same with lastApplied", () => appliedFirst(["a", "z"], { lastApplied: 2 }), "OneEntryPerIndex"],
-  ["the right commands with lastApplied", () => appliedFirst(["a", "b"], { lastApplied: 2 }), "0 late"],
-  ["a list that begins anew after a restart", () => resumed({}, ["c1", "b"]), "0"],
-  ["a refused read that is asked again, and is stale by then", () => deposed(refusedRead()).read("n1", "r").answer("n1", "r", 1).lines, "1 again"],
-  ["a refused read that is asked again, and is fresh", () => deposed(refusedRead()).read("n2", "r").answer("n2", "r", 2).lines, "0"],
-  ["an id that is acknowledged twice for one entry", () => twice("incr"), "1 again"],
-  ["the same id and serial number", () => twice(NUMBERED), "0"],
-  ["an id for another command", () => acknowledged("x").call("n1", asks("c", "y")).lines, "1 again"],
-  ["a message of an unknown type that is received before it is sent", () => hinted(true), "1 early"],
-  ["the same in order", () => hinted(false), "0"],
-  ["restarts that show no log", () => restarted({}), "1 kept"],
-  ["restarts that show the log", () => restarted({ log: [{ term: 1, command: "c1" }] }), "0"],
-  ["a batch that is shown after its answers", () => answeredFirst(["x", "y", "x"], ["x", "y", "x"]), "0 late"],
+  ["the right commands with lastApplied", () => appliedFirst(["a", "b"], { lastApplied: 2 }), "certified"],
+  ["a list that begins anew after a restart", () => resumed({}, ["c1", "b"]), "certified"],
+  ["a refused read that is asked again, and is stale by then", () => deposed(refusedRead()).read("n1", "r").answer("n1", "r", 1).lines, "uncertified 1+0"],
+  ["a refused read that is asked again, and is fresh", () => deposed(refusedRead()).read("n2", "r").answer("n2", "r", 2).lines, "certified"],
+  ["an id that is acknowledged twice for one entry", () => twice("incr"), "uncertified 1+0"],
+  ["the same id and serial number", () => twice(NUMBERED), "certified"],
+  ["an id for another command", () => acknowledged("x").call("n1", asks("c", "y")).lines, "uncertified 1+0"],
+  ["a message of an unknown type that is received before it is sent", () => hinted(true), "uncertified 1+0"],
+  ["the same in order", () => hinted(false), "certified"],
+  ["restarts that show no log", () => restarted({}), "uncertified 1+0"],
+  ["restarts that show the log", () => restarted({ log: [{ term: 1, command: "c1" }] }), "certified"],
+  ["a batch that is shown after its answers", () => answeredFirst(["x", "y", "x"], ["x", "y", "x"]), "certified"],
   ["such a batch that lacks a command", () => answeredFirst(["x", "z"], ["x", "y"]), "AcknowledgedIsCommitted"],
   ["such a batch that lacks a copy", () => answeredFirst(["x", "z"], ["x", "x"]), "AcknowledgedIsCommitted"],
   ["such a batch that is never shown", () => answeredFirst(["x", "y"], ["x", "y"], false), "AcknowledgedIsCommitted"],
 ];
 
-test.each(CASES)("%s", async (_, run, outcome) => {
+test.each(CASES)("%s", async (name, run, outcome) => {
   const lines = run();
   expect(await outcomeOf(lines)).toBe(outcome);
-  if (!/^[1-9]/.test(outcome) || outcome.includes("early")) return;
-  expect((await checkTraces(filesOf(lines))).basis.undecided).toBeGreaterThan(0);
+  // Separate files do not show that a receipt comes too early.
+  if (!/^uncertified [1-9]/.test(outcome) || name.includes("before it is sent")) return;
+  expect(standingOf(await checkTraces(filesOf(lines)))).toMatch(/^uncertified [1-9]/);
 });
 
 test("behind an allowed rule, a log that the last lines leave out may have lost a write", async () => {
   const lost = (server: string) => ({ server, restarted: true, state: { log: [] } });
   const lines = [...written({ allow: ["RecoveredLog"] }).lines, lost("n1"), lost("n2")];
-  expect(await outcomeOf(lines)).toBe("0");
-  expect(await outcomeOf([...lines, { server: "n3", state: { lastLogIndex: 1 } }])).toBe("1 kept");
+  expect(await outcomeOf(lines)).toBe("certified");
+  expect(await outcomeOf([...lines, { server: "n3", state: { lastLogIndex: 1 } }])).toBe("uncertified 1+0");
   expect(await outcomeOf([...lines, lost("n3")])).toBe("AcknowledgedIsKept");
 });
 
-test("a warning counts an entry that a state machine may have skipped", async () => {
-  const report = await checkTraces({ lines: skipped({ op: 0, key: 0, value: null }) });
-  expect(warningLines({ ...report, rules: null }).at(-1)).toBe(
-    "not decided: 1 entry that a state machine may have skipped; --json says why",
-  );
+test("the report counts an entry that a state machine may have skipped", async () => {
+  const { uncertified } = await checkTraces({ lines: resumed({}, ["b"]) });
+  expect(uncertified[0]?.reason).toContain("whether a state machine got 1 entry");
 });
 
 test.each([1, 2, 3])("a run of our core needs no guess, seed %i", async (seed) => {
-  expect(await outcomeOf(fullRun(seed))).toBe("0");
+  expect(await outcomeOf(fullRun(seed))).toBe("certified");
 });

@@ -28,9 +28,9 @@ export class LayoutTrial {
       concatenated: await checkTraces({ lines: concatenated(lines) }, OPTIONS),
     };
     for (const [layout, other] of Object.entries(others)) {
-      // Of two verdicts that differ, the pass must say that it has left a request open.
+      // Of two verdicts that differ, the pass must count a request, and have no certificate.
       const pass = one.passed ? one : other;
-      const isSilent = one.passed !== other.passed && pass.basis.undecided === undefined;
+      const isSilent = one.passed !== other.passed && (pass.certified || !pass.basis.undecided);
       const isAccusation = one.passed && !other.passed && layout !== "reordered";
       if (isSilent || isAccusation) fault(layout, other);
     }

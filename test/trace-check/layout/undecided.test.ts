@@ -1,4 +1,4 @@
-/** A request that passes only for want of an order is counted, and no window excuses one in silence. */
+/** A request that passes the rules only for want of an order is counted, and is not certified. */
 
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -8,14 +8,11 @@ import { withScratchFolder } from "../../../src/support/scratch.ts";
 import { KEPT_BY_ID } from "../../../trace-check/handlers/channel.ts";
 import { oldReply, written } from "../clients/cases.ts";
 import { ScriptedRun, withoutIds } from "../clients/scripted-run.ts";
-import { filesOf, verdictOf } from "../handlers/lines.ts";
+import { filesOf, standingOf, verdictOf } from "../handlers/lines.ts";
 import { check } from "../reports/run-check.ts";
 
-/** The verdict, and the count if there is one. */
 async function outcomeOf(traces: Parameters<typeof checkTraces>[0]): Promise<string> {
-  const report = await checkTraces(traces);
-  const { undecided } = report.basis;
-  return undecided === undefined ? verdictOf(report) : `${undecided} not decided`;
+  return standingOf(await checkTraces(traces));
 }
 
 const asks = (id: string) => ({ asked: [{ id, command: id }] });
@@ -69,29 +66,29 @@ type Case = readonly [name: string, lines: () => readonly object[], one: string,
 
 // biome-ignore format: one run a line
 const CASES: readonly Case[] = [
-  ["a forwarded request that is repeated, and refused twice", () => refusedTwice().lines, "passes", "1 not decided"],
-  ["a reply without an id", () => withoutIds(oldReply().lines), "1 not decided", "1 not decided"],
+  ["a forwarded request that is repeated, and refused twice", () => refusedTwice().lines, "certified", "uncertified 1+0"],
+  ["a reply without an id", () => withoutIds(oldReply().lines), "uncertified 1+0", "uncertified 1+0"],
   ["an old reply behind many others", () => lateReply(600).lines, "LeaderIsConfirmed", "LeaderIsConfirmed"],
-  ["an old reply that is forgotten", () => lateReply(2 * KEPT_BY_ID).lines, "1 not decided", "1 not decided"],
+  ["an old reply that is forgotten", () => lateReply(2 * KEPT_BY_ID).lines, "uncertified 1+0", "uncertified 1+0"],
   ["a minority without ids", () => withoutIds(minority().answer("n1", "r", 0).lines), "LeaderIsConfirmed", "LeaderIsConfirmed"],
-  ["a minority that may have relayed", () => withoutIds(minority().answer("n1", "r", 0).tell("Gossip", "n3", "n2").lines), "LeaderIsConfirmed", "1 not decided"],
-  ["a fresh read under a lease", () => written({ reads: "lease" }).read("n1", "r").answer("n1", "r", 1).lines, "passes", "1 not decided"],
-  ["a command that is forwarded in a logged message", () => written().call("n3", asks("c2")).tell("Forward", "n3", "n1").append("n1", "c2").commit("n1", "n2").answer("n1", "c2", 2).lines, "passes", "passes"],
-  ["a command that is forwarded in secret", () => written().call("n3", asks("c2")).append("n1", "c2").commit("n1", "n2").answer("n1", "c2", 2).lines, "passes", "1 not decided"],
-  ["the same, and refused", () => written().call("n3", asks("c2")).append("n1", "c2").refuse("n3", "c2").lines, "RefusedCannotCommit", "1 not decided"],
-  ["a refusal, and a retry that may have come before it", () => written().write("n1", "c2").refuse("n1", "c2").call("n3", asks("c2")).lines, "RefusedCannotCommit", "1 not decided"],
+  ["a minority that may have relayed", () => withoutIds(minority().answer("n1", "r", 0).tell("Gossip", "n3", "n2").lines), "LeaderIsConfirmed", "uncertified 1+0"],
+  ["a fresh read under a lease", () => written({ reads: "lease" }).read("n1", "r").answer("n1", "r", 1).lines, "certified", "uncertified 1+0"],
+  ["a command that is forwarded in a logged message", () => written().call("n3", asks("c2")).tell("Forward", "n3", "n1").append("n1", "c2").commit("n1", "n2").answer("n1", "c2", 2).lines, "certified", "certified"],
+  ["a command that is forwarded in secret", () => written().call("n3", asks("c2")).append("n1", "c2").commit("n1", "n2").answer("n1", "c2", 2).lines, "certified", "uncertified 1+0"],
+  ["the same, and refused", () => written().call("n3", asks("c2")).append("n1", "c2").refuse("n3", "c2").lines, "RefusedCannotCommit", "uncertified 1+0"],
+  ["a refusal, and a retry that may have come before it", () => written().write("n1", "c2").refuse("n1", "c2").call("n3", asks("c2")).lines, "RefusedCannotCommit", "uncertified 1+0"],
   ["a refusal, and a retry that came after it", () => written().write("n1", "c2").refuse("n1", "c2").tell("Hint", "n1", "n3").call("n3", asks("c2")).lines, "RefusedCannotCommit", "RefusedCannotCommit"],
-  ["a refusal by a follower, and a retry at the leader", () => written().call("n3", asks("c2")).refuse("n3", "c2").write("n1", "c2").commit("n1", "n2").answer("n1", "c2", 2).lines, "passes", "passes"],
-  ["a refusal, where the entry may be that of an equal request", () => written().call("n1", asks("c2")).call("n3", { asked: [{ id: "c3", command: "c2" }] }).append("n1", "c2").refuse("n1", "c2").lines, "1 not decided", "1 not decided"],
-  ["an answer about an entry with the fields of its command", () => flat(put().commit("n1", "n2").answer("n1", "c2", 2)), "passes", "passes"],
+  ["a refusal by a follower, and a retry at the leader", () => written().call("n3", asks("c2")).refuse("n3", "c2").write("n1", "c2").commit("n1", "n2").answer("n1", "c2", 2).lines, "certified", "certified"],
+  ["a refusal, where the entry may be that of an equal request", () => written().call("n1", asks("c2")).call("n3", { asked: [{ id: "c3", command: "c2" }] }).append("n1", "c2").refuse("n1", "c2").lines, "uncertified 1+0", "uncertified 1+0"],
+  ["an answer about an entry with the fields of its command", () => flat(put().commit("n1", "n2").answer("n1", "c2", 2)), "certified", "certified"],
   ["a refusal of such a command", () => flat(put().refuse("n1", "c2")), "RefusedCannotCommit", "RefusedCannotCommit"],
   ["a refusal of a change of the members", () => written().append("n1", "c2", asks("c2"), ["n1", "n2"]).refuse("n1", "c2").lines, "RefusedCannotCommit", "RefusedCannotCommit"],
-  ["a refusal of a command that equals a leader's empty entry", () => written().call("n3", asks("noop")).refuse("n3", "noop").append("n1", "noop").commit("n1", "n2").lines, "1 not decided", "1 not decided"],
+  ["a refusal of a command that equals a leader's empty entry", () => written().call("n3", asks("noop")).refuse("n3", "noop").append("n1", "noop").commit("n1", "n2").lines, "uncertified 1+0", "uncertified 1+0"],
   ["a refusal of an empty command that its call appended", () => written().write("n1", "c2", {}).refuse("n1", "c2").lines, "RefusedCannotCommit", "RefusedCannotCommit"],
-  ["a reply that is sent again with its id, long before and after the read", () => resentReply().lines, "1 not decided", "1 not decided"],
-  ["a session that refuses the second copy of a command", () => written().write("n1", "a", NUMBERED).write("n1", "b", NUMBERED).commit("n1", "n2").answer("n1", "a", 2).refuse("n1", "b").lines, "passes", "passes"],
+  ["a reply that is sent again with its id, long before and after the read", () => resentReply().lines, "uncertified 1+0", "uncertified 1+0"],
+  ["a session that refuses the second copy of a command", () => written().write("n1", "a", NUMBERED).write("n1", "b", NUMBERED).commit("n1", "n2").answer("n1", "a", 2).refuse("n1", "b").lines, "certified", "certified"],
   ["a session that refuses both copies", () => written().write("n1", "a", NUMBERED).write("n1", "b", NUMBERED).commit("n1", "n2").refuse("n1", "a").refuse("n1", "b").lines, "RefusedCannotCommit", "RefusedCannotCommit"],
-  ["a read behind an allowed rule", () => written({ allow: ["LeaderIsConfirmed"] }).read("n1", "r").answer("n1", "r", 1).lines, "passes", "2 not decided"],
+  ["a read behind an allowed rule", () => written({ allow: ["LeaderIsConfirmed"] }).read("n1", "r").answer("n1", "r", 1).lines, "certified", "uncertified 2+0"],
 ];
 
 test.each(CASES)("%s", async (_, run, one, files) => {
@@ -111,21 +108,21 @@ test("a server may refuse the last attempt without knowing that another one's en
   expect(verdictOf(await checkTraces(run((each) => each)))).toBe("RefusedCannotCommit");
 });
 
-test("the count is the last line of a report", async () => {
+test("the report names the first line that leaves a request undecided", async () => {
   const text = withoutIds(oldReply().lines).map((line) => JSON.stringify(line));
   const { exitCode, stdout } = await withScratchFolder("lockstep-undecided-", async (folder) => {
     await writeFile(join(folder, "run.ndjson"), text.join("\n"));
     return await check(folder);
   });
   expect(exitCode).toBe(0);
-  expect(stdout.trimEnd().split("\n").at(-1)).toMatch(/^not decided: 1 request of clients/);
+  expect(stdout).toContain("UNCERTIFIED");
+  expect(stdout).toContain(`:${text.length}: the trace shows too little to decide 1 request`);
 });
 
-test("a pass says if a refusal could not be compared with a new entry", async () => {
+test("a refusal that cannot be compared with a new entry is not certified", async () => {
   const text = JSON.stringify(put().refuse("n1", "c2").lines);
   const lines = JSON.parse(text.replaceAll(/("term":1),"command":\{(.*?)\}/g, '$1,$2,"ts":5'));
-  const { basis } = await checkTraces({ lines });
-  expect(basis.notCompared).toContainEqual(expect.stringContaining("exactly as it stands there"));
+  expect(await outcomeOf({ lines })).toBe("uncertified 1+0");
 });
 
 test.each([{}, { currentTerm: 1 }, { log: [3, []] }])(
@@ -139,10 +136,9 @@ test.each([{}, { currentTerm: 1 }, { log: [3, []] }])(
 );
 
 test.each([
-  ["a later request", written()],
-  ["the first request", new ScriptedRun().elect("n1", "n2")],
-])("a pass says that an entry is older than %s", async (_, run) => {
-  const { lines } = run.append("n1", "a").call("n3", asks("a")).commit("n1", "n2");
-  const { basis } = await checkTraces({ lines });
-  expect(basis.notCompared.join()).toContain("older than its request");
+  ["a later request", written(), 2],
+  ["the first request", new ScriptedRun().elect("n1", "n2"), 1],
+])("an entry that is older than %s does not answer it", async (_, run, index) => {
+  run.append("n1", "a").call("n3", asks("a")).commit("n1", "n2");
+  expect(await outcomeOf(run.answer("n1", "a", index))).toBe("uncertified 1+0");
 });

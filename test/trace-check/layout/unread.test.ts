@@ -1,4 +1,4 @@
-/** What the check does not read, or cannot know at the start of a trace, a pass must name. */
+/** What the check does not read, or cannot know at the start of a trace. */
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -6,7 +6,7 @@ import { gzipSync } from "node:zlib";
 import { afterAll, expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
 import { written } from "../clients/cases.ts";
-import { HEADER } from "../handlers/lines.ts";
+import { HEADER, standingOf } from "../handlers/lines.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "lockstep-unread-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -16,7 +16,7 @@ const textOf = (lines: readonly object[]) => lines.map((it) => `${JSON.stringify
 async function passOf(traces: Parameters<typeof checkTraces>[0]): Promise<string> {
   const report = await checkTraces(traces, { engine: "compiled", strict: true });
   expect(report.passed).toBe(true);
-  return JSON.stringify([report.notes, report.basis.notCompared]);
+  return JSON.stringify([report.notes, standingOf(report)]);
 }
 
 test.each([0, 8])("two members of gzip with %i zeros between them", async (zeros) => {
@@ -60,14 +60,14 @@ test("an idle line is no election, also with --strict", async () => {
 });
 
 test.each([
-  [{ snapshotIndex: 1, snapshotTerm: 1, log: [] }, true],
-  [{ log: LOG }, false],
-])("an entry that is sent from the initial state %j", async (state, isNamed) => {
+  [{ snapshotIndex: 1, snapshotTerm: 1, log: [] }, "uncertified"],
+  [{ log: LOG }, "certified"],
+])("an entry that is sent from the initial state %j", async (state, outcome) => {
   const position = { prevLogIndex: 0, prevLogTerm: 0 };
   const sent = [{ type: "AppendEntriesRequest", to: "n3", term: 2, ...position, entries: LOG }];
   const start = [HEADER, initial("n1", state), initial("n2", state)];
   const lines = [...start, ...ELECTION, { server: "n1", sent, state: { currentTerm: 2 } }];
-  expect((await passOf({ lines })).includes("behind an initial snapshot")).toBe(isNamed);
+  expect(standingOf(await checkTraces({ lines }))).toBe(outcome);
 });
 
 test.each([

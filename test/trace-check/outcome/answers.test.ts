@@ -164,7 +164,7 @@ test("in several files, only messages make an answer earlier than a read", () =>
 });
 
 test("its memory for clients grows with the open requests, and not with the trace", () => {
-  const { judge, take, undecided } = secondJudge();
+  const { judge, take } = secondJudge();
   take(asks("n2", "old"));
   for (let index = 1; index <= 3 * MAX_CLOSED; index++) {
     take({
@@ -182,8 +182,6 @@ test("its memory for clients grows with the open requests, and not with the trac
     });
     if (judge.clientMemory > 6 * MAX_CLOSED) expect.fail(`${judge.clientMemory} at ${index}`);
   }
-  judge.end();
-  expect(undecided.reasons.join()).toContain("the check has forgotten");
   expect(take(answers("n2", "old", 0))).toBeNull();
   take(asks("n2", "new"));
   expect(take(answers("n2", "new", 1))).toBe("ReadsAreFresh");
@@ -223,13 +221,11 @@ test("an acknowledged write must be on some server when the trace ends", () => {
   expect(outcomeOf([...written, wiped, copy], { header })).toBe("AcknowledgedIsKept");
 });
 
-test("a pass names the reads that it could not compare", () => {
-  const { judge, take, undecided } = secondJudge();
+test("a read that cannot be compared is counted", () => {
+  const { take, undecided } = secondJudge();
   take({ ...commits("n1", "a"), applied: [] });
   for (const call of [asks("n1", "r"), answers("n1", "r", 1)]) take(call);
-  expect(undecided.reasons).toEqual([expect.stringContaining("had applied its index")]);
-  take(asks("n1", "r"));
-  expect(judge.notCompared(true)).toContainEqual(expect.stringContaining("asked again"));
+  expect(undecided.count).toBe(1);
 });
 
 test("a lastApplied that never leaves 0 may be a field that the program does not set", () => {
@@ -237,7 +233,7 @@ test("a lastApplied that never leaves 0 may be a field that the program does not
   const { judge, take, undecided } = secondJudge();
   for (const call of [commits("n1", "a"), asks("n1", "r"), read]) expect(take(call)).toBeNull();
   expect(judge.end()).toBeNull();
-  expect(undecided.reasons).toEqual([expect.stringContaining("had applied its index")]);
+  expect(undecided.count).toBe(1);
   expect(take({ server: "n1", state: { lastApplied: 1 } })).toBe("ReadsAreApplied");
 });
 

@@ -96,13 +96,11 @@ test("an allowed rule is counted", async () => {
   });
 });
 
-test("a pass admits a leader whose file is cut", async () => {
+test("a leader whose file is cut is neither accused nor certified", async () => {
   const script = new Script().elect(1, "2", 1);
   script.receive(script.append(1, 2, 1, EMPTY, [entry(1)], 1));
   script.lines.splice(-2, 1);
-  const { passed, basis } = await checkTraces(script);
-  expect(passed).toBe(true);
-  expect(basis.notCompared).toContain("decisions of a leader whose own lines are missing");
+  expect(await checkTraces(script)).toMatchObject({ passed: true, certified: false });
 });
 
 test("a server that votes for itself in a message votes for no other", async () => {
@@ -141,10 +139,10 @@ test.each<[string, Script]>([
       .copy(1, "2", 1, EMPTY, [entry(1)])
       .copy(1, "3", 1, [5, 0], [entry(1)]),
   ],
-])("a pass admits %s", async (what, script) => {
-  const { passed, basis } = await checkTraces(script);
-  expect(passed).toBe(true);
-  expect(basis.notCompared).toContain(what);
+])("no certificate: %s", async (_, script) => {
+  const report = await checkTraces(script);
+  console.log(report.hiddenEntries);
+  expect(report).toMatchObject({ passed: true, certified: false });
 });
 
 const without = (isLeftOut: (line: Line) => boolean) => run(true).filter((it) => !isLeftOut(it));

@@ -1,14 +1,9 @@
 /** What the reports say about `votersChange`. Its verdicts are in twins.ts. */
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
-import {
-  AFTER_UNKNOWN_VOTERS,
-  BY_SINGLE_VOTER,
-  LEADERS_OWN_COPY,
-} from "../../../trace-check/wire/leaders.ts";
-import { BY_UNSENT_CHANGE } from "../../../trace-check/wire/members.ts";
 import { UNSENT_CHANGE } from "../../../trace-check/wire/rules.ts";
 import type { Line } from "../damage/correct-runs.ts";
+import { standingOf } from "../handlers/lines.ts";
 import { change, EMPTY, entry, Script } from "./script.ts";
 
 /** n1 has the votes of all. It calls its first entry committed when these followers have it. */
@@ -67,25 +62,25 @@ function changesAfterUnsentEntry() {
 }
 
 test.each([
-  ["half commit", BY_UNSENT_CHANGE, commitWith("1234", "2", CHANGING)],
-  ["a leader applies what half have", BY_UNSENT_CHANGE, onHalf(CHANGING).apply(1, 1, "set 1")],
+  ["half commit", "certified", commitWith("1234", "2", CHANGING)],
+  ["a leader applies what half have", "certified", onHalf(CHANGING).apply(1, 1, "set 1")],
   [
     "the next leader commits what half had",
-    BY_UNSENT_CHANGE,
+    "certified",
     onHalf(CHANGING).elect(2, "134", 2, [1, 1]).commit(2, 2, [1, 1]),
   ],
-  ["half have an entry without the leader", LEADERS_OWN_COPY, commitWith("1234", "23", CHANGING)],
-  ["one of two goes on alone", BY_SINGLE_VOTER, ofTwo(CHANGING).apply(1, 2, "change")],
+  ["half have an entry without the leader", "certified", commitWith("1234", "23", CHANGING)],
+  ["one of two goes on alone", "certified", ofTwo(CHANGING).apply(1, 2, "change")],
   [
     "a leader inherits an unsent entry as committed",
-    BY_SINGLE_VOTER,
+    "certified",
     withUnsentEntry().elect(1, "23", 2, [1, 1]).commit(1, 2, [1, 1]),
   ],
-  ["a change follows an unsent entry", AFTER_UNKNOWN_VOTERS, changesAfterUnsentEntry()],
-])("a pass admits its guess: %s", async (_, admission, { lines }) => {
-  const { passed, basis } = await checkTraces({ lines });
-  expect(passed).toBe(true);
-  expect(basis.notCompared).toContain(admission);
+  ["a change follows an unsent entry", "certified", changesAfterUnsentEntry()],
+])("%s: %s", async (_, outcome, { lines }) => {
+  const report = await checkTraces({ lines });
+  console.log(report.hiddenEntries);
+  expect(standingOf(report)).toBe(outcome);
 });
 
 test.each([
@@ -94,8 +89,7 @@ test.each([
 ])("voters %s, acknowledged by [%s]: the pass needs no guess", async (servers, followers) => {
   const fixed = await checkTraces({ lines: commitWith(servers, followers).lines });
   const changing = await checkTraces({ lines: commitWith(servers, followers, CHANGING).lines });
-  expect(changing.passed).toBe(true);
-  expect(changing.basis.notCompared).toEqual(fixed.basis.notCompared);
+  expect([fixed, changing]).toMatchObject(Array(2).fill({ certified: true, hiddenEntries: 0 }));
 });
 
 test.each([
