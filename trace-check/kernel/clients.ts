@@ -173,11 +173,12 @@ export class Clients {
   }
 
   /** The requested commands in an entry: its command, its fields beside the term, or a batch. */
-  #commandsIn({ command, others, logged }: Entry): readonly Equals[] {
+  #commandsIn({ command, commandName = "command", others, logged }: Entry): readonly Equals[] {
     const { term, index, ...flat } = logged;
     const requested = (values: readonly unknown[]) =>
       values.flatMap((it) => this.#byCommand.get(canonical(it)) ?? []);
-    const whole = requested(others === undefined ? [command] : [flat, command]);
+    const isBare = others === undefined && commandName === "command";
+    const whole = requested(isBare ? [command] : [flat, command]);
     return whole.length === 0 && Array.isArray(command) ? requested(command) : whole;
   }
 }

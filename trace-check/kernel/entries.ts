@@ -164,6 +164,7 @@ export class Entries {
 
 /** A missing command equals null, because many encoders leave that out. */
 function hasSameContent(one: Entry, other: Entry): boolean {
+  if (one.commandName && other.commandName && one.commandName !== other.commandName) return false;
   return isSame(one.command, other.command) && isSame(one.others, other.others);
 }
 

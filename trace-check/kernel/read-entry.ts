@@ -12,6 +12,8 @@ export interface Entry {
   readonly term: number | undefined;
   readonly index: number | undefined;
   readonly command: unknown;
+  /** The field that has the command. Its name may be content, as in `{"Incr":"x"}`. */
+  readonly commandName: string | undefined;
   /** All its other fields. They belong to its content, as the command does. */
   readonly others: Fields | undefined;
   readonly configuration: Voters | undefined;
@@ -32,10 +34,18 @@ export function readEntry(logged: unknown, reader: Reader): Entry {
     term: reader.term(own.term, "an entry's term"),
     index: reader.position(own.index, "an entry's index"),
     command: own.command,
+    commandName: own.command === undefined ? undefined : commandNameIn(logged as Fields, reader),
     others: content === null ? others : { ...others, configuration: content },
     configuration,
     logged: logged as Fields,
   };
+}
+
+function commandNameIn(logged: Fields, reader: Reader): string | undefined {
+  if ("command" in logged) return "command";
+  const names = Object.keys(logged).sort();
+  const name = names.find((key) => reader.ownName("entry", key, logged) === "command");
+  return name === "Command" ? "command" : name;
 }
 
 function readVoters(own: Fields, reader: Reader): Voters | undefined {
