@@ -103,7 +103,7 @@ export class JudgedTrace {
     return violation;
   }
 
-  /** Safe differences from the paper, and what was not compared. */
+  /** Safe differences from the paper, and notes on how the lines were logged. */
   notes(): readonly { readonly kind: string; readonly text: string }[] {
     const judge = this.#judge;
     if (judge === null) return [];

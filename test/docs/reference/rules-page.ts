@@ -17,7 +17,6 @@ function safeDesigns(): string {
   return table(["rule", "is broken by a Raft that", "allow it only if"], rows);
 }
 
-
 /** docs/rules.md */
 export function rulesPage(): string {
   const outcome = Object.entries(OUTCOME_PROPERTIES).map(([name, [, text]]) => [code(name), text]);

@@ -54,7 +54,6 @@ test("under a lease, a read needs no evidence, and is not certified", async () =
   expect(standingOf(report)).toBe("uncertified");
 });
 
-
 test.each([
   ["asked[0]", { asked: [{ id: "c" }] }],
   ["asked[0].id", { asked: [{ read: true }] }],

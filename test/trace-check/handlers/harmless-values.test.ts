@@ -14,12 +14,18 @@ async function unreadIn(lines: readonly object[]): Promise<readonly string[]> {
 }
 
 test.each([
-  ["whether a refusal", { server: "n1", received: denial, state: {} }],
-  ["only its receiver logs it", { server: "n3", received: vote, state: {} }],
-  ["is no candidate", { server: "n1", state: { role: "Leader", votesGranted: ["n3"] } }],
-  ["own matchIndex", { server: "n1", state: { role: "Leader", matchIndex: { n1: 9 } } }],
-  ["is below snapshotIndex", { server: "n1", state: { snapshotIndex: 1, lastLogIndex: 0 } }],
-  ["of other servers", { server: "n2", state: { matchIndex: { n1: 9 } } }],
+  ["refusals", { server: "n1", received: denial, state: {} }],
+  ["uncertified", { server: "n3", received: vote, state: {} }],
+  [
+    "votesGranted outside a campaign",
+    { server: "n1", state: { role: "Leader", votesGranted: ["n3"] } },
+  ],
+  [
+    "matchIndex that no commit rests on",
+    { server: "n1", state: { role: "Leader", matchIndex: { n1: 9 } } },
+  ],
+  ["the end of an empty log", { server: "n1", state: { snapshotIndex: 1, lastLogIndex: 0 } }],
+  ["matchIndex that no commit rests on", { server: "n2", state: { matchIndex: { n1: 9 } } }],
 ])("%s: %j", async (text, line) => {
   const { lines } = written();
   expect(await unreadIn(lines)).not.toContain(text);

@@ -127,7 +127,9 @@ test.each(FORMATS)("a pass says what it rests on with --format %s", async (forma
     path("verdicts/no-state.ndjson"),
   );
   expect(exitCode).toBe(0);
-  expect(stdout + stderr).toMatch(/(notCompared|not always logged)\W+currentTerm\W+votedFor\W+role\W+log/i);
+  expect(stdout + stderr).toMatch(
+    /(notCompared|not always logged)\W+currentTerm\W+votedFor\W+role\W+log/i,
+  );
   expect(stdout + stderr).toMatch(
     /2 servers \(n1, n2\), terms up to 1, 1 leader, 1 committed entry, 0 restarts|"highestTerm": 1/,
   );

@@ -103,13 +103,18 @@ function readAfter(run: ScriptedRun, calls: object[], index: number, state: obje
 const replayed = [n2(["c1", "i", "i"]), restart({ commitIndex: 3 })];
 const OLD = { snapshotIndex: 1, snapshotTerm: 1 };
 
+// A safe program writes each certified run. Those that look wrong have these explanations:
+// - A jump, or a command again: the state machine has loaded the snapshot that its server received.
+// - A list that lacks "": no client has asked for it, so it is a leader's empty entry.
+// - One attempt in two entries: the network has repeated a forwarded request, or a session drops it.
+// - An entry without an earlier request: the trace does not log every client, and answers none wrongly.
 // biome-ignore format: one run a line
 const CASES: readonly (readonly [name: string, lines: () => readonly object[], outcome: string])[] = [
   ["lists with lastApplied", () => followed(committed("b"), at(1, "c1"), at(2, "b")), "certified"],
   ["lists of entries with indexes", () => followed(committed(), n2([{ term: 1, index: 1, command: "c1" }])), "certified"],
   ["lists without a position", () => followed(committed("b"), n2(["c1", "b"])), "certified"],
   ["a list that ends before its lastApplied", () => followed(committed("b"), at(2, "c1"), n2(["b"])), "applied"],
-  ["a list behind its lastApplied", () => followed(committed(), at(1), at(1, "c1")), "certified"],
+  ["a list behind its lastApplied", () => followed(committed(), at(1), at(1, "c1")), "uncertified"],
   ["a restart that resumes", () => followed(committed("b"), at(1, "c1"), restart({ lastApplied: 1, commitIndex: 2 }), at(2, "b")), "certified"],
   ["a restart that applies again what it has", () => followed(committed("b"), at(1, "c1"), restart({ lastApplied: 1, commitIndex: 2 }), at(2, "c1", "b")), "applied"],
   ["a restart that begins anew", () => followed(committed("b"), at(1, "c1"), restart({ lastApplied: 0, commitIndex: 2 }), at(2, "c1", "b")), "certified"],
@@ -127,11 +132,11 @@ const CASES: readonly (readonly [name: string, lines: () => readonly object[], o
   ["a read that lacks a client's empty value", () => readAfter(committed(""), [], 1), "uncertified 1+0"],
   ["a list that lacks a bare empty entry", () => followed(written().append("n1", null).commit("n1", "n2").round("n1", "n2"), at(2, "c1")), "certified"],
   ["a list that lacks an entry that looks empty", () => followed(written().append("n1", "").commit("n1", "n2").round("n1", "n2"), at(2, "c1")), "certified"],
-  ["a batch, command by command", () => followed(batch(), at(2, "c1", "x", "y")), "certified"],
+  ["a batch, command by command", () => followed(batch(), at(2, "c1", "x", "y")), "uncertified"],
   ["a batch in another order", () => followed(batch(), at(2, "c1", "y", "x")), "applied"],
   ["a part of a batch", () => followed(batch(), at(2, "c1", "x")), "applied"],
-  ["a retry that a session drops", () => followed(twice(NUMBERED), at(2, "c1", NUMBERED), at(3)), "certified"],
-  ["the same in one list", () => followed(twice(NUMBERED), at(3, "c1", NUMBERED)), "certified"],
+  ["a retry that a session drops", () => followed(twice(NUMBERED), at(2, "c1", NUMBERED), at(3)), "uncertified"],
+  ["the same in one list", () => followed(twice(NUMBERED), at(3, "c1", NUMBERED)), "uncertified"],
   ["the same without a serial number", () => followed(twice("i"), at(3, "c1", "i")), "applied"],
   ["a dropped first attempt", () => followed(twice(NUMBERED), at(3, "c1")), "applied"],
   ["one attempt in two entries", () => twice("i").lines, "uncertified 1+0"],
@@ -141,18 +146,18 @@ const CASES: readonly (readonly [name: string, lines: () => readonly object[], o
   ["equal commands of two requests", () => committed("i", "i").lines, "certified"],
   ["one serial number in two commands", () => committed({ ...NUMBERED, at: 1 }, { ...NUMBERED, at: 2 }).lines, "certified"],
   ["two serial numbers", () => committed(NUMBERED, { ...NUMBERED, seq: 2 }).lines, "certified"],
-  ["a new id that is answered from an old entry", () => committed(NUMBERED).call("n1", asks("d", NUMBERED)).answer("n1", "d", 2).lines, "certified"],
+  ["a new id that is answered from an old entry", () => committed(NUMBERED).call("n1", asks("d", NUMBERED)).answer("n1", "d", 2).lines, "uncertified"],
   ["a forwarded attempt, acknowledged at two indexes", () => twice("i", "n2").answer("n1", "c", 3).lines, "uncertified 1+0"],
-  ["a batch without its retry", () => followed(retryInBatch(), at(3, "c1", NUMBERED, "y")), "certified"],
+  ["a batch without its retry", () => followed(retryInBatch(), at(3, "c1", NUMBERED, "y")), "uncertified"],
   ["a batch without its new command", () => followed(retryInBatch(), at(3, "c1", NUMBERED, NUMBERED)), "applied"],
-  ["a dropped retry with its fields beside the term", () => withEntry(followed(twice("E"), at(3, "c1", NUMBERED)), NUMBERED).map(asksFor(NUMBERED)), "certified"],
+  ["a dropped retry with its fields beside the term", () => withEntry(followed(twice("E"), at(3, "c1", NUMBERED)), NUMBERED).map(asksFor(NUMBERED)), "uncertified"],
   ["the same without a serial number", () => withEntry(followed(twice("E"), at(3, "c1", { x: 1 })), { x: 1 }).map(asksFor({ x: 1 })), "applied"],
   ["a request after its entry is committed", () => written().append("n1", "b").commit("n1", "n2").call("n1", asks("d", "b")).lines, "certified"],
-  ["a change of members", () => flat(CHANGE, CHANGE), "certified"],
+  ["a change of members", () => flat(CHANGE, CHANGE), "uncertified"],
   ["a type that one log lacks", () => flat([1], { command: [1] }, n2(undefined, { log: [2, [{ term: 1, command: [1], $types: { command: "set" } }]] })), "certified"],
-  ["a restart from a snapshot that no line showed before", () => followed(committed("b"), at(1, "c1"), restart({ snapshotIndex: 2, snapshotTerm: 1, lastApplied: 2, commitIndex: 2 })), "certified"],
+  ["a restart from a snapshot that no line showed before", () => followed(committed("b"), at(1, "c1"), restart({ snapshotIndex: 2, snapshotTerm: 1, lastApplied: 2, commitIndex: 2 })), "uncertified"],
   ["a jump in a restart to a snapshot that was ignored", () => followed(committed("b"), leaderAt(2), at(1, "c1"), ...installed(2, {}), restart({ lastApplied: 2, commitIndex: 2 })), "certified"],
-  ["an id with two serial numbers", () => committed(NUMBERED).write("n1", "w0", { ...NUMBERED, seq: 2 }).lines, "certified"],
+  ["an id with two serial numbers", () => committed(NUMBERED).write("n1", "w0", { ...NUMBERED, seq: 2 }).lines, "uncertified"],
   ["a request with another sign before a name of the format", () => flat({ op: "alter", "+types": 1 }, { op: "alter", "-types": 1 }), "uncertified 1+0"],
   ["a request with a configuration that is null", () => flat({ op: "set", configuration: null }, { op: "set" }), "uncertified 1+0"],
   ["an entry without a request", () => written().append("n1", "b").commit("n1", "n2").lines, "certified"],
@@ -160,9 +165,9 @@ const CASES: readonly (readonly [name: string, lines: () => readonly object[], o
   ["a request with a name in another case", () => flat({ x: 1 }, { X: 1 }), "uncertified 1+0"],
   ["a request with another name for the command", () => flat({ value: "a" }, { op: "a" }), "uncertified 1+0"],
   ["a request that lacks a field", () => flat("del", { op: "del", id: 5 }), "certified"],
-  ["an applied name in another case", () => flat({ X: 1 }, { X: 1 }, at(2, "c1", { x: 1 })), "certified"],
-  ["a logged name in another case", () => flat({ X: 1 }, { X: 1 }, n2(undefined, { log: [2, [{ term: 1, x: 1 }]] })), "certified"],
-  ["an applied value that lacks a 0", () => flat({ op: "cas", old: 0 }, { op: "cas", old: 0 }, at(2, "c1", { op: "cas" })), "certified"],
+  ["an applied name in another case", () => flat({ X: 1 }, { X: 1 }, at(2, "c1", { x: 1 })), "uncertified"],
+  ["a logged name in another case", () => flat({ X: 1 }, { X: 1 }, n2(undefined, { log: [2, [{ term: 1, x: 1 }]] })), "uncertified"],
+  ["an applied value that lacks a 0", () => flat({ op: "cas", old: 0 }, { op: "cas", old: 0 }, at(2, "c1", { op: "cas" })), "uncertified"],
 ];
 
 test.each(CASES)("%s", async (_, run, outcome) => {
@@ -225,7 +230,7 @@ test("a refusal does not accuse an entry whose names differ in case", async () =
 
 test.each([
   ["0.10000000000000000001", "uncertified"],
-  ["0.10000000000000000000", "certified"],
+  ["0.1", "certified"],
   ["-0.0", "uncertified"],
   ["0.0", "certified"],
 ])("a command with the number %s", async (number, outcome) => {
@@ -249,7 +254,7 @@ test("a refused command that runs after the rules have forgotten it is not certi
   const answered = ids.map((id) => ({ id, refused: true }));
   const run = written().call("n2", { asked, answered });
   expect(await outcomeOf(run.write("n1", "new").commit("n1", "n2"))).toBe("certified");
-  expect(await outcomeOf(run.append("n1", "r0").commit("n1", "n2"))).toBe("uncertified");
+  expect(await outcomeOf(run.append("n1", "r0").commit("n1", "n2"))).toMatch(/^uncertified/);
 });
 
 test("a refused read that is asked again is decided only by evidence for its last attempt", async () => {

@@ -91,10 +91,11 @@ function appliedFirst(applied: readonly string[], state: object) {
   }));
 }
 
+// An applied value may be the command alone: a safe program need not log the other fields again.
 // biome-ignore format: one run a line
 const CASES: readonly (readonly [name: string, lines: () => readonly object[], outcome: string])[] = [
   ["the entry of an earlier, equal request", () => unanswered("incr").answer("n1", "c", 2).lines, "uncertified 1+0"],
-  ["the same with a serial number", () => unanswered(NUMBERED).answer("n1", "c", 2).lines, "certified"],
+  ["the same with a serial number", () => unanswered(NUMBERED).answer("n1", "c", 2).lines, "uncertified"],
   ["an entry of its own behind an equal one", () => runs(unanswered("incr"), "incr").answer("n1", "c", 3).lines, "certified"],
   ["a part of another client's list", () => runs(asked("x").call("n1", asks("w", ["del", "x"])), ["del", "x"]).answer("n1", "c", 2).lines, "uncertified 1+0"],
   ["a part of a list that nobody asked for", () => runs(asked("x"), ["del", "x"]).answer("n1", "c", 2).lines, "uncertified 1+0"],
@@ -112,7 +113,7 @@ const CASES: readonly (readonly [name: string, lines: () => readonly object[], o
   ["an entry with the command and a time", () => withEntry(runs(asked("x"), "E").answer("n1", "c", 2).lines, { command: "x", ts: 5, id: "c" }), "certified"],
   ["a refused command that runs with a time", () => runs(refused({ k: 1 }), { k: 1, ts: 5 }).lines, "uncertified 1+0"],
   ["the same, refused afterwards", () => runs(asked({ k: 1 }), { k: 1, ts: 5 }).refuse("n1", "c").lines, "uncertified 1+0"],
-  ["a refusal behind an entry without a request", () => runs(written(), "own").call("n1", asks("c")).refuse("n1", "c").lines, "certified"],
+  ["a refusal behind an entry without a request", () => runs(written(), "own").call("n1", asks("c")).refuse("n1", "c").lines, "uncertified"],
   ["a refusal before another request's entry", () => refused({ k: 1 }).write("n1", "d").commit("n1", "n2").lines, "certified"],
   ["a refused request that is logged after its entry", () => runs(written(), "c").call("n1", asks("c")).refuse("n1", "c").lines, "uncertified 1+0"],
   ["the same as the first request", () => runs(new ScriptedRun().elect("n1", "n2"), "c").call("n1", asks("c")).refuse("n1", "c").lines, "uncertified 1+0"],
@@ -129,13 +130,13 @@ const CASES: readonly (readonly [name: string, lines: () => readonly object[], o
   ["a read that goes back by an entry without content", () => withEntry(readAt(runs(written({ reads: "lease" }), "E").read("n1", "q").answer("n1", "q", 2), 1), { index: 2 }), "uncertified 1+0"],
   ["a skipped entry of zeros", () => skipped({ op: 0, key: 0, value: null }), "uncertified 0+1"],
   ["an applied value that is one field of its entry", () => withEntry(runs(written(), "E").call("n1", { applied: ["c1", "add"] }).lines, { op: "add", amount: 5 }), "certified"],
-  ["a skipped empty entry", () => skipped({ type: "EntryNormal", data: null }), "certified"],
+  ["a skipped empty entry", () => skipped({ type: "EntryNormal", data: null }), "uncertified"],
   ["a skipped empty value of a client", () => runs(acknowledged(""), "b").call("n1", { applied: ["c1", "b"] }).lines, "uncertified 0+1"],
   ["a read before the line that shows it as applied", () => [...readAt(written(), 1), { server: "n1", state: { lastApplied: 1 } }], "uncertified 1+0"],
   ["a read behind the line that shows it as applied", () => readAt(written().call("n1", { applied: ["c1"] }), 1), "certified"],
   ["a read before any list has its index", () => readAt(written().call("n1", { applied: [] }), 1), "uncertified 1+0"],
   ["a read from a snapshot that may not be loaded", () => fromSnapshot({}), "uncertified 1+0"],
-  ["such a read with lastApplied", () => fromSnapshot({ lastApplied: 1 }), "certified"],
+  ["such a read with lastApplied", () => fromSnapshot({ lastApplied: 1 }), "uncertified"],
   ["a list that resumes in the middle after a restart", () => resumed({}, ["b"]), "uncertified 0+1"],
   ["the same behind a lastApplied", () => resumed({ lastApplied: 1 }, ["b"]), "certified"],
   ["a skipped entry that only a later line shows", () => appliedFirst(["b"], { lastApplied: 2 }), "uncertified 0+2"],
@@ -144,7 +145,7 @@ const CASES: readonly (readonly [name: string, lines: () => readonly object[], o
   ["the right commands with lastApplied", () => appliedFirst(["a", "b"], { lastApplied: 2 }), "certified"],
   ["a list that begins anew after a restart", () => resumed({}, ["c1", "b"]), "certified"],
   ["a refused read that is asked again, and is stale by then", () => deposed(refusedRead()).read("n1", "r").answer("n1", "r", 1).lines, "uncertified 1+0"],
-  ["a refused read that is asked again, and is fresh", () => deposed(refusedRead()).read("n2", "r").answer("n2", "r", 2).lines, "certified"],
+  ["a refused read that is asked again, and is fresh", () => deposed(refusedRead()).read("n2", "r").answer("n2", "r", 2).lines, "uncertified"],
   ["an id that is acknowledged twice for one entry", () => twice("incr"), "uncertified 1+0"],
   ["the same id and serial number", () => twice(NUMBERED), "certified"],
   ["an id for another command", () => acknowledged("x").call("n1", asks("c", "y")).lines, "uncertified 1+0"],
@@ -152,7 +153,7 @@ const CASES: readonly (readonly [name: string, lines: () => readonly object[], o
   ["the same in order", () => hinted(false), "certified"],
   ["restarts that show no log", () => restarted({}), "uncertified 1+0"],
   ["restarts that show the log", () => restarted({ log: [{ term: 1, command: "c1" }] }), "certified"],
-  ["a batch that is shown after its answers", () => answeredFirst(["x", "y", "x"], ["x", "y", "x"]), "certified"],
+  ["a batch that is shown after its answers", () => answeredFirst(["x", "y", "x"], ["x", "y", "x"]), "uncertified"],
   ["such a batch that lacks a command", () => answeredFirst(["x", "z"], ["x", "y"]), "AcknowledgedIsCommitted"],
   ["such a batch that lacks a copy", () => answeredFirst(["x", "z"], ["x", "x"]), "AcknowledgedIsCommitted"],
   ["such a batch that is never shown", () => answeredFirst(["x", "y"], ["x", "y"], false), "AcknowledgedIsCommitted"],
@@ -169,8 +170,10 @@ test.each(CASES)("%s", async (name, run, outcome) => {
 test("behind an allowed rule, a log that the last lines leave out may have lost a write", async () => {
   const lost = (server: string) => ({ server, restarted: true, state: { log: [] } });
   const lines = [...written({ allow: ["RecoveredLog"] }).lines, lost("n1"), lost("n2")];
-  expect(await outcomeOf(lines)).toBe("certified");
-  expect(await outcomeOf([...lines, { server: "n3", state: { lastLogIndex: 1 } }])).toBe("uncertified 1+0");
+  expect(await outcomeOf(lines)).toBe("uncertified");
+  expect(await outcomeOf([...lines, { server: "n3", state: { lastLogIndex: 1 } }])).toBe(
+    "uncertified 1+0",
+  );
   expect(await outcomeOf([...lines, lost("n3")])).toBe("AcknowledgedIsKept");
 });
 

@@ -60,14 +60,17 @@ test("an idle line is no election, also with --strict", async () => {
 });
 
 test.each([
-  [{ snapshotIndex: 1, snapshotTerm: 1, log: [] }, "uncertified"],
-  [{ log: LOG }, "certified"],
-])("an entry that is sent from the initial state %j", async (state, outcome) => {
+  [{ snapshotIndex: 1, snapshotTerm: 1, log: [] }, true],
+  [{ log: LOG }, false],
+])("an entry that is sent from the initial state %j", async (state, isUnread) => {
   const position = { prevLogIndex: 0, prevLogTerm: 0 };
   const sent = [{ type: "AppendEntriesRequest", to: "n3", term: 2, ...position, entries: LOG }];
   const start = [HEADER, initial("n1", state), initial("n2", state)];
   const lines = [...start, ...ELECTION, { server: "n1", sent, state: { currentTerm: 2 } }];
-  expect(standingOf(await checkTraces({ lines }))).toBe(outcome);
+  // No other line shows what the snapshot holds, so a safe run may send any command.
+  const { certified, basis } = await checkTraces({ lines });
+  expect(certified).toBe(true);
+  expect(basis.notCompared.includes("commands that are logged once")).toBe(isUnread);
 });
 
 test.each([

@@ -141,7 +141,6 @@ test.each<[string, Script]>([
   ],
 ])("no certificate: %s", async (_, script) => {
   const report = await checkTraces(script);
-  console.log(report.hiddenEntries);
   expect(report).toMatchObject({ passed: true, certified: false });
 });
 

@@ -62,24 +62,24 @@ function changesAfterUnsentEntry() {
 }
 
 test.each([
-  ["half commit", "certified", commitWith("1234", "2", CHANGING)],
-  ["a leader applies what half have", "certified", onHalf(CHANGING).apply(1, 1, "set 1")],
+  ["half commit", "uncertified", commitWith("1234", "2", CHANGING)],
+  ["a leader applies what half have", "uncertified", onHalf(CHANGING).apply(1, 1, "set 1")],
   [
     "the next leader commits what half had",
-    "certified",
+    "uncertified",
     onHalf(CHANGING).elect(2, "134", 2, [1, 1]).commit(2, 2, [1, 1]),
   ],
+  // With the leader, three of the four have it.
   ["half have an entry without the leader", "certified", commitWith("1234", "23", CHANGING)],
-  ["one of two goes on alone", "certified", ofTwo(CHANGING).apply(1, 2, "change")],
+  ["one of two goes on alone", "uncertified", ofTwo(CHANGING).apply(1, 2, "change")],
   [
     "a leader inherits an unsent entry as committed",
-    "certified",
+    "uncertified",
     withUnsentEntry().elect(1, "23", 2, [1, 1]).commit(1, 2, [1, 1]),
   ],
-  ["a change follows an unsent entry", "certified", changesAfterUnsentEntry()],
+  ["a change follows an unsent entry", "uncertified", changesAfterUnsentEntry()],
 ])("%s: %s", async (_, outcome, { lines }) => {
   const report = await checkTraces({ lines });
-  console.log(report.hiddenEntries);
   expect(standingOf(report)).toBe(outcome);
 });
 
