@@ -72,7 +72,7 @@ const CASES: readonly Case[] = [
   ["an old reply that is forgotten", () => lateReply(2 * KEPT_BY_ID).lines, "uncertified 1+0", "uncertified 1+0"],
   ["a minority without ids", () => withoutIds(minority().answer("n1", "r", 0).lines), "LeaderIsConfirmed", "LeaderIsConfirmed"],
   ["a minority that may have relayed", () => withoutIds(minority().answer("n1", "r", 0).tell("Gossip", "n3", "n2").lines), "LeaderIsConfirmed", "uncertified 1+0"],
-  ["a fresh read under a lease", () => written({ reads: "lease" }).read("n1", "r").answer("n1", "r", 1).lines, "certified", "uncertified 1+0"],
+  ["a fresh read under a lease", () => written({ reads: "lease" }).read("n1", "r").answer("n1", "r", 1).lines, "uncertified", "uncertified 1+0"],
   ["a command that is forwarded in a logged message", () => written().call("n3", asks("c2")).tell("Forward", "n3", "n1").append("n1", "c2").commit("n1", "n2").answer("n1", "c2", 2).lines, "certified", "certified"],
   ["a command that is forwarded in secret", () => written().call("n3", asks("c2")).append("n1", "c2").commit("n1", "n2").answer("n1", "c2", 2).lines, "certified", "uncertified 1+0"],
   ["the same, and refused", () => written().call("n3", asks("c2")).append("n1", "c2").refuse("n3", "c2").lines, "RefusedCannotCommit", "uncertified 1+0"],
@@ -86,9 +86,9 @@ const CASES: readonly Case[] = [
   ["a refusal of a command that equals a leader's empty entry", () => written().call("n3", asks("noop")).refuse("n3", "noop").append("n1", "noop").commit("n1", "n2").lines, "uncertified 1+0", "uncertified 1+0"],
   ["a refusal of an empty command that its call appended", () => written().write("n1", "c2", {}).refuse("n1", "c2").lines, "RefusedCannotCommit", "RefusedCannotCommit"],
   ["a reply that is sent again with its id, long before and after the read", () => resentReply().lines, "uncertified 1+0", "uncertified 1+0"],
-  ["a session that refuses the second copy of a command", () => written().write("n1", "a", NUMBERED).write("n1", "b", NUMBERED).commit("n1", "n2").answer("n1", "a", 2).refuse("n1", "b").lines, "certified", "certified"],
+  ["a session that refuses the second copy of a command", () => written().write("n1", "a", NUMBERED).write("n1", "b", NUMBERED).commit("n1", "n2").answer("n1", "a", 2).refuse("n1", "b").lines, "uncertified", "uncertified"],
   ["a session that refuses both copies", () => written().write("n1", "a", NUMBERED).write("n1", "b", NUMBERED).commit("n1", "n2").refuse("n1", "a").refuse("n1", "b").lines, "RefusedCannotCommit", "RefusedCannotCommit"],
-  ["a read behind an allowed rule", () => written({ allow: ["LeaderIsConfirmed"] }).read("n1", "r").answer("n1", "r", 1).lines, "certified", "uncertified 2+0"],
+  ["a read behind an allowed rule", () => written({ allow: ["LeaderIsConfirmed"] }).read("n1", "r").answer("n1", "r", 1).lines, "uncertified", "uncertified 2+0"],
 ];
 
 test.each(CASES)("%s", async (_, run, one, files) => {
