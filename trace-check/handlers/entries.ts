@@ -167,11 +167,6 @@ export function flatNameOf({ command = "", fields, names, configuration }: Logge
   return `${command} ${names} ${own.map((field) => field.join(":")).sort()} ${JSON.stringify(configuration)}`;
 }
 
-/** The number in an entry's field `index`; NaN if it has none. */
-export function namedIndexOf({ fields }: LoggedEntry): number {
-  return Number(fields?.get("index")?.replace(/^"(\d+)"$/, "$1"));
-}
-
 /** An entry as JSON. */
 export function entryJson({ term, command, fields, types, configuration }: LoggedEntry): string {
   const all = [
