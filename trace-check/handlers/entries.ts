@@ -38,8 +38,8 @@ export function isEmptyEntry({ command, fields }: LoggedEntry): boolean {
 }
 
 /**
- * Whether it is a guess that an entry may be skipped. A pass says so if a list or a read lacks such
- * an entry. It is no guess for `"command":null`, for no content, or for a bare change of members.
+ * Whether it is a guess that an entry may be skipped. It is no guess for
+ * `"command":null`, for no content, or for a bare change of members.
  */
 export function looksEmpty(entry: LoggedEntry): boolean {
   const { command = "null", fields, names, types, configuration } = entry;
@@ -165,11 +165,6 @@ export function flatNameOf({ command = "", fields, names, configuration }: Logge
   const own = [...(fields ?? [])].filter(([name]) => name !== "index");
   if (own.length === 0 && names === undefined && configuration === undefined) return command;
   return `${command} ${names} ${own.map((field) => field.join(":")).sort()} ${JSON.stringify(configuration)}`;
-}
-
-/** The number in an entry's field `index`; NaN if it has none. */
-export function namedIndexOf({ fields }: LoggedEntry): number {
-  return Number(fields?.get("index")?.replace(/^"(\d+)"$/, "$1"));
 }
 
 /** An entry as JSON. */

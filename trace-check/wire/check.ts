@@ -116,8 +116,7 @@ export async function judgeWire(
   return {
     name,
     lines,
-    // Only a pass lists what was not compared.
-    counts: { ...counts, basis: { ...basis, notCompared: [] } },
+    counts,
     judged: explained(finding, picture, drawn, { first, header, hints }),
   };
 }
