@@ -96,9 +96,7 @@ test("it prints the table of names, and the kernel applies only that table", asy
   const spelled = join(folder, "spelled.ndjson");
   writeFileSync(spelled, readFileSync(trace, "utf8").replaceAll("votedFor", "voted_for"));
   const own = await certificateOf("spelled", spelled);
-  expect((await verify(spelled, own)).text).toContain(
-    "read as votedFor: the state voted_for",
-  );
+  expect((await verify(spelled, own)).text).toContain("read as votedFor: the state voted_for");
   expect((await verify(spelled, certificate)).text).toContain(
     "does not read voted_for as votedFor",
   );

@@ -41,6 +41,7 @@ const ELSEWHERE: readonly (readonly [command: RegExp, test: string])[] = [
   [/^npx lockstep prove AnySizeProof/, "test/docs/book/broken-designs.test.ts"],
   [/^npx lockstep prove Raft --forget/, "test/tla/prover/forgotten-rules.test.ts"],
   [/^npx lockstep prove Code\b/, "test/tla/code-proof/on-record.test.ts"],
+  [/^npx lockstep (verify |check .*--certificate )/, "test/cli/verify.test.ts"],
   [/^npx lockstep recover/, "test/server/advice.test.ts"],
   [/^npx lockstep restore /, "test/cli/serve-restore.test.ts"],
   [/^LOCKSTEP_MEASURE=.* test\/mutants/, "test/mutants/mutants.test.ts"],
