@@ -16,7 +16,7 @@ EXTENDS Integers, Sequences, FiniteSets
 (* kind:                                                                   *)
 (*                                                                         *)
 (*   "restarted"                                                           *)
-(*   "applied"           index, command                                    *)
+(*   "applied"           index, command or NoCommand                       *)
 (*   "sent", "received"  type, from, to, term, and a set of ids            *)
 (*                                                                         *)
 (*   type        has                                                       *)
@@ -27,7 +27,8 @@ EXTENDS Integers, Sequences, FiniteSets
 (*   "Ack"       matchIndex, or -1                                         *)
 (*   "Commit"    commit, indexTerm: any message may name a committed entry *)
 (*   "Refusal"   of: "Vote" or "Ack"                                       *)
-(*   "Other"     commit: the highest index in a message of an unknown type *)
+(*   "Other"     of: its unknown type; hasContent: it has more than that,  *)
+(*               a term and its two ends                                   *)
 (*                                                                         *)
 (* An entry has term, command, voters and newVoters.  Its voters are empty *)
 (* unless it is a configuration.  Indexes count from 1.  A pre-vote claims *)
@@ -39,6 +40,8 @@ CONSTANT Trace
 E      == Trace.events
 Events == 1 .. Len(E)
 Never  == Len(E) + 1
+
+NoCommand == ""
 
 Max(S) == CHOOSE a \in S : \A b \in S : a >= b
 Min(S) == CHOOSE a \in S : \A b \in S : a <= b
@@ -79,35 +82,56 @@ Promised(n)     == IF E[n].ids # {} /\ \E k \in Answers[n] : E[k].type = "Snapsh
 -----------------------------------------------------------------------------
 (* The two ends of a message *)
 
-\* A file may be cut at its end, so a send may be missing.  But servers whose lines are mixed write
-\* to one file.  That file has each send whose receipt it has.
+\* The lines of each server may be cut at their end, also in a file that was merged from several.
+\* So a send may be missing.
 ShareFile(s, r) == (\E j \in By(s, Events), k \in By(r, Events) : j < k) /\ (\E j \in By(s, Events), k \in By(r, Events) : j > k)
+
+\* Buffers and clocks may spoil the order between servers.  The messages of an election show that.
+IsInTimeOrder ==
+  \A n \in Logged("received", {"Ask", "Vote"}) :
+    LET sends == {j \in By(E[n].from, InTerm(E[n].term, Logged("sent", {E[n].type}))) : E[j].to = E[n].to}
+    IN  sends # {} => Min(sends) < n
+
+\* The line before a received reply is its send.
+FollowsItsSend(n) ==
+  /\ n - 1 \in By(E[n].from, Logged("sent", {"Vote", "Ack", "Refusal"})) /\ E[n].type \in {"Vote", "Ack"}
+  /\ E[n - 1].to = E[n].to /\ E[n - 1].term = E[n].term /\ E[n - 1].ids = E[n].ids
+  /\ E[n].ids = {} => E[n - 1].type = E[n].type /\ E[n - 1].matchIndex = E[n].matchIndex
+
+\* The lines of the sender reach up to the receipt n.
+IsWholeAt(n) ==
+  /\ ShareFile(E[n].from, E[n].to) /\ IsInTimeOrder
+  /\ (\E j \in By(E[n].from, Events) : j > n) \/ FollowsItsSend(n)
 
 \* The messages that the sender of n has sent to its receiver with the same term.
 SentLike(n, types) == {j \in By(E[n].from, InTerm(E[n].term, Logged("sent", types))) : E[j].to = E[n].to}
 
 \* The trace has the send of this reply.  A logger may leave out all replies that a server sends.
 HasSend(n) ==
-  /\ ShareFile(E[n].from, E[n].to)
+  /\ IsWholeAt(n)
   /\ \E j \in By(E[n].from, Logged("sent", {E[n].type, "Refusal"})) : E[j].type = "Refusal" => E[j].of = E[n].type
 
 \* The two servers may use different ids for a request.  So replies are compared by what they acknowledge.
 Ends(n)  == {End(k) : k \in Answers[n]}
 Reach(n) == Max({E[n].matchIndex} \cup Ends(n))
+
+\* One reply may also complete the requests below its own, if the leader has sent that by then.
+SentUpTo(n) == Max({End(k) : k \in {j \in Before(n, InTerm(E[n].term, Logged("sent", OfLeader))) : E[j].to = E[n].from}})
 MayBeSendOf(j, n) ==
   IF E[n].matchIndex >= 0 THEN E[n].matchIndex <= Reach(j)
   ELSE E[n].ids # {} /\ Cardinality(Ends(n)) = 1 =>
-         IF E[j].ids = {} THEN Reach(n) <= Reach(j) ELSE Ends(n) \subseteq Ends(j)
+         IF E[j].ids = {} \/ E[j].matchIndex >= 0 THEN Reach(n) <= Reach(j)
+         ELSE Ends(j) \cap (Reach(n) .. SentUpTo(n)) # {}
 
 WasSent ==
   /\ \A n \in Logged("received", {"Vote", "Ack"}) :
        HasSend(n) /\ TermsOf(n) = {E[n].term} => \E j \in SentLike(n, {E[n].type}) : E[n].type = "Ack" => MayBeSendOf(j, n)
   /\ \A n \in Logged("received", {"Ask"}) :
-       ShareFile(E[n].from, E[n].to) /\ SentLike(n, {"Ask"}) # {} =>
+       IsWholeAt(n) /\ SentLike(n, {"Ask"}) # {} =>
          \E j \in SentLike(n, {"Ask"}) :
            E[j].indexTerm > E[n].indexTerm \/ (E[j].indexTerm = E[n].indexTerm /\ E[j].index >= E[n].index)
   /\ \A n \in Logged("received", {"Entries"}) :
-       ShareFile(E[n].from, E[n].to) /\ SentLike(n, OfLeader) # {} =>
+       IsWholeAt(n) /\ SentLike(n, OfLeader) # {} =>
          /\ \E j \in SentLike(n, OfLeader) : End(j) >= End(n)
          /\ \E j \in By(E[n].from, InTerm(E[n].term, Logged("sent", OfLeader))) : E[j].commit >= E[n].commit
 
@@ -307,6 +331,20 @@ PreviousTermMatches ==
 Excess   == IF \E n \in FirstCandidates : E[n].index > Start THEN 1 ELSE 0
 Claim(n) == Point(E[n].index - Excess, E[n].indexTerm)
 
+\* It may also be 0 for an empty log, and else the next index.  That is ruled out if a claim is the entry
+\* that the candidate or a voter has just acknowledged, or the entry that the winner writes behind.
+IsExact(n, k) == Named(k) \in Acknowledged(E[n].server, E[k].term - 1)
+ClaimsAreExact ==
+  \/ \E n \in Logged("sent", {"Ask"}) :
+       \/ E[n].term > 0 /\ IsExact(n, n)
+       \/ E[n].server \in Leaders(E[n].term) /\ Named(n) \in Bases(E[n].term)
+  \/ \E n \in SentYes : E[n].type = "Vote" /\ Answers[n] # {} /\ \E k \in Answers[n] :
+       E[k].term > 0 /\ IsExact(n, k) /\ \A j \in Answers[n] : ~IsLater(Named(j), Named(k))
+
+\* The entries that a request for votes may mean.
+Meant(n) ==
+  {Named(n)} \cup (IF Excess = 1 \/ (E[n].index - 1 > Start /\ ~ClaimsAreExact) THEN {Point(E[n].index - 1, E[n].indexTerm)} ELSE {})
+
 \* The log of the server of n may have been at least as up to date as one that ends with p.
 MayHaveReached(n, p) ==
   \/ \E t \in MayHaveLed(n) : t >= p.term
@@ -315,21 +353,23 @@ MayHaveReached(n, p) ==
        E[k].entries # <<>> /\ ~IsLater(p, Point(End(k), TermIn(k, End(k)))) /\ MayHaveAccepted(n, k)
 
 \* It claims an entry that it has replaced by earlier ones.
-ClaimsReplaced(n) ==
+ClaimsReplaced(n, p) ==
   LET u == LastAcknowledged(E[n].server, E[n].term)
-  IN  /\ IsReplaced(n, E[n].term, Claim(n)) /\ ~MayHaveReached(n, Point(0, u))
+  IN  /\ IsReplaced(n, E[n].term, p) /\ ~MayHaveReached(n, Point(0, u))
       /\ \A q \in Acknowledged(E[n].server, u) : q.term < E[n].indexTerm
 
-\* It wins, and writes its own entries behind less than it has claimed.
-LeadsWithLess(n) ==
+\* It wins, and writes its own entries behind less than it has claimed.  A crash may shorten
+\* a log, so a later claim replaces an earlier one.
+LeadsWithLess(n, p) ==
+  /\ \A k \in By(E[n].server, InTerm(E[n].term, Logged("sent", {"Ask"}))) : k > n => Named(k) = Named(n)
   /\ E[n].server \in Leaders(E[n].term) /\ E[n].indexTerm \in 1 .. E[n].term - 1
-  /\ \/ \E i \in IndexesOf(E[n].term) : i <= Claim(n).index
+  /\ \/ \E i \in IndexesOf(E[n].term) : i <= p.index
      \/ \E b \in Bases(E[n].term) : b.term < E[n].indexTerm
 
 ClaimsOwnLog ==
   \A n \in Logged("sent", {"Ask"}) :
     \/ E[n].server \in Loners \/ Claim(n).index <= Trace.startIndex \/ E[n].indexTerm < FirstTerm
-    \/ MayHaveReached(n, Claim(n)) /\ ~ClaimsReplaced(n) /\ ~LeadsWithLess(n)
+    \/ \E p \in Meant(n) : MayHaveReached(n, p) /\ ~ClaimsReplaced(n, p) /\ ~LeadsWithLess(n, p)
 
 -----------------------------------------------------------------------------
 (* Commits (sections 5.3 and 5.4.2) *)
@@ -462,7 +502,8 @@ LogIsUpToDate == \A n \in SentYes : E[n].type = "Vote" /\ Answers[n] # {} => \E 
 -----------------------------------------------------------------------------
 (* Harm (section 5.4) *)
 
-Applied == {n \in Events : E[n].kind = "applied"}
+Applied  == {n \in Events : E[n].kind = "applied"}
+Commands == {n \in Applied : E[n].command # NoCommand}
 
 \* What a server could know once, it can know again after a restart.
 FirstApplied == {n \in Applied : \A k \in Before(n, Applied) : E[k].index # E[n].index \/ E[k].command # E[n].command}
@@ -471,9 +512,23 @@ FirstApplied == {n \in Applied : \A k \in Before(n, Applied) : E[k].index # E[n]
 LedBefore(n) == {E[k].term : k \in Before(n, Logged("sent", {"Entries"}))}
 Covers(k, i) == IF E[k].matchIndex >= 0 THEN E[k].matchIndex >= i ELSE \E j \in Answers[k] : End(j) >= i
 
-\* A server learns of a commit from a message that names it, or from a yes in a term that it does not lead.
+\* A message of an unknown type may carry a commit in any form, but only one that its sender may know.
+Opaque(kind) == {n \in Logged(kind, {"Other"}) : E[n].hasContent}
+MayKnow(n, i) ==
+  \/ E[n].server \in Loners \/ Before(n, Opaque("received")) # {}
+  \/ \E k \in Before(n, Logged("received", OfLeader \cup {"Commit"})) : E[k].commit >= i
+  \/ \E k \in Before(n, Logged("received", {"Ack"})) : Covers(k, i)
+
+\* Nothing pairs such a receipt with one send.  So any send of its type counts, and none may be missing.
+MayTell(k, i) ==
+  LET alike(kind) == {j \in Opaque(kind) : E[j].from = E[k].from /\ E[j].of = E[k].of}
+  IN  \/ alike("sent") = {} \/ \E j \in By(E[k].server, alike("received")) : ~IsWholeAt(j)
+      \/ \E j \in alike("sent") : MayKnow(j, i)
+
+\* A server learns of a commit from a message that tells it, or from a yes in a term that it does not lead.
 IsTold(n, i) ==
-  \/ \E k \in Before(n, Logged("received", OfLeader \cup {"Commit", "Other"})) : E[k].commit >= i
+  \/ \E k \in Before(n, Logged("received", OfLeader \cup {"Commit"})) : E[k].commit >= i
+  \/ \E k \in Before(n, Opaque("received")) : MayTell(k, i)
   \/ \E k \in Before(n, Logged("received", {"Ack"})) :
        \E t \in TermsOf(k) \ LedBefore(k) :
          IF E[k].matchIndex >= 0 THEN E[k].matchIndex >= i ELSE \E j \in InTerm(t, Answers[k]) : End(j) >= i
@@ -499,7 +554,7 @@ MustStay(t) ==
 OneEntryPerIndex ==
   /\ \A t \in Led : LET i == Min({LastIndex(MustStay(t)), LastIndex(Log[t])})
                     IN  i > Start => Cardinality(At(MustStay(t) \cup Log[t], i)) <= 1
-  /\ \A n, k \in Applied : E[n].index = E[k].index => E[n].command = E[k].command
+  /\ \A n, k \in Commands : E[n].index = E[k].index => E[n].command = E[k].command
 
 \* If no leader has decided an index, any term that may have committed it can have its entry.
 Committers(i) == LET claiming == {t \in Led : Decided[t] >= i}
@@ -510,19 +565,25 @@ MayApply ==
   \A n \in FirstApplied : E[n].index > Start =>
     LET i == E[n].index
     IN  /\ E[n].server \in Loners \/ (Committers(i) # {} /\ (IsTold(n, i) \/ HasCounted(n, i)))
-        /\ Committers(i) # {} =>
+        /\ n \in Commands /\ Committers(i) # {} =>
              \E t \in Committers(i) : \A p \in At(Log[t], i) : \A entry \in EntriesAt(p) : entry.command = E[n].command
 
 \* The events of a server since its last restart, up to n.
 Life(n) == {k \in Before(n, Events) : \A j \in Before(n, Events) : E[j].kind = "restarted" => j < k}
-GoesBack(n) == LET earlier == Life(n) \cap Applied IN earlier # {} /\ E[n].index <= E[Max(earlier)].index
 
-\* A state machine goes back only in a restart, or once for each snapshot.  A logger may leave out entries.
+\* A line without a command may be a restored snapshot, or come from another thread.  So it may take
+\* the state machine back, and it never takes it forward.
+GoesBack(n) ==
+  LET earlier == Life(n) \cap Commands
+  IN  earlier # {} /\ \A k \in Life(n) \cap Applied : k >= Max(earlier) => E[n].index <= E[k].index
+
+\* A state machine goes back only in a restart, or once for each snapshot.  It goes on behind the
+\* snapshot, or replays it from the first command.  A logger may leave out entries.
 AppliedInOrder ==
-  \A n \in Applied : GoesBack(n) =>
+  \A n \in Commands : GoesBack(n) =>
     LET snapshots == Life(n) \cap Snapshots(n)
-    IN  /\ \E k \in snapshots : E[k].index < E[n].index
-        /\ Cardinality({k \in Life(n) \cap Applied : GoesBack(k)}) < Cardinality(snapshots)
+    IN  /\ (\E k \in snapshots : E[k].index < E[n].index) \/ E[n].index <= E[Min(Life(n) \cap Commands)].index
+        /\ Cardinality({k \in Life(n) \cap Commands : GoesBack(k)}) < Cardinality(snapshots)
 
 -----------------------------------------------------------------------------
 False(rules) == {name \in DOMAIN rules : ~rules[name]}

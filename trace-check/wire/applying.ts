@@ -4,7 +4,11 @@ import type { AppliedEvent } from "./format.ts";
 
 /** A state machine from one start of its server to the next. */
 export class ApplyOrder {
+  /** The first line with a command, and the last. */
+  #first: AppliedEvent | undefined;
   #last: AppliedEvent | undefined;
+  /** The lowest index of that last line and of the lines after it. */
+  #reached = Number.NEGATIVE_INFINITY;
   /** How many snapshots the server has received, less the times that it has gone back. */
   #snapshots = 0;
   #lowestSnapshot = Number.POSITIVE_INFINITY;
@@ -23,11 +27,19 @@ export class ApplyOrder {
   apply(event: AppliedEvent, term: number, findings: Findings): void {
     const { server, index, at, command } = event;
     const last = this.#last;
-    // A line without a command may only repeat how far the server has come.
-    if (command === undefined && index === last?.index) return;
+    // A line without a command may be a restored snapshot, or come from another thread.
+    if (command === undefined) {
+      this.#reached = Math.min(this.#reached, index);
+      return;
+    }
+    const goesBack = index <= this.#reached;
+    this.#first ??= event;
     this.#last = event;
-    if (last === undefined || index > last.index) return;
-    if (this.#snapshots-- > 0 && this.#lowestSnapshot < index) return;
+    this.#reached = index;
+    if (last === undefined || !goesBack) return;
+    // A snapshot may be a list of commands, which the server replays.
+    const fitsSnapshot = this.#lowestSnapshot < index || index <= this.#first.index;
+    if (this.#snapshots-- > 0 && fitsSnapshot) return;
     const when = index === last.index ? "twice" : `after index ${last.index}`;
     const text = `${server} applies index ${index} ${when}, with no restart or snapshot to take it back`;
     findings.add({ rule: "AppliedInOrder", term, at, evidence: [last.at], text });

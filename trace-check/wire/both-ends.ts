@@ -3,9 +3,9 @@
  * spec/Wire.tla. The two may use different ids for a request, so no id of one is looked up at the other.
  */
 import type { LoggedMessage } from "../handlers/call.ts";
-import { obtain } from "./collections.ts";
-import { type Claim, eventsOf, type Facts, type WireServer } from "./facts.ts";
-import type { At, MessageEvent } from "./format.ts";
+import { firstPosition, obtain } from "./collections.ts";
+import { type Claim, type Credit, eventsOf, type Facts, type WireServer } from "./facts.ts";
+import type { At, MessageEvent, WireEvent } from "./format.ts";
 import { NO_INDEX } from "./format.ts";
 import { nameOf } from "./logs.ts";
 import { endOf, isBetter, namedBy, type WireRequest } from "./requests.ts";
@@ -15,7 +15,7 @@ export class Exchange {
   /** Its last vote for the peer, and its last acknowledgement. */
   sentVote: At | undefined;
   sentAcknowledgement: At | undefined;
-  /** The highest index that it may have acknowledged, and the same for replies without an id. */
+  /** The highest index that it may have acknowledged, and the same for replies that no id limits. */
   reach = NO_INDEX;
   bareReach = NO_INDEX;
   /** The last index of each request that it has accepted by id. */
@@ -23,13 +23,48 @@ export class Exchange {
   /** The first vote and the first acknowledgement that it has received. */
   vote: At | undefined;
   acknowledgement: At | undefined;
-  /** The highest matchIndex that it has received. */
-  matched: Claim | undefined;
+  /** Each received matchIndex that is higher than all before it. */
+  readonly matched: Claim[] = [];
   /** By the last index of the request: the first received yes that has an id and no matchIndex. */
-  readonly confirmed = new Map<number, Claim>();
-  /** Of the AppendEntries that it has received: the highest last index, and the highest commit. */
-  end: Claim | undefined;
-  commit: Claim | undefined;
+  readonly confirmed = new Map<number, Claim & { readonly sentUpTo: number }>();
+  /** Of the AppendEntries that it has received: the rising last indexes, and the rising commits. */
+  readonly ends: Claim[] = [];
+  readonly commits: Claim[] = [];
+  /** Each received request for votes that claims more than all before it. */
+  readonly asks: WireRequest[] = [];
+}
+
+/** What the order of the lines of different servers shows. */
+export class LineOrder {
+  /** False if buffers or clocks have put a message of an election before its send. */
+  isInTimeOrder = true;
+  /** By message of an election: whether its first line is a send. */
+  readonly #beginsWithSend = new Map<string, boolean>();
+  #previous: WireEvent | undefined;
+
+  /** Call it for each event. */
+  saw(facts: Facts, event: WireEvent): void {
+    const previous = this.#previous;
+    this.#previous = event;
+    if (event.kind !== "sent" && event.kind !== "received") return;
+    const { type, from, to, term, voteGranted } = event.message;
+    const isSent = event.kind === "sent";
+    if (type === "RequestVoteRequest" || voteGranted) {
+      const key = `${type} ${term} ${from} ${to}`;
+      if (!obtain(this.#beginsWithSend, key, () => isSent) && isSent) this.isInTimeOrder = false;
+    }
+    if (!isSent && previous?.kind === "sent" && isSameReply(previous.message, event.message))
+      facts.server(from).answeredAt = event.at;
+  }
+}
+
+/** `FollowsItsSend` of spec/Wire.tla. */
+function isSameReply(sent: LoggedMessage, received: LoggedMessage): boolean {
+  if (!sent.type.endsWith("Response") || !received.type.endsWith("Response")) return false;
+  const isSame = (field: keyof LoggedMessage) => sent[field] === received[field];
+  if (!(isSame("from") && isSame("to") && isSame("term") && isSame("id"))) return false;
+  if (sent.id !== undefined) return true;
+  return isSame("success") && isSame("voteGranted") && isSame("matchIndex");
 }
 
 const refusalKey = ({ type, to }: Pick<LoggedMessage, "type" | "to">, term: number) =>
@@ -57,7 +92,8 @@ export function noteSentYes(
   if (exchange.sentAcknowledgement === undefined || reach > exchange.reach)
     exchange.sentAcknowledgement = at;
   exchange.reach = Math.max(exchange.reach, reach);
-  if (message.id === undefined) exchange.bareReach = Math.max(exchange.bareReach, reach);
+  if (message.id === undefined || message.matchIndex !== undefined)
+    exchange.bareReach = Math.max(exchange.bareReach, reach);
   else for (const end of ends) exchange.accepted.add(end);
 }
 
@@ -75,10 +111,12 @@ export function noteReceivedYes(
   exchange.acknowledgement ??= at;
   const { id, matchIndex } = message;
   const [request] = requests;
-  if (matchIndex !== undefined) exchange.matched = higher(exchange.matched, matchIndex, at);
+  if (matchIndex !== undefined) addIfHigher(exchange.matched, matchIndex, at);
   else if (id !== undefined && request && requests.every((it) => endOf(it) === endOf(request))) {
     const index = endOf(request);
-    obtain(exchange.confirmed, index, () => ({ index, at, request: request.at }));
+    const best = server.route(true, message.from).ofTerm(false, message.term)?.best ?? request;
+    const sentUpTo = endOf(best);
+    obtain(exchange.confirmed, index, () => ({ index, at, request: request.at, sentUpTo }));
   }
 }
 
@@ -89,31 +127,47 @@ export function noteReceivedEntries(
   request: WireRequest,
 ): void {
   const exchange = server.tenure(request.term).exchange(from);
-  exchange.end = higher(exchange.end, endOf(request), request.at);
-  exchange.commit = higher(exchange.commit, leaderCommit, request.at);
+  addIfHigher(exchange.ends, endOf(request), request.at);
+  addIfHigher(exchange.commits, leaderCommit, request.at);
 }
 
-const higher = (claim: Claim | undefined, index: number, at: At) =>
-  index > (claim?.index ?? NO_INDEX) ? { index, at } : claim;
+/** Notes the log that a received request for votes claims. */
+export function noteReceivedAsk(
+  server: WireServer,
+  { from }: LoggedMessage,
+  request: WireRequest,
+): void {
+  const { asks } = server.tenure(request.term).exchange(from);
+  const last = asks.at(-1);
+  if (last === undefined || isBetter(request, last)) asks.push(request);
+}
+
+function addIfHigher(claims: Claim[], index: number, at: At): void {
+  if (index > (claims.at(-1)?.index ?? NO_INDEX)) claims.push({ index, at });
+}
 
 /**
- * Whether the trace has each send of one server whose receipt the other has logged. A file may be
- * cut at its end, so that is certain only if their lines are mixed in one file. A handler logs its
- * sends only when it returns, so it is never certain by handler.
+ * Whether the lines of a sender reach up to a receipt. They may be cut at their end, also in a file
+ * that was merged from several. A handler logs its sends only when it returns, so it is never certain
+ * by handler.
  */
-function shareFile({ header }: Facts, one: WireServer, other: WireServer): boolean {
-  return !header.isByHandler && one.firstAt < other.lastAt && other.firstAt < one.lastAt;
-}
-
-/** A logger may leave out all replies that a server sends. */
-function hasSends(facts: Facts, sender: WireServer, receiver: WireServer, type: string): boolean {
-  return shareFile(facts, sender, receiver) && sender.replyTypes.has(type);
+export function isWholeAt(facts: Facts, sender: WireServer, receiver: WireServer, at: At): boolean {
+  const shareFile = sender.firstAt < receiver.lastAt && receiver.firstAt < sender.lastAt;
+  if (facts.header.isByHandler || !shareFile || !facts.lineOrder.isInTimeOrder) return false;
+  return at < sender.lastAt || at === sender.answeredAt;
 }
 
 /** The highest index that a follower's own lines let it acknowledge. Infinite if they may be cut. */
-export function reachOf(facts: Facts, follower: string, leader: WireServer, term: number): number {
-  const sender = facts.server(follower);
-  if (!hasSends(facts, sender, leader, "AppendEntriesResponse")) return Number.POSITIVE_INFINITY;
+export function reachOf(
+  facts: Facts,
+  { from, at }: Credit,
+  leader: WireServer,
+  term: number,
+): number {
+  const sender = facts.server(from);
+  // A logger may leave out all replies that a server sends.
+  if (!sender.replyTypes.has("AppendEntriesResponse") || !isWholeAt(facts, sender, leader, at))
+    return Number.POSITIVE_INFINITY;
   return sender.tenures.get(term)?.exchanges.get(leader.name)?.reach ?? NO_INDEX;
 }
 
@@ -131,24 +185,16 @@ export function judgeReceipts(facts: Facts, receiver: WireServer): void {
     for (const [peer, received] of exchanges) {
       const link = { facts, sender: facts.server(peer), receiver, term };
       judgeReplies(link, received);
+      judgeAsks(link, received);
       judgeEntries(link, received);
-    }
-  }
-  for (const [peer, route] of receiver.received) {
-    const sender = facts.server(peer);
-    if (!shareFile(facts, sender, receiver)) continue;
-    for (const [term, { best }] of route.requestsForVotes) {
-      const sent = sender.sent.get(receiver.name)?.ofTerm(true, term)?.best;
-      if (sent === undefined || !isBetter(best, sent)) continue;
-      const what = `a request for votes that claims ${nameOf(namedBy(best))}`;
-      const why = `has claimed only ${nameOf(namedBy(sent))}`;
-      accuse({ facts, sender, receiver, term }, best.at, [sent.at], what, why);
     }
   }
 }
 
+/** Reports a receipt without a send, unless the lines of the sender may end before that send. */
 function accuse(link: Link, at: At, evidence: readonly At[], what: string, why: string): void {
   const { facts, sender, receiver, term } = link;
+  if (!isWholeAt(facts, sender, receiver, at)) return;
   const text = `${receiver.name} receives from ${sender.name} in term ${term} ${what}, but ${sender.name} ${why}`;
   facts.findings.add({ rule: "WasSent", term, at, evidence, text });
 }
@@ -157,6 +203,7 @@ function judgeReplies(link: Link, received: Exchange): void {
   const { facts, sender, receiver, term } = link;
   const sent = sender.tenures.get(term)?.exchanges.get(receiver.name);
   const accuseOf = (type: LoggedMessage["type"], claim: Claim, what: string, other?: At) => {
+    if (!isWholeAt(facts, sender, receiver, claim.at)) return;
     // The refusal that was changed is most likely the last one before the receipt.
     const refusals = sender.refusals.get(refusalKey({ type, to: receiver.name }, term)) ?? [];
     const isFirst = facts.findings.wouldBeFirst({ rule: "WasSent", term, at: claim.at });
@@ -172,33 +219,47 @@ function judgeReplies(link: Link, received: Exchange): void {
     );
   };
   const isVoteUnsent = received.vote !== undefined && sent?.sentVote === undefined;
-  if (isVoteUnsent && hasSends(facts, sender, receiver, "RequestVoteResponse"))
+  if (isVoteUnsent && sender.replyTypes.has("RequestVoteResponse"))
     accuseOf("RequestVoteResponse", { index: NO_INDEX, at: received.vote as At }, "a vote");
   const type = "AppendEntriesResponse";
-  if (received.acknowledgement === undefined || !hasSends(facts, sender, receiver, type)) return;
-  const unsent = [...received.confirmed.values()].filter(
-    ({ index }) => !sent?.accepted.has(index) && index > (sent?.bareReach ?? NO_INDEX),
-  );
-  if (received.matched && received.matched.index > (sent?.reach ?? NO_INDEX))
-    unsent.push(received.matched);
+  if (received.acknowledgement === undefined || !sender.replyTypes.has(type)) return;
+  const accepted = [...(sent?.accepted ?? [])].sort((a, b) => a - b);
+  // One reply may also complete the requests below its own, if the leader has sent that by then.
+  const unsent: Claim[] = [...received.confirmed.values()].filter(({ index, sentUpTo }) => {
+    const next = accepted[firstPosition(accepted, (it) => it >= index)];
+    return (next === undefined || next > sentUpTo) && index > (sent?.bareReach ?? NO_INDEX);
+  });
+  const matched = received.matched.find(({ index }) => index > (sent?.reach ?? NO_INDEX));
+  if (matched !== undefined) unsent.push(matched);
   for (const claim of unsent) {
     const what = `an acknowledgement up to index ${claim.index}`;
     accuseOf(type, claim, what, sent?.sentAcknowledgement);
   }
-  if (unsent.length === 0 && sent?.sentAcknowledgement === undefined)
+  const isReported = unsent.some(({ at }) => at === received.acknowledgement);
+  if (!isReported && sent?.sentAcknowledgement === undefined)
     accuseOf(type, { index: NO_INDEX, at: received.acknowledgement }, "an acknowledgement");
 }
 
-function judgeEntries(link: Link, { end, commit }: Exchange): void {
-  const { facts, sender, receiver, term } = link;
+function judgeAsks(link: Link, { asks }: Exchange): void {
+  const sent = link.sender.sent.get(link.receiver.name)?.ofTerm(true, link.term)?.best;
+  const ask = sent && asks.find((it) => isBetter(it, sent));
+  if (sent === undefined || ask === undefined) return;
+  const what = `a request for votes that claims ${nameOf(namedBy(ask))}`;
+  accuse(link, ask.at, [sent.at], what, `has claimed only ${nameOf(namedBy(sent))}`);
+}
+
+function judgeEntries(link: Link, { ends, commits }: Exchange): void {
+  const { sender, receiver, term } = link;
   const sent = sender.sent.get(receiver.name)?.ofTerm(false, term)?.best;
-  if (sent === undefined || !shareFile(facts, sender, receiver)) return;
-  if (end !== undefined && end.index > endOf(sent)) {
+  if (sent === undefined) return;
+  const end = ends.find(({ index }) => index > endOf(sent));
+  if (end !== undefined) {
     const why = `has sent it none beyond index ${endOf(sent)}`;
     accuse(link, end.at, [sent.at], `a request up to index ${end.index}`, why);
   }
   const called = sender.tenures.get(term)?.commits.at(-1);
-  if (commit !== undefined && called !== undefined && commit.index > called.index) {
+  const commit = called && commits.find(({ index }) => index > called.index);
+  if (commit !== undefined && called !== undefined) {
     const why = `has sent none above ${called.index}`;
     accuse(link, commit.at, [called.at], `the commit index ${commit.index}`, why);
   }

@@ -14,8 +14,36 @@ interface Disproof {
   readonly evidence: readonly At[];
 }
 
-/** Checks ClaimsOwnLog for each request for votes that a server has sent. */
-export function judgeClaims(ended: Ended, server: WireServer): void {
+const isSame = (one: LogPoint, other: LogPoint | undefined) =>
+  one.index === other?.index && one.term === other.term;
+
+/**
+ * Whether a ballot shows that lastLogIndex is an index, and not the next one: `ClaimsAreExact` of
+ * spec/Wire.tla. Call it before a leader's own commits are added to its promises.
+ */
+export function meansIndexes({ facts: { servers, logs, leaders } }: Ended): boolean {
+  for (const server of servers.values()) {
+    for (const [term, { ballots }] of server.tenures) {
+      const promise = server.tenures.get(term - 1)?.promise;
+      const acknowledged = promise && logs.pointAt(term - 1, promise.index);
+      const base =
+        leaders.get(term)?.server === server ? logs.stretches.get(term)?.base : undefined;
+      for (const { request, candidate } of ballots) {
+        const claim = namedBy(request);
+        if (isSame(claim, acknowledged)) return true;
+        if (candidate === server.name && isSame(claim, base)) return true;
+      }
+    }
+  }
+  return false;
+}
+
+/**
+ * Checks ClaimsOwnLog for each request for votes that a server has sent.
+ *
+ * @param isExact the result of `meansIndexes`
+ */
+export function judgeClaims(ended: Ended, server: WireServer, isExact: boolean): void {
   const { facts, members, start } = ended;
   const holdings = ended.holdingsOf(server.name);
   // If a first candidate claims more than the servers began with, lastLogIndex may be a length.
@@ -23,6 +51,7 @@ export function judgeClaims(ended: Ended, server: WireServer): void {
   const snapshots = new Map<number, WireRequest>();
   for (const it of server.snapshots) if (it.indexTerm > 0) obtain(snapshots, it.index, () => it);
   for (const [term, { ballots }] of server.tenures) {
+    const lastOwn = ballots.findLast(({ candidate }) => candidate === server.name);
     for (const { request, candidate, at } of ballots) {
       if (candidate !== server.name) continue;
       const claim = { index: request.index - excess, term: request.indexTerm };
@@ -34,11 +63,17 @@ export function judgeClaims(ended: Ended, server: WireServer): void {
       const isExcused = members.mayLeadAlone.has(server.name);
       const isReported =
         !isExcused && facts.findings.wouldBeFirst({ rule: "ClaimsOwnLog", term, at });
-      const disproof =
-        neverReached(holdings, claim, at, isReported) ??
-        replaced(holdings, claim, request) ??
-        ledWithLess(ended, server, claim, term);
+      // A crash may shorten a log, so a later claim replaces an earlier one.
+      const isLast = at === lastOwn?.at;
+      const disprove = (point: LogPoint) =>
+        neverReached(holdings, point, at, isReported) ??
+        replaced(holdings, point, request) ??
+        (isLast ? ledWithLess(ended, server, point, term) : undefined);
+      const disproof = disprove(namedBy(request));
       if (disproof === undefined) continue;
+      const below = { index: request.index - 1, term: request.indexTerm };
+      const mayBeLength = excess === 1 || (!isExact && below.index > start);
+      if (mayBeLength && disprove(below) === undefined) continue;
       if (isExcused) {
         facts.admissions.add(BY_SINGLE_VOTER);
         continue;

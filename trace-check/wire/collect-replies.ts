@@ -211,7 +211,9 @@ function countAcknowledgement(server: WireServer, { message, at, requests }: Yes
     // Only the count of a leader is judged. A design may also send acknowledgements to followers.
     if (tenure.led === undefined) server.told = Math.max(server.told, index);
     const credited = isBare ? tenure.creditedBare : tenure.credited;
-    if (index <= (credited.get(from) ?? NO_INDEX)) return;
+    const highest = credited.get(from) ?? NO_INDEX;
+    // A bare credit may count for more than an equal one before it: see `reachOf`.
+    if (index < highest || (index === highest && !isBare)) return;
     tenure.credits.push({ from, index, at, request, heartbeat, isBare });
     // A credit that may be withdrawn must not hide a later one for the same or a lower index.
     if (heartbeat === undefined) credited.set(from, index);

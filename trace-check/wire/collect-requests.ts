@@ -1,7 +1,7 @@
 /** Adds a request to the facts. It reads only the earlier lines of the server that logged it. */
 import { FormatError } from "../../src/trace/error.ts";
 import type { LoggedEntry, LoggedMessage } from "../handlers/call.ts";
-import { noteReceivedEntries } from "./both-ends.ts";
+import { noteReceivedAsk, noteReceivedEntries } from "./both-ends.ts";
 import type { Claim, Facts, WireServer } from "./facts.ts";
 import type { At, MessageEvent } from "./format.ts";
 import { NO_INDEX } from "./format.ts";
@@ -33,6 +33,7 @@ export function collectRequest(facts: Facts, server: WireServer, event: MessageE
       facts.longestCandidate.set(request.term, Math.max(longest, request.index));
     }
     if (isSent) askForVote(server, request);
+    else noteReceivedAsk(server, message, request);
     return;
   }
   if (request.kind === "entries") lead(facts, event);

@@ -1,7 +1,7 @@
 /** What the lines of a wire trace have shown. The rules read this when the trace has ended. */
 import type { AppliedValue } from "../handlers/call.ts";
 import { ApplyOrder } from "./applying.ts";
-import { Exchange } from "./both-ends.ts";
+import { Exchange, LineOrder } from "./both-ends.ts";
 import { obtain } from "./collections.ts";
 import { Findings } from "./findings.ts";
 import type { At, WireHeader } from "./format.ts";
@@ -9,6 +9,7 @@ import { NO_INDEX } from "./format.ts";
 import { type LogPoint, Logs } from "./logs.ts";
 import { Numbering } from "./numbering.ts";
 import { RequestRoute, type Shown, type WireRequest } from "./requests.ts";
+import { UnknownMessages } from "./unknown-messages.ts";
 
 /** An index that a message names, and where. */
 export interface Claim {
@@ -56,7 +57,7 @@ export class Tenure {
   /** By follower: the highest of the credits that are bare. */
   readonly creditedBare = new Map<string, number>();
   /** What it has applied by its own count, while this was the last term that it had led. */
-  readonly counted: Applied[] = [];
+  counted: Applied[] = [];
   /**
    * What it has called committed, in rising order. An index comes twice if a snapshot repeats a
    * leaderCommit.
@@ -102,10 +103,13 @@ export class WireServer {
   /** Its first event and its last. */
   firstAt: At = Number.POSITIVE_INFINITY;
   lastAt: At = Number.NEGATIVE_INFINITY;
+  /** The receipt that directly follows its last line, if that line is the send. */
+  answeredAt: At | undefined;
   readonly tenures = new Map<number, Tenure>();
   readonly restarts: At[] = [];
-  /** The highest index that a message has told it to be committed: `IsTold` of spec/Wire.tla. */
+  /** The highest index that a message has told it to be committed. */
   told = NO_INDEX;
+  readonly unknown = new UnknownMessages();
   /** The highest index that any server has acknowledged to it. */
   acknowledged = NO_INDEX;
   /** The highest term in which it has sent entries or a heartbeat. */
@@ -172,6 +176,7 @@ export class Facts {
   readonly header: WireHeader;
   readonly findings = new Findings();
   readonly logs = new Logs(this.findings);
+  readonly lineOrder = new LineOrder();
   readonly numbering = new Numbering();
   readonly servers = new Map<string, WireServer>();
   /** By term: who sends entries, and where first. */

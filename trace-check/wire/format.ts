@@ -46,8 +46,8 @@ export interface OtherEvent extends EventPlace {
   readonly kind: "other";
   readonly isSent: boolean;
   readonly message: OtherMessage;
-  /** The highest index that it may call committed, in a field of its own. */
-  readonly highestIndex: number;
+  /** Whether it has more than its type, its term and its two ends. */
+  readonly hasContent: boolean;
 }
 
 export interface AppliedEvent extends EventPlace {

@@ -21,7 +21,7 @@ import { maySkip } from "../handlers/entries.ts";
 import type { Basis } from "../judging/basis.ts";
 import { ApplyOrder } from "./applying.ts";
 import { judgeReceipts, noteSentReply } from "./both-ends.ts";
-import { judgeClaims } from "./claims.ts";
+import { judgeClaims, meansIndexes } from "./claims.ts";
 import { collectOwnVote, collectYes, isYes } from "./collect-replies.ts";
 import { collectRequest } from "./collect-requests.ts";
 import { obtain } from "./collections.ts";
@@ -34,6 +34,7 @@ import { Gaps } from "./gaps.ts";
 import { Holdings } from "./holdings.ts";
 import { type Ended, highestClaim } from "./leaders.ts";
 import { Members } from "./members.ts";
+import { excuseByUnknown, noteUnknown } from "./unknown-messages.ts";
 
 /** The action of the paper that an event belongs to. */
 export function actionOf(event: WireEvent): TraceAction | undefined {
@@ -85,6 +86,7 @@ export class WireJudge {
     const server = facts.server(event.server);
     server.firstAt = Math.min(server.firstAt, event.at);
     server.lastAt = event.at;
+    facts.lineOrder.saw(facts, event);
     this.events++;
     if (event.kind === "received" || (event.kind === "other" && !event.isSent))
       hearNamedCommit(facts, server, event.message);
@@ -148,13 +150,15 @@ export class WireJudge {
     // `Commits` adds to the promises of leaders, so the holdings come first.
     for (const name of facts.servers.keys()) holdingsOf(name);
     const ended = { facts, start, members, holdingsOf };
+    const isExact = meansIndexes(ended);
+    excuseByUnknown(ended);
     const committed = new Commits(ended);
     committed.judgeSnapshots();
     committed.judgeApplied();
     for (const server of facts.servers.values()) {
       judgeAcknowledgements(ended, server, (term) => committed.committedBy(term));
       judgePromises(ended, server);
-      judgeClaims(ended, server);
+      judgeClaims(ended, server, isExact);
       judgeReceipts(facts, server);
     }
     this.#countDecisions(ended);
@@ -226,7 +230,7 @@ export class WireJudge {
 function rememberOther(server: WireServer, event: OtherEvent): void {
   const { isSent, message, at } = event;
   const kind = message.type === "PreVote" ? "preVote" : "other";
-  if (kind === "other" && !isSent) server.told = Math.max(server.told, event.highestIndex);
+  if (kind === "other") noteUnknown(server, event);
   const peer = isSent ? message.to : message.from;
   if (peer === undefined || message.id === undefined) return;
   const request = { term: 0, index: 0, indexTerm: 0, count: 0, at, shownBefore: undefined };

@@ -142,7 +142,7 @@ export class Leadership {
   /** A yes without an id counts only for a request that its sender had received. */
   #bounded(credit: Credit): Credit {
     if (!credit.isBare) return credit;
-    const reach = reachOf(this.#ended.facts, credit.from, this.#server, this.#term);
+    const reach = reachOf(this.#ended.facts, credit, this.#server, this.#term);
     return reach < credit.index ? { ...credit, index: reach } : credit;
   }
 

@@ -10,7 +10,7 @@ import { requireSame } from "../reading/merge.ts";
 import type { Section } from "../reading/sections.ts";
 import { atLine } from "../reading/traces.ts";
 import { readWireHeader, type WireEvent, type WireHeader } from "./format.ts";
-import { highestIndexIn } from "./named-index.ts";
+import { hasContent } from "./unknown-messages.ts";
 
 const UNREAD = { note: "note", group: "group", time: "time" };
 const LINE = new Spelling("a line", "server restarted received sent applied seq t", UNREAD);
@@ -129,8 +129,8 @@ class LineReader {
     const at = shared.count++;
     if (message === null || message.type === "PreVote") {
       const other = readOther(value as Fields);
-      const highestIndex = highestIndexIn(value, other.type);
-      shared.take({ kind: "other", at, file, line, server, isSent, message: other, highestIndex });
+      const read = { message: other, hasContent: hasContent(value as Fields, other) };
+      shared.take({ kind: "other", at, file, line, server, isSent, ...read });
       return;
     }
     if (message[end] !== server) {

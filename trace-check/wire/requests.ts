@@ -96,11 +96,6 @@ export class RequestRoute {
     return list.flatMap((each) => this.#byId.get(textOf(each)) ?? []);
   }
 
-  /** By term. */
-  get requestsForVotes(): ReadonlyMap<number, RequestsOfTerm> {
-    return this.#votes;
-  }
-
   ofTerm(isVote: boolean, term: number): RequestsOfTerm | undefined {
     return (isVote ? this.#votes : this.#entries).get(term);
   }

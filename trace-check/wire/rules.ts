@@ -29,7 +29,7 @@ export const WIRE_RULES = {
     sentence: "A server receives no more than its peer has sent.",
     instead:
       "A message arrives unchanged, or not at all. Each call gets a reply object of its own.",
-    hint: "Log each message as sent before it leaves. If the lines of one server may end early, give each server a file of its own.",
+    hint: "Log each message as sent before it leaves. If the lines of different servers are not in the order of time, give each server a file of its own.",
   },
   KeepsShownTerm: {
     section: "5.1",

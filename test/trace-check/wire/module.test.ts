@@ -43,9 +43,12 @@ function tla(value: unknown): string {
   return `[${Object.entries(value).map(([name, each]) => `${name} |-> ${tla(each)}`)}]`;
 }
 
+const isContent = (field: string) => !["type", "term", "from", "to"].includes(field);
+
 function eventOf({ server, sent, received, applied }: Line): Line {
   const message = sent ?? received;
-  if (applied) return { server, kind: "applied", ...applied };
+  if (applied)
+    return { server, kind: "applied", index: applied.index, command: applied.command ?? "" };
   if (!message) return { server, kind: "restarted" };
   const { from = server, to = server, term, id = [], entries = [], matchIndex = -1 } = message;
   const type = TYPES[message.type] ?? "Other";
@@ -54,6 +57,7 @@ function eventOf({ server, sent, received, applied }: Line): Line {
     server,
     kind: sent ? "sent" : "received",
     ...(isRefusal ? { type: "Refusal", of: type } : { type }),
+    ...(type === "Other" && { of: message.type, hasContent: Object.keys(message).some(isContent) }),
     from,
     to,
     term,

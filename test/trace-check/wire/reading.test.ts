@@ -223,14 +223,18 @@ test("a logger may leave out all replies that are sent", async () => {
 });
 
 test.each<[Line, string]>([
-  [{ type: "Ping", time: 99, round: 99 }, "MayApply"],
-  [{ type: "CommitNotice" }, "MayApply"],
-  [{ type: "Ping", committedIndex: 0, commitTerm: 9 }, "MayApply"],
-  [{ type: "CommitNotice", upTo: 1 }, "passes"],
+  [{ type: "Ping" }, "MayApply"],
+  [{ type: "Ping", commit: 0, commitTerm: 1 }, "MayApply"],
+  [{ type: "Ping", hwm: 1 }, "passes"],
+  [{ type: "Commit", id: 1 }, "passes"],
+  [{ type: "Commit(1)" }, "passes"],
+  [{ type: "Notice", payload: "CAE=" }, "passes"],
   [{ type: "Ping", state: { committedIndex: "1" } }, "passes"],
 ])("applying after %j: %s", async (fields, verdict) => {
   const script = new Script().elect(1, "2", 1).copy(1, "2", 1, EMPTY, [entry(1)]);
-  script.receive(script.send(1, 2, { term: 1, ...fields }));
+  const message = { from: "n1", to: "n2", term: 1, ...fields };
+  script.lines.push({ server: "n1", sent: message });
+  script.receive(message);
   expect(verdictOf(await checkTraces(script.apply(2, 1, "set 1")))).toBe(verdict);
 });
 

@@ -26,8 +26,8 @@ test.each(SAMPLES)("the safe twin of $name passes, also if its files are cut", a
   for (let end = 1; end <= lines.length; end++) {
     const { server } = lines[end - 1] ?? {};
     const cutAll = { lines: [header, ...lines.slice(0, end)] };
-    const cutOne = filesOf([header, ...lines.filter((it, at) => at < end || it.server !== server)]);
-    for (const traces of [cutAll, cutOne])
+    const cutOne = [header, ...lines.filter((it, at) => at < end || it.server !== server)];
+    for (const traces of [cutAll, { lines: cutOne }, filesOf(cutOne)])
       expect((await checkTraces(traces)).divergences, `cut at ${end}`).toEqual([]);
   }
 });

@@ -97,7 +97,7 @@ export class Script {
     return this;
   }
 
-  apply(server: number, index: number, command: string): this {
+  apply(server: number, index: number, command?: string): this {
     this.lines.push({ server: `n${server}`, applied: { index, command } });
     return this;
   }

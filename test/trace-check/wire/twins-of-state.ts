@@ -60,7 +60,35 @@ const HOLDINGS: readonly Twins[] = [
     "a candidate claims no more than its snapshot",
     (isSafe) =>
       and(begun(), (it) => {
-        it.accept(it.snapshot(1, 3, 1, [1, 1])).ask(3, 2, 2, [isSafe ? 1 : 2, 1]);
+        it.accept(it.snapshot(1, 3, 1, [1, 1])).ask(3, 2, 2, [isSafe ? 1 : 3, 1]);
+      }),
+  ],
+  [
+    "ClaimsOwnLog",
+    "lastLogIndex is 0 for an empty log, and else the next index",
+    (isSafe) =>
+      begun()
+        .elect(2, "1", 2, [isSafe ? 2 : 3, 1])
+        .copy(2, "1", 2, [1, 1], [entry(2)]),
+  ],
+  [
+    "ClaimsOwnLog",
+    "lastLogIndex may be the next index, unless another claim is exact",
+    (isSafe) =>
+      and(begun(), (it) => {
+        it.ask(2, 3, 2, [isSafe ? 2 : 1, 1]);
+        it.ask(2, 3, 3, [2, 1]);
+      }),
+  ],
+  [
+    "ClaimsOwnLog",
+    "a candidate loses an entry in a crash, and wins with a new claim",
+    (isSafe) =>
+      and(new Script().elect(1, "2", 1), (it) => {
+        it.append(1, 2, 1, EMPTY, [entry(1)]);
+        it.ask(1, 3, 2, [1, 1]);
+        it.restart(1).elect(1, "2", 2, isSafe ? EMPTY : [1, 1]);
+        it.copy(1, "2", 2, EMPTY, [entry(2)]);
       }),
   ],
   [
@@ -92,6 +120,7 @@ const HOLDINGS: readonly Twins[] = [
     (isSafe) =>
       and(begun(), (it) => {
         it.receive(it.append(1, 2, 1, [1, 1], [entry(1)]));
+        it.copy(1, "3", 1, EMPTY, [entry(1), entry(1)]);
         it.elect(2, "3", 2, [2, 1]).append(2, 3, 2, [isSafe ? 2 : 1, 1], [entry(2)]);
       }),
   ],
@@ -135,11 +164,40 @@ const APPLYING: readonly Twins[] = [
       }),
   ],
   [
+    "AppliedInOrder",
+    "a server logs the restore of an old snapshot without a command",
+    (isSafe) =>
+      and(applied(), (it) => {
+        const index = isSafe ? 1 : 2;
+        it.accept(it.snapshot(1, 2, 1, [index, 1]));
+        it.apply(2, index).apply(2, 2, "set 1");
+      }),
+  ],
+  [
+    "AppliedInOrder",
+    "a server replays the commands of a snapshot from the first",
+    (isSafe) =>
+      and(applied(), (it) => {
+        it.accept(it.snapshot(1, 2, 1, [2, 1]));
+        if (isSafe) it.apply(2, 1, "set 1");
+        it.apply(2, 2, "set 1");
+      }),
+  ],
+  [
+    "AppliedInOrder",
+    "another thread logs an index without a command",
+    (isSafe) =>
+      applied()
+        .apply(1, 2, isSafe ? undefined : "set 1")
+        .apply(1, 1, "set 1"),
+  ],
+  [
     "MayApply",
-    "a message of an unknown type tells only of the commit that it names",
+    "a message of an unknown type may carry a commit, if it has any content",
     (isSafe) =>
       and(begun(), (it) => {
-        it.receive(it.send(1, 2, { type: "Ping", term: 1, round: 7, commit: isSafe ? 1 : 0 }));
+        const ping = { type: "Ping", from: "n1", to: "n2", term: 1 };
+        it.receive(isSafe ? { ...ping, payload: "CAE=" } : ping);
         it.apply(2, 1, "set 1");
       }),
   ],
@@ -180,8 +238,79 @@ const APPLYING: readonly Twins[] = [
   ],
 ];
 
+/** A later line of the server shows that its lines are not cut. */
+const goesOn = (server: number, script: Script) => script.restart(server);
+
 /** The fault shows only if the sender's lines are known to be whole. */
 export const IN_ONE_FILE: readonly Twins[] = [
+  [
+    "MayApply",
+    "a message of an unknown type carries only a commit that its sender may know",
+    (isSafe) =>
+      and(new Script().elect(1, "2", 1), (it) => {
+        const ping = () => it.receive(it.send(1, 2, { type: "Ping", term: 1, hwm: 1 }));
+        if (!isSafe) ping();
+        it.copy(1, "2", 1, EMPTY, [entry(1)]);
+        if (isSafe) ping();
+        it.apply(2, 1, "set 1").commit(1, 1, [1, 1]);
+      }),
+  ],
+  [
+    "WasSent",
+    "one acknowledgement completes the requests below its own",
+    (isSafe) =>
+      and(new Script().elect(1, "2", 1), (it) => {
+        const first = it.receive(it.append(1, 2, 1, EMPTY, [entry(1)]));
+        const second = it.receive(it.append(1, 2, 1, [1, 1], [entry(1)]));
+        const reply = it.yes(isSafe ? second : first);
+        for (const { id } of [first, second]) it.receive({ ...reply, id });
+        goesOn(2, it);
+      }),
+  ],
+  [
+    "WasSent",
+    "the lines of a follower end early in a merged file",
+    (isSafe) =>
+      and(begun(), (it) => {
+        it.copy(1, "2", 1, [1, 1], [entry(1)]).lines.splice(-3, 2);
+        if (!isSafe) goesOn(2, it);
+      }),
+  ],
+  [
+    "WasSent",
+    "the lines of a leader end early in a merged file",
+    (isSafe) =>
+      and(begun(), (it) => {
+        it.copy(1, "2", 1, [1, 1], [entry(1)]).lines.splice(-4, 1);
+        it.lines.pop();
+        if (!isSafe) goesOn(1, it);
+      }),
+  ],
+  [
+    "WasSent",
+    "a buffer writes the lines of a follower late, and loses the last",
+    (isSafe) =>
+      and(begun(), (it) => {
+        const last = it.lines.splice(-2, 1);
+        it.copy(1, "2", 1, [1, 1], [entry(1)]).lines.splice(-3, 2);
+        // The receipt of the vote now comes before its send.
+        if (isSafe) it.lines.splice(2, 0, ...it.lines.splice(4, 1));
+        it.lines.push(...last);
+      }),
+  ],
+  [
+    "IsCommitted",
+    "a yes without an id counts in full after the lines of its sender have ended",
+    (isSafe) =>
+      and(begun(), (it) => {
+        const reply = it.yes(it.receive(it.append(1, 2, 1, [1, 1])), { id: undefined });
+        it.append(1, 2, 1, [1, 1], [entry(1)]);
+        it.receive(reply);
+        it.receive(reply);
+        it.commit(1, 1, [2, 1]);
+        if (!isSafe) goesOn(2, it);
+      }),
+  ],
   [
     "WasSent",
     "a candidate receives the vote that was sent",
@@ -218,31 +347,35 @@ export const IN_ONE_FILE: readonly Twins[] = [
         const reply = it.yes(it.receive(it.append(1, 2, 1, [1, 1])), { id: undefined });
         it.elect(1, "3", 2, [1, 1]).append(1, 2, 2, [1, 1]);
         it.receive({ ...reply, term: isSafe ? 1 : 2 });
+        goesOn(2, it);
       }),
   ],
   [
     "WasSent",
     "a request for votes arrives with the log that it claimed",
     (isSafe) =>
-      and(begun(), (it) =>
-        it.receive({ ...it.ask(2, 1, 2, [1, 1]), lastLogIndex: isSafe ? 1 : 2 }),
-      ),
+      and(begun(), (it) => {
+        it.receive({ ...it.ask(2, 1, 2, [1, 1]), lastLogIndex: isSafe ? 1 : 2 });
+        goesOn(2, it);
+      }),
   ],
   [
     "WasSent",
     "a request arrives with the entries that were sent",
     (isSafe) =>
-      and(begun(), (it) =>
-        it.receive({ ...it.append(1, 2, 1, [1, 1]), entries: isSafe ? [] : [entry(1)] }),
-      ),
+      and(begun(), (it) => {
+        it.receive({ ...it.append(1, 2, 1, [1, 1]), entries: isSafe ? [] : [entry(1)] });
+        goesOn(1, it);
+      }),
   ],
   [
     "WasSent",
     "a request arrives with the commit index that was sent",
     (isSafe) =>
-      and(begun(), (it) =>
-        it.receive({ ...it.append(1, 2, 1, [1, 1]), leaderCommit: isSafe ? 0 : 1 }),
-      ),
+      and(begun(), (it) => {
+        it.receive({ ...it.append(1, 2, 1, [1, 1]), leaderCommit: isSafe ? 0 : 1 });
+        goesOn(1, it);
+      }),
   ],
   [
     "IsCommitted",
