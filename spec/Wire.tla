@@ -86,9 +86,9 @@ Promised(n)     == IF E[n].ids # {} /\ \E k \in Answers[n] : E[k].type = "Snapsh
 \* So a send may be missing.
 ShareFile(s, r) == (\E j \in By(s, Events), k \in By(r, Events) : j < k) /\ (\E j \in By(s, Events), k \in By(r, Events) : j > k)
 
-\* Buffers and clocks may spoil the order between servers.  The messages of an election show that.
+\* Buffers and clocks may spoil the order between servers.  The first messages of a term show that.
 IsInTimeOrder ==
-  \A n \in Logged("received", {"Ask", "Vote"}) :
+  \A n \in Logged("received", {"Ask", "Vote", "Entries"}) :
     LET sends == {j \in By(E[n].from, InTerm(E[n].term, Logged("sent", {E[n].type}))) : E[j].to = E[n].to}
     IN  sends # {} => Min(sends) < n
 

@@ -36,9 +36,9 @@ export class Exchange {
 
 /** What the order of the lines of different servers shows. */
 export class LineOrder {
-  /** False if buffers or clocks have put a message of an election before its send. */
+  /** False if buffers or clocks have put a first message of a term before its send. */
   isInTimeOrder = true;
-  /** By message of an election: whether its first line is a send. */
+  /** By type, term, sender and receiver: whether the first line is a send. */
   readonly #beginsWithSend = new Map<string, boolean>();
   #previous: WireEvent | undefined;
 
@@ -49,7 +49,7 @@ export class LineOrder {
     if (event.kind !== "sent" && event.kind !== "received") return;
     const { type, from, to, term, voteGranted } = event.message;
     const isSent = event.kind === "sent";
-    if (type === "RequestVoteRequest" || voteGranted) {
+    if (type === "RequestVoteRequest" || type === "AppendEntriesRequest" || voteGranted) {
       const key = `${type} ${term} ${from} ${to}`;
       if (!obtain(this.#beginsWithSend, key, () => isSent) && isSent) this.isInTimeOrder = false;
     }

@@ -299,6 +299,19 @@ export const IN_ONE_FILE: readonly Twins[] = [
       }),
   ],
   [
+    "WasSent",
+    "a buffer writes the requests of a leader late, and loses the last",
+    (isSafe) =>
+      and(new Script().elect(1, "2", 1), (it) => {
+        const first = it.append(1, 2, 1, EMPTY, [entry(1)]);
+        const late = isSafe ? it.lines.splice(-1) : [];
+        it.receive(first);
+        it.receive({ ...first, id: 9, entries: [entry(1), entry(1)] });
+        it.lines.push(...late);
+        goesOn(1, it);
+      }),
+  ],
+  [
     "IsCommitted",
     "a yes without an id counts in full after the lines of its sender have ended",
     (isSafe) =>
