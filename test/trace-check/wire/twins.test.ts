@@ -3,7 +3,8 @@ import { checkTraces } from "../../../src/check.ts";
 import { allowableRules } from "../../../trace-check/call-judge/allowable.ts";
 import { HARMS, WIRE_RULES } from "../../../trace-check/wire/rules.ts";
 import { filesOf, verdictOf } from "../handlers/lines.ts";
-import { ALL_TWINS, IN_ONE_FILE } from "./twins-of-state.ts";
+import { IN_ONE_FILE } from "./twins-in-one-file.ts";
+import { ALL_TWINS } from "./twins-of-state.ts";
 
 test.each(ALL_TWINS)("%s: %s", async (rule, name, run) => {
   for (const isSafe of [true, false]) {
