@@ -1,6 +1,7 @@
-/** More twins: for what a server has, claims and applies, and for the two ends of a message. */
+/** More twins: for what a server has, claims and applies. */
 import { EMPTY, entry, Script } from "./script.ts";
 import { and, begun, overtaken, TWINS, type Twins } from "./twins.ts";
+import { IN_ONE_FILE } from "./twins-in-one-file.ts";
 
 /** n2 has replaced entry 1 of term 1 by that of term 2, and n1 leads term 3 with the old one. */
 const replaced = () =>
@@ -60,7 +61,35 @@ const HOLDINGS: readonly Twins[] = [
     "a candidate claims no more than its snapshot",
     (isSafe) =>
       and(begun(), (it) => {
-        it.accept(it.snapshot(1, 3, 1, [1, 1])).ask(3, 2, 2, [isSafe ? 1 : 2, 1]);
+        it.accept(it.snapshot(1, 3, 1, [1, 1])).ask(3, 2, 2, [isSafe ? 1 : 3, 1]);
+      }),
+  ],
+  [
+    "ClaimsOwnLog",
+    "lastLogIndex is 0 for an empty log, and else the next index",
+    (isSafe) =>
+      begun()
+        .elect(2, "1", 2, [isSafe ? 2 : 3, 1])
+        .copy(2, "1", 2, [1, 1], [entry(2)]),
+  ],
+  [
+    "ClaimsOwnLog",
+    "lastLogIndex may be the next index, unless another claim is exact",
+    (isSafe) =>
+      and(begun(), (it) => {
+        it.ask(2, 3, 2, [isSafe ? 2 : 1, 1]);
+        it.ask(2, 3, 3, [2, 1]);
+      }),
+  ],
+  [
+    "ClaimsOwnLog",
+    "a candidate loses an entry in a crash, and wins with a new claim",
+    (isSafe) =>
+      and(new Script().elect(1, "2", 1), (it) => {
+        it.append(1, 2, 1, EMPTY, [entry(1)]);
+        it.ask(1, 3, 2, [1, 1]);
+        it.restart(1).elect(1, "2", 2, isSafe ? EMPTY : [1, 1]);
+        it.copy(1, "2", 2, EMPTY, [entry(2)]);
       }),
   ],
   [
@@ -92,6 +121,7 @@ const HOLDINGS: readonly Twins[] = [
     (isSafe) =>
       and(begun(), (it) => {
         it.receive(it.append(1, 2, 1, [1, 1], [entry(1)]));
+        it.copy(1, "3", 1, EMPTY, [entry(1), entry(1)]);
         it.elect(2, "3", 2, [2, 1]).append(2, 3, 2, [isSafe ? 2 : 1, 1], [entry(2)]);
       }),
   ],
@@ -135,11 +165,40 @@ const APPLYING: readonly Twins[] = [
       }),
   ],
   [
+    "AppliedInOrder",
+    "a server logs the restore of an old snapshot without a command",
+    (isSafe) =>
+      and(applied(), (it) => {
+        const index = isSafe ? 1 : 2;
+        it.accept(it.snapshot(1, 2, 1, [index, 1]));
+        it.apply(2, index).apply(2, 2, "set 1");
+      }),
+  ],
+  [
+    "AppliedInOrder",
+    "a server replays the commands of a snapshot from the first",
+    (isSafe) =>
+      and(applied(), (it) => {
+        it.accept(it.snapshot(1, 2, 1, [2, 1]));
+        if (isSafe) it.apply(2, 1, "set 1");
+        it.apply(2, 2, "set 1");
+      }),
+  ],
+  [
+    "AppliedInOrder",
+    "another thread logs an index without a command",
+    (isSafe) =>
+      applied()
+        .apply(1, 2, isSafe ? undefined : "set 1")
+        .apply(1, 1, "set 1"),
+  ],
+  [
     "MayApply",
-    "a message of an unknown type tells only of the commit that it names",
+    "a message of an unknown type may carry a commit, if it has any content",
     (isSafe) =>
       and(begun(), (it) => {
-        it.receive(it.send(1, 2, { type: "Ping", term: 1, round: 7, commit: isSafe ? 1 : 0 }));
+        const ping = { type: "Ping", from: "n1", to: "n2", term: 1 };
+        it.receive(isSafe ? { ...ping, payload: "CAE=" } : ping);
         it.apply(2, 1, "set 1");
       }),
   ],
@@ -176,83 +235,6 @@ const APPLYING: readonly Twins[] = [
         it.restart(2)
           .elect(3, "2", 2)
           .copy(3, "2", 2, EMPTY, [entry(2)]);
-      }),
-  ],
-];
-
-/** The fault shows only if the sender's lines are known to be whole. */
-export const IN_ONE_FILE: readonly Twins[] = [
-  [
-    "WasSent",
-    "a candidate receives the vote that was sent",
-    (isSafe) =>
-      and(new Script(), (it) => {
-        const request = it.receive(it.ask(1, 2, 1));
-        it.receive({ ...(isSafe ? it.yes(request) : it.no(request)), voteGranted: true });
-      }),
-  ],
-  [
-    "WasSent",
-    "a refusal stays one, although the follower later gets that far",
-    (isSafe) =>
-      and(new Script().elect(1, "2", 1), (it) => {
-        const refusal = it.no(it.receive(it.append(1, 2, 1, [1, 1], [entry(1)])));
-        it.receive({ ...refusal, success: !isSafe });
-        it.copy(1, "2", 1, EMPTY, [entry(1), entry(1), entry(1)]);
-      }),
-  ],
-  [
-    "WasSent",
-    "a matchIndex arrives as it was sent",
-    (isSafe) =>
-      and(begun(), (it) => {
-        const reply = it.yes(it.receive(it.append(1, 2, 1, [1, 1])), { matchIndex: 1 });
-        it.receive({ ...reply, matchIndex: isSafe ? 1 : 2 });
-      }),
-  ],
-  [
-    "WasSent",
-    "a reply without an id arrives in its own term",
-    (isSafe) =>
-      and(begun(), (it) => {
-        const reply = it.yes(it.receive(it.append(1, 2, 1, [1, 1])), { id: undefined });
-        it.elect(1, "3", 2, [1, 1]).append(1, 2, 2, [1, 1]);
-        it.receive({ ...reply, term: isSafe ? 1 : 2 });
-      }),
-  ],
-  [
-    "WasSent",
-    "a request for votes arrives with the log that it claimed",
-    (isSafe) =>
-      and(begun(), (it) =>
-        it.receive({ ...it.ask(2, 1, 2, [1, 1]), lastLogIndex: isSafe ? 1 : 2 }),
-      ),
-  ],
-  [
-    "WasSent",
-    "a request arrives with the entries that were sent",
-    (isSafe) =>
-      and(begun(), (it) =>
-        it.receive({ ...it.append(1, 2, 1, [1, 1]), entries: isSafe ? [] : [entry(1)] }),
-      ),
-  ],
-  [
-    "WasSent",
-    "a request arrives with the commit index that was sent",
-    (isSafe) =>
-      and(begun(), (it) =>
-        it.receive({ ...it.append(1, 2, 1, [1, 1]), leaderCommit: isSafe ? 0 : 1 }),
-      ),
-  ],
-  [
-    "IsCommitted",
-    "a yes without an id counts for a request that the follower has received",
-    (isSafe) =>
-      and(begun(), (it) => {
-        const request = it.append(1, 2, 1, [1, 1], [entry(1)]);
-        if (isSafe) it.receive(request);
-        it.receive(it.yes(request, { id: undefined }));
-        it.commit(1, 1, [2, 1]).receive(request);
       }),
   ],
 ];
