@@ -1,7 +1,7 @@
-/** What both-ends.ts keeps of the messages between two servers. */
+/** What is kept of the messages between two servers, to compare their two ends. */
 import type { LoggedMessage } from "../handlers/call.ts";
 import { obtain } from "./collections.ts";
-import { type At, NO_INDEX, type WireEvent } from "./format.ts";
+import { type At, NO_INDEX, type OtherEvent, type WireEvent } from "./format.ts";
 import type { WireRequest } from "./requests.ts";
 
 /** An index that a message names, and where. */
@@ -67,4 +67,12 @@ function isSameReply(sent: LoggedMessage, received: LoggedMessage): boolean {
   if (!(isSame("from") && isSame("to") && isSame("term") && isSame("id"))) return false;
   if (sent.id !== undefined) return true;
   return isSame("success") && isSame("voteGranted") && isSame("matchIndex");
+}
+
+/** What one server has logged of messages of unknown types. */
+export class UnknownMessages {
+  /** By type: the highest commit that the server may have known at its last send. */
+  readonly sent = new Map<string, number>();
+  /** By sender and type: the first receipt and the last. */
+  readonly received = new Map<string, { readonly first: OtherEvent; last: OtherEvent }>();
 }

@@ -2,14 +2,13 @@
 import type { AppliedValue } from "../handlers/call.ts";
 import { ApplyOrder } from "./applying.ts";
 import { obtain } from "./collections.ts";
-import { type Claim, Exchange, LineOrder } from "./exchange.ts";
+import { type Claim, Exchange, LineOrder, UnknownMessages } from "./exchange.ts";
 import { Findings } from "./findings.ts";
 import type { At, WireHeader } from "./format.ts";
 import { NO_INDEX } from "./format.ts";
 import { type LogPoint, Logs } from "./logs.ts";
 import { Numbering } from "./numbering.ts";
 import { RequestRoute, type Shown, type WireRequest } from "./requests.ts";
-import { UnknownMessages } from "./unknown-messages.ts";
 
 export type { Claim };
 

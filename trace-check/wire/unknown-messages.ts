@@ -19,14 +19,6 @@ export function hasContent(fields: Fields, { type, term, from, to }: OtherMessag
   return Object.keys(fields).length > read.length || Number.isNaN(term) || /\d/.test(type);
 }
 
-/** What one server has logged of such messages. */
-export class UnknownMessages {
-  /** By type: the highest commit that the server may have known at its last send. */
-  readonly sent = new Map<string, number>();
-  /** By sender and type: the first receipt and the last. */
-  readonly received = new Map<string, { readonly first: OtherEvent; last: OtherEvent }>();
-}
-
 /** Records a message of an unknown type. One that names its commit says no more than that. */
 export function noteUnknown(server: WireServer, event: OtherEvent): void {
   const { type, from, commit } = event.message;
