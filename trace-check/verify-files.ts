@@ -32,6 +32,14 @@ export async function verifyFiles(
   const sections: Section[] = [];
   for (const source of traces)
     for (const section of await readTrace(source)) sections.push(section);
+  // One file may have only a header, if its server has logged nothing.
+  if (sections.length === 0)
+    refuse(
+      { file: traces[0]?.file ?? "", line: WHOLE_FILE },
+      "",
+      "it has no lines of a trace",
+      "Name a trace",
+    );
   const characters = sections
     .flatMap(({ lines }) => lines)
     .reduce((sum, { text }) => sum + text.length, 0);
@@ -59,7 +67,6 @@ async function readTrace(source: Source): Promise<readonly Section[]> {
     .catch((error) =>
       refuse(place, "", `it cannot be read: ${errorText(error)}`, "Let lockstep check say more"),
     );
-  if (sections.length === 0) refuse(place, "", "it has no lines of a trace", "Name a trace");
   if (sections.some(({ header }) => header.format === "lockstep-raft-trace"))
     refuse(place, "", "a trace of steps is its own certificate", "Use lockstep check");
   return sections;

@@ -24,11 +24,13 @@ export class Incarnation {
   batch: Batch = { incarnation: this, end: Number.POSITIVE_INFINITY };
   /** The last batch with a message that was received, and that could leave only after the write. */
   received: Batch | undefined;
+  /** The last line in which it has won an election or has committed. Those need a quorum, stored or not. */
+  decided = 0;
   #readys: EtcdEvent[] = [];
 
   /** The crash rolled back the lines after this one. */
   get end(): number {
-    return Math.max(this.stored, this.received?.end ?? 0);
+    return Math.max(this.stored, this.received?.end ?? 0, this.decided);
   }
 
   /**

@@ -73,6 +73,10 @@ export class Survey {
       surveyed.incarnations.push(new Incarnation());
       surveyed.incarnations.at(-1)?.endBatch(event);
     } else if (name === "Ready") incarnation.endBatch(event);
+    const { role, term, commit } = surveyed.last;
+    const isDecision = role !== "Leader" || event.term !== term || event.commit > commit;
+    if (event.role === "Leader" && isDecision && surveyed.incarnations.at(-1) === incarnation)
+      incarnation.decided = event.line;
     if (name === "ChangeConf") this.#takeChange(event);
     if (message !== null) this.#takeMessage(surveyed, name, message);
     surveyed.last = event;

@@ -167,6 +167,9 @@ export class Entries {
 /** A missing command equals null, because many encoders leave that out. */
 function hasSameContent(one: Entry, other: Entry): boolean {
   if (one.commandName && other.commandName && one.commandName !== other.commandName) return false;
+  // The spec has no voters of its own for an entry from before the trace.
+  if (one.configuration && other.configuration && !isSame(one.configuration, other.configuration))
+    return false;
   return isSame(one.command, other.command) && isSame(one.others, other.others);
 }
 

@@ -22,8 +22,6 @@ interface Pending {
   /** The voters that it has applied, and those that its last ChangeConf leads to. */
   voters: readonly number[];
   announced: readonly number[] | undefined;
-  /** The most that it has committed as a leader in its skipped lines. */
-  skippedCommit: number;
 }
 
 const START_EVENTS = ["InitState", "ApplyConfChange", "BecomeFollower"];
@@ -36,8 +34,6 @@ const ROLES = new Map([
 
 export class EtcdLines {
   readonly #pending = new Map<number, Pending>();
-  /** By term. */
-  readonly #leaders = new Map<unknown, number>();
   readonly #context: Context;
 
   constructor(context: Context) {
@@ -60,7 +56,6 @@ export class EtcdLines {
       phase: "running",
       voters: [],
       announced: undefined,
-      skippedCommit: 0,
     };
     this.#pending.set(server, pending);
     if (known === undefined)
@@ -82,9 +77,6 @@ export class EtcdLines {
       sent?.kind !== "Ack" || (sent.index ?? 0) <= lastLogIndex,
       "a server acknowledges entries that it lacks",
     );
-    need(pending.skippedCommit <= lastLogIndex, "a leader has lost entries that it had committed");
-    this.#noteLeader(server, event);
-    pending.skippedCommit = 0;
     pending.phase = "running";
     pending.received = sent === undefined ? message : undefined;
     const [incoming, outgoing] = list(conf, "conf");
@@ -134,20 +126,21 @@ export class EtcdLines {
       return undefined;
     }
     reader.leaveUnread("lines that a crash has undone", value);
-    const commit = this.#noteLeader(server as number, event);
-    pending.skippedCommit = Math.max(pending.skippedCommit, commit);
+    this.#requireNoDecision(server as number, event);
     if (event.name === "InitState") pending.phase = "restarting";
     else if (pending.phase !== "restarting") pending.phase = "undone";
     else need(event.name === "ApplyConfChange", "the first line after a restart is skipped");
     return server;
   }
 
-  /** No step explains a skipped line, so it must show no harm. Returns a leader's commit index, or 0. */
-  #noteLeader(server: number, { role, state }: Fields): number {
-    if (role !== "StateLeader" || !isObject(state)) return 0;
-    need((this.#leaders.get(state.term) ?? server) === server, "two servers lead one term");
-    this.#leaders.set(state.term, server);
-    return natural(state.commit, "commit");
+  /** A crash undoes what was not stored. It does not excuse an election or a commit without a quorum. */
+  #requireNoDecision(server: number, { role, state }: Fields): void {
+    const { spec } = this.#context;
+    const { term, commit } = state as Fields;
+    need(natural(commit, "commit") <= spec.committed(), "a skipped line shows a new commit");
+    const leads =
+      spec.of<string>("role", server) === "Leader" && term === spec.of("currentTerm", server);
+    need(leads || role !== "StateLeader", "a skipped line shows a new leader");
   }
 
   /** Whether a leader's lines show a change to these voters: it is announced, or ends a joint phase. */
@@ -183,8 +176,7 @@ export class EtcdLines {
   }
 
   finish(): void {
-    for (const { phase, received, skippedCommit } of this.#pending.values()) {
-      need(skippedCommit === 0, "a leader's lines are skipped, and no line shows what it has kept");
+    for (const { phase, received } of this.#pending.values()) {
       need(phase !== "undone", "lines are skipped, and no crash follows them");
       this.#context.reader.leaveUnread("a message that no line handles", received?.logged);
     }

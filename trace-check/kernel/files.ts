@@ -56,7 +56,7 @@ export async function sectionsOf({ name: file, bytes }: TraceFile): Promise<read
       continue;
     }
     const fields = MAY_BEGIN_SECTION.test(text) ? parseLine(text).fields : undefined;
-    if (typeof fields?.format === "string") {
+    if (typeof fields?.format === "string" && fields.format.startsWith("lockstep-")) {
       header = fields;
       headerLine = position + 1;
       byGroup = new Map();

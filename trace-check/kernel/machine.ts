@@ -8,12 +8,14 @@ export class Machine {
   hasLists = false;
   /** It holds the entries up to this index. Undefined after a start, until a line shows it. */
   #position: number | undefined;
-  /** The most that it may have on disk: what it has applied, or has received as a snapshot. */
+  /** The most that it may have on disk: what it has applied, or had as a snapshot at a restart. */
   #stored = 0;
   /** The snapshots that the server has received, and that it has not loaded. */
   readonly #snapshots = new Set<number>();
   /** The highest snapshot that the server has received since it started. */
   #lastSnapshot = 0;
+  /** The highest index of a read that it has served since it started. */
+  #served = 0;
   /** The first entry that it passed before it had a list, and that is not known to be empty. */
   #unlisted: number | undefined;
   readonly #server: number;
@@ -32,20 +34,32 @@ export class Machine {
     return Math.max(this.#position ?? this.#stored, this.#lastSnapshot);
   }
 
-  /** It may begin with up to this many entries from before the trace. */
-  beginWith(index: number): void {
+  /**
+   * It may begin with up to this many entries from before the trace.
+   *
+   * @param position where it begins, if a line shows that
+   */
+  beginWith(index: number, position?: number): void {
     this.#stored = index;
+    this.#position = position;
+    if (index > (position ?? index)) this.receiveSnapshot(index);
   }
 
   restart(): void {
+    this.#stored = Math.max(this.#stored, this.#lastSnapshot);
     this.#position = undefined;
     this.#lastSnapshot = 0;
+    this.#served = 0;
   }
 
   receiveSnapshot(index: number): void {
     this.#snapshots.add(index);
     this.#lastSnapshot = Math.max(this.#lastSnapshot, index);
-    this.#stored = Math.max(this.#stored, index);
+  }
+
+  /** It has served a read from the state after this index. No later line may show it before that. */
+  serve(index: number): void {
+    this.#served = Math.max(this.#served, index);
   }
 
   /** A line has a list of what the state machine got, which may be empty. */
@@ -59,6 +73,7 @@ export class Machine {
   apply(index: number, value: unknown): void {
     this.#spec.take("Apply", this.#server, index);
     this.#comeTo(index - 1);
+    this.#requireServed(index - 1);
     const entry = this.#spec.entry(this.#server, index);
     if (value === undefined) this.#entries.use(entry, index, "isApplied");
     else this.#entries.apply(value, entry, index);
@@ -67,6 +82,7 @@ export class Machine {
 
   /** A line shows `lastApplied`. */
   reach(index: number): void {
+    this.#requireServed(index);
     if (index === this.#position) return;
     this.#spec.take("Apply", this.#server, index);
     this.#comeTo(index);
@@ -82,6 +98,13 @@ export class Machine {
       if (this.hasLists) this.#entries.skip(entry, index);
       else if (!this.#entries.isEmpty(entry)) this.#unlisted ??= index;
     }
+  }
+
+  /** It holds only this many entries. A read that it has served must have needed no more. */
+  #requireServed(count: number): void {
+    for (; this.#served > count; this.#served--)
+      if (!this.#entries.isEmpty(this.#spec.entry(this.#server, this.#served)))
+        reject(`a read was served before the state machine had entry ${this.#served}`);
   }
 
   #mayHold(index: number): boolean {

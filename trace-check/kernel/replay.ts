@@ -62,7 +62,7 @@ export class Replay {
     this.#hasBegun = header.format === "wire";
     entries.committedAtStart = entriesIn(certificate.start.committed);
     if (this.#hasBegun)
-      for (const { machine } of this.#servers) machine.beginWith(entries.committedAtStart);
+      for (const { host, machine } of this.#servers) machine.beginWith(spec.lastIndex(host.server));
   }
 
   move(move: Move): void {
@@ -209,9 +209,8 @@ export class Replay {
       compareState(state, host, this.#context);
       const { commitIndex = 0, lastApplied = 0, snapshotIndex = 0 } = state;
       machine.beginWith(
-        state.lastApplied === undefined
-          ? Math.max(commitIndex, snapshotIndex)
-          : Math.max(lastApplied, snapshotIndex),
+        Math.max(state.lastApplied ?? commitIndex, snapshotIndex),
+        state.lastApplied,
       );
       spec.claim("ClaimCommit", server, lastApplied);
       shownAsCommitted = Math.max(shownAsCommitted, commitIndex, lastApplied, snapshotIndex);
@@ -292,8 +291,11 @@ export class Replay {
       reads[served++] ??
       reject("the certificate has no evidence for this read, and a lease is none");
     const held = host.isWitness ? 0 : (state.lastApplied ?? machine.limit);
-    for (const answered of line.answered)
+    for (const answered of line.answered) {
+      const servedBefore = served;
       this.#clients.answer(line.server, answered, held, nextRead);
+      if (served > servedBefore) machine.serve(answered.index as number);
+    }
   }
 
   /** @param indexes of the applied values, if the line does not have them */

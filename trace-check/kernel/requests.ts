@@ -56,6 +56,7 @@ export class Requests {
     this.#byEnd[server] = ends;
     const key = `${from} ${term} ${end}`;
     if (isFromLeader(request) && !ends.has(key)) ends.set(key, time);
+    if (isFromLeader(request) && !request.hasEntries) ends.set(`${from} without entries`, time);
     if (this.#format !== "wire" || id === undefined) return;
     const ids = this.#byId[server] ?? new Map<string, Request[]>();
     this.#byId[server] = ids;
@@ -108,11 +109,13 @@ export class Requests {
     if (reply.isYes === undefined) return true;
     const named = this.#named(reply, host);
     if (reply.kind === "Vote") return named?.some(({ kind }) => kind === "PreVote") === true;
-    if (this.#format === "wire")
-      return named?.some((it) => isFromLeader(it) && !it.hasEntries) ?? true;
+    if (named !== undefined) return named.some((it) => isFromLeader(it) && !it.hasEntries);
     const own = this.#ofSameCall(reply, received);
+    // Nothing names its request, so it may answer a heartbeat, if its server has received one.
+    if (own === undefined)
+      return this.#byEnd[host.server]?.has(`${reply.to} without entries`) === true;
     // A yes in another term than its snapshot's tells the old leader only that term.
-    return own === undefined || own.end === 0 || (own.kind === "Commit" && own.term !== reply.term);
+    return own.end === 0 || (own.kind === "Commit" && own.term !== reply.term);
   }
 
   /** The requests that a reply of a wire trace names. Undefined if it has no id. */

@@ -78,7 +78,7 @@ export const IN_THE_SEARCH: readonly Bug[] = [
   ["the wire search drops promised entries to vote", "search/wire/election.ts", "if («kept.index < state.promised»)", "false"],
   ["the wire search commits with any acknowledgements", "search/wire/commits.ts", "if («!mayCommit(server.counting, own, holds)» ||", "false"],
   ["the wire search ignores what is applied", "search/wire/explain-line.ts", "if («!isWitness» &&", "false"],
-  ["the wire search takes each yes as optional", "search/wire/decisions.ts", "const isOptional = «mayPromiseNothing(message, named)»", "true"],
+  ["the wire search takes each yes as optional", "search/wire/decisions.ts", "const isOptional = «mayPromiseNothing(message, named, this.#sentNoEntries)»", "true"],
   ["the wire search leads without a quorum", "search/wire/election.ts", "if («!mayElect(server.counting, (voter) => byVoter.has(voter))»)", "false"],
   ["the wire search makes up changes of the voters", "search/wire/leader.ts", "return «history.header.votersChange» ?", "true"],
 ];

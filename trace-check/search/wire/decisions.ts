@@ -83,6 +83,8 @@ class Incarnation {
   readonly #byId: Map<string, Received[]>[] = [];
   /** By sender, and then by term: its latest requests with different ends. */
   readonly #recent: Map<number, Received[]>[] = [];
+  /** The senders of a request without entries. */
+  readonly #sentNoEntries = new Set<number>();
 
   constructor(number: number, history: History, asks: Map<number, Received[]>) {
     this.#number = number;
@@ -100,6 +102,7 @@ class Incarnation {
     if (kind === "Ask" && this.#askOf(from, term) === undefined)
       this.#asks.set(term, [...(this.#asks.get(term) ?? []), received]);
     if (isFromLeader(message)) {
+      if (message.entries.length === 0 && !message.isDone) this.#sentNoEntries.add(from);
       this.#recent[from] ??= new Map();
       const recent = this.#recent[from].get(term) ?? [];
       this.#recent[from].set(term, recent);
@@ -171,7 +174,7 @@ class Incarnation {
   #acknowledgement(send: Send, position: number): Decision | undefined {
     const { message } = send;
     const named = this.#named(message)?.filter((it) => isFromLeader(it.message));
-    const isOptional = mayPromiseNothing(message, named);
+    const isOptional = mayPromiseNothing(message, named, this.#sentNoEntries);
     if (isOptional && !send.isDelivered) return undefined;
     const term = named === undefined ? message.term : termAmong(named, message);
     if (term === undefined && isOptional) return undefined;
@@ -212,8 +215,13 @@ function termAmong(requests: readonly Received[], { term }: Copies): number | un
   return requests.some((it) => it.message.term === term) ? term : requests.at(-1)?.message.term;
 }
 
-function mayPromiseNothing({ index, isYes }: Copies, named: readonly Received[] | undefined) {
+function mayPromiseNothing(
+  { index, isYes, to }: Copies,
+  named: readonly Received[] | undefined,
+  sentNoEntries: ReadonlySet<number>,
+) {
   if (index !== undefined) return index === 0;
-  if (isYes === undefined || named === undefined) return true;
+  if (isYes === undefined) return true;
+  if (named === undefined) return sentNoEntries.has(to);
   return named.some(({ message }) => message.entries.length === 0 && !message.isDone);
 }

@@ -107,6 +107,7 @@ export const CLIENTS: readonly Case[] = [
   ["a stale read", "a read does not see entry 1", (ok) => serves(confirms(reading({ term: 1, command: ok ? "noop" : "a" })), 0)],
   ["a stale read of a command beside a configuration", "a read does not see entry 1", (ok) => serves(confirms(asks(handlers().elected(), ...(ok ? [] : [WRITE])).sends({ entries: [WITH_VOTERS] }).stores().commits().call(1, { asked: [READ] }, BEGIN_READ)), 0)],
   ["a read of what a restart has taken from the state machine", "a read does not see entry 1", (ok) => serves(confirms(reading().call(1, { applied: ["a"] }).matching({ applied: [1] }).call(1, { restarted: true, applied: [], state: { lastApplied: ok ? 1 : 0 } })), 1)],
+  ["a read that a later line shows to be too early", "a read was served before", (ok) => serves(confirms(reading()), 1).shows(1, { lastApplied: ok ? 1 : 0 })],
   ["a read before lastApplied has its entry", "a read does not see entry 1", (ok) => serves(confirms(reading()), 1, {}, { state: { lastApplied: ok ? 1 : 0 } })],
   ["a read before a list has its entry", "a read does not see entry 1", (ok) => serves(confirms(reading()).call(1, { applied: ok ? ["a"] : [] }).matching({ applied: [1] }), 1)],
   ["a read whose entry is not committed", "does not enable AnswerReadByEntry", readsByEntry],

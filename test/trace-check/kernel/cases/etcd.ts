@@ -94,17 +94,9 @@ const beginsAfter = (name: string) =>
 const restarted = (run: Run) => skips(run, event(1, "InitState"));
 const undone = () => skips(idle(), event(1, "BecomeCandidate", CANDIDATE));
 
-/** Server 1 has this role in a line that a crash undoes. @param log what it restarts with */
-function crashes(role: string, commit: number, log: number | null): Run {
-  const run = skips(idle(), event(1, "Commit", { role, state: { term: 1, vote: "1", commit } }));
-  skips(run, event(1, "InitState"));
-  return log === null ? run : run.line(event(1, "BecomeFollower", { log }));
-}
-
-function twoCrash(role: string): Run {
-  const run = skips(crashes("StateLeader", 0, 0), event(2, "Ready", { ...IN_TERM_1, role }));
-  return skips(run, event(2, "InitState"));
-}
+/** Server 1 shows these fields in a line that a crash undoes. */
+const crashes = (fields: Fields) =>
+  skips(skips(idle(), event(1, "Ready", fields)), event(1, "InitState"));
 
 // biome-ignore format: one case a line
 export const ETCD: readonly Case[] = [
@@ -127,7 +119,6 @@ export const ETCD: readonly Case[] = [
   ["a candidate with other voters", "other voters than in the spec", (ok) => asks(ASK, { conf: [ok ? VOTERS : ["1"], []] })],
   ["a change that is no object", "a change is not an object", (ok) => grows(ok ? [ADDS("2")] : [ADDS("2"), null])],
   ["another change than the announced one", "no line shows that", (ok) => grows([ADDS(ok ? "2" : "3")])],
-  ["a crash that takes committed entries from a leader", "has lost entries that it had committed", (ok) => crashes(ok ? "StateFollower" : "StateLeader", 1, 0)],
-  ["a crash of a leader at the end of the trace", "no line shows what it has kept", (ok) => crashes("StateLeader", ok ? 0 : 1, null)],
-  ["two leaders of one term in skipped lines", "two servers lead one term", (ok) => twoCrash(ok ? "StateCandidate" : "StateLeader")],
+  ["a commit in a skipped line", "shows a new commit", (ok) => crashes({ state: { term: 1, vote: "0", commit: ok ? 0 : 1 } })],
+  ["a leader in a skipped line", "shows a new leader", (ok) => crashes({ ...IN_TERM_1, role: ok ? "StateCandidate" : "StateLeader" })],
 ];

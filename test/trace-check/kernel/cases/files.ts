@@ -1,6 +1,6 @@
 /** Files, JSON, headers and names. */
 import type { Fields } from "../../../../trace-check/kernel/json.ts";
-import { APPEND, type Case, FROM_ONE, fileOf, handlers, type Run, wire } from "../run.ts";
+import { ACK, APPEND, type Case, FROM_ONE, fileOf, handlers, type Run, wire } from "../run.ts";
 
 const FOLLOWER = { role: "Follower" };
 
@@ -73,6 +73,9 @@ export const FILES: readonly Case[] = [
   ["a field of the header that the certificate renames", "reads seeds as voters", (ok) => idle({ seeds: ["n1"] }).with({ names: () => (ok ? undefined : "voters") })],
   ["a shift that no line shows", "no line counts from 0", (ok) => handlers().shows(1, { ...FOLLOWER, ...(ok && { commitIndex: -1 }) }).with({ numbering: { ...FROM_ONE, progress: 1 } })],
   ["an applied command under an unknown name", "has fields, and no command", (ok) => wire().committed().call(1, { applied: { index: 1, [ok ? "command" : "data"]: "a" } })],
+  ["a yes without an id that no heartbeat explains", "no step sends this message", (ok) => (ok ? wire().elected().call(1, { sent: { ...APPEND, entries: [] } }, ["SendEntries", 1, 2, 0, 0, 0]) : wire().elected().sends()).receives(2, { sent: { ...ACK, matchIndex: undefined } }).matching({ sent: [0] })],
+  ["a line that looks like a header", "leaves out this line", (ok) => (ok ? idle() : idle().write({ server: "n1", format: "json" }))],
+  ["a command again after an initial state", "goes back to entry 0", (ok) => handlers().begins({ server: "n1", initial: true, state: { currentTerm: 1, log: APPEND.entries, lastApplied: ok ? 0 : 1, commitIndex: 1 } }).from({ currentTerm: [1, 0, 0], log: [[[1, 1]], [], []], commitIndex: [1, 0, 0], committed: [[1, 1]], firstTerm: 2 }).shows(2, FOLLOWER).call(1, { applied: ["a"] }).matching({ applied: [1] })],
   ["a name that the certificate invents", "ballot is no name of the format", (ok) => handlers().shows(1, { ...FOLLOWER, vote: null }).with({ names: () => (ok ? "votedFor" : "ballot") })],
   ["a value under another name", "currentTerm is 1 in the trace", (ok) => handlers().shows(1, { ...FOLLOWER, term: ok ? 0 : 1 }).with({ names: () => "currentTerm" })],
   ["another name that would replace the format's own", "currentTerm is 1 in the trace", (ok) => handlers().shows(1, { ...FOLLOWER, currentTerm: ok ? 0 : 1, term: 0 }).with({ names: () => "currentTerm" })],

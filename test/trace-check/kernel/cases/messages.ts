@@ -99,7 +99,7 @@ export const MESSAGES: readonly Case[] = [
   ["a request that no step sends", "no step sends this message", (ok) => { const run = wire().asks(); return ok ? run : run.matching({ sent: [0] }); }],
   ["a vote as the reply to a pre-vote", "no step sends this message", (ok) => unpromised(wire().asks().call(1, { sent: { ...ASK, id: 7, preVote: ok } }, ["AskForVote", 1, 2]), { ...VOTE, id: 7 })],
   ["an acknowledged index as no promise", "no step sends this message", (ok) => unpromised(wire().elected().sends(), { ...ACK, matchIndex: ok ? 0 : 1 })],
-  ["a yes to entries as no promise, by its id", "no step sends this message", (ok) => unpromised(wire().elected().sends({ id: 7 }), { ...ACK, ...BARE, id: ok ? undefined : 7 })],
+  ["a yes to entries as no promise, by its id", "no step sends this message", (ok) => unpromised(wire().elected().sends({ id: 7 }), { ...ACK, ...BARE, id: 7, success: !ok })],
   ["a yes to entries as no promise, by its line", "no step sends this message", (ok) => unpromised(handlers().elected().sends(), { ...ACK, ...BARE, success: !ok })],
   ["a yes that promises less than the request with its id", "the request with its id", (ok) => saysYes(hasTwo(wire(), 7), ok ? 2 : 1, 7)],
   ["a yes with an unknown id", "the request with its id", (ok) => saysYes(hasTwo(wire(), 7), 2, ok ? 7 : 8)],

@@ -1,0 +1,26 @@
+/** Unsafe traces in which a crash, a start or a reply without an id hides the harm from a rule. */
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { checkTraces } from "../../../src/check.ts";
+
+const sample = (name: string) => join(import.meta.dirname, "samples", name);
+
+test.each([
+  ["lost-behind-replies-without-ids", "KeepsPromise is false"],
+  ["joiner-skips-the-start", "did not get entry 2"],
+  ["applies-twice-after-a-snapshot", "did not get entry 1"],
+  ["skips-a-command-beside-voters", "did not get entry 2"],
+])("%s gets no certificate", async (name, reason) => {
+  expect(await checkTraces(sample(`${name}.ndjson`))).toMatchObject({
+    certified: false,
+    uncertified: [{ reason: expect.stringContaining(reason) }],
+  });
+});
+
+test.each(["etcd-commits-alone-and-crashes", "etcd-leads-alone-and-crashes"])(
+  "%s fails",
+  async (name) => {
+    const { divergences } = await checkTraces(sample(`${name}.ndjson.gz`), { from: "etcd-raft" });
+    expect(divergences).toMatchObject([{ property: "IsMajority" }]);
+  },
+);
