@@ -143,3 +143,25 @@ nightly("the hypotheses alone elect nobody if a rule is wrong", TEN_MINUTES, asy
   const output = await outputOfTlc(module, config, { findsDeadlock: true });
   expect(output).toContain("initial states: 1 distinct");
 });
+
+nightly(
+  "with pre-votes, the sixth hypothesis is needed, and all six can be met",
+  TEN_MINUTES,
+  async () => {
+    const config = readFileSync(specFile("MCHypotheses.cfg"), "utf8")
+      .replace("CONSTANTS", "CONSTANTS Stories <- OnlyMet")
+      .replace("INVARIANT", "INVARIANTS OnlyTheSixthHelps")
+      .replace("PROPERTIES", "PROPERTIES MeetsTheSixth");
+    // After the opening, x leads the term of a. If nothing happened any more, no working server would
+    // ever lead, and only the sixth hypothesis would be broken.
+    const module = String.raw`EXTENDS MCHypotheses, RaftServerAvailability
+OnlyMet == {"Met"}
+OnlyTheSixthHelps ==
+  step = OpeningSteps =>
+    /\ ~HasLeader /\ TermsAreBounded /\ ENABLED OutsiderStepsDown(a) /\ ~ENABLED ElectionBeginsAfterPreVote
+    /\ \A action \in FairActions : action[1] = "ElectionBegins" \/ ~ENABLED Takes(action)
+MeetsTheSixth == <>[](\A p \in Working : ~ENABLED (OutsiderStepsDown(p) \/ ElectionBeginsAfterPreVote))`;
+    const output = await outputOfTlc(module, config, { findsDeadlock: true });
+    expect(output).toContain("initial states: 1 distinct");
+  },
+);
