@@ -11,6 +11,7 @@ import {
   TRUSTED,
   theoremAbout,
 } from "../tla/code-proof/host-contract.ts";
+import { HOST_QUERIES } from "../tla/code-proof/host-queries.ts";
 import type { CodeOptions, CodeResult, FunctionResult } from "../tla/code-proof/prove-code.ts";
 import type { Explanation } from "../tla/code-replay/counterexample.ts";
 import type { ModelChecker } from "../tla/model-check/check-model.ts";
@@ -138,7 +139,7 @@ export function isWhole(proof: CodeResult): boolean {
 
 /** The proof for `--json`. */
 export function codeDocument(proof: CodeProof) {
-  const functions = proof.functions.map(({ footprint: _, ...each }) => ({
+  const functions = proof.functions.map(({ footprint: _, reaches: __, ...each }) => ({
     ...each,
     lost: each.lost.map(({ name, place, isRefusal }) => ({ name, place, isRefusal })),
   }));
@@ -149,6 +150,7 @@ export function codeDocument(proof: CodeProof) {
     theorem,
     hostContract: HOST_CONTRACT,
     hostRequires: HOST_REQUIRES,
+    hostQueries: HOST_QUERIES,
     reliesOn: TRUSTED,
   };
 }
@@ -159,10 +161,18 @@ export function codeFailures(
   flags: string,
   io: CommandIo,
 ): string[] {
+  const causes = new Set<string>();
   const lines = proof.functions.flatMap(({ name: of, lost }) => {
-    if (lost.length === 0) return [];
-    const explanation = proof.explanations?.[of];
-    const claims = lost.map(({ name, place, isRefusal }) => {
+    const [first] = lost;
+    if (first === undefined) return [];
+    const found = proof.explanations?.[of];
+    // One piece of code, or one new field, stops each function that uses it. One message is enough.
+    const cause = first.isRefusal && !found?.counterexample ? first.name : found?.newFields?.join();
+    if (cause !== undefined && causes.has(cause)) return [];
+    if (cause !== undefined) causes.add(cause);
+    // That no state was found says nothing new about code that is not understood.
+    const explanation = first.isRefusal && !found?.counterexample ? undefined : found;
+    const claims = (cause === undefined ? lost : [first]).map(({ name, place, isRefusal }) => {
       const verdict = isRefusal
         ? `${styled(io, "yellow", "REFUSED")}  ${of}: the proof does not understand`
         : `${styled(io, "red", "NOT PROVED")}  ${of}:`;
@@ -181,13 +191,18 @@ export function codeFailures(
     ({ name, place }) =>
       `${styled(io, "red", "NOT PROVED")}  no proved function calls ${name} (${place}). Give it @step or @trusted.`,
   );
-  return [...lines, ...missed];
+  const dead = (proof.deadBranches ?? []).map(
+    ({ name, what, place }) =>
+      `${styled(io, "red", "NOT PROVED")}  ${name}: no proof reaches the branch "${what}" (${place}). Remove it, or list it with its reason in src/tla/code-proof/dead-branches.ts.`,
+  );
+  return [...lines, ...missed, ...dead];
 }
 
 const KINDS = {
   action: "action",
   step: "step function",
   helper: "helper",
+  query: "query function",
   container: "PackedEntries method",
 } as const;
 
@@ -211,7 +226,7 @@ function wrapped(first: string, text: string): string {
 
 /** The report. It has the theorem only if all was proved in this run. */
 export function codeReport(proof: CodeProof, flags: string, io: CommandIo): string {
-  const rows = (["action", "step", "helper", "container"] as const).flatMap((kind) =>
+  const rows = (["action", "step", "helper", "query", "container"] as const).flatMap((kind) =>
     rowOf(kind, proof, io),
   );
   const head = [markedTable(rows, [2]), `  in ${duration(proof.seconds)}`, ""];
@@ -230,6 +245,8 @@ export function codeReport(proof: CodeProof, flags: string, io: CommandIo): stri
     ...HOST_CONTRACT.map((rule, k) => wrapped(`  ${k + 1}. `, rule)),
     "The @requires of rule 2, with names from spec/proofs/Code.tla:",
     ...HOST_REQUIRES.map((each) => wrapped("  - ", each)),
+    "The queries of rule 2, with their contracts in src/tla/code-proof/host-queries.ts:",
+    wrapped("  ", Object.keys(HOST_QUERIES).join(", ")),
     "It trusts:",
     ...[...TRUSTED, ...trusted].map((each) => wrapped("  - ", each)),
     "",

@@ -25,7 +25,18 @@ function linesOf({ server, state, call, calls, differences, changes }: Counterex
 }
 
 /** The lines below the lost obligations of one function. */
-export function explanationLines({ counterexample, tried, failure }: Explanation): string[] {
+export function explanationLines({
+  counterexample,
+  tried,
+  failure,
+  newFields,
+}: Explanation): string[] {
+  if (newFields !== undefined) {
+    return indented([
+      `This depends on ${newFields.join(" and ")}. The proof takes a new field for any value of its type.`,
+      "Compute the value where it is needed, or state its invariant in Represents of spec/proofs/Code.tla.",
+    ]);
+  }
   if (counterexample !== null) return indented(linesOf(counterexample));
   if (failure !== null)
     return indented([`No state was found: the search has failed (${failure}).`]);

@@ -156,5 +156,5 @@ export function answerRead(server: Server, read: Read): void {
   }
   server.reads = server.reads.filter((other) => other !== read);
   server.output.answeredReads = [...server.output.answeredReads, read];
-  completeStep(server, "AnswerRead", read);
+  completeStep(server, "AnswerRead", { round: read.round, index: read.index });
 }

@@ -35,3 +35,8 @@ test("configurations survive a compaction, so a truncation restores the earlier 
 test("a client's command may begin with the same sign as a configuration", () => {
   expect(new Log([{ term: 1, command: "§ 5.3" }]).configurations).toEqual([]);
 });
+
+test("a slice that ends before it begins is empty, also if it ends inside the snapshot", () => {
+  const log = new Log(ENTRIES, 10, 1);
+  expect([log.slice(12, 11), log.slice(11, 9)]).toEqual([[], []]);
+});

@@ -30,7 +30,11 @@ export async function proveRaftActions(
   }
   io.stderr("prove: z3 proves the TypeScript that takes the actions of Raft.tla\n");
   try {
-    const proof = await runCodeProof({ ...run, only: ONLY, stopsEarly: true }, sany, io);
+    const proof = await runCodeProof(
+      { ...run, only: ONLY, skipsQueries: true, stopsEarly: true },
+      sany,
+      io,
+    );
     if (exitCodeOfCode(proof) !== EXIT.badInput) return proof;
     onLeftOut("it does not understand a part of src/core. To see which: lockstep prove Code");
   } catch (error) {

@@ -143,6 +143,6 @@ export class Execution {
     this.#executed = index;
     compaction.noteExecuted(index, entry);
     budget.spend((entry.command?.length ?? 0) + answer.length);
-    proposals.answer(index, answer);
+    proposals.answer(index, entry, answer);
   }
 }

@@ -42,7 +42,7 @@ export class LogIntake {
       return;
     }
     counters.batchCommands.observe(commands.length);
-    proposals.enterLog(first);
+    proposals.enterLog(first, core.currentTerm);
     batchPace.begun();
     // `roleChanged` compares this to learn whether the waiting commands are of the current term.
     this.#term = core.currentTerm;

@@ -1,4 +1,12 @@
-import type { Command, Index, ServerId } from "../../core/index.ts";
+import {
+  type Command,
+  type Entry,
+  type Index,
+  positionIn,
+  type Receipt,
+  type ServerId,
+  type Term,
+} from "../../core/index.ts";
 import type { Outcome } from "../running-server.ts";
 import type { HostLimits } from "../settings/options.ts";
 
@@ -10,11 +18,14 @@ interface Proposal {
   readonly done: Done;
 }
 
+const REPLACED = "an entry of another leader took its place";
+
 type ProposalLimits = Pick<HostLimits, "maxCommands" | "maxCharacters">;
 
 /** Commands that entered the log together. `proposals[i]` has the log index `first + i`. */
 interface CommandBatch {
   readonly first: Index;
+  readonly receipt: Receipt;
   /** null for one whose client has its answer. */
   readonly proposals: (Proposal | null)[];
 }
@@ -74,11 +85,11 @@ export class Proposals {
     return this.#queue.map(({ command }) => command);
   }
 
-  /** The whole queue has been appended to the log, from index `first` on. */
-  enterLog(first: Index): void {
+  /** The whole queue has been appended to the log, from index `first` on and in this term. */
+  enterLog(first: Index, term: Term): void {
     const proposals = this.#queue;
     this.#queue = [];
-    this.#batches.push({ first, proposals });
+    this.#batches.push({ first, receipt: { first, count: proposals.length, term }, proposals });
     this.#inLog += proposals.length;
   }
 
@@ -99,10 +110,12 @@ export class Proposals {
    * The entry at `index` was executed, and so were those before it. So only the first batch can
    * have it. No client waits here for an entry before that batch.
    */
-  answer(index: Index, answer: string): void {
+  answer(index: Index, entry: Entry, answer: string): void {
     const [batch] = this.#batches;
     if (batch === undefined || index < batch.first) return;
-    this.#endAt(batch, index - batch.first, { status: "executed", index, answer });
+    const position = positionIn(batch.receipt, index, entry);
+    if (position !== null) this.#endAt(batch, position, { status: "executed", index, answer });
+    else this.#endAt(batch, index - batch.first, { status: "unknown", reason: REPLACED });
     if (index === lastOf(batch)) this.#batches.shift();
   }
 

@@ -3,8 +3,8 @@ import type { ts } from "ts-morph";
 import type { State } from "../prover/states.ts";
 import { conjuncts } from "../prover/terms.ts";
 import * as V from "../prover/values.ts";
-import { demandFit, layoutOf, type Subject } from "./contracts.ts";
-import { SERVER } from "./core-layout.ts";
+import { demandFit, type Subject } from "./contracts.ts";
+import { layoutsOf } from "./core-layout.ts";
 import {
   beginPlain,
   type Execution,
@@ -56,6 +56,7 @@ export function executeAction(
   action: string,
 ): Execution {
   const { spec, program } = subject;
+  const layout = layoutsOf(program).server;
   const contracts = beginPlain(subject, node);
   const reports = watchReports();
   const state = spec.anyState("v");
@@ -63,8 +64,8 @@ export function executeAction(
   assumeConstants(spec);
   // `runOnAnyArguments` gives its server the same name, and so the same unknowns. So `old` is that
   // server before the call. A restart has a server before it too: the one that has crashed.
-  const old = contracts.any(SERVER, "server");
-  const serverBefore = new Memory(program).view(SERVER, old, "server");
+  const old = contracts.any(layout, "server");
+  const serverBefore = new Memory(program).view(layout, old, "server");
   if (action === INIT) {
     const network = new Map(state).set("messages", V.enumerated([]));
     assume(...conjuncts(spec.holds("CompleteInit", [], network)));
@@ -105,12 +106,13 @@ export function executeAction(
  * or a message could be added or lost unseen. Only `takeOutput` must replace it.
  */
 function viewAfter({ ran, ends, takesOutput }: ActionRun, memory: Memory) {
-  const { call, result, server, outbox, returns } = ran;
+  const { result, server, outbox, returns } = ran;
+  const layouts = layoutsOf(memory.program);
   // A function that makes the server has no outbox before, and leaves no server if it throws.
-  const serverAfter = memory.view(SERVER, server, "server", outbox ? ends : returns);
+  const serverAfter = memory.view(layouts.server, server, "server", outbox ? ends : returns);
   const sent = sentBy(outbox, memory, ends);
   if (takesOutput) {
-    memory.view(layoutOf("Output", call.node), result, "result", returns);
+    memory.view(layouts.output, result, "result", returns);
     if (outboxesOf(server).some(([, bag]) => bag === outbox)) {
       memory.misfit(returns, "the messages stay in the output");
     }

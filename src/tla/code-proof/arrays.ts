@@ -25,9 +25,9 @@ import {
   variable,
   ZERO,
 } from "./logic.ts";
-import { branch, here, merge, never, refuse, run, termOf, unknown } from "./machine.ts";
+import { branch, here, merge, never, refuse, run, split, termOf, unknown } from "./machine.ts";
 import { search, selection } from "./searches.ts";
-import { append, callBack, joined, pureTerm } from "./turns.ts";
+import { allNumbers, append, applyPushes, callBack, joined, pureTerm } from "./turns.ts";
 import {
   type ArrayRef,
   type BagRef,
@@ -98,8 +98,24 @@ function positionOf(array: ArrayRef, test: Test, direction: Direction): Term {
   return search(range, holds, direction);
 }
 
+/** The first position whose element passes the test, or -1. */
+function indexOf(array: ArrayRef, test: Test): Term {
+  const position = positionOf(array, test, "up");
+  return ite(lt(position, array.length), position, int(-1));
+}
+
+/** `array.forEach(callback)`, which is understood like a loop that only pushes to other arrays. */
+function forEach(array: ArrayRef, callback: Value | undefined): Value {
+  const range = positionsOf(reading(array));
+  if (array.length.literal === 0) return UNDEFINED;
+  // The array is read in the turn, so a callback that changes it is refused.
+  const turn = () => callBack(callback, reading(array).at(range.i), range.i);
+  applyPushes(allNumbers(range, turn), range);
+  return UNDEFINED;
+}
+
 /** The elements of an array whose length is known. */
-function knownElements(array: ArrayRef): Value[] | undefined {
+export function knownElements(array: ArrayRef): Value[] | undefined {
   const { length, at } = reading(array);
   if (typeof length.literal !== "number") return undefined;
   return Array.from({ length: length.literal }, (_, index) => at(int(index)));
@@ -129,7 +145,10 @@ function some(array: ArrayRef, test: Test): Term {
   );
 }
 
-/** The test runs on any element, so that it is seen to throw nothing. Its result is not used. */
+/**
+ * In a `@step`, `some` only decides when to act. So its result is left open, and both outcomes are
+ * proved. The test runs on any element, so that it is seen to throw nothing.
+ */
 function someLeftOpen(array: ArrayRef, test: Test): Term {
   const i = unknown("Int");
   const { length, at } = reading(array);
@@ -195,12 +214,24 @@ export const ARRAY: Methods<ArrayRef> = {
     },
   ],
   find: [1, (array, callback) => elementAt(array, positionOf(array, testOf(callback), "up"))],
+  findIndex: [1, (array, callback) => indexOf(array, testOf(callback))],
+  indexOf: [1, (array, value = UNDEFINED) => indexOf(array, (each) => isSame(each, value))],
+  concat: [
+    1,
+    (array, more = refuse("a concat of nothing")) =>
+      split(more, (each) =>
+        each.kind === "array"
+          ? newArray(joined({ ...reading(array) }, reading(each)))
+          : refuse("a concat of anything but an array"),
+      ),
+  ],
+  forEach: [1, forEach],
   findLast: [1, (array, callback) => elementAt(array, positionOf(array, testOf(callback), "down"))],
   findLastIndex: [1, (array, callback) => positionOf(array, testOf(callback), "down")],
   some: [
     1,
     (array, callback) =>
-      run.hooks.leavesSomeOpen && array.isArbitrary
+      run.hooks.takesSteps && array.isArbitrary
         ? someLeftOpen(array, testOf(callback))
         : some(array, testOf(callback)),
   ],
@@ -219,7 +250,8 @@ export const ARRAY: Methods<ArrayRef> = {
   map: [
     1,
     (array, callback) => {
-      const known = knownElements(array) ?? refuse("map on an array of unknown length");
+      const known =
+        knownElements(array) ?? refuse("map on an array of unknown length: push in a for … of");
       return newArray(elementsOf(pure(() => known.map((each) => callBack(callback, each)))));
     },
   ],
@@ -240,9 +272,11 @@ export const BAG: Methods<BagRef> = {
   ],
   slice: [
     2,
-    (_, start = ZERO, end) => ({
-      ...opaque("earlier messages"),
-      ...(end === undefined && { start: termOf("Int", start) }),
-    }),
+    (bag, start = ZERO, end) => {
+      reading(bag);
+      const from = termOf("Int", start);
+      if (end !== undefined) termOf("Int", end);
+      return { ...opaque("earlier messages"), ...(end === undefined && { start: from }) };
+    },
   ],
 };

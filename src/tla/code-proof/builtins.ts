@@ -3,8 +3,22 @@ import { apply } from "../prover/terms.ts";
 import { NO_OP } from "../prover/values.ts";
 import { ARRAY, BAG, elementAt, type Methods } from "./arrays.ts";
 import { COMMAND, lengthOfCommand, parse, STRING, stringify } from "./commands.ts";
+import { isTruthy } from "./equality.ts";
 import { newObject, newTable, reading, setField } from "./heap.ts";
-import { eq, FALSE, int, max, min, serversWhere, sizeOf, type Term } from "./logic.ts";
+import {
+  eq,
+  FALSE,
+  int,
+  max,
+  min,
+  minus,
+  ONE,
+  serversWhere,
+  sizeOf,
+  type Term,
+  TRUE,
+  ZERO,
+} from "./logic.ts";
 import { cases, fail, invoke, never, refuse, split, termOf } from "./machine.ts";
 import { asList, firstOf, LIST, lengthOfList, MAP, SET } from "./tables.ts";
 import { lengthOf } from "./turns.ts";
@@ -29,17 +43,23 @@ export function property(base: Value, name: string): Value {
 }
 
 /**
- * `object[name]`: its own field, or a member of its class. A missing field is undefined only if all
- * fields are known and Object.prototype lacks the name. Otherwise undefined could be wrong, so it
- * is refused.
+ * `object[name]`: its own field, or a member of its class. A missing field is undefined only in an
+ * object literal of this very execution, whose fields are all known. Any other object may have more
+ * fields than the proof knows, so the read is refused.
  */
 function fieldOf(object: ObjectRef, name: string): Value {
   const own = reading(object).fields.get(name);
   if (own !== undefined) return own;
   const member = object.of?.members.get(name);
   if (member !== undefined) return member.isGetter ? invoke(member.f, [], object) : member.f;
-  const isUnknown = object.isPartial || name in Object.prototype || name.startsWith("#");
-  return isUnknown ? refuse(`the property ${name}`) : UNDEFINED;
+  if (object.isPartial) {
+    const known = [...object.fields.keys()].join(", ");
+    refuse(`the property ${name}${known === "" ? "" : `: use ${known}`}`);
+  }
+  if (object.isTyped || object.of || name in Object.prototype || name.startsWith("#")) {
+    refuse(`a read of ${name} from an object whose type lacks it: declare the field in that type`);
+  }
+  return UNDEFINED;
 }
 
 /**
@@ -93,13 +113,14 @@ export function element(base: Value, i: Term): Value {
   return split(base, (each) => {
     if (each.kind === "array") return elementAt(each, i);
     if (each.kind === "list" && i.literal === 0) return firstOf(each);
-    return refuse(`this element of ${describe(each)}`);
+    return refuse(`this element of ${describe(each)}: use for … of, find, filter or some`);
   });
 }
 
 /** The fields that a spread copies. */
 export function ownFields(value: Value): (readonly [string, Value])[] {
-  if (value === NULL || value === UNDEFINED) return [];
+  // A spread of one of these copies nothing.
+  if (value === NULL || value === UNDEFINED || value === FALSE) return [];
   if (value.kind === "object" && !value.of && !value.isPartial) return [...reading(value).fields];
   return refuse(`a spread of ${describe(value)}`);
 }
@@ -118,9 +139,10 @@ export function replacingFields(
   return fields;
 }
 
-/** `a / b` or `a % b`. A quotient may only go to Math.floor. */
+/** `a / b` or `a % b`. A quotient may only be rounded or compared. */
 export function divided(operator: "div" | "mod", a: Term, b: Term): Term {
-  if (typeof b.literal !== "number" || b.literal <= 0) refuse("a division by this number");
+  if (typeof b.literal !== "number" || b.literal <= 0)
+    refuse("a division by this number: divide by a positive constant");
   return apply(operator, operator === "div" ? "Quotient" : "Int", a, b);
 }
 
@@ -128,9 +150,21 @@ export function divided(operator: "div" | "mod", a: Term, b: Term): Term {
  * `Math.floor(a / b)`. `divided` has made sure that b is positive, and then z3's `div` rounds down
  * too.
  */
-function floor(value: Value | undefined): Term {
-  if (value?.kind !== "term" || value.op !== "div") refuse("Math.floor of anything but a quotient");
-  return apply("div", "Int", ...value.args);
+function floor(value: Value): Term {
+  return apply("div", "Int", ...fractionOf(value));
+}
+
+/** `Math.ceil(a / b)`, which is `-Math.floor(-a / b)`. */
+function ceil(value: Value): Term {
+  const [a, b] = fractionOf(value);
+  return minus(ZERO, apply("div", "Int", minus(ZERO, a), b));
+}
+
+/** A number or a quotient as its numerator and its denominator, which is positive. */
+export function fractionOf(value: Value): readonly [Term, Term] {
+  const [a, b] =
+    value.kind === "term" && value.sort === "Quotient" && value.op === "div" ? value.args : [];
+  return a && b ? [a, b] : [termOf("Int", value), ONE];
 }
 
 /**
@@ -169,8 +203,22 @@ export function globals(): Record<string, Value> {
     undefined: UNDEFINED,
     Error: errorClass("Error"),
     RangeError: errorClass("RangeError"),
-    Number: namespace({ MAX_SAFE_INTEGER: int(Number.MAX_SAFE_INTEGER) }),
-    Math: namespace({ min: ofNumbers(min), max: ofNumbers(max), floor: ofOne(floor) }),
+    Boolean: ofOne(isTruthy),
+    Number: namespace({
+      MAX_SAFE_INTEGER: int(Number.MAX_SAFE_INTEGER),
+      isInteger: ofOne((value) => {
+        // This refuses all but a whole number.
+        termOf("Int", value);
+        return TRUE;
+      }),
+    }),
+    Math: namespace({
+      min: ofNumbers(min),
+      max: ofNumbers(max),
+      floor: ofOne(floor),
+      ceil: ofOne(ceil),
+      abs: ofOne((value) => max(termOf("Int", value), minus(ZERO, termOf("Int", value)))),
+    }),
     JSON: namespace({ parse: ofOne(parse), stringify: ofOne(stringify) }),
     Object: namespace({
       assign: native(([target, source, ...more]) => {
@@ -188,8 +236,15 @@ export function globals(): Record<string, Value> {
         newTable((asList(each) ?? refuse(`a Set of ${describe(each)}`)).has),
       );
     }),
-    Map: builtInClass("Map", ([pairs]) =>
-      pairs?.kind === "pairs" ? newTable(pairs.has, pairs.get) : refuse("this new Map"),
-    ),
+    Map: builtInClass("Map", ([pairs]) => {
+      if (pairs === undefined)
+        return newTable(
+          () => FALSE,
+          () => ZERO,
+        );
+      return pairs.kind === "pairs"
+        ? newTable(pairs.has, pairs.get)
+        : refuse("this new Map: give it servers.map((server) => [server, number])");
+    }),
   };
 }

@@ -2,7 +2,7 @@
  * Strings and commands. A command is one of the spec, so its text is not known. But the code can
  * write and read the command of a configuration: JSON.parse is trusted to undo JSON.stringify.
  */
-import type { Methods } from "./arrays.ts";
+import { knownElements, type Methods } from "./arrays.ts";
 import { newObject, reading } from "./heap.ts";
 import { bool, int, ite, max, type Term, ZERO } from "./logic.ts";
 import {
@@ -16,12 +16,13 @@ import {
   unknown,
 } from "./machine.ts";
 import { listOf, serversOf } from "./tables.ts";
-import { describe, type Opaque, UNDEFINED, type Value } from "./values.ts";
+import { describe, type Opaque, opaque, UNDEFINED, type Value } from "./values.ts";
 
 /** How the command of a configuration begins. This is a released format. */
 export const PREFIX = "§members ";
 
-const SETS = ["voters", "newVoters", "learners"] as const;
+/** The fields of a configuration that have its members. */
+export const SETS = ["voters", "newVoters", "learners"] as const;
 
 /** The fields of a configuration that belong to the host. */
 export const HOST_FIELDS = ["addresses", "left"];
@@ -50,8 +51,10 @@ export const COMMAND: Methods<Term> = {
     1,
     (command, i) => {
       if (termOf("Int", i).literal !== 0) refuse("a character of a command, except the first");
-      // NaN, for the empty command, counts as some other number.
-      return ite(commands().hasMembers(command), int(PREFIX.charCodeAt(0)), unknown("Int"));
+      // For the empty command it is NaN, which no term stands for. But NaN differs from each
+      // constant, as some whole number does. So `===` with a constant is its only use.
+      const code = ite(commands().hasMembers(command), int(PREFIX.charCodeAt(0)), unknown("Int"));
+      return { ...opaque("the code of a character, which may be NaN,"), code };
     },
   ],
   startsWith: [
@@ -82,7 +85,15 @@ export function parse(text: Value): Value {
     ...SETS.map((name) => [name, listOf(members[name])] as const),
     ...HOST_FIELDS.map((name) => [name, merge(unknown("Bool"), HOST_DATA, UNDEFINED)] as const),
   ]);
-  return { ...object, isFrozen: true };
+  return { ...object, isFrozen: true, isTyped: true };
+}
+
+function refuseObjects(value: Value): void {
+  split(value, (each) =>
+    ["term", "list", "null", "undefined"].includes(each.kind) || each === HOST_DATA
+      ? UNDEFINED
+      : refuse(`JSON of ${describe(each)} inside another value`),
+  );
 }
 
 /** The command of a configuration. */
@@ -92,7 +103,9 @@ export function commandOfConfiguration(configuration: Value): Term {
     const { fields } = reading(each);
     const other = [...fields.keys()].find((name) => ![...SETS, ...HOST_FIELDS].includes(name));
     if (other !== undefined) refuse(`the field ${other} in a configuration`);
-    const set = (name: string) => serversOf(fields.get(name) ?? UNDEFINED);
+    for (const name of HOST_FIELDS) refuseObjects(fields.get(name) ?? UNDEFINED);
+    const set = (name: string) =>
+      serversOf(fields.get(name) ?? refuse(`a configuration without ${name}`));
     const members = {
       voters: set("voters"),
       newVoters: set("newVoters"),
@@ -105,7 +118,12 @@ export function commandOfConfiguration(configuration: Value): Term {
 
 /** `JSON.stringify(value)`: of a configuration, or else of an array, whose text is left open. */
 export function stringify(value: Value): Value {
-  if (value.kind === "array") return unknown("Str");
+  if (value.kind === "array") {
+    // An object in it could have a circle, for which JSON.stringify throws.
+    const elements = knownElements(value) ?? refuse("JSON of an array of unknown length");
+    for (const each of elements) refuseObjects(each);
+    return unknown("Str");
+  }
   return { kind: "members", command: commandOfConfiguration(value) };
 }
 

@@ -17,10 +17,10 @@ import {
   parametersOf,
   type Subject,
 } from "./contracts.ts";
-import { entry } from "./core-layout.ts";
+import { Layouts } from "./core-layout.ts";
 import { beginPlain, demandAlwaysEnabled, type Execution, finish } from "./execution.ts";
 import { newArray } from "./heap.ts";
-import { array, Memory, number, object } from "./layout.ts";
+import { array, type Layout, Memory } from "./layout.ts";
 import {
   and,
   call,
@@ -44,11 +44,11 @@ import { assume, attempt, cases, demand, invoke, merge, refuse, run, termOf } fr
 import { type Contents, exportsOfPages, numberOf, PAGE, PageMemory } from "./page-memory.ts";
 import { load, type Program } from "./program.ts";
 import { placeOf, type Sources } from "./source.ts";
+import { ENTRY_ARRAY } from "./special-layouts.ts";
 import { refusing, type Target } from "./targets.ts";
 import { type Elements, NULL, UNDEFINED, type Value } from "./values.ts";
 
 const PACKED = ["packed-entries.ts", "PackedEntries"] as const;
-const PLAIN = ["entries.ts", "EntryArray"] as const;
 
 /** The source of PackedEntries. */
 export function readContainer(): Sources {
@@ -56,20 +56,6 @@ export function readContainer(): Sources {
   const text = readFileSync(join(packageFolder(), "src", "server", "host", file), "utf8");
   return new Map([[file, text]]);
 }
-
-const ENTRIES = array(entry, { mayChange: true });
-const PAGES = array(PAGE, { mayChange: true });
-
-const LAYOUT = object(
-  {
-    "#pages": PAGES,
-    "#dropped": number,
-    "#unpacked": ENTRIES,
-    "#spare": PAGES,
-    "#spareBytes": number,
-  },
-  { mayChange: true, of: PACKED },
-);
 
 /** A PackedEntries at one moment. */
 interface State extends Contents {
@@ -162,10 +148,15 @@ function areAlike(left: Value, right: Value): Term {
  * Demands that a result shares nothing with a container. The caller may keep an array, and write to
  * it.
  */
-function viewResult(memory: Memory, result: Value, path: string): void {
+function viewResult(memory: Memory, entry: Layout, result: Value, path: string): void {
   for (const [where, each] of cases(result, run.paths)) {
     if (each.kind === "term" || each === UNDEFINED || each === NULL) continue;
-    memory.view(each.kind === "array" ? ENTRIES : entry, each, path, where);
+    memory.view(
+      each.kind === "array" ? array(entry, { mayChange: true }) : entry,
+      each,
+      path,
+      where,
+    );
   }
 }
 
@@ -192,15 +183,20 @@ function publicMethodsOf({ members }: ts.ClassDeclaration): Method[] {
 export class Container {
   readonly program: Program;
   readonly #subject: Subject;
+  readonly #layout: Layout;
+  readonly #entry: Layout;
   #pages: PageMemory | undefined;
 
   /** @throws RefusedError for code that cannot be loaded */
   constructor(subject: Subject, sources: Sources) {
     this.#subject = subject;
     this.program = load(sources, {
-      "../../core/index.ts": { countWithin: subject.program.find(PLAIN[0], "countWithin") },
+      "../../core/index.ts": { countWithin: subject.program.find(ENTRY_ARRAY[0], "countWithin") },
       "./pages.ts": exportsOfPages(() => this.#pages ?? refuse("a page outside of a method")),
     });
+    const layouts = new Layouts([...this.program.files, ...subject.program.files], { Page: PAGE });
+    this.#layout = layouts.ofClass(classIn(this.program, PACKED));
+    this.#entry = layouts.entry;
   }
 
   /** The constructor, and each method of EntryArray. */
@@ -214,7 +210,7 @@ export class Container {
     });
     return [
       target("constructor", () => this.#executeConstructor()),
-      ...publicMethodsOf(classIn(this.#subject.program, PLAIN)).map((method) =>
+      ...publicMethodsOf(classIn(this.#subject.program, ENTRY_ARRAY)).map((method) =>
         target(method.name.getText(), () => this.#executeMethod(method)),
       ),
     ];
@@ -225,7 +221,7 @@ export class Container {
     const packed = classIn(this.program, PACKED);
     const contracts = beginPlain(this.#subject, packed);
     run.place = placeOf(packed.members.find((each) => each.name?.getText() === name) ?? packed);
-    this.#pages = new PageMemory(this.program);
+    this.#pages = new PageMemory(this.#subject.program);
     return contracts;
   }
 
@@ -235,7 +231,7 @@ export class Container {
    */
   #executeConstructor(): Execution {
     this.#begin("constructor");
-    const plain = construct(this.#subject.program, PLAIN);
+    const plain = construct(this.#subject.program, ENTRY_ARRAY);
     const packed = attempt(() => construct(this.program, PACKED));
     return this.#end(packed, plain, new Memory(this.program));
   }
@@ -249,16 +245,18 @@ export class Container {
     const contracts = this.#begin(name);
     const { place } = run;
     const before = new Memory(this.program);
-    const packed = before.make(LAYOUT, "container");
+    const packed = before.make(this.#layout, "container");
     const state = this.#stateOf(packed);
     const [i, j] = [variable("Int"), variable("Int")];
     const invariant = invariantOf(state, i, j).map(([, formula]) =>
       forall([...formula.free], formula),
     );
     assume(...before.assumed, ...invariant);
-    const plain = construct(this.#subject.program, PLAIN);
+    const plain = construct(this.#subject.program, ENTRY_ARRAY);
     if (plain.kind === "object") plain.fields.set("#entries", newArray(entriesOf(state)));
-    const args = parametersOf(method).map((each) => contracts.any(each.layout, `the-${each.name}`));
+    const args = parametersOf(this.#subject.program, method).map((each) =>
+      contracts.any(each.layout, `the-${each.name}`),
+    );
     const callOn = (self: Value) =>
       attempt(() => {
         const member = property(self, name);
@@ -272,6 +270,7 @@ export class Container {
     assume(...ofCaller.map(({ goal }) => goal));
     // A method of EntryArray counts as reached only if the core calls it.
     run.called.clear();
+    run.taken = [];
     const result = callOn(packed);
     run.place = place;
 
@@ -279,8 +278,8 @@ export class Container {
     if (name === "countWithin")
       this.#demandCount(contracts, method, [fieldOf(plain, "#entries"), ...args], result);
     else demand("it returns what EntryArray returns", areAlike(result, wanted));
-    viewResult(after, result, "the result");
-    viewResult(after, wanted, "the result of EntryArray: return a copy");
+    viewResult(after, this.#entry, result, "the result");
+    viewResult(after, this.#entry, wanted, "the result of EntryArray: return a copy");
     return this.#end(packed, plain, after);
   }
 
@@ -305,8 +304,13 @@ export class Container {
     // If no path returns, there is no state to look at. The proof fails anyway: `proveTarget`
     // demands that some call returns.
     if (returns !== FALSE) {
-      after.view(LAYOUT, packed, "the container", returns);
-      after.view(ENTRIES, fieldOf(plain, "#entries"), "the array of EntryArray", returns);
+      after.view(this.#layout, packed, "the container", returns);
+      after.view(
+        array(this.#entry, { mayChange: true }),
+        fieldOf(plain, "#entries"),
+        "the array of EntryArray",
+        returns,
+      );
       demandFit(after);
       const state = this.#stateOf(packed);
       // Nothing is assumed of the two positions, so this proves the invariant for all pairs.

@@ -6,19 +6,20 @@
 import { ts } from "ts-morph";
 import type { State } from "../prover/states.ts";
 import type * as V from "../prover/values.ts";
-import { LAYOUTS, SERVER } from "./core-layout.ts";
+import { layoutsOf } from "./core-layout.ts";
 import { isTruthy } from "./equality.ts";
 import { scopeAround, scopeOfCall } from "./functions.ts";
-import { changingOnly, copyOf } from "./heap.ts";
+import { changingOnly, copyOf, partsOf } from "./heap.ts";
 import type { BeginLoop } from "./invariants.ts";
-import { type Layout, Memory } from "./layout.ts";
+import { type Layout, Memory, number } from "./layout.ts";
 import { FALSE, not, type Term } from "./logic.ts";
 import { assume, attempt, demand, refuse, refuseUnless, run } from "./machine.ts";
 import type { Program } from "./program.ts";
-import { notUnderstood, usesAssignment } from "./restrictions.ts";
+import { usesAssignment } from "./restrictions.ts";
 import type { Scope } from "./scope.ts";
-import { parseFile, placeOf, syntaxErrorOf, tagsOf } from "./source.ts";
+import { parseFile, syntaxErrorOf, tagsOf } from "./source.ts";
 import type { Spec } from "./spec.ts";
+import { literal } from "./special-layouts.ts";
 import { describe, native, UNDEFINED, type Value } from "./values.ts";
 
 /** The code and the spec. */
@@ -33,25 +34,28 @@ export interface Parameter {
   readonly layout: Layout;
 }
 
-/** The layout of a type in the source. @throws RefusedError if there is none */
-export function layoutOf(type: string, node: ts.Node): Layout {
-  const layout = Object.hasOwn(LAYOUTS, type) ? LAYOUTS[type] : undefined;
-  if (layout === undefined) throw notUnderstood(`the type ${type} in a contract`, placeOf(node));
-  return layout;
-}
-
 /** The parameters of a function. One with the type Message is a message of `messageType`. */
-export function parametersOf(node: ts.SignatureDeclaration, messageType?: string): Parameter[] {
+export function parametersOf(
+  program: Program,
+  node: ts.SignatureDeclaration,
+  messageType?: string,
+): Parameter[] {
+  const layouts = layoutsOf(program);
   return node.parameters.map((each) => {
-    const written = each.type?.getText() ?? "number";
-    const type = written === "Message" ? (messageType ?? written) : written;
-    return { name: each.name.getText(), type, layout: layoutOf(type, each) };
+    const name = each.name.getText();
+    // `checkSignature` allows a parameter without a type only if its default is a number. For a
+    // method of EntryArray, `checkContainerCall` demands a number at each call.
+    if (each.type === undefined) return { name, type: "number", layout: number };
+    const message = layouts.messages.get(messageType ?? "");
+    return each.type.getText() === "Message" && messageType && message
+      ? { name, type: messageType, layout: message }
+      : { name, ...layouts.of(each.type) };
   });
 }
 
-/** The layout of what a function returns. */
-export function resultOf(node: ts.SignatureDeclaration): Layout {
-  return layoutOf(node.type?.getText() ?? "void", node);
+/** The layout of what a function returns. Without a type it must be proved to return nothing. */
+export function resultOf(program: Program, node: ts.SignatureDeclaration): Layout {
+  return node.type ? layoutsOf(program).of(node.type).layout : literal(UNDEFINED);
 }
 
 /** Demands that the values which a memory has viewed fit their layouts. */
@@ -78,6 +82,10 @@ export class Contracts {
     this.#subject = subject;
   }
 
+  get program(): Program {
+    return this.#subject.program;
+  }
+
   /** Notes the layout of a value, and returns the value. */
   having(layout: Layout, value: Value): Value {
     this.#layouts.set(value, layout);
@@ -102,7 +110,7 @@ export class Contracts {
 
   /** The server as it is now, for `old`. */
   keep(server: Value): Value {
-    return this.having(SERVER, copyOf(server));
+    return this.having(layoutsOf(this.program).server, copyOf(server));
   }
 
   /**
@@ -125,9 +133,10 @@ export class Contracts {
       for (const [name] of text.matchAll(/\b[A-Z]\w*(?=\()/g)) {
         scope.declareConstant(name, this.#operator(name));
       }
-      const { hooks, called } = run;
+      const { hooks, called, taken } = run;
       // A contract does not count as a use of a function, and it takes no step.
       run.called = new Set();
+      run.taken = [];
       run.hooks = {
         ...hooks,
         call: (_node, _args, _self, inline) => inline(),
@@ -138,7 +147,7 @@ export class Contracts {
           isTruthy(scope.evaluate(statement.expression)),
         );
       } finally {
-        Object.assign(run, { hooks, called });
+        Object.assign(run, { hooks, called, taken });
       }
     });
     // Some paths were lost in the contract. As a hypothesis it would then hide those paths.
@@ -184,6 +193,21 @@ export class Contracts {
       demand(`${name} requires ${text}`, formula);
   }
 
+  /** An action or a step function is proved for arguments that share no changing part with its server. */
+  demandUnshared({ node, args }: Call): void {
+    const { program } = this.#subject;
+    if (args.slice(1).flatMap(partsOf).length === 0) return;
+    const memory = new Memory(program);
+    memory.view(layoutsOf(program).server, args[0] ?? UNDEFINED, "server", run.paths);
+    // The checkpoint has demanded these.
+    memory.misfits.length = 0;
+    for (const [index, { layout, name }] of parametersOf(program, node).entries()) {
+      const argument = args[index];
+      if (index > 0 && argument !== undefined) memory.view(layout, argument, name, run.paths);
+    }
+    demandFit(memory);
+  }
+
   /** Assumes the contracts of a function with this tag. */
   assume(call: Call, tag: "requires" | "ensures", more: Parameters<Contracts["of"]>[2] = {}): void {
     const texts = tagsOf(call.node, tag);
@@ -195,9 +219,9 @@ export class Contracts {
 
   /** Demands what a function ensures, and that its result has its type. */
   demandEnsured(call: Call, result: Value, old?: Value): void {
-    const layout = resultOf(call.node);
+    const layout = resultOf(this.program, call.node);
     // `viewAfter` in actions.ts demands the layout of a server that is returned.
-    if (layout !== SERVER) this.view(layout, result, "result");
+    if (layout !== layoutsOf(this.program).server) this.view(layout, result, "result");
     const more = { old, result: this.having(layout, result) };
     for (const [text, formula] of this.of(call, "ensures", more))
       demand(`ensures ${text}`, formula);
@@ -212,11 +236,11 @@ export class Contracts {
     this.demandRequired(call);
     if (!isSummarized(call.node)) return inline();
     if (run.loop !== null) refuse("a call of a function with @ensures in this loop");
-    for (const [index, { layout, name }] of parametersOf(call.node).entries()) {
+    for (const [index, { layout, name }] of parametersOf(this.program, call.node).entries()) {
       // The function is proved for arguments that it cannot change, so they may be shared.
       this.view(layout, call.args[index] ?? UNDEFINED, name);
     }
-    const result = this.any(resultOf(call.node), `result${++run.unknowns}`);
+    const result = this.any(resultOf(this.program, call.node), `result${++run.unknowns}`);
     this.assume(call, "ensures", { result });
     return result;
   }
@@ -224,7 +248,7 @@ export class Contracts {
   /** A loop that changes only local variables. */
   readonly beginPlainLoop: BeginLoop = (_node, scope) => ({
     changing: () => [],
-    holds: (text) => this.holds(text, scope),
+    holds: (text, more) => this.holds(text, scope, more),
     forget: () => {},
     end: () => {},
   });

@@ -1,272 +1,317 @@
-/** What a server of the core, its messages and the arguments of its functions look like in memory. */
-import * as V from "../prover/values.ts";
-import { elementsOf } from "./arrays.ts";
-import { HOST_DATA, HOST_FIELDS } from "./commands.ts";
-import { newArray } from "./heap.ts";
-import {
-  array,
-  boolean,
-  callback,
-  command,
-  commandOrNull,
-  exactly,
-  type Layout,
-  list,
-  map,
-  maybe,
-  number,
-  object,
-  optional,
-  outbox,
-  server,
-  serverOrNull,
-  set,
-  text,
-} from "./layout.ts";
-import { call, FALSE, int, string, type Term, TRUE } from "./logic.ts";
-import { merge, refuse, run, termOf, unknown } from "./machine.ts";
-import { NULL, UNDEFINED, type Value } from "./values.ts";
-
-const literal = (value: Value) => exactly(() => value);
-
-export const entry = object({ term: number, command: commandOrNull });
-
-const configuration = object({
-  voters: list,
-  newVoters: list,
-  learners: list,
-  ...Object.fromEntries(HOST_FIELDS.map((name) => [name, optional(literal(HOST_DATA))])),
-});
-
-export { configuration as CONFIGURATION };
-
-const inSnapshot = {
-  lastIncludedIndex: number,
-  lastIncludedTerm: number,
-  data: text,
-  configuration: optional(configuration),
-};
-const snapshot = object(inSnapshot);
-
-const read = object({ round: number, index: number });
+/**
+ * What a server of the core, its messages and the arguments of its functions look like in memory.
+ * The layouts come from the types in the source. So a new field is any value of its type, and a
+ * type that has no layout is an error that names the field.
+ */
+import { ts } from "ts-morph";
+import { RefusedError } from "../engine/errors.ts";
+import { HOST_FIELDS, SETS } from "./commands.ts";
+import { declaresType, exportOf } from "./declarations.ts";
+import * as L from "./layout.ts";
+import { bool, call, string, TRUE } from "./logic.ts";
+import { merge } from "./machine.ts";
+import type { Program } from "./program.ts";
+import { INDEX, notUnderstood } from "./restrictions.ts";
+import { placeOf } from "./source.ts";
+import * as S from "./special-layouts.ts";
+import { type Field, isNamed, type ObjectType, type Type, Types, unionOf } from "./types.ts";
+import { NULL, UNDEFINED } from "./values.ts";
 
 /**
- * The reads that wait in one state of a server differ in round or index: see ReadsAreDistinct. A
- * read of another state may have the same round and index, and yet be another object.
+ * Only the parts of a server may change. An argument, or an element of an array, is frozen:
+ * others may have the same object.
  */
-export function generationOf(serverName: string): Term {
-  return call(`${serverName}.reads.generation`, "Int");
-}
+type Place = "server" | "frozen";
 
-/** The layout of a read in `server.reads`. Its key decides `===`: see `generationOf`. */
-function waiting(generation: (name: string) => Term): Layout {
-  return {
-    view: read.view,
-    make(memory, name, args) {
-      const value = memory.make(read, name, args);
-      if (value.kind !== "object") return value;
-      const parts = [...value.fields.values()].map((each) => termOf("Int", each));
-      return { ...value, key: [generation(name), ...parts] };
-    },
-  };
-}
-
-/** One set of voters, or two. In TLA+ it is `[count, first, last]`. */
-const voterSets: Layout = {
-  make(memory, name) {
-    const sets = ["first", "last"].map((each) => memory.make(list, `${name}.${each}`));
-    const arrayOf = (some: Value[]) => ({ ...newArray(elementsOf(some)), isFrozen: true });
-    return merge(call(`${name}.areTwo`, "Bool"), arrayOf(sets), arrayOf(sets.slice(0, 1)));
-  },
-  view(memory, value, path, guard) {
-    const count = value.kind === "array" ? value.length.literal : undefined;
-    if (value.kind !== "array" || (count !== 1 && count !== 2)) return undefined;
-    const at = (index: number) =>
-      memory.view(list, value.at(int(index)), `${path}.${index}`, guard);
-    return V.record([
-      ["count", value.length],
-      ["first", at(0)],
-      ["last", at(count - 1)],
-    ]);
-  },
+const SIMPLE: Readonly<Record<string, L.Layout>> = {
+  number: L.number,
+  boolean: L.boolean,
+  string: L.text,
+  void: S.literal(UNDEFINED),
+  ServerId: L.server,
+  Command: L.command,
+  Observer: S.observer,
 };
 
-const ENTRY_ARRAY = ["entries.ts", "EntryArray"] as const;
+/** In these, null is a value of the term's own sort. */
+const WITH_NULL: Readonly<Record<string, L.Layout>> = {
+  ServerId: L.serverOrNull,
+  Command: L.commandOrNull,
+};
 
 /**
- * The entries are named by their index in the log. This must give the very unknown that `object`
- * makes for `#snapshotIndex` below. Another one would only make the proof harder for z3.
+ * The spec compares an entry, a read or a configuration as a whole, and the proof of PackedEntries
+ * knows one field of EntryArray. With a further field, such a comparison would be false, and a
+ * hypothesis with it would exclude real states.
  */
-const snapshotIndexOf = (name: string) =>
-  call(name.replace(/\.entries\.entries$/, ".snapshotIndex"), "Int");
+const FIXED_FIELDS: Readonly<Record<string, readonly string[]>> = {
+  Entry: ["term", "command"],
+  Read: ["round", "index"],
+  Configuration: [...SETS, ...HOST_FIELDS],
+  EntryArray: ["#entries"],
+};
 
-const log = object(
-  {
-    "#snapshotIndex": number,
-    "#snapshotTerm": number,
-    "#configurations": array(object({ index: number, configuration }), { mayChange: true }),
-    "#entries": object(
-      { "#entries": array(entry, { mayChange: true, base: snapshotIndexOf }) },
-      { mayChange: true, of: ENTRY_ARRAY },
-    ),
-  },
-  { mayChange: true, of: ["log.ts", "Log"] },
-);
+/** The layouts name unknowns of their own so. A field with such a name would share one with them. */
+const RESERVED = ["isSet", "isNull"];
 
-const output = object(
-  {
-    voteChanged: boolean,
-    snapshot: maybe(snapshot),
-    snapshotInstalled: boolean,
-    logChangedFrom: number,
-    messages: outbox,
-    appliedFrom: number,
-    answeredReads: array(read),
-    droppedReads: array(read),
-    electionTimerReset: boolean,
-  },
-  { mayChange: true },
-);
+const ADVICE =
+  "use a number, a boolean, a string, a ServerId, or an array or object of these. A server may also have a Set<ServerId> or a Map<ServerId, number>";
 
-const observer = callback((_, args) => {
-  run.hooks.observe?.(args);
-  return UNDEFINED;
-});
+/** The layouts of one program. */
+export class Layouts {
+  readonly server: L.Layout;
+  readonly output: L.Layout;
+  readonly configuration: L.Layout;
+  readonly entry: L.Layout;
+  /** By the field `type`. */
+  readonly messages: ReadonlyMap<string, L.Layout>;
+  /** The declarations of the fields of all messages. */
+  readonly messageFields: readonly Field[];
+  readonly #files: readonly ts.SourceFile[];
+  readonly #types: Types;
+  readonly #simple: Readonly<Record<string, L.Layout>>;
+  /** The objects whose layout is being derived, so that a type that contains itself is refused. */
+  readonly #open = new Set<ts.Node>();
 
-export const SERVER = object(
-  {
-    id: server,
-    servers: list,
-    peers: list,
-    rules: exactly((program) => program.find("rules.ts", "raftRules")),
-    currentTerm: number,
-    votedFor: serverOrNull,
-    log,
-    role: text,
-    commitIndex: number,
-    lastApplied: number,
-    votesGranted: set,
-    nextIndex: map,
-    matchIndex: map,
-    snapshotIndex: number,
-    snapshotData: maybe(text),
-    round: number,
-    confirmedRound: map,
-    reads: array(
-      waiting((name) => generationOf(name.replace(/\.reads$/, ""))),
-      { mayChange: true },
-    ),
-    firstConfiguration: configuration,
-    configuration,
-    voterSets: maybe(voterSets),
-    maxEntriesPerRequest: number,
-    maxCharactersPerRequest: number,
-    maxRequestsInFlight: number,
-    maxEntriesPerApply: number,
-    appendsNoOp: boolean,
-    nextIndexAtElection: number,
-    knownLeader: serverOrNull,
-    successor: serverOrNull,
-    requestsInFlight: map,
-    probing: set,
-    wentBack: set,
-    heard: set,
-    observer: maybe(observer),
-    getsSnapshot: callback(() => unknown("Bool")),
-    sentBefore: number,
-    logChangedFrom: number,
-    output,
-  },
-  { mayChange: true },
-);
+  /** @param more the layouts of names that the files do not declare */
+  constructor(files: readonly ts.SourceFile[], more: Readonly<Record<string, L.Layout>> = {}) {
+    this.#files = files;
+    this.#types = new Types(files);
+    this.#simple = { ...SIMPLE, ...more };
+    this.server = this.#exported("Server", "server");
+    this.output = this.#exported("Output", "server");
+    this.configuration = this.#exported("Configuration", "frozen");
+    this.entry = this.#exported("Entry", "frozen");
+    const forms = this.#formsOf(this.#typeOf("Message"));
+    const types = new Set(forms.map((each) => this.#messageTypeOf(each)));
+    this.messages = new Map(
+      [...types].map((name) => {
+        const ofName = unionOf(forms.filter((each) => this.#messageTypeOf(each) === name));
+        const layout = this.#derive(ofName, "frozen");
+        if (name !== undefined && layout !== undefined) return [name, layout];
+        throw new RefusedError(
+          "The proof of the code needs a field `type` with one string in each Message. Two of one type must differ in a field that is true or false.",
+        );
+      }),
+    );
+    this.messageFields = forms.flatMap((form) =>
+      form.kind === "object" ? this.#types.fieldsOf(form) : [],
+    );
+  }
 
-/** The layout of a message: the fields of all messages, and those of its type. */
-function message(type: string, more: Readonly<Record<string, Layout>>): Layout {
-  const header = { id: text, type: literal(string(type)), from: server, to: server, term: number };
-  return object({ ...header, ...more });
+  /**
+   * The layout of a parameter or a result. `type` is how the source writes it, and for a message
+   * its field `type`.
+   *
+   * @param file whose names the node uses
+   * @throws RefusedError if there is none
+   */
+  of(node: ts.TypeNode, file = node.getSourceFile()): { type: string; layout: L.Layout } {
+    const text = node.getText();
+    if (text === "Server") return { type: text, layout: this.server };
+    if (text === "Output") return { type: text, layout: this.output };
+    const type = this.#types.of(node, file);
+    const [name, other] = new Set(this.#formsOf(type).map((each) => this.#messageTypeOf(each)));
+    const message = other === undefined ? this.messages.get(name ?? "") : undefined;
+    if (name !== undefined && message !== undefined) return { type: name, layout: message };
+    const layout = this.#derive(type, "frozen");
+    if (layout === undefined) throw notUnderstood(`the type ${text}: ${ADVICE}`, placeOf(node));
+    const generation = (name: string) => call(`${name}.generation`, "Int");
+    return { type: text, layout: text === "Read" ? S.waiting(layout, generation) : layout };
+  }
+
+  /** The layout of a class whose objects may change. */
+  ofClass(node: ts.ClassDeclaration): L.Layout {
+    return this.#object({ kind: "object", name: node.name?.text ?? "", node }, "server");
+  }
+
+  #typeOf(name: string): Type {
+    const node = exportOf(this.#files, INDEX, name);
+    if (node !== undefined && declaresType(node)) return this.#types.declaredBy(node);
+    throw new RefusedError(
+      `The proof of the code needs the type ${name}. Export it from ${INDEX}.`,
+    );
+  }
+
+  #exported(name: string, place: Place): L.Layout {
+    const type = this.#typeOf(name);
+    if (type.kind === "object") return this.#object(type, place);
+    throw new RefusedError(`The proof of the code needs ${name} as an interface.`);
+  }
+
+  #formsOf(type: Type): readonly Type[] {
+    return type.kind === "union" ? type.parts : [type];
+  }
+
+  /** The value of a field whose type is one string or one boolean. */
+  #literalIn(type: Type, name: string): string | boolean | undefined {
+    const fields = type.kind === "object" ? this.#types.fieldsOf(type) : [];
+    const found = fields.find((each) => each.name === name)?.type;
+    return found?.kind === "literal" ? found.value : undefined;
+  }
+
+  #messageTypeOf(type: Type): string | undefined {
+    const value = this.#literalIn(type, "type");
+    return typeof value === "string" ? value : undefined;
+  }
+
+  /** The layout of a type. Undefined if it has none. */
+  #derive(type: Type, place: Place): L.Layout | undefined {
+    switch (type.kind) {
+      case "name":
+        if (type.name === "Entries") return this.#derive(this.#typeOf("EntryArray"), place);
+        return this.#simple[type.name];
+      case "literal":
+        return S.literal(typeof type.value === "string" ? string(type.value) : bool(type.value));
+      case "union":
+        return this.#union(type.parts, place);
+      case "array": {
+        if (isNamed(type.of, "ServerId")) return L.list;
+        // An array in an array would share the name of its length with the outer one.
+        const of = type.of.kind === "array" ? undefined : this.#derive(type.of, "frozen");
+        return of && L.array(of, { mayChange: place === "server" && !type.isReadonly });
+      }
+      case "Set":
+      case "Map": {
+        const [key, value] = type.of;
+        if (place !== "server" || !isNamed(key, "ServerId")) return undefined;
+        return type.kind === "Set" ? L.set : isNamed(value, "number") ? L.map : undefined;
+      }
+      case "function":
+        if (isNamed(type.result, "Entries")) return S.makeEntries;
+        return type.result.kind === "name" ? S.CALLBACKS[type.result.name] : undefined;
+      case "object":
+        // The methods of a frozen object could still read what a step has changed.
+        if (ts.isClassDeclaration(type.node) && place !== "server") return undefined;
+        return this.#open.has(type.node) ? undefined : this.#object(type, place);
+      case "other":
+        return undefined;
+    }
+  }
+
+  #union(parts: readonly Type[], place: Place): L.Layout | undefined {
+    const has = (name: string) => parts.some((each) => isNamed(each, name));
+    const rest = parts.filter((each) => !isNamed(each, "null") && !isNamed(each, "undefined"));
+    const [first, second, third] = rest;
+    if (first === undefined) return undefined;
+    if (rest.length < parts.length) {
+      const withNull = first.kind === "name" && !second && has("null") && WITH_NULL[first.name];
+      if (withNull) return has("undefined") ? L.optional(withNull) : withNull;
+      const layout = this.#derive(unionOf(rest), place);
+      const nones = [...(has("null") ? [NULL] : []), ...(has("undefined") ? [UNDEFINED] : [])];
+      return layout && L.maybe(layout, nones);
+    }
+    // Any string stands for these few, which covers more values than there are.
+    if (rest.every((each) => each.kind === "literal" && typeof each.value === "string")) {
+      return L.text;
+    }
+    return first.kind === "object" && second && !third ? this.#twoForms(first, second) : undefined;
+  }
+
+  /** Two objects that differ in a field that is true in one and false in the other. */
+  #twoForms(one: ObjectType, other: Type): L.Layout | undefined {
+    const flag = this.#types.fieldsOf(one).find(({ name }) => {
+      const values = [one, other].map((each) => this.#literalIn(each, name));
+      return values.includes(true) && values.includes(false);
+    })?.name;
+    if (flag === undefined) return undefined;
+    const [yes, no] = (this.#literalIn(one, flag) ? [one, other] : [other, one]).map((each) =>
+      this.#derive(each, "frozen"),
+    );
+    if (yes === undefined || no === undefined) return undefined;
+    return {
+      make: (memory, name, args) =>
+        merge(
+          call(`${name}.${flag}`, "Bool", args),
+          memory.make(yes, name, args),
+          memory.make(no, name, args),
+        ),
+      view(memory, value, path, guard) {
+        const isYes = value.kind === "object" && value.fields.get(flag) === TRUE;
+        return (isYes ? yes : no).view(memory, value, path, guard);
+      },
+    };
+  }
+
+  #object(type: ObjectType, place: Place): L.Layout {
+    const { name, node } = type;
+    const fields = this.#types.fieldsOf(type);
+    checkFields(type, fields);
+    this.#open.add(node);
+    const layouts = fields.map((field) => {
+      const layout = this.#special(name, field) ?? this.#derive(field.type, place);
+      if (layout && (place === "server" || !layout.mayChange)) return [field.name, layout] as const;
+      throw notUnderstood(`the type of ${name}.${field.name}: ${ADVICE}`, placeOf(field.node));
+    });
+    this.#open.delete(node);
+    const isClass = ts.isClassDeclaration(node);
+    // The execution does not look into a frozen object for parts that change.
+    const mayChange =
+      isClass ||
+      fields.some(({ isReadonly }) => !isReadonly) ||
+      layouts.some(([, layout]) => layout.mayChange);
+    return L.object(Object.fromEntries(layouts), {
+      mayChange: place === "server" && mayChange,
+      ...(isClass && { of: [node.getSourceFile().fileName, name] }),
+    });
+  }
+
+  /**
+   * The fields of which the proof knows more than their types say. Each call must leave those of a
+   * server so. The contract of a host says it of the others.
+   */
+  #special(owner: string, { name }: Field): L.Layout | undefined {
+    const isOfHost = ["Configuration", "Members"].includes(owner) && HOST_FIELDS.includes(name);
+    if (isOfHost) return S.hostData;
+    switch (`${owner}.${name}`) {
+      case "ServerOptions.rules":
+        return S.literal(UNDEFINED);
+      case "Server.rules":
+        return L.exactly((program) => program.find("rules.ts", "raftRules"));
+      case "Server.voterSets":
+        return L.maybe(S.voterSets);
+      case "Output.messages":
+        return L.outbox;
+      case "Server.reads": {
+        const read = S.waiting(this.#exported("Read", "frozen"), (path, numbers) =>
+          S.generationOf(path.replace(/\.reads$/, ""), numbers),
+        );
+        return L.array(read, { mayChange: true });
+      }
+      case "EntryArray.#entries":
+        return L.array(this.#exported("Entry", "frozen"), {
+          mayChange: true,
+          base: S.snapshotIndexOf,
+        });
+      default:
+        return undefined;
+    }
+  }
 }
 
-const accepted = message("AppendEntriesResponse", { success: literal(TRUE), matchIndex: number });
-const refused = message("AppendEntriesResponse", {
-  success: literal(FALSE),
-  prevLogIndex: number,
-  lastLogIndex: number,
-});
+/** @throws RefusedError for a field that the proof would confuse with another, or cannot have */
+function checkFields({ name: owner, node }: ObjectType, fields: readonly Field[]): void {
+  const names = fields.map(({ name }) => name);
+  const fixed = Object.hasOwn(FIXED_FIELDS, owner) ? FIXED_FIELDS[owner] : undefined;
+  const advice = `${owner} must have exactly the fields ${fixed?.join(", ")}`;
+  for (const { name, node: field } of fields) {
+    const reject = (why: string) =>
+      notUnderstood(`the field ${owner}.${name}: ${why}`, placeOf(field));
+    if (fixed?.includes(name) === false) throw reject(advice);
+    // `#x` and `x` would have the same unknowns.
+    if (RESERVED.includes(name.replace("#", "")) || names.includes(`#${name}`)) {
+      throw reject("give it another name");
+    }
+  }
+  const missing = fixed?.find((name) => !names.includes(name));
+  if (missing) throw notUnderstood(`${owner} without ${missing}: ${advice}`, placeOf(node));
+}
 
-/** By their types. */
-export const MESSAGES: Readonly<Record<string, Layout>> = {
-  RequestVoteRequest: message("RequestVoteRequest", { lastLogIndex: number, lastLogTerm: number }),
-  RequestVoteResponse: message("RequestVoteResponse", { voteGranted: boolean }),
-  AppendEntriesRequest: message("AppendEntriesRequest", {
-    prevLogIndex: number,
-    prevLogTerm: number,
-    entries: array(entry),
-    leaderCommit: number,
-  }),
-  AppendEntriesResponse: {
-    make: (memory, name) =>
-      merge(
-        call(`${name}.success`, "Bool"),
-        memory.make(accepted, name),
-        memory.make(refused, name),
-      ),
-    view(memory, value, path, guard) {
-      const isAccepted = value.kind === "object" && value.fields.has("matchIndex");
-      return (isAccepted ? accepted : refused).view(memory, value, path, guard);
-    },
-  },
-  InstallSnapshotRequest: message("InstallSnapshotRequest", inSnapshot),
-  ConfirmLeadershipRequest: message("ConfirmLeadershipRequest", { round: number }),
-  ConfirmLeadershipResponse: message("ConfirmLeadershipResponse", { round: number }),
-  TimeoutNow: message("TimeoutNow", {}),
-};
+const known = new WeakMap<Program, Layouts>();
 
-/** The host's container stands as an EntryArray. `Entries` says how it must agree with one. */
-const makeEntries = callback((program) => {
-  const of = program.find(...ENTRY_ARRAY);
-  return of.kind === "class" ? of.construct([]) : refuse("this EntryArray");
-});
-
-/** By the type of a parameter or of a result, as it is written in the source. */
-export const LAYOUTS: Readonly<Record<string, Layout>> = {
-  ...MESSAGES,
-  Server: SERVER,
-  Output: output,
-  void: literal(UNDEFINED),
-  boolean,
-  number,
-  Index: number,
-  "Index | null": maybe(number),
-  ServerId: server,
-  Command: command,
-  SnapshotData: text,
-  Read: waiting((name) => call(`${name}.generation`, "Int")),
-  "Read | null": maybe(read),
-  Configuration: configuration,
-  "readonly Command[]": array(command),
-  "readonly Entry[]": array(entry),
-  Entry: entry,
-  Members: object({
-    voters: list,
-    learners: optional(list),
-    ...Object.fromEntries(HOST_FIELDS.map((name) => [name, optional(literal(HOST_DATA))])),
-  }),
-  ServerOptions: object({
-    id: server,
-    servers: list,
-    joins: optional(boolean),
-    observer: maybe(observer, [NULL, UNDEFINED]),
-    appendsNoOp: optional(boolean),
-    maxEntriesPerRequest: optional(number),
-    maxCharactersPerRequest: optional(number),
-    maxRequestsInFlight: optional(number),
-    maxEntriesPerApply: optional(number),
-    makeEntries: optional(makeEntries),
-  }),
-  PersistentState: object({
-    currentTerm: number,
-    votedFor: serverOrNull,
-    snapshot: maybe(snapshot, [NULL, UNDEFINED]),
-    log: array(entry),
-  }),
-};
+/** The layouts of a core. @throws RefusedError for a type that has none */
+export function layoutsOf(program: Program): Layouts {
+  const layouts = known.get(program) ?? new Layouts(program.files);
+  known.set(program, layouts);
+  return layouts;
+}

@@ -1,5 +1,5 @@
 /** `===`, and what counts as true. */
-import { isFrozen } from "./heap.ts";
+import { current, isShared } from "./heap.ts";
 import { and, bool, eq, FALSE, forall, or, type Term, TRUE, variable } from "./logic.ts";
 import { nullLike, refuse, run, split, termOf, unknown } from "./machine.ts";
 import { describe, NULL, type ObjectRef, UNDEFINED, type Value } from "./values.ts";
@@ -49,8 +49,14 @@ function compare(a: Value, b: Value): Term {
   if (a.kind === "term" && b.kind === "term" && a.sort === b.sort && COMPARED.includes(a.sort)) {
     return eq(a, b);
   }
-  if (a.kind === "object" && b.kind === "object") return compareObjects(a, b);
-  return refuse(`a comparison of ${describe(a)} with ${describe(b)}`);
+  if (a.kind === "object" && b.kind === "object") return compareObjects(current(a), current(b));
+  if (a.kind === "term" && b.kind === "opaque") return compare(b, a);
+  if (a.kind === "opaque" && a.code && b.kind === "term" && typeof b.literal === "number") {
+    return eq(a.code, b);
+  }
+  return refuse(
+    `a comparison of ${describe(a)} with ${describe(b)}: compare numbers, booleans, strings, names of servers or objects`,
+  );
 }
 
 /**
@@ -65,11 +71,14 @@ function compareObjects(a: ObjectRef, b: ObjectRef): Term {
   if (a.key && key) return and(...a.key.map((part, index) => eq(part, key[index] ?? part)));
   // A copy for a contract has the serial of its original.
   if (a.serial === b.serial) return TRUE;
-  // An object that may change has only one serial, unless it is read as an element of an array. Two
-  // frozen ones, such as two arguments, may be one object under two serials.
-  if ([a, b].some((each) => !isFrozen(each)) && !a.isElement && !b.isElement) return FALSE;
+  // An object that nothing else can have has only one serial, unless it is read as an element of an
+  // array. Two shared ones, such as two arguments, may be one object under two serials.
+  if ([a, b].some((each) => !isShared(each)) && !a.isElement && !b.isElement) return FALSE;
   // They may be one and the same without our knowing. Then they have the same contents.
-  const agreements = [...a.fields].map(([name, part]) => agreement(part, b.fields.get(name)));
+  // The observer may have set the `id` of a message under one of the two serials.
+  const agreements = [...a.fields]
+    .filter(([name]) => name !== "id")
+    .map(([name, part]) => agreement(part, b.fields.get(name)));
   return and(unknown("Bool"), ...agreements);
 }
 

@@ -14,6 +14,7 @@ import {
   markOf,
   type Obligation,
   run,
+  type Taken,
 } from "./machine.ts";
 import { placeOf } from "./source.ts";
 import { loops } from "./statements.ts";
@@ -26,6 +27,7 @@ export interface Execution {
   readonly neverReturns: Obligation;
   /** The functions whose bodies have run. */
   readonly called: ReadonlySet<ts.Node>;
+  readonly taken: readonly Taken[];
   readonly trail: readonly Mark[];
 }
 
@@ -41,7 +43,7 @@ export function demandAlwaysEnabled(notEnabled: Term): void {
 
 /** The end of the execution that is under way. `returns` has the paths on which it returns. */
 export function finish(returns: Term): Execution {
-  const { obligations, given, called, place, trail } = run;
+  const { obligations, given, called, taken, place, trail } = run;
   const neverReturns = {
     name: "never returns",
     place,
@@ -49,7 +51,7 @@ export function finish(returns: Term): Execution {
     given,
     goal: not(returns),
   };
-  return { obligations, neverReturns, called, trail };
+  return { obligations, neverReturns, called, taken, trail };
 }
 
 /**
@@ -111,7 +113,7 @@ export function runOnAnyArguments(
   node: ts.FunctionDeclaration,
   before: (call: Call, parameters: readonly Parameter[]) => void = () => {},
 ): FunctionRun {
-  const parameters = parametersOf(node);
+  const parameters = parametersOf(contracts.program, node);
   const args = parameters.map(({ layout, name, type }) =>
     contracts.any(layout, type === "Server" ? "server" : `the-${name}`),
   );

@@ -1,9 +1,10 @@
 /** The value of an expression. Syntax that is not listed here is refused by name. */
 import { ts } from "ts-morph";
 import { elementsOf, setLength } from "./arrays.ts";
-import { divided, element, property, replacingFields } from "./builtins.ts";
+import { divided, element, fractionOf, property, replacingFields } from "./builtins.ts";
 import { concatenated } from "./commands.ts";
 import { isNullish, isSame, isTruthy } from "./equality.ts";
+import { exact } from "./exact.ts";
 import { closure, nameOf } from "./functions.ts";
 import { effect, isOuter, newArray, newObject, reading, setField, writing } from "./heap.ts";
 import {
@@ -23,8 +24,19 @@ import {
   times,
   ZERO,
 } from "./logic.ts";
-import { branch, invoke, merge, refuse, refuseUnless, run, split, termOf } from "./machine.ts";
+import {
+  branch,
+  branchAt,
+  invoke,
+  merge,
+  refuse,
+  refuseUnless,
+  run,
+  split,
+  termOf,
+} from "./machine.ts";
 import type { Scope } from "./scope.ts";
+import { memberNameOf } from "./source.ts";
 import { asList } from "./tables.ts";
 import { append, joined } from "./turns.ts";
 import {
@@ -44,7 +56,7 @@ export function evaluate(node: ts.Expression, scope: Scope): Value {
   if (ts.isIdentifier(node)) return reading(scope.find(node.text)).value;
   if (ts.isPropertyAccessExpression(node)) {
     const base = scope.evaluate(node.expression);
-    return unlessNullish(node, base, (each) => property(each, node.name.text));
+    return unlessNullish(node, base, (each) => property(each, memberNameOf(node.name)));
   }
   if (ts.isCallExpression(node)) return call(node, scope);
   if (ts.isBinaryExpression(node)) return binary(node, scope);
@@ -64,7 +76,7 @@ export function evaluate(node: ts.Expression, scope: Scope): Value {
     scope.evaluate(node.expression);
     return UNDEFINED;
   }
-  if (ts.isArrowFunction(node)) return closure(node, scope);
+  if (ts.isArrowFunction(node) || ts.isFunctionExpression(node)) return closure(node, scope);
   if (ts.isTemplateExpression(node)) return template(node, scope);
   if (ts.isElementAccessExpression(node)) {
     return unlessNullish(node, scope.evaluate(node.expression), (base) =>
@@ -79,7 +91,8 @@ export function evaluate(node: ts.Expression, scope: Scope): Value {
   if (ts.isObjectLiteralExpression(node)) return objectLiteral([...node.properties], [], scope);
   if (ts.isArrayLiteralExpression(node)) return arrayLiteral(node, scope);
   if (ts.isConditionalExpression(node)) {
-    return branch(
+    return branchAt(
+      node.condition,
       isTruthy(scope.evaluate(node.condition)),
       () => scope.evaluate(node.whenTrue),
       () => scope.evaluate(node.whenFalse),
@@ -88,7 +101,7 @@ export function evaluate(node: ts.Expression, scope: Scope): Value {
   if (ts.isPrefixUnaryExpression(node) || ts.isPostfixUnaryExpression(node)) {
     return unary(node, scope);
   }
-  return refuse(`the syntax ${K[node.kind]}`);
+  return refuse(`the syntax ${K[node.kind]}: write it with plain calls, fields and operators`);
 }
 
 /** Whether an expression is only its inner one: in brackets, or with a type. */
@@ -138,7 +151,7 @@ function call(node: ts.CallExpression, scope: Scope): Value {
     );
   if (ts.isElementAccessExpression(callee)) refuse("a call of an element");
   if (!ts.isPropertyAccessExpression(callee)) return apply(scope.evaluate(callee), UNDEFINED);
-  const { text } = callee.name;
+  const text = memberNameOf(callee.name);
   const [first, second] = node.arguments;
   const spread = text === "push" && first && !second && ts.isSpreadElement(first) && first;
   return unlessNullish(callee, scope.evaluate(callee.expression), (base) =>
@@ -155,7 +168,7 @@ function pushAll(array: Value, more: Value): Value {
   return opaque("the result of push");
 }
 
-/** A text is only for people. An object in it could run code. */
+/** A text is only for people. `checkRestrictions` makes sure that no conversion runs code. */
 function template(node: ts.TemplateExpression, scope: Scope): Value {
   for (const { expression } of node.templateSpans) {
     split(scope.evaluate(expression), (each) =>
@@ -173,19 +186,25 @@ function objectLiteral(
   [first, ...rest]: readonly ts.ObjectLiteralElementLike[],
   fields: readonly (readonly [string, Value])[],
   scope: Scope,
+  isTyped = false,
 ): Value {
-  if (first === undefined) return newObject(fields);
+  if (first === undefined) return { ...newObject(fields), isTyped };
   if (ts.isSpreadAssignment(first)) {
     const isThere = (name: string) => fields.some(([other]) => other === name);
     return split(scope.evaluate(first.expression), (each) =>
-      objectLiteral(rest, [...fields, ...replacingFields(each, isThere)], scope),
+      objectLiteral(
+        rest,
+        [...fields, ...replacingFields(each, isThere)],
+        scope,
+        isTyped || (each.kind === "object" && each.isTyped === true),
+      ),
     );
   }
-  if (!ts.isPropertyAssignment(first) && !ts.isShorthandPropertyAssignment(first)) {
-    refuse(`the syntax ${K[first.kind]}`);
-  }
-  const value = scope.evaluate(ts.isPropertyAssignment(first) ? first.initializer : first.name);
-  return objectLiteral(rest, [...fields, [nameOf(first.name), value]], scope);
+  if (ts.isAccessor(first)) refuse("a getter or a setter in an object literal: use a method");
+  const value = ts.isMethodDeclaration(first)
+    ? closure(first, scope)
+    : scope.evaluate(ts.isPropertyAssignment(first) ? first.initializer : first.name);
+  return objectLiteral(rest, [...fields, [nameOf(first.name), value]], scope, isTyped);
 }
 
 /**
@@ -212,9 +231,12 @@ function followedBy(all: Elements | List, more: Value): Elements | List {
   // A spread of a Map gives pairs and not servers, so it is refused.
   const isSet = more.kind === "table" && more.get === undefined;
   const list: List | undefined = isSet ? { kind: "list", has: reading(more).has } : asList(more);
-  if (list === undefined) refuse(`a spread of ${describe(more)}`);
+  if (list === undefined) refuse(`a spread of ${describe(more)}: use for … of`);
   // A `List` has no positions, so it cannot follow plain elements.
-  if (!("has" in all)) return all.length.literal === 0 ? list : refuse("this array of servers");
+  if (!("has" in all))
+    return all.length.literal === 0
+      ? list
+      : refuse("this array of servers: use a Set, or count the one server apart");
   // Both parts may have the same server. With `mayRepeat`, the uses that need each server once are
   // refused.
   return { kind: "list", has: (server) => or(all.has(server), list.has(server)), mayRepeat: true };
@@ -250,7 +272,7 @@ function assign(target: ts.Expression, scope: Scope, compute: (old: () => Value)
     const value = compute(() => reading(cell).value);
     writing(cell).value = merge(run.paths, value, cell.value);
   } else if (ts.isPropertyAccessExpression(target)) {
-    const [base, name] = [scope.evaluate(target.expression), target.name.text];
+    const [base, name] = [scope.evaluate(target.expression), memberNameOf(target.name)];
     const value = compute(() => property(base, name));
     split(base, (each) => {
       if (each.kind === "array" && name === "length") setLength(each, termOf("Int", value));
@@ -273,26 +295,46 @@ function binary(node: ts.BinaryExpression, scope: Scope): Value {
     return increase(node.left, operator.charAt(0), right, scope);
   }
   const left = scope.evaluate(node.left);
-  if (operator === "??") return split(left, (each) => branch(isNullish(each), right, () => each));
+  if (operator === "??") {
+    return split(left, (each) => branchAt(node.left, not(isNullish(each)), () => each, right));
+  }
+  // `x == null` is the only loose comparison that converts nothing.
+  if (node.right.kind === K.NullKeyword && (operator === "==" || operator === "!=")) {
+    return operator === "==" ? isNullish(left) : not(isNullish(left));
+  }
   if (operator !== "&&" && operator !== "||") return strict(operator, left, right());
   return split(left, (each) => {
     // Where the right side is skipped, the result is the left one. A boolean is known there, and
     // the constant gives a simpler term.
     const isBoolean = each.kind === "term" && each.sort === "Bool";
     return operator === "&&"
-      ? branch(isTruthy(each), right, () => (isBoolean ? FALSE : each))
-      : branch(isTruthy(each), () => (isBoolean ? TRUE : each), right);
+      ? branchAt(node.left, isTruthy(each), right, () => (isBoolean ? FALSE : each))
+      : branchAt(node.left, isTruthy(each), () => (isBoolean ? TRUE : each), right);
   });
 }
 
-const ARITHMETIC: Readonly<Record<string, (a: Term, b: Term) => Term>> = {
-  "+": plus,
-  "-": minus,
-  "*": times,
+const ORDERS: Readonly<Record<string, (a: Term, b: Term) => Term>> = {
   "<": lt,
   "<=": le,
   ">": (a, b) => lt(b, a),
   ">=": (a, b) => le(b, a),
+};
+
+/**
+ * `a < b` and the like. A whole number is compared with a quotient by multiplying it. While that
+ * product is exact, the rounding of the quotient cannot reach or pass the whole number.
+ */
+function ordered(compare: (a: Term, b: Term) => Term, a: Value, b: Value): Term {
+  const [[left, underLeft], [right, underRight]] = [fractionOf(a), fractionOf(b)];
+  if (underLeft !== ONE && underRight !== ONE) refuse("a comparison of two quotients: multiply");
+  const scaled = (term: Term, factor: Term) => (factor === ONE ? term : exact(times, factor, term));
+  return compare(scaled(left, underRight), scaled(right, underLeft));
+}
+
+const ARITHMETIC: Readonly<Record<string, (a: Term, b: Term) => Term>> = {
+  "+": (a, b) => exact(plus, a, b),
+  "-": (a, b) => exact(minus, a, b),
+  "*": (a, b) => exact(times, a, b),
   "%": (a, b) => {
     // For a negative number, JavaScript's % differs from z3's mod.
     refuseUnless(le(ZERO, a), "the remainder of a negative number");
@@ -310,6 +352,10 @@ function strict(operator: string, a: Value, b: Value): Value {
   // The only `+` of strings that is understood makes the command of a configuration.
   const command = operator === "+" ? concatenated(a, b) : undefined;
   if (command !== undefined) return command;
-  const compute = ARITHMETIC[operator] ?? refuse(`the operator ${operator}`);
+  const order = ORDERS[operator];
+  if (order !== undefined) return named(ordered(order, a, b));
+  const compute =
+    ARITHMETIC[operator] ??
+    refuse(`the operator ${operator}: use +, -, *, /, %, ===, <, &&, ||, ?? or an if`);
   return named(compute(termOf("Int", a), termOf("Int", b)));
 }

@@ -12,7 +12,13 @@ import { Translator } from "../prover/translator.ts";
 import { and } from "./logic.ts";
 import type { Obligation } from "./machine.ts";
 
-const NEEDED = ["FactsOfServers", "FactsOfMessages", "FactsOfReads"];
+const NEEDED = [
+  "FactsOfServers",
+  "FactsOfMessages",
+  "FactsOfReads",
+  "FactsOfClients",
+  "ProposalsStayStep",
+];
 
 /** Proves the claims that RaftCompleteProof.tla does not have. */
 export async function proveFacts(
@@ -22,11 +28,13 @@ export async function proveFacts(
   const syntax = new Syntax(tree);
   const outline = outlineOf(syntax);
   // These are the lists as they are without their replacements.
-  const old = ["Lemmas", "Consequences"]
+  const old = ["Lemmas", "Consequences", "Steps"]
     .flatMap((name) => syntax.byName.get(name) ?? [])
     .flatMap((list) => syntax.flattened("$Tuple", bodyOf(list)))
     .map((each) => syntax.named(each)?.name);
-  const added = [...outline.lemmas, ...outline.consequences].filter((name) => !old.includes(name));
+  const added = [...outline.lemmas, ...outline.consequences, ...outline.steps].filter(
+    (name) => !old.includes(name),
+  );
   const missing = NEEDED.find((name) => !added.includes(name));
   if (missing !== undefined) throw new RefusedError(`CodeLemmas.tla must prove ${missing}.`);
   const all = [

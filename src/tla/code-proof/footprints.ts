@@ -41,6 +41,8 @@ export class Footprints {
     const atLoad = takeBodiesRun();
     const apart = this.#functions
       .filter((each) => !atLoad.has(each) && each.body.kind !== ts.SyntaxKind.FalseKeyword)
+      // A getter may give a private field its name: see `memberNameOf`.
+      .filter((each) => !ts.isGetAccessor(each))
       .map(({ body }) => body);
     const skipped = new Set<ts.Node>(apart);
     this.#rest = files.map((file) => `${file.fileName} ${digestOfNode(file, skipped)}`).join();

@@ -4,9 +4,9 @@ import { element, ownFields, property } from "./builtins.ts";
 import { checkContainerCall } from "./container-calls.ts";
 import { newObject } from "./heap.ts";
 import { int, string } from "./logic.ts";
-import { attempt, invoke, merge, refuse, rejoin, run, split } from "./machine.ts";
+import { attempt, invoke, merge, noteTaken, refuse, rejoin, run, split } from "./machine.ts";
 import type { Frame, Scope } from "./scope.ts";
-import { placeOf } from "./source.ts";
+import { memberNameOf, placeOf } from "./source.ts";
 import { type ClassValue, type FunctionValue, native, UNDEFINED, type Value } from "./values.ts";
 
 /** The name of a property or a variable, which must be written out. */
@@ -14,7 +14,9 @@ export function nameOf(name: ts.Node | undefined): string {
   const isWrittenOut =
     name !== undefined && (ts.isIdentifier(name) || ts.isPrivateIdentifier(name));
   // In an object literal, `__proto__` sets the prototype and makes no field.
-  return isWrittenOut && name.text !== "__proto__" ? name.text : refuse("a name that is not plain");
+  return isWrittenOut && name.text !== "__proto__"
+    ? memberNameOf(name)
+    : refuse("a name that is not plain");
 }
 
 type Binding = ts.ParameterDeclaration | ts.VariableDeclaration | ts.BindingElement;
@@ -29,13 +31,14 @@ export function bind(node: Binding, given: Value, scope: Scope, { isConstant = f
   const value = byDefault
     ? split(given, (each) => (each === UNDEFINED ? scope.evaluate(byDefault) : each))
     : given;
-  // An empty pattern is refused. In JavaScript it throws for null and undefined, and here only the
+  // A pattern without a plain part is refused. In JavaScript it throws for null and undefined, and here only the
   // read of a part demands that the value is neither.
   if (ts.isIdentifier(name)) {
     // TypeScript erases such a parameter, so each later one would get the wrong argument here.
     if (name.text === "this") refuse("a parameter with the name this");
     scope.declare(name.text, value, { isConstant });
-  } else if (name.elements.length === 0) refuse("an empty pattern");
+  } else if (![...name.elements].some((each) => ts.isBindingElement(each) && !each.dotDotDotToken))
+    refuse("a pattern without a plain part");
   else if (ts.isArrayBindingPattern(name)) {
     for (const [index, part] of name.elements.entries()) {
       if (ts.isBindingElement(part)) bind(part, element(value, int(index)), scope, { isConstant });
@@ -46,7 +49,8 @@ export function bind(node: Binding, given: Value, scope: Scope, { isConstant = f
       const key = nameOf(part.propertyName ?? part.name);
       if (part.dotDotDotToken) {
         const rest = ownFields(value).filter(([other]) => !taken.includes(other));
-        scope.declare(key, newObject(rest), { isConstant });
+        const isTyped = value.kind === "object" && value.isTyped === true;
+        scope.declare(key, { ...newObject(rest), isTyped }, { isConstant });
       } else bind(part, property(value, key), scope, { isConstant });
       taken.push(key);
     }
@@ -103,6 +107,9 @@ export function closure(node: ts.FunctionLikeDeclaration, outer: Scope): Functio
   if (!ts.isArrowFunction(node)) scopes.set(node, outer);
   const inline = (args: readonly Value[], self: Value) => {
     const body = node.body ?? refuse("a function without a body");
+    // Inside it, that name would hide an outer one.
+    if (ts.isFunctionExpression(node) && node.name)
+      refuse("a function expression with a name: remove the name");
     if (node.asteriskToken || hasModifier(node, ts.SyntaxKind.AsyncKeyword)) {
       refuse("an async function or a generator");
     }
@@ -111,6 +118,7 @@ export function closure(node: ts.FunctionLikeDeclaration, outer: Scope): Functio
     // `bodiesRun` is for footprints, and has those too.
     run.called.add(node);
     bodiesRun.add(node);
+    noteTaken(node);
     const scope = scopeOfCall(node, outer, args, self);
     const atEnd = attempt(() => {
       run.place = placeOf(body);

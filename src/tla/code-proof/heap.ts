@@ -50,6 +50,14 @@ export function isFrozen(ref: Ref): boolean {
   return ref.isFrozen === true || ref.serial <= lastConstant;
 }
 
+/**
+ * Whether the code may reach it under another serial too. A step may have put anything that was made
+ * before it into the server, where it is then a new unknown.
+ */
+export function isShared(ref: Ref): boolean {
+  return isFrozen(ref) || ref.serial < run.serialOfStep;
+}
+
 /** Whether a loop is running that was begun after this was made. */
 export function isOuter(ref: Allocated): boolean {
   return run.loop !== null && ref.madeIn !== run.loop;
@@ -57,7 +65,10 @@ export function isOuter(ref: Allocated): boolean {
 
 /** Call this before any look at `ref`. It refuses one that is stale. */
 export function current<T extends Ref>(ref: T): T {
-  return ref.isStale ? refuse("a part of the server that was taken before an action") : ref;
+  if (!ref.isStale) return ref;
+  return refuse(
+    "a part of the server that was taken before an action: read it again from the server",
+  );
 }
 
 /** Call this before a part of `ref` is read that a loop could change. */
@@ -108,7 +119,9 @@ export function changingOnly<T>(allowed: readonly Ref[], what: string, body: () 
 /** `object[name] = value`. The field must be there already. */
 export function setField(object: Value, name: string, value: Value): void {
   if (object.kind !== "object") refuse(`a new ${name} of ${describe(object)}`);
-  const old = writing(object).fields.get(name) ?? refuse(`the new field ${name}`);
+  const old =
+    writing(object).fields.get(name) ??
+    refuse(`the new field ${name}: give it a first value where the object is made`);
   object.fields.set(name, merge(run.paths, value, old));
 }
 
@@ -156,10 +169,12 @@ export function inTurn(loop: Loop, value: Value, turn: Term): Value {
       const term = value.term && termAt(value.term);
       return { ...value, isCopy: false, has: (each) => substitute(has, server, each), term };
     }
+    case "opaque":
+      if (value.start) refuse("earlier messages that leave a loop");
+      return value.code ? { ...value, code: termAt(value.code) } : value;
     case "null":
     case "undefined":
     case "dead":
-    case "opaque":
       return value;
   }
   // What was there before the loop is the same in each turn. An element of an array is not: its
@@ -167,9 +182,10 @@ export function inTurn(loop: Loop, value: Value, turn: Term): Value {
   if (isRef(value) && value.madeIn !== loop && !(value.kind === "object" && value.isElement)) {
     return value;
   }
-  // The copy below would lack the key, which decides `===`.
-  if (value.kind !== "object" || value.key)
-    refuse(`${describe(value)} that leaves a loop: use find or filter`);
+  if (value.kind !== "object") refuse(`${describe(value)} that leaves a loop: use find or filter`);
   const fields = [...value.fields].map(([name, part]) => [name, at(part)] as const);
-  return { ...newObject(fields, value.of), madeIn: null, isFrozen: true, isElement: true };
+  const copy = { ...value, ...newObject(fields, value.of), madeIn: null };
+  // The key decides `===`, and may depend on the turn like a field.
+  const key = value.key && { key: value.key.map(termAt) };
+  return { ...copy, ...key, isFrozen: true, isElement: true };
 }

@@ -4,7 +4,7 @@ import type { ts } from "ts-morph";
 import { conjuncts } from "../prover/terms.ts";
 import { HOST_FIELDS } from "./commands.ts";
 import { Contracts, type Subject } from "./contracts.ts";
-import { CONFIGURATION, SERVER } from "./core-layout.ts";
+import { layoutsOf } from "./core-layout.ts";
 import {
   beginPlain,
   demandAlwaysEnabled,
@@ -12,10 +12,10 @@ import {
   finish,
   runOnAnyArguments,
 } from "./execution.ts";
-import { assumeConstants } from "./hypotheses.ts";
-import { Memory } from "./layout.ts";
+import { assumeConstants, assumeRepresents } from "./hypotheses.ts";
+import { array, command, type Layout, Memory } from "./layout.ts";
 import { eq, TRUE } from "./logic.ts";
-import { assume, begin, demand, run } from "./machine.ts";
+import { assume, begin, demand, refuse, run } from "./machine.ts";
 import { without } from "./messages.ts";
 
 /** Executes a function that changes nothing, and has `@ensures`. */
@@ -29,6 +29,9 @@ export function executeSummarized(subject: Subject, node: ts.FunctionDeclaration
   return finish(returns);
 }
 
+/** An action that changes none of these variables keeps the log of the code: see KeepsLog. */
+export const OF_LOG = ["log", "snapshotIndex", "currentTerm"];
+
 /** What Code.tla claims of every server that represents one of the spec. No code runs. */
 export function executeLemmas(subject: Subject): Execution {
   const { spec, program } = subject;
@@ -36,9 +39,10 @@ export function executeLemmas(subject: Subject): Execution {
   run.place = "Code.tla";
   const state = spec.anyState("v");
   const contracts = new Contracts(subject);
+  const layouts = layoutsOf(program);
   const record = new Memory(program).view(
-    CONFIGURATION,
-    contracts.any(CONFIGURATION, "any"),
+    layouts.configuration,
+    contracts.any(layouts.configuration, "any"),
     "any",
   );
   const sets = without(record, HOST_FIELDS);
@@ -47,7 +51,11 @@ export function executeLemmas(subject: Subject): Execution {
     eq(spec.holds("IsWellFormed", [sets]), spec.isInConfigurations(sets)),
   );
   assumeConstants(spec);
-  const server = new Memory(program).view(SERVER, contracts.any(SERVER, "server"), "server");
+  const server = new Memory(program).view(
+    layouts.server,
+    contracts.any(layouts.server, "server"),
+    "server",
+  );
   const facts = [spec.holds("Represents", [server], state), spec.holds("ServerFacts", [], state)];
   assume(...facts.flatMap(conjuncts));
   // `assumeRepresents` assumes these in the other proofs. Each may use those before it.
@@ -55,5 +63,33 @@ export function executeLemmas(subject: Subject): Execution {
     demand(name, formula);
     assume(formula);
   }
+  const later = new Map(spec.anyState("w"));
+  for (const name of OF_LOG) later.set(name, state.get(name) ?? refuse(`a spec without ${name}`));
+  const after = new Memory(program).view(
+    layouts.server,
+    contracts.any(layouts.server, "after"),
+    "after",
+  );
+  assume(...conjuncts(spec.holds("Represents", [after], later)));
+  demand("KeepsLog", spec.holds("KeepsLog", [server, after]));
+  return finish(TRUE);
+}
+
+/** What `propose` ensures makes its receipt true, which `positionIn` relies on. No code runs. */
+export function executeReceipts(subject: Subject): Execution {
+  const { spec, program } = subject;
+  begin();
+  run.place = "CodeLemmas.tla";
+  const contracts = new Contracts(subject);
+  const any = (layout: Layout, name: string) =>
+    new Memory(program).view(layout, contracts.any(layout, name), name);
+  const { server } = layoutsOf(program);
+  const [before, after] = [any(server, "server"), any(server, "after")];
+  const state = spec.withHistory(spec.anyState("v"), "v");
+  assumeConstants(spec);
+  assumeRepresents(spec, after, state);
+  assume(...conjuncts(spec.holds("ClientFacts", [], state)));
+  const commands = any(array(command), "commands");
+  demand("ReceiptIsTrue", spec.holds("ReceiptIsTrue", [before, after, commands], state));
   return finish(TRUE);
 }

@@ -2,8 +2,9 @@
  * The tags of the functions that a host may call. They are a part of the theorem: `@requires` is
  * assumed of the host, and `@ensures` is promised to it. So a comment alone must not change them.
  */
-import { ts } from "ts-morph";
+import type { ts } from "ts-morph";
 import { RefusedError } from "../engine/errors.ts";
+import { exportOf } from "./declarations.ts";
 import { HOST_CALLS } from "./host-contract.ts";
 import type { Program } from "./program.ts";
 import { INDEX } from "./restrictions.ts";
@@ -11,15 +12,7 @@ import { actionOf, placeOf, tagsOf } from "./source.ts";
 
 /** Whether a host can import the function from index.ts. */
 function isExported({ files }: Program, node: ts.FunctionDeclaration): boolean {
-  if (!node.modifiers?.some(({ kind }) => kind === ts.SyntaxKind.ExportKeyword)) return false;
-  const { fileName } = node.getSourceFile();
-  const statements: readonly ts.Statement[] =
-    files.find((file) => file.fileName === INDEX)?.statements ?? [];
-  const exportsIt = ({ exportClause, moduleSpecifier }: ts.ExportDeclaration) =>
-    exportClause && ts.isNamedExports(exportClause)
-      ? exportClause.elements.some(({ name }) => name.text === node.name?.text)
-      : moduleSpecifier?.getText().slice(1, -1) === `./${fileName}`;
-  return fileName === INDEX || statements.filter(ts.isExportDeclaration).some(exportsIt);
+  return exportOf(files, INDEX, node.name?.text ?? "") === node;
 }
 
 /** The functions of index.ts that are proved on their own, as `HOST_CALLS` lists them. */
@@ -31,7 +24,11 @@ export function hostCallsOf(program: Program): Map<string, string[]> {
     const contract = (["requires", "ensures"] as const).flatMap((tag) =>
       tagsOf(node, tag).map((text) => `@${tag} ${text}`),
     );
-    calls.set(name, [kind, ...contract]);
+    // A contract names its parameters, and a host gives them by position.
+    const names = node.parameters.map((each) => each.name.getText());
+    const used = names.findLastIndex((each) => contract.join(" ").match(/\w+/g)?.includes(each));
+    const head = used < 0 ? [] : [`(${names.slice(0, used + 1).join(", ")})`];
+    calls.set(name, [kind, ...head, ...contract]);
   }
   return calls;
 }

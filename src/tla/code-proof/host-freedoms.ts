@@ -2,7 +2,7 @@
 import type { State } from "../prover/states.ts";
 import * as V from "../prover/values.ts";
 import { Contracts, parametersOf, type Subject } from "./contracts.ts";
-import { SERVER } from "./core-layout.ts";
+import { layoutsOf } from "./core-layout.ts";
 import { type Execution, finish } from "./execution.ts";
 import { HOST_CLEARS, HOST_WRITES } from "./host-contract.ts";
 import { assumeConstants, assumeRepresents, demandNew, withNetwork } from "./hypotheses.ts";
@@ -31,10 +31,11 @@ export function executeHostWrites(subject: Subject, written = HOST_WRITES): Exec
   const { spec, program } = subject;
   const contracts = beginLemma(subject);
   const state = spec.anyState("v");
+  const layout = layoutsOf(program).server;
   // Nothing is assumed of `other` but its layout. So its fields stand for whatever a host writes.
-  const [server, other] = [contracts.any(SERVER, "server"), contracts.any(SERVER, "other")];
+  const [server, other] = [contracts.any(layout, "server"), contracts.any(layout, "other")];
   // The view must come first, because the loops below change `server` in place.
-  const serverBefore = new Memory(program).view(SERVER, server, "server");
+  const serverBefore = new Memory(program).view(layout, server, "server");
   assumeRepresents(spec, serverBefore, state);
   for (const path of written) {
     // A path is `field` or `field.inner`, such as `output.droppedReads`.
@@ -49,7 +50,7 @@ export function executeHostWrites(subject: Subject, written = HOST_WRITES): Exec
     const old = fieldsOf(server).get(name) ?? refuse(`the field ${name}`);
     fieldsOf(server).set(name, merge(unknown("Bool"), NULL, old));
   }
-  const serverAfter = new Memory(program).view(SERVER, server, "server");
+  const serverAfter = new Memory(program).view(layout, server, "server");
   demandNew([
     ...spec.conjuncts("Represents", [serverAfter], state),
     ...spec.conjuncts("TellsHost", [serverBefore, serverAfter]),
@@ -63,7 +64,7 @@ const COUNTS = "HandleAppendEntriesResponse";
 /** Any arguments of an action. */
 function argumentsOf({ program }: Subject, contracts: Contracts, action: string): SpecArguments {
   const node = [...program.functions.values()].find((each) => actionOf(each) === action);
-  const all = node === undefined ? [] : parametersOf(node);
+  const all = node === undefined ? [] : parametersOf(program, node);
   const parameters = all[0]?.type === "Server" ? all.slice(1) : [];
   const args = parameters.map(({ layout, name }) => contracts.any(layout, `${action}-${name}`));
   return specArguments(contracts, parameters, args);

@@ -2,11 +2,11 @@
 import type { State } from "../prover/states.ts";
 import { canonical, conjuncts } from "../prover/terms.ts";
 import * as V from "../prover/values.ts";
-import { generationOf } from "./core-layout.ts";
 import { and, eq, implies, type Term, TRUE } from "./logic.ts";
 import { assume, cases, demand, run } from "./machine.ts";
 import { field, type SpecArguments } from "./messages.ts";
 import { type Conjunct, SELF, type Spec } from "./spec.ts";
+import { generationOf } from "./special-layouts.ts";
 import type { Value } from "./values.ts";
 
 /** Assumes that a server of the code stands for SELF in a reachable state of the spec. */
@@ -67,9 +67,9 @@ export function areOwn(
     .flatMap((each) => cases(each))
     .map(([where, each]) => {
       // Only a read has a key, and its first part is the generation: see `waiting` in
-      // core-layout.ts.
-      const generation = each.kind === "object" ? each.key?.[0] : undefined;
-      return generation ? implies(where, eq(generation, generationOf(serverName))) : TRUE;
+      // special-layouts.ts.
+      const [generation, ...numbers] = (each.kind === "object" && each.key) || [];
+      return generation ? implies(where, eq(generation, generationOf(serverName, numbers))) : TRUE;
     });
   return and(...received.map(({ ofSpec }) => V.equal(field(ofSpec, "to"), SELF)), ...generations);
 }

@@ -4,12 +4,14 @@
  */
 import { ts } from "ts-morph";
 import { isTruthy } from "./equality.ts";
+import { bind, reserve } from "./functions.ts";
 import { allocate, changingOnly, current, isFrozen } from "./heap.ts";
-import { and, FALSE, le, lt, named, or, type Term, TRUE, ZERO } from "./logic.ts";
+import { and, FALSE, le, lt, named, ONE, or, plus, type Term, TRUE, ZERO } from "./logic.ts";
 import { collectionOf, oneTurn, use } from "./loops.ts";
 import { assume, branch, demand, exit, merge, refuse, run, split, unknown } from "./machine.ts";
 import type { Scope } from "./scope.ts";
 import { tagsOf } from "./source.ts";
+import { itemOf } from "./tables.ts";
 import { type Cell, describe, type Ref, UNDEFINED, type Value } from "./values.ts";
 
 /**
@@ -19,7 +21,7 @@ import { type Cell, describe, type Ref, UNDEFINED, type Value } from "./values.t
 export interface Turns {
   changing(): readonly Ref[];
   /** The value of an invariant now. */
-  holds(invariant: string): Term;
+  holds(invariant: string, more: Readonly<Record<string, Value | undefined>>): Term;
   /** Forgets what any number of turns may have changed. */
   forget(): void;
   /** Is called at the end of a turn. */
@@ -30,7 +32,7 @@ export interface Turns {
 export type BeginLoop = (node: ts.IterationStatement, scope: Scope) => Turns | undefined;
 
 /** The local variables that a loop assigns. A change of any other one is refused. */
-function assignedIn(loop: ts.Node, scope: Scope): Cell[] {
+function assignedIn(loop: ts.IterationStatement, scope: Scope): Cell[] {
   const [assigned, declared] = [new Set<string>(), new Set<string>()];
   const walk = (node: ts.Node): void => {
     const isAssignment =
@@ -43,7 +45,10 @@ function assignedIn(loop: ts.Node, scope: Scope): Cell[] {
     if (ts.isVariableDeclaration(node)) declared.add(node.name.getText());
     node.forEachChild(walk);
   };
-  walk(loop);
+  // The variables in the head of a counting loop outlive a turn.
+  loop.forEachChild((part) => {
+    if (!ts.isForStatement(loop) || part !== loop.initializer) walk(part);
+  });
   // This goes by names, so it misses an outer variable that has a namesake in the loop, or that
   // only a called function assigns. That is safe: `changingOnly` in `byInvariant` refuses the
   // write.
@@ -51,7 +56,11 @@ function assignedIn(loop: ts.Node, scope: Scope): Cell[] {
 }
 
 function sortOf({ value }: Cell): string {
-  return value.kind === "term" ? value.sort : refuse(`a loop that changes ${describe(value)}`);
+  return value.kind === "term"
+    ? value.sort
+    : refuse(
+        `a loop that changes a variable with ${describe(value)}: keep only numbers and booleans there`,
+      );
 }
 
 /**
@@ -65,7 +74,8 @@ function anyElement(collection: Value, turns: Turns, since: number): Value {
     const i = unknown("Int");
     if (isSteady || isFrozen(collection)) assume(and(le(ZERO, i), lt(i, collection.length)));
     // An array of the server may change meanwhile, so its element is any at all.
-    else if (!collection.isArbitrary) refuse("a loop of actions over this array");
+    else if (!collection.isArbitrary)
+      refuse("a loop of actions over this array: loop over an argument or a field of the server");
     return collection.at(i);
   }
   const key = unknown("Node");
@@ -73,21 +83,45 @@ function anyElement(collection: Value, turns: Turns, since: number): Value {
     assume(collection.has(key));
     return key;
   }
-  if (collection.kind !== "iterator" || !isSteady) refuse(`this loop over ${describe(collection)}`);
-  const { table, of } = use(collection, since);
-  assume(current(table).has(key));
-  return of === "keys" ? key : (table.get?.(key) ?? UNDEFINED);
+  const isMap = collection.kind === "table" && collection.get !== undefined;
+  if (!(collection.kind === "iterator" || isMap) || !isSteady) {
+    refuse(`this loop over ${describe(collection)}: loop over an array`);
+  }
+  const items =
+    collection.kind === "table"
+      ? ({ table: collection, of: "entries" } as const)
+      : use(collection, since);
+  assume(current(items.table).has(key));
+  return itemOf(items, key);
+}
+
+/**
+ * The scope of `for (let i = …; …; …)`. JavaScript copies the variable for each turn. Only a function
+ * in the head could tell, because no other one outlives its turn.
+ */
+function withCounter(node: ts.ForStatement, outer: Scope): Scope {
+  const { initializer: list, incrementor } = node;
+  const hasFunction = (part: ts.Node): boolean =>
+    ts.isFunctionLike(part) || part.forEachChild(hasFunction) === true;
+  const advice = "the head of this loop: write for (let i = …; …; i++)";
+  if ([list, incrementor].some((part) => part && hasFunction(part))) refuse(advice);
+  const scope = outer.inner();
+  if (list === undefined) return scope;
+  if (!ts.isVariableDeclarationList(list) || !(list.flags & ts.NodeFlags.Let)) refuse(advice);
+  reserve(list.declarations, scope);
+  for (const each of list.declarations) {
+    bind(each, scope.evaluate(each.initializer ?? refuse(advice)), scope);
+  }
+  return scope;
 }
 
 /** Runs a loop by its invariants. */
-export function byInvariant(node: ts.IterationStatement, scope: Scope, begin: BeginLoop): void {
-  const isLikeWhile = ts.isForStatement(node) && !node.initializer && !node.incrementor;
-  if (
-    run.loop !== null ||
-    !(isLikeWhile || ts.isWhileStatement(node) || ts.isForOfStatement(node))
-  ) {
-    refuse("an @invariant on this loop: use while, or for … of");
+export function byInvariant(node: ts.IterationStatement, outer: Scope, begin: BeginLoop): void {
+  if (run.loop !== null) refuse("a loop in a loop without an @invariant");
+  if (!(ts.isForStatement(node) || ts.isWhileStatement(node) || ts.isForOfStatement(node))) {
+    refuse("an @invariant on this loop: use while, for, or for … of");
   }
+  const scope = ts.isForStatement(node) ? withCounter(node, outer) : outer;
   const { place } = run;
   // An iterator must be newer than this, or an earlier loop may have used it up.
   const { serial } = allocate();
@@ -96,11 +130,15 @@ export function byInvariant(node: ts.IterationStatement, scope: Scope, begin: Be
   const turns = begin(node, scope);
   if (turns === undefined) return;
   const invariants = tagsOf(node, "invariant");
-  const check = (when: string) => {
+  // A frozen array gives its elements in order, each once. So an invariant may use `turns`, the
+  // number of turns that have ended.
+  const counted = collection?.kind === "array" && isFrozen(collection) ? collection : undefined;
+  const holds = (text: string, count: Term) => turns.holds(text, counted ? { turns: count } : {});
+  const check = (when: string, count: Term) => {
     run.place = place;
-    for (const text of invariants) demand(`${when}: ${text}`, turns.holds(text));
+    for (const text of invariants) demand(`${when}: ${text}`, holds(text, count));
   };
-  check("the invariant holds at first");
+  check("the invariant holds at first", ZERO);
 
   // Any number of turns have run: of what they may change, only the invariants are known.
   const variables = assignedIn(node, scope);
@@ -111,32 +149,48 @@ export function byInvariant(node: ts.IterationStatement, scope: Scope, begin: Be
     cell.value = merge(run.paths, unknown(sortOf(cell)), cell.value);
   }
   turns.forget();
-  assume(...invariants.map((text) => turns.holds(text)));
+  const count = counted ? unknown("Int") : ZERO;
+  if (counted) assume(le(ZERO, count), le(count, counted.length));
+  // One may rely on those before it.
+  for (const text of invariants) assume(holds(text, count));
 
   // One more turn must keep the invariants. Its paths then end, unless they leave by `break`.
   const breaks: Term[] = [];
   const turn = (element?: Value) => {
     breaks.push(...oneTurn(node, scope, element));
     if (run.paths === FALSE) return UNDEFINED;
+    if (ts.isForStatement(node) && node.incrementor) scope.evaluate(node.incrementor);
     // The unknown above has the first sort, so it would not cover a next turn with another one.
     if (variables.some((cell, index) => sortOf(cell) !== sorts[index]))
       refuse("a variable's new type");
     turns.end();
-    check("a turn keeps the invariant");
+    check("a turn keeps the invariant", plus(count, ONE));
     exit();
     return UNDEFINED;
   };
   const condition = ts.isForStatement(node)
     ? node.condition
     : (node as ts.WhileStatement).expression;
-  changingOnly([...variables, ...turns.changing()], "a loop that changes this", () => {
-    if (collection === undefined) {
-      branch(condition ? isTruthy(scope.evaluate(condition)) : TRUE, turn, () => UNDEFINED);
-      return;
-    }
-    const withElement = () => split(collection, (each) => turn(anyElement(each, turns, serial)));
-    // Whether an element is left is not known. So the loop may take another turn, or end here.
-    branch(unknown("Bool"), withElement, () => UNDEFINED);
-  });
+  changingOnly(
+    [...variables, ...turns.changing()],
+    "a loop with an @invariant that changes an object: to take steps in it, use old in the invariant",
+    () => {
+      if (collection === undefined) {
+        branch(condition ? isTruthy(scope.evaluate(condition)) : TRUE, turn, () => UNDEFINED);
+        return;
+      }
+      if (counted) {
+        branch(
+          lt(count, counted.length),
+          () => turn(counted.at(count)),
+          () => UNDEFINED,
+        );
+        return;
+      }
+      const withElement = () => split(collection, (each) => turn(anyElement(each, turns, serial)));
+      // Whether an element is left is not known. So the loop may take another turn, or end here.
+      branch(unknown("Bool"), withElement, () => UNDEFINED);
+    },
+  );
   run.paths = named(or(run.paths, ...breaks));
 }

@@ -34,6 +34,8 @@ import { listOf } from "./tables.ts";
 import { describe, NULL, native, type Ref, UNDEFINED, type Value } from "./values.ts";
 
 export interface Layout {
+  /** The code may change a value of this layout in place. */
+  readonly mayChange?: boolean | undefined;
   /** Its unknowns are functions of `args`, and their names begin with `name`. */
   make(memory: Memory, name: string, args: readonly Term[]): Value;
   /** Undefined: the value does not have this layout. */
@@ -144,8 +146,14 @@ export function exactly(get: (program: Program) => Value): Layout {
   };
 }
 
-/** A function of the host, which must change nothing. One of the core fits only if it does nothing. */
-export function callback(result: (program: Program, args: readonly Value[]) => Value): Layout {
+/**
+ * A function of the host, which must change nothing. Of the core's own functions only `() => false`
+ * fits, and only with `allowsIdle`: `result` must then cover false.
+ */
+export function callback(
+  result: (program: Program, args: readonly Value[]) => Value,
+  { allowsIdle = false } = {},
+): Layout {
   const ofHost = new WeakSet<Value>();
   return {
     make({ program }) {
@@ -156,7 +164,7 @@ export function callback(result: (program: Program, args: readonly Value[]) => V
     view(memory, value, path, guard) {
       if (value.kind !== "function") return undefined;
       // The next call takes it for a function without effects. One of the core might have some.
-      if (!ofHost.has(value) && !doesNothing(value)) {
+      if (!ofHost.has(value) && !(allowsIdle && doesNothing(value))) {
         memory.misfit(guard, `${path} is not the host's function: let only the host set it`);
       }
       return TRUE;
@@ -167,6 +175,7 @@ export function callback(result: (program: Program, args: readonly Value[]) => V
 /** A value, or one of `nones`. In TLA+ it is `[isSet, value]`. */
 export function maybe(layout: Layout, nones: readonly Value[] = [NULL]): Layout {
   return {
+    mayChange: layout.mayChange,
     make(memory, name, args) {
       const none = nones.reduce((a, b) => merge(call(`${name}.isNull`, "Bool", args), a, b));
       return merge(call(`${name}.isSet`, "Bool", args), memory.make(layout, name, args), none);
@@ -203,6 +212,7 @@ export const list: Layout = {
 /** A Set of servers, or a Map from servers to numbers. */
 function table({ isMap }: { isMap: boolean }): Layout {
   return {
+    mayChange: true,
     make(_, name) {
       const { has } = V.servers(call(`${name}.keys`, "Servers"));
       return newTable(has, isMap ? (key) => call(name, "Int", [key]) : undefined);
@@ -234,6 +244,7 @@ export interface ArrayOptions {
 /** An array whose elements never change. In TLA+ it is a sequence. */
 export function array(of: Layout, { mayChange = false, base }: ArrayOptions = {}): Layout {
   return {
+    mayChange,
     make(memory, name, args) {
       const length = call(`${name}.length`, "Int", args);
       if (args.length === 0) memory.assumed.push(le(ZERO, length));
@@ -263,6 +274,9 @@ export function array(of: Layout, { mayChange = false, base }: ArrayOptions = {}
  * same element.
  */
 function asElement(value: Value): Value {
+  if (value.kind === "either") {
+    return { ...value, whenTrue: asElement(value.whenTrue), whenFalse: asElement(value.whenFalse) };
+  }
   if (value.kind !== "object") return value;
   const fields = [...value.fields].map(([name, part]) => [name, asElement(part)] as const);
   return { ...value, fields: new Map(fields), madeIn: null, isElement: true };
@@ -286,17 +300,20 @@ export function object(
     return found?.kind === "class" ? found : undefined;
   };
   return {
+    mayChange,
     make(memory, name, args) {
       const parts = Object.entries(fields).map(
         ([key, layout]) => [key, memory.make(layout, `${name}.${plain(key)}`, args)] as const,
       );
-      return { ...newObject(parts, classIn(memory.program)), isFrozen: !mayChange };
+      return { ...newObject(parts, classIn(memory.program)), isFrozen: !mayChange, isTyped: true };
     },
     view(memory, value, path, guard) {
       if (value.kind !== "object" || value.of !== classIn(memory.program)) return undefined;
       // `make` would not give a further field, so the proof of the next call would miss it.
       for (const key of value.fields.keys()) {
-        if (!Object.hasOwn(fields, key)) memory.misfit(guard, `${path} has the field ${key}`);
+        if (!Object.hasOwn(fields, key)) {
+          memory.misfit(guard, `${path} has the field ${key}: declare it in the type`);
+        }
       }
       memory.reach(value, path, guard, { mayChange });
       return V.record(
@@ -314,6 +331,7 @@ export function object(
  * only their number. An empty array fits too, as in a new output.
  */
 export const outbox: Layout = {
+  mayChange: true,
   make: (_, name) => ({
     kind: "bag",
     ...allocate(),

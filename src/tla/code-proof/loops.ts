@@ -19,10 +19,10 @@ import {
   TRUE,
   variable,
 } from "./logic.ts";
-import { refuse, rejoin, run, split, termOf } from "./machine.ts";
+import { noteTaken, refuse, rejoin, run, split, termOf } from "./machine.ts";
 import type { Frame, Scope, Turn } from "./scope.ts";
 import { search } from "./searches.ts";
-import { readingAt } from "./tables.ts";
+import { itemOf } from "./tables.ts";
 import { allNumbers, allTurns, applyPushes, forEachServer } from "./turns.ts";
 import { type ArrayRef, describe, type MapIterator, UNDEFINED, type Value } from "./values.ts";
 
@@ -46,6 +46,7 @@ export function oneTurn(node: ts.IterationStatement, outer: Scope, element?: Val
   const scope = outer.within(outer.frame, turn);
   if (element && ts.isForOfStatement(node))
     bind(variableOf(node), element, scope, { isConstant: true });
+  noteTaken(node);
   scope.execute(node.statement);
   rejoin({ paths, exits }, turn.continues);
   return turn.breaks;
@@ -60,7 +61,7 @@ function withoutBreak(node: ts.IterationStatement, scope: Scope, element?: Value
   if (breaks.length === 0) return UNDEFINED;
   // `attempt` ignores a refusal where no path is left, so the paths of the `break` come back first.
   run.paths = or(run.paths, ...breaks);
-  return refuse("a break from a loop without an @invariant");
+  return refuse("a break from a loop without an @invariant: use find, or return from a function");
 }
 
 /**
@@ -87,10 +88,10 @@ export function forOf(node: ts.ForOfStatement, scope: Scope): void {
     // gets a table as its last argument to refuse a turn that deletes from that table.
     else if (each.kind === "list" && !each.mayRepeat) forEachServer(each.has, body);
     else if (each.kind === "table" && !each.get) forEachServer(current(each).has, body, each);
-    else if (each.kind === "iterator") {
-      const { table, of } = use(each, serial);
-      const element = (key: Term) => (of === "keys" ? key : readingAt(table, key).get?.(key));
-      forEachServer(current(table).has, (key) => body(element(key) ?? UNDEFINED), table);
+    else if (each.kind === "iterator" || each.kind === "table") {
+      const items =
+        each.kind === "table" ? ({ table: each, of: "entries" } as const) : use(each, serial);
+      forEachServer(current(items.table).has, (key) => body(itemOf(items, key)), items.table);
     } else refuse(`a loop over ${describe(each)}`);
     return UNDEFINED;
   });
@@ -119,7 +120,11 @@ export function counting(node: ts.ForStatement, outer: Scope): void {
     refuse(advice);
   const name = nameOf(counter.name);
   // The header without its start and its bound: `i < n; i++` gives "i < i++".
-  const form = `${condition.left.getText()} ${condition.operatorToken.getText()} ${incrementor?.getText()}`;
+  const step = incrementor
+    ?.getText()
+    .replace(/^(\+\+|--)(\w+)$/, "$2$1")
+    .replace(/ ([+-])= 1$/, "$1$1");
+  const form = `${condition.left.getText()} ${condition.operatorToken.getText()} ${step}`;
   const direction = form === `${name} >= ${name}--` ? "down" : "up";
   const isInclusive = form === `${name} <= ${name}++`;
   const isKnown = direction === "down" || isInclusive || form === `${name} < ${name}++`;

@@ -67,13 +67,12 @@ export interface Hooks {
   write?: ((ref: Ref) => void) | undefined;
   /** Gets the arguments of each call of the server's observer. */
   observe?: (args: readonly Value[]) => void;
-  /**
-   * The result of `some` on an array of unknowns is left open, so both outcomes are proved. In a
-   * `@step` it only decides when to act.
-   */
-  leavesSomeOpen?: boolean;
+  /** It is the execution of a `@step`. */
+  takesSteps?: boolean;
   /** `old` and `result` are copies in one proof and not in another, so their identity means nothing. */
   hidesIdentity?: boolean;
+  /** The class of the error with which the function may refuse. By default ActionNotEnabled. */
+  refusesWith?: string;
 }
 
 /** A point that an execution gets to. */
@@ -92,6 +91,13 @@ export interface Mark {
   readonly after?: { readonly server: Value; readonly state: State };
 }
 
+/** On these paths, a condition of the source has this value. */
+export interface Taken {
+  readonly node: ts.Node;
+  readonly side: boolean;
+  readonly paths: Term;
+}
+
 export interface Run {
   /** The path condition: on which paths the present statement is reached. */
   paths: Term;
@@ -103,7 +109,7 @@ export interface Run {
    */
   given: readonly Term[];
   obligations: Obligation[];
-  /** The paths that throw ActionNotEnabled. */
+  /** The paths that throw ActionNotEnabled, or the error of `hooks.refusesWith`. */
   notEnabled: Term;
   /**
    * How many calls of `exit` have taken paths away that `rejoin` has not put back. While it stays
@@ -117,6 +123,10 @@ export interface Run {
   loop: Loop | null;
   /** A counter that gives each unknown a new name. */
   unknowns: number;
+  /** What has a smaller serial was made before the last step. */
+  serialOfStep: number;
+  /** Each time that a branch is taken: see branches.ts. */
+  taken: Taken[];
   /** Only tests read it. They compare it with real runs. */
   trail: Mark[];
   /** The functions of the source whose bodies have run. */
@@ -134,6 +144,8 @@ function newRun(hooks: Hooks): Run {
     exits: 0,
     loop: null,
     unknowns: 0,
+    serialOfStep: 0,
+    taken: [],
     trail: [],
     called: new Set(),
     hooks,
@@ -311,6 +323,20 @@ export function branch(condition: Term, yes: () => Value, no: () => Value): Valu
   run.paths = run.exits === exits && live !== FALSE ? paths : named(live);
   run.place = place;
   return merge(namedCondition, ifYes.value, ifNo.value);
+}
+
+/** Notes that the present paths take this side of a condition. A body has only the side true. */
+export function noteTaken(node: ts.Node, side = true): void {
+  if (run.paths !== FALSE) run.taken.push({ node, side, paths: run.paths });
+}
+
+/** `branch` for a condition of the source. It notes which sides the proof reaches. */
+export function branchAt(node: ts.Node, condition: Term, yes: () => Value, no: () => Value): Value {
+  const noting = (side: boolean, arm: () => Value) => () => {
+    noteTaken(node, side);
+    return arm();
+  };
+  return branch(condition, noting(true, yes), noting(false, no));
 }
 
 /** Runs `body` on each alternative of a value, on the paths on which it is that one. */

@@ -2,15 +2,28 @@
 import { anyValue, type Shape } from "../prover/shapes.ts";
 import * as V from "../prover/values.ts";
 import { commandOfConfiguration } from "./commands.ts";
-import type { Contracts, Parameter } from "./contracts.ts";
-import { MESSAGES } from "./core-layout.ts";
+import type { Contracts, Parameter, Subject } from "./contracts.ts";
+import { layoutsOf } from "./core-layout.ts";
 import type { Memory } from "./layout.ts";
 import { and, type Term, TRUE } from "./logic.ts";
 import { cases } from "./machine.ts";
+import { notUnderstood } from "./restrictions.ts";
+import { placeOf } from "./source.ts";
 import { type BagRef, UNDEFINED, type Value } from "./values.ts";
 
 /** What a message of the code has, and one of the spec does not. */
 const OF_CODE = ["id", "data", "configuration"];
+
+/** @throws RefusedError if the type of a message has a field that no message of the spec has */
+export function checkMessageFields({ program, spec }: Subject): void {
+  for (const { name, node } of layoutsOf(program).messageFields) {
+    if (OF_CODE.includes(name) || spec.messageFields.includes(name)) continue;
+    throw notUnderstood(
+      `the field ${name} of a message: add it to the messages of the spec first`,
+      placeOf(node),
+    );
+  }
+}
 
 /** A record without some fields. */
 export function without(record: V.Value, names: readonly string[]): V.RecordValue {
@@ -72,7 +85,7 @@ export function specArguments(
     if (type === "Server") continue;
     const argument = contracts.having(layout, args[index] ?? UNDEFINED);
     const view = contracts.view(layout, argument, name);
-    if (Object.hasOwn(MESSAGES, type)) {
+    if (layoutsOf(contracts.program).messages.has(type)) {
       const message = received(view, "received");
       all.received.push(message);
       all.values.push(message.ofSpec);
@@ -98,7 +111,7 @@ export function sentBy(outbox: BagRef | undefined, memory: Memory, guard: Term):
     cases(value, pushed).flatMap(([where, each]) => {
       const type = each.kind === "object" ? each.fields.get("type") : undefined;
       const name = type?.kind === "term" ? `${type.literal}` : "";
-      const layout = Object.hasOwn(MESSAGES, name) ? MESSAGES[name] : undefined;
+      const layout = layoutsOf(memory.program).messages.get(name);
       if (layout !== undefined) {
         return { vars, guard: where, value: memory.view(layout, each, "sent", and(guard, where)) };
       }

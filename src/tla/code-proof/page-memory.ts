@@ -2,7 +2,7 @@
  * What the proof trusts of src/server/host/pages.ts: a page gives back the entries that were last
  * packed into it, and `pack` changes only the spare page that it gets, or a new one.
  */
-import { entry } from "./core-layout.ts";
+import { layoutsOf } from "./core-layout.ts";
 import { newObject, reading, writing } from "./heap.ts";
 import { type Layout, Memory } from "./layout.ts";
 import { and, call, eq, int, ite, le, lt, max, named, not, type Term, ZERO } from "./logic.ts";
@@ -54,10 +54,11 @@ export class PageMemory {
   readonly #all = newObject([]);
   #newPages = 0;
 
-  constructor(program: Program) {
+  constructor(core: Program) {
     this.contents = {
       countIn: (page) => call("page.count", "Int", [page]),
-      entryIn: (page, position) => new Memory(program).make(entry, "page", [page, position]),
+      entryIn: (page, position) =>
+        new Memory(core).make(layoutsOf(core).entry, "page", [page, position]),
     };
   }
 

@@ -17,6 +17,8 @@ export interface Program {
   readonly files: readonly ts.SourceFile[];
   /** The functions at the top of the files. No two have one name. */
   readonly functions: ReadonlyMap<string, ts.FunctionDeclaration>;
+  /** The names that every file has. */
+  readonly globals: Scope;
   /** The value of a name at the top of a file. */
   find(file: string, name: string): Value;
 }
@@ -53,7 +55,9 @@ export function load(sources: Sources, outside: Outside = {}): Program {
       node.forEachChild(refuseHoisting);
       at(node, () => {
         for (const [name, compute] of declarationsOf(node, scope, moduleAt)) {
-          if (scope.declares(name)) refuse(`a second ${name}`);
+          // `classOf` takes the name Error for JavaScript's own class.
+          if (scope.declares(name) || root.declares(name))
+            refuse(`a second ${name}: give it another name`);
           scope.declareLazily(name, once(compute));
           constants.push(() => at(node, () => scope.find(name)));
         }
@@ -70,7 +74,7 @@ export function load(sources: Sources, outside: Outside = {}): Program {
     if (scopes.get(file)?.declares(name)) return scopeOf(file).find(name).value;
     throw new RefusedError(`The proof of the code needs ${name} in ${file}.`);
   };
-  return { sources, files, functions, find };
+  return { sources, files, functions, globals: root, find };
 }
 
 /** Runs a part of the loading, which must leave nothing to prove. */
@@ -165,7 +169,10 @@ function refuseHoisting(node: ts.Node): void {
     }
   }
   if (ts.isFunctionDeclaration(node) || ts.isClassDeclaration(node) || ts.isEnumDeclaration(node)) {
-    throw notUnderstood("an inner declaration: move it to the top of the file", placeOf(node));
+    throw notUnderstood(
+      "an inner declaration: move it to the top of the file, or write const f = () => …",
+      placeOf(node),
+    );
   }
   node.forEachChild(refuseHoisting);
 }

@@ -3,21 +3,29 @@
  * (machine.ts), beside spec/proofs/Code.tla (spec.ts). Each function with a tag (targets.ts) leaves
  * obligations (actions.ts, steps.ts, helpers.ts), which z3 proves (solve.ts).
  */
-import type { ts } from "ts-morph";
 import { RefusedError } from "../engine/errors.ts";
 import { scriptOf } from "../prover/script.ts";
 import { Solver, type Z3Command } from "../prover/solver.ts";
 import type { ProofTree } from "../prover/syntax.ts";
 import { digest } from "../prover/terms.ts";
+import { branchesOf, deadBranches, type PlacedBranch, type Visit } from "./branches.ts";
 import { Container, readContainer } from "./container.ts";
 import type { Subject } from "./contracts.ts";
 import { proveFacts } from "./facts.ts";
 import { type Footprint, Footprints } from "./footprints.ts";
 import { checkHostCalls } from "./host-calls.ts";
 import { and } from "./logic.ts";
-import type { Obligation } from "./machine.ts";
+import type { Obligation, Taken } from "./machine.ts";
+import { checkMessageFields } from "./messages.ts";
 import { load } from "./program.ts";
-import { followsAtOnce, groupsOf, lostOf, type SolveOptions } from "./solve.ts";
+import {
+  followsAtOnce,
+  groupsOf,
+  isContradictory,
+  isDecided,
+  lostOf,
+  type SolveOptions,
+} from "./solve.ts";
 import { placeOf, type Sources } from "./source.ts";
 import { Spec } from "./spec.ts";
 import { functionsLeftOut, type PlacedFunction, type Target, targetsOf } from "./targets.ts";
@@ -36,6 +44,8 @@ export interface CodeOptions extends Pick<SolveOptions, "onAnswer" | "proved"> {
   readonly attempts?: number | undefined;
   /** Selects by the name of the function, or of its action. */
   readonly only?: RegExp | undefined;
+  /** With `only`, the queries of a host are left out unless it selects them. */
+  readonly skipsQueries?: boolean | undefined;
   /** Another source of PackedEntries. */
   readonly container?: Sources | undefined;
   /** Ends after the first function that is not proved. */
@@ -52,6 +62,8 @@ export interface ProvedFunction {
   /** The digest of its obligations. */
   readonly digest: string;
   readonly footprint?: Footprint | undefined;
+  /** Branches that its execution reaches, by their ids, with spaces between them. */
+  readonly reaches?: string | undefined;
 }
 
 export interface FunctionResult extends ProvedFunction, Pick<Target, "name" | "kind" | "action"> {
@@ -63,7 +75,7 @@ export interface FunctionResult extends ProvedFunction, Pick<Target, "name" | "k
 
 export interface CodeResult {
   readonly functions: readonly FunctionResult[];
-  /** No obligation is lost, and no function is missed. */
+  /** No obligation is lost, and no function or branch is missed. */
   readonly holds: boolean;
   /** No function was left out by `only`. */
   readonly isComplete: boolean;
@@ -71,6 +83,10 @@ export interface CodeResult {
   readonly trusted: readonly PlacedFunction[];
   /** The functions that no proof has reached. */
   readonly missed: readonly PlacedFunction[];
+  /** The branches that no proof has reached, except those of dead-branches.ts. */
+  readonly deadBranches?: readonly PlacedBranch[];
+  /** The entries of dead-branches.ts that name no such branch. */
+  readonly unneededExcuses?: readonly string[];
 }
 
 /**
@@ -88,15 +104,22 @@ export async function proveCode(
   const subject: Subject = { program: load(sources), spec: specOf(tree) };
   const footprints = new Footprints(subject.program.files);
   checkHostCalls(subject.program);
+  checkMessageFields(subject);
   const isChosen = ({ name, action = name }: Pick<Target, "name" | "action">) =>
     only === undefined || only.test(name) || only.test(action);
   const container = new Container(subject, options.container ?? readContainer());
-  const targets = [...targetsOf(subject), ...container.targets].filter(isChosen);
+  const all = [...targetsOf(subject), ...container.targets];
+  // A host acts on what the queries return, after each call. So a part of the proof that has code
+  // of the core has them too. They take little time.
+  const hasCode =
+    !options.skipsQueries && all.some((each) => each.node !== undefined && isChosen(each));
+  const targets = all.filter((each) => isChosen(each) || (hasCode && each.kind === "query"));
   if (targets.length === 0 && !isChosen({ name: FACTS })) {
     throw new RefusedError(`${only?.source} matches no function with @action or @step.`);
   }
   const functions: FunctionResult[] = [];
-  const called = new Set<ts.Node>();
+  const visits: Visit[] = [];
+  const files = [...subject.program.files, ...container.program.files];
   const isLost = () => functions.some(({ lost }) => lost.length > 0);
   // The caller's own solver is not among `solvers`, so it is not closed below.
   const length = options.solver ? 0 : options.workers;
@@ -106,14 +129,22 @@ export async function proveCode(
   const work = async (solver: Solver) => {
     for (const [index, target] of queue) {
       if (stopsEarly && isLost()) return;
-      const result = await proveTarget(subject, target, { called, footprints }, solver, options);
+      const { result, visit } = await proveTarget(subject, target, footprints, solver, options);
       // Workers finish in any order, and the index keeps that of the targets.
       functions[index] = result;
+      visits[index] = visit;
       onFunction?.(result);
     }
   };
+  let branches: Awaited<ReturnType<typeof deadBranches>> = { dead: [], unneeded: [] };
   try {
-    await Promise.all((options.solver ? [options.solver] : solvers).map(work));
+    const running = options.solver ? [options.solver] : solvers;
+    await Promise.all(running.map(work));
+    // Only all targets together reach all branches. A refusal ends its paths, and so hides some.
+    if (only === undefined && !isLost() && running[0]) {
+      const isImpossible = impossibilityBy(running[0], options.seed ?? 0);
+      branches = await deadBranches(branchesOf(files), visits, isImpossible);
+    }
   } finally {
     await Promise.all(solvers.map((solver) => solver.close()));
   }
@@ -124,12 +155,33 @@ export async function proveCode(
     onFunction?.(result);
   }
   const isComplete = only === undefined && !isStopped;
-  const files = [...subject.program.files, ...container.program.files];
+  const called = new Set(visits.flatMap((visit) => [...visit.called]));
   const { trusted, missed } = functionsLeftOut(files, called);
   // A proof of only some targets cannot reach all functions, so there `missed` does not count.
-  const holds = !isLost() && (!isComplete || missed.length === 0);
-  // A refusal ends its paths, so a function behind one may look missed although the code calls it.
-  return { functions, holds, isComplete, trusted, missed: isComplete && !isLost() ? missed : [] };
+  const holds = !isLost() && (!isComplete || missed.length + branches.dead.length === 0);
+  return {
+    functions: functions.map((each, index) => ({
+      ...each,
+      reaches: [...(visits[index]?.reaches ?? [])].join(" "),
+    })),
+    holds,
+    isComplete,
+    trusted,
+    // A refusal ends its paths, so a function behind one may look missed although the code calls it.
+    missed: isComplete && !isLost() ? missed : [],
+    deadBranches: branches.dead,
+    unneededExcuses: branches.unneeded,
+  };
+}
+
+/** Asks z3 whether paths are impossible, once for each condition. */
+function impossibilityBy(solver: Solver, seed: number): (taken: Taken) => Promise<boolean> {
+  const answers = new Map<string, boolean>();
+  return async ({ paths }) => {
+    const answer = answers.get(paths.text) ?? (await isContradictory(paths, solver, seed));
+    answers.set(paths.text, answer);
+    return answer;
+  };
 }
 
 const specs = new WeakMap<ProofTree, Spec>();
@@ -143,30 +195,37 @@ export function specOf(tree: ProofTree): Spec {
 
 /**
  * Executes one target, and gives its obligations to z3. The execution is skipped if the code that
- * it ran is unchanged. z3 is skipped if the obligations are. It adds the functions that have run to
- * `called`.
+ * it ran is unchanged. z3 is skipped if the obligations are.
  */
 async function proveTarget(
   { spec }: Subject,
   target: Target,
-  { called, footprints }: { called: Set<ts.Node>; footprints: Footprints },
+  footprints: Footprints,
   solver: Solver,
   options: CodeOptions,
-): Promise<FunctionResult> {
+): Promise<{ result: FunctionResult; visit: Visit }> {
   const { seed = 0, attempts = DEFAULT_CODE_ATTEMPTS, cache, stopsEarly } = options;
   // A footprint covers only the core.
   const earlier = target.kind === "container" ? undefined : options.earlier?.[target.name];
   if (earlier?.footprint && footprints.hasSame(earlier.footprint)) {
-    // Without this, the functions that only this target reaches would count as missed.
-    for (const node of footprints.calledIn(earlier.footprint)) called.add(node);
-    return resultOf(target, { ...earlier, isCached: true, lost: [] });
+    let taken: Taken[] | undefined;
+    const visit = {
+      called: new Set(footprints.calledIn(earlier.footprint)),
+      reaches: new Set(earlier.reaches?.match(/\S+/g)),
+      isSkipped: true,
+      taken() {
+        taken ??= target.execute().flatMap((each) => each.taken);
+        return taken;
+      },
+    };
+    return { result: resultOf(target, { ...earlier, isCached: true, lost: [] }), visit };
   }
   // Do not await between `begin` and `take`. All workers share `footprints` and `run`.
   footprints.begin();
   const executions = target.execute();
-  const calledHere = new Set(executions.flatMap((each) => [...each.called]));
-  for (const node of calledHere) called.add(node);
-  const footprint = footprints.take(calledHere);
+  const called = new Set(executions.flatMap((each) => [...each.called]));
+  const taken = executions.flatMap((each) => each.taken);
+  const footprint = footprints.take(called);
   const obligations = executions.flatMap((each) => each.obligations);
   const groups = groupsOf(obligations);
   // A group shares its hypotheses, so the first obligation has those of all.
@@ -177,7 +236,7 @@ async function proveTarget(
   const isCached = cache?.has(whole) === true;
   const lost: Obligation[] = [];
   for (const group of isCached ? [] : groups) {
-    if (stopsEarly && lost.length > 0) break;
+    if (isDecided(lost, stopsEarly)) break;
     lost.push(...(await lostOf(spec, group, solver, { ...options, seed, attempts })));
   }
   if (!isCached && lost.length === 0) {
@@ -191,7 +250,8 @@ async function proveTarget(
     if (isVacuous && first) lost.push({ ...first.neverReturns, name: "some call of it returns" });
   }
   const proof = { obligations: obligations.length, digest: whole, footprint };
-  return resultOf(target, { ...proof, isCached, lost });
+  const visit = { called, reaches: new Set<string>(), isSkipped: false, taken: () => taken };
+  return { result: resultOf(target, { ...proof, isCached, lost }), visit };
 }
 
 function resultOf(

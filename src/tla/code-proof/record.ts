@@ -94,7 +94,10 @@ export function writeRecord(inputs: Inputs, result: CodeResult, file = RECORD_FI
   if (!result.holds || !result.isComplete) throw new Error("Only a whole proof has a record.");
   const functions = Object.fromEntries(result.functions.map((each) => [each.name, each.digest]));
   const footprints = Object.fromEntries(
-    result.functions.map(({ name, obligations, footprint }) => [name, { obligations, footprint }]),
+    result.functions.map(({ name, obligations, footprint, reaches }) => [
+      name,
+      { obligations, footprint, reaches },
+    ]),
   );
   writeFileSync(file, `${JSON.stringify({ ...inputs, functions, footprints }, null, 2)}\n`);
 }

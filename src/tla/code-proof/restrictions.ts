@@ -31,6 +31,9 @@ function isUsedAssignment(node: ts.Node): boolean {
   return !ts.isExpressionStatement(parent) && !isInHeader;
 }
 
+/** JavaScript calls these when it makes a text, as for a template, an error or JSON. */
+const CONVERSIONS = ["toString", "valueOf", "toJSON"];
+
 /** Refuses such source, also where it is never reached. @throws RefusedError */
 export function checkRestrictions(files: readonly ts.SourceFile[]): void {
   const walk = (node: ts.Node): void => {
@@ -39,6 +42,9 @@ export function checkRestrictions(files: readonly ts.SourceFile[]): void {
     }
     if (ts.isIdentifier(node) && /^(Infinity|(POSITIVE|NEGATIVE)_INFINITY)$/.test(node.text)) {
       reject(node, "Infinity, because it takes each number for a whole one: write a large number");
+    }
+    if (ts.isIdentifier(node) && CONVERSIONS.includes(node.text)) {
+      reject(node, `${node.text}, which JavaScript calls unseen: give it another name`);
     }
     if (ts.isFunctionLike(node)) checkSignature(node);
     node.forEachChild(walk);
@@ -54,6 +60,9 @@ const PLAIN_RESULTS = [
   "number",
   "Index",
   "Index | null",
+  "Term",
+  "Round",
+  "number | null",
   "ServerId",
   "Command",
   "SnapshotData",
@@ -85,6 +94,8 @@ function checkSignature(node: ts.SignatureDeclaration): void {
         "this parameter of a function with a contract: give it a plain name, and as its default only a number",
       );
     }
+    // A parameter with a default is a number, as `hasPlainDefault` has made sure.
+    if (!parameter.type && !parameter.initializer) reject(parameter, "a parameter without a type");
     // With only `@requires`, the body still runs at each call. So the other limits are not needed.
     if (!isProvedAlone) continue;
     // The function's own proof gives each parameter a value, so it would not cover a missing one.
@@ -102,7 +113,10 @@ function checkSignature(node: ts.SignatureDeclaration): void {
   }
   const result = node.type?.getText() ?? "void";
   const isKnown = OTHER_RESULTS.get(node.name?.getText() ?? "") === result;
-  if (isProvedAlone && !isKnown && !PLAIN_RESULTS.includes(result)) {
+  // Only a step freezes its arguments. So the read that another function returns could be an
+  // argument that its caller still changes.
+  const isShared = result.startsWith("Read") && actionOf(node) === undefined && !has("step");
+  if (isProvedAlone && !isKnown && (isShared || !PLAIN_RESULTS.includes(result))) {
     reject(
       node,
       `the result ${result} of a function with a contract, which may be shared: remove the contract`,

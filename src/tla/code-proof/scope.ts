@@ -78,7 +78,11 @@ export class Scope {
 
   /** The variable with this name. */
   find(name: string): Cell {
-    return this.#names.get(name)?.() ?? this.#outer?.find(name) ?? refuse(`the name ${name}`);
+    return (
+      this.#names.get(name)?.() ??
+      this.#outer?.find(name) ??
+      refuse(`the name ${name}: use the core's own names, Math, Set or Map`)
+    );
   }
 
   /** The value of an expression. */

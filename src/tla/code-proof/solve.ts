@@ -10,6 +10,7 @@ import {
   implies,
   not,
   type Term,
+  TRUE,
   visitSubterms,
 } from "./logic.ts";
 import type { Obligation } from "./machine.ts";
@@ -59,12 +60,23 @@ function contentsOf(f: Term): Contents {
   return { subjects, isLight };
 }
 
-/** The hypotheses that are light, or about something that the goals are about. */
+/** Whether a formula links the logs of a server before and after a step. */
+function isLink(subjects: ReadonlySet<string>): boolean {
+  return [...subjects].filter((name) => name.endsWith(".log.entries.entries.term")).length > 1;
+}
+
+/**
+ * The hypotheses that are light, or about something that the goals are about. A goal that links two
+ * logs also gets the links between them.
+ */
 function nearest(given: readonly Term[], goals: readonly Term[]): Term[] {
   const wanted = new Set(goals.flatMap((goal) => [...contentsOf(goal).subjects]));
+  const needsLinks = isLink(wanted);
   return given.filter((f) => {
     const { subjects, isLight } = contentsOf(f);
-    return isLight || [...subjects].some((each) => wanted.has(each));
+    return (
+      isLight || (needsLinks && isLink(subjects)) || [...subjects].some((each) => wanted.has(each))
+    );
   });
 }
 
@@ -120,6 +132,14 @@ export function groupsOf(obligations: readonly Obligation[]): Obligation[][] {
   return [...groups.values()];
 }
 
+/**
+ * Whether further obligations are left out. A refusal drops its paths, so later obligations would be
+ * lost with it, and would say nothing about the code.
+ */
+export function isDecided(lost: readonly Obligation[], stopsEarly = false): boolean {
+  return lost.some(({ isRefusal }) => isRefusal || stopsEarly);
+}
+
 /** The obligations of a group that z3 does not prove. */
 export async function lostOf(
   spec: Spec,
@@ -170,7 +190,7 @@ export async function lostOf(
   // A question has a cost of its own, so obligations go together while that succeeds.
   const prove = async (some: readonly Obligation[], way: Way): Promise<void> => {
     const [first, second] = some;
-    if (first === undefined || (stopsEarly && lost.length > 0)) return;
+    if (first === undefined || isDecided(lost, stopsEarly)) return;
     const goals = some.map(({ goal }) => goal);
     if (await (second === undefined ? provesAlone(first) : ask(some, goals, way))) {
       for (const each of some) proved?.add(digestOf(each));
@@ -231,6 +251,17 @@ function digestOf(obligation: Obligation): string {
   };
   const { given, goal } = obligation;
   return of(given, () => scriptOf(given, [])) + of(obligation, () => scriptOf([], [goal]));
+}
+
+/** Whether z3 quickly shows that no values meet a condition. True is certain. */
+export async function isContradictory(
+  condition: Term,
+  solver: Solver,
+  seed: number,
+): Promise<boolean> {
+  if (condition === TRUE) return false;
+  const script = `(set-option :smt.mbqi false)\n${scriptOf([condition], [FALSE])}`;
+  return (await solver.refute(script, { seed, number: 0 })).isRefuted;
 }
 
 /**

@@ -40,6 +40,24 @@ export function placeOf(node: ts.Node): string {
   return `${file.fileName}:${file.getLineAndCharacterOfPosition(node.getStart()).line + 1}`;
 }
 
+/**
+ * The name of a member. A private field that a getter returns goes by the getter's name, so
+ * Code.tla need not change when the field is renamed. No two members of a class get one name.
+ */
+export function memberNameOf(node: ts.MemberName): string {
+  const owner = ts.isPrivateIdentifier(node) && ts.findAncestor(node, ts.isClassDeclaration);
+  if (!owner) return node.text;
+  const count = (name: string) =>
+    owner.members.filter((each) => each.name?.getText() === name).length;
+  const [name, other] = owner.members.filter(ts.isGetAccessor).flatMap(({ name, body }) => {
+    const [first] = body?.statements ?? [];
+    const returned = first && ts.isReturnStatement(first) ? first.expression?.getText() : undefined;
+    return returned === `this.${node.text}` && ts.isIdentifier(name) ? [name.text] : [];
+  });
+  const isFree = name !== undefined && count(name) === 1 && count(`#${name}`) === 0;
+  return isFree && other === undefined ? `#${name}` : node.text;
+}
+
 const TAGS = ["action", "step", "requires", "ensures", "invariant", "trusted", "proves"] as const;
 
 export type Tag = (typeof TAGS)[number];

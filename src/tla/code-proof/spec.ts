@@ -102,6 +102,23 @@ export class Spec {
     return [...this.#calls.keys()];
   }
 
+  /** The fields that some message of the spec has. */
+  get messageFields(): string[] {
+    const shape = this.#translator.shapes.get("messages");
+    const record = shape?.kind === "set" ? shape.of : undefined;
+    return record?.kind === "record" ? record.fields.map(({ name }) => name) : [];
+  }
+
+  /** A state with the variables of proofs too, such as the log of each term's leader. */
+  withHistory(state: State, name: string): State {
+    const { shapes, ghosts } = this.#translator;
+    const history = [...shapes].filter(([each]) => ghosts.has(each));
+    const values = history.map(
+      ([each, shape]) => [each, anyValue(shape, `${name}-${each}`)] as const,
+    );
+    return new Map([...state, ...values]);
+  }
+
   /** Any state of the spec, without messages and without the variables of proofs. */
   anyState(name: string): State {
     const known = this.#states.get(name);

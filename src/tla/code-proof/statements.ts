@@ -1,11 +1,22 @@
 /** What a statement does. Syntax that is not listed here is refused by name. */
 import { ts } from "ts-morph";
-import { isTruthy } from "./equality.ts";
+import { isSame, isTruthy } from "./equality.ts";
 import { bind, reserve } from "./functions.ts";
 import { type BeginLoop, byInvariant } from "./invariants.ts";
-import { FALSE, or } from "./logic.ts";
+import { FALSE, not, or } from "./logic.ts";
 import { counting, forOf } from "./loops.ts";
-import { attempt, branch, exit, fail, refuse, rejoin, run, split, termOf } from "./machine.ts";
+import {
+  attempt,
+  branch,
+  branchAt,
+  exit,
+  fail,
+  noteTaken,
+  refuse,
+  rejoin,
+  run,
+  split,
+} from "./machine.ts";
 import type { Scope, Turn } from "./scope.ts";
 import { isLoop, placeOf, tagsOf } from "./source.ts";
 import { UNDEFINED, type Value } from "./values.ts";
@@ -37,7 +48,8 @@ function perform(node: ts.Statement, scope: Scope): void {
       bind(each, value, scope, { isConstant: (flags & ts.NodeFlags.Const) !== 0 });
     }
   } else if (ts.isIfStatement(node)) {
-    branch(
+    branchAt(
+      node.expression,
       isTruthy(scope.evaluate(node.expression)),
       () => scope.execute(node.thenStatement),
       () => scope.execute(node.elseStatement),
@@ -53,12 +65,16 @@ function perform(node: ts.Statement, scope: Scope): void {
     const turn = (node.label ? undefined : scope.turn) ?? refuse("this break or continue");
     (ts.isBreakStatement(node) ? turn.breaks : turn.continues).push(exit());
   } else if (ts.isThrowStatement(node)) split(scope.evaluate(node.expression), throwing);
-  else if (ts.isSwitchStatement(node)) switchOnKnown(node, scope);
-  else if (!isLoop(node)) refuse(`the syntax ${ts.SyntaxKind[node.kind]}`);
+  else if (ts.isSwitchStatement(node)) switching(node, scope);
+  else if (ts.isEmptyStatement(node)) return;
+  else if (!isLoop(node))
+    refuse(
+      `the syntax ${ts.SyntaxKind[node.kind]}: use if, switch, for … of, while, return or throw`,
+    );
   else if (tagsOf(node, "invariant").length > 0) byInvariant(node, scope, loops.begin);
   else if (ts.isForOfStatement(node)) forOf(node, scope);
   else if (ts.isForStatement(node)) counting(node, scope);
-  else refuse("this loop without an @invariant");
+  else refuse("this loop: write for … of, or give it an @invariant");
 }
 
 /**
@@ -80,27 +96,45 @@ function block(all: readonly ts.Statement[], taken: readonly ts.Statement[], sco
  */
 function throwing(error: Value): Value {
   const name = (error.kind === "object" ? error.of?.name : undefined) ?? refuse("this throw");
-  if (name !== "ActionNotEnabled" || run.loop !== null) return fail(`throws ${name}`);
+  const { refusesWith = "ActionNotEnabled" } = run.hooks;
+  if (name !== refusesWith || run.loop !== null) return fail(`throws ${name}`);
   run.notEnabled = or(run.notEnabled, exit());
   return UNDEFINED;
 }
 
-/** A switch on a string that is known, such as the type of a message. */
-function switchOnKnown(node: ts.SwitchStatement, outer: Scope): void {
-  const literalOf = ({ expression }: { expression: ts.Expression }) =>
-    termOf("Str", outer.evaluate(expression)).literal ??
-    refuse("a switch on a string that is not known: use if");
-  const wanted = literalOf(node);
+/**
+ * A switch whose labels are constants. Each clause runs on the paths that jump to it or to an earlier
+ * one, and that have not left since.
+ */
+function switching(node: ts.SwitchStatement, outer: Scope): void {
+  const value = outer.evaluate(node.expression);
   const { clauses } = node.caseBlock;
-  const taken =
-    clauses.find((each) => ts.isCaseClause(each) && literalOf(each) === wanted) ??
-    clauses.find(ts.isDefaultClause);
-  if (taken === undefined || run.paths === FALSE) return;
-  const statementsFrom = (index: number) =>
-    clauses.slice(index).flatMap((each) => [...each.statements]);
+  // No label has an effect or can throw, so it does not matter which ones JavaScript evaluates.
+  const matches = clauses.map((each) => {
+    if (!ts.isCaseClause(each)) return FALSE;
+    const label = each.expression;
+    if (!ts.isStringLiteral(label) && !ts.isNumericLiteral(label)) {
+      refuse("this case: write a string or a number there, or use if");
+    }
+    return isSame(value, outer.evaluate(label));
+  });
+  const all = clauses.flatMap((each) => [...each.statements]);
   const { paths, exits } = run;
   // A `break` ends the switch, but a `continue` belongs to the loop around it.
   const turn: Turn = { continues: outer.turn?.continues ?? [], breaks: [] };
-  block(statementsFrom(0), statementsFrom(clauses.indexOf(taken)), outer.within(outer.frame, turn));
+  let hasBegun = FALSE;
+  for (const [index, clause] of clauses.entries()) {
+    if (run.paths === FALSE) break;
+    const jumps = ts.isCaseClause(clause) ? (matches[index] ?? FALSE) : not(or(...matches));
+    hasBegun = or(hasBegun, jumps);
+    const body = () => {
+      noteTaken(clause);
+      // Each clause gets a scope of its own. So a variable of another clause, which the jump may
+      // have skipped, is refused.
+      block(all, clause.statements, outer.within(outer.frame, turn));
+      return UNDEFINED;
+    };
+    branch(hasBegun, body, () => UNDEFINED);
+  }
   rejoin({ paths, exits }, turn.breaks);
 }

@@ -11,11 +11,14 @@ import { ts } from "ts-morph";
 import type { State } from "../prover/states.ts";
 import * as V from "../prover/values.ts";
 import { INIT, NO_ACTION } from "./actions.ts";
+import { demandAskedFor, demandPassedOn } from "./appends.ts";
 import { type Call, Contracts, parametersOf, resultOf, type Subject } from "./contracts.ts";
-import { MESSAGES, SERVER } from "./core-layout.ts";
+import { type Layouts, layoutsOf } from "./core-layout.ts";
+import { Decisions } from "./decisions.ts";
 import { demandAlwaysEnabled, type Execution, finish, runTop } from "./execution.ts";
 import { scopeAround, scopeOfCall } from "./functions.ts";
 import { allocate, copyOf, partsOf, writing } from "./heap.ts";
+import { OF_LOG } from "./helpers.ts";
 import {
   areOwn,
   assumeConstants,
@@ -26,13 +29,12 @@ import {
 } from "./hypotheses.ts";
 import type { BeginLoop } from "./invariants.ts";
 import { Memory } from "./layout.ts";
-import { and, conjunctsOf, FALSE, not, or, TRUE } from "./logic.ts";
+import { and, FALSE, not, or, TRUE } from "./logic.ts";
 import {
   assume,
   begin,
   cases,
   demand,
-  exit,
   type Mark,
   markOf,
   never,
@@ -60,15 +62,16 @@ export function executeStep(
   const executions: Execution[] = [];
   // An execution adds the prefixes at which others part from it, and the loop reaches them too.
   for (const prefix of prefixes) {
-    executions.push(new StepExecution(subject, node, prefix, prefixes).execute(messageType));
+    executions.push(
+      new StepExecution(subject, node, new Decisions(prefix, prefixes)).execute(messageType),
+    );
   }
   return executions;
 }
 
 /**
  * One way through a function with `@step`. At each call of an action, and at each loop, it decides
- * whether it gets there. It follows `prefix` first. After that it always gets there, and adds the
- * other choice to `others`.
+ * whether it gets there.
  *
  * So a step is taken on all paths of an execution, or on none. After it the server is simply
  * replaced, and need not be merged with one that has not taken the step.
@@ -77,12 +80,8 @@ class StepExecution {
   readonly #subject: Subject;
   readonly #top: ts.FunctionDeclaration;
   readonly #contracts: Contracts;
-  /** Whether it gets to each of the first calls and loops that it may get to. */
-  readonly #prefix: readonly boolean[];
-  readonly #others: boolean[][];
-  readonly #decisions: boolean[] = [];
-  /** The conditions that the decisions have assumed. */
-  readonly #sure = new Set<string>();
+  readonly #layouts: Layouts;
+  readonly #decisions: Decisions;
   readonly #server: ObjectRef;
   /** The name of the server's unknowns. */
   #name = "server";
@@ -90,38 +89,33 @@ class StepExecution {
   #state: State;
   /** The server as it was then. */
   #serverAfterStep: V.Value = V.NOTHING;
-  /** What has a smaller serial was made before the last step. */
-  #serialOfStep = 0;
   /** The body of `#top` has begun. A further call of it is a recursion, and uses its contract. */
   #isInside = false;
   /** The message that has arrived. Undefined if the function takes none. */
   #message: Value | undefined;
+  /** The arguments of `#top`. */
+  #args: readonly Value[] = [];
 
-  constructor(
-    subject: Subject,
-    top: ts.FunctionDeclaration,
-    prefix: boolean[],
-    others: boolean[][],
-  ) {
+  constructor(subject: Subject, top: ts.FunctionDeclaration, decisions: Decisions) {
     this.#subject = subject;
     this.#top = top;
-    this.#prefix = prefix;
-    this.#others = others;
+    this.#decisions = decisions;
     this.#contracts = new Contracts(subject);
+    this.#layouts = layoutsOf(subject.program);
     begin({
       commands: subject.spec.commands,
-      leavesSomeOpen: true,
+      takesSteps: true,
       write: (ref) => {
-        const isPart = (ref.kind === "object" || ref.kind === "array") && ref !== this.#server;
+        const isPart = ref.kind !== "variable" && ref !== this.#server;
         // The server may have it in an array, of which nothing is known any more.
-        if (isPart && ref.serial < this.#serialOfStep)
+        if (isPart && ref.serial < run.serialOfStep)
           refuse("a change of what was made before a step");
       },
       call: (node, args, self, inline) => this.#call({ node, args, self }, inline),
     });
     loops.begin = this.#beginLoop;
     run.place = placeOf(top);
-    this.#server = this.#contracts.any(SERVER, this.#name) as ObjectRef;
+    this.#server = this.#contracts.any(this.#layouts.server, this.#name) as ObjectRef;
     this.#state = subject.spec.anyState("v");
   }
 
@@ -132,15 +126,16 @@ class StepExecution {
   execute(messageType: string | undefined): Execution {
     const { spec } = this.#subject;
     const contracts = this.#contracts;
-    const parameters = parametersOf(this.#top, messageType);
+    const parameters = parametersOf(this.#subject.program, this.#top, messageType);
     const args = parameters.map(({ layout, name }, index) =>
       index === 0 ? this.#server : contracts.any(layout, `the-${name}`),
     );
     const call = { node: this.#top, args };
+    this.#args = args;
     assumeConstants(spec);
     this.#enter(this.#state);
     for (const [index, parameter] of parameters.entries()) {
-      if (!Object.hasOwn(MESSAGES, parameter.type)) continue;
+      if (!this.#layouts.messages.has(parameter.type)) continue;
       this.#message = args[index];
       assume(
         ...isDelivered(spec, specArguments(contracts, [parameter], args.slice(index)), this.#state),
@@ -159,25 +154,7 @@ class StepExecution {
     return finish(returns);
   }
 
-  /** Whether this execution is one that gets here. From now on that is assumed, or its opposite. */
-  #isReached(): boolean {
-    const conditions = conjunctsOf(run.paths);
-    // The earlier decisions imply that it gets here, so there is no other choice.
-    if (conditions.every(({ text }) => this.#sure.has(text))) return true;
-    const decided = this.#decisions.length;
-    if (decided >= this.#prefix.length) this.#others.push([...this.#decisions, false]);
-    const isTaken = this.#prefix[decided] ?? true;
-    this.#decisions.push(isTaken);
-    // The execution from which this one parts has the same obligations up to here.
-    if (decided < this.#prefix.length) run.obligations = [];
-    // `assume` would add this only for the present paths, where it says nothing.
-    run.given = [...run.given, isTaken ? run.paths : not(run.paths)];
-    if (isTaken) for (const { text } of conditions) this.#sure.add(text);
-    else exit();
-    return isTaken;
-  }
-
-  /** Runs `body` as on all paths. Only after `#isReached`, which has assumed the present ones. */
+  /** Runs `body` as on all paths. Only after `isReached`, which has assumed the present ones. */
   #everywhere(body: () => void): void {
     const { paths } = run;
     run.paths = TRUE;
@@ -192,7 +169,11 @@ class StepExecution {
   #enter(state: State): void {
     this.#state = state;
     this.#contracts.state = state;
-    this.#serverAfterStep = new Memory(this.#subject.program).view(SERVER, this.#server, "server");
+    this.#serverAfterStep = new Memory(this.#subject.program).view(
+      this.#layouts.server,
+      this.#server,
+      "server",
+    );
     assumeRepresents(this.#subject.spec, this.#serverAfterStep, state);
   }
 
@@ -206,7 +187,7 @@ class StepExecution {
   #checkpoint(): V.Value {
     const { spec } = this.#subject;
     // This also demands that the server still has its layout.
-    const serverNow = this.#contracts.view(SERVER, this.#server, "server");
+    const serverNow = this.#contracts.view(this.#layouts.server, this.#server, "server");
     // An action's body does not run here, and each step gives a bag with nothing added. So the step
     // function itself has pushed whatever is in `added`.
     for (const part of partsOf(this.#server)) {
@@ -232,10 +213,10 @@ class StepExecution {
     // The code may still hold an old part, such as `server.log`, and must not use it. The first
     // part is the server itself. It keeps its identity and gets new fields.
     for (const part of partsOf(this.#server).slice(1)) part.isStale = true;
-    this.#serialOfStep = allocate().serial;
+    run.serialOfStep = allocate().serial;
     this.#name = `server${++run.unknowns}`;
     this.#everywhere(() => {
-      const next = this.#contracts.any(SERVER, this.#name) as ObjectRef;
+      const next = this.#contracts.any(this.#layouts.server, this.#name) as ObjectRef;
       writing(this.#server).fields = next.fields;
       this.#enter(state);
     });
@@ -262,19 +243,26 @@ class StepExecution {
     if (args[0] !== this.#server || action === INIT || action === NO_ACTION) {
       refuse(`this call of ${node.name?.getText()}`);
     }
-    if (run.loop !== null) refuse("a loop that takes steps without an @invariant");
+    if (run.loop !== null)
+      refuse(
+        "a loop that takes steps without an @invariant: write for … of, and above it // @invariant KeepsMembers(old, server)",
+      );
     // Another execution covers the paths that get here, if this one does not.
-    if (!this.#isReached()) return DEAD;
+    if (!this.#decisions.isReached()) return DEAD;
     // The order matters. The checkpoint and `old` need the server before the call replaces it.
     // `@ensures` is assumed last, of the new server.
     const serverBefore = this.#checkpoint();
+    this.#contracts.demandUnshared(call);
     const old = this.#contracts.keep(this.#server);
     const mark = markOf("call", [old, ...args.slice(1)], { name: node.name?.getText() ?? "" });
     if (action === undefined) this.#callStep(call);
     else this.#callAction(call, action, serverBefore);
     // The server may have kept an argument.
     for (const part of args.slice(1).flatMap(partsOf)) part.isFrozen = true;
-    const result = this.#contracts.any(resultOf(node), `result${++run.unknowns}`);
+    const result = this.#contracts.any(
+      resultOf(this.#subject.program, node),
+      `result${++run.unknowns}`,
+    );
     this.#contracts.assume(call, "ensures", { old, result });
     this.#leave({ ...mark, result });
     return result;
@@ -291,12 +279,14 @@ class StepExecution {
   #callStep(call: Call): void {
     // The function is proved for arguments of its types, so its default values must have them too.
     const scope = scopeOfCall(call.node, scopeAround(call.node), call.args, UNDEFINED);
-    for (const { layout, name, type } of parametersOf(call.node).slice(1)) {
+    for (const { layout, name, type } of parametersOf(this.#subject.program, call.node).slice(1)) {
       const argument = scope.find(name).value;
-      if (Object.hasOwn(MESSAGES, type)) refuse("a message that is given to a @step");
+      if (this.#layouts.messages.has(type))
+        refuse("a message that is given to a @step: remove the tag");
       this.#contracts.view(layout, this.#contracts.having(layout, argument), name);
     }
     this.#contracts.demandRequired(call);
+    demandPassedOn({ node: this.#top, args: this.#args }, call);
     this.#forget(this.#anyState());
   }
 
@@ -306,13 +296,17 @@ class StepExecution {
    */
   #callAction(call: Call, action: string, serverBefore: V.Value): void {
     const { spec } = this.#subject;
-    const args = specArguments(this.#contracts, parametersOf(call.node), call.args);
+    const args = specArguments(
+      this.#contracts,
+      parametersOf(this.#subject.program, call.node),
+      call.args,
+    );
     const now = withNetwork(this.#state, args);
     // Only the message that has arrived is known to be in the spec's network.
     if (args.received.length > 0 && call.args[1] !== this.#message) {
       refuse("a handler that gets another message than the one that has arrived");
     }
-    for (const [index, { type }] of parametersOf(call.node).entries()) {
+    for (const [index, { type }] of parametersOf(this.#subject.program, call.node).entries()) {
       // The action looks for the very object, and the spec only for its numbers.
       for (const [where, read] of type === "Read" ? cases(call.args[index] ?? UNDEFINED) : []) {
         if (read.kind === "object" && read.key) continue;
@@ -320,6 +314,11 @@ class StepExecution {
       }
     }
     this.#contracts.demandRequired(call);
+    const top = { node: this.#top, args: this.#args };
+    demandAskedFor({ spec, contracts: this.#contracts }, top, action, {
+      server: serverBefore,
+      values: args.values,
+    });
     demand(
       `${action} gets a message or a read of this server`,
       areOwn(args, call.args, this.#name),
@@ -345,24 +344,30 @@ class StepExecution {
     demand(`${action} has one next state`, and(...areApart));
     assume(or(...branches.map(({ guard }) => guard)));
     this.#forget(new Map([...this.#state].map(([name, old]) => [name, after(name, old)])));
-    assume(spec.holds("KeepsPeers", [serverBefore, this.#serverAfterStep]));
+    const servers = [serverBefore, this.#serverAfterStep];
+    assume(spec.holds("KeepsPeers", servers));
+    // This follows from the two `Represents`, as `executeLemmas` proves. It spares z3 that detour.
+    if (branches.every(({ next }) => OF_LOG.every((name) => next.get(name) === now.get(name)))) {
+      assume(spec.holds("KeepsLog", servers));
+    }
   }
 
   /**
-   * Begins a loop with an `@invariant`. A loop of the function itself takes steps. One of a
-   * function that it calls does not.
+   * Begins a loop with an `@invariant`. It may take steps if it is in the function itself, or if an
+   * invariant uses `old`. In any other loop, a step is refused.
    */
   readonly #beginLoop: BeginLoop = (node, scope) => {
-    if (ts.findAncestor(node, ts.isFunctionLike) !== this.#top) {
+    const usesOld = tagsOf(node, "invariant").some((text) => /\bold\b/.test(text));
+    if (ts.findAncestor(node, ts.isFunctionLike) !== this.#top && !usesOld) {
       return this.#contracts.beginPlainLoop(node, scope);
     }
-    if (!this.#isReached()) return undefined;
+    if (!this.#decisions.isReached()) return undefined;
     this.#checkpoint();
     const old = this.#contracts.keep(this.#server);
     const name = placeOf(node);
     return {
       changing: () => partsOf(this.#server),
-      holds: (text) => this.#contracts.holds(text, scope, { old }),
+      holds: (text, more) => this.#contracts.holds(text, scope, { ...more, old }),
       forget: () => {
         const mark = markOf("loop", [old], { name });
         this.#forget(this.#anyState());

@@ -1,8 +1,8 @@
 /** The methods of Sets of servers, of Maps from servers to numbers, and of arrays of servers. */
 import { NIL, servers } from "../prover/values.ts";
-import type { Methods } from "./arrays.ts";
+import { elementsOf, type Methods } from "./arrays.ts";
 import { isTruthy } from "./equality.ts";
-import { allocate, changingOnly, current, effect, isOuter, reading } from "./heap.ts";
+import { allocate, changingOnly, current, effect, isOuter, newArray, reading } from "./heap.ts";
 import {
   and,
   eq,
@@ -31,7 +31,7 @@ import {
   termOf,
   unknown,
 } from "./machine.ts";
-import { callBack, pureTerm, update } from "./turns.ts";
+import { callBack, forEachServer, pureTerm, update } from "./turns.ts";
 import {
   describe,
   type List,
@@ -92,6 +92,13 @@ function iterator(table: TableRef, of: MapIterator["of"]): MapIterator {
   return { kind: "iterator", ...allocate(), table, of, isUsed: false };
 }
 
+/** What an iterator gives for a key of its Map. */
+export function itemOf({ table, of }: Pick<MapIterator, "table" | "of">, key: Term): Value {
+  if (of === "keys") return key;
+  const value = readingAt(table, key).get?.(key) ?? refuse("the values of a Set");
+  return of === "values" ? value : newArray(elementsOf([key, value]));
+}
+
 export const MAP: Methods<TableRef> = {
   ...TABLE,
   get: [
@@ -99,7 +106,7 @@ export const MAP: Methods<TableRef> = {
     (map, value) => {
       const key = keyOf(value);
       const { has, get } = readingAt(map, key);
-      return merge(has(key), get?.(key) ?? UNDEFINED, UNDEFINED);
+      return merge(has(key), get?.(key) ?? refuse("get of a Set"), UNDEFINED);
     },
   ],
   set: [
@@ -108,6 +115,7 @@ export const MAP: Methods<TableRef> = {
   ],
   keys: [0, (map) => iterator(map, "keys")],
   values: [0, (map) => iterator(map, "values")],
+  entries: [0, (map) => iterator(map, "entries")],
 };
 
 /** The array of the servers in a term of the sort Servers. */
@@ -158,7 +166,7 @@ function passing(list: List, callback: Value | undefined): (server: Term) => Ter
 function filtered(list: List, callback: Value | undefined): List {
   const passes = passing(list, callback);
   const has = (server: Term) => and(list.has(server), passes(server));
-  return { kind: "list", has, mayRepeat: list.mayRepeat === true };
+  return { kind: "list", has, mayRepeat: list.mayRepeat === true, isCopy: true };
 }
 
 function forAll(list: List, holds: (server: Term) => Term): Term {
@@ -183,7 +191,9 @@ function sort(list: List, compare: Value = UNDEFINED): Value {
 export const LIST: Methods<List> = {
   includes: [1, (list, key) => list.has(keyOf(key))],
   join: [1, () => opaque("a text")],
+  slice: [0, (list) => ({ ...list, isCopy: true })],
   sort: [1, sort],
+  toSorted: [1, (list, compare) => sort({ ...list, isCopy: true }, compare)],
   every: [1, (list, callback) => forAll(list, passing(list, callback))],
   some: [
     1,
@@ -193,6 +203,14 @@ export const LIST: Methods<List> = {
     },
   ],
   filter: [1, filtered],
+  forEach: [
+    1,
+    (list, callback) => {
+      if (list.mayRepeat) refuse("a loop over an array that may have a server twice");
+      forEachServer(list.has, (server) => callBack(callback, server));
+      return UNDEFINED;
+    },
+  ],
   find: [1, (list, callback) => firstOf(filtered(list, callback))],
   map: [
     1,

@@ -3,11 +3,13 @@ import { ts } from "ts-morph";
 import { RefusedError } from "../engine/errors.ts";
 import { executeAction, INIT, NO_ACTION } from "./actions.ts";
 import { isSummarized, type Subject } from "./contracts.ts";
-import { MESSAGES } from "./core-layout.ts";
+import { layoutsOf } from "./core-layout.ts";
 import type { Execution } from "./execution.ts";
-import { executeLemmas, executeSummarized } from "./helpers.ts";
+import { executeLemmas, executeReceipts, executeSummarized } from "./helpers.ts";
 import { executeHostWrites, executeLostSteps } from "./host-freedoms.ts";
+import { HOST_QUERIES } from "./host-queries.ts";
 import { Refusal, run } from "./machine.ts";
+import { executeQuery } from "./queries.ts";
 import { notUnderstood } from "./restrictions.ts";
 import { actionOf, placeOf, tagsOf } from "./source.ts";
 import { executeStep, isStep } from "./steps.ts";
@@ -15,7 +17,7 @@ import { executeStep, isStep } from "./steps.ts";
 export interface Target {
   /** The name of the function; for `receive` also the type of the message. */
   readonly name: string;
-  readonly kind: "action" | "step" | "helper" | "container";
+  readonly kind: "action" | "step" | "helper" | "query" | "container";
   /** The action of the spec that it takes. */
   readonly action?: string;
   readonly node?: ts.FunctionDeclaration;
@@ -28,10 +30,16 @@ export interface Target {
 /** All targets, the actions first. @throws RefusedError if an action of the spec has no function */
 export function targetsOf(subject: Subject): Target[] {
   const { program, spec } = subject;
+  const lemma = (name: string, execute: Target["execute"]): Target => ({
+    name,
+    kind: "helper",
+    execute: () => refusing(execute),
+  });
   const targets: Target[] = [
-    { name: "Represents", kind: "helper", execute: () => [executeLemmas(subject)] },
-    { name: "HostWrites", kind: "helper", execute: () => [executeHostWrites(subject)] },
-    { name: "LostSteps", kind: "helper", execute: () => executeLostSteps(subject) },
+    lemma("Represents", () => [executeLemmas(subject)]),
+    lemma("HostWrites", () => [executeHostWrites(subject)]),
+    lemma("LostSteps", () => executeLostSteps(subject)),
+    lemma("Receipts", () => [executeReceipts(subject)]),
   ];
   for (const [name, node] of program.functions) {
     const action = actionOf(node);
@@ -46,11 +54,10 @@ export function targetsOf(subject: Subject): Target[] {
     } else if (isStep(node)) {
       const [first, ...others] = node.parameters.map(({ type }) => type?.getText());
       if (first !== "Server") throw notUnderstood("a @step without a server", placeOf(node));
-      // One target for each type of message, because a `switch` is understood only on a known
-      // string.
+      // One target for each type of message, because each has other fields.
       if (!others.includes("Message")) add("step", () => executeStep(subject, node));
       else
-        for (const type of Object.keys(MESSAGES)) {
+        for (const type of layoutsOf(program).messages.keys()) {
           add("step", () => executeStep(subject, node, type), { name: `${name}(${type})` });
         }
     } else if (isSummarized(node)) add("helper", () => [executeSummarized(subject, node)]);
@@ -62,12 +69,16 @@ export function targetsOf(subject: Subject): Target[] {
       );
     }
   }
+  for (const [name, query] of Object.entries(HOST_QUERIES)) {
+    const execute = () => refusing(() => [executeQuery(subject, name, query)]);
+    targets.push({ name: `query(${name})`, kind: "query", place: "host-queries.ts", execute });
+  }
   const missing = [INIT, ...spec.actions].find((action) =>
     targets.every((each) => each.action !== action),
   );
   if (missing !== undefined)
     throw new RefusedError(`No function of the core has @action ${missing}.`);
-  const order = ["action", "step", "helper"];
+  const order = ["action", "step", "helper", "query"];
   return targets.sort((a, b) => order.indexOf(a.kind) - order.indexOf(b.kind));
 }
 
@@ -76,7 +87,13 @@ export function refusing(execute: () => Execution[]): Execution[] {
   try {
     return execute();
   } catch (error) {
-    throw error instanceof Refusal ? notUnderstood(error.message, run.place) : error;
+    if (error instanceof Refusal) throw notUnderstood(error.message, run.place);
+    const [, field] =
+      (error instanceof RefusedError && /the missing field (\w+)/.exec(error.message)) || [];
+    if (field === undefined) throw error;
+    throw new RefusedError(
+      `The spec reads the field ${field}, which the core's type lacks. If you have renamed it, restore its name, or rename it in spec/proofs/Code.tla too. ${(error as Error).message}`,
+    );
   }
 }
 

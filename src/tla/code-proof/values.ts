@@ -47,6 +47,8 @@ export interface Opaque {
   readonly isObject?: boolean;
   /** It is all messages of the output from this position on. */
   readonly start?: Term;
+  /** It is the code of a character, or NaN. It equals a constant exactly if this term does. */
+  readonly code?: Term;
 }
 
 /** An array of servers that never changes. Its order is not known. */
@@ -57,15 +59,15 @@ export interface List {
   readonly term?: Term | undefined;
   /** Without this, no server is in it twice. */
   readonly mayRepeat?: boolean;
-  /** A spread has made it, so it may be sorted. */
+  /** The code has just made it, so it may be sorted. */
   readonly isCopy?: boolean;
 }
 
-/** `map.keys()` or `map.values()`. */
+/** `map.keys()`, `map.values()` or `map.entries()`. */
 export interface MapIterator {
   readonly kind: "iterator";
   readonly table: TableRef;
-  readonly of: "keys" | "values";
+  readonly of: "keys" | "values" | "entries";
   readonly madeIn: Loop | null;
   readonly serial: number;
   /** A loop has gone through it. A second loop over it is refused. */
@@ -115,6 +117,8 @@ export interface ObjectRef extends Allocated {
   readonly of?: ClassValue | undefined;
   /** It has more fields than are known. */
   readonly isPartial?: boolean;
+  /** It has the fields of a type, or is a copy of such an object. A read of any other is refused. */
+  readonly isTyped?: boolean;
   /** It stands for an element of an array, and each look at that element gives a new one. */
   readonly isElement?: boolean;
   /** Two objects with keys are the same object exactly if their keys are equal. */

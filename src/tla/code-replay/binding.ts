@@ -35,7 +35,16 @@ export function bind(world: World, value: Value, real: unknown): void {
     if (value.kind === "array")
       parts.forEach((part, index) => void bind(world, elementOf(value, index), part));
   } else if (value.kind === "object") {
-    for (const [name, part] of value.fields) bind(world, part, fieldOf(real, name));
+    // Terms come first: the unknowns of a log's entries are named by its snapshot's index.
+    const rank = ([, part]: readonly [string, Value]) => (part.kind === "term" ? 0 : 1);
+    const fields = [...value.fields].sort((a, b) => rank(a) - rank(b));
+    for (const [name, part] of fields) {
+      const field = fieldOf(real, name);
+      // A state is built by hand, so it may lack a field that the types have gained since.
+      const isMissing = field === undefined && part.kind === "term";
+      if (isMissing) throw new Error(`no state has a value for the field ${name}`);
+      bind(world, part, field);
+    }
   }
 }
 

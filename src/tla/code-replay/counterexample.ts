@@ -10,6 +10,7 @@ import { type FunctionResult, specOf } from "../code-proof/prove-code.ts";
 import type { Sources } from "../code-proof/source.ts";
 import type { ProofTree } from "../prover/syntax.ts";
 import { type Difference, type Judge, judgeOf, wordsAfter, wordsOf } from "./judge.ts";
+import { newFieldsIn } from "./new-fields.ts";
 import { type RealCall, RealCore } from "./real-core.ts";
 import { randomScene, type Scene } from "./scenes.ts";
 import { wordsFor } from "./words.ts";
@@ -49,6 +50,8 @@ export interface Explanation {
   readonly tried: number;
   /** Why the search could not go on. Null if it has run to its end. */
   readonly failure: string | null;
+  /** The new fields of a server on which the lost obligations depend. With one, there is no search. */
+  readonly newFields?: readonly string[];
 }
 
 /** How many states are tried for one function. */
@@ -68,6 +71,10 @@ export function explainerOf(sources: Sources, tree: ProofTree, seed: number) {
     if (node === undefined) return undefined;
     try {
       core ??= new RealCore(sources);
+      const newFields = newFieldsIn(core, result.lost);
+      if (newFields.length > 0) {
+        return { variables: {}, counterexample: null, tried: 0, failure: null, newFields };
+      }
       const judge = judgeOf(subject, node, messageType);
       const variables = result.lost.map(({ name }) => [name, judge.variablesIn(name)]);
       const found = search(name, judge, core, namedTerms(sources), seed);

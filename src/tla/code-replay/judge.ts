@@ -10,7 +10,7 @@ import type { ts } from "ts-morph";
 import type { Entry, Message, Server } from "../../core/index.ts";
 import { INIT, NO_ACTION } from "../code-proof/actions.ts";
 import { type Parameter, parametersOf, resultOf, type Subject } from "../code-proof/contracts.ts";
-import { MESSAGES, SERVER } from "../code-proof/core-layout.ts";
+import { layoutsOf } from "../code-proof/core-layout.ts";
 import { beginPlain } from "../code-proof/execution.ts";
 import {
   areOwn,
@@ -70,19 +70,23 @@ export class Judge {
   constructor(subject: Subject, node: ts.FunctionDeclaration, messageType?: string) {
     const { spec, program } = subject;
     const contracts = beginPlain(subject, node);
+    const layouts = layoutsOf(program);
     const state = spec.anyState("v");
-    const parameters = parametersOf(node, messageType);
+    const parameters = parametersOf(program, node, messageType);
     const action = actionOf(node);
-    const [before, after] = [contracts.any(SERVER, "server"), contracts.any(SERVER, "after")];
-    const serverBefore = new Memory(program).view(SERVER, before, "server");
-    const serverAfter = new Memory(program).view(SERVER, after, "after");
+    const [before, after] = [
+      contracts.any(layouts.server, "server"),
+      contracts.any(layouts.server, "after"),
+    ];
+    const serverBefore = new Memory(program).view(layouts.server, before, "server");
+    const serverAfter = new Memory(program).view(layouts.server, after, "after");
     const args = parameters.map(({ layout, name }) =>
-      layout === SERVER ? before : contracts.any(layout, `the-${name}`),
+      layout === layouts.server ? before : contracts.any(layout, `the-${name}`),
     );
     // The action of the spec gets the arguments that follow the server. A function without an action
     // gives the spec only its message.
     const isOfSpec = ({ type }: Parameter) =>
-      action ? parameters[0]?.type === "Server" : Object.hasOwn(MESSAGES, type);
+      action ? parameters[0]?.type === "Server" : layouts.messages.has(type);
     const ofSpec = specArguments(
       contracts,
       parameters.filter(isOfSpec),
@@ -95,7 +99,10 @@ export class Judge {
     this.#hypotheses = run.given;
     contracts.state = state;
     this.#requires = contracts.of({ node, args }, "requires");
-    const result = resultOf(node) === SERVER ? after : contracts.any(resultOf(node), "result");
+    const result =
+      resultOf(program, node) === layouts.server
+        ? after
+        : contracts.any(resultOf(program, node), "result");
     contracts.state = spec.anyState("w");
     const argsAfter = args.map((each) => (each === before ? after : each));
     this.#ensures = contracts.of({ node, args: argsAfter }, "ensures", { old: before, result });

@@ -4,6 +4,7 @@ import type { Server } from "../../core/index.ts";
 import {
   actionOf,
   isLoop,
+  memberNameOf,
   parseFile,
   placeOf,
   type Sources,
@@ -180,7 +181,7 @@ function watched(node: ts.Node, text: string): string {
   const { parent } = node;
   if (ts.isSourceFile(node)) return text;
   // `#x` becomes `$x`, so that scenes.ts can set it and `copy` can read it.
-  if (ts.isPrivateIdentifier(node)) return text.replace("#", "$");
+  if (ts.isPrivateIdentifier(node)) return memberNameOf(node).replace("#", "$");
   if (ts.isFunctionDeclaration(node) || ts.isClassDeclaration(node)) {
     // This lets `run` and `instance` find it, even if its file does not export it.
     return `${text}\n$.top.${node.name?.text} = ${node.name?.text};`;

@@ -194,6 +194,7 @@ function randomServer(core: RealCore, dice: Dice): { server: Server; log: Entry[
     currentTerm: options.isNew ? 0 : lastTerm + (isLater ? 1 : 0),
     votedFor: role !== "Follower" ? id : random.pick(options.isNew ? [null] : [null, ...servers]),
     log: core.instance("Log", {
+      ...made.log,
       $snapshotIndex: snapshotIndex,
       $snapshotTerm: log[snapshotIndex - 1]?.term ?? 0,
       // Of the configurations in the snapshot, the log keeps only the last.
@@ -293,15 +294,20 @@ export function withArguments(
   };
   const optional = (fields: object) =>
     Object.fromEntries(Object.entries(fields).filter(() => dice.isTrue()));
-  // By the type of any other parameter, as the source writes it. LAYOUTS has the same keys.
+  // By the type of any other parameter, as the source writes it.
   const values: Record<string, () => unknown> = {
     Server: () => server,
     boolean: () => dice.isTrue(),
     number: () => random.below(4),
     Index: index,
+    Term: () => term,
+    Round: round,
     ServerId: () => (random.happens(50) ? id : peer()),
     Command: () => random.pick(["x", "y", ...[configuration, dice.configuration()].map(commandOf)]),
     "readonly Command[]": () => ["x", "y"].slice(random.pick([0, 1, 1, 2])),
+    "Command | null": () => random.pick([null, "x", "", commandOf(configuration)]),
+    "readonly ServerId[]": () => dice.some(),
+    Receipt: () => ({ first: index(), count: random.between(1, 3), term }),
     SnapshotData: () => "new state",
     Entry: () => log.at(-1) ?? { term, command: null },
     "readonly Entry[]": () => other,
@@ -330,7 +336,10 @@ export function withArguments(
   };
   const args = parameters.map(({ type }) => {
     const body = bodies[type]?.();
-    return body ? { id: "", type, from: peer(), to: id, term, ...body } : values[type]?.();
+    if (body) return { id: "", type, from: peer(), to: id, term, ...body };
+    const value = values[type];
+    if (value === undefined) throw new Error(`no state has an argument of the type ${type}`);
+    return value();
   });
   return { ...scene, included, args };
 }

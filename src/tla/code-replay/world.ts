@@ -102,7 +102,7 @@ export class World {
     if (sort === "Node") return [...this.servers, null];
     if (sort === "Servers")
       return Array.from({ length: 2 ** this.servers.length }, (_, index) => index);
-    if (sort === "Str") return ["x", "y"];
+    if (sort === "Str") return ["x", "y", ""];
     // An ordinary command, NoOp, and the configuration in which only the first server votes.
     return sort === "Cmd" ? ["x", null, this.#commandOf([1, 0, 0])] : this.records;
   }

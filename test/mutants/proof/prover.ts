@@ -66,13 +66,20 @@ export async function startProver() {
   };
 }
 
-function verdictOn({ holds, functions, missed }: CodeResult): Verdict {
+function verdictOn({ holds, functions, missed, deadBranches = [] }: CodeResult): Verdict {
   if (holds) return { kind: "proved", why: "" };
   for (const { name, lost } of functions) {
     const [first] = lost;
     if (first === undefined) continue;
     const why = `${name}: ${first.name} (${first.place})`;
     return { kind: first.isRefusal ? "refused" : "lost", why };
+  }
+  const [dead] = deadBranches;
+  if (dead !== undefined) {
+    return {
+      kind: "refused",
+      why: `${dead.name}: remove the dead branch ${dead.what} (${dead.place})`,
+    };
   }
   // Every obligation is proved, so this is a core that the proof accepts but for its dead code.
   return { kind: "proved", why: `nothing calls ${missed.map(({ name }) => name).join(", ")}` };

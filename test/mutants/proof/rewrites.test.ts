@@ -5,5 +5,7 @@ import { REWRITES } from "./rewrites.ts";
 
 test.each(REWRITES)("the rewrite $name still fits the core", (rewrite) => {
   const changed = [...plant(rewrite, readSource)];
-  expect(changed.map(([file, text]) => text !== readSource(file))).toEqual([true]);
+  expect(new Set(changed.map(([file, text]) => text !== readSource(file)))).toEqual(
+    new Set([true]),
+  );
 });

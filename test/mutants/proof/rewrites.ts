@@ -110,6 +110,53 @@ export const REWRITES: readonly Rewrite[] = [
   }
 `,
   ]),
+  rewrite("ComparesWithHalf", "rules.ts", [
+    "2 * servers > voters.length",
+    "servers > voters.length / 2",
+  ]),
+  rewrite(
+    "RenamesAPrivateField",
+    "log.ts",
+    ["  #snapshotTerm: Term;", "  #baseTerm: Term;"],
+    ["this.#snapshotTerm = snapshotTerm;", "this.#baseTerm = snapshotTerm;"],
+    ["return this.#snapshotTerm;", "return this.#baseTerm;"],
+    ["? this.#snapshotTerm :", "? this.#baseTerm :"],
+    ["this.#snapshotTerm = term;", "this.#baseTerm = term;"],
+    ["this.#snapshotTerm = lastIncludedTerm;", "this.#baseTerm = lastIncludedTerm;"],
+  ),
+  {
+    name: "CountsElections",
+    planted: [
+      rewrite("", "election.ts", [
+        "  server.votesGranted.clear();",
+        "  server.elections++;\n  server.votesGranted.clear();",
+      ]),
+      rewrite("", "server.ts", [
+        "  readonly appendsNoOp: boolean;",
+        "  readonly appendsNoOp: boolean;\n  elections: number;",
+      ]),
+      rewrite("", "start.ts", [
+        "    nextIndexAtElection: 1,",
+        "    nextIndexAtElection: 1,\n    elections: 0,",
+      ]),
+    ].flatMap(({ planted }) => planted),
+  },
+  rewrite(
+    "MovesALoopOfSteps",
+    "step.ts",
+    [
+      "  // @invariant KeepsMembers(old, server)\n  for (const peer of server.peers) sendPending(server, peer);\n",
+      "  sendToAll(server);\n",
+    ],
+    [
+      "/** The messages that Figure 2 does not have. */",
+      `function sendToAll(server: Server): void {
+  // @invariant KeepsMembers(old, server)
+  for (const peer of server.peers) sendPending(server, peer);
+}
+`,
+    ],
+  ),
   rewrite(
     "LoopsWithWhile",
     "sending.ts",

@@ -77,7 +77,7 @@ test("batchesAfter counts the batches that have an entry after an index", () => 
     [7, 3],
   ] as const) {
     for (let i = 0; i < count; i++) proposals.add("x", () => {});
-    proposals.enterLog(first);
+    proposals.enterLog(first, 1);
   }
   expect([3, 4, 8, 9].map((index) => proposals.batchesAfter(index))).toEqual([
     { batches: 2, commands: 5 },

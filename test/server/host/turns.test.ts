@@ -126,18 +126,18 @@ test("commands of several batches are answered in the order of the log, whatever
     });
   };
   for (const name of ["a", "b"]) add(name);
-  proposals.enterLog(3);
+  proposals.enterLog(3, 1);
   for (const name of ["c", "d"]) add(name);
-  proposals.enterLog(7);
+  proposals.enterLog(7, 1);
   add("e");
   expect(proposals.inLog).toBe(4);
-  for (const index of [1, 2, 3, 4, 5, 6, 7]) proposals.answer(index, "");
+  for (const index of [1, 2, 3, 4, 5, 6, 7]) proposals.answer(index, { term: 1, command: "" }, "");
   expect(outcomes).toEqual(["a executed 3", "b executed 4", "c executed 7"]);
   expect({ inLog: proposals.inLog, queued: proposals.queued }).toEqual({ inLog: 1, queued: 1 });
   proposals.abandonLog("another leader");
-  proposals.answer(8, "");
-  proposals.enterLog(8);
-  proposals.answer(8, "");
+  proposals.answer(8, { term: 1, command: "" }, "");
+  proposals.enterLog(8, 1);
+  proposals.answer(8, { term: 1, command: "" }, "");
   expect(outcomes.slice(3)).toEqual(["d unknown", "e executed 8"]);
   expect(proposals.isEmpty).toBe(true);
 });
@@ -150,14 +150,25 @@ test("commands in the log are abandoned up to an index, or after it", () => {
   for (const name of ["a", "b", "c", "d"]) {
     proposals.add(name, ({ status }) => outcomes.push(`${name} ${status}`));
   }
-  proposals.enterLog(5);
+  proposals.enterLog(5, 1);
   proposals.abandonAfter(7, "another leader");
   proposals.abandonUpTo(5, "a snapshot");
   expect(outcomes).toEqual(["d unknown", "a unknown"]);
   // This server leads again before the rest is executed, and gives the index of "d" to another.
   proposals.add("e", ({ status }) => outcomes.push(`e ${status}`));
-  proposals.enterLog(8);
-  for (const index of [6, 7, 8]) proposals.answer(index, "");
+  proposals.enterLog(8, 1);
+  for (const index of [6, 7, 8]) proposals.answer(index, { term: 1, command: "" }, "");
   expect(outcomes.slice(2)).toEqual(["b executed", "c executed", "e executed"]);
   expect(proposals.size).toBe(0);
+});
+
+test("a client does not get the answer of another leader's entry at its index", () => {
+  const outcomes: string[] = [];
+  const proposals = new Proposals({ maxCommands: 10, maxCharacters: 100 }, ({ length }) => length);
+  for (const name of ["a", "b"]) proposals.add(name, ({ status }) => outcomes.push(status));
+  proposals.enterLog(5, 1);
+  proposals.answer(5, { term: 1, command: "a" }, "");
+  proposals.answer(6, { term: 2, command: "other" }, "");
+  expect(outcomes).toEqual(["executed", "unknown"]);
+  expect(proposals.isEmpty).toBe(true);
 });

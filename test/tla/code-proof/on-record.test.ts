@@ -36,16 +36,21 @@ test("code and contracts make the record stale, and other comments do not", () =
 });
 
 nightly.each([0, 1, 2])("the core is proved with the seed %i", AN_HOUR, async (seed) => {
-  const { functions, holds, missed, trusted } = await proveCode(core, await tree(), {
-    ...Z3,
-    seed,
-  });
+  const { functions, holds, missed, trusted, unneededExcuses } = await proveCode(
+    core,
+    await tree(),
+    {
+      ...Z3,
+      seed,
+    },
+  );
   const lost = functions.filter((each) => each.lost.length > 0).map(({ name }) => name);
-  expect({ holds, lost, missed, trusted }).toEqual({
+  expect({ holds, lost, missed, trusted, unneededExcuses }).toEqual({
     holds: true,
     lost: [],
     missed: [],
     trusted: [],
+    unneededExcuses: [],
   });
 });
 
@@ -58,6 +63,22 @@ nightly("a function that nothing proves is found", AN_HOUR, async () => {
     missed: [{ name: "more", place: "more.ts:1" }],
   });
 });
+
+nightly(
+  "a branch that no proof reaches is found, also where the record has the rest",
+  AN_HOUR,
+  async () => {
+    const guard = 'if (server.role === "Follower") server.heard.clear();';
+    const more = changed("reads.ts", "server.round++;", `server.round++; ${guard}`);
+    const earlier = earlierOf(readRecord(), inputsOf(more));
+    const cache = new Set(Object.values(readRecord()?.functions ?? {}));
+    const { holds, deadBranches } = await proveCode(more, await tree(), { ...Z3, earlier, cache });
+    expect({ holds, deadBranches }).toMatchObject({
+      holds: false,
+      deadBranches: [{ name: "confirmLeadership", what: 'server.role === "Follower" is true' }],
+    });
+  },
+);
 
 test("the record spares no execution once a module or the prover has changed", () => {
   const record = readRecord();

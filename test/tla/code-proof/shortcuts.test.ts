@@ -42,7 +42,7 @@ const LOWEST = lowest();
     "check(index); $&",
   );
   const before = changed(withCall, "commitment.ts", 'from "./server.ts";', `$&${helpers}`);
-  const options = { ...Z3, only: /^apply$/, cache: new Everything() };
+  const options = { ...Z3, only: /^apply$/, skipsQueries: true, cache: new Everything() };
   const [first] = (await proveCode(before, await tree(), options)).functions;
   const earlier = { apply: { ...(first ?? expect.unreachable()), digest: "earlier" } };
   const isSpared = async (file: string, old: string, text: string) => {

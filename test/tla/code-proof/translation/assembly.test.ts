@@ -132,11 +132,11 @@ const RULES: Case[] = [
     "a change of an argument after the call",
     "handOver",
     /a change of .*an argument/,
-    beforeCall("const kept = { term: 1, command: null }; keep(server, kept); kept.term = 2;"),
+    beforeCall("const kept = { term: 1 }; keep(server, kept); kept.term = 2;"),
     [
       "step-leadership.ts",
       "function heardIn(",
-      "/** @step */\nfunction keep(server: Server, entry: Entry): void {}\nfunction heardIn(",
+      "/** @step */\nfunction keep(server: Server, entry: { term: number }): void {}\nfunction heardIn(",
     ],
   ],
   [

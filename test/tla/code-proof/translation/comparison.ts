@@ -12,7 +12,7 @@ import {
   parametersOf,
   type Subject,
 } from "../../../../src/tla/code-proof/contracts.ts";
-import { SERVER } from "../../../../src/tla/code-proof/core-layout.ts";
+import { layoutsOf } from "../../../../src/tla/code-proof/core-layout.ts";
 import type { Execution } from "../../../../src/tla/code-proof/execution.ts";
 import { Memory } from "../../../../src/tla/code-proof/layout.ts";
 import { type Term, visitSubterms } from "../../../../src/tla/code-proof/logic.ts";
@@ -79,12 +79,12 @@ export class Comparison {
     { isStep = false, messageType = undefined as string | undefined } = {},
   ) {
     const memory = new Memory(program);
-    this.parameters = parametersOf(node, messageType);
+    this.parameters = parametersOf(program, node, messageType);
     this.#executions = executions;
     this.#isStep = isStep;
-    this.#server = memory.make(SERVER, "server");
+    this.#server = memory.make(layoutsOf(program).server, "server");
     this.#args = this.parameters.map(({ layout, name }) =>
-      layout === SERVER ? this.#server : memory.make(layout, `the-${name}`),
+      layout === layoutsOf(program).server ? this.#server : memory.make(layout, `the-${name}`),
     );
   }
 

@@ -7,13 +7,11 @@ import { randomScene } from "../../../../src/tla/code-replay/scenes.ts";
 import { isLong } from "../../../nightly.ts";
 import { Comparison } from "./comparison.ts";
 import { spoilt } from "./states.ts";
-import { CORE, subjectOf } from "./tools.ts";
-
-const PARAMETERS = "s: Server, a: number, b: number, list: readonly Entry[], p: ServerId";
+import { CORE, PARAMETERS, subjectOf, TYPES } from "./tools.ts";
 
 /** Bodies of functions with those parameters. `x` is from -3 to 3. */
 const PROGRAMS: Readonly<Record<string, string>> = {
-  arithmetic: "return [-x, x * a, x - (a - b), (x + a) - a, Math.floor(x / 2), a % 3];",
+  arithmetic: "return [-x, x * 3, x - (a - b), (x + a) - a, Math.floor(x / 2), a % 3];",
   comparisons: "return [x < a, x <= a, x > a, x >= a, x === a, x !== a, !(a < b)];",
   extremes: "return [Math.min(x, a, b), Math.max(x, a, b), Math.max(x)];",
   assignments: "let n = x; n += a; n -= b; n++; --n; s.round += n; s.round--; return n;",
@@ -78,12 +76,19 @@ const PROGRAMS: Readonly<Record<string, string>> = {
     "const l = s.servers.filter((q) => q !== p); return [l, l.length, l.some((q) => s.heard.has(q)), l.every((q) => s.heard.has(q)), [...l, ...s.peers].includes(p)];",
   invariants:
     "let n = 0;\n// @invariant n >= 0 && n <= a\nwhile (n < a) { if (n === b) break; n++; } return n;",
+  copiesOfServers:
+    "return [s.peers.slice().sort(() => x), s.servers.toSorted(() => a), Boolean(list[x]), Number.isInteger(x)];",
+  countsTurns:
+    "let n = 0;\n// @invariant n === 2 * i && i >= 0\nfor (let i = 0; i < a; i++) { n += 2; if (i === b) break; } return n;",
   throwsAnError: "if (x > 1) throw new RangeError(`no`); return (list[x] as Entry).term;",
 };
 
 /** The translation would get these wrong. */
 const REFUSED: Readonly<Record<string, string>> = {
   quotients: "return a / 2 === b / 2;",
+  missingField: "return (s as { other?: number }).other;",
+  largeNumbers: "return (a + Number.MAX_SAFE_INTEGER + 2) - Number.MAX_SAFE_INTEGER;",
+  caseVariables: "switch (0) { case 0: const k = a; case 1: return k; }",
   brackets: "const o = x > 0 ? { f: () => 1 } : undefined; return (o?.f as () => number)();",
 };
 
@@ -97,7 +102,7 @@ const COUNTER = `class Counter {
 const functions = Object.entries({ ...PROGRAMS, ...REFUSED }).map(
   ([name, body]) => `function ${name}(${PARAMETERS}) {\nconst x = a - b;\n${body}\n}`,
 );
-const sources = new Map(CORE).set("programs.ts", [COUNTER, ...functions].join("\n"));
+const sources = new Map(CORE).set("programs.ts", [TYPES, COUNTER, ...functions].join("\n"));
 const subject = await subjectOf(sources);
 const core = new RealCore(sources);
 

@@ -53,7 +53,7 @@ function translationOf({ program }: Container, target: Target) {
   expect(spy).toHaveBeenCalledOnce();
   const [args = [], after] = spy.mock.calls[0] ?? [];
   const result: Value = spy.mock.results[0]?.value;
-  const { contents } = (packs.mock.contexts[0] ?? new PageMemory(program)) as PageMemory;
+  const { contents } = (packs.mock.contexts[0] ?? new PageMemory(subject.program)) as PageMemory;
   vi.restoreAllMocks();
   return { name, execution, before, args, after, result, contents };
 }
@@ -165,10 +165,10 @@ nightly.each([
 });
 
 /** These are about Code.tla alone, so there is no real run to compare them with. */
-const LEMMAS = ["Represents", "HostWrites", "LostSteps"];
+const LEMMAS = ["Represents", "HostWrites", "LostSteps", "Receipts"];
 
-test("each target of the proof is compared here or in core.test.ts, or is a lemma", () => {
-  const ofCore = targetsOf(subject).filter(({ node }) => node);
+test("each target of the proof is compared here, in core.test.ts or in queries.test.ts, or is a lemma", () => {
+  const ofCore = targetsOf(subject).filter(({ node, kind }) => node || kind === "query");
   const compared = [...ofCore, ...new Container(subject, readContainer()).targets];
   // Another test keeps the record fresh, so it has all that the command proves.
   expect(Object.keys(readRecord()?.functions ?? {}).sort()).toEqual(

@@ -32,7 +32,8 @@ const NEVER_TAKEN: readonly string[] = [
 
 /** Few states reach these arms, so these functions get more states until they are compared. */
 const RARE: Readonly<Record<string, RegExp>> = {
-  handleAppendEntriesRequest: /^(writeLog|truncateAfter|appendFromLeader|entriesAgree):/,
+  handleAppendEntriesRequest:
+    /^(writeLog|truncateAfter|appendFromLeader|entriesAgree|previousTermMatches):/,
   handleInstallSnapshotRequest: /^snapshotMatchesLog:/,
   clientRequest: /^clientRequest:/,
   compactLog: /^compactTo:/,
@@ -113,7 +114,9 @@ nightly(
   async () => {
     const coverage = new Coverage();
     const total = await compareAll(() => true, 50, coverage);
-    expect(coverage.missed.sort()).toEqual([...NEVER_TAKEN].sort());
+    // No function of the core calls `positionIn`. queries.test.ts compares it.
+    const missed = coverage.missed.filter((arm) => !arm.startsWith("positionIn:"));
+    expect(missed.sort()).toEqual([...NEVER_TAKEN].sort());
     expect(total.excused).toBeLessThan(total.same / 20);
   },
 );

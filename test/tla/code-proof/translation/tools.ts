@@ -11,6 +11,14 @@ import { Comparison } from "./comparison.ts";
 
 export const CORE = readSources(join(packageFolder(), "src", "core"));
 
+/** The parameters of the small programs of the tests, and the imports that they need. */
+export const PARAMETERS = "s: Server, a: number, b: number, list: readonly Entry[], p: ServerId";
+export const TYPES = [
+  'import type { Entry } from "./entries.ts";',
+  'import type { Server } from "./server.ts";',
+  'import type { ServerId } from "./types.ts";',
+].join("\n");
+
 export async function subjectOf(sources: Sources): Promise<Subject> {
   const spec = specOf(await treeOf(join(packageFolder(), "spec", "proofs", "CodeLemmas.tla")));
   return { program: load(sources), spec };
