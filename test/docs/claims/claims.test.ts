@@ -28,6 +28,14 @@ test("every claim of the paper has its operators, its functions and its tests", 
   expect(holesIn(rows, tags)).toEqual([]);
 });
 
+test("beside proved code stands only a theorem about the spec that the code is proved against", () => {
+  const beside = claimsTable(rows)
+    .split("\n")
+    .filter((line) => line.includes("[proved"))
+    .flatMap((line) => /\(proofs\/(\w+)\.tla\)/.exec(line)?.[1] ?? []);
+  expect(new Set(beside)).toEqual(new Set(["RaftCompleteProof", "CodeLemmas"]));
+});
+
 test("every action and every rule is on both sides, and a model forgets each rule", () => {
   expect(actions.length).toBeGreaterThanOrEqual(20);
   expect(rules.length).toBeGreaterThanOrEqual(42);

@@ -16,6 +16,8 @@ export interface Claim {
   /** The name of a proof, and its theorems or lemmas that give the claim. */
   readonly proof?: string;
   readonly theorems?: readonly string[];
+  /** Or the claims of CodeLemmas.tla that give it. */
+  readonly ofCode?: readonly string[];
   /** For another claim: the model that checks it, or why none can. */
   readonly model?: string;
   readonly onlyTested?: string;

@@ -1,5 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
+import { HOST_CALLS } from "../../../src/tla/code-proof/host-contract.ts";
+import { HOST_QUERIES } from "../../../src/tla/code-proof/host-queries.ts";
 import type { Row } from "./rows.ts";
 import type { Tagged } from "./tags.ts";
 
@@ -22,7 +24,7 @@ export function claimsTable(rows: readonly Row[]): string {
         claim.section,
         operators.length === 0 ? (claim.outside ?? "") : operators.join(", "),
         evidenceOf(claim),
-        code.map(placeOf).join(", "),
+        code.map((each) => placeOf(each, claim)).join(", "),
         [...new Set(tests.map(({ file }) => relative("test", file)))].join(", "),
       ];
       return `| ${cells.join(" | ")} |`;
@@ -30,19 +32,22 @@ export function claimsTable(rows: readonly Row[]): string {
   ].join("\n");
 }
 
-function evidenceOf({ proof, theorems = [], model, onlyTested }: Row["claim"]): string {
-  if (proof !== undefined) {
-    return `[${proof}](proofs/${proof}Proof.tla): ${theorems.map((name) => `\`${name}\``).join(", ")}`;
-  }
+function evidenceOf({ proof, theorems = [], ofCode, model, onlyTested }: Row["claim"]): string {
+  const listed = (names: readonly string[]) => names.map((name) => `\`${name}\``).join(", ");
+  if (proof !== undefined) return `[${proof}](proofs/${proof}Proof.tla): ${listed(theorems)}`;
+  if (ofCode !== undefined) return `[Code](proofs/CodeLemmas.tla): ${listed(ofCode)}`;
   if (model !== undefined) return `model \`${model}\``;
   return onlyTested === undefined ? "none" : `none: ${onlyTested}`;
 }
 
-/** A function, with its file below src/. `lockstep prove Code` covers every function of the core. */
-function placeOf({ symbol, file }: Tagged): string {
+/** A function, with its file below src/, and with what `lockstep prove Code` adds to the claim. */
+function placeOf({ symbol, file }: Tagged, { proof = "" }: Row["claim"]): string {
   const path = relative("src", file);
-  const proved = path.startsWith("core/") ? "[proved](../docs/code-proof.md)" : "only tested";
-  return `\`${symbol}\` (${path}, ${proved})`;
+  const named = (mark: string) => `\`${symbol}\` (${path}, ${mark})`;
+  // The proof of the code says nothing about progress.
+  if (!path.startsWith("core/") || proof.endsWith("Availability")) return named("only tested");
+  const hasContract = Object.hasOwn(HOST_CALLS, symbol) || Object.hasOwn(HOST_QUERIES, symbol);
+  return named(`[proved${hasContract ? "" : " inside its callers"}](../docs/code-proof.md)`);
 }
 
 /** The table that the page has. */

@@ -1,5 +1,6 @@
 /** The page that is made from what the proof of the code assumes of a host. */
 import { HOST_CALLS, HOST_CONTRACT } from "../../../src/tla/code-proof/host-contract.ts";
+import { HOST_QUERIES } from "../../../src/tla/code-proof/host-queries.ts";
 import { code, page, table } from "./markdown.ts";
 
 const REQUIRES = "@requires ";
@@ -13,6 +14,16 @@ function requirements(): string {
   return table(["function", "requires"], rows);
 }
 
+function queries(): string {
+  const cell = (text: string) => code(text.replaceAll("|", "\\|"));
+  const rows = Object.values(HOST_QUERIES).map(({ call, ensures, throwsIf }) => [
+    code(call),
+    ensures.map(cell).join(", and "),
+    throwsIf === undefined ? "never" : cell(throwsIf),
+  ]);
+  return table(["call", "ensures", "throws a RangeError"], rows);
+}
+
 /** docs/host-contract.md */
 export function contractPage(): string {
   return page(
@@ -23,5 +34,8 @@ export function contractPage(): string {
     "## What each call requires",
     "[`Code.tla`](../spec/proofs/Code.tla) defines the names that begin with a capital letter.",
     requirements(),
+    "## What a host may ask",
+    "These calls change nothing. Each is proved for all its arguments, on any server between two calls. [`CodeLemmas.tla`](../spec/proofs/CodeLemmas.tla) defines `AnswersItsCommand`.",
+    queries(),
   );
 }

@@ -1,4 +1,5 @@
 /** The proofs of spec/proofs hold, say what the manual claims, and are not vacuous. */
+import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { readManifest } from "../../../src/tla/model-check/manifest.ts";
 import { branchesOf } from "../../../src/tla/prover/branches.ts";
@@ -10,6 +11,7 @@ import { statementOf } from "../../../src/tla/prover/statement.ts";
 import { Syntax } from "../../../src/tla/prover/syntax.ts";
 import { FALSE, or, type Term } from "../../../src/tla/prover/terms.ts";
 import { Translator } from "../../../src/tla/prover/translator.ts";
+import { specFile } from "../../../src/tla/setup/spec-folders.ts";
 import { readClaims } from "../../docs/claims/claims.ts";
 import { isLong, nightly, sampled } from "../../nightly.ts";
 import { recordBeside } from "../../record.ts";
@@ -35,6 +37,12 @@ const OF_RAFT = [
   "NoOp \\notin Command",
 ];
 
+const OF_AVAILABILITY = [
+  ...OF_RAFT,
+  "Working \\subseteq Server /\\ IsTrueMajority(Working)",
+  "Bound \\in Nat /\\ Index \\in Nat",
+];
+
 const OF_SAFE_RAFT = [
   "IsFiniteSet(Server)",
   "Nil \\notin Server",
@@ -44,11 +52,7 @@ const OF_SAFE_RAFT = [
 
 /** The manual says "for any number of servers". A new ASSUME could make that false. */
 const ASSUMPTIONS: Readonly<Record<string, readonly string[]>> = {
-  Availability: [
-    ...OF_RAFT,
-    "Working \\subseteq Server /\\ IsTrueMajority(Working)",
-    "Bound \\in Nat /\\ Index \\in Nat",
-  ],
+  Availability: OF_AVAILABILITY,
   Raft: OF_RAFT,
   RaftComplete: [
     ...OF_RAFT,
@@ -66,6 +70,7 @@ const ASSUMPTIONS: Readonly<Record<string, readonly string[]>> = {
     "Earlier \\subseteq Nat /\\ Sent \\subseteq Nat",
   ],
   SafeRaft: OF_SAFE_RAFT,
+  ServerAvailability: OF_AVAILABILITY,
 };
 
 // Reading a proof takes seconds. `npm test` reads those that the claims of the paper name.
@@ -99,9 +104,19 @@ nightly.each(proofNames())("cvc5 confirms %s and its axioms", AN_HOUR, async (na
 
 test("each claim of the paper names theorems of a proof, a model, or why it has neither", async () => {
   const models = readManifest().map(({ name }) => name);
-  if (isOnRecord(proofNames().map(inputsOf), readClaims(), models)) return;
-  for (const { name, proof, theorems = [], model, onlyTested, outside } of readClaims()) {
-    expect(theorems[0] ?? model ?? onlyTested ?? outside, name).toBeDefined();
+  const ofTheCode = readFileSync(specFile("CodeLemmas.tla"), "utf8");
+  if (isOnRecord(proofNames().map(inputsOf), readClaims(), models, ofTheCode)) return;
+  for (const {
+    name,
+    proof,
+    theorems = [],
+    ofCode = [],
+    model,
+    onlyTested,
+    outside,
+  } of readClaims()) {
+    expect(theorems[0] ?? ofCode[0] ?? model ?? onlyTested ?? outside, name).toBeDefined();
+    for (const claim of ofCode) expect(ofTheCode).toMatch(new RegExp(`^${claim}\\b.* ==`, "m"));
     if (model !== undefined) expect(models).toContain(model);
     for (const theorem of theorems) {
       const tree = await treeOf(proof ?? "");
