@@ -1,9 +1,27 @@
 /** `lockstep-raft` as a library: a replicated server in a few lines, with a state machine of one's own. */
 
+export type {
+  Command,
+  Entry,
+  Index,
+  Message,
+  Role,
+  Rules,
+  ServerId,
+  Snapshot,
+  Term,
+} from "./core/index.ts";
+export { type AnyBackup, saveBackup } from "./server/backup/backup-file.ts";
+export { type RecoverOptions, recoverCluster } from "./server/backup/recover.ts";
+export { type Restored, type RestoreOptions, restoreBackup } from "./server/backup/restore.ts";
 export {
+  type AnswerTo,
   BytesMachine,
   type BytesStateMachine,
+  type Data,
 } from "./server/bytes.ts";
+export type { CallOptions } from "./server/call-options.ts";
+export type { Abort } from "./server/client/abort.ts";
 export {
   ClientError,
   type ClientErrorCode,
@@ -20,6 +38,7 @@ export {
   StoreClient,
   type StoreClientOptions,
 } from "./server/client/index.ts";
+export type { ExecutedOperation } from "./server/client/store-client.ts";
 export type { Backup } from "./server/host/backup.ts";
 export { BrokenInvariant } from "./server/host/committed-entries.ts";
 export { StateMachineFault } from "./server/host/machine-calls.ts";
@@ -30,10 +49,19 @@ export {
   type MemberChange,
   MembersError,
   type MembersProgress,
+  type MembersStep,
+  type MembersStepAnswer,
 } from "./server/members/types.ts";
 export type { Log, LogFields, LogLevel } from "./server/monitoring/log.ts";
-export { NodeServer, NoLeader, NoSuccessor, type WaitOptions } from "./server/node-server.ts";
-export type { Outcome, RunningServer, ServerEvent, ServerStatus } from "./server/running-server.ts";
+export type { Metric, MetricSample } from "./server/monitoring/metrics.ts";
+export { NodeServer, NoSuccessor } from "./server/node-server.ts";
+export type {
+  HandoverAnswer,
+  Outcome,
+  RunningServer,
+  ServerEvent,
+  ServerStatus,
+} from "./server/running-server.ts";
 export { SessionMachine } from "./server/session-machine.ts";
 export type {
   HostLimits,
@@ -43,6 +71,7 @@ export type {
 } from "./server/settings/options.ts";
 export { AddressInUse, SettingError } from "./server/settings/settings.ts";
 export { startServer } from "./server/start-server.ts";
+export type { Operation, StoreAnswer, StoreOptions } from "./server/state-machine/index.ts";
 export {
   type AnyStateMachine,
   type AsyncStateMachine,
@@ -54,11 +83,19 @@ export { openStorage } from "./server/storage/disk-storage.ts";
 export type { Files, OpenFile } from "./server/storage/files.ts";
 export { FolderInUse } from "./server/storage/folder-lock.ts";
 export { nodeFiles } from "./server/storage/node-files.ts";
+export type { Recovery } from "./server/storage/recover-folder.ts";
 export {
+  type Batch,
+  type CarriedLines,
+  type LogBase,
   LogDamage,
   type OpenedStorage,
   type Storage,
   type StorageOptions,
+  type StoredState,
+  type TraceLines,
 } from "./server/storage/storage.ts";
+export { Unfinished } from "./server/storage/unfinished.ts";
 export { TraceNotResumable } from "./server/trace/trace-file.ts";
-export type { Transport } from "./server/transport/transport.ts";
+export type { LogEnd, Members, PeerState, Transport } from "./server/transport/transport.ts";
+export { NoLeader, type WaitOptions } from "./server/wait-for-leader.ts";

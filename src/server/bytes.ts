@@ -1,4 +1,6 @@
 import type { Index } from "../core/index.ts";
+import { BYTES, checkedAnswer, checkedPieces, checkMachine } from "./machine/checks.ts";
+import { MARKS, noteSnapshotOfWrapper, noteWrapper } from "./machine/snapshot-marks.ts";
 import type { Outcome } from "./running-server.ts";
 import type { AsyncStateMachine, CommandContext } from "./state-machine.ts";
 import { mapResult } from "./thenable.ts";
@@ -35,33 +37,67 @@ export class BytesMachine implements AsyncStateMachine {
   readonly snapshotIsCopy: boolean;
   readonly timestamps: boolean;
 
+  /** Throws a SettingError for a state machine that `startServer` would refuse. */
   constructor(machine: BytesStateMachine) {
+    checkMachine(machine, "in the BytesMachine");
+    noteWrapper(this, "BytesMachine");
     this.#machine = machine;
     this.snapshotIsCopy = machine.snapshotIsCopy === true;
     this.timestamps = machine.timestamps === true;
   }
 
-  apply(command: string, index: Index, isAwaited: boolean, context: CommandContext) {
+  apply(
+    command: string,
+    index: Index,
+    isAwaited: boolean,
+    context: CommandContext,
+  ): string | Promise<string> {
     const answer = this.#machine.apply(bytesOf(command), index, isAwaited, context);
-    return mapResult(answer, textOf);
+    return mapResult(answer, textOfAnswer);
   }
 
   query(query: string): string {
-    return textOf(this.#machine.query(bytesOf(query)));
+    return textOfAnswer(this.#machine.query(bytesOf(query)));
   }
 
   snapshot(): Iterable<string> | Promise<Iterable<string>> {
-    const pieces = this.#machine.snapshot();
-    return mapResult(pieces, textsOf);
+    noteSnapshotOfWrapper();
+    return mapResult(this.#machine.snapshot(), (result) => textsOf(checkedPieces(result, BYTES)));
   }
 
   restore(snapshot: string): unknown {
-    return this.#machine.restore(Buffer.concat(snapshot.split(",").map(bytesOf)));
+    return this.#machine.restore(bytesOfSnapshot(snapshot));
   }
 }
 
+function textOfAnswer(answer: unknown): string {
+  return textOf(checkedAnswer(answer, BYTES));
+}
+
 function* textsOf(pieces: Iterable<Uint8Array>): Generator<string> {
+  yield MARKS.BytesMachine;
   for (const piece of pieces) yield `${textOf(piece)},`;
+}
+
+/** Node's decoder skips what is not base64. So a text without the mark is checked first. */
+function bytesOfSnapshot(snapshot: string): Uint8Array {
+  const pieces = snapshot.split(",");
+  if (snapshot.startsWith(MARKS.BytesMachine)) return Buffer.concat(pieces.slice(1).map(bytesOf));
+  if (pieces.every(isBase64)) return Buffer.concat(pieces.map(bytesOf));
+  // Earlier releases wrote each byte as a number, if `snapshot` returned a single Uint8Array.
+  const numbers = pieces.slice(0, -1);
+  if (snapshot.endsWith(",") && numbers.every(isByte)) return Buffer.from(numbers.map(Number));
+  throw new Error(
+    "no BytesMachine has written this snapshot. Run the state machine of text that wrote it",
+  );
+}
+
+function isBase64(text: string): boolean {
+  return textOf(bytesOf(text)) === text;
+}
+
+function isByte(text: string): boolean {
+  return /^\d{1,3}$/.test(text) && Number(text) <= 0xff;
 }
 
 function bytesOf(text: string): Uint8Array {

@@ -1,9 +1,11 @@
-import type { Command, ServerId } from "../core/index.ts";
+import type { Command, Index, ServerId } from "../core/index.ts";
 import { type AnswerTo, type Data, outcomeFor, textOf } from "./bytes.ts";
+import { type CallOptions, outcomeOf, resultOf } from "./call-options.ts";
 import type { ClientEndpoints } from "./endpoints/client-endpoints.ts";
 import type { Backup } from "./host/backup.ts";
 import type { Host } from "./host/host.ts";
 import { notVerified } from "./host/last-repair.ts";
+import { unlessDiskStalls } from "./host/stalled-stop.ts";
 import { type ChangeOptions, carryOut, leaderAccess } from "./members/carry-out.ts";
 import type { ClusterMembers, MemberChange } from "./members/types.ts";
 import { ExpiryWatch } from "./monitoring/expiry-watch.ts";
@@ -11,9 +13,10 @@ import { HeapWatch } from "./monitoring/heap-watch.ts";
 import type { Log } from "./monitoring/log.ts";
 import type { Metric } from "./monitoring/metrics.ts";
 import { serverMetrics } from "./monitoring/server-metrics.ts";
-import type { Outcome, RunningServer, ServerStatus } from "./running-server.ts";
+import type { Outcome, RunningServer, ServerEvent, ServerStatus } from "./running-server.ts";
+import { isSessionCommand, RESERVED_FOR_SESSIONS } from "./session-commands.ts";
 import type { TlsOptions } from "./settings/options.ts";
-import { checkSettings, MILLISECONDS, SettingError, type SettingsOf } from "./settings/settings.ts";
+import { SettingError } from "./settings/settings.ts";
 import { codeOf } from "./storage/files.ts";
 import type { FolderLock } from "./storage/folder-lock.ts";
 import type { FolderWatch } from "./storage/folder-watch.ts";
@@ -22,6 +25,7 @@ import type { TraceLog } from "./trace/trace-log.ts";
 import type { RenewableTls } from "./transport/renewable-tls.ts";
 import { TcpTransport } from "./transport/tcp.ts";
 import type { Transport } from "./transport/transport.ts";
+import { type Stop, type WaitOptions, waitForLeader } from "./wait-for-leader.ts";
 
 interface Parts {
   readonly host: Host;
@@ -34,6 +38,7 @@ interface Parts {
   readonly log: Log;
   readonly tls: RenewableTls | null;
   readonly folder: string;
+  onEvent(event: ServerEvent): void;
 }
 
 /** How long a stopping server waits for the commands that it has accepted. */
@@ -80,22 +85,46 @@ export class NodeServer implements RunningServer {
     return waitForLeader({ status, stop: () => this.#stop }, options);
   }
 
-  /** Executes a command if this server leads. It never rejects: the outcome says what happened. */
-  execute<Sent extends Data>(command: Sent): Promise<Outcome<AnswerTo<Sent>>> {
-    return new Promise((resolve) =>
-      this.propose(textOf(command), (outcome) => resolve(outcomeFor(command, outcome))),
-    );
+  /**
+   * Executes a command if this server leads. It never rejects: the outcome says what happened. If the
+   * signal aborts while the command waits, the outcome is `unknown`.
+   */
+  execute<Sent extends Data>(
+    command: Sent,
+    options?: CallOptions,
+  ): Promise<Outcome<AnswerTo<Sent>>> {
+    const outcome = outcomeOf((done) => this.propose(textOf(command), done), options, "unknown");
+    return outcome.then((result) => outcomeFor(command, result));
   }
 
-  /** A linearizable read without a log entry (§8), if this server leads. */
-  query<Sent extends Data>(query: Sent): Promise<Outcome<AnswerTo<Sent>>> {
-    return new Promise((resolve) =>
-      this.read(textOf(query), (outcome) => resolve(outcomeFor(query, outcome))),
-    );
+  /** A linearizable read without a log entry (§8), if this server leads. An abort refuses it. */
+  query<Sent extends Data>(query: Sent, options?: CallOptions): Promise<Outcome<AnswerTo<Sent>>> {
+    const outcome = outcomeOf((done) => this.read(textOf(query), done), options, "refused");
+    return outcome.then((result) => outcomeFor(query, result));
+  }
+
+  /**
+   * Waits until the state machine of this leader has all that any leader has committed, and all
+   * commands that this one had accepted before the call. The outcome is that of a query, with an
+   * empty answer.
+   */
+  barrier(options?: CallOptions): Promise<Outcome> {
+    return outcomeOf((done) => this.#parts.host.barrier(done), options, "refused");
+  }
+
+  /**
+   * Replaces the log with a snapshot of all that this server has applied. It need not lead. Rejects
+   * if the snapshot cannot be written, or the server stops.
+   *
+   * @returns the last index in the snapshot, once that is durable; 0 if nothing was applied yet
+   */
+  takeSnapshot(options: CallOptions = {}): Promise<Index> {
+    return resultOf(() => this.#parts.host.takeSnapshot(), options);
   }
 
   propose(command: Command, done: (outcome: Outcome) => void): void {
-    this.#parts.host.propose(command, done);
+    if (isSessionCommand(command)) done({ status: "refused", reason: RESERVED_FOR_SESSIONS });
+    else this.#parts.host.propose(command, done);
   }
 
   read(query: string, done: (outcome: Outcome) => void): void {
@@ -121,8 +150,8 @@ export class NodeServer implements RunningServer {
   }
 
   /**
-   * Transfers the leadership of this server to a voter, or to any, and waits until another server
-   * leads. Rejects with a NoSuccessor if this server does not lead, or if no voter takes over.
+   * Transfers the leadership of this server to a voter, or to any, and waits until that server
+   * leads. Otherwise it rejects with a NoSuccessor, which names the cause.
    *
    * @returns the new leader
    */
@@ -136,12 +165,16 @@ export class NodeServer implements RunningServer {
    * A copy of what this server has applied, which may lack acknowledged writes. With `latest` it has
    * every write that was acknowledged before the call; then it rejects unless this server leads.
    */
-  async backup(options: { readonly latest?: boolean } = {}): Promise<Backup> {
+  async backup(options: CallOptions & { readonly latest?: boolean } = {}): Promise<Backup> {
     const { host } = this.#parts;
-    if (options.latest === true && (await host.confirmLatest()).status !== "executed") {
-      throw new Error(`server ${this.status().id} cannot confirm that it leads: ask the leader`);
-    }
-    return await host.backup();
+    const { latest, signal } = options;
+    const take = async (): Promise<Backup> => {
+      if (latest === true && (await host.confirmLatest()).status !== "executed") {
+        throw new Error(`server ${this.status().id} cannot confirm that it leads: ask the leader`);
+      }
+      return await host.backup();
+    };
+    return await resultOf(take, signal === undefined ? {} : { signal });
   }
 
   /** The address that it listens on for servers and clients; null if it does not use TCP. */
@@ -192,7 +225,7 @@ export class NodeServer implements RunningServer {
   /**
    * Transfers its leadership, accepts no more commands, answers the accepted ones, and stops. May be
    * called again. It verifies its files, writes a lost snapshot again, and waits up to ten seconds
-   * for a call of the state machine. If any of this fails, `stopped` has the error.
+   * for a call of the state machine, or for one write. If any of this fails, `stopped` has the error.
    */
   async stop(): Promise<void> {
     await this.#end(null, STOP_TIMEOUT_MS);
@@ -213,8 +246,30 @@ export class NodeServer implements RunningServer {
   #end(error: Error | null, timeoutMs: number): Promise<void> {
     // The first error counts, also if it comes during a `stop()`.
     this.#stop = { error: this.#stop?.error ?? error };
-    this.#ending ??= this.#close(error, timeoutMs);
+    this.#ending ??= this.#closeAndReport(error, timeoutMs);
     return this.#ending;
+  }
+
+  async #closeAndReport(error: Error | null, timeoutMs: number): Promise<void> {
+    const { host, transport, endpoints, log, onEvent } = this.#parts;
+    const stall = await unlessDiskStalls(
+      this.#close(error, timeoutMs),
+      () => host.waitsForDiskSince,
+    );
+    if (stall !== null) {
+      // The rest of `#close` follows whenever the disk answers.
+      host.giveUpStop();
+      void this.fail(stall);
+      await ignoreErrors(() => endpoints.close());
+      // This closes the connections at once, but may wait for the write of a snapshot.
+      void ignoreErrors(() => transport.close());
+    }
+    this.#heap.close();
+    this.#expiry?.close();
+    const failure = this.#stop?.error ?? null;
+    if (failure === null) log("info", "stopped");
+    this.#resolveStopped(failure);
+    await ignoreErrors(async () => onEvent({ type: "stopped", error: failure }));
   }
 
   /**
@@ -223,8 +278,7 @@ export class NodeServer implements RunningServer {
    * method.
    */
   async #close(error: Error | null, timeoutMs: number): Promise<void> {
-    const { host, transport, endpoints, storage, trace, lock, log } = this.#parts;
-    const { folderWatch } = this.#parts;
+    const { host, transport, endpoints, storage, trace, lock, folderWatch } = this.#parts;
     await host.stop(timeoutMs, error === null ? () => folderWatch.checkNow() : undefined);
     await ignoreErrors(() => endpoints.close());
     await ignoreErrors(() => transport.close());
@@ -236,11 +290,6 @@ export class NodeServer implements RunningServer {
     await ignoreErrors(async () => trace?.close());
     const hang = await host.freeAfterLastCall(() => ignoreErrors(() => lock.release()));
     if (hang !== null) void this.fail(hang);
-    this.#heap.close();
-    this.#expiry?.close();
-    const failure = this.#stop?.error ?? null;
-    if (failure === null) log("info", "stopped");
-    this.#resolveStopped(failure);
   }
 }
 
@@ -249,70 +298,10 @@ async function ignoreErrors(act: () => Promise<void>): Promise<void> {
   await act().catch(() => {});
 }
 
-/** No leader was found in time, or the server has stopped. */
-export class NoLeader extends Error {
-  constructor(message: string) {
-    super(message);
-    this.name = "NoLeader";
-  }
-}
-
 /** A transfer of leadership failed. The message says why. */
 export class NoSuccessor extends Error {
   constructor(message: string) {
     super(message);
     this.name = "NoSuccessor";
   }
-}
-
-/** How long to wait for a leader. */
-export interface WaitOptions {
-  /** The time limit; by default ten seconds. */
-  readonly timeoutMilliseconds?: number;
-}
-
-const SETTINGS: SettingsOf<WaitOptions> = { timeoutMilliseconds: MILLISECONDS };
-
-/** Much shorter than an election. Polling avoids the need to notify each waiter. */
-const POLL_MILLISECONDS = 5;
-
-/** Why a server no longer runs. */
-interface Stop {
-  /** The fatal error, or null after `stop()`. */
-  readonly error: Error | null;
-}
-
-/** What `waitForLeader` needs from a server. */
-export interface PolledServer {
-  status(): ServerStatus;
-  /** Null while the server runs. */
-  stop(): Stop | null;
-}
-
-/**
- * Resolves to the leader as soon as the server knows one.
- *
- * @throws SettingError for an invalid time limit; NoLeader
- */
-export async function waitForLeader(server: PolledServer, options: WaitOptions): Promise<ServerId> {
-  checkSettings(SETTINGS, options);
-  const { timeoutMilliseconds = 10_000 } = options;
-  const deadline = performance.now() + timeoutMilliseconds;
-  for (;;) {
-    const { id, knownLeader, currentTerm } = server.status();
-    const stop = server.stop();
-    if (stop !== null) throw new NoLeader(endedText(id, stop.error));
-    if (knownLeader !== null) return knownLeader;
-    const left = deadline - performance.now();
-    if (left <= 0) {
-      throw new NoLeader(
-        `server ${id} found no leader within ${timeoutMilliseconds} ms (term ${currentTerm}): more than half of the servers must run and reach one another.`,
-      );
-    }
-    await new Promise((resolve) => setTimeout(resolve, Math.min(left, POLL_MILLISECONDS)));
-  }
-}
-
-function endedText(id: ServerId, ending: Error | null): string {
-  return `server ${id} ${ending === null ? "was stopped" : `has ended: ${ending.message}`}`;
 }

@@ -13,10 +13,10 @@ export type Outcome<Answer = string> =
    * is too large, or the state machine failed at a query.
    */
   | { readonly status: "refused"; readonly reason: string }
-  /** It was accepted, but leadership was lost. It may or may not be executed. */
+  /** It was accepted, but leadership was lost or the wait was aborted. It may or may not be executed. */
   | { readonly status: "unknown"; readonly reason: string };
 
-/** The status of a server. */
+/** The status of a server. One that has stopped or failed is a follower that knows no leader. */
 export interface ServerStatus {
   readonly id: ServerId;
   readonly clusterId: string;
@@ -61,7 +61,9 @@ export type ServerEvent =
   /** This leader lost its majority and stepped down; or, later, a leader is known again. */
   | { readonly type: "majority"; readonly isHeard: boolean }
   /** A snapshot replaced the log up to `index`: its own, or one that the leader sent. */
-  | { readonly type: "snapshot"; readonly index: Index; readonly isInstalled: boolean };
+  | { readonly type: "snapshot"; readonly index: Index; readonly isInstalled: boolean }
+  /** The last event: the server has stopped. `error` is that of `stopped`, and null after `stop()`. */
+  | { readonly type: "stopped"; readonly error: Error | null };
 
 /** The result of a transfer of leadership: the new leader, or why the transfer failed. */
 export type HandoverAnswer =

@@ -47,6 +47,14 @@ export function decodeSessionCommand(text: string): SessionCommand | null {
   }
 }
 
+/** Whether a SessionMachine would take what a program sends for a command of a SessionClient. */
+export function isSessionCommand(sent: unknown): boolean {
+  return typeof sent === "string" && decodeSessionCommand(sent) !== null;
+}
+
+/** Why a program cannot send such a text itself. */
+export const RESERVED_FOR_SESSIONS = `a SessionMachine would take this command for one of its own, which are "${MARK}" and JSON: send it with a SessionClient, or begin it otherwise`;
+
 /** Clients of all releases take a reason with this beginning for final. */
 export const KEY_TOO_LONG = `the state machine's sessions take a key or a secret of at most ${MAX_KEY_LENGTH} characters`;
 

@@ -1,4 +1,13 @@
 import type { Command, Index } from "../core/index.ts";
+import { checkedAnswer, checkMachine, TEXTS } from "./machine/checks.ts";
+import {
+  MARKS,
+  markedSnapshot,
+  noteSnapshotOfWrapper,
+  noteWrapper,
+  restoreInParts,
+  restoreWhole,
+} from "./machine/snapshot-marks.ts";
 import {
   decodeSessionCommand,
   type SessionAnswer,
@@ -34,7 +43,10 @@ const SETTINGS: SettingsOf<StoreOptions> = { maxSessions: POSITIVE_INTEGER };
 const MAX_UNCOUNTED_CHARACTERS = 256;
 
 /** A snapshot is this prefix, the sessions as JSON, a line break, and the user's snapshot. */
-const MARK = "§sessions ";
+const PREFIX = "§sessions ";
+
+/** The prefix, and the beginning of that JSON. */
+const MARK = MARKS.SessionMachine;
 
 /**
  * Makes each command of a SessionClient run once on your state machine, however often it was sent (§8):
@@ -51,9 +63,14 @@ export class SessionMachine implements AnyStateMachine {
   readonly timestamps: boolean;
   readonly restoreParts?: (parts: AsyncIterable<string>) => Promise<void>;
 
-  /** @param options the same on every server. Throws a SettingError for an invalid one. */
+  /**
+   * @param options the same on every server
+   * @throws SettingError for an invalid option, or a state machine that `startServer` would refuse
+   */
   constructor(machine: AnyStateMachine, options: StoreOptions = {}) {
     checkSettings(SETTINGS, options);
+    checkMachine(machine, "in the SessionMachine");
+    noteWrapper(this, "SessionMachine");
     this.#machine = machine;
     this.#sessions = new Sessions(options.maxSessions ?? DEFAULT_MAX_SESSIONS);
     this.#limits = {
@@ -62,8 +79,8 @@ export class SessionMachine implements AnyStateMachine {
     };
     this.snapshotIsCopy = machine.snapshotIsCopy === true;
     this.timestamps = machine.timestamps === true;
-    if (machine.restoreParts === undefined) return;
-    this.restoreParts = async (parts) => machine.restoreParts?.(this.#restoreSessionsFrom(parts));
+    if (!machine.restoreParts) return;
+    this.restoreParts = (parts) => restoreInParts(machine, this.#restoreSessionsFrom(parts));
   }
 
   apply(
@@ -89,7 +106,7 @@ export class SessionMachine implements AnyStateMachine {
     const isAnswerNeeded = true;
     const answer = this.#machine.apply(command.command, index, isAnswerNeeded, context);
     const remember = (result: string): string => {
-      fresh.answer = apartFrom(command.command, result);
+      fresh.answer = apartFrom(command.command, checkedAnswer(result, TEXTS));
       // A client may send any type. All but one count as numbered.
       this.#limits[command.type === "keyed" ? "keyed" : "numbered"].noteAdded(fresh);
       return reply();
@@ -106,13 +123,14 @@ export class SessionMachine implements AnyStateMachine {
       sessions: this.#sessions.list(),
       answered: this.#answered.list(),
     };
-    const head = `${MARK}${JSON.stringify(state)}\n`;
-    const pieces = this.#machine.snapshot();
-    return mapResult(pieces, (result) => withHead(head, result));
+    const head = `${PREFIX}${JSON.stringify(state)}\n`;
+    // Before the inner call, whose text must not count as that of a wrapper.
+    noteSnapshotOfWrapper();
+    return mapResult(markedSnapshot(this.#machine), (pieces) => withHead(head, pieces));
   }
 
   restore(snapshot: string): unknown {
-    return this.#machine.restore(this.#restoreSessions(snapshot));
+    return restoreWhole(this.#machine, this.#restoreSessions(snapshot));
   }
 
   /** Restores the sessions from the start of a snapshot, and returns the rest. */
@@ -121,7 +139,7 @@ export class SessionMachine implements AnyStateMachine {
     // A snapshot from before the state machine had sessions has no mark, and is returned whole.
     const end = isMarked ? snapshot.indexOf("\n") : -1;
     const { sessions, answered }: SessionState = isMarked
-      ? JSON.parse(snapshot.slice(MARK.length, end))
+      ? JSON.parse(snapshot.slice(PREFIX.length, end))
       : { sessions: [], answered: [] };
     this.#sessions.restore(sessions);
     this.#answered.restore(answered);
@@ -176,12 +194,12 @@ function answersOfKeys(keys: AnsweredKeys<Remembered>): Answers<Answered> {
  * to a long command is copied: the limit counts only the answer's own characters.
  */
 function apartFrom(command: string, answer: string): string {
-  const mayKeepMore = command.length > answer?.length + MAX_UNCOUNTED_CHARACTERS;
+  const mayKeepMore = command.length > answer.length + MAX_UNCOUNTED_CHARACTERS;
   return mayKeepMore ? JSON.parse(JSON.stringify(answer)) : answer;
 }
 
 function sizeOf({ answer }: Answered): number {
-  // A state machine in JavaScript may have returned nothing.
+  // A snapshot of an earlier release may have an answer that is not a text.
   return answer?.length ?? 0;
 }
 
@@ -191,6 +209,5 @@ function answerText(answer: SessionAnswer): string {
 
 function* withHead(head: string, pieces: Iterable<string>): Generator<string> {
   yield head;
-  // A single text counts as one piece, as it does for the server.
-  yield* typeof pieces === "string" ? [pieces] : pieces;
+  yield* pieces;
 }

@@ -211,6 +211,7 @@ async function startFromFolder(
       log,
       tls: options.tls,
       folder,
+      onEvent: options.onEvent ?? (() => {}),
     });
     host.start(transport);
     const { address, httpAddress: http } = server;
@@ -326,6 +327,7 @@ async function openTransport(
     admission: host.admission,
     isOutsider: (server) => host.isOutsider(server),
     wouldVote: (server, logEnd) => host.wouldVote(server, logEnd),
+    whyUnfitToLead: () => host.whyUnfitToLead,
     onVoteAnswer: (server, wouldVote) => host.noteVoteAnswer(server, wouldVote),
     ...(through === undefined ? {} : { through }),
     receiveSnapshot: snapshots.receive?.bind(snapshots),

@@ -6,7 +6,7 @@ import { KeyValueStore, type StoreOptions } from "./state-machine/index.ts";
 export interface CommandContext {
   /**
    * When the leader accepted the command, in milliseconds since 1970: the same on every server. It
-   * is 0 if the state machine had no `timestamps` then. A new leader's clock may be behind that of
+   * may be 0 if the state machine had no `timestamps` then. A new leader's clock may be behind that of
    * the previous leader.
    */
   readonly time: number;

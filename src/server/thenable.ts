@@ -1,3 +1,6 @@
+/** The result of a call: a promise if the state machine is async. */
+export type MaybePromise<Value> = Value | Promise<Value>;
+
 /** Whether `await` would wait for a value: a promise of any class, or anything else with `then`. */
 export function isThenable(value: unknown): value is PromiseLike<unknown> {
   const hasFields = typeof value === "function" || (typeof value === "object" && value !== null);
@@ -8,7 +11,7 @@ export function isThenable(value: unknown): value is PromiseLike<unknown> {
 export function mapResult<Value, Mapped>(
   result: Value | PromiseLike<Value>,
   map: (value: Value) => Mapped,
-): Mapped | Promise<Mapped> {
+): MaybePromise<Mapped> {
   if (!isThenable(result)) return map(result);
   return Promise.resolve(result as PromiseLike<Value>).then(map);
 }

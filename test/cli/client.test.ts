@@ -223,7 +223,7 @@ describe("lockstep client", () => {
   test.each([
     [
       [],
-      "name an action: get, put, delete, cas, status, backup, members, add, remove, replace, move, transfer.",
+      "name an action: get, put, delete, cas, status, backup, members, add, remove, demote, replace, move, transfer.",
     ],
     [["got", "x"], 'there is no action got (did you mean "get"?)'],
     [["get"], "get takes KEY: 0 given."],

@@ -92,7 +92,8 @@ test("a follower on an old copy of its folder is reported, is not ready, and has
   await stopWithAll();
   const old = await cluster.start(id, { folder: copy });
   await until(() => rolesOf(leader.members().members)[id] === "learner" || null);
-  expect(await until(() => old.status().notReady ?? null)).toContain("lost data");
+  // Until it learns of its loss, it only says that it has not caught up.
+  await until(() => old.status().notReady?.includes("lost data") || null);
   const reported = cluster.logged.find(({ message }) =>
     message.startsWith(`${id} has lost entries`),
   );

@@ -1,25 +1,30 @@
 /** Requests that would make a server remember too much are refused before they reach the log. */
-import { afterEach, expect, test } from "vitest";
-import { SessionMachine } from "../../src/index.ts";
+import { afterEach, expect, onTestFinished, test } from "vitest";
+import { ClusterClient, SessionMachine } from "../../src/index.ts";
 import { isFinal } from "../../src/server/codec/index.ts";
 import { encodeSessionCommand, KEY_TOO_LONG } from "../../src/server/session-commands.ts";
 import { MAX_ANSWERED_CHARACTERS } from "../../src/server/state-machine/answered-keys.ts";
 import { KeyValueStore } from "../../src/server/state-machine/index.ts";
-import { LocalCluster, propose, Register, read } from "./cluster.ts";
+import { ChangingCluster } from "./changing-cluster.ts";
+import { LocalCluster, Register, read } from "./cluster.ts";
 
-let cluster: LocalCluster | undefined;
+let cluster: { remove(): Promise<void> } | undefined;
 
 afterEach(() => cluster?.remove());
 
 async function leaderOf(...options: ConstructorParameters<typeof LocalCluster>) {
-  cluster = new LocalCluster(...options);
-  await cluster.startAll();
-  await cluster.execute("first");
-  return await cluster.leader();
+  const local = new LocalCluster(...options);
+  cluster = local;
+  await local.startAll();
+  await local.execute("first");
+  return await local.leader();
 }
 
 test("a long key or secret of a session is refused, however it is written", async () => {
-  const leader = await leaderOf(1);
+  const overTcp = await ChangingCluster.start(1, 1);
+  cluster = overTcp;
+  const client = new ClusterClient({ servers: { s1: overTcp.addressOf("s1") } });
+  onTestFinished(() => client.close());
   const [longest, long] = ["k".repeat(1024), "k".repeat(1025)];
   const keyed = (key: string) => encodeSessionCommand({ type: "keyed", key, command: long });
   for (const command of [
@@ -27,12 +32,14 @@ test("a long key or secret of a session is refused, however it is written", asyn
     keyed(long).replace("keyed", "\\u006beyed"),
     keyed("k").replace(/}$/, `,"key":"${long}"}`),
     encodeSessionCommand({ type: "register", secret: long }),
-    `§time 1 ${keyed(long)}`,
   ]) {
-    expect(await propose(leader, command)).toEqual({ status: "refused", reason: KEY_TOO_LONG });
+    await expect(client.proposeInSession(command)).rejects.toMatchObject({
+      code: "refused",
+      reason: KEY_TOO_LONG,
+    });
   }
   expect(isFinal(KEY_TOO_LONG)).toBe(true);
-  expect((await propose(leader, keyed(longest))).status).toBe("executed");
+  expect((await client.proposeInSession(keyed(longest))).index).toBeGreaterThan(0);
 });
 
 test("a session command of an unknown type does not stop a SessionMachine", () => {

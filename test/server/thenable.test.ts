@@ -38,6 +38,6 @@ function describeKind(kind: string, carrier: () => object): void {
   test(`BytesMachine waits for ${kind} with then`, async () => {
     const machine = new BytesMachine(machineOf(Uint8Array.of(1)));
     expect(await applyTo(machine, "", 1, true, CONTEXT)).toBe("AQ==");
-    expect([...(await machine.snapshot())]).toEqual(["AQ==,"]);
+    expect([...(await machine.snapshot())]).toEqual(["§[#]§,", "AQ==,"]);
   });
 }

@@ -90,6 +90,7 @@ export const ACTIONS = [
   "members",
   "add",
   "remove",
+  "demote",
   "replace",
   "move",
   "transfer",
@@ -135,6 +136,7 @@ function actionOf(
       requireOperands(1, "ID=HOST:PORT");
       return { type: "change", change: { type, ...memberIn(key) } };
     case "remove":
+    case "demote":
       requireOperands(1, "ID");
       return { type: "change", change: { type, id: key } };
     case "replace":

@@ -1,6 +1,7 @@
 /** `lockstep client`: reads and changes the key-value store of a cluster. */
 
 import { dirname } from "node:path";
+import { saveBackup } from "../../server/backup/backup-file.ts";
 import { ClientError, StoreClient } from "../../server/client/index.ts";
 import { NoProgress } from "../../server/members/carry-out.ts";
 import { MembersError } from "../../server/members/types.ts";
@@ -24,7 +25,6 @@ import {
   type ClientArguments,
   parseClientArguments,
 } from "./arguments.ts";
-import { writeBackup } from "./backup-file.ts";
 import { membersText } from "./members.ts";
 
 const HELP = `Reads and changes the key-value store of a cluster. It finds the leader, and tries again if a server
@@ -45,6 +45,7 @@ Actions:
   add ID=HOST:PORT         add a new server, which runs with lockstep serve --join; it catches up
                            as a learner and becomes a voter, unless you add --learner
   remove ID                remove a server
+  demote ID                make a voter a learner, for good
   replace OLD NEW=HOST:PORT  replace a server, also a dead one, by a new one
   move ID=HOST:PORT        change the address of a server
   transfer [ID]            transfer leadership to this server, or to any
@@ -89,6 +90,7 @@ export const clientCommand: Command = {
       if (error instanceof NoProgress)
         throw new CommandError(EXIT.environment, `${error.message}.`);
       if (error instanceof MembersError) throw badInput(`${error.message}.`);
+      if (error instanceof SettingError) throw badInput(error.message);
       if (!(error instanceof ClientError)) throw error;
       // Only the deadline above closes the client early, so the user is told of a timeout. The
       // replaced words must be those of src/server/client/cluster-client.ts.
@@ -194,7 +196,7 @@ async function act(
           `${copyOf} has applied nothing since its start, so no copy was written. Its log may have data: see lockstep recover --help.`,
         );
       }
-      await writeBackup(file, backup);
+      await saveBackup(file, backup);
       const warning =
         copyOf === undefined
           ? ""

@@ -1,11 +1,11 @@
 /** `lockstep recover`: lets a cluster continue without the servers that are lost for good. */
+
+import { areMembers, recoverCluster } from "../../server/backup/recover.ts";
 import { SettingError } from "../../server/settings/settings.ts";
 import { FolderInUse } from "../../server/storage/folder-lock.ts";
-import { nodeFiles } from "../../server/storage/node-files.ts";
-import { planRecovery, type Recovery, recoverFolder } from "../../server/storage/recover-folder.ts";
+import type { Recovery } from "../../server/storage/recover-folder.ts";
 import { LogDamage } from "../../server/storage/storage.ts";
 import { Unfinished } from "../../server/storage/unfinished.ts";
-import { SERVER_NAME } from "../../trace/format.ts";
 import { badInput, type Command, CommandError, EXIT } from "../command.ts";
 import { jsonText } from "../io.ts";
 import { JSON_OPTION, optionsHelp, parseFlags } from "../option-table.ts";
@@ -49,7 +49,7 @@ export const recoverCommand: Command = {
   run: async (args, io) => {
     const { folder, members, yes, json } = parse(args);
     try {
-      const recovery = await (yes ? recoverFolder : planRecovery)(nodeFiles, folder, members);
+      const recovery = await recoverCluster({ folder, members, dryRun: !yes });
       const { id, before, lastIndex, lastTerm, damage } = recovery;
       const document = {
         id,
@@ -105,8 +105,7 @@ function parse(args: readonly string[]) {
   if (folder === undefined)
     throw badInput("--folder is missing: name that of a server that is left.");
   const members = (values.members ?? "").split(",");
-  const wrong = members.find((name) => !SERVER_NAME.test(name));
-  if (wrong !== undefined || new Set(members).size < members.length) {
+  if (!areMembers(members)) {
     throw badInput(
       "--members ID,... is expected: who votes from now on, each once, such as s1,s4.",
     );

@@ -1,11 +1,9 @@
 /** `lockstep restore`: prepares a server's folder for a cluster that starts from a backup. */
+import { restoreBackup } from "../../server/backup/restore.ts";
 import { DEFAULT_SEGMENT_BYTES } from "../../server/settings/options.ts";
 import { SettingError } from "../../server/settings/settings.ts";
 import { FolderInUse } from "../../server/storage/folder-lock.ts";
-import { foundFolder } from "../../server/storage/found-folder.ts";
-import { nodeFiles } from "../../server/storage/node-files.ts";
 import { Unfinished } from "../../server/storage/unfinished.ts";
-import { readBackup } from "../client/backup-file.ts";
 import { badInput, type Command, CommandError, EXIT } from "../command.ts";
 import { jsonText } from "../io.ts";
 import { optionsHelp } from "../option-table.ts";
@@ -58,27 +56,13 @@ export const restoreCommand: Command = {
         "a restored server cannot write a trace: leave the trace out, here and in serve.",
       );
     }
-    const { snapshot, pieces, digest, copyOf } = await readBackup(file);
-    const servers = Object.keys(settings.servers);
-    if (!servers.includes(id)) throw badInput(`server ${id} is not one of ${servers.join(", ")}.`);
-    const own = { clusterId, id, servers, restoredFrom: digest };
-    try {
-      await foundFolder({ files: nodeFiles, folder, own, snapshot, pieces, segmentBytes });
-    } catch (error) {
-      if (error instanceof Unfinished) {
-        // The cause is a CommandError if the backup has changed while it was read.
-        const exitCode = error.cause instanceof CommandError ? EXIT.badInput : EXIT.environment;
-        throw new CommandError(exitCode, error.message);
-      }
-      const isInput = error instanceof SettingError || error instanceof FolderInUse;
-      throw isInput ? badInput(error.message) : error;
-    }
+    const own = { id, clusterId, folder, servers: settings.servers, segmentBytes };
+    const { index, copyOf } = await restoreBackup({ ...own, backup: file }).catch(failAsCommand);
     if (copyOf !== null) {
       io.stderr(
         `${file} is a copy of what ${copyOf} had applied: it may lack acknowledged writes\n`,
       );
     }
-    const { lastIncludedIndex: index } = snapshot;
     io.stdout(
       json
         ? jsonText({ id, folder, index })
@@ -87,3 +71,13 @@ export const restoreCommand: Command = {
     return EXIT.holds;
   },
 };
+
+function failAsCommand(error: unknown): never {
+  if (error instanceof Unfinished) {
+    // The cause is a SettingError if the backup has changed while it was read.
+    const exitCode = error.cause instanceof SettingError ? EXIT.badInput : EXIT.environment;
+    throw new CommandError(exitCode, error.message);
+  }
+  const isInput = error instanceof SettingError || error instanceof FolderInUse;
+  throw isInput ? badInput(error.message) : error;
+}

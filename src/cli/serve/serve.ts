@@ -10,7 +10,7 @@ import { FolderInUse } from "../../server/storage/folder-lock.ts";
 import { blockingFiles } from "../../server/storage/node-files.ts";
 import { LogDamage } from "../../server/storage/storage.ts";
 import { TraceNotResumable } from "../../server/trace/trace-file.ts";
-import { type Command, CommandError, EXIT, type ExitCode } from "../command.ts";
+import { type Command, CommandError, type CommandIo, EXIT, type ExitCode } from "../command.ts";
 import { jsonText } from "../io.ts";
 import { optionsHelp } from "../option-table.ts";
 import { stopSignal } from "../signals.ts";
@@ -18,7 +18,7 @@ import { optimiseSooner } from "../tune-v8.ts";
 import { parseServeArguments, readTls, SERVE_OPTIONS, type ServeSettings } from "./arguments.ts";
 import { boundHeap } from "./bound-heap.ts";
 import { watchCertificates } from "./certificate-files.ts";
-import { logTo } from "./log-lines.ts";
+import { giveUpUnreadOutput, logTo } from "./log-lines.ts";
 
 const HELP = `Runs one server of a cluster: a replicated key-value store, in a folder of its own. It runs until
 SIGTERM or SIGINT, then takes no more commands, answers those it has taken, and ends.
@@ -29,8 +29,8 @@ Usage: lockstep serve --config FILE [OPTIONS]
 Options. Each is also a setting in the file, with the name in brackets. Flags override the file:
 ${optionsHelp(SERVE_OPTIONS)}
 
-The log goes to standard error, one JSON object a line. Lines for which its disk has no room are
-left out and counted.
+The log goes to standard error, one JSON object a line. Lines for which its disk or pipe has no room
+are left out and counted.
 
 Examples:
   lockstep serve --id s1 --cluster demo --folder s1 --server s1=127.0.0.1:7001 \\
@@ -47,28 +47,29 @@ export const serveCommand: Command = {
   name: "serve",
   help: HELP,
   options: SERVE_OPTIONS,
-  run: async (args, io) => {
-    const { settings, json } = parseServeArguments(args, io.env);
-    boundHeap();
-    optimiseSooner();
-    // Before the start, so that a signal during the start also stops the server in order.
-    const signalled = stopSignal();
-    const log = logTo(io, settings.id, settings.logLevel);
-    const server = await start(settings, log);
-    const renewals =
-      settings.tls === undefined ? null : watchCertificates(server, settings.tls, log);
-    if (json) {
-      const { address, httpAddress } = server;
-      io.stdout(jsonText({ ...server.status(), address, httpAddress }));
-    }
-    await Promise.race([server.stopped, signalled]);
-    renewals?.end();
-    await server.stop();
-    const failure = await server.stopped;
-    if (failure === null) return EXIT.holds;
-    throw new CommandError(exitCodeOf(failure), failureText(failure));
-  },
+  run: (args, io) => serve(args, io).finally(giveUpUnreadOutput),
 };
+
+async function serve(args: readonly string[], io: CommandIo): Promise<ExitCode> {
+  const { settings, json } = parseServeArguments(args, io.env);
+  boundHeap();
+  optimiseSooner();
+  // Before the start, so that a signal during the start also stops the server in order.
+  const signalled = stopSignal();
+  const log = logTo(io, settings.id, settings.logLevel);
+  const server = await start(settings, log);
+  const renewals = settings.tls === undefined ? null : watchCertificates(server, settings.tls, log);
+  if (json) {
+    const { address, httpAddress } = server;
+    io.stdout(jsonText({ ...server.status(), address, httpAddress }));
+  }
+  await Promise.race([server.stopped, signalled]);
+  renewals?.end();
+  await server.stop();
+  const failure = await server.stopped;
+  if (failure === null) return EXIT.holds;
+  throw new CommandError(exitCodeOf(failure), failureText(failure));
+}
 
 async function start(settings: ServeSettings, log: Log): Promise<NodeServer> {
   try {

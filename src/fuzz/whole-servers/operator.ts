@@ -202,7 +202,7 @@ export function asFounders(computers: Computer[], others: readonly Computer[] = 
 }
 
 function textOf(change: MemberChange): string {
-  if (change.type === "remove") return `remove ${change.id}`;
+  if (!("address" in change)) return `${change.type} ${change.id}`;
   const old = change.type === "replace" ? ` ${change.old}` : "";
   const learner = change.type === "add" && change.learner === true ? " --learner" : "";
   return `${change.type}${old} ${change.id}=${change.address}${learner}`;

@@ -1,5 +1,4 @@
 import { type AnswerTo, answerTo, type Data, textOf } from "../bytes.ts";
-import { BEGIN_BACKUP } from "../codec/client.ts";
 import {
   isFinal,
   LATEST,
@@ -10,11 +9,13 @@ import {
 import { type ChangeOptions, carryOut } from "../members/carry-out.ts";
 import type { ClusterMembers, MemberChange } from "../members/types.ts";
 import type { ServerStatus } from "../running-server.ts";
+import { isSessionCommand, RESERVED_FOR_SESSIONS } from "../session-commands.ts";
 import { checkSettings, quoteValue, SettingError } from "../settings/settings.ts";
 import { assertTlsBeyondLoopback, parseAddress } from "../transport/address.ts";
 import { secureContextOf } from "../transport/tls.ts";
 import { MAX_COMMAND_CHARACTERS } from "../transport/transport.ts";
 import { unlessAborted } from "./abort.ts";
+import { BackupCopies } from "./backup-copies.ts";
 import { ClientError, type ClientErrorCode, maybeExecuted, notExecuted } from "./client-error.ts";
 import {
   CLUSTER_SETTINGS,
@@ -27,6 +28,7 @@ import {
   type SendOptions,
 } from "./client-options.ts";
 import { KnownServers } from "./known-servers.ts";
+import { pauseBeforeRetry } from "./retry-pause.ts";
 import {
   type Answer,
   Faults,
@@ -46,9 +48,6 @@ interface Progress {
   /** The server that was asked last. */
   server?: string;
 }
-
-/** The first and the longest pause before a retry while there is no leader. */
-const PAUSES = [10, 200] as const;
 
 /** No attempt begins with less time left: it would probably end with an unknown outcome. */
 const MIN_ATTEMPT_MILLISECONDS = 100;
@@ -72,8 +71,7 @@ export class ClusterClient {
   readonly #attemptMilliseconds: number;
   readonly #servers: KnownServers;
   readonly #connections = new Map<string, Promise<ServerConnection>>();
-  /** The number of backups begun, by server. */
-  readonly #backups = new Map<string, number>();
+  readonly #backups = new BackupCopies((server, text) => this.#askForPart(server, text));
   #refreshedAt = performance.now();
   #isClosed = false;
 
@@ -105,8 +103,18 @@ export class ClusterClient {
     options: SendOptions = {},
   ): Promise<Executed<AnswerTo<Sent>>> {
     checkSettings(SEND_SETTINGS, options);
+    if (isSessionCommand(command)) throw notExecuted("refused", RESERVED_FOR_SESSIONS);
     const executed = await this.#send("propose", textOf(command), options);
     return { ...executed, answer: answerTo(command, executed.answer) };
+  }
+
+  /**
+   * For the clients with sessions, whose commands may always be repeated.
+   *
+   * @internal
+   */
+  proposeInSession(command: string, options: ReadOptions = {}): Promise<Executed> {
+    return this.#send("propose", command, { ...options, mayRepeat: true });
   }
 
   /** A linearizable read without an entry in the log (§8). Rejects with a ClientError. */
@@ -174,7 +182,7 @@ export class ClusterClient {
    * Rejects with a ClientError.
    */
   async backup(server?: string): Promise<ClusterBackup> {
-    if (server !== undefined) return { ...(await this.#copyOf(server)), copyOf: server };
+    if (server !== undefined) return { ...(await this.#backups.begin(server)), copyOf: server };
     const progress: Progress = { mayHaveRun: false, isAborted: false };
     const confirmed = await this.#sendWithRetries(
       "backup",
@@ -191,32 +199,17 @@ export class ClusterClient {
         ? confirmed
         : await this.#sendWithRetries("read", NO_TEXT, { mayRepeat: true }, progress);
     const { server: leader = "" } = progress;
-    const backup = await this.#copyOf(leader);
+    const backup = await this.#backups.begin(leader);
     // A server that has restarted since the confirmation may have applied less again.
     if (backup.index >= index) return backup;
     throw notExecuted("timeout", `${this.#nameOf(leader)} has restarted: try again`);
   }
 
-  /** Begins a backup at one server. Its parts are requested as the caller reads them. */
-  async #copyOf(server: string): Promise<ClusterBackup> {
-    // A connection carries one backup: the earlier one would get the parts of the later one.
-    const number = (this.#backups.get(server) ?? 0) + 1;
-    this.#backups.set(server, number);
-    const ask = async (text: string): Promise<string> => {
-      if (this.#backups.get(server) !== number) {
-        const reason = "this client began another backup: read one to its end before the next";
-        throw notExecuted("refused", reason);
-      }
-      const answer = await this.#ask(server, "backup", text, this.#timeoutMilliseconds);
-      if (answer.status === "executed") return answer.answer;
-      const reason = "reason" in answer ? answer.reason : answer.status;
-      throw notExecuted("timeout", `${this.#nameOf(server)}: ${reason}`);
-    };
-    async function* texts(): AsyncGenerator<string> {
-      // An empty part is the end.
-      for (let text = await ask("next"); text !== ""; text = await ask("next")) yield text;
-    }
-    return { ...JSON.parse(await ask(BEGIN_BACKUP)), texts: texts() };
+  async #askForPart(server: string, text: string): Promise<string> {
+    const answer = await this.#ask(server, "backup", text, this.#timeoutMilliseconds);
+    if (answer.status === "executed") return answer.answer;
+    const reason = "reason" in answer ? answer.reason : answer.status;
+    throw notExecuted("timeout", `${this.#nameOf(server)}: ${reason}`);
   }
 
   /** Closes all connections. Pending requests are rejected. */
@@ -300,7 +293,7 @@ export class ClusterClient {
           progress.mayHaveRun = true;
           if (!mayRepeat) throw failure("unknown", fault, mayHaveRun);
       }
-      await pause(Math.min(left, pauseAfter(pauses++)));
+      await pauseBeforeRetry(pauses++, left);
     }
   }
 
@@ -399,14 +392,4 @@ function timeout(milliseconds: number, faults: Faults, mayHaveRun: boolean): Cli
 function failure(code: ClientErrorCode, reason: string, mayHaveRun: boolean): ClientError {
   const message = mayHaveRun ? `${reason}: it may have been executed, and may yet be` : reason;
   return new ClientError(code, message, mayHaveRun, reason);
-}
-
-/** Exponential backoff with jitter, so that many clients do not retry at the same moment. */
-function pauseAfter(pauses: number): number {
-  const [first, max] = PAUSES;
-  return Math.min(max, first * 2 ** pauses) * (0.5 + Math.random() / 2);
-}
-
-function pause(milliseconds: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, milliseconds));
 }

@@ -108,7 +108,7 @@ export class CommandSessions<Answer extends AnyAnswer> {
     const secret = randomBytes(SECRET_BYTES).toString("base64url");
     const { register, answerOf, refusal } = this.#protocol;
     try {
-      const { answer: text } = await this.#cluster.propose(register(secret), { mayRepeat: true });
+      const { answer: text } = await this.#cluster.proposeInSession(register(secret));
       const answer = answerOf(text, { wasCommand: false });
       const { session: number } = answer;
       if (answer.status !== "registered" || number === undefined) throw refusal(answer);
@@ -125,8 +125,9 @@ export class CommandSessions<Answer extends AnyAnswer> {
   async #runIn(
     session: Session,
     encode: (numbered: Numbered) => string,
-    { signal }: ReadOptions,
+    options: ReadOptions,
   ): Promise<Executed<Answer>> {
+    const { signal } = options;
     // The store rejects a number that is too far ahead. No `await` may come between the end of this
     // loop and the next line.
     while (session.lastSequence + 1 >= lowestUnansweredOf(session) + MAX_UNDER_WAY) {
@@ -143,8 +144,7 @@ export class CommandSessions<Answer extends AnyAnswer> {
       ...(lowestUnanswered === sequence ? {} : { lowestUnanswered }),
     });
     try {
-      const options = { mayRepeat: true, ...(signal === undefined ? {} : { signal }) };
-      const executed = await this.#cluster.propose(command, options);
+      const executed = await this.#cluster.proposeInSession(command, options);
       return {
         ...executed,
         answer: this.#protocol.answerOf(executed.answer, { wasCommand: true }),

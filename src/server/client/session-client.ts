@@ -97,7 +97,7 @@ export class SessionClient {
 
   async #proposeKeyed(key: string, command: string, options: ReadOptions) {
     const text = encodeSessionCommand({ type: "keyed", key, command });
-    const executed = await this.#cluster.propose(text, { ...options, mayRepeat: true });
+    const executed = await this.#cluster.proposeInSession(text, options);
     return { ...executed, answer: answerOf(executed.answer, { wasCommand: true }) };
   }
 }

@@ -44,6 +44,10 @@ export const ANSWERS_TOO_LONG = {
   propose: "the command was executed, and its answer is too long to be sent",
 } as const;
 
+/** The refusal of a command that would be taken for an entry with the members. */
+export const RESERVED_FOR_MEMBERS =
+  'a command must not begin with "§members ", which marks a change of the members';
+
 /** The text of the request that begins a backup. */
 export const BEGIN_BACKUP = "";
 
@@ -58,6 +62,7 @@ const FINAL = [
   // From a failed query (`answerOf` in host/machine-calls.ts), and from KEY_TOO_LONG.
   "the state machine's",
   NO_BACKUP_BEGUN,
+  RESERVED_FOR_MEMBERS,
 ];
 
 /** Whether a retry, at this server or another, cannot help after this reason. */

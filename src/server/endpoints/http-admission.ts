@@ -18,11 +18,11 @@ export const MAX_HTTP_CLIENTS = 1024;
 /** The time limit of a connection that is in its TLS handshake, or that may only probe. */
 export const HANDSHAKE_MILLISECONDS = 5000;
 /**
- * The most HTTP connections that are in their TLS handshake, or that may only probe. The oldest
- * from the busiest address is dropped first.
+ * The most HTTP connections that are in their TLS handshake, or that may only probe, up to a
+ * quarter of `ulimit -n`. The oldest from the busiest address is dropped first.
  * @limit connections
  */
-const MAX_HANDSHAKES = 64;
+const MAX_HANDSHAKES = 1024;
 
 interface HttpAdmissionOptions {
   readonly tls: TlsOptions | null;

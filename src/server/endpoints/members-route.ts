@@ -1,10 +1,8 @@
 import { setTimeout as wait } from "node:timers/promises";
-import { SERVER_NAME } from "../../trace/format.ts";
 import { carryOut, leaderAccess, NotLeading } from "../members/carry-out.ts";
+import { faultOfChange } from "../members/change-form.ts";
 import { type MemberChange, MembersError } from "../members/types.ts";
 import type { RunningServer } from "../running-server.ts";
-import { isObject } from "../settings/settings.ts";
-import { isAddress } from "../transport/address.ts";
 import { errorReply, HttpError, type Reply } from "./http-messages.ts";
 
 /** An HTTP client gets an answer after this time, even if the change is still in progress. */
@@ -13,9 +11,7 @@ const MAX_WAIT_MILLISECONDS = 5000;
 /** A change that the leader refuses for this long is answered with 409, before the 202 is due. */
 const REFUSED_MILLISECONDS = 3000;
 
-const FORMS =
-  '{"type":"add","id":"s4","address":"HOST:PORT"}, {"type":"remove","id":"s4"}, ' +
-  '{"type":"replace","old":"s3","id":"s4","address":"HOST:PORT"} or {"type":"move","id":"s4","address":"HOST:PORT"}';
+const EXAMPLE = '{"type":"add","id":"s4","address":"HOST:PORT"}';
 
 /** The reply to `GET /members`. */
 export function membersReply(server: RunningServer, status = 200): Reply {
@@ -57,22 +53,7 @@ function changeIn(body: string): MemberChange {
   } catch {
     // Reported below.
   }
-  if (isObject(change) && isChange(change)) return change as unknown as MemberChange;
-  throw new HttpError(400, `the body is not a change of the members: ${FORMS} is expected`);
-}
-
-function isChange({ type, id, old, address, learner }: Readonly<Record<string, unknown>>): boolean {
-  const isName = (name: unknown) => typeof name === "string" && SERVER_NAME.test(name);
-  if (!isName(id) || (learner !== undefined && typeof learner !== "boolean")) return false;
-  switch (type) {
-    case "remove":
-      return true;
-    case "replace":
-      return isName(old) && isAddress(address);
-    case "add":
-    case "move":
-      return isAddress(address);
-    default:
-      return false;
-  }
+  const fault = faultOfChange(change);
+  if (fault === null) return change as MemberChange;
+  throw new HttpError(400, `the body is not a change of the members, such as ${EXAMPLE}: ${fault}`);
 }

@@ -1,4 +1,5 @@
 import type { Index, Server, Term } from "../../core/index.ts";
+import { readOnce } from "../backup/read-once.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
 import { snapshotOf } from "./machine-calls.ts";
 import type { MachineTurns } from "./machine-turns.ts";
@@ -44,7 +45,12 @@ export class Backups {
       if (request === undefined) return;
       const term = core.log.termAt(index);
       const snapshot = () => snapshotOf(machine, index);
-      turns.run("snapshot", index, snapshot, (texts) => request.resolve({ index, term, texts }));
+      turns.run("snapshot", index, snapshot, (pieces) => {
+        const texts = Array.isArray(pieces)
+          ? pieces
+          : { [Symbol.iterator]: readOnce(() => pieces[Symbol.iterator]()) };
+        request.resolve({ index, term, texts });
+      });
     }
   }
 

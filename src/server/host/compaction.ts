@@ -15,6 +15,7 @@ import { calls } from "./core-calls.ts";
 import type { HeardPeers } from "./heard-peers.ts";
 import { snapshotOf } from "./machine-calls.ts";
 import type { MachineTurns } from "./machine-turns.ts";
+import { SnapshotRequests } from "./snapshot-requests.ts";
 
 export interface CompactionOptions {
   readonly core: Server;
@@ -67,6 +68,7 @@ const ENTRY_BYTES = 64;
  * A damaged snapshot is repaired from the state machine: a new one is taken and used at once.
  */
 export class Compaction {
+  readonly requests: SnapshotRequests;
   readonly #options: CompactionOptions;
   /** The size of the entries executed since the last snapshot was taken. */
   #bytesSince = 0;
@@ -94,6 +96,7 @@ export class Compaction {
 
   constructor(options: CompactionOptions) {
     this.#options = options;
+    this.requests = new SnapshotRequests(options.core.snapshotIndex);
     this.#lastSize = this.#size;
     this.#growingBound = Math.min(FIRST_BOUND_BYTES, options.snapshotBytes);
     options.snapshots.onDamage?.((base, damage) => this.#noteDamage(base, damage));
@@ -110,9 +113,20 @@ export class Compaction {
       this.#options.trace?.bytesOf(index, entry) ?? ENTRY_BYTES + (entry.command?.length ?? 0);
   }
 
+  /** Asks for a snapshot of the entries up to `executed`, which then replaces them at once. */
+  request(executed: Index): Promise<Index> {
+    this.#notBefore = 0;
+    return this.requests.add(executed);
+  }
+
+  /** Whether a snapshot is needed whatever the size of the log. */
+  get #isWanted(): boolean {
+    return this.needsRepair || this.requests.wantMoreThan(this.#options.core.snapshotIndex);
+  }
+
   /** Takes a snapshot if one is due. The state machine has all entries up to `executed`. */
   begin(executed: number): void {
-    if (this.#phase !== "idle" || (this.#bytesSince < this.#bound && !this.needsRepair)) return;
+    if (this.#phase !== "idle" || (this.#bytesSince < this.#bound && !this.#isWanted)) return;
     const { core, machine, turns } = this.#options;
     // The state machine takes one call at a time, and `#notBefore` delays the retry of a failed
     // save.
@@ -143,7 +157,7 @@ export class Compaction {
     const wanted = this.#isNeededByFollower(index) ? this.#bound : this.#bound / 4;
     // A stopping server keeps the snapshot that it has verified.
     const isDue = this.#bytesSince >= wanted && !this.#isUrgent;
-    if (index === 0 || (!isDue && !this.needsRepair)) return;
+    if (index === 0 || (!isDue && !this.#isWanted)) return;
     if (this.needsRepair) this.#options.log("info", "replaced the damaged snapshot", { index });
     this.#damaged = 0;
     this.#saved = 0;
@@ -230,6 +244,7 @@ export class Compaction {
 
   /** Removes obsolete files, now that the durable log begins after `base`. */
   cleanUp(base: LogBase): void {
+    this.requests.noteDurable(base.index);
     const before = this.#cleaning ?? Promise.resolve();
     const cleaning = before.then(() => this.#cleanUp(base));
     this.#cleaning = cleaning;
@@ -269,7 +284,10 @@ export class Compaction {
         this.#postpone("a new snapshot was not read back as written: check the disk", error);
       else throw error;
       // An abandoned snapshot is not a failure: the server has stopped, or has a newer snapshot.
-      if (!(error instanceof Abandoned)) this.#failure = (error as Error).message;
+      if (!(error instanceof Abandoned)) {
+        this.#failure = (error as Error).message;
+        this.requests.abandon(this.#failure);
+      }
       if (this.needsRepair && !this.#isClosed) this.#options.onRepairFailed?.();
       return;
     }

@@ -1,4 +1,5 @@
 import type { Server, ServerId } from "../../core/index.ts";
+import { counted } from "../../support/counted.ts";
 import type { HandoverAnswer } from "../running-server.ts";
 import type { Transport } from "../transport/transport.ts";
 import { calls } from "./core-calls.ts";
@@ -26,7 +27,12 @@ export class Handover {
    * list when a transfer finds that this server no longer leads.
    */
   #failed: ServerId[] = [];
-  #waiting: ((answer: HandoverAnswer) => void)[] = [];
+  /** The callers, each with the successor that it has named. */
+  #waiting: { readonly to: ServerId | null; resolve(answer: HandoverAnswer): void }[] = [];
+  /** The last reason that the successor has given during this transfer; null for none. */
+  #lastUnfit: string | null = null;
+  /** What the peers were told last about this server. */
+  #wasFit = true;
   #timer: NodeJS.Timeout | null = null;
 
   constructor(options: HandoverOptions) {
@@ -42,7 +48,18 @@ export class Handover {
     return this.#successor !== null;
   }
 
-  /** @param to null for the voter with the most entries, among those that have not failed to take over */
+  /** Tells the peers when this server becomes fit or unfit to take over, so that a leader can choose. */
+  noteFitness(isFit: boolean): void {
+    if (isFit !== this.#wasFit) this.#transport?.tellFitness?.();
+    this.#wasFit = isFit;
+  }
+
+  /**
+   * A successor that is unfit now is still asked, because that may pass before the transfer times
+   * out: it ignores the request until then.
+   *
+   * @param to null for the best voter: see `#bestSuccessor`
+   */
   begin(to: ServerId | null): Promise<HandoverAnswer> {
     const { core } = this.#options;
     if (core.role !== "Leader") {
@@ -52,21 +69,32 @@ export class Handover {
     if (this.#waiting.length >= MAX_HANDOVER_REQUESTS) {
       return Promise.resolve({ refusal: "too many requests wait for a transfer" });
     }
-    const successor = to ?? this.#bestSuccessor();
+    // Any voter will do, so a transfer to a named one is left alone.
+    const successor = to ?? (this.#isNamed ? this.#successor : this.#bestSuccessor());
     const refusal = successor === null ? "no other voter answers" : this.#refusalOf(successor);
     if (successor === null || refusal !== null) {
       // `refusal` is never null here. The `??` is for the compiler.
       return Promise.resolve({ refusal: refusal ?? "" });
     }
-    this.#successor = successor;
     // A leader that loses its majority meanwhile may never learn who leads.
     const timeoutMs = 2 * this.#options.electionTimeoutMs;
     this.#timer ??= setTimeout(
-      () => this.abandon("no other server has taken over in time"),
+      () => this.abandon(`no other server has taken over in time: ${this.#cause}`),
       timeoutMs,
     );
-    calls.transferLeadership(core, successor);
-    return new Promise((resolve) => this.#waiting.push(resolve));
+    this.#ask(successor);
+    return new Promise((resolve) => this.#waiting.push({ to, resolve }));
+  }
+
+  #ask(successor: ServerId): void {
+    this.#successor = successor;
+    this.#lastUnfit = this.#whyUnfit(successor);
+    calls.transferLeadership(this.#options.core, successor);
+  }
+
+  /** Whether a caller waits for one particular successor. */
+  get #isNamed(): boolean {
+    return this.#waiting.some(({ to }) => to !== null);
   }
 
   /** Called after the core has taken steps. Ends the transfer if it has succeeded or failed. */
@@ -79,13 +107,38 @@ export class Handover {
       if (core.knownLeader !== null) this.#end({ refusal: null, leader: core.knownLeader });
       return;
     }
+    const whyUnfit = this.#whyUnfit(successor);
+    this.#lastUnfit = whyUnfit ?? this.#lastUnfit;
     // The core would wait a whole election timeout for a successor that is no longer connected.
     const hasGone = this.#transport?.peer?.(successor)?.isConnected === false;
     if (hasGone) core.successor = null;
     // The core clears its `successor` when it gives up the transfer.
-    if (core.successor !== null) return;
-    this.#failed = [...this.#failed.filter((voter) => voter !== successor), successor];
-    this.#end({ refusal: `${successor} did not take over within an election timeout` });
+    if (core.successor === null) {
+      this.#failed = [...this.#failed.filter((voter) => voter !== successor), successor];
+      this.abandon(`${successor} did not take over within an election timeout: ${this.#cause}`);
+    } else if (whyUnfit !== null && !this.#isNamed) {
+      // The successor may have said so only when it was asked.
+      const better = this.#bestSuccessor();
+      if (better !== null && this.#whyUnfit(better) === null) this.#ask(better);
+    }
+  }
+
+  /** Why the transfer has not succeeded so far. */
+  get #cause(): string {
+    const { core, members } = this.#options;
+    const successor = this.#successor ?? "";
+    if (!members.isUp(successor)) return `${successor} is no longer connected`;
+    if (this.#lastUnfit !== null) return `${successor} says that ${this.#lastUnfit}`;
+    if (core.role !== "Leader") return "this server no longer leads, and knows no leader";
+    if (!members.gate.answers(successor)) return `${successor} does not answer`;
+    const lacking = core.log.lastIndex - (core.matchIndex.get(successor) ?? 0);
+    if (lacking > 0) return `${successor} lacks ${counted(lacking, "entry", "entries")}`;
+    // An earlier release does not say why, and a transport of the user's cannot carry that.
+    return `${successor} has all entries, but its state machine or its disk may be busy`;
+  }
+
+  #whyUnfit(voter: ServerId): string | null {
+    return this.#transport?.peer?.(voter)?.whyUnfitToLead ?? null;
   }
 
   /** Like `abandon`, and the leader takes commands again at once. The successor may still win. */
@@ -107,12 +160,17 @@ export class Handover {
     this.#timer = null;
     this.#successor = null;
     this.#waiting = [];
-    for (const resolve of waiting) resolve(answer);
+    for (const { to, resolve } of waiting) {
+      const isOther = answer.refusal === null && to !== null && to !== answer.leader;
+      resolve(
+        isOther ? { refusal: `${answer.leader} has become the leader instead of ${to}` } : answer,
+      );
+    }
   }
 
   /**
-   * The voter to try next. Those that answer and have not failed come first, and among them the one
-   * with the most entries.
+   * The voter to try next. Those that answer, are fit and have not failed come first, and among them
+   * the one with the most entries.
    */
   #bestSuccessor(): ServerId | null {
     const { core, members } = this.#options;
@@ -121,11 +179,15 @@ export class Handover {
       members.gate.answers(voter) ? (core.matchIndex.get(voter) ?? 0) : -1;
     const ready = core.configuration.voters.filter((voter) => this.#refusalOf(voter) === null);
     // A voter whose state machine hangs has all entries, and still does not take over.
-    // The rank is -1 without a failure, then the oldest failure first, and last for a silent voter.
-    const failureOf = (voter: ServerId): number =>
-      members.gate.answers(voter) ? this.#failed.indexOf(voter) : this.#failed.length;
+    // The rank is -1 without a failure, and then the oldest failure comes first.
+    const failureOf = (voter: ServerId): number => this.#failed.indexOf(voter);
+    const unfitnessOf = (voter: ServerId): number =>
+      members.gate.answers(voter) ? Number(this.#whyUnfit(voter) !== null) : 2;
     ready.sort(
-      (one, other) => failureOf(one) - failureOf(other) || progressOf(other) - progressOf(one),
+      (one, other) =>
+        unfitnessOf(one) - unfitnessOf(other) ||
+        failureOf(one) - failureOf(other) ||
+        progressOf(other) - progressOf(one),
     );
     return ready[0] ?? null;
   }

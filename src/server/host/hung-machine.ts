@@ -44,11 +44,11 @@ export class HungMachine {
   }
 
   /**
-   * Whether this server would be of no use as a leader. Half of the limit is enough, because a
-   * follower begins the same call later than its leader.
+   * Why this server would be of no use as a leader; null if it would. Half of the limit is enough,
+   * because a follower begins the same call later than its leader.
    */
-  get isUnfitToLead(): boolean {
-    return this.#options.turns.overdue(this.#limit / 2) !== null;
+  get whyUnfitToLead(): string | null {
+    return this.#options.turns.overdue(this.#limit / 2);
   }
 
   /**
@@ -59,7 +59,7 @@ export class HungMachine {
     // The caller forgets the leader after each timeout. So a known leader means that this is the
     // first timeout of a row.
     if (this.#options.core.knownLeader !== null) this.#skippedTimeouts = 0;
-    return this.isUnfitToLead && this.#skippedTimeouts++ < SKIPPED_TIMEOUTS;
+    return this.whyUnfitToLead !== null && this.#skippedTimeouts++ < SKIPPED_TIMEOUTS;
   }
 
   /** Called once in each heartbeat interval. */

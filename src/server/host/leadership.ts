@@ -15,6 +15,7 @@ export class LeadershipWatch {
   /** In milliseconds since 1970. */
   #since = Date.now();
   #hasLostMajority = false;
+  #hasEnded = false;
 
   constructor(core: Server, onEvent: (event: ServerEvent) => void) {
     this.#core = core;
@@ -33,6 +34,8 @@ export class LeadershipWatch {
 
   /** Called after the core has taken steps. */
   follow(): void {
+    // The server may fail in the middle of a step.
+    if (this.#hasEnded) return;
     const { id, currentTerm: term, configuration } = this.#core;
     const leader = leaderOf(this.#core);
     // The same leader in a new term is a change. A new term without a leader is not.
@@ -46,6 +49,19 @@ export class LeadershipWatch {
     // A leader that was removed also steps down, but has not lost its majority.
     if (hasSteppedDown && configuration.voters.includes(id)) this.#noteMajority({ isHeard: false });
     if (leader !== null && this.#hasLostMajority) this.#noteMajority({ isHeard: true });
+  }
+
+  /** The server has stopped or failed. Its core takes no more steps, and still names a leader. */
+  end(): void {
+    this.#hasEnded = true;
+    if (this.#leader === null) return;
+    this.#leader = null;
+    this.#since = Date.now();
+    try {
+      this.#onEvent({ type: "leader", leader: null, term: this.#core.currentTerm });
+    } catch {
+      // The server must still close its files.
+    }
   }
 
   #noteMajority({ isHeard }: { isHeard: boolean }): void {

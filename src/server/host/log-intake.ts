@@ -1,11 +1,11 @@
-import type { Server, Term } from "../../core/index.ts";
+import type { Command, Server, Term } from "../../core/index.ts";
 import type { HostCounters } from "../monitoring/metrics.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
 import type { BatchPace } from "./batch-pace.ts";
 import { calls } from "./core-calls.ts";
 import type { Handover } from "./handover.ts";
 import type { Proposals } from "./proposals.ts";
-import { withTime } from "./timestamps.ts";
+import { beginsLikeTime, withTime } from "./timestamps.ts";
 
 interface LogIntakeOptions {
   readonly core: Server;
@@ -33,8 +33,10 @@ export class LogIntake {
     if (!batchPace.allows(proposals.batchesAfter(core.commitIndex))) return;
     const queued = proposals.queuedCommands();
     const time = Date.now();
-    const commands =
-      machine.timestamps === true ? queued.map((command) => withTime(command, time)) : queued;
+    const hasTimes = machine.timestamps === true;
+    const stamped = (command: Command): Command =>
+      hasTimes || beginsLikeTime(command) ? withTime(command, time) : command;
+    const commands = hasTimes || queued.some(beginsLikeTime) ? queued.map(stamped) : queued;
     const first = calls.propose(core, commands);
     // This server does not lead any more. Nothing was appended, so the clients can safely retry.
     if (first === null) {

@@ -1,11 +1,18 @@
 /** Calls the user's state machine, and checks that it keeps to its interface. */
 import type { Command, Index } from "../../core/index.ts";
 import { type SnapshotText, stringsOf, wholeText } from "../codec/index.ts";
+import { checkedAnswer, TEXTS, WrongResult } from "../machine/checks.ts";
+import {
+  MissingWrapper,
+  markedSnapshot,
+  restoreInParts,
+  restoreWhole,
+} from "../machine/snapshot-marks.ts";
 import { quoteValue } from "../settings/settings.ts";
 import type { AnyStateMachine, CommandContext } from "../state-machine.ts";
 import { SnapshotDamage } from "../storage/snapshots.ts";
 import { LogDamage } from "../storage/storage.ts";
-import { isThenable } from "../thenable.ts";
+import { isThenable, type MaybePromise, mapResult } from "../thenable.ts";
 
 /**
  * A state machine broke the rules of its interface. The message names the method, the fault and the
@@ -17,9 +24,6 @@ export class StateMachineFault extends Error {
     this.name = "StateMachineFault";
   }
 }
-
-/** The result of a call: a promise if the state machine is async. */
-export type MaybePromise<Value> = Value | Promise<Value>;
 
 /**
  * Applies a command. The answer must be a text even if no client waits for it, so that a fault is
@@ -38,15 +42,12 @@ export function applyTo(
   try {
     answer = machine.apply(command, index, isAwaited, context);
   } catch (error) {
-    throw threwFault("apply", `for the command at index ${index}`, error);
+    throw faultOf("apply", `for the command at index ${index}`, error);
   }
   // The fast path: most commands need no closure.
   if (typeof answer === "string") return answer;
-  const where = () => `for the command at index ${index}`;
-  return checkResult("apply", where, answer, (result) => {
-    if (typeof result === "string") return result;
-    throw wrongResult("apply", `returned ${quoteValue(result)} ${where()}`, result);
-  });
+  const result = () => mapResult(answer, (value) => checkedAnswer(value, TEXTS));
+  return withFaults("apply", () => `for the command at index ${index}`, result);
 }
 
 /** Answers a query, or returns the fault. A query changes nothing, so the server can continue. */
@@ -55,45 +56,32 @@ export function answerOf(
   query: string,
   executed: Index,
 ): string | StateMachineFault {
-  let answer: unknown;
-  const at = `for a query at index ${executed}`;
   try {
-    answer = machine.query(query);
+    return checkedAnswer(machine.query(query), TEXTS);
   } catch (error) {
-    return new StateMachineFault(
-      `the state machine's query threw ${at}: ${messageOf(error)}`,
-      error,
-    );
+    const text = faultText("query", `for a query at index ${executed}`, error);
+    return new StateMachineFault(text, causeOf(error));
   }
-  if (typeof answer === "string") return answer;
-  ignoreRejection(answer);
-  return new StateMachineFault(
-    `the state machine's query returned ${quoteValue(answer)} ${at}: a text is expected${hintFor(answer)}`,
-  );
 }
 
 /**
  * The current state, in pieces. All pieces are read at once, because a generator would read the
- * state only later. If the state machine sets `snapshotIsCopy`, they are read one by one instead. A
- * single text counts as one piece.
+ * state only later. If the state machine sets `snapshotIsCopy`, they are read one by one instead.
  *
  * @throws StateMachineFault, also while the pieces are read
  */
 export function snapshotOf(machine: AnyStateMachine, index: Index): MaybePromise<Iterable<string>> {
   const where = () => `at index ${index}`;
-  return callAndCheck(
-    "snapshot",
-    where,
-    () => machine.snapshot(),
-    (pieces) => {
-      if (typeof pieces === "string") return [pieces];
-      if (!isIterable(pieces)) {
-        const what = `returned ${quoteValue(pieces)} ${where()}`;
-        throw wrongResult("snapshot", what, pieces, "an iterable of texts");
-      }
-      const checked = checkedPieces(pieces, index);
-      return machine.snapshotIsCopy === true ? checked : [...checked];
-    },
+  function* read(pieces: Iterable<string>): Generator<string> {
+    try {
+      yield* pieces;
+    } catch (error) {
+      throw faultOf("snapshot", where(), error);
+    }
+  }
+  return mapResult(
+    withFaults("snapshot", where, () => markedSnapshot(machine)),
+    (pieces) => (machine.snapshotIsCopy === true ? read(pieces) : [...read(pieces)]),
   );
 }
 
@@ -123,14 +111,14 @@ export async function restoreTo(
     }
   }
   const call = machine.restoreParts
-    ? () => machine.restoreParts?.(parts())
+    ? () => restoreInParts(machine, parts())
     : await wholeText(text).then(
-        (whole) => () => machine.restore(whole),
+        (whole) => () => restoreWhole(machine, whole),
         (error: unknown) => Promise.reject(asLogDamage(error)),
       );
   const where = () => `for the snapshot up to index ${index}`;
   try {
-    await callAndCheck("restore", where, call, () => {});
+    await withFaults("restore", where, call);
   } catch (error) {
     throw readError ?? error;
   }
@@ -143,82 +131,39 @@ function asLogDamage(error: unknown): unknown {
   return error instanceof SnapshotDamage ? new LogDamage(error.file, 0, error.reason) : error;
 }
 
-/** Calls a method, and checks its result. */
-function callAndCheck<Value>(
+/** Makes a call, which may be async. Any error of it becomes a StateMachineFault. */
+function withFaults<Value>(
   method: string,
   where: () => string,
-  call: () => unknown,
-  check: (result: unknown) => Value,
+  call: () => MaybePromise<Value>,
 ): MaybePromise<Value> {
-  let result: unknown;
+  const fail = (error: unknown): never => {
+    throw faultOf(method, where(), error);
+  };
   try {
-    result = call();
+    const result = call();
+    return isThenable(result) ? Promise.resolve(result).catch(fail) : result;
   } catch (error) {
-    throw threwFault(method, where(), error);
-  }
-  return checkResult(method, where, result, check);
-}
-
-/** Checks the result of a method, which may be a promise. */
-function checkResult<Value>(
-  method: string,
-  where: () => string,
-  result: unknown,
-  check: (result: unknown) => Value,
-): MaybePromise<Value> {
-  if (!isThenable(result)) return check(result);
-  return Promise.resolve(result).then(check, (error) => {
-    throw threwFault(method, where(), error);
-  });
-}
-
-function* checkedPieces(pieces: Iterable<unknown>, index: Index): Generator<string> {
-  const iterator = pieces[Symbol.iterator]();
-  for (;;) {
-    let next: IteratorResult<unknown>;
-    try {
-      next = iterator.next();
-    } catch (error) {
-      throw threwFault("snapshot", `at index ${index}`, error);
-    }
-    if (next.done === true) return;
-    // Joining any other value with the texts would give a corrupt state.
-    if (typeof next.value === "string") yield next.value;
-    else
-      throw wrongResult("snapshot", `gave ${quoteValue(next.value)} at index ${index}`, next.value);
+    return fail(error);
   }
 }
 
-const ADVICE = "Nothing is lost: mend it, and start the server again";
-
-function threwFault(method: string, where: string, error: unknown): StateMachineFault {
-  const text = `the state machine's ${method} threw ${where}: ${messageOf(error)}. ${ADVICE}`;
-  return new StateMachineFault(text, error);
+function faultOf(method: string, where: string, error: unknown): StateMachineFault {
+  const advice = "Nothing is lost: mend it, and start the server again";
+  return new StateMachineFault(`${faultText(method, where, error)}. ${advice}`, causeOf(error));
 }
 
-function wrongResult(method: string, what: string, result: unknown, expected = "a text") {
-  const hint = hintFor(result);
-  ignoreRejection(result);
-  return new StateMachineFault(
-    `the state machine's ${method} ${what}: ${expected} is expected${hint}. ${ADVICE}`,
-  );
+function faultText(method: string, where: string, error: unknown): string {
+  const subject = `the state machine's ${method}`;
+  if (error instanceof WrongResult) return `${subject} ${error.what} ${where}: ${error.expected}`;
+  const verb = error instanceof MissingWrapper ? "was not called" : "threw";
+  const message = error instanceof Error ? error.message : quoteValue(error);
+  return `${subject} ${verb} ${where}: ${message}`;
 }
 
-function hintFor(result: unknown): string {
-  return isThenable(result) ? " (it cannot be async)" : "";
-}
-
-/** Avoids an unhandled rejection, which would end the process, for a promise that we reject. */
-function ignoreRejection(result: unknown): void {
-  if (isThenable(result)) Promise.resolve(result).catch(() => {});
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : quoteValue(error);
-}
-
-function isIterable(result: unknown): result is Iterable<unknown> {
-  return typeof result === "object" && result !== null && Symbol.iterator in result;
+/** Only an error of the user's own code is a cause. */
+function causeOf(error: unknown): unknown {
+  return error instanceof WrongResult || error instanceof MissingWrapper ? undefined : error;
 }
 
 /** Answers are written to their clients when the turn ends, some 20 microseconds each. */

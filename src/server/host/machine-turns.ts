@@ -1,7 +1,7 @@
 import { performance } from "node:perf_hooks";
 import type { Index } from "../../core/index.ts";
 import { type Log, type QuietLog, quietLog } from "../monitoring/log.ts";
-import type { MaybePromise } from "./machine-calls.ts";
+import type { MaybePromise } from "../thenable.ts";
 
 export interface MachineTurnsOptions {
   /** A call that takes longer is logged. */

@@ -165,13 +165,15 @@ export class Members {
     return this.#addressesOf(server)[0] ?? null;
   }
 
-  view(): ClusterMembers {
+  /** @param hasStopped the core still names the leader that it knew last */
+  view(hasStopped: boolean): ClusterMembers {
     const { core } = this.#options;
+    const leader = hasStopped ? null : leaderOf(core);
     const { configuration } = core;
     return {
       id: core.id,
-      leader: leaderOf(core),
-      members: membersOf(configuration).map((id) => this.#memberOf(id)),
+      leader,
+      members: membersOf(configuration).map((id) => this.#memberOf(id, leader === core.id)),
       index: this.#configurationIndex,
       isChanging: isJoint(configuration) || !core.rules.latestChangeIsCommitted(core),
       lastIndex: core.log.lastIndex,
@@ -282,10 +284,9 @@ export class Members {
     return canBeDialled ? listen : (this.addressOf(core.id) ?? "");
   }
 
-  #memberOf(id: ServerId): Member {
+  #memberOf(id: ServerId, isLeader: boolean): Member {
     const { core } = this.#options;
     const { voters, newVoters, learners } = core.configuration;
-    const isLeader = core.role === "Leader";
     const lastIndex = id === core.id ? core.log.lastIndex : (core.matchIndex.get(id) ?? 0);
     // Outside a joint phase there are no new voters, and nobody joins or leaves.
     const keepsVote = newVoters.length === 0 || (voters.includes(id) && newVoters.includes(id));

@@ -21,6 +21,7 @@ import { Persistence } from "./persistence.ts";
 import { PreVote } from "./pre-vote.ts";
 import { Proposals } from "./proposals.ts";
 import { Reads } from "./reads.ts";
+import { Replay } from "./replay.ts";
 import { Requests } from "./requests.ts";
 
 /** The host's methods that its parts call. */
@@ -156,6 +157,7 @@ export function createParts(options: HostOptions, host: HostCalls) {
     onAccepted: () => host.schedule(),
   });
   const batchPace = new BatchPace(() => host.schedule());
+  const execution = new Execution({ core, machine, snapshots, turns, proposals, compaction });
   return {
     counters,
     proposals,
@@ -176,6 +178,7 @@ export function createParts(options: HostOptions, host: HostCalls) {
     intake: new LogIntake({ core, machine, proposals, batchPace, handover, counters }),
     peerTraces: new PeerTraces(trace !== null, log),
     backups: new Backups({ core, machine, turns }),
-    execution: new Execution({ core, machine, snapshots, turns, proposals, compaction }),
+    execution,
+    replay: new Replay(core, execution),
   };
 }

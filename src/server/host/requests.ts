@@ -1,14 +1,13 @@
 import { performance } from "node:perf_hooks";
 import { type Command, isOfMembers, type Server } from "../../core/index.ts";
+import { RESERVED_FOR_MEMBERS } from "../codec/client.ts";
 import type { HostCounters } from "../monitoring/metrics.ts";
 import type { Outcome } from "../running-server.ts";
 import { hasLongKey, KEY_TOO_LONG } from "../session-commands.ts";
 import { quoteValue } from "../settings/settings.ts";
-import { MAX_KEY_LENGTH } from "../state-machine/commands.ts";
 import { commandTooLong } from "../transport/transport.ts";
 import type { Done, Proposals } from "./proposals.ts";
 import type { Reads } from "./reads.ts";
-import { timeOf } from "./timestamps.ts";
 
 export interface RequestsOptions {
   readonly core: Server;
@@ -31,6 +30,10 @@ export interface RequestsOptions {
 /** Accepts or at once refuses the commands and reads of clients, and counts their outcomes. */
 export class Requests {
   readonly #options: RequestsOptions;
+  /** How many commands were accepted, and how many of these have their outcome. */
+  readonly #commands = { accepted: 0, ended: 0 };
+  /** Each waits until `ended` has reached `after`. The oldest is first. */
+  readonly #barriers: { readonly after: number; readonly done: Done }[] = [];
 
   constructor(options: RequestsOptions) {
     this.#options = options;
@@ -42,20 +45,36 @@ export class Requests {
     if (refusal !== null) {
       this.#end(done, { status: "refused", reason: refusal });
     } else if (isOfMembers(command)) {
-      const reason =
-        'a command must not begin with "§members ", which marks a change of the members';
-      this.#end(done, { status: "refused", reason });
+      this.#end(done, { status: "refused", reason: RESERVED_FOR_MEMBERS });
     } else if (!core.rules.takesCommands(core) && !isHandingOver()) {
       // During a handover the command is queued instead, until it is known who leads.
       this.#end(done, { status: "notLeader", leader: core.knownLeader });
-    } else if (bringsLongKey(command)) {
+    } else if (hasLongKey(command)) {
       this.#end(done, { status: "refused", reason: KEY_TOO_LONG });
     } else if (isLogFull()) {
       this.#end(done, { status: "refused", reason: "a snapshot is being written: try again" });
     } else if (!proposals.add(command, this.#measured("command", done))) {
       this.#end(done, { status: "refused", reason: "too many commands wait: try again" });
     } else {
+      this.#commands.accepted++;
       onAccepted();
+    }
+  }
+
+  /**
+   * Confirms the latest state, after the commands that were accepted so far. Commands end in their
+   * order while the server leads. If it leads again later, the confirmation covers its whole log.
+   */
+  barrier(done: Done): void {
+    const { accepted, ended } = this.#commands;
+    if (ended === accepted || this.#options.core.role !== "Leader") this.confirmLatest(done);
+    else this.#barriers.push({ after: accepted, done });
+  }
+
+  #noteCommandEnded(): void {
+    const ended = ++this.#commands.ended;
+    while (this.#barriers.length > 0 && this.#barriers[0]?.after === ended) {
+      this.confirmLatest(this.#barriers.shift()?.done as Done);
     }
   }
 
@@ -96,6 +115,7 @@ export class Requests {
       if (outcome.status === "executed") {
         counters.requestSeconds[kind].observe((performance.now() - begin) / 1000);
       }
+      if (kind === "command") this.#noteCommandEnded();
       try {
         this.#end(done, outcome);
       } catch (error) {
@@ -117,12 +137,4 @@ export class Requests {
     this.#options.counters.outcomes[outcome.status]++;
     done(outcome);
   }
-}
-
-/**
- * Whether the state machine would get too long a session key. A client may put a timestamp of its
- * own before its command, and the state machine gets only what follows that.
- */
-function bringsLongKey(command: Command): boolean {
-  return command.length > MAX_KEY_LENGTH && hasLongKey(timeOf(command)[0]);
 }

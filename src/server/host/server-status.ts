@@ -5,19 +5,26 @@ import type { HostOptions } from "./host-options.ts";
 import { leaderOf } from "./leadership.ts";
 import type { HostParts } from "./parts.ts";
 
-/** The status that a server reports. */
-export function statusOf(options: HostOptions, parts: HostParts): ServerStatus {
+/**
+ * A stopping server refuses new requests, but still takes steps to finish the accepted ones. A server
+ * that has failed is stopped at once.
+ */
+export type HostState = "starting" | "running" | "stopping" | "stopped";
+
+/** The status that a server reports. The core of a stopped server keeps the role that it had. */
+export function statusOf(options: HostOptions, parts: HostParts, state: HostState): ServerStatus {
   const { core, clusterId, trace } = options;
   const { execution, heard, history, leadership, members, peerTraces } = parts;
-  const notReady = whyNotReady(options, parts);
-  const { id, role } = core;
+  const notReady = whyNotReady(options, parts, state);
+  const { id } = core;
+  const role = state === "stopped" ? "Follower" : core.role;
   const isLeader = role === "Leader";
   return {
     id,
     clusterId,
     role,
     currentTerm: core.currentTerm,
-    knownLeader: leaderOf(core),
+    knownLeader: state === "stopped" ? null : leaderOf(core),
     leaderSince: leadership.since,
     lastIndex: core.log.lastIndex,
     commitIndex: core.commitIndex,
@@ -39,16 +46,28 @@ export function statusOf(options: HostOptions, parts: HostParts): ServerStatus {
 const HUNG_TIMEOUTS = 4;
 
 /** Why a server cannot serve, whether there is a leader or not; null if it can. */
-export function whyNotReady(
-  { timing, diskWaits }: HostOptions,
-  { history, members, persistence, turns }: HostParts,
-): string | null {
+export function whyNotReady(options: HostOptions, parts: HostParts, state: HostState) {
+  if (state === "stopped") return "it has stopped";
+  return (
+    troubleOf(options, parts) ?? (state === "stopping" ? "it is stopping" : parts.replay.obstacle())
+  );
+}
+
+/** When the oldest unfinished operation on the disk began; null if there is none. */
+export function waitsForDiskSince({ diskWaits }: HostOptions, { history, persistence }: HostParts) {
+  const writes = [persistence.writingSince, history?.writingSince, ...(diskWaits?.() ?? [])];
+  const pending = writes.filter((since) => typeof since === "number");
+  return pending.length === 0 ? null : Math.min(...pending);
+}
+
+/** The reasons for not being ready that an operator must look into. A replay or a stop is none. */
+export function troubleOf(options: HostOptions, parts: HostParts): string | null {
+  const { timing } = options;
+  const { history, members, turns } = parts;
   if (history?.hasLostData === true) return "it has lost data and must be replaced";
   const limit = stallMilliseconds(timing);
-  // For each kind of disk operation, when the pending one began. It is not a number if none is
-  // pending.
-  const writes = [persistence.writingSince, history?.writingSince, ...(diskWaits?.() ?? [])];
-  if (writes.some((since) => typeof since === "number" && performance.now() - since > limit)) {
+  const since = waitsForDiskSince(options, parts);
+  if (since !== null && performance.now() - since > limit) {
     return `its disk has stalled: a write has not been flushed within ${limit} ms`;
   }
   const obstacle = history?.obstacle ?? null;

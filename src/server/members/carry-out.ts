@@ -1,6 +1,7 @@
 import { setTimeout as wait } from "node:timers/promises";
 import type { Index } from "../../core/index.ts";
 import type { RunningServer } from "../running-server.ts";
+import { faultOfChange } from "./change-form.ts";
 import { nextStep } from "./plan.ts";
 import {
   type ClusterMembers,
@@ -73,6 +74,8 @@ export async function carryOut(
   options: ChangeOptions = {},
   refusedMilliseconds = Number.POSITIVE_INFINITY,
 ): Promise<ClusterMembers> {
+  const fault = faultOfChange(change);
+  if (fault !== null) throw new MembersError(fault);
   const { patienceMilliseconds = NO_PROGRESS_MILLISECONDS, onProgress } = options;
   let reported = { kind: "", text: "", at: 0 };
   // The last index of the server that catches up, as of the previous poll; 0 if none does.

@@ -50,6 +50,8 @@ export function nextStep(
       return nextStepToAdd(current, change, change.old, caughtUpTo, { hasBegun });
     case "remove":
       return nextStepToRemove(current, change.id, { hasBegun });
+    case "demote":
+      return nextStepToDemote(current, change.id);
     case "move":
       return nextStepToMove(current, change.id, change.address);
   }
@@ -94,6 +96,9 @@ function nextStepToAdd(
     );
   }
   const staysLearner = "learner" in rest && rest.learner === true;
+  if (staysLearner && member.role === "voter") {
+    throw new MembersError(`${id} is a voter already: to make it a learner, demote it`);
+  }
   // The new server has its final role. Only the removal of `old` may remain.
   if (member.role === "voter" || staysLearner) {
     if (leaving === undefined) return { type: "done" };
@@ -133,10 +138,24 @@ function nextStepToRemove(
     if (hasBegun || current.left.includes(id)) return { type: "done" };
     throw notAMemberError(current, id);
   }
-  const voters = idsOf(current, "voter").filter((voter) => voter !== id);
-  if (voters.length === 0) throw new MembersError(`${id} is the only voter: add another one first`);
+  const voters = votersWithout(current, id);
   const learners = idsOf(current, "learner").filter((learner) => learner !== id);
   return { type: "step", text: `${id} leaves`, step: stepAfter(current, { voters, learners }) };
+}
+
+function nextStepToDemote(current: ClusterMembers, id: ServerId): NextStep {
+  const member = memberOf(current, id);
+  if (member === undefined) throw notAMemberError(current, id);
+  if (member.role === "learner") return { type: "done" };
+  const learners = [...idsOf(current, "learner"), id];
+  const step = stepAfter(current, { voters: votersWithout(current, id), learners });
+  return { type: "step", text: `${id} becomes a learner`, step };
+}
+
+function votersWithout(current: ClusterMembers, id: ServerId): readonly ServerId[] {
+  const voters = idsOf(current, "voter").filter((voter) => voter !== id);
+  if (voters.length === 0) throw new MembersError(`${id} is the only voter: add another one first`);
+  return voters;
 }
 
 function nextStepToMove(current: ClusterMembers, id: ServerId, address: string): NextStep {

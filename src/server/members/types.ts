@@ -48,6 +48,8 @@ export type MemberChange =
       readonly learner?: boolean;
     }
   | { readonly type: "remove"; readonly id: ServerId }
+  /** A voter becomes a learner. It cannot get a vote again under its name. */
+  | { readonly type: "demote"; readonly id: ServerId }
   /** A new server replaces one that may be dead. */
   | {
       readonly type: "replace";

@@ -10,6 +10,7 @@ export interface MetricSample {
   readonly suffix?: "_bucket" | "_sum" | "_count";
 }
 
+/** One metric of a server, as Prometheus reads it. */
 export interface Metric {
   /** Letters, digits and `_`, such as `lockstep_commit_index`. */
   readonly name: string;

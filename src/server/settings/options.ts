@@ -56,7 +56,10 @@ export interface NodeServerOptions {
   };
   /** Gets each line of the server's log. By default nothing is logged. */
   readonly log?: Log;
-  /** Called when another server leads, the majority is lost, or a snapshot is there. It must not throw. */
+  /**
+   * Called when another server leads, the majority is lost, a snapshot is there, or the server has
+   * stopped. It must not throw.
+   */
   readonly onEvent?: (event: ServerEvent) => void;
   /** Other times than the defaults, such as `{ electionTimeoutMs: 2000 }`. */
   readonly timing?: Partial<Timing>;

@@ -1,6 +1,6 @@
 /** The valid options of a server: for `startServer`, and for the file of `lockstep serve`. */
 import { SERVER_NAME } from "../../trace/format.ts";
-import type { AnyStateMachine } from "../state-machine.ts";
+import { checkMachine } from "../machine/checks.ts";
 import type { Files } from "../storage/files.ts";
 import { isAddress } from "../transport/address.ts";
 import { checkOwnCertificate } from "../transport/tls.ts";
@@ -150,7 +150,7 @@ export const SERVER_SETTINGS: SettingsOf<NodeServerOptions> = {
 export function checkOptions(options: NodeServerOptions): void {
   checkSettings(SERVER_SETTINGS, options);
   checkServers(options);
-  checkMachine(options.machine);
+  checkMachine(options.machine, "(machine)");
   if ((options.tls ?? null) !== null) checkOwnCertificate(options.tls as TlsOptions, options.id);
   const { heartbeatMs, electionTimeoutMs } = { ...DEFAULT_TIMING, ...onlyGiven(options.timing) };
   if (electionTimeoutMs >= 2 * heartbeatMs) return;
@@ -181,18 +181,5 @@ function checkServers({ id, servers, http, joins, listen }: NodeServerOptions): 
   if (unknownServer === undefined || http?.[id] !== undefined) return;
   throw new SettingError(
     `http names server ${unknownServer}, which is not in the cluster: ${names.join(", ")}.`,
-  );
-}
-
-/** With a method missing, the server would become leader and then fail at the first command. */
-function checkMachine(machine: Partial<AnyStateMachine> | null | undefined): void {
-  for (const method of ["apply", "query", "snapshot", "restore"] as const) {
-    if (typeof machine?.[method] === "function") continue;
-    throw new SettingError(`the state machine (machine) has no method ${method}.`);
-  }
-  if (machine?.snapshotIsCopy !== true) return;
-  if (Object.prototype.toString.call(machine.snapshot) !== "[object GeneratorFunction]") return;
-  throw new SettingError(
-    "the state machine (machine) has snapshotIsCopy, and its snapshot is a generator, which copies nothing when it is called: copy the state in snapshot, and return a generator of the copy's pieces.",
   );
 }

@@ -42,6 +42,7 @@ const LOCK = "lock";
 
 /** The prefix of `lock.after-TOKEN`. That file names the successor of the owner with that token. */
 const SUCCESSOR = "lock.after-";
+const SUCCESSOR_NAME = /^lock\.after-[0-9a-f]+$/;
 
 /** How often the lock may change its owner during one `acquire`, before that gives up. */
 const MAX_ATTEMPTS = 100;
@@ -201,7 +202,7 @@ class Attempt {
     }
     await rename(this.#draft, this.#path);
     const names = await readdir(this.#folder);
-    for (const name of names.filter((found) => found.startsWith(SUCCESSOR))) {
+    for (const name of names.filter((found) => SUCCESSOR_NAME.test(found))) {
       await rm(join(this.#folder, name), { force: true });
     }
     return true;

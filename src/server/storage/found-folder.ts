@@ -1,3 +1,4 @@
+import { dirname } from "node:path";
 import { SERVER_NAME } from "../../trace/format.ts";
 import type { Pieces } from "../codec/index.ts";
 import { NO_HISTORY } from "../history/history.ts";
@@ -5,13 +6,13 @@ import { SettingError } from "../settings/settings.ts";
 import { openDisk } from "./disk-storage.ts";
 import type { Files } from "./files.ts";
 import { FolderLock } from "./folder-lock.ts";
-import { claimFolder, type Identity, isHalfRestored, RESTORING } from "./identity.ts";
+import { claimFolder, type Identity, RESTORING } from "./identity.ts";
 import { IDENTITY_FILE } from "./identity-file.ts";
+import { leftoversIn } from "./leftovers.ts";
 import { lockedFiles } from "./locked-files.ts";
 import { baseOf, type SnapshotInfo } from "./snapshots.ts";
 import { newStamp } from "./stamp.ts";
 import { Unfinished } from "./unfinished.ts";
-import { FLUSH_MARK } from "./wal/flush-mark.ts";
 
 export interface FoundingOptions {
   readonly files: Files;
@@ -22,6 +23,8 @@ export interface FoundingOptions {
   readonly snapshot: SnapshotInfo;
   /** The text of the snapshot. */
   readonly pieces: Pieces;
+  /** For a backup whose `restoredFrom` is known only after the pieces are read. */
+  digest?(): string;
   readonly segmentBytes: number;
 }
 
@@ -40,9 +43,15 @@ export async function foundFolder(options: FoundingOptions): Promise<void> {
     throw error;
   });
   try {
-    // Either way the folder has the file RESTORING from here on, so no server starts from it.
-    if (names.length > 0) await removeLeftovers(files, folder, names);
-    else await (await files.open(`${folder}/${RESTORING}`, "new")).close();
+    // The folder has the file RESTORING from here on, so no server starts from it.
+    if (!(await files.list(folder)).includes(RESTORING)) {
+      await (await files.open(`${folder}/${RESTORING}`, "new")).close();
+    }
+    for (const name of names) {
+      await files.remove(`${folder}/${name}`);
+      // Otherwise a power loss could bring a file back without the stamp that vouches for it.
+      await files.syncFolder(dirname(`${folder}/${name}`));
+    }
     await files.syncFolder(folder);
     const stamp = newStamp(own.clusterId, own.id);
     const where = { files, folder, segmentBytes, onTrace: () => {} };
@@ -62,7 +71,8 @@ export async function foundFolder(options: FoundingOptions): Promise<void> {
     }
     // This comes last, because a claimed folder must have its log.
     const history = { ...NO_HISTORY, isRestored: true };
-    await claimFolder(files, folder, { ...own, history, hasFlushMark: true, stamp });
+    const late = options.digest && { restoredFrom: options.digest() };
+    await claimFolder(files, folder, { ...own, ...late, history, hasFlushMark: true, stamp });
     await files.remove(`${folder}/${RESTORING}`);
   } catch (error) {
     // With this file the folder would count as finished, and a second restore would refuse it.
@@ -73,15 +83,6 @@ export async function foundFolder(options: FoundingOptions): Promise<void> {
   }
 }
 
-/** The files of an unfinished restore. Throws a SettingError if the folder holds anything else. */
-async function leftoversIn(files: Files, folder: string): Promise<readonly string[]> {
-  const names = (await files.list(folder)).filter(
-    (name) => !/^(lost\+found|lock(\..*)?)$/.test(name),
-  );
-  if (names.length === 0 || isHalfRestored(names)) return names;
-  throw new SettingError(`${folder} is not empty: a backup is restored into a new folder.`);
-}
-
 /** Rejects a backup or names that a server could not start from. */
 function assertUsable({ servers }: Identity, snapshot: SnapshotInfo): void {
   const wrong = servers.find((name) => !SERVER_NAME.test(name));
@@ -90,13 +91,5 @@ function assertUsable({ servers }: Identity, snapshot: SnapshotInfo): void {
     throw new SettingError(
       "the backup is empty: its server had applied nothing yet. Use another backup, or run lockstep recover on a server's folder.",
     );
-  }
-}
-
-async function removeLeftovers(files: Files, folder: string, names: readonly string[]) {
-  if (names.includes(FLUSH_MARK)) await files.remove(`${folder}/${FLUSH_MARK}`);
-  for (const inner of names.filter((name) => name === "wal" || name === "snapshots")) {
-    const path = `${folder}/${inner}`;
-    for (const name of await files.list(path)) await files.remove(`${path}/${name}`);
   }
 }

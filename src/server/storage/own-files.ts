@@ -21,6 +21,9 @@ import { FLUSH_MARK, readFlushMark } from "./wal/flush-mark.ts";
 import { recoverLog } from "./wal/recover.ts";
 import { segmentName } from "./wal/segment.ts";
 
+/** The first segment begins with a checkpoint and a stamp. */
+const RECORDS_OF_A_NEW_LOG = 2;
+
 /** A claimed folder in which no file has the stamp of another folder. */
 export interface CheckedFolder {
   readonly files: Files;
@@ -44,7 +47,9 @@ export async function checkStamps(files: Files, folder: string): Promise<Checked
   const fields = (await readIdentity(files, folder)) ?? {};
   const stamp = isStamp(fields.stamp) ? fields.stamp : null;
   const adopted = isObject(fields.adopted) ? fields.adopted : {};
-  const found = await stampedFilesOf(files, folder);
+  const asStamped = await stampedFilesOf(files, folder);
+  const found =
+    stamp === null ? await withoutAbandonedStamps(asStamped, { files, folder, fields }) : asStamped;
   const unknown = found.filter(
     (file) => !hasStamp(file, stamp) && adopted[file.name] !== file.fingerprint,
   );
@@ -59,6 +64,29 @@ export async function checkStamps(files: Files, folder: string): Promise<Checked
   if (markStamp !== null && mayBeLater(markStamp, checked)) await assertMarkMatches(files, folder);
   refuse(checked, foreign);
   return checked;
+}
+
+/**
+ * An interrupted first start leaves an empty first segment and `flushed`, with a stamp that never got
+ * into `server.json`. An earlier release may then claim the folder, and continue that segment. Such
+ * stamps mean nothing, so the files count as those of that release.
+ */
+async function withoutAbandonedStamps(
+  found: readonly StampedFile[],
+  { files, folder, fields }: Pick<CheckedFolder, "files" | "folder" | "fields">,
+): Promise<readonly StampedFile[]> {
+  const stamped = found.filter(({ stamp }) => stamp !== null);
+  const { cluster, server } = newStampOf(fields);
+  const isOfFirstStart = ({ name, stamp }: StampedFile): boolean =>
+    (name === FLUSH_MARK || name === `wal/${segmentName(1)}`) &&
+    stamp?.history === null &&
+    stamp.cluster === cluster &&
+    stamp.server === server;
+  if (stamped.length === 0 || !stamped.every(isOfFirstStart)) return found;
+  // A stamped mark that has moved shows that a server has run under that stamp.
+  const mark = await readFlushMark(files, folder);
+  if (mark?.isStamped === true && mark.number > RECORDS_OF_A_NEW_LOG) return found;
+  return found.map((file) => ({ ...file, stamp: null }));
 }
 
 /** Whether this may be a later stamp of the folder. Then the wrong file may be `server.json`. */

@@ -172,7 +172,7 @@ export class SnapshotStore implements Snapshots {
   /** At a start: removes all but the one that the log begins after, unfinished ones too. */
   async keepOnly(base: LogBase): Promise<void> {
     const kept = snapshotName(base);
-    await this.#remove((name) => name !== kept && (NAME.test(name) || name.endsWith(DRAFT_ENDING)));
+    await this.#remove((name) => name !== kept && (NAME.test(name) || DRAFT_NAME.test(name)));
   }
 
   /** Removes the snapshots before the one that the log begins after. */
@@ -254,6 +254,9 @@ function asDamage(path: string, error: unknown): unknown {
 }
 
 const NAME = /^(\d{12})-\d+\.snapshot$/;
+
+/** Release 0.1.0 did not number its drafts. */
+const DRAFT_NAME = /^\d{12}-\d+\.snapshot(\.\d+)?\.draft$/;
 
 /** Whether a file in the folder `snapshots` is a finished snapshot. */
 export function isSnapshotName(name: string): boolean {

@@ -106,3 +106,8 @@ function faultText(address: Address, error: NodeJS.ErrnoException): string {
       return `${where} cannot be listened on: ${error.message}.`;
   }
 }
+
+/** Whether two lists have the same addresses, in the same order. */
+export function areSameAddresses(some: readonly Address[], others: readonly Address[]): boolean {
+  return some.map(addressText).join() === others.map(addressText).join();
+}

@@ -11,7 +11,7 @@ interface Handshake {
 }
 
 export interface HandshakesOptions {
-  /** The limit of handshakes in progress. */
+  /** The limit of handshakes in progress. A burst of clients waits here for the process. */
   readonly most: number;
   readonly milliseconds: number;
   readonly descriptors: Descriptors;
@@ -35,7 +35,9 @@ export class Handshakes {
 
   /** Tracks a newly accepted connection. With TLS, this is the TCP socket below it. */
   begin(socket: Socket): void {
-    const { most, milliseconds, descriptors } = this.#options;
+    const { milliseconds, descriptors } = this.#options;
+    // Connections that prove nothing must leave most descriptors to the clients.
+    const most = Math.min(this.#options.most, descriptors.limit / 4);
     const timer = setTimeout(() => this.#drop(socket, "its handshake took too long"), milliseconds);
     const isScarce = descriptors.isScarce(socket);
     this.#open.set(keyOf(socket), { socket, timer, isScarce });
@@ -72,7 +74,8 @@ export class Handshakes {
     const byAddress = new Map<string | undefined, Socket[]>();
     for (const { socket } of handshakes) {
       const sockets = byAddress.get(socket.remoteAddress) ?? [];
-      byAddress.set(socket.remoteAddress, [...sockets, socket]);
+      sockets.push(socket);
+      byAddress.set(socket.remoteAddress, sockets);
     }
     const [busiest = []] = [...byAddress.values()].sort((a, b) => b.length - a.length);
     const [oldest] = busiest;

@@ -30,6 +30,7 @@ export interface IncomingPeerOptions {
   onMessage(message: Message): void;
   /** Whether this server would vote for the peer. */
   wouldVote(logEnd: LogEnd): boolean;
+  whyUnfitToLead(): string | null;
   /** The connection has ended. `reason` is set if the peer is at fault. */
   onEnd(reason: string | null): void;
 }
@@ -106,15 +107,25 @@ export class IncomingPeer {
   }
 
   #handlePing(reader: ByteReader): void {
-    const { admission, accepted } = this.#options;
-    this.#introduction = readIntroduction(reader, accepted.hello.from);
-    const isAdmitted = this.#checkAdmission();
+    this.#introduction = readIntroduction(reader, this.#options.accepted.hello.from);
+    this.#sendPong(this.#checkAdmission());
+  }
+
+  /** Sends a pong without a ping. Earlier releases take it for a sign of life. */
+  tellFitness(): void {
+    if (this.#isEnded || this.#introduction === null || this.#sender.isFull) return;
+    this.#sendPong(this.#standing === "admitted");
+  }
+
+  #sendPong(isAdmitted: boolean): void {
+    const { admission, whyUnfitToLead } = this.#options;
     const writer = this.#beginAnswer();
     writer.byte(FRAME.pong);
     writer.byte(FOLLOWS_CHANGES);
     if (admission !== undefined && this.#introduction !== null) {
       writer.text(JSON.stringify(admission.introduction()));
       writer.boolean(isAdmitted);
+      writer.text(whyUnfitToLead() ?? "");
     }
     this.#sender.end();
   }

@@ -11,7 +11,7 @@ import {
 } from "../codec/index.ts";
 import { type Log, type QuietLog, quietLog, shorten } from "../monitoring/log.ts";
 import type { TlsOptions } from "../settings/options.ts";
-import { type Address, addressText, assertTlsBeyondLoopback, parseAddress } from "./address.ts";
+import { addressText, areSameAddresses, assertTlsBeyondLoopback, parseAddress } from "./address.ts";
 import { addressOf } from "./address-rules.ts";
 import type { Admission } from "./admission.ts";
 import { IncomingPeer } from "./incoming-peer.ts";
@@ -45,6 +45,8 @@ export interface TcpTransportOptions {
   onMessage(message: Message): void;
   /** Whether this server would vote for another; absent: always. */
   wouldVote?(server: ServerId, logEnd: LogEnd): boolean;
+  /** Why this server would not take over the leadership now; null if it would. */
+  whyUnfitToLead?(): string | null;
   /** A server has said whether it would vote for this one. */
   onVoteAnswer?(server: ServerId, wouldVote: boolean): void;
   /** The first servers of the cluster; by default `servers`. Empty if this server joined later. */
@@ -125,6 +127,10 @@ export class TcpTransport implements Transport {
     this.#connections.links.get(server)?.askForVote(logEnd);
   }
 
+  tellFitness(): void {
+    this.#connections.tellFitness();
+  }
+
   /** Begins to accept clients. Until then they are refused. */
   acceptClients(onClient: (accepted: Accepted) => void): void {
     this.#connections.onClient = onClient;
@@ -194,6 +200,10 @@ class Connections {
     for (const link of this.links.values()) link.introduce();
   }
 
+  tellFitness(): void {
+    for (const peer of this.#incoming.values()) peer.tellFitness();
+  }
+
   /** Connects to the members. Other links stay only for servers that are connected to this one. */
   follow(members: Members): void {
     this.#members = members;
@@ -227,7 +237,7 @@ class Connections {
     const { id, clusterId, tls, admission, through = (address) => address } = this.#options;
     const addresses = [...new Set(texts.map(through))].map(parseAddress);
     const before = this.links.get(peer);
-    if (before !== undefined && isSame(before.addresses, addresses)) return;
+    if (before !== undefined && areSameAddresses(before.addresses, addresses)) return;
     this.#unlink(peer);
     const servers = (): string => {
       const { announced } = this.#members;
@@ -353,6 +363,7 @@ class Connections {
         this.#options.onMessage(message);
       },
       wouldVote: (logEnd) => this.#options.wouldVote?.(from, logEnd) ?? true,
+      whyUnfitToLead: () => this.#options.whyUnfitToLead?.() ?? null,
       onEnd: (reason) => {
         this.#unadmitted.delete(peer);
         // Another connection of the same name may be the admitted one.
@@ -385,8 +396,4 @@ class Connections {
       this.#link(from, [announced, ...(this.#members.addresses[from] ?? [])]);
     }
   }
-}
-
-function isSame(some: readonly Address[], others: readonly Address[]): boolean {
-  return some.map(addressText).join() === others.map(addressText).join();
 }

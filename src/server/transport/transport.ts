@@ -31,6 +31,12 @@ export interface Transport {
    * begin without that.
    */
   askForVote?(server: ServerId, logEnd: LogEnd): void;
+  /**
+   * Tells the peers that this server has become fit or unfit to lead.
+   *
+   * @internal
+   */
+  tellFitness?(): void;
 }
 
 /** The last entry of a log, which decides a server's vote (§5.4.1). */
@@ -39,6 +45,7 @@ export interface LogEnd {
   readonly lastTerm: number;
 }
 
+/** What a server knows of its connection to another one. */
 export interface PeerState {
   readonly isConnected: boolean;
   /** Whether its release knows changes of members, TimeoutNow and pre-votes; null until it was heard. */
@@ -49,6 +56,8 @@ export interface PeerState {
   readonly hasOtherHistory?: boolean;
   /** Whether a snapshot is on its way to it. May be absent. */
   readonly getsSnapshot?: boolean;
+  /** Why it would not take over the leadership now, in its own words. May be absent. */
+  readonly whyUnfitToLead?: string | null;
 }
 
 /** The servers to connect to. */
@@ -83,7 +92,7 @@ export interface TransportLimits {
    */
   readonly maxClients: number;
   /**
-   * The most TCP handshakes in progress. The oldest from the busiest address is dropped first.
+   * The most TCP handshakes in progress, up to a quarter of `ulimit -n`. The oldest from the busiest address is dropped first.
    * @limit connections
    */
   readonly maxHandshakes: number;
@@ -130,9 +139,9 @@ export const DEFAULT_LIMITS: TransportLimits = {
   maxRequestBytes: requestBytes(MAX_COMMAND_CHARACTERS),
   maxMessageBytes: 512 * 1024 * 1024,
   maxQueueBytes: 8 * 1024 * 1024,
-  maxConnections: 4096,
+  maxConnections: 5056,
   maxClients: 3968,
-  maxHandshakes: 64,
+  maxHandshakes: 1024,
   handshakeMilliseconds: 5000,
   silenceMilliseconds: 5000,
   redialMilliseconds: [20, 1000],

@@ -2,12 +2,13 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { ROOT, readDocument } from "../documents.ts";
-import { apiReference, descriptionOf, readExports } from "./reference.ts";
+import { apiReference, descriptionOf, readExports, typesMissingFrom } from "./reference.ts";
 
 const PAGE = "docs/api-reference.md";
 
+const entries = readExports();
+
 test("docs/api-reference.md has the signature of every export, and its doc comment", () => {
-  const entries = readExports();
   const reference = apiReference(entries);
   if (process.env.UPDATE_README === "1") writeFileSync(join(ROOT, PAGE), reference);
   const hint = "to write it anew: UPDATE_README=1 npx vitest run test/docs/api";
@@ -16,4 +17,16 @@ test("docs/api-reference.md has the signature of every export, and its doc comme
   expect(silent.map(({ name }) => name)).toEqual([]);
   expect(reference).toMatch(/^function startServer\(\w+: NodeServerOptions\): Promise</m);
   expect(reference).not.toMatch(/@internal|#private/);
+});
+
+test.each(["lockstep-raft", "lockstep-raft/state-machine"])(
+  "every type in a signature of %s can be imported from there",
+  (entry) => {
+    expect(typesMissingFrom(entries.get(entry) ?? [])).toEqual([]);
+  },
+);
+
+test("a type that is left out of an entry point is found", () => {
+  const exports = entries.get("lockstep-raft")?.filter(({ name }) => name !== "Metric") ?? [];
+  expect(typesMissingFrom(exports)).toEqual(["Metric"]);
 });

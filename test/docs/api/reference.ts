@@ -49,11 +49,16 @@ export function apiReference(entries: ReadonlyMap<string, readonly Described[]>)
   const shown = new Set<Node | undefined>();
   for (const [entry, exports] of entries) {
     parts.push(`## ${entry}`);
-    const again = exports.filter(({ declarations }) => shown.has(declarations[0]));
+    const again = exports.filter(
+      ({ declarations: [first] }) =>
+        shown.has(first) || (isOfCore(first) && !entry.endsWith("/core")),
+    );
     const names = again.map(({ name }) => `\`${name}\``).join(", ");
-    if (again.length > 0) parts.push(`It also exports these, which are described above: ${names}.`);
-    parts.push(...exports.filter((each) => !again.includes(each)).map(section));
-    for (const { declarations } of exports) shown.add(declarations[0]);
+    if (again.length > 0)
+      parts.push(`It also exports these, which another section describes: ${names}.`);
+    const own = exports.filter((each) => !again.includes(each));
+    parts.push(...own.map(section));
+    for (const { declarations } of own) shown.add(declarations[0]);
   }
   parts.push(UNEXPORTED, ...unexportedTypes([...entries.values()].flat()).map(section));
   return `${parts.join("\n\n")}\n`;
@@ -118,6 +123,27 @@ function unexportedTypes(exports: readonly Described[]): readonly Described[] {
     .filter((declaration) => !exported.includes(declaration))
     .flatMap((each) => (Node.hasName(each) ? { name: each.getName(), declarations: [each] } : []))
     .sort(byName);
+}
+
+/**
+ * The types that the exports of one entry point lead to, step by step, and that it does not export.
+ * The parts of a core's type are left to `lockstep-raft/core`.
+ */
+export function typesMissingFrom(exports: readonly Described[]): readonly string[] {
+  const exported = exports.flatMap(({ declarations }) => declarations);
+  const reached = new Set(exported);
+  // A set also visits what is added during the loop.
+  for (const node of reached) {
+    if (!isOfCore(node)) for (const named of declarationsNamedBy(node)) reached.add(named);
+  }
+  return [...reached]
+    .filter((declaration) => !exported.includes(declaration))
+    .map((each) => (Node.hasName(each) ? each.getName() : each.getText()))
+    .sort();
+}
+
+function isOfCore(declaration: Node | undefined): boolean {
+  return declaration?.getSourceFile().getFilePath().includes("/dist/src/core/") === true;
 }
 
 function declarationsNamedBy(node: Node): readonly Node[] {

@@ -35,7 +35,7 @@ export const DEFECTS: Readonly<Record<string, readonly Replacement[]>> = {
     at("host/host", "this.#parts.hungMachine.check();", ""),
   ],
   "a server with a hung state machine takes over": [
-    at("host/host", " && !this.#parts.hungMachine.isUnfitToLead", ""),
+    at("host/host", " && !this.#checkFitness()", " && false"),
   ],
   "a server with a hung state machine campaigns like the others": [
     at("host/parts", " || hungMachine.skipsElection()", ""),
@@ -44,7 +44,8 @@ export const DEFECTS: Readonly<Record<string, readonly Replacement[]>> = {
     at("host/hung-machine", " && this.#skippedTimeouts++ < SKIPPED_TIMEOUTS", ""),
   ],
   "a leader asks the same successor again and again": [
-    at("host/handover", "failureOf(one) - failureOf(other) || ", ""),
+    at("host/handover", "unfitnessOf(one) - unfitnessOf(other) ||", ""),
+    at("host/handover", "failureOf(one) - failureOf(other) ||", ""),
   ],
   "a lost last log file is not noticed": [
     at("storage/wal/recover", "flushed.segment > (segments.at(-1)?.segment ?? 0)", "false"),

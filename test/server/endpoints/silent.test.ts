@@ -1,9 +1,10 @@
 /** Connections to the HTTP API that never send a request are closed, and others are served. */
 import { connect, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
-import { afterEach, beforeAll, describe, expect, test } from "vitest";
+import { afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { HttpApi, type HttpApiOptions } from "../../../src/server/endpoints/http-api.ts";
 import type { TlsOptions } from "../../../src/server/settings/options.ts";
+import { Descriptors } from "../../../src/server/transport/descriptors.ts";
 import { makeAuthority, makeCertificate } from "../certificates.ts";
 import { FakeCluster } from "../client/fake-cluster.ts";
 
@@ -70,6 +71,11 @@ const BEGUN = Buffer.from([0x16, 0x03, 0x01, 0x02, 0x00, 0x01]);
 describe("over TLS", () => {
   test("many silent connections do not block other clients, or the closing of the API", async () => {
     const api = await openApi({ requestMilliseconds: 60_000 });
+    // A quarter of these may be in their handshake.
+    vi.spyOn(Descriptors.prototype, "limit", "get").mockReturnValue(256);
+    vi.spyOn(Descriptors.prototype, "isReserved").mockReturnValue(false);
+    vi.spyOn(Descriptors.prototype, "isScarce").mockReturnValue(false);
+    onTestFinished(() => void vi.restoreAllMocks());
     const begin = performance.now();
     const ends = Array.from({ length: 200 }, () => dial(api));
     await Promise.all(ends.slice(0, 130));
@@ -77,6 +83,15 @@ describe("over TLS", () => {
     await api.close();
     await Promise.all(ends);
     expect(performance.now() - begin).toBeLessThan(5000);
+  });
+
+  test("a burst of 200 clients waits for its handshakes, and none is reset", async () => {
+    const api = await openApi({ requestMilliseconds: 60_000 });
+    // On a busy machine the burst may take longer than one handshake may.
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const answers = await Promise.all(Array.from({ length: 200 }, () => ask(api)));
+    expect(answers.filter((answer) => !answer.startsWith("HTTP/1.1 200 "))).toEqual([]);
   });
 
   test.each([

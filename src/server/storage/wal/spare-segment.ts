@@ -20,6 +20,11 @@ const PAUSE_MILLISECONDS = 10;
 /** The most files that are kept for reuse. */
 const MAX_RETIRED = 4;
 
+/** Whether a file in the folder `wal` is a spare segment. Other drafts there are not a server's. */
+export function isSpareName(name: string): boolean {
+  return /^next-\d+\.draft$/.test(name);
+}
+
 /**
  * Prepares the next segment, by filling it with zeros while the current one is in use. So the log
  * need not wait for it.

@@ -4,14 +4,14 @@ import { ByteWriter } from "../../codec/index.ts";
 import type { Files, OpenFile } from "../files.ts";
 import type { Stamp } from "../stamp.ts";
 import { type Batch, FileLost, LogDamage, type TraceLines } from "../storage.ts";
-import { DRAFT_ENDING, problemOfFile } from "../whole-files.ts";
+import { problemOfFile } from "../whole-files.ts";
 import { type Checkpoint, encodeBatch, encodeCheckpoint } from "./batch.ts";
 import { type FlushedRecord, FlushMark, readFlushMark } from "./flush-mark.ts";
 import { beginRecord, endRecord } from "./record.ts";
 import { type FoundSegment, recoverLog } from "./recover.ts";
 import type { DurableState } from "./replay.ts";
 import { encodeSegmentHeader, SEGMENT_HEADER_BYTES, segmentName } from "./segment.ts";
-import { SpareSegment } from "./spare-segment.ts";
+import { isSpareName, SpareSegment } from "./spare-segment.ts";
 import { stampBatch } from "./stamp-record.ts";
 
 export interface LogOptions {
@@ -107,7 +107,7 @@ async function createLog(options: LogOptions, state: DurableState): Promise<Writ
 }
 
 async function removeDrafts(files: Files, folder: string): Promise<void> {
-  const drafts = (await files.list(folder)).filter((name) => name.endsWith(DRAFT_ENDING));
+  const drafts = (await files.list(folder)).filter(isSpareName);
   for (const name of drafts) await files.remove(`${folder}/${name}`);
 }
 

@@ -1,0 +1,141 @@
+/**
+ * The beginning of a snapshot's text says which wrapper wrote it. So it travels with the snapshot,
+ * and with a backup. The server takes and restores snapshots only through this file, and so does a
+ * SessionMachine for the state machine in it.
+ */
+import type { AnyStateMachine } from "../state-machine.ts";
+import { type MaybePromise, mapResult } from "../thenable.ts";
+import { checkedPieces, TEXTS } from "./checks.ts";
+
+type Wrapper = "SessionMachine" | "BytesMachine";
+
+export const MARKS = {
+  /** All releases begin the line of the sessions like this. */
+  SessionMachine: '§sessions {"sessions":[',
+  /** It has no character of base64, so earlier releases read it as an empty piece. */
+  BytesMachine: "§[#]§,",
+  /** Stands only before a user's text that itself begins with one of these three marks. */
+  escape: "§snapshot of no wrapper ",
+} as const;
+
+type Mark = keyof typeof MARKS;
+
+const LONGEST_MARK = Math.max(...Object.values(MARKS).map(({ length }) => length));
+
+/** A wrapper has written the snapshot, and the state machine that must restore it lacks that one. */
+export class MissingWrapper extends Error {}
+
+const wrappers = new WeakMap<object, Wrapper>();
+
+/**
+ * How many snapshots the wrappers have begun. A program may put an object of its own around a
+ * wrapper, such as one that logs. Only this count tells its text from a user's with the same mark.
+ */
+let snapshotsOfWrappers = 0;
+
+/** For the constructor of a wrapper. */
+export function noteWrapper(machine: AnyStateMachine, wrapper: Wrapper): void {
+  wrappers.set(machine, wrapper);
+}
+
+/** For the method `snapshot` of a wrapper. */
+export function noteSnapshotOfWrapper(): void {
+  snapshotsOfWrappers++;
+}
+
+/**
+ * Calls `snapshot`. A text that would be mistaken for a wrapper's is escaped.
+ *
+ * @throws WrongResult, or the state machine's error; also while the pieces are read
+ */
+export function markedSnapshot(machine: AnyStateMachine): MaybePromise<Iterable<string>> {
+  const before = snapshotsOfWrappers;
+  return mapResult(machine.snapshot(), (result) =>
+    escaped(checkedPieces(result, TEXTS), snapshotsOfWrappers !== before),
+  );
+}
+
+function* escaped(pieces: Iterable<string>, hasCalledWrapper: boolean): Generator<string> {
+  const before = snapshotsOfWrappers;
+  // Null once it has been yielded.
+  let beginning: string | null = "";
+  const withEscape = (text: string): string => {
+    // A generator calls its wrapper only when the first piece is taken.
+    const isOfWrapper = hasCalledWrapper || snapshotsOfWrappers !== before;
+    return isOfWrapper || markOf(text) === null ? text : MARKS.escape + text;
+  };
+  for (const piece of pieces) {
+    if (beginning === null) {
+      yield piece;
+      continue;
+    }
+    beginning += piece;
+    if (mayBecomeMark(beginning)) continue;
+    yield withEscape(beginning);
+    beginning = null;
+  }
+  if (beginning !== null) yield withEscape(beginning);
+}
+
+/** Calls `restore`. Throws a MissingWrapper instead, if the text is not for this state machine. */
+export function restoreWhole(machine: AnyStateMachine, text: string): unknown {
+  return mapResult(withoutEscape(machine, text), (own) => machine.restore(own));
+}
+
+/** The same for `restoreParts`. */
+export async function restoreInParts(
+  machine: AnyStateMachine,
+  parts: AsyncGenerator<string>,
+): Promise<void> {
+  try {
+    let beginning = "";
+    while (mayBecomeMark(beginning)) {
+      const next = await parts.next();
+      if (next.done === true) break;
+      beginning += next.value;
+    }
+    await machine.restoreParts?.(joined(await withoutEscape(machine, beginning), parts));
+  } finally {
+    // Closes the snapshot's file, even if the state machine has read nothing.
+    await parts.return(undefined);
+  }
+}
+
+async function* joined(first: string, rest: AsyncIterable<string>): AsyncGenerator<string> {
+  yield first;
+  yield* rest;
+}
+
+/** The text for this state machine. A text without a mark may be of any, or of an earlier release. */
+function withoutEscape(machine: AnyStateMachine, text: string): MaybePromise<string> {
+  const mark = markOf(text);
+  if (mark === null) return text;
+  return mapResult(wrapperOf(machine), (own) => {
+    // A SessionMachine passes any other text on to the state machine in it, through this file.
+    if (own === "SessionMachine") return text;
+    if (mark === "escape") {
+      // A BytesMachine refuses the text with its escape, and might accept it without.
+      return own === "BytesMachine" ? text : text.slice(MARKS.escape.length);
+    }
+    if (own === mark) return text;
+    throw new MissingWrapper(
+      `it was written by a ${mark}, and this server runs none. Wrap the state machine in a ${mark}, as on the server that wrote the snapshot`,
+    );
+  });
+}
+
+/** The outermost wrapper of a state machine. If that is not known, a snapshot of it shows it. */
+function wrapperOf(machine: AnyStateMachine): MaybePromise<Mark | null> {
+  return (
+    wrappers.get(machine) ?? mapResult(markedSnapshot(machine), ([first = ""]) => markOf(first))
+  );
+}
+
+function markOf(text: string): Mark | null {
+  return (Object.keys(MARKS) as Mark[]).find((name) => text.startsWith(MARKS[name])) ?? null;
+}
+
+/** Whether the text is too short to tell its mark. */
+function mayBecomeMark(text: string): boolean {
+  return text.length < LONGEST_MARK && Object.values(MARKS).some((mark) => mark.startsWith(text));
+}
