@@ -1,7 +1,8 @@
-import { type ChildProcess, spawn } from "node:child_process";
+import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import {
   closeSync,
+  constants,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -10,11 +11,12 @@ import {
   readFileSync,
   rmSync,
   writeFileSync,
+  writeSync,
 } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { freePorts } from "../../src/fuzz/cluster/network/network.ts";
 import { lockstepAgain, MAIN, type ProgramResult } from "./program.ts";
 
@@ -126,6 +128,22 @@ describe("lockstep serve", () => {
     expect(String(first[0])).toContain('"clusterId": "test"');
     child.kill("SIGTERM");
     expect(await exited).toEqual([0, null]);
+  });
+
+  test.skipIf(process.platform !== "linux")("ends although nobody reads its log", async () => {
+    const path = join(folder, "log");
+    execFileSync("mkfifo", [path]);
+    const pipe = openSync(path, constants.O_RDWR | constants.O_NONBLOCK);
+    onTestFinished(() => closeSync(pipe));
+    expect(() => {
+      for (;;) writeSync(pipe, Buffer.alloc(4096));
+    }).toThrow("EAGAIN");
+    const args = [MAIN, "serve", "--config", await configure(), "--json"];
+    const child = spawn(process.execPath, args, { stdio: ["ignore", "pipe", pipe] });
+    running.push(child);
+    await once(child.stdout ?? child, "data");
+    child.kill("SIGTERM");
+    expect(await once(child, "exit")).toEqual([0, null]);
   });
 
   test("comes back from kill -9 with all that it has acknowledged", async () => {

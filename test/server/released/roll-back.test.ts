@@ -1,5 +1,5 @@
 /** A folder that this release has used, then an earlier one again, and then this one. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
@@ -7,6 +7,7 @@ import { freePorts } from "../../../src/fuzz/cluster/network/network.ts";
 import * as current from "../../../src/index.ts";
 import { nightly } from "../../nightly.ts";
 import { Register, until } from "../cluster.ts";
+import { failingFrom } from "../storage/failing-files.ts";
 import { loadRelease, RELEASES, type Release } from "./releases.ts";
 
 const NEVER = 1e9;
@@ -17,8 +18,10 @@ describe.each(RELEASES)("after a roll-back to %s", (commit) => {
   let root: string;
   let earlier: Release;
   let traceFile: string | null;
+  let files: current.Files;
   beforeEach(async () => {
     traceFile = null;
+    files = current.nodeFiles;
     root = mkdtempSync(join(tmpdir(), "lockstep-roll-back-"));
     earlier = await loadRelease(commit, root);
   });
@@ -35,6 +38,7 @@ describe.each(RELEASES)("after a roll-back to %s", (commit) => {
       folder: join(root, "s1"),
       machine,
       traceFile,
+      ...(release === current ? { files } : {}),
       segmentBytes: 4096,
       limits: { snapshotBytes },
       timing: { heartbeatMs: 10, electionTimeoutMs: 30 },
@@ -66,11 +70,37 @@ describe.each(RELEASES)("after a roll-back to %s", (commit) => {
     await expect(run(current, 1)).rejects.toMatchObject({ name: "LogDamage" });
   });
 
+  // Release 0.4.0 is the last that claims such a folder and knows no stamps.
+  const defineForFirstStart = commit === "03ecde0" ? test : nightly;
+  defineForFirstStart(
+    "a first start that failed at any point does not make its log foreign",
+    async () => {
+      let served = 0;
+      for (let changes = 0; ; changes++) {
+        rmSync(join(root, "s1"), { recursive: true, force: true });
+        files = failingFrom(changes);
+        await run(current, 0).catch(() => {});
+        files = current.nodeFiles;
+        if (existsSync(join(root, "s1", "server.json"))) break;
+        // A release that knows no file `flushed` refuses a folder that has only that.
+        const isRefused = await run(earlier, 6).then(
+          () => false,
+          (error) => /not empty/.test(error.message) || Promise.reject(error),
+        );
+        if (isRefused) continue;
+        served++;
+        expect([await run(current, 1), await run(current, 1)]).toEqual([7, 8]);
+      }
+      expect(served).toBeGreaterThanOrEqual(3);
+    },
+  );
+
   define("a loss that the earlier release has written over is still refused", async () => {
     await run(current, 10);
     rmSync(lastSegment());
-    // That release has a flush mark, and refuses the loss itself.
-    if (commit === "03ecde0") await expect(run(earlier, 10)).rejects.toThrow("is missing");
+    // Releases from 0.4.0 on have a flush mark, and refuse the loss themselves.
+    if (RELEASES.indexOf(commit) >= RELEASES.indexOf("03ecde0"))
+      await expect(run(earlier, 10)).rejects.toThrow("is missing");
     else await run(earlier, 10);
     await expect(run(current, 1)).rejects.toMatchObject({ name: "LogDamage" });
   });

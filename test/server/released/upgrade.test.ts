@@ -21,7 +21,7 @@ afterEach(async () => {
 
 // `npm test` also upgrades the first release: grown.test.ts.
 sampled(RELEASES, (commit) => commit === RELEASES.at(-1))(
-  "a cluster of %s is upgraded under load, and loses nothing",
+  "a cluster of %s is upgraded and rolled back under load, and loses nothing",
   async (commit) => {
     folder = mkdtempSync(join(tmpdir(), "lockstep-upgrade-"));
     const released = await loadRelease(commit, folder);
@@ -82,14 +82,22 @@ sampled(RELEASES, (commit) => commit === RELEASES.at(-1))(
     const client = clients[1] as current.StoreClient;
     if (commit !== "d836773") expect((await client.backup()).index).toBeGreaterThan(60);
     const acknowledged: string[] = [];
-    let isUpgraded = false;
-    const load = (async () => {
-      while (!isUpgraded) {
-        const key = `load ${acknowledged.length}`;
-        await client.put(key, key);
-        acknowledged.push(key);
-      }
-    })();
+    const underLoad = () => {
+      let isOver = false;
+      const writing = (async () => {
+        while (!isOver) {
+          const key = `load ${acknowledged.length}`;
+          await client.put(key, key);
+          acknowledged.push(key);
+        }
+      })();
+      const end = () => {
+        isOver = true;
+        return writing;
+      };
+      return { end };
+    };
+    const load = underLoad();
     const first = await leader();
     await restart(first, current);
     const old = ids.filter((id) => id !== first);
@@ -106,13 +114,18 @@ sampled(RELEASES, (commit) => commit === RELEASES.at(-1))(
     if (commit === "d836773")
       await until(async () => (await transfer()).endsWith("upgrade it first") || null);
     await restart(last, current);
-    isUpgraded = true;
-    await load;
+    await load.end();
     await until(async () => (await transfer()) === last || null);
     expect(await Promise.all(acknowledged.map((key) => client.get(key)))).toEqual(acknowledged);
     const histories = new Set([...running.values()].map((server) => server.status().history));
     expect([...histories]).toEqual([expect.any(String)]);
     const { members } = await client.members();
     expect(members).toHaveLength(3);
+    // Release 0.1.0 cannot read the snapshots of later ones.
+    if (commit === "d836773") return;
+    const rollBackLoad = underLoad();
+    for (const id of ids) await restart(id, released);
+    await rollBackLoad.end();
+    expect(await Promise.all(acknowledged.map((key) => client.get(key)))).toEqual(acknowledged);
   },
 );

@@ -1,0 +1,172 @@
+/** A wrapper keeps every check of the server, and a snapshot says which wrappers wrote it. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, describe, expect, onTestFinished, test } from "vitest";
+import {
+  type AnyStateMachine,
+  BytesMachine,
+  SessionMachine,
+  SettingError,
+  StateMachineFault,
+} from "../../src/index.ts";
+import { textOf } from "../../src/server/codec/index.ts";
+import { answerOf, applyTo, restoreTo, snapshotOf } from "../../src/server/host/machine-calls.ts";
+import { encodeSessionCommand } from "../../src/server/session-commands.ts";
+import { ChangingCluster } from "./changing-cluster.ts";
+import { Register, until } from "./cluster.ts";
+import { loadRelease } from "./released/releases.ts";
+
+type Wrappers = { BytesMachine: typeof BytesMachine; SessionMachine: typeof SessionMachine };
+const CURRENT: Wrappers = { BytesMachine, SessionMachine };
+
+/** An object of a program's own around a state machine, as for logging. */
+function decorated(machine: AnyStateMachine): AnyStateMachine {
+  return {
+    apply: (...args) => machine.apply(...args),
+    query: (query) => machine.query(query),
+    snapshot: () => machine.snapshot(),
+    restore: (text) => machine.restore(text),
+  };
+}
+
+const STACKS = {
+  plain: (inner: never) => inner,
+  sessions: (inner: never, of = CURRENT) => new of.SessionMachine(inner),
+  bytes: (inner: never, of = CURRENT) => new of.BytesMachine(inner),
+  "sessions of bytes": (inner: never, of = CURRENT) =>
+    new of.SessionMachine(new of.BytesMachine(inner)),
+  "decorated sessions": (inner: never, of = CURRENT) => decorated(new of.SessionMachine(inner)),
+  "decorated bytes": (inner: never, of = CURRENT) => decorated(new of.BytesMachine(inner)),
+} satisfies Record<string, (inner: never, of?: Wrappers) => AnyStateMachine>;
+type Stack = keyof typeof STACKS;
+const NAMES = Object.keys(STACKS) as Stack[];
+const WRAPPED = NAMES.filter((name) => name !== "plain");
+
+/** A state machine that holds one value, inside these wrappers. */
+function holder(stack: Stack, state: string, methods = {}, of = CURRENT) {
+  const data = (text: string) => (stack.includes("bytes") ? Buffer.from(text) : text);
+  const held = { state };
+  const inner = {
+    apply: () => data(""),
+    query: () => data(""),
+    snapshot: () => [data(held.state)],
+    restore: (snapshot: string | Buffer) => (held.state = snapshot.toString()),
+    ...methods,
+  };
+  const machine: AnyStateMachine = STACKS[stack](inner as never, of);
+  return { machine, held };
+}
+
+const snapshotText = async (machine: AnyStateMachine) =>
+  [...(await snapshotOf(machine, 7))].join("");
+const CONTEXT = { time: 0, isReplayed: false };
+
+describe.each(WRAPPED)("inside %s", (stack) => {
+  test.each([
+    ["a missing method", { query: undefined }, "has no method query"],
+    ["a restoreParts that is no method", { restoreParts: "yes" }, "a method is expected"],
+    ["a generator with snapshotIsCopy", { snapshotIsCopy: true, *snapshot() {} }, "a generator"],
+  ])("%s is refused", (_, methods, message) => {
+    expect(() => holder(stack, "", methods)).toThrow(SettingError);
+    expect(() => holder(stack, "", methods)).toThrow(message);
+  });
+
+  test("a result of the wrong type is a fault, at once or in a promise", async () => {
+    const otherForm = stack.includes("bytes") ? "text" : Buffer.from("bytes");
+    const command = encodeSessionCommand({ type: "keyed", key: "k", command: "" });
+    for (const wrong of [undefined, 5, otherForm]) {
+      for (const method of [() => wrong, async () => wrong]) {
+        const { machine } = holder(stack, "", { apply: method, query: method, snapshot: method });
+        await expect(async () => applyTo(machine, command, 7, true, CONTEXT)).rejects.toThrow(
+          /apply returned .* for the command at index 7: a .* is expected/,
+        );
+        expect(answerOf(machine, "", 7)).toBeInstanceOf(StateMachineFault);
+        await expect(snapshotText(machine)).rejects.toThrow(/snapshot (returned|gave) .* index 7/);
+      }
+      const { machine } = holder(stack, "", { snapshot: () => [wrong] });
+      await expect(snapshotText(machine)).rejects.toThrow(/snapshot gave .* at index 7/);
+    }
+  });
+
+  test("a snapshot of one value, and not of a list, is restored unchanged", async () => {
+    const state = stack.includes("bytes") ? Buffer.from("hello") : "hello";
+    const text = await snapshotText(holder(stack, "", { snapshot: () => state }).machine);
+    const { machine, held } = holder(stack, "");
+    await restoreTo(machine, textOf(text), 7);
+    expect(held.state).toBe("hello");
+  });
+
+  test("release 0.5.0 and this one read each other's snapshots", async () => {
+    const folder = mkdtempSync(join(tmpdir(), "lockstep-wrappers-"));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const released = (await loadRelease("b7a5161", folder)) as unknown as Wrappers;
+    const earlier = holder(stack, "of then", {}, released);
+    const current = holder(stack, "of now");
+    const ofThen = [...(await earlier.machine.snapshot())].join("");
+    earlier.machine.restore(await snapshotText(current.machine));
+    await restoreTo(current.machine, textOf(ofThen), 7);
+    expect([earlier.held.state, current.held.state]).toEqual(["of now", "of then"]);
+  });
+});
+
+test("the numbers that earlier releases wrote for a single Uint8Array open as its bytes", async () => {
+  const { machine, held } = holder("bytes", "");
+  await restoreTo(machine, textOf("104,105,"), 7);
+  expect(held.state).toBe("hi");
+});
+
+test("a restoreParts of null does not keep a SessionMachine from restoring", async () => {
+  const { machine, held } = holder("sessions", "", { restoreParts: null });
+  await restoreTo(machine, textOf("state"), 7);
+  expect(held.state).toBe("state");
+});
+
+test.each(NAMES)("a snapshot of %s is restored unchanged, or not at all", async (writer) => {
+  const ofSessions = await snapshotText(holder("sessions", "x").machine);
+  const ofBytes = await snapshotText(holder("bytes", "x").machine);
+  const escaped = await snapshotText(holder("plain", ofSessions).machine);
+  for (const state of ["a state!", ofSessions, ofBytes, escaped]) {
+    const text = await snapshotText(holder(writer, state).machine);
+    for (const reader of NAMES) {
+      const { machine, held } = holder(reader, "before");
+      const restoring = restoreTo(machine, textOf(text), 7);
+      // Sessions may be added, and nothing else may change.
+      const fits =
+        writer.includes("bytes") === reader.includes("bytes") &&
+        (reader.includes("sessions") || !writer.includes("sessions"));
+      if (fits) await restoring;
+      else await expect(restoring, reader).rejects.toThrow(StateMachineFault);
+      expect(held.state, reader).toBe(fits ? state : "before");
+    }
+  }
+});
+
+describe("in a rolling switch to sessions", () => {
+  let cluster: ChangingCluster;
+  afterEach(() => cluster.remove());
+
+  test("a plain server stops at a snapshot with sessions, and continues once it is wrapped", async () => {
+    cluster = await ChangingCluster.start(1, 2, false, {
+      machine: new SessionMachine(new Register()),
+    });
+    const leader = cluster.running.get("s1");
+    await leader?.waitForLeader();
+    await leader?.execute("first");
+    await leader?.takeSnapshot();
+    const plain = new Register();
+    const late = await cluster.start("s2", { machine: plain });
+    await leader?.changeMembers({
+      type: "add",
+      id: "s2",
+      address: cluster.addressOf("s2"),
+      learner: true,
+    });
+    expect((await late.stopped)?.message).toContain("Wrap the state machine in a SessionMachine");
+    expect(plain.commands).toEqual([]);
+    await cluster.start("s2", { machine: new SessionMachine(plain) });
+    expect(await until(() => (plain.commands.length > 0 ? plain.commands : null))).toEqual([
+      "first",
+    ]);
+  });
+});
