@@ -93,6 +93,7 @@ export const DEFECTS: Readonly<Record<string, readonly Replacement[]>> = {
   ],
   "handshakes may take all descriptors": [
     at("transport/handshakes", "descriptors.isScarce(socket)", "false"),
+    at("transport/handshakes", "descriptors.limit / 4", "Infinity"),
   ],
   "a client keeps a silent connection": [
     at("client/server-connection", 'this.end("the connection has gone silent");', "{}"),
