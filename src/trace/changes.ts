@@ -9,7 +9,7 @@ import {
 import { ROLE_OF, VARIABLE } from "./protocol/index.ts";
 
 /** The type of a variable in a server: sets and maps, where a trace has lists and objects. */
-type ServerValue<Variable extends TraceVariable> = Variable extends "log"
+export type ServerValue<Variable extends TraceVariable> = Variable extends "log"
   ? TracedLog
   : Variable extends "votesGranted"
     ? ReadonlySet<string>
@@ -17,9 +17,12 @@ type ServerValue<Variable extends TraceVariable> = Variable extends "log"
       ? ReadonlyMap<string, number>
       : Exclude<TraceChanges[Variable], undefined>;
 
-type RaftVariable = (typeof RAFT_VARIABLES)[number];
-type RaftValues = { readonly [Variable in RaftVariable]: ServerValue<Variable> };
-type ExtensionValues = {
+/** The name of a logged variable of `spec/Raft.tla`. */
+export type RaftVariable = (typeof RAFT_VARIABLES)[number];
+/** The variables that every traced server has. */
+export type RaftValues = { readonly [Variable in RaftVariable]: ServerValue<Variable> };
+/** The variables of the modules on top of `spec/Raft.tla`. */
+export type ExtensionValues = {
   readonly [Variable in Exclude<TraceVariable, RaftVariable>]?: ServerValue<Variable>;
 };
 

@@ -2,7 +2,8 @@
 import { MESSAGE, MESSAGES, type MessageName } from "./generated.ts";
 import type { Domain, Domains } from "./values.ts";
 
-type FieldsOf<Form> = Form extends unknown
+/** The fields of one form of a message, with the type of each. */
+export type FieldsOf<Form> = Form extends unknown
   ? { readonly [Field in keyof Form]: Form[Field] extends Domain ? Domains[Form[Field]] : never }
   : never;
 

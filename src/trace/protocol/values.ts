@@ -3,6 +3,7 @@ import { type LoggedVariable, VARIABLE, VARIABLES, type VariableName } from "./g
 
 /** The roles of a server. */
 export const ROLES = ["Follower", "Candidate", "Leader"] as const;
+/** The role of a server. */
 export type Role = (typeof ROLES)[number];
 
 /** An entry of a log: its command is null in a leader's empty one, the spec's `NoOp`. */
@@ -25,6 +26,7 @@ export interface Domains {
   readonly entries: readonly Entry[];
 }
 
+/** The name of a set of values that a field or a variable may have. */
 export type Domain = keyof Domains;
 
 /** The value of a variable on one server. */

@@ -19,14 +19,18 @@ test("docs/api-reference.md has the signature of every export, and its doc comme
   expect(reference).not.toMatch(/@internal|#private/);
 });
 
-test.each(["lockstep-raft", "lockstep-raft/state-machine"])(
+test.each(["", "/core", "/state-machine", "/trace"].map((path) => `lockstep-raft${path}`))(
   "every type in a signature of %s can be imported from there",
   (entry) => {
     expect(typesMissingFrom(entries.get(entry) ?? [])).toEqual([]);
   },
 );
 
-test("a type that is left out of an entry point is found", () => {
-  const exports = entries.get("lockstep-raft")?.filter(({ name }) => name !== "Metric") ?? [];
-  expect(typesMissingFrom(exports)).toEqual(["Metric"]);
+test.each([
+  ["lockstep-raft", "Metric"],
+  ["lockstep-raft/core", "RaftRulesOf"],
+  ["lockstep-raft/trace", "MessageName"],
+])("it is found if %s leaves out %s", (entry, left) => {
+  const exports = entries.get(entry)?.filter(({ name }) => name !== left) ?? [];
+  expect(typesMissingFrom(exports)).toEqual([left]);
 });

@@ -120,26 +120,44 @@ function tagsOf({ declarations }: Described): string {
 function unexportedTypes(exports: readonly Described[]): readonly Described[] {
   const exported = exports.flatMap(({ declarations }) => declarations);
   return [...new Set(exported.flatMap(declarationsNamedBy))]
-    .filter((declaration) => !exported.includes(declaration))
+    .filter((declaration) => !isAmong(exported, declaration))
     .flatMap((each) => (Node.hasName(each) ? { name: each.getName(), declarations: [each] } : []))
     .sort(byName);
 }
 
 /**
  * The types that the exports of one entry point lead to, step by step, and that it does not export.
- * The parts of a core's type are left to `lockstep-raft/core`.
+ * Other entry points leave the parts of a core's type to `lockstep-raft/core`.
  */
 export function typesMissingFrom(exports: readonly Described[]): readonly string[] {
+  const isCore = exports.every(({ declarations: [first] }) => isOfCore(first));
   const exported = exports.flatMap(({ declarations }) => declarations);
   const reached = new Set(exported);
   // A set also visits what is added during the loop.
   for (const node of reached) {
-    if (!isOfCore(node)) for (const named of declarationsNamedBy(node)) reached.add(named);
+    if (isCore || !isOfCore(node))
+      for (const named of declarationsNamedBy(node)) reached.add(named);
   }
-  return [...reached]
-    .filter((declaration) => !exported.includes(declaration))
-    .map((each) => (Node.hasName(each) ? each.getName() : each.getText()))
-    .sort();
+  return (
+    [...reached]
+      .filter((declaration) => !isAmong(exported, declaration))
+      // A constant after `typeof` is not a type.
+      .filter((declaration) => !Node.isVariableDeclaration(declaration))
+      .map((each) => (Node.hasName(each) ? each.getName() : each.getText()))
+      .sort()
+  );
+}
+
+/** An entry point may also declare a type again, under the same name. */
+function isAmong(exported: readonly Node[], declaration: Node): boolean {
+  if (exported.includes(declaration)) return true;
+  return exported.some(
+    (each) =>
+      Node.isTypeAliasDeclaration(each) &&
+      each.getSourceFile().getBaseName() === "index.d.ts" &&
+      Node.hasName(declaration) &&
+      each.getName() === declaration.getName(),
+  );
 }
 
 function isOfCore(declaration: Node | undefined): boolean {
