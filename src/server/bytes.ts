@@ -1,5 +1,11 @@
 import type { Index } from "../core/index.ts";
-import { BYTES, checkedAnswer, checkedPieces, checkMachine } from "./machine/checks.ts";
+import {
+  BYTES,
+  checkedAnswer,
+  checkedPieces,
+  checkMachine,
+  wrappedAnswer,
+} from "./machine/checks.ts";
 import { MARKS, noteSnapshotOfWrapper, noteWrapper } from "./machine/snapshot-marks.ts";
 import type { Outcome } from "./running-server.ts";
 import type { AsyncStateMachine, CommandContext } from "./state-machine.ts";
@@ -53,11 +59,11 @@ export class BytesMachine implements AsyncStateMachine {
     context: CommandContext,
   ): string | Promise<string> {
     const answer = this.#machine.apply(bytesOf(command), index, isAwaited, context);
-    return mapResult(answer, textOfAnswer);
+    return mapResult(answer, (bytes) => textOf(wrappedAnswer(bytes, BYTES, context)));
   }
 
   query(query: string): string {
-    return textOfAnswer(this.#machine.query(bytesOf(query)));
+    return textOf(checkedAnswer(this.#machine.query(bytesOf(query)), BYTES));
   }
 
   snapshot(): Iterable<string> | Promise<Iterable<string>> {
@@ -70,10 +76,6 @@ export class BytesMachine implements AsyncStateMachine {
   }
 }
 
-function textOfAnswer(answer: unknown): string {
-  return textOf(checkedAnswer(answer, BYTES));
-}
-
 function* textsOf(pieces: Iterable<Uint8Array>): Generator<string> {
   yield MARKS.BytesMachine;
   for (const piece of pieces) yield `${textOf(piece)},`;
@@ -83,10 +85,11 @@ function* textsOf(pieces: Iterable<Uint8Array>): Generator<string> {
 function bytesOfSnapshot(snapshot: string): Uint8Array {
   const pieces = snapshot.split(",");
   if (snapshot.startsWith(MARKS.BytesMachine)) return Buffer.concat(pieces.slice(1).map(bytesOf));
-  if (pieces.every(isBase64)) return Buffer.concat(pieces.map(bytesOf));
+  // Earlier releases wrote a comma after each piece, so "1234" is not one of their snapshots.
+  const isComplete = pieces.pop() === "";
+  if (isComplete && pieces.every(isBase64)) return Buffer.concat(pieces.map(bytesOf));
   // Earlier releases wrote each byte as a number, if `snapshot` returned a single Uint8Array.
-  const numbers = pieces.slice(0, -1);
-  if (snapshot.endsWith(",") && numbers.every(isByte)) return Buffer.from(numbers.map(Number));
+  if (isComplete && pieces.every(isByte)) return Buffer.from(pieces.map(Number));
   throw new Error(
     "no BytesMachine has written this snapshot. Run the state machine of text that wrote it",
   );

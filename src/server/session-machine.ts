@@ -1,5 +1,5 @@
 import type { Command, Index } from "../core/index.ts";
-import { checkedAnswer, checkMachine, TEXTS } from "./machine/checks.ts";
+import { checkMachine, TEXTS, wrappedAnswer } from "./machine/checks.ts";
 import {
   MARKS,
   markedSnapshot,
@@ -106,7 +106,7 @@ export class SessionMachine implements AnyStateMachine {
     const isAnswerNeeded = true;
     const answer = this.#machine.apply(command.command, index, isAnswerNeeded, context);
     const remember = (result: string): string => {
-      fresh.answer = apartFrom(command.command, checkedAnswer(result, TEXTS));
+      fresh.answer = apartFrom(command.command, wrappedAnswer(result, TEXTS, context));
       // A client may send any type. All but one count as numbered.
       this.#limits[command.type === "keyed" ? "keyed" : "numbered"].noteAdded(fresh);
       return reply();
@@ -194,12 +194,13 @@ function answersOfKeys(keys: AnsweredKeys<Remembered>): Answers<Answered> {
  * to a long command is copied: the limit counts only the answer's own characters.
  */
 function apartFrom(command: string, answer: string): string {
-  const mayKeepMore = command.length > answer.length + MAX_UNCOUNTED_CHARACTERS;
+  // A replayed answer may be no text.
+  const mayKeepMore = command.length > answer?.length + MAX_UNCOUNTED_CHARACTERS;
   return mayKeepMore ? JSON.parse(JSON.stringify(answer)) : answer;
 }
 
 function sizeOf({ answer }: Answered): number {
-  // A snapshot of an earlier release may have an answer that is not a text.
+  // The log or a snapshot of an earlier release may have an answer that is not a text.
   return answer?.length ?? 0;
 }
 

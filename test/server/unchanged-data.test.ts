@@ -118,7 +118,7 @@ afterEach(() => cluster?.remove());
 
 test.each([
   ["text", Echo, plain, TEXTS, MARKS.SessionMachine],
-  ["text with timestamps", EchoInParts, plain, TEXTS, MARKS.escape],
+  ["text with timestamps", EchoInParts, plain, TEXTS, MARKS.escapedSessions],
   ["text in sessions", EchoInParts, sessions, TEXTS, MARKS.BytesMachine],
   ["bytes", Echo, bytes, BYTES, Buffer.from([0xff])],
   ["bytes in sessions", Echo, sessionsOfBytes, BYTES, Buffer.from([0])],

@@ -62,6 +62,12 @@ const snapshotText = async (machine: AnyStateMachine) =>
   [...(await snapshotOf(machine, 7))].join("");
 const CONTEXT = { time: 0, isReplayed: false };
 
+async function releasedWrappers(): Promise<Wrappers> {
+  const folder = mkdtempSync(join(tmpdir(), "lockstep-wrappers-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return (await loadRelease("b7a5161", folder)) as unknown as Wrappers;
+}
+
 describe.each(WRAPPED)("inside %s", (stack) => {
   test.each([
     ["a missing method", { query: undefined }, "has no method query"],
@@ -89,6 +95,49 @@ describe.each(WRAPPED)("inside %s", (stack) => {
     }
   });
 
+  test("a replayed command may have an answer that release 0.5.0 accepted", async () => {
+    const methods = { apply: () => (stack.includes("sessions") ? undefined : "") };
+    const command = encodeSessionCommand({ type: "keyed", key: "k", command: "x".repeat(300) });
+    const context = { time: 0, isReplayed: true };
+    const earlier = holder(stack, "", methods, await releasedWrappers()).machine;
+    expect(applyTo(holder(stack, "", methods).machine, command, 7, false, context)).toBe(
+      earlier.apply(command, 7, false, context),
+    );
+  });
+
+  test("a wrapper in another thread keeps its snapshots, also with release 0.5.0", async () => {
+    const released = await releasedWrappers();
+    // The server sees only texts, and no call of a wrapper.
+    async function remote(state: string) {
+      const { machine, held } = holder(stack, state);
+      const pieces = [...(await machine.snapshot())];
+      const proxy = { ...decorated(machine), snapshot: () => pieces };
+      return { machine: proxy, held };
+    }
+    const ofNow = await snapshotText((await remote("of now")).machine);
+    const earlier = holder(stack, "of then", {}, released);
+    const ofThen = [...(await earlier.machine.snapshot())].join("");
+    earlier.machine.restore(ofNow);
+    expect(earlier.held.state).toBe("of now");
+    for (const [text, state] of [
+      [ofNow, "of now"],
+      [ofThen, "of then"],
+    ] as const) {
+      const { machine, held } = await remote("before");
+      await restoreTo(machine, textOf(text), 7);
+      expect(held.state).toBe(state);
+    }
+  });
+
+  test("an object around the wrapper may return the same snapshot twice", async () => {
+    const { machine } = holder(stack, "state");
+    let kept: string[] | undefined;
+    const snapshot = () => (kept ??= [...(machine.snapshot() as Iterable<string>)]);
+    const keeping = { ...decorated(machine), snapshot };
+    const first = await snapshotText(keeping);
+    expect(await snapshotText(keeping)).toBe(first);
+  });
+
   test("a snapshot of one value, and not of a list, is restored unchanged", async () => {
     const state = stack.includes("bytes") ? Buffer.from("hello") : "hello";
     const text = await snapshotText(holder(stack, "", { snapshot: () => state }).machine);
@@ -98,10 +147,7 @@ describe.each(WRAPPED)("inside %s", (stack) => {
   });
 
   test("release 0.5.0 and this one read each other's snapshots", async () => {
-    const folder = mkdtempSync(join(tmpdir(), "lockstep-wrappers-"));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
-    const released = (await loadRelease("b7a5161", folder)) as unknown as Wrappers;
-    const earlier = holder(stack, "of then", {}, released);
+    const earlier = holder(stack, "of then", {}, await releasedWrappers());
     const current = holder(stack, "of now");
     const ofThen = [...(await earlier.machine.snapshot())].join("");
     earlier.machine.restore(await snapshotText(current.machine));
@@ -116,6 +162,11 @@ test("the numbers that earlier releases wrote for a single Uint8Array open as it
   expect(held.state).toBe("hi");
 });
 
+test.each(["1234", "null", "1,2"])("a BytesMachine refuses the plain snapshot %s", async (text) => {
+  const restoring = restoreTo(holder("bytes", "").machine, textOf(text), 7);
+  await expect(restoring).rejects.toThrow("no BytesMachine has written");
+});
+
 test("a restoreParts of null does not keep a SessionMachine from restoring", async () => {
   const { machine, held } = holder("sessions", "", { restoreParts: null });
   await restoreTo(machine, textOf("state"), 7);
@@ -126,7 +177,8 @@ test.each(NAMES)("a snapshot of %s is restored unchanged, or not at all", async 
   const ofSessions = await snapshotText(holder("sessions", "x").machine);
   const ofBytes = await snapshotText(holder("bytes", "x").machine);
   const escaped = await snapshotText(holder("plain", ofSessions).machine);
-  for (const state of ["a state!", ofSessions, ofBytes, escaped]) {
+  const escapedBytes = await snapshotText(holder("plain", ofBytes).machine);
+  for (const state of ["a state!", ofSessions, ofBytes, escaped, escapedBytes]) {
     const text = await snapshotText(holder(writer, state).machine);
     for (const reader of NAMES) {
       const { machine, held } = holder(reader, "before");

@@ -1,5 +1,6 @@
 /** The checks of a state machine and of its results. The server and both wrappers use these. */
 import { quoteValue, SettingError } from "../settings/settings.ts";
+import type { CommandContext } from "../state-machine.ts";
 import { isThenable } from "../thenable.ts";
 
 const METHODS = ["apply", "query", "snapshot", "restore"] as const;
@@ -72,6 +73,20 @@ export class WrongResult extends TypeError {
 export function checkedAnswer<Value>(answer: unknown, form: Form<Value>): Value {
   if (form.has(answer)) return answer;
   throw new WrongResult("returned", answer, form.one);
+}
+
+/**
+ * The answer of `apply` inside a wrapper. Releases up to 0.5.0 did not check it, and their logs must
+ * still open. So a command that is replayed passes as it did then.
+ *
+ * @param context a program's own test may call the wrapper without one
+ */
+export function wrappedAnswer<Value>(
+  answer: Value,
+  form: Form<Value>,
+  context: CommandContext | undefined,
+): Value {
+  return context?.isReplayed === true ? answer : checkedAnswer(answer, form);
 }
 
 /**

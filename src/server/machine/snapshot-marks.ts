@@ -9,16 +9,30 @@ import { checkedPieces, TEXTS } from "./checks.ts";
 
 type Wrapper = "SessionMachine" | "BytesMachine";
 
+/**
+ * Makes a mark harmless. The wrappers of earlier releases skip it as white space. That matters for a
+ * wrapper in another thread, or of another copy of this package: its text counts as a user's here.
+ */
+const ESCAPE = "\t\r\t\r ";
+
 export const MARKS = {
   /** All releases begin the line of the sessions like this. */
   SessionMachine: '§sessions {"sessions":[',
   /** It has no character of base64, so earlier releases read it as an empty piece. */
   BytesMachine: "§[#]§,",
-  /** Stands only before a user's text that itself begins with one of these three marks. */
-  escape: "§snapshot of no wrapper ",
+  /** A user's text that begins with any of these four marks gets one more ESCAPE. */
+  escapedSessions: `§sessions ${ESCAPE}`,
+  escapedBytes: `§[#]§${ESCAPE}`,
 } as const;
 
 type Mark = keyof typeof MARKS;
+
+const ESCAPED = {
+  SessionMachine: "escapedSessions",
+  escapedSessions: "escapedSessions",
+  BytesMachine: "escapedBytes",
+  escapedBytes: "escapedBytes",
+} as const satisfies Record<Mark, Mark>;
 
 const LONGEST_MARK = Math.max(...Object.values(MARKS).map(({ length }) => length));
 
@@ -51,18 +65,30 @@ export function noteSnapshotOfWrapper(): void {
 export function markedSnapshot(machine: AnyStateMachine): MaybePromise<Iterable<string>> {
   const before = snapshotsOfWrappers;
   return mapResult(machine.snapshot(), (result) =>
-    escaped(checkedPieces(result, TEXTS), snapshotsOfWrappers !== before),
+    escaped(machine, checkedPieces(result, TEXTS), snapshotsOfWrappers !== before),
   );
 }
 
-function* escaped(pieces: Iterable<string>, hasCalledWrapper: boolean): Generator<string> {
+function* escaped(
+  machine: AnyStateMachine,
+  pieces: Iterable<string>,
+  hasCalledWrapper: boolean,
+): Generator<string> {
   const before = snapshotsOfWrappers;
   // Null once it has been yielded.
   let beginning: string | null = "";
   const withEscape = (text: string): string => {
+    const mark = markOf(text);
+    if (mark === null || wrappers.get(machine) === mark) return text;
     // A generator calls its wrapper only when the first piece is taken.
     const isOfWrapper = hasCalledWrapper || snapshotsOfWrappers !== before;
-    return isOfWrapper || markOf(text) === null ? text : MARKS.escape + text;
+    if (!isOfWrapper || !isWrapper(mark)) {
+      const escapedMark = MARKS[ESCAPED[mark]];
+      return escapedMark + text.slice(escapedMark.length - ESCAPE.length);
+    }
+    // The object around the wrapper may keep this text, and return it again without a call.
+    wrappers.set(machine, mark);
+    return text;
   };
   for (const piece of pieces) {
     if (beginning === null) {
@@ -113,11 +139,12 @@ function withoutEscape(machine: AnyStateMachine, text: string): MaybePromise<str
   return mapResult(wrapperOf(machine), (own) => {
     // A SessionMachine passes any other text on to the state machine in it, through this file.
     if (own === "SessionMachine") return text;
-    if (mark === "escape") {
+    if (!isWrapper(mark)) {
       // A BytesMachine refuses the text with its escape, and might accept it without.
-      return own === "BytesMachine" ? text : text.slice(MARKS.escape.length);
+      return own === "BytesMachine" ? text : text.replace(ESCAPE, "");
     }
-    if (own === mark) return text;
+    // An earlier release did not escape the text of a wrapper that is not seen here.
+    if (own === mark || own === ESCAPED[mark]) return text;
     throw new MissingWrapper(
       `it was written by a ${mark}, and this server runs none. Wrap the state machine in a ${mark}, as on the server that wrote the snapshot`,
     );
@@ -129,6 +156,10 @@ function wrapperOf(machine: AnyStateMachine): MaybePromise<Mark | null> {
   return (
     wrappers.get(machine) ?? mapResult(markedSnapshot(machine), ([first = ""]) => markOf(first))
   );
+}
+
+function isWrapper(mark: Mark): mark is Wrapper {
+  return mark !== ESCAPED[mark];
 }
 
 function markOf(text: string): Mark | null {
