@@ -10,6 +10,7 @@ import { isObject, isPositiveInteger, quoteValue, SettingError } from "../settin
 import type { SnapshotInfo } from "../storage/snapshots.ts";
 import { bytesOfText, textOfBytes } from "./lossless-text.ts";
 import { writeNewFile } from "./new-file.ts";
+import { fromTheStart } from "./read-once.ts";
 
 const FORMAT = "lockstep-backup";
 const VERSION = 1;
@@ -88,7 +89,7 @@ export async function saveBackup(path: string, backup: AnyBackup): Promise<void>
 
 /** A Buffer from a stream, for example, would be joined to the text with other characters. */
 async function* checkedTexts({ texts }: AnyBackup): AsyncGenerator<string> {
-  for await (const text of texts) {
+  for await (const text of fromTheStart(texts)) {
     if (typeof text === "string") yield text;
     else throw new SettingError(`the backup has ${quoteValue(text)} among its texts.`);
   }

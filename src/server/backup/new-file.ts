@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { rmSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { link, open, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { SettingError } from "../settings/settings.ts";
@@ -11,12 +11,14 @@ import { DRAFT_ENDING } from "../storage/whole-files.ts";
  * Writes a file in a folder that others may use too. The file is complete or absent, and replaces no
  * other. Each call has a draft of its own.
  *
- * @throws SettingError if the file exists when the draft is complete
+ * @throws SettingError if the file exists at the call, or when the draft is complete
  */
 export async function writeNewFile(
   path: string,
   write: (file: OpenFile) => Promise<void>,
 ): Promise<void> {
+  // `write` may use up its source, which a call with another name still needs.
+  if (existsSync(path)) throw existsAlready(path);
   const draft = `${path}.${randomBytes(6).toString("hex")}${DRAFT_ENDING}`;
   const file = await nodeFiles.open(draft, "new");
   // No later call can know that this draft is abandoned.
@@ -44,6 +46,10 @@ async function giveName(draft: string, path: string): Promise<void> {
     });
   } catch (error) {
     if (codeOf(error) !== "EEXIST") throw error;
-    throw new SettingError(`${path} already exists: name another file.`);
+    throw existsAlready(path);
   }
+}
+
+function existsAlready(path: string): SettingError {
+  return new SettingError(`${path} already exists: name another file.`);
 }

@@ -1,4 +1,6 @@
 /** What an unfinished restore has left in a folder. The next restore removes only that. */
+import { lstat, stat } from "node:fs/promises";
+import { dirname } from "node:path";
 import { SettingError } from "../settings/settings.ts";
 import { codeOf, type Files } from "./files.ts";
 import { isHalfRestored } from "./identity.ts";
@@ -40,7 +42,23 @@ async function foreignAmong(found: readonly StampedFile[], files: Files, folder:
   // An earlier release has left no stamp in any of its files.
   const ownId = found.find(({ name }) => name === FLUSH_MARK)?.stamp?.id;
   // A restore writes an empty segment before it writes `flushed`.
-  return found.find((file) => file.stamp?.id !== ownId && !(isSegment(file) && term === 0));
+  for (const file of found.filter((each) => !(isSegment(each) && term === 0))) {
+    if (file.stamp?.id !== ownId) return file;
+    // Without a stamp, only its place says that a file is ours.
+    if (ownId === undefined && (await leadsElsewhere(folder, dirname(file.name)))) return file;
+  }
+  return undefined;
+}
+
+/** Whether an inner folder is a link or a mounted disk. `Files` cannot tell, and may be simulated. */
+async function leadsElsewhere(folder: string, inner: string): Promise<boolean> {
+  try {
+    const found = await lstat(`${folder}/${inner}`);
+    return found.isSymbolicLink() || found.dev !== (await stat(folder)).dev;
+  } catch (error) {
+    if (codeOf(error) === "ENOENT") return false;
+    throw error;
+  }
 }
 
 /** A restore writes no entry and no vote, so a log with either was used by a server. */

@@ -11,6 +11,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import {
   type Files,
@@ -20,6 +21,7 @@ import {
   startServer,
   Unfinished,
 } from "../../../src/index.ts";
+import { segmentName } from "../../../src/server/storage/wal/segment.ts";
 import { Register } from "../cluster.ts";
 import { failingFrom } from "./failing-files.ts";
 
@@ -103,6 +105,32 @@ test.each(["wal", "snapshots"])(
     expect(contentsOf(other)).toEqual(before);
   },
 );
+
+test.each([`wal/${segmentName(1)}`, "snapshots/000000000009-1.snapshot"])(
+  "a restore keeps a file without a stamp behind a link: %s",
+  async (name) => {
+    const [inner = ""] = name.split("/");
+    for (const folder of ["new", inner]) mkdirSync(join(root, folder));
+    writeFileSync(join(root, "new", "restoring"), "");
+    writeFileSync(join(root, name), "mine");
+    link(inner, join(root, inner));
+    await expect(restore()).rejects.toThrow("is not a file of the unfinished restore");
+    expect(readFileSync(join(root, name), "utf8")).toBe("mine");
+  },
+);
+
+test.each([
+  ["an iterator", () => BACKUP.texts.values()],
+  ["a stream", () => Readable.from(BACKUP.texts)],
+])("a program's backup from %s is not taken for empty at its second use", async (_, source) => {
+  const backup = { ...BACKUP, texts: source() };
+  // A name that is taken does not use it up.
+  await expect(saveBackup(root, backup)).rejects.toThrow("already exists");
+  await restoreBackup({ ...optionsOf("first"), backup });
+  await expect(restoreBackup({ ...optionsOf("second"), backup })).rejects.toThrow("only once");
+  await expect(saveBackup(join(root, "backup"), backup)).rejects.toThrow("only once");
+  expect(await serve("first")).toEqual(["restored", "served"]);
+});
 
 test("a repeated restore that fails at any change of a file can be run again", async () => {
   for (let changes = 0; ; changes++) {
