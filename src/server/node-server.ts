@@ -21,6 +21,7 @@ import { codeOf } from "./storage/files.ts";
 import type { FolderLock } from "./storage/folder-lock.ts";
 import type { FolderWatch } from "./storage/folder-watch.ts";
 import { FileLost, type Storage } from "./storage/storage.ts";
+import { earliest, type TimedFiles } from "./storage/timed-files.ts";
 import type { TraceLog } from "./trace/trace-log.ts";
 import type { RenewableTls } from "./transport/renewable-tls.ts";
 import { TcpTransport } from "./transport/tcp.ts";
@@ -32,6 +33,7 @@ interface Parts {
   readonly transport: Transport;
   readonly endpoints: ClientEndpoints;
   readonly storage: Storage;
+  readonly files: TimedFiles;
   readonly trace: TraceLog | null;
   readonly lock: FolderLock;
   readonly folderWatch: FolderWatch;
@@ -251,10 +253,9 @@ export class NodeServer implements RunningServer {
   }
 
   async #closeAndReport(error: Error | null, timeoutMs: number): Promise<void> {
-    const { host, transport, endpoints, log, onEvent } = this.#parts;
-    const stall = await unlessDiskStalls(
-      this.#close(error, timeoutMs),
-      () => host.waitsForDiskSince,
+    const { host, transport, endpoints, files, log, onEvent } = this.#parts;
+    const stall = await unlessDiskStalls(this.#close(error, timeoutMs), () =>
+      earliest([host.waitsForDiskSince, files.busySince()]),
     );
     if (stall !== null) {
       // The rest of `#close` follows whenever the disk answers.
@@ -269,7 +270,8 @@ export class NodeServer implements RunningServer {
     const failure = this.#stop?.error ?? null;
     if (failure === null) log("info", "stopped");
     this.#resolveStopped(failure);
-    await ignoreErrors(async () => onEvent({ type: "stopped", error: failure }));
+    // Not awaited: an async listener may itself wait for `stop()`.
+    void ignoreErrors(async () => onEvent({ type: "stopped", error: failure }));
   }
 
   /**

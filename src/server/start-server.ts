@@ -205,6 +205,7 @@ async function startFromFolder(
       transport,
       endpoints,
       storage,
+      files: options.files,
       trace: traceLog,
       lock,
       folderWatch,

@@ -58,6 +58,16 @@ describe("a barrier", () => {
     expect(machine.commands).toHaveLength(301);
   });
 
+  test("is refused if too many wait behind a command that hangs", async () => {
+    const { leader, machine } = await local(1, { limits: { maxCommands: 2 } });
+    const call = holdApply(machine);
+    void leader.execute("slow");
+    const waiting = [leader.barrier(), leader.barrier()];
+    expect(await leader.barrier()).toMatchObject({ status: "refused" });
+    call.release();
+    expect(await Promise.all(waiting)).toMatchObject(Array(2).fill({ status: "executed" }));
+  });
+
   test("never passes on a leader that is cut off, and a follower names the leader", async () => {
     const { here, leader, id } = await local(3);
     const follower = [...here.running.values()].find((server) => server !== leader) as NodeServer;

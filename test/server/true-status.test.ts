@@ -1,5 +1,5 @@
 /** Status, events, `/ready` and the result of a transfer say what is so. */
-import { renameSync } from "node:fs";
+import { readdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { type NodeServer, nodeFiles, type ServerEvent } from "../../src/index.ts";
@@ -82,6 +82,62 @@ test("a stop gives up on a stalled disk, and the folder is free only when the wr
       () => null,
     ),
   );
+});
+
+test("a stop that gives up on a repair no longer says that the server leads", async () => {
+  let stall: Promise<void> | null = null;
+  let hasStalled = false;
+  const open: typeof nodeFiles.open = async (path, mode, access) => {
+    if (stall !== null && mode === "new" && path.includes("/snapshots/")) {
+      hasStalled = true;
+      await stall;
+    }
+    return await nodeFiles.open(path, mode, access);
+  };
+  const here = new LocalCluster(1, { files: { ...nodeFiles, open } });
+  cluster = here;
+  const events: ServerEvent[] = [];
+  const server = await here.start("s1", { onEvent: (event) => events.push(event) });
+  await here.execute("first");
+  await server.takeSnapshot();
+  let endStall = (): void => {};
+  stall = new Promise((resolve) => (endStall = resolve));
+  const snapshots = join(here.folderOf("s1"), "snapshots");
+  for (const name of readdirSync(snapshots)) rmSync(join(snapshots, name));
+  const stop = server.stop();
+  await until(() => hasStalled || null);
+  const now = performance.now.bind(performance);
+  const later = vi.spyOn(performance, "now").mockImplementation(() => now() + CALL_MILLISECONDS);
+  onTestFinished(() => later.mockRestore());
+  await stop;
+  const status = server.status();
+  endStall();
+  const lock = () => FolderLock.acquire(here.folderOf("s1")).then((held) => held.release());
+  await until(() =>
+    lock().then(
+      () => true,
+      () => null,
+    ),
+  );
+  expect(status).toMatchObject({ role: "Follower", knownLeader: null, notReady: "it has stopped" });
+  expect(events.slice(-2)).toMatchObject([{ type: "leader", leader: null }, { type: "stopped" }]);
+  // The repair has gone on.
+  expect(readdirSync(snapshots)).toHaveLength(1);
+});
+
+test("a stop does not wait for an async listener, which may wait for the stop", async () => {
+  const here = new LocalCluster(1);
+  cluster = here;
+  const heard: string[] = [];
+  const server: NodeServer = await here.start("s1", {
+    async onEvent({ type }) {
+      if (type !== "stopped") return;
+      await server.stop();
+      heard.push(type);
+    },
+  });
+  await server.stop();
+  expect(await until(() => heard[0] ?? null)).toBe("stopped");
 });
 
 test("a leader that replays its log is not ready", async () => {

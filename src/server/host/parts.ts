@@ -150,6 +150,7 @@ export function createParts(options: HostOptions, host: HostCalls) {
     reads,
     counters,
     maxCommandCharacters: limits.maxCommandCharacters,
+    maxBarriers: limits.maxCommands,
     isOpen: () => host.isOpen(),
     hasEnded: () => host.hasEnded(),
     isLogFull: () => host.isLogFull(),

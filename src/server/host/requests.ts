@@ -9,12 +9,16 @@ import { commandTooLong } from "../transport/transport.ts";
 import type { Done, Proposals } from "./proposals.ts";
 import type { Reads } from "./reads.ts";
 
+const TOO_MANY_READS = "too many reads wait: try again";
+
 export interface RequestsOptions {
   readonly core: Server;
   readonly proposals: Proposals;
   readonly reads: Reads;
   readonly counters: HostCounters;
   readonly maxCommandCharacters: number;
+  /** The most barriers that wait for commands. One whose caller has given up still counts. */
+  readonly maxBarriers: number;
   /** Whether the server accepts requests. */
   isOpen(): boolean;
   /** Whether it has stopped, or failed. */
@@ -68,7 +72,9 @@ export class Requests {
   barrier(done: Done): void {
     const { accepted, ended } = this.#commands;
     if (ended === accepted || this.#options.core.role !== "Leader") this.confirmLatest(done);
-    else this.#barriers.push({ after: accepted, done });
+    else if (this.#barriers.length < this.#options.maxBarriers) {
+      this.#barriers.push({ after: accepted, done });
+    } else this.#end(done, { status: "refused", reason: TOO_MANY_READS });
   }
 
   #noteCommandEnded(): void {
@@ -97,7 +103,7 @@ export class Requests {
     } else if (core.role !== "Leader") {
       this.#end(done, { status: "notLeader", leader: core.knownLeader });
     } else if (!reads.add(query, this.#measured("read", done))) {
-      this.#end(done, { status: "refused", reason: "too many reads wait: try again" });
+      this.#end(done, { status: "refused", reason: TOO_MANY_READS });
     } else {
       onAccepted();
     }

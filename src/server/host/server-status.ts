@@ -1,5 +1,6 @@
 import type { Server, ServerId } from "../../core/index.ts";
 import type { ServerStatus } from "../running-server.ts";
+import { earliest } from "../storage/timed-files.ts";
 import { stallMilliseconds } from "./disk-stall.ts";
 import type { HostOptions } from "./host-options.ts";
 import { leaderOf } from "./leadership.ts";
@@ -55,9 +56,7 @@ export function whyNotReady(options: HostOptions, parts: HostParts, state: HostS
 
 /** When the oldest unfinished operation on the disk began; null if there is none. */
 export function waitsForDiskSince({ diskWaits }: HostOptions, { history, persistence }: HostParts) {
-  const writes = [persistence.writingSince, history?.writingSince, ...(diskWaits?.() ?? [])];
-  const pending = writes.filter((since) => typeof since === "number");
-  return pending.length === 0 ? null : Math.min(...pending);
+  return earliest([persistence.writingSince, history?.writingSince, ...(diskWaits?.() ?? [])]);
 }
 
 /** The reasons for not being ready that an operator must look into. A replay or a stop is none. */

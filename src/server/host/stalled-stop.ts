@@ -3,10 +3,10 @@ import { CALL_MILLISECONDS } from "./last-call.ts";
 const POLL_MILLISECONDS = 500;
 
 /**
- * Waits for a stop, unless one of its writes takes as long as a call of the state machine may. A stop
+ * Waits for a stop, unless one operation on the disk takes as long as a call of the state machine may. A stop
  * whose writes make progress may take any time: it may be writing the only copy of the state.
  *
- * @param waitingSince when the oldest unfinished write began; null if there is none
+ * @param waitingSince when the oldest unfinished operation began; null if there is none
  * @returns an error if the disk has stalled, otherwise null
  */
 export async function unlessDiskStalls(
@@ -19,9 +19,9 @@ export async function unlessDiskStalls(
     timer = setInterval(() => {
       const now = performance.now();
       if (now - Math.max(begunAt, waitingSince() ?? now) < CALL_MILLISECONDS) return;
-      const what = `the disk has not finished a write within ${CALL_MILLISECONDS / 1000} s of the stop`;
+      const what = `the disk has not finished a write or a read within ${CALL_MILLISECONDS / 1000} s of the stop`;
       const advice =
-        "The folder stays locked until that write ends or this process ends. Check the disk, then start the server again.";
+        "The folder stays locked until that ends or this process ends. Check the disk, then start the server again.";
       resolve(new Error(`${what}. ${advice}`));
     }, POLL_MILLISECONDS);
   });

@@ -4,6 +4,8 @@ import type { Files, OpenFile } from "./files.ts";
 export interface TimedFiles extends Files {
   /** When the oldest write or flush began that has not ended; null if there is none. */
   waitingSince(): number | null;
+  /** The same for an operation of any kind, such as a read or a removal. */
+  busySince(): number | null;
 }
 
 /**
@@ -11,34 +13,52 @@ export interface TimedFiles extends Files {
  * snapshot or a spare log file, so nothing else would show that their writes have stalled.
  */
 export function timedFiles(files: Files): TimedFiles {
-  /** The oldest first. */
-  const waiting = new Set<{ readonly since: number }>();
-  async function timed(call: () => Promise<void>): Promise<void> {
-    const wait = { since: performance.now() };
-    waiting.add(wait);
-    try {
-      await call();
-    } finally {
-      waiting.delete(wait);
-    }
-  }
+  const writes = new Waits();
+  const others = new Waits();
   const timedFile = (file: OpenFile): OpenFile => ({
     path: file.path,
-    size: () => file.size(),
-    read: (position, length) => file.read(position, length),
-    write: (bytes, position) => timed(() => file.write(bytes, position)),
-    sync: () => timed(() => file.sync()),
-    truncate: (size) => file.truncate(size),
-    close: () => file.close(),
+    size: () => others.time(() => file.size()),
+    read: (position, length) => others.time(() => file.read(position, length)),
+    write: (bytes, position) => writes.time(() => file.write(bytes, position)),
+    sync: () => writes.time(() => file.sync()),
+    truncate: (size) => others.time(() => file.truncate(size)),
+    close: () => others.time(() => file.close()),
     ...(file.isAt === undefined ? {} : { isAt: file.isAt.bind(file) }),
   });
   return {
-    open: async (path, mode, access) => timedFile(await files.open(path, mode, access)),
-    list: (folder) => files.list(folder),
-    makeFolder: (path) => files.makeFolder(path),
-    rename: (from, to) => files.rename(from, to),
-    remove: (path) => files.remove(path),
-    syncFolder: (path) => timed(() => files.syncFolder(path)),
-    waitingSince: () => waiting.values().next().value?.since ?? null,
+    open: (path, mode, access) => others.time(() => files.open(path, mode, access)).then(timedFile),
+    list: (folder) => others.time(() => files.list(folder)),
+    makeFolder: (path) => others.time(() => files.makeFolder(path)),
+    rename: (from, to) => others.time(() => files.rename(from, to)),
+    remove: (path) => others.time(() => files.remove(path)),
+    syncFolder: (path) => writes.time(() => files.syncFolder(path)),
+    waitingSince: () => writes.since,
+    busySince: () => earliest([writes.since, others.since]),
   };
+}
+
+/** The earliest of these times; null if there is none. */
+export function earliest(times: readonly (number | null | undefined)[]): number | null {
+  const given = times.filter((time) => typeof time === "number");
+  return given.length === 0 ? null : Math.min(...given);
+}
+
+/** Calls that have not ended. */
+class Waits {
+  /** The oldest first. */
+  readonly #waiting = new Set<{ readonly since: number }>();
+
+  get since(): number | null {
+    return this.#waiting.values().next().value?.since ?? null;
+  }
+
+  async time<Result>(call: () => Promise<Result>): Promise<Result> {
+    const wait = { since: performance.now() };
+    this.#waiting.add(wait);
+    try {
+      return await call();
+    } finally {
+      this.#waiting.delete(wait);
+    }
+  }
 }

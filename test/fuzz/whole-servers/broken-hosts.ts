@@ -96,7 +96,7 @@ export const BROKEN_HOSTS: Readonly<Record<string, readonly [rule: number, ...Re
   ],
   "a snapshot has an earlier state than its index": [
     6,
-    at("host/host", "compaction.begin(executed)", "compaction.begin(this.#core.lastApplied)"),
+    at("host/loop", "compaction.begin(executed)", "compaction.begin(this.#core.lastApplied)"),
   ],
   "a read is not confirmed": [
     7,

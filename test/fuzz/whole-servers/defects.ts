@@ -161,7 +161,7 @@ export const DEFECTS: Readonly<Record<string, readonly Replacement[]>> = {
   ],
   "a change ignores its timeout": [at("members/carry-out", "options.timeoutMilliseconds ?? ", "")],
   "a snapshot has the wrong index": [
-    at("host/host", "compaction.begin(executed)", "compaction.begin(this.#core.lastApplied)"),
+    at("host/loop", "compaction.begin(executed)", "compaction.begin(this.#core.lastApplied)"),
   ],
   "a read does not wait for the state machine": [
     at("host/reads", "this.#makeReady(executed)", "this.#makeReady(Infinity)"),
