@@ -1,6 +1,6 @@
 /** `lockstep explore`: the page as a file, and served to this machine. */
 
-import { spawn } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import {
   copyFileSync,
   existsSync,
@@ -18,6 +18,7 @@ import { lockstepAgain, MAIN, ROOT } from "./program.ts";
 const EXAMPLES = join(ROOT, "spec", "examples");
 const ELECTION = join(EXAMPLES, "election.ndjson");
 const ONE_SERVER = join(EXAMPLES, "a-file-a-server", "s1.ndjson");
+const OFFER = '<meta name="lockstep-program" content="lockstep.mjs">';
 
 function traceIn(page: string): EmbeddedSteps {
   const [, data = ""] =
@@ -45,6 +46,7 @@ describe("lockstep explore", () => {
     expect(JSON.parse(stdout).file).toBe(file);
     const page = readFileSync(file, "utf8");
     expect(page).toContain("election.ndjson");
+    expect(page).not.toContain(OFFER);
     expect(page).not.toMatch(/(src|href)="?https?:/);
   });
 
@@ -63,6 +65,15 @@ describe("lockstep explore", () => {
     const again = await lockstepAgain(["explore", "--out", site, "--json"]);
     expect(JSON.parse(again.stdout).file).toBe(join(site, "index.html"));
     expect(readFileSync(join(site, "index.html"), "utf8")).not.toContain(ELECTION);
+  });
+
+  test("a site has lockstep.mjs, which writes a site with itself again", async () => {
+    const [first, second] = [join(folder, "first"), join(folder, "second")];
+    await lockstepAgain(["explore", "--out", `${first}/`]);
+    execFileSync(process.execPath, [join(first, "lockstep.mjs"), "explore", "--out", `${second}/`]);
+    const built = readFileSync(join(ROOT, "dist", "lockstep.mjs"));
+    expect(readFileSync(join(second, "lockstep.mjs")).equals(built)).toBe(true);
+    expect(readFileSync(join(second, "index.html"), "utf8")).toContain(OFFER);
   });
 
   test("takes the files of the servers of one execution together", async () => {
@@ -131,6 +142,7 @@ describe("lockstep explore", () => {
       });
       expect(url).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/$/);
       expect(await (await fetch(url)).text()).toContain("<title>Lockstep");
+      expect(await (await fetch(`${url}lockstep.mjs`)).text()).toContain("in one file");
       expect((await fetch(`${url}other`)).status).toBe(404);
       let stderr = "";
       child.stderr.on("data", (chunk) => {

@@ -16,11 +16,12 @@ import { integerOption, oneOf, refuseEmpty, refuseEmptyPaths } from "../options.
 import { writeOut } from "../out-folder.ts";
 import { stopSignal } from "../signals.ts";
 import { type PageOfTraces, readPage, readPicture } from "./page.ts";
+import { offeringProgram, PROGRAM, readProgram } from "./program.ts";
 import { siteOf } from "./site.ts";
 
 const OPTIONS = {
-  "out FILE": `write the page as one file, and do not serve it. With FOLDER/, write index.html and
-    its parts into a folder, for any web server: its links work for everybody. With FILE.svg, draw the
+  "out FILE": `write the page as one file, and do not serve it. With FOLDER/, write index.html,
+    its parts and lockstep.mjs into a folder, for any web server: its links work for everybody. With FILE.svg, draw the
     divergence of a trace, or the counterexample of any model, in place of the page`,
   "from etcd-raft": "the traces are those of etcd's raft",
   "port N": "the port to serve it on; by default a free one; not with --out",
@@ -133,9 +134,10 @@ function writePage(
   isJson: boolean,
   io: CommandIo,
 ): void {
-  const { index, parts } = isSite ? siteOf(page) : { index: page, parts: [] };
+  const { index, parts } = isSite ? siteOf(offeringProgram(page)) : { index: page, parts: [] };
+  const files = isSite ? [...parts, [PROGRAM, readProgram()] as const] : [];
   writeOut(file, index, "name another file", `--out ${file}`);
-  for (const [name, text] of parts)
+  for (const [name, text] of files)
     writeOut(join(dirname(file), name), text, "name another folder");
   const bytes = Buffer.byteLength(index);
   if (isJson) {
@@ -173,22 +175,27 @@ async function serve(
 }
 
 /**
- * Serves a page on the loopback address.
+ * Serves a page and the single file on the loopback address.
  *
  * @param port 0 for a free one
  * @throws CommandError if the port cannot be used
  */
 async function servePage(page: string, port: number): Promise<Server> {
-  const body = Buffer.from(page);
+  const files = new Map<string, { type: string; body: Buffer }>([
+    ["/", { type: "text/html", body: Buffer.from(offeringProgram(page)) }],
+    [`/${PROGRAM}`, { type: "text/javascript", body: readProgram() }],
+  ]);
   const server = createServer((request, response) => {
-    const isPage = request.url === "/" || request.url?.startsWith("/?") === true;
-    if (!isPage || (request.method !== "GET" && request.method !== "HEAD")) {
-      response.writeHead(404, { "content-type": "text/plain" }).end("There is only / here.\n");
+    const file = files.get(request.url?.replace(/\?.*/, "") ?? "");
+    if (file === undefined || (request.method !== "GET" && request.method !== "HEAD")) {
+      const text = `There are only / and /${PROGRAM} here.\n`;
+      response.writeHead(404, { "content-type": "text/plain" }).end(text);
       return;
     }
+    const { type, body } = file;
     response
       .writeHead(200, {
-        "content-type": "text/html; charset=utf-8",
+        "content-type": `${type}; charset=utf-8`,
         "content-length": body.length,
         "cache-control": "no-store",
         "x-content-type-options": "nosniff",

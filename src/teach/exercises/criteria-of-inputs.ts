@@ -45,30 +45,30 @@ Ends_ == {<<v_, c_, Len(log[v_]), LastTerm(v_), Len(log[c_]), LastTerm(c_)>> : v
       ...PAIRS_OF_LOGS,
       fault: "too-strict",
       cases: String.raw`{p_ \in Pairs_ : Refuses(p_[1], p_[2]) /\ IsUpToDate(p_[2], p_[1])}`,
-      says: "A voter with the log $3 refuses a candidate with the log $4. It must not, because the candidate's log is at least as up-to-date.",
+      says: "A voter with the log $3 rejects a candidate with the log $4. It must not, because the candidate's log is at least as up-to-date.",
       checked:
-        "It refuses no candidate that is up-to-date, for all logs of up to 3 entries and 4 terms.",
+        "It rejects no candidate that is up-to-date, for all logs of up to 3 entries and 4 terms.",
     },
     {
       ...PAIRS_OF_LOGS,
       fault: "too-weak",
       cases: String.raw`{p_ \in Pairs_ : ~Refuses(p_[1], p_[2]) /\ ~IsUpToDate(p_[2], p_[1])}`,
-      says: "A voter with the log $3 accepts a candidate with the log $4. It must refuse, because its own log is more up-to-date.",
-      checked: "Among these logs, it refuses every other candidate.",
+      says: "A voter with the log $3 accepts a candidate with the log $4. It must reject, because its own log is more up-to-date.",
+      checked: "Among these logs, it rejects every other candidate.",
     },
     {
       ...LONG_LOGS,
       fault: "too-strict",
       cases: String.raw`{p_ \in Ends_ : Refuses(p_[1], p_[2]) /\ IsUpToDate(p_[2], p_[1])}`,
-      says: "A voter with the last index $3 and the last term $4 refuses a candidate with the last index $5 and the last term $6. It must not, because the candidate's log is at least as up-to-date.",
-      checked: "It refuses no up-to-date candidate in some longer logs, of up to 1,003 entries.",
+      says: "A voter with the last index $3 and the last term $4 rejects a candidate with the last index $5 and the last term $6. It must not, because the candidate's log is at least as up-to-date.",
+      checked: "It rejects no up-to-date candidate in some longer logs, of up to 1,003 entries.",
     },
     {
       ...LONG_LOGS,
       fault: "too-weak",
       cases: String.raw`{p_ \in Ends_ : ~Refuses(p_[1], p_[2]) /\ ~IsUpToDate(p_[2], p_[1])}`,
-      says: "A voter with the last index $3 and the last term $4 accepts a candidate with the last index $5 and the last term $6. It must refuse, because its own log is more up-to-date.",
-      checked: "Among these too, it refuses every other candidate.",
+      says: "A voter with the last index $3 and the last term $4 accepts a candidate with the last index $5 and the last term $6. It must reject, because its own log is more up-to-date.",
+      checked: "Among these too, it rejects every other candidate.",
     },
   ],
 };
@@ -85,14 +85,14 @@ export const JUMP_BACK: Question = {
   knowledge: {
     own: ["nextIndex", "matchIndex", "log", "term", "commitIndex", "role"],
     parameters: ["own", "other", "unknown"],
-    why: "The leader knows only its own variables, such as nextIndex[l][f], and the refusal.",
+    why: "The leader knows only its own variables, such as nextIndex[l][f], and the rejection.",
   },
-  // A refusal may be late. So it can meet any indexes of the leader, and any log of the follower.
+  // A rejection may be late. So it can meet any indexes of the leader, and any log of the follower.
   // The leader's terms are even, and the follower's conflicting ones are odd.
   //
   // In `State_`, the leader `l_` has `len_` entries and the commit index `commit_`. It has
   // `match_` and `next_` for the follower `f_`, and the matchIndex `third_` for the third server.
-  // `last_` is the refusal's lastLogIndex. The terms of its old entries grow by `rise_`.
+  // `last_` is the rejection's lastLogIndex. The terms of its old entries grow by `rise_`.
   //
   // A tuple of `Tried_` has: 1 the answer, 2 nextIndex, 3 matchIndex, 4 lastLogIndex, and 5 the
   // leader's last index.
@@ -134,21 +134,21 @@ Tried_ == {<<NextAfterRefusal(m_.to, m_.from, m_.lastLogIndex), nextIndex[m_.to]
       ...REFUSALS,
       fault: "too-weak",
       cases: String.raw`{c_ \in Tried_ : c_[1] <= c_[3]}`,
-      says: "matchIndex is $3, nextIndex is $2, and a late refusal has lastLogIndex $4. Your nextIndex is $1, but it must stay above matchIndex.",
-      checked: "It stays above matchIndex, also after a late refusal.",
+      says: "matchIndex is $3, nextIndex is $2, and a late rejection has lastLogIndex $4. Your nextIndex is $1, but it must stay above matchIndex.",
+      checked: "It stays above matchIndex, also after a late rejection.",
     },
     {
       ...REFUSALS,
       fault: "different",
       cases: String.raw`{c_ \in Tried_ : c_[4] >= c_[3] /\ c_[2] > c_[3] + 1 /\ c_[1] >= c_[2]}`,
-      says: "nextIndex is $2, matchIndex is $3, and lastLogIndex is $4. Your nextIndex is $1, which is not lower. If the logs conflict, the follower refuses for ever.",
-      checked: "A refusal lowers it, unless the refusal is known to be late.",
+      says: "nextIndex is $2, matchIndex is $3, and lastLogIndex is $4. Your nextIndex is $1, which is not lower. If the logs conflict, the follower rejects for ever.",
+      checked: "A rejection lowers it, unless the rejection is known to be late.",
     },
     {
       ...REFUSALS,
       fault: "different",
       cases: String.raw`{c_ \in Tried_ : c_[4] >= c_[3] /\ c_[1] > c_[4] + 1}`,
-      says: "The follower's log ends at index $4. Your nextIndex is $1, so the follower lacks the previous entry, and refuses again.",
+      says: "The follower's log ends at index $4. Your nextIndex is $1, so the follower lacks the previous entry, and rejects again.",
       checked: "It skips all entries that the follower lacks.",
     },
   ],

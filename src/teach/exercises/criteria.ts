@@ -7,6 +7,7 @@
  */
 import { JUMP_BACK, REFUSAL } from "./criteria-of-inputs.ts";
 import { FOLLOWER_READ, OLD_ENTRIES, RESTART } from "./criteria-of-runs.ts";
+import { SNAPSHOT_ACKNOWLEDGEMENT, SNAPSHOT_NEEDED } from "./criteria-of-snapshots.ts";
 import { copies, type Question, SERVER_LIST, servers } from "./question.ts";
 
 const CLUSTERS = [...[3, 2, 5, 6].map(copies), `${servers(4)} Value = {red, blue, green}`];
@@ -108,7 +109,7 @@ const REFUSED_CHANGE = {
   fault: "too-strict",
   cases: String.raw`IF Cardinality((old \ new) \cup (new \ old)) = 1 /\ ~IsSmallChange(old, new)
     THEN {<<old, new>>} ELSE {}`,
-  says: "IsSmallChange refuses the change from $1 to $2. That change is safe, and there is no smaller one.",
+  says: "IsSmallChange does not allow the change from $1 to $2. That change is safe, and there is no smaller one.",
 } as const;
 
 const UNSAFE_CHANGE = {
@@ -210,6 +211,8 @@ export const QUESTIONS: Readonly<Record<string, Question>> = {
   6: OLD_ENTRIES,
   "6b": JUMP_BACK,
   7: RESTART,
+  "7b": SNAPSHOT_NEEDED,
+  "7c": SNAPSHOT_ACKNOWLEDGEMENT,
   8: NEW_REQUEST,
   9: FOLLOWER_READ,
   10: SMALL_CHANGE,

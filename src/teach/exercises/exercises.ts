@@ -27,6 +27,8 @@ export const EXERCISES: readonly Exercise[] = [
   { id: "6", chapter: "06-figure-8.md", kind: "definition", module: "Exercise6" },
   { id: "6b", chapter: "06b-append-entries.md", kind: "definition", module: "Exercise6b" },
   { id: "7", chapter: "07-restarts.md", kind: "definition", module: "Exercise7" },
+  { id: "7b", chapter: "07b-snapshots.md", kind: "definition", module: "Exercise7b" },
+  { id: "7c", chapter: "07b-snapshots.md", kind: "definition", module: "Exercise7c" },
   { id: "8", chapter: "08-clients.md", kind: "definition", module: "Exercise8" },
   { id: "9", chapter: "09-reads.md", kind: "definition", module: "Exercise9" },
   { id: "10", chapter: "10-members.md", kind: "definition", module: "Exercise10" },

@@ -1,4 +1,4 @@
-/** The mistakes that chapters 6b, 11 and 12 describe without an output fail as they say. */
+/** The mistakes that chapters 6b, 7b, 11 and 12 describe without an output fail as they say. */
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -108,5 +108,24 @@ nightly.each([
   };
   const configuration = replaced(textOf("Messages.cfg"), "MaxTerm = 2", `MaxTerm = ${terms}`);
   const found = checkTexts(await parserInNode(), { root: "Messages", modules, configuration });
+  expect(found).toMatchObject({ result: "violated" });
+});
+
+nightly.each([
+  ["commits its whole log", "leaderCommit, Matched(m)", "leaderCommit, Len(Merged(f, m))"],
+  [
+    "acknowledges its whole log",
+    "KeepLog(f, m, m.lastIncludedIndex)",
+    "KeepLog(f, m, LastIndex(f))",
+  ],
+  ["compacts entries that are not committed", "![s] = commitIndex[s]]", "![s] = Len(log[s])]"],
+])("the model of chapter 7b fails if a server %s", async (_, from, to) => {
+  const modules = {
+    Logs: textOf("Logs.tla"),
+    Commits: textOf("Commits.tla"),
+    Snapshots: replaced(textOf("Snapshots.tla"), from, to),
+  };
+  const configuration = textOf("Snapshots.cfg");
+  const found = checkTexts(await parserInNode(), { root: "Snapshots", modules, configuration });
   expect(found).toMatchObject({ result: "violated" });
 });

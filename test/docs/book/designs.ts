@@ -93,9 +93,12 @@ const ABOUT_A_SERVER: Readonly<Record<string, string>> = {
   role: "role[s]",
   log: "log[s]",
   commitIndex: "commitIndex[s]",
+  snapshotIndex: "snapshotIndex[s]",
+  acked: "acked[s]",
   reader: "reader = s",
   committed: "committed",
   missed: "missed",
+  sent: "sent",
 };
 
 /**

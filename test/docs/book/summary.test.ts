@@ -1,11 +1,13 @@
-/** Holds "Raft on one page" against spec/Raft.tla. */
+/** Holds "Raft on one page" against spec/Raft.tla and spec/RaftSnapshots.tla. */
 import { expect, test } from "vitest";
 import { checksumOf } from "../../../src/teach/exercises/unchanged.ts";
 import { readDocument } from "../documents.ts";
 import { blocksIn, FILES } from "./book.ts";
 
 const PAGE = FILES["summary.md"] ?? "";
-const SPEC = readDocument("spec/Raft.tla");
+const RAFT = readDocument("spec/Raft.tla");
+const SNAPSHOTS = readDocument("spec/RaftSnapshots.tla");
+const SPEC = RAFT + SNAPSHOTS;
 
 const wordsOf = (text = ""): readonly string[] => text.match(/\w+/g) ?? [];
 const sorted = (names: Iterable<string>) => [...new Set(names)].sort();
@@ -34,7 +36,7 @@ function reachedFrom(names: readonly string[]): readonly string[] {
   return [...reached];
 }
 
-const [STATE = [], MESSAGES = []] = blocksIn("summary.md").flatMap((block) =>
+const [STATE = [], ...MESSAGES] = blocksIn("summary.md").flatMap((block) =>
   block.kind === "table" ? [block.rows.slice(1)] : [],
 );
 
@@ -42,11 +44,11 @@ const STEPS = [...PAGE.matchAll(/^### .+: (.+)\n([^#]*(?:#[^#\s][^#]*)*)/gm)].ma
   ([, actions, text = ""]) => ({ actions: wordsOf(actions), text }),
 );
 
-test("it has the variables of a server, and says which are on disk", () => {
+test("it has the variables of a server, and says which are persistent", () => {
   const kept = (where: string) =>
     STATE.flatMap((row) => (row[1] === where ? quotedIn(row[0]) : []));
-  expect(kept("disk")).toEqual(wordsOf(BODIES.get("persistentVars")));
-  expect(kept("memory")).toEqual(wordsOf(BODIES.get("volatileVars")));
+  expect(kept("persistent")).toEqual(wordsOf(BODIES.get("persistentVars")));
+  expect(kept("volatile")).toEqual(wordsOf(BODIES.get("volatileVars")));
 });
 
 test("it has each message with the fields that the spec sends", () => {
@@ -56,15 +58,21 @@ test("it has each message with the fields that the spec sends", () => {
     const own = names.filter((name) => !["from", "to", "term"].includes(name));
     fields[type] = sorted([...(fields[type] ?? []), ...own]);
   }
-  const shown = MESSAGES.map(([type, names]) => [quotedIn(type)[0], sorted(quotedIn(names))]);
+  const shown = MESSAGES.flat().map(([type, names]) => [
+    quotedIn(type)[0],
+    sorted(quotedIn(names)),
+  ]);
   expect(Object.fromEntries(shown)).toEqual(fields);
 });
 
-test("it has each action of Next", () => {
-  const actions = ["Next", "Receive", "SendSomeEntries"]
+test("it has each action of Next, and those of snapshots", () => {
+  const groups = ["Receive", "SendSomeEntries"];
+  // The page has the leader's sending once, with or without a snapshot.
+  const others = [...groups, "SendSomeEntriesAfterSnapshot", "Peers", "LastIndex"];
+  const actions = [...groups, "Next", "SnapshotStep"]
     .flatMap((name) => [...(BODIES.get(name) ?? "").matchAll(/(\w+)\(s\b/g)])
     .map(([, name = ""]) => name)
-    .filter((name) => !["Receive", "SendSomeEntries", "Peers", "LastIndex"].includes(name));
+    .filter((name) => !others.includes(name));
   expect(sorted(STEPS.flatMap((step) => step.actions))).toEqual(sorted(actions));
 });
 
@@ -75,6 +83,7 @@ test.each(STEPS)("$actions names exactly the rules that the spec uses there", (s
   expect(rulesAmong(quotedIn(step.text))).toEqual(rulesAmong(reachedFrom(step.actions)));
 });
 
-test("it was read against this text of Raft.tla: after a change, read it again and renew the number", () => {
-  expect(checksumOf("Raft.tla", SPEC)).toMatchInlineSnapshot(`1235883988`);
+test("it was read against these texts of the specs: after a change, read it again and renew the number", () => {
+  expect(checksumOf("Raft.tla", RAFT)).toMatchInlineSnapshot(`1235883988`);
+  expect(checksumOf("RaftSnapshots.tla", SNAPSHOTS)).toMatchInlineSnapshot(`2630642730`);
 });

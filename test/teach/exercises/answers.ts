@@ -85,7 +85,7 @@ export const OTHER_ANSWERS: Readonly<Record<string, Answers>> = {
       [
         tla`LastTerm(v) > LastTerm(c) \/ Len(log[v]) > Len(log[c])`,
         "too-strict",
-        "A voter with the log <<1, 1>> refuses a candidate with the log <<2>>.",
+        "A voter with the log <<1, 1>> rejects a candidate with the log <<2>>.",
       ],
       ["TRUE", "too-strict"],
       ["Len(log[v]) > Len(log[c])", "unsafe"],
@@ -165,7 +165,7 @@ export const OTHER_ANSWERS: Readonly<Record<string, Answers>> = {
       "IF lastLogIndex < matchIndex[l][f] THEN nextIndex[l][f] ELSE Min(OneBack(l, f), lastLogIndex + 1)",
     ],
     wrong: [
-      ["OneBack(l, f)", "different", "refuses again"],
+      ["OneBack(l, f)", "different", "rejects again"],
       ["1", "too-weak", "must stay above matchIndex"],
       ["Min(nextIndex[l][f] - 1, lastLogIndex + 1)", "too-weak"],
       [
@@ -189,7 +189,7 @@ export const OTHER_ANSWERS: Readonly<Record<string, Answers>> = {
         "different",
       ],
       [tla`1 + Cardinality({i \in 1..Len(log[l]) : log[l][i] < term[l] - 1})`, "different"],
-      ["Max(matchIndex[l][f] + 1, nextIndex[l][f] - 10)", "different", "refuses again"],
+      ["Max(matchIndex[l][f] + 1, nextIndex[l][f] - 10)", "different", "rejects again"],
     ],
   },
   7: {
@@ -224,6 +224,52 @@ export const OTHER_ANSWERS: Readonly<Record<string, Answers>> = {
         tla`term[s] < 7 /\ role' = [role EXCEPT ![s] = "follower"] /\ UNCHANGED <<term, log, committed>>`,
         "too-strict",
       ],
+    ],
+  },
+  "7b": {
+    right: [
+      "next - 1 < snapshotIndex[l]",
+      tla`next \in 1..snapshotIndex[l]`,
+      "LastIndex(l) - next + 1 > Len(Kept(l))",
+      tla`role[l] = "leader" /\ snapshotIndex[l] > 0 /\ ~(next > snapshotIndex[l])`,
+    ],
+    wrong: [
+      ["FALSE", "too-weak", "has deleted"],
+      ["next = snapshotIndex[l]", "too-weak"],
+      ["next - 1 <= snapshotIndex[l]", "different", "can build"],
+      ["next <= commitIndex[l]", "different"],
+      ["snapshotIndex[l] > 0", "different"],
+      [tla`next <= snapshotIndex[l] \/ Kept(l) = <<>>`, "different"],
+      [tla`next <= snapshotIndex[l] /\ next > snapshotIndex[l] - 10`, "too-weak"],
+      [tla`\E s \in Server : next <= snapshotIndex[s]`, "forbidden"],
+    ],
+  },
+  "7c": {
+    right: [
+      "Max(snapshotIndex[f], lastIncludedIndex)",
+      "IF lastIncludedIndex <= commitIndex[f] THEN commitIndex[f] ELSE lastIncludedIndex",
+      "Min(LastIndex(f), Max(lastIncludedIndex, Max(snapshotIndex[f], commitIndex[f])))",
+    ],
+    wrong: [
+      ["Len(log[f])", "unsafe", "differs from the leader's"],
+      ["lastIncludedIndex", "too-strict", "own snapshot"],
+      ["commitIndex[f]", "too-strict"],
+      ["Max(lastIncludedIndex, commitIndex[f]) + 1", "unsafe"],
+      ["lastIncludedIndex + snapshotIndex[f]", "unsafe"],
+      [
+        "IF LastTerm(f) = term[f] THEN LastIndex(f) ELSE Max(lastIncludedIndex, commitIndex[f])",
+        "unsafe",
+      ],
+      [
+        "IF LastTerm(f) = log[f][lastIncludedIndex] THEN LastIndex(f) ELSE Max(lastIncludedIndex, commitIndex[f])",
+        "unsafe",
+      ],
+      [
+        'IF role[f] = "leader" THEN LastIndex(f) ELSE Max(lastIncludedIndex, commitIndex[f])',
+        "unsafe",
+      ],
+      ["Max(lastIncludedIndex, Len(committed))", "forbidden"],
+      ["Max(lastIncludedIndex, acked[f])", "forbidden"],
     ],
   },
   8: {
@@ -275,7 +321,7 @@ export const OTHER_ANSWERS: Readonly<Record<string, Answers>> = {
       tla`Cardinality(a \ b) + Cardinality(b \ a) <= 1 /\ \A p \in Majorities(a), q \in Majorities(b) : p \cap q # {}`,
     ],
     wrong: [
-      ["a = b", "too-strict", "refuses the change"],
+      ["a = b", "too-strict", "rejects the change"],
       ["FALSE", "too-strict"],
       [tla`a \subseteq b /\ Cardinality(b \ a) <= 1`, "too-strict"],
       [tla`Cardinality(a \ b) + Cardinality(b \ a) <= 2`, "unsafe"],

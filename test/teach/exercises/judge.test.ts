@@ -128,6 +128,7 @@ test.each([
   ["5", "Refuses(v, c) == log[v][Len(log[v])] > 0", 5, "test for <<>> first"],
   ["5", "Refuses(v, c) == Len(log[v]) => Len(log[c])", 5, '=> means "implies"'],
   ["6b", 'NextAfterRefusal(l, f, n) == "banana"', 5, "must give a number"],
+  ["7c", 'IndexToAcknowledge(f, i) == "all"', 5, "must give a number"],
   ["7", "Restart(s) == UNCHANGED <<role, term, committed>>", 5, "UNCHANGED log"],
   ["8", "", 6, 'Begin with "IsNew(r) =="'],
 ])("in exercise %s, %j is a mistake at the answer's line", (id, answer, line, advice) => {

@@ -118,6 +118,11 @@ describe.skipIf(CHROMIUM === null)(`a new reader without a network${WITHOUT_CHRO
         .locator(".runnable")
         .filter({ hasText: `${command}\n` })
         .first();
+      if (command.includes("Liveness")) {
+        expect(await check(bench), command).toBe("error");
+        expect(await bench.innerText()).toContain("The page cannot check this, but TLC may");
+        continue;
+      }
       const printed = output.find((line) => /^[✓✗]/.test(line)) ?? "";
       const holds = printed.includes("every property holds");
       expect(await check(bench), command).toBe(holds ? "holds" : "violated");
@@ -230,6 +235,19 @@ describe.skipIf(CHROMIUM === null)(`a new reader without a network${WITHOUT_CHRO
       faults = faults.filter((fault) => !/lockstep-part-checker|ERR_FILE_NOT_FOUND/.test(fault));
     },
   );
+
+  nightly("finds lockstep.mjs on the lab's page of a site, but not in a single page", async () => {
+    const folder = mkdtempSync(join(tmpdir(), "lockstep-site-"));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    await lockstepAgain(["explore", "--out", folder]);
+    const page = await visit(`${pathToFileURL(join(folder, "index.html"))}#manual=docs/lab.md`);
+    const link = page.getByRole("link", { name: "Download lockstep.mjs" });
+    expect(readdirSync(folder)).toContain(await link.getAttribute("href"));
+    expect(await link.getAttribute("download")).toBe("lockstep.mjs");
+    await page.goto(`${PAGE_URL}#manual=docs/lab.md`);
+    await page.locator(".book h1").waitFor();
+    expect(await link.count()).toBe(0);
+  });
 
   nightly("opens a web server's site again after the server is gone", async () => {
     const { index, parts } = siteOf(emptyPage());

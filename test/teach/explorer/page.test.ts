@@ -248,7 +248,7 @@ describe.skipIf(CHROMIUM === null)(`the page in Chromium${WITHOUT_CHROMIUM}`, ()
     await page.keyboard.press("ArrowLeft");
     await page.keyboard.press("ArrowLeft");
     await page.getByRole("button", { name: "s2 Timeout" }).click();
-    await page.getByText(/the future left at/).click();
+    await page.getByText(/the branch from step/).click();
     await page.getByText("step 2 of 4").waitFor();
   });
 

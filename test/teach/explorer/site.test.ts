@@ -59,6 +59,16 @@ test("the drawing has every variable, and marks what has changed", () => {
   expect([...rows, ...rest].map(({ name }) => name)).toEqual(["committed", "votes"]);
 });
 
+test("the drawing marks the entries that a server's snapshot covers", () => {
+  const { servers } = viewOfState(
+    parseState(
+      "/\\ log = (s1 :> <<1, 2>> @@ s2 :> <<1>>) /\\ snapshotIndex = (s1 :> 1 @@ s2 :> 0)",
+    ),
+  );
+  const marks = servers.map(({ log }) => log?.map(({ isInSnapshot }) => isInSnapshot));
+  expect(marks).toEqual([[true, false], [false]]);
+});
+
 test("TLA+ has colours, but not within a comment or a string", () => {
   const text = 'Go(s) == IF s \\in "IF" \\* THEN 1';
   const parts = colouredParts(text, "tla").map(

@@ -111,7 +111,7 @@ export const leaderDies: Lesson = {
     },
     {
       moves: [...committed("s3", "s1", "x=2", 4), "s3 Apply 4"],
-      text: "x=2 is in the log twice, and was executed twice. On s3, x is 2. The repeated x=2 has overwritten the value of the other client, x=3. Raft has lost no entry: x=3 is still in the log. Every lamp is green. Raft keeps the logs equal, and does not know that two entries are one command. The next lesson prevents this.",
+      text: "x=2 is in the log twice, and was executed twice. On s3, x is 2. The repeated x=2 has overwritten the value of the other client, x=3. Raft has lost no entry: x=3 is still in the log. Every property holds. Raft keeps the logs equal, and does not know that two entries are one command. The next lesson prevents this.",
       clients: [
         { server: "s3", command: "x=2", answer: "done" },
         { server: "s3", command: "x=3", answer: "done" },

@@ -56,7 +56,7 @@ export const election: Lesson = {
     },
     {
       moves: ["s1 BecomeLeader"],
-      text: "IsMajority is true, so s1 leads term 1. s3 has not even heard of the election. Election Safety says: a term has at most one leader. Its lamp above stays green.",
+      text: "IsMajority is true, so s1 leads term 1. s3 has not even heard of the election. Election Safety says: a term has at most one leader. Its mark above stays green.",
     },
     {
       moves: [
@@ -250,7 +250,7 @@ export const rememberedVote: Lesson = {
     },
     {
       moves: ["s3 HandleRequestVoteResponse s2", "s3 BecomeLeader"],
-      text: "s3 leads term 1, and s1 still leads term 1. Election Safety is violated. Press its lamp to see the formula and the two elections. This is why a server writes its vote to disk before it sends it.",
+      text: "s3 leads term 1, and s1 still leads term 1. Election Safety is violated. Press its name above to see the formula and the two elections. This is why a server writes its vote to disk before it sends it.",
       violated: ["OneVoteATerm", "ElectionSafety"],
     },
   ],

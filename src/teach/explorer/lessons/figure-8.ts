@@ -121,7 +121,7 @@ export const figure8: Lesson = {
     },
     {
       moves: [],
-      text: "Every lamp is green. No server had committed x, and no client was told that it was done. So nothing was lost. The next lesson takes the same steps without the rule.",
+      text: "Every property holds. No server had committed x, and no client was told that it was done. So nothing was lost. The next lesson takes the same steps without the rule.",
       violated: [],
     },
   ],
@@ -175,7 +175,7 @@ export const figure8Forgotten: Lesson = {
     },
     {
       moves: [...S5_RETURNS, ...S5_ELECTED],
-      text: "(d) s1 crashes, and the others elect s5. s5 leads term 4, and its log lacks an entry that is committed. Leader Completeness is violated. Press its lamp to see for which leader and index.",
+      text: "(d) s1 crashes, and the others elect s5. s5 leads term 4, and its log lacks an entry that is committed. Leader Completeness is violated. Press its name above to see for which leader and index.",
       violated: ["OnlyOwnTermIsCounted", "LeaderCompleteness"],
     },
     {
@@ -252,7 +252,7 @@ export const figure8Saved: Lesson = {
         "s2 HandleRequestVoteRequest s5",
         "s3 HandleRequestVoteRequest s5",
       ],
-      text: "Now (d) cannot happen. s5 restarts and asks for votes in term 4. s2 and s3 refuse. LogIsUpToDate is false: their last entry is of term 3, and that of s5 is of term 2. s4 has voted for s5, but 2 of 5 votes is no majority. Every lamp is green, and this time x is safe.",
+      text: "Now (d) cannot happen. s5 restarts and asks for votes in term 4. s2 and s3 refuse. LogIsUpToDate is false: their last entry is of term 3, and that of s5 is of term 2. s4 has voted for s5, but 2 of 5 votes is no majority. Every property holds, and this time x is safe.",
       violated: [],
     },
   ],

@@ -40,7 +40,8 @@ export const CHAPTERS: readonly Chapter[] = [
     title: "6. Figure 8",
     lessons: [figure8, figure8Forgotten, figure8Saved],
   },
-  { file: "07-restarts.md", title: "7. Restarts", lessons: [rememberedVote, snapshots] },
+  { file: "07-restarts.md", title: "7. Restarts", lessons: [rememberedVote] },
+  { file: "07b-snapshots.md", title: "7b. Snapshots", lessons: [snapshots] },
   { file: "08-clients.md", title: "8. Clients", lessons: [leaderDies, sessions] },
   { file: "09-reads.md", title: "9. Reads", lessons: [reads] },
   {

@@ -33,8 +33,7 @@ export const twoLeaders: Lesson = {
           {
             text: "No: they lead different terms",
             isRight: true,
-            because:
-              "Two servers may lead at the same time, as long as their terms differ. Look at the lamp.",
+            because: "Two servers may lead at the same time, as long as their terms differ.",
           },
           {
             text: "Yes: there are two leaders",

@@ -128,7 +128,7 @@ export const reads: Lesson = {
     },
     {
       moves: ["s2 ReadRequest 2 2", "s2 AnswerRead 2 2"],
-      text: "s2 still leads term 2, and answers at once. On s2, x is 2, but x=3 was committed before the client asked. Reads See What Was Committed is violated. Press its lamp to see the formula. The client gets an old value, though a newer one was committed. A store in which this never happens is called linearizable. One round of messages prevents old values. Without that round, a leader would need reliable clocks.",
+      text: "s2 still leads term 2, and answers at once. On s2, x is 2, but x=3 was committed before the client asked. Reads See What Was Committed is violated. Press its name above to see the formula. The client gets an old value, though a newer one was committed. A store in which this never happens is called linearizable. One round of messages prevents old values. Without that round, a leader would need reliable clocks.",
       clients: [
         { server: "s2", command: "x?", answer: "x is 2" },
         { server: "s3", command: "x=3", answer: "done" },

@@ -73,7 +73,7 @@ function Branches({ page }: { readonly page: PageState }) {
             key={`${fork} ${branch.length}`}
             onClick={() => store.takeBranch(branch)}
           >
-            ⑂ the future left at {fork} ({branch.length - 1 - fork} steps)
+            ⑂ the branch from step {fork} ({branch.length - 1 - fork} steps)
           </button>
         );
       })}

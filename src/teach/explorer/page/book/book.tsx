@@ -5,6 +5,7 @@ import { SiteHeader } from "../site-header.tsx";
 import type { BookPlace } from "../store.ts";
 import { Blocks } from "./blocks.tsx";
 import { Code, languageOf } from "./code.tsx";
+import { Download } from "./download.tsx";
 import { isOfManual } from "./links.ts";
 import { blocksOf } from "./markdown.ts";
 import { LinkedWork } from "./work/linked-work.tsx";
@@ -49,6 +50,7 @@ export function Book({ file, heading, work }: BookPlace) {
       <SiteHeader />
       {hasChapters && <Chapters current={file} files={files} />}
       <main class="book" key={key}>
+        <Download file={file} />
         {content()}
       </main>
     </>

@@ -238,8 +238,12 @@ function isUnused(value: Shown, { labels }: ServerView): boolean {
 function Cell({ cell }: { readonly cell: Cells[number] | undefined }) {
   if (cell === undefined) return <td class="cell" />;
   return (
-    <td class={classes("cell entry", { changed: cell.hasChanged })} style={termColour(cell.number)}>
+    <td
+      class={classes("cell entry", { changed: cell.hasChanged, compacted: cell.isInSnapshot })}
+      style={termColour(cell.number)}
+    >
       <b>{cell.number}</b>
+      {cell.isInSnapshot && <small>snapshot</small>}
     </td>
   );
 }

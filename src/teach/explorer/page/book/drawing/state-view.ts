@@ -10,7 +10,12 @@ export interface Shown {
 }
 
 /** A sequence of numbers, such as the terms of a log's entries. */
-export type Cells = readonly { readonly number: number; readonly hasChanged: boolean }[];
+export type Cells = readonly {
+  readonly number: number;
+  readonly hasChanged: boolean;
+  /** Whether the server's `snapshotIndex` covers the entry. */
+  readonly isInSnapshot: boolean;
+}[];
 
 /** How many variables stand in a server's circle. */
 const MAX_LABELS = 2;
@@ -104,6 +109,7 @@ function serverViews(
   return servers.map((server) => {
     const old = (name: string) => partOf(before.get(name), server);
     const shown = (name: string) => shownOf(name, at(name, server), old(name));
+    const snapshotIndex = Number(plain(at("snapshotIndex", server)));
     return {
       name: server.replaceAll('"', ""),
       labels: inCircle.map(shown),
@@ -112,7 +118,7 @@ function serverViews(
       hasChanged:
         variables.some((name) => shown(name).hasChanged) ||
         isDown(server, state) !== isDown(server, before),
-      log: hasLogs ? cellsOf(at("log", server), old("log")) : null,
+      log: hasLogs ? cellsOf(at("log", server), old("log"), snapshotIndex) : null,
       others: variables.filter((name) => !drawn.includes(name)).map(shown),
     };
   });
@@ -155,11 +161,12 @@ function shownOf(name: string, value?: PrintedValue, before?: PrintedValue): Sho
   return { name, text: plain(value), hasChanged: plain(value) !== plain(before) };
 }
 
-function cellsOf(value?: PrintedValue, before?: PrintedValue): Cells {
+function cellsOf(value?: PrintedValue, before?: PrintedValue, snapshotIndex = 0): Cells {
   const old = textsIn(before);
   return textsIn(value).map((text, index) => ({
     number: Number(text),
     hasChanged: text !== old[index],
+    isInSnapshot: index < snapshotIndex,
   }));
 }
 
