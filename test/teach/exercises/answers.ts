@@ -321,7 +321,7 @@ export const OTHER_ANSWERS: Readonly<Record<string, Answers>> = {
       tla`Cardinality(a \ b) + Cardinality(b \ a) <= 1 /\ \A p \in Majorities(a), q \in Majorities(b) : p \cap q # {}`,
     ],
     wrong: [
-      ["a = b", "too-strict", "rejects the change"],
+      ["a = b", "too-strict", "does not allow the change"],
       ["FALSE", "too-strict"],
       [tla`a \subseteq b /\ Cardinality(b \ a) <= 1`, "too-strict"],
       [tla`Cardinality(a \ b) + Cardinality(b \ a) <= 2`, "unsafe"],
