@@ -158,7 +158,7 @@ export const CLAIMS: readonly Claim[] = [
     /(\d) of (\d)[\w ]*[:,]? (?:is |are )?(a|no) majority/g,
     (_moment, some, all, article) => 2 * Number(some) > Number(all) === (article === "a"),
   ],
-  [/Every lamp is green/g, ({ violated }) => violated.length === 0],
+  [/Every property holds/g, ({ violated }) => violated.length === 0],
 ];
 
 function isInTerm(view: ClusterView, id: string, role: string, term: string | undefined): boolean {
