@@ -8,6 +8,12 @@ answers, sys.stdout = sys.stdout, sys.stderr
 sys.dont_write_bytecode = True
 
 import node
+import store
+
+# The tests rely on what the skeleton records, so your files must replace no part of it.
+SKELETON = [(part, dict(vars(part))) for part in (node, node.Node, store.Store, store.ServiceHost)]
+PRIVATE = {name for name in vars(node.Node) if name.startswith(("_Node__", "_end"))}
+
 from raft import Raft
 from service import Service
 from store import ServiceHost, parse_request
@@ -25,6 +31,15 @@ HANDLERS = {
     "ConfirmLeadershipResponse": "on_confirm_leadership_response",
 }
 decode = json.JSONDecoder(object_hook=lambda it: node.Entry(**it) if len(it) == 2 and it.keys() == {"term", "command"} else it).raw_decode
+
+
+def check_skeleton(raft):
+    replaced = [name for name in PRIVATE if name in vars(raft) or getattr(Raft, name) is not getattr(node.Node, name)]
+    for part, original in SKELETON:
+        if not original.items() <= vars(part).items():
+            replaced += [name for name, value in original.items() if vars(part).get(name) is not value]
+    if replaced:
+        raise RuntimeError(f"your code has replaced {replaced[0]} of the skeleton. Write a method in your own class instead")
 
 
 class Server:
@@ -69,6 +84,7 @@ class Server:
         raft, host = self.raft, self.raft.service_host
         answer = raft.effects = {"sent": [], "applied": [], "watched": [], "timerReset": False, "disk": None}
         self.call(request)
+        check_skeleton(raft)
         del answer["watched"]
         state = answer["state"] = {
             "role": raft.role,

@@ -57,7 +57,7 @@ const CASES = [
   ["prove --forget EveryChange", ["EveryChangeIsApplied"]],
   ["fuzz --faults pa", ["pause"]],
   ["fuzz --runs ", []],
-  ["lab --json ", ["grade", "new", "test"]],
+  ["lab --json ", ["autograder", "grade", "new", "test"]],
   ["lab new ", ["go", "python", "typescript"]],
   ["lab test --stage fig", ["figure-8"]],
   ["client --cluster get re", ["remove", "replace"]],

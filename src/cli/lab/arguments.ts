@@ -47,10 +47,11 @@ export function parseTest(args: readonly string[]) {
   }
   if (values.replay !== undefined && values.stage === undefined)
     throw badInput("--replay needs --stage. Copy the command that the failure printed.");
-  const { stages, hints, newerScenarios } = readSettings(folder);
+  const { stages, hints, edition, newerScenarios } = readSettings(folder);
   return {
     ...values,
     folder,
+    edition,
     newerScenarios,
     language: found ?? LANGUAGES.typescript,
     stages: values.stage === undefined ? stages : [stageOf(values.stage, stages, folder)],

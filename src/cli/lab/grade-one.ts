@@ -7,7 +7,8 @@ import type { LabTest, Program } from "../../teach/lab/tests.ts";
 import { forStudent } from "../../teach/lab/wording.ts";
 import { type CommandError, type CommandIo, EXIT, exitCodeOf } from "../command.ts";
 import { withProgram } from "./program.ts";
-import type { Solution } from "./submissions.ts";
+import { leftOutText, type Solution } from "./submissions.ts";
+import type { User } from "./user.ts";
 
 const MAX_MESSAGE_LENGTH = 2000;
 /** `withFileNotes` recognizes such a failure by these words. */
@@ -23,18 +24,27 @@ export interface Grading {
   /** For one handler, and for all tests of one stage. */
   readonly seconds: number;
   readonly stageSeconds: number;
+  readonly user?: User | undefined;
 }
 
-/** One result for each test. @param folder a skeleton with the student's files */
+/**
+ * One result for each test.
+ *
+ * @param folder a skeleton with the student's files
+ * @param onProgress gets the results so far, at the start and after each test
+ */
 export async function resultsOf(
   folder: string,
   language: Language,
   grading: Grading,
   io: CommandIo,
+  onProgress: (results: readonly LabResult[]) => void,
 ): Promise<readonly LabResult[]> {
-  const { tests, strict, seconds } = grading;
-  const options = { folder, language, strict, seconds, exec: undefined };
+  const { tests, strict, seconds, user } = grading;
+  const options = { folder, language, strict, seconds, user, exec: undefined };
   const results = new Map<LabTest, LabResult>();
+  const soFar = () => tests.map((test) => results.get(test) ?? resultOf(test, "not run", ""));
+  onProgress(soFar());
   for (const stage of new Set(tests.map((each) => each.stage))) {
     const ofStage = tests.filter((each) => each.stage === stage);
     let hasStarted = false;
@@ -45,6 +55,7 @@ export async function resultsOf(
         for (const test of ofStage) {
           const { property, message } = await outcomeOf(test, limited, language, grading);
           results.set(test, resultOf(test, property === null ? "passed" : "failed", message));
+          onProgress(soFar());
           if (ENDS_STAGE.includes(property ?? "")) return;
         }
       });
@@ -60,7 +71,7 @@ export async function resultsOf(
       if (stopped !== undefined) results.set(stopped, resultOf(stopped, "failed", message));
     }
   }
-  return tests.map((test) => results.get(test) ?? resultOf(test, "not run", ""));
+  return soFar();
 }
 
 /** The results if there is nothing that runs. The first test of each stage has the cause. */
@@ -73,18 +84,16 @@ export function withoutProgram(tests: readonly LabTest[], cause: string): readon
 }
 
 /** Adds to a failure which files were missing or left out, where that may be its cause. */
-export function withFileNotes(
-  result: LabResult,
-  { language, files, ignored }: Solution,
-): LabResult {
+export function withFileNotes(result: LabResult, solution: Solution): LabResult {
+  const { language, files } = solution;
   if (result.status !== "failed") return result;
   const raft = LANGUAGES[language].file;
   const service = `service${extname(raft)}`;
   const [cause = "", ...details] = result.message.split("\n");
   // A program that does not start, or that throws, may need a file that was left out.
   if (cause.startsWith(NOT_STARTED) || cause.startsWith("NeverThrows")) {
-    if (ignored.length === 0) return result;
-    const note = `Only ${raft} and ${service} are graded, and not ${excerpt(ignored.join(", "))}.`;
+    const note = leftOutText(solution);
+    if (note === null) return result;
     return { ...result, message: [cause, note, ...details].join("\n") };
   }
   if (result.stage !== "key-value" || files.has(service)) return result;
@@ -104,13 +113,20 @@ function resultOf({ stage, name }: LabTest, status: LabResult["status"], text: s
 async function outcomeOf(test: LabTest, program: Program, language: Language, grading: Grading) {
   const [failure] = (await test.run(program)).failures;
   if (failure === undefined) return { property: null, message: "" };
-  const { property, explanation, advice, firstWrongStep } = forStudent(
+  const { property, explanation, diagnosis, advice, firstWrongStep } = forStudent(
     failure,
     language,
     grading.hasHints,
   );
   const what = property === "Scenario" ? explanation : `${property}: ${explanation}`;
-  return { property, message: [what, advice ?? firstWrongStep?.instead ?? ""].join("\n").trim() };
+  const rules = firstWrongStep?.because.flatMap(({ meaning }) => meaning ?? []) ?? [];
+  const lines = [
+    what,
+    diagnosis,
+    ...rules.map(({ sentence }) => `The rule: ${sentence}`),
+    advice ?? firstWrongStep?.instead,
+  ];
+  return { property, message: lines.filter(Boolean).join("\n").trim() };
 }
 
 /** Each answer may come just in time, and all of them together still take days. */

@@ -1,8 +1,9 @@
 /** `lockstep lab grade`: tests the work of many students, and writes their points. */
-import { existsSync, statSync } from "node:fs";
+import { chmodSync, existsSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { counted } from "../../support/counted.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
+import { statsOf } from "../../support/folders.ts";
 import { withScratchFolder } from "../../support/scratch.ts";
 import {
   type Grade,
@@ -13,99 +14,85 @@ import {
 } from "../../teach/lab/grades.ts";
 import type { LabResult } from "../../teach/lab/junit.ts";
 import { LANGUAGES } from "../../teach/lab/languages.ts";
-import { EDITION, STAGES } from "../../teach/lab/stages.ts";
-import { randomRunsOf, scenariosOf } from "../../teach/lab/tests.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode, messageOf } from "../command.ts";
-import { answerSeconds } from "../fuzz/options.ts";
 import { jsonText } from "../io.ts";
-import { JSON_OPTION, parseWords } from "../option-table.ts";
-import { integerOption, refuseEmpty } from "../options.ts";
-import { outFolder, writeOut } from "../out-folder.ts";
+import { parseWords } from "../option-table.ts";
+import { refuseEmpty } from "../options.ts";
+import { cannotWrite, outFolder, writeOut } from "../out-folder.ts";
 import { tuneV8 } from "../tune-v8.ts";
-import { OPTIONS, runsAndSeed } from "./arguments.ts";
 import { type Grading, resultsOf, withFileNotes, withoutProgram } from "./grade-one.ts";
+import { GRADING_OPTIONS, parseGrading } from "./grading-options.ts";
+import { isZip } from "./handed-in.ts";
+import { linkPackages } from "./packages.ts";
 import { withProgram } from "./program.ts";
-import { readSettingsFile } from "./settings.ts";
+import { type LanguageName, type StudentFiles, writeWith } from "./skeleton.ts";
 import {
-  type LanguageName,
-  linkPackages,
+  leftOutText,
   readSubmission,
   type Skipped,
-  type StudentFiles,
   type Submission,
   studentsIn,
-  writeWith,
 } from "./submissions.ts";
+import { shareSkeleton, userNamed } from "./user.ts";
+
+const STAGE_SECONDS = 300;
+const UNFINISHED =
+  "The grader did not reach its end, probably at a limit of time or memory. A test that was not run gets no points.";
 
 /** The options that only `lab grade` has. */
 export const GRADE_OPTIONS = {
   "out DIR": "where to write grades.csv and each results.json (grades)",
-  "settings FILE": "a lab.json with the stages, their points and hints",
-  one: "FOLDER is the work of one student",
-  "stage-timeout T": "seconds that one stage may take (300)",
+  one: "FOLDER is the work of one student, or a zip archive of it",
   "packages DIR": "a TypeScript skeleton after its npm install",
+  "user NAME": "run the students' code as this user; needs root, on Linux",
 };
 
-const ALL_OPTIONS = {
-  ...GRADE_OPTIONS,
-  "runs N": OPTIONS["runs N"],
-  "seed S": OPTIONS["seed S"],
-  "timeout T": OPTIONS["timeout T"],
-  strict: OPTIONS.strict,
-  "no-hints": OPTIONS["no-hints"],
-  ...JSON_OPTION,
-};
-
-function parseGrade(args: readonly string[]) {
-  const { values, positionals } = parseWords(args, ALL_OPTIONS);
+function parseGrade(args: readonly string[], io: CommandIo) {
+  const { values, positionals } = parseWords(args, { ...GRADE_OPTIONS, ...GRADING_OPTIONS });
   const [folder, ...others] = positionals;
   if (!folder || others.length > 0)
     throw badInput("Name one folder, with a subfolder for each student.");
-  if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory())
+  const isArchive = values.one && isZip(folder) && statsOf(folder)?.isFile();
+  if (!isArchive && !statsOf(folder)?.isDirectory())
     throw badInput(`${folder} is not a folder. Name the folder of the submissions.`);
-  const { settings: file, packages, out = "grades" } = values;
+  const { packages, out = "grades" } = values;
   refuseEmpty("--out", out);
-  if (file !== undefined && !existsSync(file))
-    throw badInput(`--settings ${file} does not exist. Name a file like the lab.json of lab new.`);
+  refuseEmpty("--user", values.user);
   if (packages !== undefined && !existsSync(join(packages, "node_modules")))
     throw badInput(`--packages ${packages} has no node_modules. Run npm install there first.`);
-  // A student's own lab.json is never read.
-  // Without --settings, the empty path names no file, and the defaults apply.
-  const { stages, hints, points } = readSettingsFile(file ?? "", STAGES, EDITION);
-  const { runs, seed } = runsAndSeed(values);
-  const grading: Grading = {
-    tests: stages.flatMap((stage) => [...scenariosOf(stage), randomRunsOf(stage, runs, seed)]),
-    hasHints: hints && !values["no-hints"],
-    strict: values.strict === true,
-    seconds: answerSeconds(values.timeout),
-    stageSeconds: integerOption("--stage-timeout", values["stage-timeout"], 1, 86_400) ?? 300,
-  };
+  const { settings, grading } = parseGrading(values, STAGE_SECONDS);
+  const user = values.user === undefined ? undefined : userNamed(values.user, io.env);
   const { students, skipped } = values.one
     ? { students: [folder], skipped: [] }
     : studentsIn(folder, out);
-  return { ...values, out, students, skipped, grading, points };
+  return { ...values, out, students, skipped, grading: { ...grading, user }, settings };
 }
 
-/** Grades each student. The files have all who are done so far, also if the run is stopped. */
+/** Grades each student. The files have all tests that are done so far, also if the run is stopped. */
 export async function gradeLab(args: readonly string[], io: CommandIo): Promise<ExitCode> {
-  const { out, one, json, packages, students, skipped, grading, points } = parseGrade(args);
+  const { out, one, json, packages, students, skipped, grading, settings } = parseGrade(args, io);
   outFolder(out);
   tuneV8();
   const table = join(out, "grades.csv");
-  const write = (file: string, text: string) => writeOut(file, text, "name another --out");
   const grades: Grade[] = [];
   await withScratchFolder("lockstep-packages-", async (scratch) => {
+    if (grading.user !== undefined) chmodSync(scratch, 0o755);
     const grader = new Grader(grading, packages ?? scratch, io);
-    for (const submission of students.map(readSubmission)) {
+    for (const source of students) {
+      const submission = inEdition(readSubmission(source), settings.edition);
       const { name } = submission;
       const language = "language" in submission ? submission.language : "";
-      const grade = gradeOf(name, language, await grader.resultsOf(submission), points);
+      const leftOut = "language" in submission ? leftOutText(submission) : null;
+      const record = (results: readonly LabResult[], ...more: readonly string[]) => {
+        const notes = [...(leftOut === null ? [] : [leftOut]), ...more];
+        const grade = { ...gradeOf(name, language, results, settings), notes };
+        const file = join(out, one ? "" : `students/${name}`, "results.json");
+        writeWhole(file, jsonText(gradescopeResults(grade)));
+        return grade;
+      };
+      const grade = record(await grader.resultsOf(submission, (it) => record(it, UNFINISHED)));
       grades.push(grade);
-      write(
-        join(out, one ? "" : `students/${name}`, "results.json"),
-        jsonText(gradescopeResults(grade)),
-      );
-      write(table, gradesCsv(grades));
+      writeWhole(table, gradesCsv(grades));
       if (!json) io.stdout(lineOf(grade));
     }
   });
@@ -118,13 +105,30 @@ export async function gradeLab(args: readonly string[], io: CommandIo): Promise<
   return EXIT.holds;
 }
 
+/** From edition 3 on, code that uses the skeleton's records is not run. */
+function inEdition(submission: Submission, edition: number): Submission {
+  const problem = edition >= 3 && "internals" in submission ? submission.internals : null;
+  return problem === null ? submission : { ...submission, problem };
+}
+
+/** A grader that is killed must not leave half a file. */
+function writeWhole(file: string, text: string): void {
+  const remedy = "name another --out";
+  writeOut(`${file}.part`, text, remedy, file);
+  try {
+    renameSync(`${file}.part`, file);
+  } catch (error) {
+    throw cannotWrite(file, error, remedy);
+  }
+}
+
 function skippedLine({ name, reason }: Skipped): string {
   return `NOT GRADED  ${oneLine(name)}  ${reason}\n`;
 }
 
-function lineOf({ name, points, maxPoints, cause }: Grade): string {
+function lineOf({ name, points, maxPoints, cause, notes }: Grade): string {
   const line = `${`${points}`.padStart(6)} of ${maxPoints}  ${oneLine(name)}  ${oneLine(cause).slice(0, 120)}`;
-  return `${line.trimEnd()}\n`;
+  return `${line.trimEnd()}\n${notes.map((note) => `        note: ${oneLine(note)}\n`).join("")}`;
 }
 
 class Grader {
@@ -140,14 +144,21 @@ class Grader {
     this.#io = io;
   }
 
-  async resultsOf(submission: Submission): Promise<readonly LabResult[]> {
+  async resultsOf(
+    submission: Submission,
+    onProgress: (results: readonly LabResult[]) => void,
+  ): Promise<readonly LabResult[]> {
     if ("problem" in submission) return withoutProgram(this.#grading.tests, submission.problem);
     const { language, files } = submission;
     await this.#requireTools(language);
+    const noted = (results: readonly LabResult[]) =>
+      results.map((result) => withFileNotes(result, submission));
     const results = await this.#inSkeleton(language, files, (folder) =>
-      resultsOf(folder, LANGUAGES[language], this.#grading, this.#io),
+      resultsOf(folder, LANGUAGES[language], this.#grading, this.#io, (it) =>
+        onProgress(noted(it)),
+      ),
     );
-    return results.map((result) => withFileNotes(result, submission));
+    return noted(results);
   }
 
   /** A missing compiler must not cost a student the points. @throws EnvironmentError */
@@ -157,7 +168,8 @@ class Grader {
       const options = {
         folder,
         language: LANGUAGES[name],
-        seconds: 5,
+        seconds: Math.max(5, this.#grading.seconds),
+        user: this.#grading.user,
         strict: false,
         exec: undefined,
       };
@@ -178,6 +190,7 @@ class Grader {
     return withScratchFolder("lockstep-grade-", (folder) => {
       writeWith(folder, language, files);
       if (language === "typescript") linkPackages(folder, this.#packages, this.#io);
+      if (this.#grading.user !== undefined) shareSkeleton(folder, this.#grading.user);
       return use(folder);
     });
   }

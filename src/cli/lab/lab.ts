@@ -4,31 +4,41 @@ import { STAGES } from "../../teach/lab/stages.ts";
 import { badInput, type Command } from "../command.ts";
 import { JSON_OPTION, optionsHelp, parseWords } from "../option-table.ts";
 import { OPTIONS, parseTest } from "./arguments.ts";
+import { AUTOGRADER_OPTIONS, writeAutograder } from "./autograder.ts";
 import { GRADE_OPTIONS, gradeLab } from "./grade.ts";
+import { GRADING_OPTIONS } from "./grading-options.ts";
 import { writeSkeleton } from "./new.ts";
 import { testLab } from "./test.ts";
 
 const HELP = `Write Raft yourself. "new" writes a skeleton with empty handlers. "test" runs the stages in order,
-and stops at a failure. See docs/lab.md. "grade" gives points to the work of many students. See
-docs/grading.md.
+and stops at a failure. See docs/lab.md. "grade" gives points to the work of many students, and
+"autograder" writes that grader for Gradescope. See docs/grading.md.
 
 Stages: ${STAGES.map(({ name }) => name).join(", ")}
 
 Usage: lockstep lab new typescript|python|go FOLDER [--no-hints]
        lockstep lab test [FOLDER] [OPTIONS]
        lockstep lab grade FOLDER [OPTIONS]
+       lockstep lab autograder --out FILE.zip [OPTIONS]
 
 Options:
 ${optionsHelp(OPTIONS)}
 
-"grade" takes --runs, --seed, --strict, --no-hints, --timeout, --json and these:
+"grade" and "autograder" take --runs, --seed, --strict, --no-hints, --timeout, --json and these:
+${optionsHelp(GRADING_OPTIONS, ["settings", "stage-timeout"])}
+
+Only "grade":
 ${optionsHelp(GRADE_OPTIONS)}
+
+Only "autograder":
+${optionsHelp(AUTOGRADER_OPTIONS)}
 
 Examples:
   lockstep lab new python my-raft
   lockstep lab test my-raft
   lockstep lab test my-raft --runs 500 --junit results.xml
   lockstep lab grade submissions --seed 4711 --runs 100
+  lockstep lab autograder --out autograder.zip --seed 4711
 
 Exit codes: 0 done, or all tests pass; 1 a test fails; 2 bad usage, or the program does not start.
 `;
@@ -36,11 +46,11 @@ Exit codes: 0 done, or all tests pass; 1 a test fails; 2 bad usage, or the progr
 export const labCommand: Command = {
   name: "lab",
   help: HELP,
-  options: { ...OPTIONS, ...GRADE_OPTIONS },
+  options: { ...OPTIONS, ...GRADING_OPTIONS, ...GRADE_OPTIONS, ...AUTOGRADER_OPTIONS },
   choices: () => ({
     options: { stage: STAGES.map(({ name }) => name) },
     words: [
-      { choices: ["new", "test", "grade"] },
+      { choices: ["new", "test", "grade", "autograder"] },
       { after: "new", choices: Object.keys(LANGUAGES) },
     ],
   }),
@@ -49,9 +59,10 @@ export const labCommand: Command = {
     if (args[at] === "new") return writeSkeleton(args.toSpliced(at, 1), io);
     if (args[at] === "test") return await testLab(parseTest(args.toSpliced(at, 1)), io);
     if (args[at] === "grade") return await gradeLab(args.toSpliced(at, 1), io);
+    if (args[at] === "autograder") return writeAutograder(args.toSpliced(at, 1), io);
     parseWords(args, JSON_OPTION);
     throw badInput(
-      "Use lockstep lab new LANGUAGE FOLDER, lockstep lab test, or lockstep lab grade FOLDER.",
+      "Use lockstep lab new LANGUAGE FOLDER, lockstep lab test, lockstep lab grade FOLDER, or lockstep lab autograder --out FILE.zip.",
     );
   },
 };

@@ -1,7 +1,6 @@
 /** `lockstep lab new`: writes a skeleton. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { packageFilesIn, readPackageFile } from "../../support/environment.ts";
 import { LANGUAGES, type Language } from "../../teach/lab/languages.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode } from "../command.ts";
 import { jsonText } from "../io.ts";
@@ -11,6 +10,7 @@ import { outFolder, writeOut } from "../out-folder.ts";
 import { LOCKSTEP, quoted } from "../quoted.ts";
 import { HINTS_OPTION } from "./arguments.ts";
 import { SETTINGS_FILE, settingsText } from "./settings.ts";
+import { skeletonOf } from "./skeleton.ts";
 
 /** Writes the folder that the arguments name. It overwrites no file. */
 export function writeSkeleton(args: readonly string[], io: CommandIo): ExitCode {
@@ -36,12 +36,6 @@ export function writeSkeleton(args: readonly string[], io: CommandIo): ExitCode 
       : `Write your Raft in ${join(folder, LANGUAGES[language].file)}. The tests say what to write first:\n${commands.join("")}`,
   );
   return EXIT.holds;
-}
-
-/** The texts of a skeleton, by the names of their files. */
-export function skeletonOf(language: keyof typeof LANGUAGES): ReadonlyMap<string, string> {
-  const source = `lab/${language}`;
-  return new Map(packageFilesIn(source).map((it) => [it, readPackageFile(`${source}/${it}`)]));
 }
 
 /** What a new folder needs once, before its first test. */

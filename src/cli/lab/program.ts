@@ -1,6 +1,6 @@
 /** Starts a student's code. It is compiled once, although restarts need many processes. */
 import { spawnSync } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
+import { chownSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { ChildAdapter } from "../../fuzz/adapter/child.ts";
 import { makeScratchFolder } from "../../support/scratch.ts";
@@ -11,12 +11,16 @@ import { withChild } from "../fuzz/exec.ts";
 import { quoted } from "../quoted.ts";
 import type { TestOptions } from "./arguments.ts";
 import { setUpCommands } from "./new.ts";
+import type { User } from "./user.ts";
 
 const COMPILED_TYPESCRIPT = "node --enable-source-maps dist/adapter.js";
 const SLOW_START =
   "Look for code outside the handlers, or in a constructor, that waits or never ends.";
 
-type ProgramOptions = Pick<TestOptions, "folder" | "language" | "seconds" | "strict" | "exec">;
+type ProgramOptions = Pick<TestOptions, "folder" | "language" | "seconds" | "strict" | "exec"> & {
+  /** The account that runs the code, if it is not ours. */
+  readonly user?: User | undefined;
+};
 
 /** Runs the code of a lab's folder for as long as `use` needs it. */
 export async function withProgram<Result>(
@@ -24,13 +28,15 @@ export async function withProgram<Result>(
   io: CommandIo,
   use: (program: Program) => Promise<Result>,
 ): Promise<Result> {
-  const { folder, language, seconds, strict, exec } = options;
+  const { folder, language, seconds, strict, exec, user } = options;
   // If the Go compiler is killed, it leaves its files behind. This folder goes when Lockstep ends.
   const build = language === LANGUAGES.go ? makeScratchFolder("lockstep-go-") : null;
+  if (build && user) chownSync(build.folder, user.ids.uid, user.ids.gid);
   const { first, later } = commandsOf(options, build?.folder, io);
   const child = {
     cwd: folder,
-    env: { GOTMPDIR: build?.folder, ...io.env },
+    env: { GOTMPDIR: build?.folder, ...(user ?? io).env },
+    user: user?.ids,
     seconds,
     // Only a compiler needs minutes.
     startSeconds: (language === LANGUAGES.python && exec === undefined ? 6 : 36) * seconds,
@@ -53,7 +59,7 @@ export async function withProgram<Result>(
  * @param build the folder for the compiled program; only Go has one
  */
 function commandsOf(
-  { exec, language, folder }: ProgramOptions,
+  { exec, language, folder, user }: ProgramOptions,
   build: string | undefined,
   io: CommandIo,
 ) {
@@ -63,7 +69,7 @@ function commandsOf(
     return { first: `go build -buildvcs=false -o ${program} . && ${program}`, later: program };
   }
   if (language === LANGUAGES.python) {
-    const command = pythonCommand(folder, io);
+    const command = pythonCommand(folder, (user ?? io).env, user);
     return { first: command, later: command };
   }
   // A student may have changed how npm starts the program.
@@ -74,11 +80,12 @@ function commandsOf(
 }
 
 /** With a version manager, `python3` is a script that takes longer than Python needs to start. */
-function pythonCommand(cwd: string, { env }: CommandIo): string {
+function pythonCommand(cwd: string, env: CommandIo["env"], user: User | undefined): string {
   const { command } = LANGUAGES.python;
   const [name = "", script] = command.split(" ");
   const ask = ["-c", "import sys; print(sys.executable)"];
-  const path = spawnSync(name, ask, { cwd, env: { ...env }, encoding: "utf8" }).stdout?.trim();
+  const options = { cwd, env: { ...env }, encoding: "utf8", ...user?.ids } as const;
+  const path = spawnSync(name, ask, options).stdout?.trim();
   return path && existsSync(path) ? `${quoted(path)} ${script}` : command;
 }
 

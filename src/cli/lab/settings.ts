@@ -12,6 +12,7 @@ const NAMES = STAGES.map(({ name }) => name);
 export interface Settings {
   readonly stages: readonly Stage[];
   readonly hints: boolean;
+  readonly edition: number;
   /** How many scenarios of its stages only a later edition has. */
   readonly newerScenarios: number;
   /** By the name of a stage: what `lab grade` gives for it. */
@@ -58,7 +59,8 @@ export function readSettingsFile(
     throw wrong(`"stages" must list one or more of ${NAMES.join(", ")}`);
   if (!arePoints(points))
     throw wrong('"points" must give stages a number from 0, as in {"elections":20}');
-  if (edition !== 1 && edition !== EDITION) throw wrong(`"edition" must be 1 or ${EDITION}`);
+  if (typeof edition !== "number" || !Number.isInteger(edition) || edition < 1 || edition > EDITION)
+    throw wrong(`"edition" must be a number from 1 to ${EDITION}`);
   // The stages run in the lab's order, whatever their order in the file. Scenarios of a later
   // edition are left out, so that an update of Lockstep changes no grade.
   const named = STAGES.filter(({ name }) => stages.includes(name));
@@ -70,7 +72,7 @@ export function readSettingsFile(
     edition,
     scenarios: stage.scenarios.filter((scenario) => !newer.includes(scenario)),
   }));
-  return { stages: ofEdition, hints, points, newerScenarios: newer.length };
+  return { stages: ofEdition, hints, points, edition, newerScenarios: newer.length };
 }
 
 function arePoints(value: unknown): value is Record<string, number> {

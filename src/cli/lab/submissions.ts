@@ -1,25 +1,30 @@
-/** Finds the students' files in a folder, and puts each student's into a new skeleton. */
-import { spawnSync } from "node:child_process";
-import {
-  type Dirent,
-  existsSync,
-  lstatSync,
-  readdirSync,
-  readFileSync,
-  symlinkSync,
-} from "node:fs";
-import { basename, dirname, extname, join, relative, resolve } from "node:path";
-import { EnvironmentError } from "../../support/environment-error.ts";
+/** Finds the students in a folder, and the solution of each. */
+import type { Dirent } from "node:fs";
+import { basename, extname, join, posix, resolve } from "node:path";
+import { excerpt } from "../../fuzz/adapter/protocol.ts";
+import { statsOf } from "../../support/folders.ts";
 import { reasonOf } from "../../support/system-error.ts";
 import { LANGUAGES } from "../../teach/lab/languages.ts";
-import { badInput, type CommandIo } from "../command.ts";
-import { writeOut } from "../out-folder.ts";
-import { skeletonOf } from "./new.ts";
-
-export type LanguageName = keyof typeof LANGUAGES;
-
-/** By the name of a file in the skeleton: what replaces it. */
-export type StudentFiles = ReadonlyMap<string, string | Uint8Array>;
+import { badInput } from "../command.ts";
+import {
+  entriesOf,
+  filesInFolder,
+  filesInZip,
+  type HandedFile,
+  isZip,
+  MAX_DEPTH,
+  NOT_OF_STUDENTS,
+  SubmissionProblem,
+} from "./handed-in.ts";
+import { useOfInternals } from "./internals.ts";
+import {
+  contentOf,
+  type LanguageName,
+  plainText,
+  type StudentFiles,
+  skeletonOf,
+  versionOf,
+} from "./skeleton.ts";
 
 /** The work of one student. */
 export interface Solution {
@@ -27,6 +32,12 @@ export interface Solution {
   readonly files: StudentFiles;
   /** The student's other source files, which are not graded. */
   readonly ignored: readonly string[];
+  /** The skeleton's files that the student has changed. They are not graded either. */
+  readonly changed: readonly string[];
+  /** Whether a file of its skeleton is that of an earlier release. */
+  readonly isOfEarlierRelease: boolean;
+  /** Where its code uses the skeleton's records; null if nowhere. */
+  readonly internals: string | null;
 }
 
 /** The files of one student, or why there are none to grade. */
@@ -41,137 +52,184 @@ export interface Skipped {
 interface RaftFile {
   readonly language: LanguageName;
   readonly path: string;
+  readonly bytes: Buffer | null;
+  /** All files of its folder. */
+  readonly beside: readonly HandedFile[];
 }
 
 const NAMES = Object.keys(LANGUAGES) as LanguageName[];
-const MAX_FILE_BYTES = 1 << 20;
-/** An archive may keep the whole path from a student's machine. */
-const MAX_DEPTH = 10;
-const NOT_OF_STUDENTS = /^(\..*|__MACOSX|__pycache__|node_modules)$/;
-const NO_SOLUTION = `There is no raft.ts, raft.py or raft.go. The search goes ${MAX_DEPTH} folders deep, and skips links, archives and hidden folders.`;
+const MAX_ARCHIVES = 4;
+const MAX_RAFT_FILES = 100;
+const NO_SOLUTION = `There is no raft.ts, raft.py or raft.go. The search goes ${MAX_DEPTH} folders deep. It skips links, hidden folders, archives other than zip, and archives in an archive.`;
 
-/** The folders of the students, by name, and all else in `folder` except for `out`. */
+/** The folders and zip archives of the students, by name, and all else in `folder` except for `out`. */
 export function studentsIn(folder: string, out: string) {
-  // Depth 0 looks only at the folder itself, and not at its subfolders.
-  if (raftFilesIn(folder, 0).length > 0)
+  if (filesInFolder(folder, 0).some((file) => languageOf(file) !== undefined))
     throw badInput(`${folder} is the work of one student. Add --one, or name the folder above it.`);
   const students: string[] = [];
   const skipped: Skipped[] = [];
-  for (const entry of entriesOf(folder)) {
-    if (resolve(folder, entry.name) === resolve(out)) continue;
-    const reason = reasonToSkip(entry);
-    if (reason === null) students.push(join(folder, entry.name));
-    else skipped.push({ name: entry.name, reason });
+  const entries = entriesOf(folder).filter(({ name }) => resolve(folder, name) !== resolve(out));
+  // Two students of one name would get one results.json. In this order, a folder comes before its archive.
+  const taken = new Set<string>();
+  for (const entry of entries) {
+    const name = entry.isFile() ? withoutZip(entry.name) : entry.name;
+    const twice = taken.has(name) ? `Another submission has the name ${name}.` : null;
+    const reason = reasonToSkip(entry) ?? twice;
+    if (reason !== null) skipped.push({ name: entry.name, reason });
+    else {
+      students.push(join(folder, entry.name));
+      taken.add(name);
+    }
   }
   if (students.length === 0)
-    throw badInput(`${folder} has no subfolder. Unpack each student's files into one.`);
+    throw badInput(`${folder} has no subfolder and no zip archive. Give each student one.`);
   return { students, skipped };
 }
 
 function reasonToSkip(entry: Dirent): string | null {
   if (entry.isSymbolicLink()) return "It is a link. Copy the student's folder here.";
-  if (!entry.isDirectory()) return "It is not a folder. If it is an archive, unpack it into one.";
+  if (!entry.isDirectory() && !isZip(entry.name))
+    return "It is not a folder or a zip archive. If it is another archive, unpack it into a folder.";
   return NOT_OF_STUDENTS.test(entry.name)
     ? "It is hidden, or of a tool. Rename a student's."
     : null;
 }
 
-/** Reads the two files that a student writes, whatever the case of their names. It never throws. */
-export function readSubmission(folder: string): Submission {
-  const name = basename(resolve(folder));
-  const several = (paths: readonly string[]) => ({
-    name,
-    problem: `There are several solutions: ${paths.map((it) => relative(folder, it)).join(", ")}. Hand in one.`,
-  });
+function withoutZip(name: string): string {
+  return name.replace(/\.zip$/i, "");
+}
+
+/**
+ * Reads the two files that a student writes, whatever the case of their names. It never throws.
+ *
+ * @param source a folder, or a zip archive
+ */
+export function readSubmission(source: string): Submission {
+  const isArchive = statsOf(source)?.isFile() === true;
+  const base = basename(resolve(source));
+  return submissionOf(isArchive ? withoutZip(base) : base, () =>
+    isArchive ? raftFilesOf(filesInZip(source, base)) : raftFilesWithArchives(source),
+  );
+}
+
+/** The solution that a lab's folder has in one language, without a look into subfolders. */
+export function readLabFolder(folder: string, file: string): Submission {
+  return submissionOf(folder, () =>
+    raftFilesOf(filesInFolder(folder, 0)).filter((raft) => nameOf(raft) === file),
+  );
+}
+
+/** Names the files that grading leaves out; null if there are none. */
+export function leftOutText({ language, changed, ignored }: Solution): string | null {
+  if (changed.length + ignored.length === 0) return null;
+  const raft = LANGUAGES[language].file;
+  const others = excerpt(
+    [...changed.map((name) => `your changes of ${name}`), ...ignored].join(", "),
+  );
+  return `Only ${raft} and service${extname(raft)} are graded, and not ${others}.`;
+}
+
+function submissionOf(name: string, find: () => readonly RaftFile[]): Submission {
   try {
-    const all = raftFilesIn(folder, MAX_DEPTH);
-    const written = all.filter((each) => !isUntouched(each));
-    // An untouched skeleton beside the work is no second solution. If there is nothing else, it is
-    // graded.
-    const [first = all[0]] = written;
-    if (first === undefined) return { name, problem: NO_SOLUTION };
-    if (written.length > 1) return several(written.map(({ path }) => path));
-    const [home, extension] = [dirname(first.path), extname(LANGUAGES[first.language].file)];
-    const services = filesNamed(home, `service${extension}`);
-    if (services.length > 1) return several(services);
-    const files = new Map<string, string | Uint8Array>();
-    for (const path of [first.path, ...services]) {
-      if (!isOrdinary(path))
-        return { name, problem: `${basename(path)} is not an ordinary file of at most 1 MiB.` };
-      files.set(basename(path).toLowerCase(), contentOf(readFileSync(path)));
-    }
-    const skeleton = skeletonOf(first.language);
-    const ignored = entriesOf(home)
-      .map((each) => each.name)
-      .filter((each) => extname(each) === extension && !skeleton.has(each.toLowerCase()));
-    return { name, language: first.language, files, ignored };
+    return { name, ...solutionOf(chosenOf(find())) };
   } catch (error) {
+    if (error instanceof SubmissionProblem) return { name, problem: error.message };
     return { name, problem: `The files cannot be read (${reasonOf(error)}).` };
   }
 }
 
-/** A link could name another student's file, and a pipe would never end. */
-function isOrdinary(path: string): boolean {
-  const stats = lstatSync(path);
-  return stats.isFile() && stats.size <= MAX_FILE_BYTES;
+/** An archive beside a solution is a backup, so archives count only if there is no other work. */
+function raftFilesWithArchives(folder: string): readonly RaftFile[] {
+  const files = filesInFolder(folder);
+  const unpacked = raftFilesOf(files);
+  if (unpacked.some(isWritten)) return unpacked;
+  const archives = files.filter(({ path }) => isZip(path));
+  if (archives.length > MAX_ARCHIVES)
+    throw new SubmissionProblem(`There are more than ${MAX_ARCHIVES} zip archives. Hand in one.`);
+  const packed = archives.flatMap(({ path }) => filesInZip(join(folder, path), path));
+  return [...unpacked, ...raftFilesOf(packed)];
 }
 
-function isUntouched({ language, path }: RaftFile): boolean {
-  const empty = skeletonOf(language).get(LANGUAGES[language].file);
-  return isOrdinary(path) && readFileSync(path, "utf8") === empty;
+function raftFilesOf(files: readonly HandedFile[]): readonly RaftFile[] {
+  const found = files.flatMap((file) => {
+    const language = languageOf(file);
+    return language === undefined ? [] : [{ file, language }];
+  });
+  if (found.length > MAX_RAFT_FILES) throw several(found.map(({ file }) => file));
+  return found.map(({ file: { path, read }, language }) => {
+    const beside = files.filter((each) => posix.dirname(each.path) === posix.dirname(path));
+    return { language, path, bytes: read(), beside };
+  });
 }
 
-/** Some editors on Windows save text as UTF-16. Any other encoding is the compiler's business. */
-function contentOf(bytes: Buffer): string | Uint8Array {
-  const isWide = bytes[0] === 0xff && bytes[1] === 0xfe;
-  return isWide ? new TextDecoder("utf-16le").decode(bytes) : bytes;
+function nameOf({ path }: { readonly path: string }): string {
+  return posix.basename(path).toLowerCase();
 }
 
-function entriesOf(folder: string): readonly Dirent[] {
-  return readdirSync(folder, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1));
+function languageOf(file: HandedFile): LanguageName | undefined {
+  return NAMES.find((language) => LANGUAGES[language].file === nameOf(file));
 }
 
-function filesNamed(folder: string, wanted: string): readonly string[] {
-  const entries = entriesOf(folder).filter((each) => !each.isDirectory());
-  return entries
-    .filter(({ name }) => name.toLowerCase() === wanted)
-    .map(({ name }) => join(folder, name));
+function isWritten(raft: RaftFile): boolean {
+  return versionOf(raft.language, nameOf(raft), raft.bytes) === "changed";
 }
 
-/** The files `raft` in a folder, and in its subfolders. */
-function raftFilesIn(folder: string, depth: number): readonly RaftFile[] {
-  const here = NAMES.flatMap((language) =>
-    filesNamed(folder, LANGUAGES[language].file).map((path) => ({ language, path })),
-  );
-  const below = depth === 0 ? [] : entriesOf(folder).filter((each) => reasonToSkip(each) === null);
-  return [...here, ...below.flatMap(({ name }) => raftFilesIn(join(folder, name), depth - 1))];
+function servicesOf(raft: RaftFile): readonly HandedFile[] {
+  return raft.beside.filter((file) => nameOf(file) === `service${extname(nameOf(raft))}`);
 }
 
-/** Writes a skeleton, in which these files replace the empty ones. */
-export function writeWith(
-  folder: string,
-  language: LanguageName,
-  files: StudentFiles = new Map(),
-): void {
-  for (const [file, text] of [...skeletonOf(language), ...files])
-    writeOut(join(folder, file), text, "set TMPDIR to another folder");
+function several(files: readonly { readonly path: string }[]): SubmissionProblem {
+  const paths = excerpt(files.map(({ path }) => path).join(", "));
+  return new SubmissionProblem(`There are several solutions: ${paths}. Hand in one.`);
 }
 
 /**
- * Gives a folder the packages of the TypeScript skeleton. They are installed once, in `shared`.
- *
- * @throws EnvironmentError
+ * Neither an untouched skeleton nor a copy is a second solution, whatever its line ends are. If
+ * there is only a skeleton, it is graded.
  */
-export function linkPackages(folder: string, shared: string, { env }: CommandIo): void {
-  const packages = join(shared, "node_modules");
-  if (!existsSync(packages)) {
-    writeWith(shared, "typescript");
-    const options = { cwd: shared, env: { ...env }, shell: true, encoding: "utf8" } as const;
-    const { status, stderr } = spawnSync("npm install --include=dev", options);
-    if (status !== 0)
-      throw new EnvironmentError(
-        `npm could not install the compiler for TypeScript. Give a skeleton after its npm install with --packages.\n${stderr}`,
+function chosenOf(all: readonly RaftFile[]): RaftFile {
+  const written = all.filter(isWritten);
+  const [first = all[0]] = written;
+  if (first === undefined) throw new SubmissionProblem(NO_SOLUTION);
+  const textOf = (raft: RaftFile) => {
+    const contents = [raft.bytes, ...servicesOf(raft).map(({ read }) => read())];
+    return JSON.stringify([raft.language, ...contents.map((it) => it && plainText(it))]);
+  };
+  if (new Set(written.map(textOf)).size > 1) throw several(written);
+  return first;
+}
+
+function solutionOf(raft: RaftFile): Solution {
+  const { language, beside } = raft;
+  const services = servicesOf(raft);
+  if (services.length > 1) throw several(services);
+  const files = new Map<string, string | Buffer>();
+  for (const file of [{ path: raft.path, read: () => raft.bytes }, ...services]) {
+    const bytes = file.read();
+    if (bytes === null)
+      throw new SubmissionProblem(
+        `${posix.basename(file.path)} is not an ordinary file of at most 1 MiB.`,
       );
+    files.set(nameOf(file), contentOf(bytes));
   }
-  symlinkSync(resolve(packages), join(folder, "node_modules"), "junction");
+  const skeleton = skeletonOf(language);
+  const others = beside.filter((file) => !files.has(nameOf(file)));
+  const versions = others
+    .filter((file) => skeleton.has(nameOf(file)))
+    .map((file) => ({
+      name: nameOf(file),
+      version: versionOf(language, nameOf(file), file.read()),
+    }));
+  const isSource = (file: HandedFile) => extname(nameOf(file)) === extname(nameOf(raft));
+  const uses = [...files].map(([name, content]) => useOfInternals(language, name, content));
+  return {
+    language,
+    files,
+    ignored: others
+      .filter((file) => isSource(file) && !skeleton.has(nameOf(file)))
+      .map(({ path }) => posix.basename(path)),
+    changed: versions.filter(({ version }) => version === "changed").map(({ name }) => name),
+    isOfEarlierRelease: versions.some(({ version }) => version === "earlier"),
+    internals: uses.find((use) => use !== null) ?? null,
+  };
 }

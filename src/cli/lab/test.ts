@@ -21,6 +21,7 @@ import { writeOut } from "../out-folder.ts";
 import { LOCKSTEP, quotedAll } from "../quoted.ts";
 import { tuneV8 } from "../tune-v8.ts";
 import type { TestOptions } from "./arguments.ts";
+import { withGradedFiles } from "./graded-copy.ts";
 import { withProgram } from "./program.ts";
 import { SETTINGS_FILE } from "./settings.ts";
 
@@ -67,7 +68,8 @@ export async function testLab(options: TestOptions, io: CommandIo): Promise<Exit
   };
   // An error outside a test, such as a program that does not start, fails the next test in the
   // JUnit file.
-  const failure = await withProgram(options, io, runTests).catch((error: unknown) => {
+  const runIn = (folder: string) => withProgram({ ...options, folder }, io, runTests);
+  const failure = await withGradedFiles(options, io, runIn).catch((error: unknown) => {
     const at = results.findIndex(({ status }) => status === "not run");
     const stopped = results[at];
     if (stopped !== undefined)
@@ -82,7 +84,7 @@ export async function testLab(options: TestOptions, io: CommandIo): Promise<Exit
       : "these moves; now run all tests again";
   if (failure === null && schedule === null && options.newerScenarios > 0)
     say(
-      `\nnote: this folder's edition lacks newer scenarios. To run them, write "edition":${EDITION} into its ${SETTINGS_FILE}.\n`,
+      `\nnote: this folder's edition lacks newer scenarios, which grading runs unless it names that edition. To run them, write "edition":${EDITION} into its ${SETTINGS_FILE}.\n`,
     );
   say(`\n${verdictWord(io, verdict)}  ${failure?.message ?? `${passed}\n`}`);
   if (options.json) io.stdout(jsonText({ verdict, tests: results }));

@@ -29,6 +29,8 @@ export interface ChildOptions {
   readonly command: string;
   readonly cwd?: string;
   readonly env: Readonly<Record<string, string | undefined>>;
+  /** The account that runs it, if it is not ours. */
+  readonly user?: { readonly uid: number; readonly gid: number } | undefined;
   /** How long an answer may take. */
   readonly seconds: number;
   /** The same for the first answer, which may wait for a compiler. By default six times as long. */
@@ -185,6 +187,7 @@ export class ChildAdapter implements Adapter {
       detached: !IS_WINDOWS,
       cwd,
       env: { ...env },
+      ...this.#options.user,
       stdio: [this.#pipe?.readingEnd ?? "pipe", this.#pipe?.writingEnd ?? "pipe", "pipe"],
     }) as Child;
     process.on("exit", this.close);

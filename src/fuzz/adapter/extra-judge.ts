@@ -26,8 +26,17 @@ export interface ExtraClients {
 /** It belongs to one run, and gets each answer that the specification allows. */
 export interface ExtraJudge {
   readonly clients: ExtraClients | undefined;
-  /** @param before the server's state before the call @throws AdapterError */
-  judge(record: MoveRecord, before: Summary, answer: Fields): AdvisedViolation | null;
+  /**
+   * @param before the server's state before the call
+   * @param noted the safe differences from the paper that the run has had so far
+   * @throws AdapterError
+   */
+  judge(
+    record: MoveRecord,
+    before: Summary,
+    answer: Fields,
+    noted: readonly { readonly kind: string }[],
+  ): AdvisedViolation | null;
   /** Null if it knows no more than the specification. @param moves those of a run that has failed */
   causeOf(property: string, moves: readonly MoveRecord[]): LikelyCause | null;
 }

@@ -103,6 +103,11 @@ export class JudgedTrace {
     return violation;
   }
 
+  /** The safe differences from the paper so far, one for each kind. */
+  get differences(): readonly { readonly kind: string }[] {
+    return this.#judge?.notes ?? [];
+  }
+
   /** Safe differences from the paper, and what was not compared. */
   notes(): readonly { readonly kind: string; readonly text: string }[] {
     const judge = this.#judge;

@@ -2,11 +2,15 @@
 import type { LabResult } from "./junit.ts";
 
 const POINTS_OF_A_STAGE = 10;
+const HALVED = "\nUntil all tests of this stage pass, each one gives half of its points.\n";
+
+type PointsByStage = Readonly<Record<string, number>>;
 
 export interface StageGrade {
   readonly stage: string;
   readonly points: number;
   readonly maxPoints: number;
+  readonly isHalved: boolean;
   readonly tests: readonly LabResult[];
 }
 
@@ -19,25 +23,46 @@ export interface Grade {
   /** The first failure; empty if there is none. */
   readonly cause: string;
   readonly stages: readonly StageGrade[];
+  /** About the whole submission, such as the files that were left out. */
+  readonly notes: readonly string[];
 }
 
-/** Each test of a stage has an equal share of its points. */
+/**
+ * Each test of a stage has an equal share of its points. From edition 3 on, a stage in which a test
+ * does not pass gets half of that. One failure can mean lost data, and a run ends at its first
+ * failure, so a harmless one may hide an unsafe one.
+ */
 export function gradeOf(
   name: string,
   language: string,
   results: readonly LabResult[],
-  pointsByStage: Readonly<Record<string, number>>,
+  { points: pointsByStage, edition }: { points: PointsByStage; edition: number },
 ): Grade {
   const stages = [...new Set(results.map(({ stage }) => stage))].map((stage) => {
     const tests = results.filter((each) => each.stage === stage);
     const passed = tests.filter(({ status }) => status === "passed").length;
-    const maxPoints = pointsByStage[stage] ?? POINTS_OF_A_STAGE;
-    return { stage, points: rounded((maxPoints * passed) / tests.length), maxPoints, tests };
+    const maxPoints = pointsOfStage(stage, pointsByStage);
+    const isHalved = edition >= 3 && passed < tests.length;
+    const share = passed / tests.length / (isHalved ? 2 : 1);
+    return { stage, points: rounded(maxPoints * share), maxPoints, isHalved, tests };
   });
   const sumOf = (field: "points" | "maxPoints") =>
     rounded(stages.reduce((sum, stage) => sum + stage[field], 0));
   const cause = results.find(({ status }) => status !== "passed")?.message ?? "";
-  return { name, language, points: sumOf("points"), maxPoints: sumOf("maxPoints"), cause, stages };
+  return {
+    name,
+    language,
+    points: sumOf("points"),
+    maxPoints: sumOf("maxPoints"),
+    cause,
+    stages,
+    notes: [],
+  };
+}
+
+/** The most points that a stage can give. */
+export function pointsOfStage(stage: string, pointsByStage: PointsByStage): number {
+  return pointsByStage[stage] ?? POINTS_OF_A_STAGE;
 }
 
 function rounded(points: number): number {
@@ -74,8 +99,8 @@ export function oneLine(text: string): string {
 }
 
 /** The content of `results.json`. All formats are "text", so that no student's output becomes HTML. */
-export function gradescopeResults({ points, stages }: Grade): object {
-  const testOf = ({ stage, points: score, maxPoints, tests }: StageGrade) => ({
+export function gradescopeResults({ points, stages, notes }: Grade): object {
+  const testOf = ({ stage, points: score, maxPoints, isHalved, tests }: StageGrade) => ({
     name: stage,
     name_format: "text",
     score,
@@ -83,8 +108,10 @@ export function gradescopeResults({ points, stages }: Grade): object {
     status: tests.every(({ status }) => status === "passed") ? "passed" : "failed",
     output: tests
       .map(({ name, status, message }) => `${status}: ${name}\n${message && `${message}\n\n`}`)
-      .join(""),
+      .join("")
+      .concat(isHalved ? HALVED : ""),
     output_format: "text",
   });
-  return { score: points, tests: stages.map(testOf) };
+  const output = notes.length > 0 && { output: notes.join("\n"), output_format: "text" };
+  return { score: points, ...output, tests: stages.map(testOf) };
 }

@@ -7,6 +7,7 @@ import { KEY_VALUE } from "./scenarios/key-value.ts";
 import { READS } from "./scenarios/reads.ts";
 import { REPLICATION } from "./scenarios/replication.ts";
 import { RESTARTS } from "./scenarios/restarts.ts";
+import { SNAPSHOT_EDGES } from "./scenarios/snapshot-edges.ts";
 import { SNAPSHOTS } from "./scenarios/snapshots.ts";
 import type { Scenario } from "./script.ts";
 
@@ -29,7 +30,7 @@ export interface Stage {
  * The edition of a new folder. A later edition adds scenarios and judges. A folder keeps its
  * edition, so that an update of Lockstep changes no grade.
  */
-export const EDITION = 2;
+export const EDITION = 3;
 
 const NO_CRASHES = { crashEvery: 0, downForGood: 0, compactEvery: 0 };
 
@@ -63,7 +64,13 @@ export const RAFT_STAGES: readonly Stage[] = [
     runs: 15,
     parameters: { compactEvery: 0 },
   },
-  { name: "snapshots", lesson: "Snapshots", scenarios: SNAPSHOTS, runs: 30, parameters: {} },
+  {
+    name: "snapshots",
+    lesson: "Snapshots",
+    scenarios: [...SNAPSHOTS, ...SNAPSHOT_EDGES],
+    runs: 30,
+    parameters: {},
+  },
 ];
 
 export const STAGES: readonly Stage[] = [

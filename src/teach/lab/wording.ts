@@ -3,20 +3,51 @@ import type { Story } from "../../fuzz/adapter/story.ts";
 import type { Language } from "./languages.ts";
 
 /**
+ * The checker reports a wrong value of the state under the name of its field, in the words of a
+ * trace. By that name: the rule, and what it demands.
+ */
+const RULES_OF_FIELDS: Readonly<Record<string, readonly [rule: string, demand: string]>> = {
+  snapshotTerm: [
+    "SnapshotHasItsTerm",
+    "{snapshotTerm} must be the term of the last entry in the snapshot (§7).",
+  ],
+};
+const WRONG_FIELD = /By the earlier lines and the messages, (.+?) is (.+?)\. This line has (.+)\./;
+
+/**
  * Spells the names in braces as the student's language does.
  *
  * @param hasHints whether the failure says how to correct it
  */
 export function forStudent(story: Story, { spell }: Language, hasHints: boolean): Story {
-  const { advice, firstWrongStep: step, ...rest } = story;
+  const { advice, firstWrongStep: step, ...rest } = inFieldsOfSkeleton(story, spell);
   // Only the lab's own failures have advice. Other texts may quote the student's braces.
-  const spelled = (text: string) =>
-    advice === undefined ? text : text.replace(/\{(\w+)\}/g, (_, name) => spell(name));
+  const spelled = (text: string) => (advice === undefined ? text : withNames(text, spell));
   return {
     ...rest,
-    explanation: spelled(story.explanation),
+    explanation: spelled(rest.explanation),
     ...(advice !== undefined && hasHints && { advice: spelled(advice) }),
     // The lab has no option --allow.
     firstWrongStep: step && { ...step, allow: null, instead: hasHints ? step.instead : "" },
+  };
+}
+
+function withNames(text: string, spell: Language["spell"]): string {
+  return text.replace(/\{(\w+)\}/g, (_, name) => spell(name));
+}
+
+/** A student sees moves and the fields of the skeleton, and no lines of a trace. */
+function inFieldsOfSkeleton(story: Story, spell: Language["spell"]): Story {
+  const { property, explanation, firstWrongStep: step } = story;
+  const [, field, right, wrong] = WRONG_FIELD.exec(explanation) ?? [];
+  if (field === undefined || step === null) return story;
+  const [rule = property, demand = ""] = RULES_OF_FIELDS[property] ?? [];
+  const name = /^\w+$/.test(field) ? spell(field) : field;
+  return {
+    ...story,
+    property: rule,
+    explanation:
+      `${withNames(demand, spell)} After the last move, ${name} is ${wrong}, and must be ${right}.`.trim(),
+    firstWrongStep: { ...step, instead: step.instead.replace(field, name) },
   };
 }

@@ -4,6 +4,7 @@ import { nightly } from "../../nightly.ts";
 import { replaced, solution } from "./first-failure.ts";
 import { IS_HERE, LONG, labFolders } from "./folders.ts";
 import { GLOBAL_DISK, MISTAKES } from "./mistakes.ts";
+import { UNSAFE } from "./unsafe.ts";
 
 const { lab, folderWith, replay } = labFolders();
 const raftWith = (part: string, replacement: string) => ({
@@ -20,6 +21,28 @@ describe.runIf(IS_HERE.python)("a failure", LONG, () => {
     const { stdout } = await lab("test", folder, "--stage", "restarts");
     expect(stdout).toMatch(/^FAILED {2}Recovered.*\n.*global variable[\s\S]*^Instead:/m);
     expect((await replay(stdout)).stdout).toContain("FAILED  Recovered");
+  });
+
+  nightly("of a snapshot's term has the skeleton's name for it", async () => {
+    const { files = {} } = UNSAFE.find(({ property }) => property === "snapshotTerm") ?? {};
+    const { stdout } = await lab("test", await folderWith("python", files), "--stage", "snapshots");
+    expect(stdout).toContain(
+      "FAILED  SnapshotHasItsTerm: snapshot_term must be the term of the last entry in the snapshot",
+    );
+    expect(stdout).not.toContain("This line");
+  });
+
+  nightly.each([
+    ["replication", "index <= self.last_index() and ", /rejects a request whose previous entry/],
+    ["snapshots", "index <= self.snapshot_index or ", /begins inside the snapshot.* skips them/],
+  ])("by an exception in %s names the rule, also in a grade", async (stage, part, rule) => {
+    const settings = { "lab.json": JSON.stringify({ stages: [stage], edition: 3 }) };
+    const folder = await folderWith("python", { ...raftWith(part, ""), ...settings });
+    const { stdout } = await lab("test", folder);
+    expect(stdout).toContain("IndexError");
+    expect(stdout).toMatch(rule);
+    const options = ["--one", "--json", "--runs", "1", "--settings", `${folder}/lab.json`];
+    expect((await lab("grade", folder, ...options)).stdout).toMatch(rule);
   });
 
   // npm test folds moves in test/fuzz/adapter, and replays a failure above.

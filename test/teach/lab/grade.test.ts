@@ -66,10 +66,15 @@ describe.runIf(IS_HERE.python)("lab grade", LONG, () => {
   });
 
   test("names all that it does not grade", async () => {
-    write({ "mixed/a/notes.txt": "", "mixed/b.zip": "", "mixed/.c/raft.py": "" });
+    write({
+      "mixed/a/notes.txt": "",
+      "mixed/a.zip": "",
+      "mixed/b.tar": "",
+      "mixed/.c/raft.py": "",
+    });
     symlinkSync(join(cwd, "mixed/a"), join(cwd, "mixed/d"), "junction");
     const { stdout } = await lab("grade", "mixed", "--out", "mixed/out");
-    expect(stdout.match(/(?<=^NOT GRADED {2})\S+/gm)).toEqual([".c", "b.zip", "d"]);
+    expect(stdout.match(/(?<=^NOT GRADED {2})\S+/gm)).toEqual([".c", "a.zip", "b.tar", "d"]);
   });
 
   nightly("finds a solution by any case, at any usual depth, and in its own encoding", async () => {
@@ -173,6 +178,7 @@ describe.runIf(IS_HERE.python)("lab grade", LONG, () => {
 test.each([
   [["nowhere"], "is not a folder"],
   [["alone"], "Add --one"],
+  [["alone", "--one", "--user", ""], "--user"],
   [["alone/empty"], "has no subfolder"],
   [["alone", "--one", "--settings", "none.json"], "does not exist"],
   [["alone", "--one", "--settings", "alone/points.json"], '"points" must give'],
@@ -189,11 +195,24 @@ test("a student's name and output stay text", () => {
     { stage: "s", name: "first", status: "passed", message: "" },
     { stage: "s", name: "second", status: "failed", message: '@x "<b>"\n\u001b[2J;=1' },
   ] as const;
-  const grade = gradeOf("\t=SUM(A1)", "go", results, { s: 3 });
+  const grade = gradeOf("\t=SUM(A1)", "go", results, { points: { s: 3 }, edition: 2 });
   expect(gradesCsv([grade]).split("\r\n")[1]).toBe(
     `"'=SUM(A1)",go,1.5,3,1.5,"'@x ""<b>"" [2J;'=1"`,
   );
   expect(gradescopeResults(grade)).toMatchObject({
     tests: [{ name_format: "text", output_format: "text", status: "failed" }],
   });
+});
+
+test.each([
+  [2, "failed", 9],
+  [3, "failed", 4.5],
+  [3, "not run", 4.5],
+  [3, "passed", 10],
+] as const)("in edition %i, a tenth test that is %s gives %d points", (edition, last, points) => {
+  const statuses = [...new Array<"passed">(9).fill("passed"), last];
+  const results = statuses.map((status) => ({ stage: "s", name: "", status, message: "" }));
+  const grade = gradeOf("", "go", results, { points: {}, edition });
+  expect(grade.points).toBe(points);
+  expect(JSON.stringify(gradescopeResults(grade)).includes("half")).toBe(points < 5);
 });

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { packageFolder } from "../../../src/support/environment.ts";
 import { LESSONS } from "../../../src/teach/explorer/lessons/index.ts";
 import { LANGUAGES } from "../../../src/teach/lab/languages.ts";
-import { STAGES } from "../../../src/teach/lab/stages.ts";
+import { EDITION, STAGES } from "../../../src/teach/lab/stages.ts";
 import { isLong, nightly } from "../../nightly.ts";
 import { replaced, solution } from "./first-failure.ts";
 import { IS_HERE, LONG, labFolders } from "./folders.ts";
@@ -35,7 +35,7 @@ describe.each(["typescript", "python", "go"] as const)("the skeleton in %s", LON
     // Go starts fastest, so it runs all stages. The others run one of the last two.
     const stages = JSON.stringify({
       stages: [language === "python" ? "reads" : "key-value"],
-      edition: 2,
+      edition: EDITION,
     });
     if (!isLong && language !== "go") writeFileSync(join(cwd, language, "lab.json"), stages);
     const runs = isLong ? [] : ["--runs", "1"];
@@ -66,7 +66,7 @@ test.each([
   ["[]", "it is not a JSON object"],
   ['{"hint":false}', 'there is no setting "hint"'],
   ['{"hints":"no"}', '"hints" must be true or false'],
-  ['{"edition":3}', '"edition" must be 1 or 2'],
+  ['{"edition":4}', '"edition" must be a number from 1 to 3'],
   ['{"stages":[]}', '"stages" must list one or more of elections'],
   ['{"stages":["election"]}', '"stages" must list one or more of elections'],
   ['{"stages":["elections"]}', 'has no stage reads. Add it to "stages"'],

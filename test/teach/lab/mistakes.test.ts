@@ -11,6 +11,7 @@ import { firstFailure, replaced, solution } from "./first-failure.ts";
 import { IS_HERE, LONG, labFolders } from "./folders.ts";
 import { MISTAKES, type Mistake } from "./mistakes.ts";
 import { HARMLESS, shuffledMutants } from "./mutants/mutants.ts";
+import { UNSAFE } from "./unsafe.ts";
 
 const { cwd, lab, folderWith, replay } = labFolders();
 
@@ -23,7 +24,7 @@ describe.runIf(IS_HERE.python)("a usual mistake", LONG, () => {
   const QUICK = /refuses a vote|never calls|every entry/;
   const quick = MISTAKES.filter(({ name }) => QUICK.test(name));
   test.each(quick)("fails a named scenario: $name", failsItsScenario);
-  nightly.each(MISTAKES.filter((each) => !quick.includes(each)))(
+  nightly.each([...MISTAKES.filter((each) => !quick.includes(each)), ...UNSAFE])(
     "fails a named scenario: $name",
     failsItsScenario,
   );

@@ -4,6 +4,8 @@ import type { AdvisedViolation, ExtraJudge } from "../../../fuzz/adapter/extra-j
 import type { MoveRecord } from "../../../fuzz/adapter/move-record.ts";
 import { ServiceClients } from "../clients.ts";
 import { judgeApplied } from "./applied.ts";
+import { causeOfException } from "./exception-causes.ts";
+import { judgeLuck } from "./luck.ts";
 import { causeOfWrongRead } from "./read-causes.ts";
 import { RepeatsJudge } from "./repeats.ts";
 import { judgeSaving } from "./saving.ts";
@@ -13,7 +15,9 @@ import { judgeTimer } from "./timers.ts";
 /** The judge of one run. An adapter of one's own is judged only by the fields that it gives. */
 export class LabJudge implements ExtraJudge {
   readonly clients: ServiceClients | undefined;
-  readonly causeOf = causeOfWrongRead;
+  readonly causeOf: ExtraJudge["causeOf"] = (property, moves) =>
+    causeOfException(property, moves, { hasService: this.#service !== undefined }) ??
+    causeOfWrongRead(property, moves);
   readonly #service: ServiceJudge | undefined;
   /**
    * By server and index: the commands that its log has or had, also those in its snapshot.
@@ -37,15 +41,21 @@ export class LabJudge implements ExtraJudge {
    * @param answer what the adapter has answered. Without `applied`, `timerReset` or
    * `sentBeforeSave`, the judge of that field is skipped.
    */
-  judge(record: MoveRecord, before: Summary, answer: Fields): AdvisedViolation | null {
+  judge(
+    record: MoveRecord,
+    before: Summary,
+    answer: Fields,
+    noted: readonly { readonly kind: string }[],
+  ): AdvisedViolation | null {
     const { applied, timerReset: isReset, service, sentBeforeSave } = answer;
     const commands = this.#followLog(record);
     const seen = { applied: Array.isArray(applied) ? applied : [], commands };
     return (
       (applied === undefined ? null : judgeApplied(record, before, seen)) ??
       (typeof isReset === "boolean" ? judgeTimer(record, before, isReset) : null) ??
-      // A folder of edition 1 keeps its verdicts, so it does not get the newer judges.
+      // A folder of an earlier edition keeps its verdicts, so it does not get the newer judges.
       (this.#edition >= 2 ? this.#judgeSent(record, sentBeforeSave) : null) ??
+      (this.#edition >= 3 ? judgeLuck(record, before, noted) : null) ??
       this.#service?.judge(record, service, commands) ??
       null
     );

@@ -152,4 +152,15 @@ export const READS: readonly Scenario[] = [
       await s.deliver([...ofOldTerm, ...ofNewTerm]);
     },
   },
+  {
+    name: "two of four servers confirm no leader",
+    servers: 4,
+    edition: 3,
+    play: async (s) => {
+      await s.elect("s1", "s2", "s3");
+      await s.commit("s1", "s2", "s3");
+      await s.deliver(await confirmationsOfS2(s));
+      await served(s, "s1", "s2", "s3");
+    },
+  },
 ];

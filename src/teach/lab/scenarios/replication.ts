@@ -133,4 +133,42 @@ export const REPLICATION: readonly Scenario[] = [
       }
     },
   },
+  {
+    name: "a heartbeat needs the consistency check too",
+    edition: 3,
+    play: async (s) => {
+      await s.elect("s1", "s2");
+      await s.propose("s1");
+      await s.elect("s2", "s3");
+      await s.commit("s2", "s3");
+      await s.elect("s3", "s2");
+      // s3 has nothing to send, and s1 has another entry at the index of its last one.
+      await s.move("heartbeat", "s3");
+      await s.exchange(["s3", "s1"]);
+      await s.commit("s3", "s1");
+    },
+  },
+  {
+    name: "an entry of a later term is a conflict too",
+    edition: 3,
+    play: async (s) => {
+      await s.elect("s1", "s2");
+      await s.propose("s1");
+      await s.elect("s3", "s1", "s2");
+      await s.propose("s3");
+      await s.elect("s1", "s2");
+      await s.commit("s1", "s3");
+    },
+  },
+  {
+    name: "two of four servers commit nothing",
+    servers: 4,
+    edition: 3,
+    play: async (s) => {
+      await s.elect("s1", "s2", "s3");
+      await s.propose("s1");
+      await s.replicate("s1", "s2");
+      await s.commit("s1", "s2", "s3");
+    },
+  },
 ];

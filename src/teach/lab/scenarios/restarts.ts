@@ -55,4 +55,18 @@ export const RESTARTS: readonly Scenario[] = [
       await s.deliver(late);
     },
   },
+  {
+    name: "an entry that replaces another one survives a restart",
+    edition: 3,
+    play: async (s) => {
+      await s.elect("s1", "s2");
+      await s.propose("s1");
+      await s.elect("s2", "s1", "s3");
+      await s.commit("s2", "s3");
+      // The log of s1 changes, but its length does not.
+      await s.settle("s2", "s1");
+      await s.move("restart", "s1");
+      await s.commit("s2", "s1");
+    },
+  },
 ];

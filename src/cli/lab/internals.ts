@@ -1,0 +1,40 @@
+/**
+ * The skeleton records each save and send in the student's process, and the lab judges those
+ * records. This finds code that names them. It runs outside that process, so the code cannot turn
+ * it off. It does not find a name that the code computes.
+ */
+import { type LanguageName, plainText } from "./skeleton.ts";
+
+const PYTHON_COMMENT_OR_STRING =
+  /#.*|"""[\s\S]*?"""|'''[\s\S]*?'''|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'/g;
+const C_COMMENT_OR_STRING =
+  /\/\/.*|\/\*[\s\S]*?\*\/|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|`[^`]*`/g;
+
+/** The first group that matches is the name. */
+const INTERNALS: Readonly<Record<LanguageName, RegExp>> = {
+  python:
+    /[."'](effects|service_host|_end_start)\b|(_Node__\w*|sentBeforeSave|__stdout__)|\b(?:import|from)\s+(__main__|adapter)\b|modules\[["'](__main__)/g,
+  typescript: /[."'](effects|serviceHost|endStart)\b|(sentBeforeSave|\bNode\.prototype)/g,
+  go: /\.((?:Node\.)?(?:effects|serviceHost|savedState|savedText))\b|(SentBeforeSave|\brunningServer\b)/g,
+};
+
+/** Says where a student's file uses the skeleton's records; null if it does not. */
+export function useOfInternals(
+  language: LanguageName,
+  file: string,
+  content: string | Buffer,
+): string | null {
+  const tokens = language === "python" ? PYTHON_COMMENT_OR_STRING : C_COMMENT_OR_STRING;
+  // A string of one word may name a field. Comments and other strings are prose.
+  const code = plainText(content).replace(tokens, (token) =>
+    /^["']\w+["']$/.test(token) ? token : token.replace(/[^\n]+/g, " "),
+  );
+  for (const match of code.matchAll(INTERNALS[language])) {
+    const name = match.slice(1).find(Boolean) ?? "";
+    // In Go, a field of the student's own hides the skeleton's field of that name.
+    if (language === "go" && new RegExp(`^\\s+${name}\\s+[\\w*[]`, "m").test(code)) continue;
+    const line = code.slice(0, match.index).split("\n").length;
+    return `${file}:${line} uses ${name}, which belongs to the skeleton's records of saves and sends. Remove it: code that can change these records is not tested, and gets no points.`;
+  }
+  return null;
+}

@@ -1,0 +1,26 @@
+/** The compiler for the TypeScript skeleton. */
+import { spawnSync } from "node:child_process";
+import { existsSync, symlinkSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { EnvironmentError } from "../../support/environment-error.ts";
+import type { CommandIo } from "../command.ts";
+import { writeWith } from "./skeleton.ts";
+
+/**
+ * Gives a folder the packages of the TypeScript skeleton. They are installed once, in `shared`.
+ *
+ * @throws EnvironmentError
+ */
+export function linkPackages(folder: string, shared: string, { env }: CommandIo): void {
+  const packages = join(shared, "node_modules");
+  if (!existsSync(packages)) {
+    writeWith(shared, "typescript");
+    const options = { cwd: shared, env: { ...env }, shell: true, encoding: "utf8" } as const;
+    const { status, stderr } = spawnSync("npm install --include=dev", options);
+    if (status !== 0)
+      throw new EnvironmentError(
+        `npm could not install the compiler for TypeScript. Give a skeleton after its npm install with --packages.\n${stderr}`,
+      );
+  }
+  symlinkSync(resolve(packages), join(folder, "node_modules"), "junction");
+}

@@ -1,0 +1,74 @@
+/** The files of a skeleton, and whether a student has changed them. */
+import { createHash } from "node:crypto";
+import { packageFilesIn, readPackageFile } from "../../support/environment.ts";
+import type { LANGUAGES } from "../../teach/lab/languages.ts";
+import { writeOut } from "../out-folder.ts";
+
+export type LanguageName = keyof typeof LANGUAGES;
+
+/** By the name of a file in the skeleton: what replaces it. */
+export type StudentFiles = ReadonlyMap<string, string | Uint8Array>;
+
+/** The files as earlier releases wrote them. When a released file changes, add its `digestOf` here. */
+const RELEASED_DIGESTS: Readonly<Record<string, readonly string[]>> = {
+  "adapter.go": ["12b8b768fe17", "61c5b96a9e9c"],
+  "node.go": ["14e61dc5a532", "0fb05fb181c8"],
+  "raft.go": ["fb7b66460eab", "91c05260edb7"],
+  "adapter.py": ["b156756d1662", "abd79510ab6e", "6f70b6dfb481"],
+  "node.py": ["b9fbd4e5331c", "f38c1a838f4b"],
+  "raft.py": ["df44b0e85bdf", "d908fed441bc"],
+  "adapter.ts": ["47e57a9366f7", "000df5c6a1af"],
+  "node.ts": ["50f708b6d6d4", "9dcbc7d2e20c"],
+  "raft.ts": ["f45ea3f9ec47", "d98f410bc86d"],
+  "service.go": ["5792960e7401"],
+  "service.py": ["b779e98dbd04"],
+  "service.ts": ["0fa7f9d5e953"],
+  "store.ts": ["b617a57cfd69"],
+};
+
+/** The texts of a skeleton, by the names of their files. */
+export function skeletonOf(language: LanguageName): ReadonlyMap<string, string> {
+  const source = `lab/${language}`;
+  return new Map(packageFilesIn(source).map((it) => [it, readPackageFile(`${source}/${it}`)]));
+}
+
+/** Writes a skeleton, in which these files replace the empty ones. */
+export function writeWith(
+  folder: string,
+  language: LanguageName,
+  files: StudentFiles = new Map(),
+): void {
+  for (const [file, text] of [...skeletonOf(language), ...files])
+    writeOut(`${folder}/${file}`, text, "set TMPDIR to another folder");
+}
+
+/** Some editors on Windows save text as UTF-16. Any other encoding is the compiler's business. */
+export function contentOf(bytes: Buffer): string | Buffer {
+  const isWide = bytes[0] === 0xff && bytes[1] === 0xfe;
+  return isWide ? new TextDecoder("utf-16le").decode(bytes) : bytes;
+}
+
+/** A file's text without what an editor or git changes unasked: line ends, and a byte order mark. */
+export function plainText(content: string | Buffer): string {
+  const text = typeof content === "string" ? content : contentOf(content).toString();
+  return text
+    .replace(/^\uFEFF/, "")
+    .replace(/\r\n?/g, "\n")
+    .trimEnd();
+}
+
+/** Whether a file is as this release writes it, as an earlier one wrote it, or neither. */
+export function versionOf(
+  language: LanguageName,
+  name: string,
+  bytes: Buffer | null,
+): "current" | "earlier" | "changed" {
+  if (bytes === null) return "changed";
+  const text = plainText(bytes);
+  if (text === plainText(readPackageFile(`lab/${language}/${name}`))) return "current";
+  return RELEASED_DIGESTS[name]?.includes(digestOf(text)) ? "earlier" : "changed";
+}
+
+function digestOf(text: string): string {
+  return createHash("sha256").update(text).digest("hex").slice(0, 12);
+}

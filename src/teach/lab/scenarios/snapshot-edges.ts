@@ -1,0 +1,168 @@
+/** The rules for votes and requests, where the entry that they need is in a snapshot. */
+import type { Scenario, Script } from "../script.ts";
+import { leaveOneBehind } from "./replication.ts";
+
+/** s3 lacks a committed entry, so this voter must refuse it. The first try may only teach s3 the term. */
+async function refuseS3(s: Script, voter: string): Promise<void> {
+  await s.campaign("s3", voter);
+  await s.campaign("s3", voter);
+}
+
+/** Every message that was ever sent to a server arrives now, in the order of sending. */
+async function repeatAllTo(s: Script, server: string): Promise<void> {
+  const sent = s.world.records.flatMap((record) => record.sent ?? []);
+  await s.deliver(sent.filter(({ to }) => to === server));
+}
+
+const SCENARIOS: readonly Scenario[] = [
+  {
+    name: "a voter counts the entries of its snapshot",
+    play: async (s) => {
+      await s.elect("s1", "s2");
+      for (let count = 0; count < 2; count++) await s.commit("s1", "s2", "s3");
+      await s.snapshot("s2");
+      await s.commit("s1", "s2");
+      await refuseS3(s, "s2");
+      await s.elect("s2", "s3");
+      await s.commit("s2", "s3");
+    },
+  },
+  {
+    name: "an empty log ends with the last term of its snapshot",
+    play: async (s) => {
+      await s.elect("s1", "s2");
+      await s.commit("s1", "s2", "s3");
+      await s.commit("s1", "s2");
+      await s.snapshot("s2");
+      await refuseS3(s, "s2");
+      await s.move("restart", "s2");
+      await refuseS3(s, "s2");
+      await s.elect("s2", "s3");
+      await s.commit("s2", "s3");
+    },
+  },
+  {
+    name: "a snapshot has the term of its last entry",
+    play: async (s) => {
+      await leaveOneBehind(s, 2);
+      await s.elect("s2", "s1");
+      await s.propose("s2");
+      await s.snapshot("s2");
+      await s.snapshot("s1");
+      await s.commit("s2", "s1", "s3");
+    },
+  },
+  {
+    name: "a request inside a snapshot says nothing about the entries behind it",
+    play: async (s) => {
+      await s.elect("s2", "s1");
+      await s.move("heartbeat", "s2");
+      const first = s.holdFor("s1");
+      for (let count = 0; count < 3; count++) await s.commit("s2", "s1", "s3");
+      await s.snapshot("s1");
+      await s.elect("s1", "s2", "s3");
+      for (let count = 0; count < 2; count++) await s.propose("s1");
+      await s.elect("s2", "s3");
+      await s.move("heartbeat", "s2");
+      await s.repliesTo("s2", s.holdFor("s1"));
+      for (let count = 0; count < 2; count++) await s.commit("s2", "s3");
+      // This refusal may send the leader back into the snapshot of s1, which has entries of its own behind it.
+      await s.deliver(await s.repliesTo("s2", first));
+      await s.settle("s2", "s1");
+    },
+  },
+  {
+    name: "a request across the end of a snapshot adds entries, and removes none",
+    play: async (s) => {
+      await leaveOneBehind(s, 1);
+      // s1 gets no response of s3, so its next request begins at the start again.
+      await s.move("heartbeat", "s1");
+      await s.repliesTo("s1", s.holdFor("s3"));
+      await s.move("compact", "s3");
+      for (let count = 0; count < 2; count++) await s.commit("s1", "s3");
+      await s.propose("s1");
+      await s.move("heartbeat", "s1");
+      await s.deliver(s.holdFor("s3"));
+      await repeatAllTo(s, "s3");
+      await s.move("restart", "s3");
+      await s.commit("s1", "s3");
+    },
+  },
+  {
+    name: "an old snapshot says nothing about the entries behind it",
+    play: async (s) => {
+      await leaveOneBehind(s, 2);
+      await s.snapshot("s1");
+      await s.commit("s1", "s3");
+      await s.propose("s1");
+      await s.move("heartbeat", "s1");
+      await s.deliver(s.holdFor("s3"));
+      await repeatAllTo(s, "s3");
+      await s.commit("s1", "s3");
+    },
+  },
+  {
+    name: "a snapshot from the leader keeps the acknowledged entries behind it",
+    play: async (s) => {
+      await s.elect("s1", "s2");
+      await s.propose("s1");
+      await s.move("heartbeat", "s1");
+      const acknowledgements = await s.repliesTo("s1", s.holdFor("s2"));
+      await s.propose("s1");
+      await s.move("heartbeat", "s1");
+      const entries = s.holdFor("s3");
+      await s.deliver(acknowledgements);
+      await s.move("compact", "s1");
+      await s.move("heartbeat", "s1");
+      // s3 gets both entries, and then a snapshot of the first, of whose commit it has not heard.
+      await s.deliver([...entries, ...s.holdFor("s3")]);
+      await s.move("restart", "s3");
+      await s.commit("s1", "s3");
+    },
+  },
+  {
+    name: "a leader sends the snapshot that it took, although it has applied more",
+    play: async (s) => {
+      await s.elect("s1", "s2");
+      await s.commit("s1", "s2", "s3");
+      await s.snapshot("s3");
+      await s.commit("s1", "s2");
+      await s.snapshot("s1");
+      await s.commit("s1", "s2");
+      await s.commit("s1", "s3");
+      await s.move("restart", "s3");
+      await s.commit("s1", "s3");
+    },
+  },
+  {
+    name: "a server votes and leads with a snapshot that it has received",
+    servers: 5,
+    play: async (s) => {
+      await s.elect("s1", "s2", "s5");
+      await s.commit("s1", "s2", "s3", "s5");
+      await s.commit("s1", "s2", "s5");
+      await s.snapshot("s1");
+      await s.replicate("s1", "s4");
+      await refuseS3(s, "s4");
+      await s.elect("s4", "s2", "s3");
+      await s.replicate("s4", "s3");
+      await s.move("restart", "s3");
+      await s.commit("s4", "s2", "s3");
+    },
+  },
+  {
+    name: "the snapshot of a replaced leader does not make it the leader again",
+    play: async (s) => {
+      await leaveOneBehind(s, 2);
+      await s.snapshot("s1");
+      await s.move("heartbeat", "s1");
+      const late = s.holdFor("s3");
+      await s.elect("s2", "s3");
+      await s.deliver(late);
+      await s.move("restart", "s3");
+      await s.commit("s2", "s3");
+    },
+  },
+];
+
+export const SNAPSHOT_EDGES = SCENARIOS.map((scenario): Scenario => ({ ...scenario, edition: 3 }));
