@@ -33,7 +33,11 @@ describe.runIf(IS_HERE.python)("a failure", LONG, () => {
   });
 
   nightly.each([
-    ["replication", "index <= self.last_index() and ", /rejects a request whose previous entry/],
+    [
+      "replication",
+      "index <= self.last_index() and ",
+      /follower checks the entry before the request/,
+    ],
     ["snapshots", "index <= self.snapshot_index or ", /begins inside the snapshot.* skips them/],
   ])("by an exception in %s names the rule, also in a grade", async (stage, part, rule) => {
     const settings = { "lab.json": JSON.stringify({ stages: [stage], edition: 3 }) };

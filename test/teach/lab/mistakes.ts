@@ -347,7 +347,7 @@ export const MISTAKES: readonly Mistake[] = [
     name: "loads a snapshot that is behind its state machine",
     stage: "snapshots",
     test: "a late snapshot does not take the state machine back",
-    property: "Scenario",
+    property: "SnapshotIsNews",
     files: raft([
       "last_included_index > self.commit_index",
       "last_included_index > self.snapshot_index",

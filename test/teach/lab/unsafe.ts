@@ -130,6 +130,30 @@ const ROWS: readonly Row[] = [
     "self.is_majority(1 + sum(last >= self.reads[0][1] for last in self.confirmed.values()))",
     "1 + sum(last >= self.reads[0][1] for last in self.confirmed.values()) > len(self.peers) // 2",
   ],
+  [
+    "votes with the term of its snapshot",
+    "snapshots",
+    "a voter counts the later terms behind its snapshot",
+    "LogIsUpToDate",
+    OWN_END,
+    "own_end = (self.snapshot_term or self.term_at(self.last_index()), self.last_index())",
+  ],
+  [
+    "keeps entries of a later term behind a snapshot",
+    "snapshots",
+    "a snapshot replaces entries of a later term too",
+    "SnapshotMatchesLog",
+    "if self.has(index, term) else",
+    "if index <= self.last_index() and self.term_at(index) >= term else",
+  ],
+  [
+    "counts copies of an old entry once it has a snapshot",
+    "snapshots",
+    "an entry of an old term behind a snapshot is not committed by counting",
+    "EntryIsOfThisTerm",
+    "if self.term_at(index) != self.current_term:",
+    "if self.term_at(index) != self.current_term and not self.snapshot_index:",
+  ],
 ];
 
 export const UNSAFE: readonly Mistake[] = ROWS.map(([name, stage, test, property, ...edit]) => ({

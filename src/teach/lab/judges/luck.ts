@@ -21,14 +21,6 @@ const RISKY_NOTES: Readonly<Record<string, readonly [did: string, advice: string
     "committed up to an entry of an earlier term. A leader may count copies only of an entry of its own term",
     "Raise {commitIndex} only to an entry of {currentTerm} (chapter 6; §5.4.2).",
   ],
-  MatchIndexOfNoReply: [
-    "set a {matchIndex} that no response has named. A leader may count only what a follower has acknowledged",
-    "Take {matchIndex} from a successful response of your term (chapter 6b; §5.3).",
-  ],
-  LeaderVotedForItself: [
-    "began an election without recording its own vote. A candidate's vote is its one vote of the term",
-    "Set {votedFor} in {onElectionTimeout} (chapter 3; §5.2).",
-  ],
   MayCompact: [
     "took a snapshot of entries that it has not applied. A snapshot must end at the last applied entry",
     "In {onSnapshotDue}, drop the entries only up to {lastApplied} (chapter 7; §7).",

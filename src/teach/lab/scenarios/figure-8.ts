@@ -2,7 +2,7 @@
 import type { Scenario, Script } from "../script.ts";
 
 /** Figure 8 (a) to (c): a majority has an entry of an old term, and s5 has a newer one at that index. */
-async function figure8(s: Script): Promise<void> {
+export async function figure8(s: Script): Promise<void> {
   await s.elect("s1", "s2", "s3");
   await s.propose("s1");
   await s.replicate("s1", "s2");

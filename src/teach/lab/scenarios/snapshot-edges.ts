@@ -1,6 +1,9 @@
 /** The rules for votes and requests, where the entry that they need is in a snapshot. */
 import type { Scenario, Script } from "../script.ts";
+import { figure8 } from "./figure-8.ts";
 import { leaveOneBehind } from "./replication.ts";
+
+const MOST_ROUNDS = 10;
 
 /** s3 lacks a committed entry, so this voter must refuse it. The first try may only teach s3 the term. */
 async function refuseS3(s: Script, voter: string): Promise<void> {
@@ -161,6 +164,50 @@ const SCENARIOS: readonly Scenario[] = [
       await s.deliver(late);
       await s.move("restart", "s3");
       await s.commit("s2", "s3");
+    },
+  },
+  {
+    name: "a voter counts the later terms behind its snapshot",
+    play: async (s) => {
+      await s.elect("s3", "s2");
+      await s.commit("s3", "s1", "s2");
+      await s.snapshot("s2");
+      for (let count = 0; count < 3; count++) await s.propose("s3");
+      await s.elect("s2", "s1", "s3");
+      await s.commit("s2", "s1");
+      await refuseS3(s, "s2");
+    },
+  },
+  {
+    name: "a snapshot replaces entries of a later term too",
+    servers: 5,
+    play: async (s) => {
+      await s.elect("s1", "s2", "s3");
+      for (let count = 0; count < 3; count++) await s.propose("s1");
+      await s.elect("s5", "s1", "s3", "s4");
+      for (let count = 0; count < 5; count++) await s.propose("s5");
+      await s.elect("s1", "s3", "s4");
+      await s.commit("s1", "s3", "s4");
+      // If requests are short, the snapshot of s2 ends in the first term.
+      for (let round = 0; round < MOST_ROUNDS && !s.state("s2").lastApplied; round++) {
+        await s.move("heartbeat", "s1");
+        await s.deliver(await s.repliesTo("s1", s.holdFor("s2")));
+      }
+      await s.move("compact", "s2");
+      await s.settle("s1", "s2");
+      await s.elect("s2", "s3", "s4");
+      await s.commit("s2", "s3", "s5");
+    },
+  },
+  {
+    name: "an entry of an old term behind a snapshot is not committed by counting",
+    servers: 5,
+    play: async (s) => {
+      await s.elect("s1", "s2", "s3");
+      await s.commit("s1", "s2", "s3", "s4", "s5");
+      await s.snapshot("s1");
+      await figure8(s);
+      await s.commit("s1", "s2", "s3");
     },
   },
 ];
