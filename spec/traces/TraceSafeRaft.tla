@@ -38,6 +38,8 @@ ValueOf(s, name, i) ==
     [] name = "clock" -> clock[s]
     [] name = "sent" -> CHOOSE m \in messages : TRUE
 
+HasValue(s, a) == ValueOf(s, a[1], a[2]) = a[3] /\ UNCHANGED <<vars, clientVars>>
+
 Do(action, s, m, a) ==
   CASE action = "SendEntries" -> SendEntries(s, a[1], a[2], a[3], a[4])
     [] action = "Acknowledge" -> Acknowledge(s, a[1], a[2])
@@ -75,7 +77,6 @@ Do(action, s, m, a) ==
     [] action = "StoreLog" -> StoreLog(s)
     [] action = "RecoverLog" -> RecoverLog(s, m)
     [] action = "Resume" -> Resume(s)
-    [] action = "HasValue" -> ValueOf(s, a[1], a[2]) = a[3] /\ UNCHANGED vars
 
 \* A step names a read or a status by its server and its time.  The compiled engine gives a step
 \* only the statuses that it has chosen.  Here the rules see all of them.
@@ -108,6 +109,7 @@ TraceNext ==
   /\ trace' = trace /\ position' = position + 1
   /\ \E e \in {EventAt(trace, position + 1)} :
        /\ IF e.action \in ClientActions THEN DoForClients(e.action, e.server, e.arguments)
+          ELSE IF e.action = "HasValue" THEN HasValue(e.server, e.arguments)
           ELSE /\ Do(e.action, e.server, IF e.uses = 0 THEN Nil ELSE inFlight[e.uses], e.arguments)
                /\ UNCHANGED clientVars
        /\ LET rest == IF e.isLast THEN [k \in DOMAIN inFlight \ {e.uses} |-> inFlight[k]] ELSE inFlight

@@ -73,7 +73,7 @@ async function checkAfterKills(wanted: number, forgetsTrace: boolean) {
     for (const child of running.values()) child.kill("SIGTERM");
     await Promise.all(ended);
   }
-  return await lockstepAgain(["check", folder, "--engine", "compiled"]);
+  return await lockstepAgain(["check", folder, "--engine", "compiled", "--verbose"]);
 }
 
 describe("servers that are killed between making a batch durable and tracing it", () => {
