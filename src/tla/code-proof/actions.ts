@@ -10,6 +10,7 @@ import {
   type Execution,
   type FunctionRun,
   finish,
+  messagesOf,
   outboxesOf,
   runOnAnyArguments,
 } from "./execution.ts";
@@ -113,6 +114,10 @@ function viewAfter({ ran, ends, takesOutput }: ActionRun, memory: Memory) {
   const sent = sentBy(outbox, memory, ends);
   if (takesOutput) {
     memory.view(layouts.output, result, "result", returns);
+    // `IsOutputOf` sees only how many messages there are.
+    for (const [where, bag] of messagesOf(result)) {
+      if (bag !== outbox) memory.misfit(and(returns, where), "the host gets other messages");
+    }
     if (outboxesOf(server).some(([, bag]) => bag === outbox)) {
       memory.misfit(returns, "the messages stay in the output");
     }

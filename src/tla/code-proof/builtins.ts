@@ -233,7 +233,12 @@ export function globals(): Record<string, Value> {
     Set: builtInClass("Set", ([servers]) => {
       if (servers === undefined) return newTable(() => FALSE);
       return split(servers, (each) =>
-        newTable((asList(each) ?? refuse(`a Set of ${describe(each)}`)).has),
+        newTable(
+          (
+            asList(each) ??
+            refuse(`a Set of ${describe(each)}: write new Set(), and add each server`)
+          ).has,
+        ),
       );
     }),
     Map: builtInClass("Map", ([pairs]) => {

@@ -103,7 +103,14 @@ export function commandOfConfiguration(configuration: Value): Term {
     const { fields } = reading(each);
     const other = [...fields.keys()].find((name) => ![...SETS, ...HOST_FIELDS].includes(name));
     if (other !== undefined) refuse(`the field ${other} in a configuration`);
-    for (const name of HOST_FIELDS) refuseObjects(fields.get(name) ?? UNDEFINED);
+    for (const name of HOST_FIELDS) {
+      // `parse` gives back only these two.
+      split(fields.get(name) ?? UNDEFINED, (data) =>
+        data === HOST_DATA || data === UNDEFINED
+          ? UNDEFINED
+          : refuse(`JSON of ${describe(data)} as ${name}: pass on what the host gave`),
+      );
+    }
     const set = (name: string) =>
       serversOf(fields.get(name) ?? refuse(`a configuration without ${name}`));
     const members = {

@@ -267,7 +267,11 @@ export class Container {
     // The proof of the core has these at each call, such as that `truncate` makes no holes. So here
     // they become hypotheses. One with a free variable is about a turn of a loop, and is left out.
     const ofCaller = run.obligations.splice(0).filter(({ goal }) => goal.free.length === 0);
-    assume(...ofCaller.map(({ goal }) => goal));
+    // But a query may throw a RangeError. So nobody has proved that a method throws none.
+    for (const { name, goal } of ofCaller) {
+      if (name !== "never throws RangeError") assume(goal);
+      else demand("EntryArray never throws a RangeError: check the range in Log", goal);
+    }
     // A method of EntryArray counts as reached only if the core calls it.
     run.called.clear();
     run.taken = [];

@@ -54,6 +54,9 @@ const FIXED_FIELDS: Readonly<Record<string, readonly string[]>> = {
 /** The layouts name unknowns of their own so. A field with such a name would share one with them. */
 const RESERVED = ["isSet", "isNull"];
 
+/** A field that is absent or an object, as `hostData` takes it. */
+const OPTIONAL_OBJECT = /\?: (Readonly<Record<\w+, \w+>>|readonly \w+\[\]);?$/;
+
 const ADVICE =
   "use a number, a boolean, a string, a ServerId, or an array or object of these. A server may also have a Set<ServerId> or a Map<ServerId, number>";
 
@@ -178,7 +181,6 @@ export class Layouts {
         return type.kind === "Set" ? L.set : isNamed(value, "number") ? L.map : undefined;
       }
       case "function":
-        if (isNamed(type.result, "Entries")) return S.makeEntries;
         return type.result.kind === "name" ? S.CALLBACKS[type.result.name] : undefined;
       case "object":
         // The methods of a frozen object could still read what a step has changed.
@@ -260,12 +262,21 @@ export class Layouts {
    * The fields of which the proof knows more than their types say. Each call must leave those of a
    * server so. The contract of a host says it of the others.
    */
-  #special(owner: string, { name }: Field): L.Layout | undefined {
+  #special(owner: string, { name, node }: Field): L.Layout | undefined {
     const isOfHost = ["Configuration", "Members"].includes(owner) && HOST_FIELDS.includes(name);
-    if (isOfHost) return S.hostData;
+    if (isOfHost && OPTIONAL_OBJECT.test(node.getText())) return S.hostData;
     switch (`${owner}.${name}`) {
       case "ServerOptions.rules":
         return S.literal(UNDEFINED);
+      case "ServerOptions.makeEntries":
+        return L.optional(S.makeEntries);
+      // A host gives back all that it was told to store. A narrower type would leave out real states.
+      case "PersistentState.votedFor":
+        return L.serverOrNull;
+      case "PersistentState.snapshot":
+        return L.maybe(this.#exported("Snapshot", "frozen"), [NULL, UNDEFINED]);
+      case "PersistentState.log":
+        return L.array(this.#exported("Entry", "frozen"));
       case "Server.rules":
         return L.exactly((program) => program.find("rules.ts", "raftRules"));
       case "Server.voterSets":

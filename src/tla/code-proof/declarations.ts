@@ -28,6 +28,14 @@ function isExported(node: ts.Statement): boolean {
   return modifiers?.some(({ kind }) => kind === ts.SyntaxKind.ExportKeyword) === true;
 }
 
+function exportsOnlyType(
+  { isTypeOnly, exportClause }: ts.ExportDeclaration,
+  name: string,
+): boolean {
+  const elements = exportClause && ts.isNamedExports(exportClause) ? exportClause.elements : [];
+  return isTypeOnly || elements.some((each) => each.isTypeOnly && each.name.text === name);
+}
+
 /** The statement of the file itself that declares a name. */
 function ownDeclaration(file: ts.SourceFile, name: string): ts.Statement | undefined {
   const [first, second] = file.statements.filter((node) => namesOf(node).includes(name));
@@ -46,8 +54,14 @@ export function exportOf(
   if (file === undefined) return undefined;
   const own = ownDeclaration(file, name);
   if (own !== undefined && isExported(own)) return own;
-  const from = ({ moduleSpecifier }: ts.ExportDeclaration) =>
-    exportOf(files, moduleSpecifier?.getText().slice(1, -1) ?? "", name);
+  const from = (node: ts.ExportDeclaration) => {
+    const found = exportOf(files, node.moduleSpecifier?.getText().slice(1, -1) ?? "", name);
+    // TypeScript erases such an export, so a host could get the value of another file.
+    if (found && !declaresType(found) && exportsOnlyType(node, name)) {
+      throw notUnderstood(`the export of ${name} as a type: remove the word type`, placeOf(node));
+    }
+    return found;
+  };
   const exports = file.statements.filter(ts.isExportDeclaration);
   // As in JavaScript, an export by name hides those of `export *`. `load` refuses an `as`.
   const byName = exports.find(

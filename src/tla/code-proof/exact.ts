@@ -9,6 +9,9 @@ import { refuse } from "./machine.ts";
 /** What an unknown number counts as. It leaves room for a factor of a million. */
 const ORDINARY = 2 ** 32;
 
+/** A limit such as `maxEntriesPerApply` is not ordinary: its default stands for no limit at all. */
+const LIMIT = { name: /\.max[A-Z]\w*$/, magnitude: 2 ** 50 };
+
 const magnitudes = new WeakMap<Term, number>();
 
 /** How large a number can be, if all its unknowns are ordinary. */
@@ -21,7 +24,7 @@ function magnitudeOf(term: Term): number {
 
 function computed({ op, args, facts }: Term): number {
   // Only an unknown has `facts`. Its arguments say nothing about its value.
-  if (facts !== undefined) return ORDINARY;
+  if (facts !== undefined) return LIMIT.name.test(op) ? LIMIT.magnitude : ORDINARY;
   const [a = 0, b = 0] = args.filter(({ sort }) => sort === "Int").map(magnitudeOf);
   if (op === "+" || op === "-") return a + b;
   if (op === "*") return a * b;

@@ -98,13 +98,23 @@ export interface FunctionRun {
   readonly notEnabled: Term;
 }
 
-/** The arrays that `server.output.messages` may be, each with its condition. */
-export function outboxesOf(server: Value): (readonly [Term, Value])[] {
-  const part = ([guard, value]: readonly [Term, Value], name: string) =>
-    cases((value.kind === "object" && value.fields.get(name)) || UNDEFINED, guard);
-  return cases(server)
-    .flatMap((each) => part(each, "output"))
-    .flatMap((each) => part(each, "messages"));
+type Case = readonly [Term, Value];
+
+/** The values that a field may have, each with its condition. */
+function casesOfField(objects: readonly Case[], name: string): Case[] {
+  return objects.flatMap(([guard, value]) =>
+    cases((value.kind === "object" && value.fields.get(name)) || UNDEFINED, guard),
+  );
+}
+
+/** The arrays that `output.messages` may be, each with its condition. */
+export function messagesOf(output: Value): Case[] {
+  return casesOfField(cases(output), "messages");
+}
+
+/** The same for `server.output.messages`. */
+export function outboxesOf(server: Value): Case[] {
+  return casesOfField(casesOfField(cases(server), "output"), "messages");
 }
 
 /** Runs a function on any arguments. `before` may assume things of them. */

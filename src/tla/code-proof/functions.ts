@@ -189,7 +189,14 @@ export function classOf(node: ts.ClassDeclaration, outer: Scope): ClassValue {
   for (const member of node.members) {
     if (!ts.isMethodDeclaration(member) && !ts.isGetAccessor(member)) continue;
     const isGetter = ts.isGetAccessor(member);
-    members.set(nameOf(member.name), { f: closure(member, outer), isGetter });
+    const { apply } = closure(member, outer);
+    // On an object of another class, JavaScript throws at a private name, even if that class has it too.
+    const f = native((args, self) =>
+      self.kind === "object" && self.of === of
+        ? apply(args, self)
+        : refuse("a method without its object: call it with a dot"),
+    );
+    members.set(nameOf(member.name), { f, isGetter });
   }
   const construct = (args: readonly Value[]) => {
     // An error has more fields than `name`, such as `stack`. So a read of another one is refused.

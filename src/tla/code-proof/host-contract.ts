@@ -37,7 +37,7 @@ export const HOST_CONTRACT: readonly string[] = [
   "It gives `restart` the term, the vote, the snapshot and the log as they were after one and the same step of that server. That step is not before any that had to be durable for rule 4 or 6. The restart takes all later steps back: they never become durable, and no later restart gets their state. The host never calls the old server again, and discards all its output that is still pending: what it has not yet stored, sent, executed or answered.",
   "It executes the entries up to `lastApplied`, once and in order. If the server's own AdvanceCommitIndex has committed an entry, it first waits until that step is durable, or an earlier step of that term whose log has the new commit index and the latest configuration. After `restart`, and when an output says so, it gives its state machine the state after exactly the snapshot's index. The core only passes `data` on, so the host may keep that state elsewhere. It reports a command as executed only if `positionIn` gives its position for the executed entry. The receipt for that has the result of `propose`, the number of its commands, and the term at that call.",
   "It answers a query only with a read that it requested after the query arrived, and after the last restart. It waits until the core has put that very object into `answeredReads`. It takes the answer from a state of its state machine that has the entries up to the read's `index`.",
-  "Its arguments have their types: objects are plain and have no other fields, numbers are whole and not Infinity, and no array names a server twice. It does not change them later, nor anything that a query returns, except the array of `Log.slice`. A text that begins with `§members ` is one that `commandOf` has made. Its callbacks change nothing of a server and throw nothing. `makeEntries` gives a new `EntryArray` or `PackedEntries`, which only the server uses.",
+  "Its arguments have their types: objects are plain and have no other fields, numbers are whole and not Infinity, and no array names a server twice. It does not change them later, nor anything that a query returns, except the array of `Log.slice`. A text that begins with `§members ` is one that `commandOf` has made. Its callbacks throw nothing. They change nothing of a server or of their arguments, except the `id` of a message. `makeEntries` gives a new `EntryArray` or `PackedEntries`, which only the server uses.",
 ];
 
 /**
@@ -100,6 +100,7 @@ export const HOST_CALLS: Readonly<Record<string, readonly string[]>> = {
     "Stuttering",
     "(server)",
     "@ensures IsOutputOf(old, result) && OutputIsEmpty(server)",
+    "@ensures server.snapshotData === old.snapshotData",
   ],
   hasOutput: ["Stuttering", "(server)", "@ensures result || HasNoWork(server)"],
   compactLog: ["CompactLog", "(server, index, data)", "@ensures server.snapshotData === data"],

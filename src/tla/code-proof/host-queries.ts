@@ -13,6 +13,8 @@ export interface Query {
   /** It throws a RangeError exactly where this holds. By default it throws nothing. */
   readonly throwsIf?: string;
   readonly ensures: readonly string[];
+  /** The result may be a part of the server, which later calls change. */
+  readonly followsTheServer?: boolean;
 }
 
 const SERVER = "server: Server";
@@ -51,6 +53,7 @@ export const HOST_QUERIES: Readonly<Record<string, Query>> = {
     call: "server.log.configurations",
     returns: "readonly PlacedConfiguration[]",
     ensures: ["ArePlaced(server, result)"],
+    followsTheServer: true,
   },
   "Log.snapshotConfiguration": {
     given: SERVER,

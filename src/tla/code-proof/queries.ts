@@ -71,7 +71,8 @@ export function executeQuery(subject: Subject, name: string, query: Query): Exec
     const layout = isNew
       ? array(layouts.entry, { mayChange: true })
       : layouts.of(resultType, index).layout;
-    const viewer = isNew ? memory : new Memory(program);
+    // A host may keep the result, so it must share nothing that the server changes later.
+    const viewer = query.followsTheServer ? new Memory(program) : memory;
     viewer.view(layout, result, "result", returns);
     demandFit(viewer);
     contracts.having(layout, result);

@@ -31,6 +31,13 @@ function isUsedAssignment(node: ts.Node): boolean {
   return !ts.isExpressionStatement(parent) && !isInHeader;
 }
 
+/** Whether the execution would take it for a value, although JavaScript never sees it. */
+function isErased(node: ts.Node): boolean {
+  if (ts.isMethodDeclaration(node) || ts.isGetAccessor(node)) return node.body === undefined;
+  // `classOf` refuses a field with `declare`.
+  return node.kind === ts.SyntaxKind.DeclareKeyword && !ts.isClassElement(node.parent);
+}
+
 /** JavaScript calls these when it makes a text, as for a template, an error or JSON. */
 const CONVERSIONS = ["toString", "valueOf", "toJSON"];
 
@@ -45,6 +52,12 @@ export function checkRestrictions(files: readonly ts.SourceFile[]): void {
     }
     if (ts.isIdentifier(node) && CONVERSIONS.includes(node.text)) {
       reject(node, `${node.text}, which JavaScript calls unseen: give it another name`);
+    }
+    if (isErased(node)) reject(node, "a declaration that TypeScript erases: give it real code");
+    // With `classOf`, this makes sure that a private name belongs to the class of its object.
+    if (ts.isPropertyAccessExpression(node) && ts.isPrivateIdentifier(node.name)) {
+      const isOwn = node.expression.kind === ts.SyntaxKind.ThisKeyword;
+      if (!isOwn) reject(node, `${node.name.text} of another object: use a getter`);
     }
     if (ts.isFunctionLike(node)) checkSignature(node);
     node.forEachChild(walk);
@@ -86,6 +99,9 @@ function checkSignature(node: ts.SignatureDeclaration): void {
   const has = (tag: "step" | "requires" | "ensures") => tagsOf(node, tag).length > 0;
   const isProvedAlone = actionOf(node) !== undefined || has("step") || has("ensures");
   if (!isProvedAlone && !has("requires")) return;
+  // It could hide the type from which a parameter gets its layout.
+  if (node.typeParameters)
+    reject(node, "a type parameter of a function with a contract: remove it");
   for (const parameter of node.parameters) {
     // A contract evaluates the default once more, and the function's own proof never does.
     if (!ts.isIdentifier(parameter.name) || !hasPlainDefault(parameter)) {
@@ -110,6 +126,10 @@ function checkSignature(node: ts.SignatureDeclaration): void {
     if (parameter.type?.getText() === "Output") {
       reject(parameter, "an Output given to a function with a contract: remove the contract");
     }
+  }
+  // Only under this name do its fields get the layouts of all that a host may have stored.
+  if (actionOf(node) === "Restart" && node.parameters[1]?.type?.getText() !== "PersistentState") {
+    reject(node, "this restart: give its second parameter the type PersistentState");
   }
   const result = node.type?.getText() ?? "void";
   const isKnown = OTHER_RESULTS.get(node.name?.getText() ?? "") === result;

@@ -76,11 +76,22 @@ function anyResult(): Value {
   return merge(unknown("Bool"), opaque("the result of a function that returns void"), nullish);
 }
 
+/** A function of the host gets nothing that may change, because the proof would not see a change. */
+function ofPlainValues(result: () => Value): Parameters<typeof callback>[0] {
+  return (_, args) =>
+    args.flatMap(partsOf).length === 0
+      ? result()
+      : refuse("an object given to a function of the host: give it numbers, booleans or names");
+}
+
 /** The host's functions, by the type of their result. All of one type share a layout. */
 export const CALLBACKS: Readonly<Record<string, Layout>> = {
-  void: callback(anyResult, { allowsIdle: true }),
-  boolean: callback(() => unknown("Bool"), { allowsIdle: true }),
-  number: callback(() => unknown("Int")),
+  void: callback(ofPlainValues(anyResult), { allowsIdle: true }),
+  boolean: callback(
+    ofPlainValues(() => unknown("Bool")),
+    { allowsIdle: true },
+  ),
+  number: callback(ofPlainValues(() => unknown("Int"))),
 };
 
 /** The observer may set the `id` of each message that the step has sent. */

@@ -57,7 +57,10 @@ export function allTurns(
   isInRange: Term,
   body: () => Value,
 ): { loop: Loop; result: Value } {
-  if (run.loop !== null) refuse("a loop in a loop");
+  if (run.loop !== null)
+    refuse(
+      "a loop in a loop: write the outer one as for … of with an @invariant, or in a @step as some",
+    );
   const { paths } = run;
   const loop: Loop = {
     turn,

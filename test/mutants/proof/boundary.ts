@@ -13,7 +13,8 @@ export interface WrongChange extends Pick<Defect, "name" | "planted"> {
 
 type Edit = readonly [file: string, find: string, by: string];
 
-function wrong(name: string, only: RegExp, why: RegExp, ...edits: Edit[]): WrongChange {
+/** A wrong change that consists of these edits. */
+export function wrong(name: string, only: RegExp, why: RegExp, ...edits: Edit[]): WrongChange {
   const planted = edits.map(([file, find, by]) => ({ file: `src/core/${file}`, find, by }));
   return { name, only, why, planted };
 }

@@ -43,6 +43,19 @@ const added = (text: string): Edit => ["election.ts", null, text];
 
 const AT_ONCE: [name: string, refusal: RegExp, edits: Edit[]][] = [
   [
+    "a restart from only some stored states",
+    /give its second parameter the type PersistentState/,
+    [
+      ["start.ts", "stored: PersistentState)", "stored: Voted)"],
+      ["start.ts", null, "interface Voted extends PersistentState { readonly votedFor: ServerId }"],
+    ],
+  ],
+  [
+    "a type parameter that hides a type",
+    /a type parameter of a function with a contract/,
+    [["step.ts", "function propose(", "function propose<Command extends string | null>("]],
+  ],
+  [
     "a helper that changes an output",
     /an Output given to .*election.ts:\d+/,
     [
