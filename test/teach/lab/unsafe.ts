@@ -107,6 +107,14 @@ const ROWS: readonly Row[] = [
     "self.term_at(index) >= term",
   ],
   [
+    "votes for a later term or a longer log",
+    "replication",
+    "a longer log of an earlier term wins no vote",
+    "LogIsUpToDate",
+    "(request.last_log_term, request.last_log_index) >= own_end",
+    "request.last_log_term > own_end[0] or request.last_log_index >= own_end[1]",
+  ],
+  [
     "commits with two of four servers",
     "replication",
     "two of four servers commit nothing",

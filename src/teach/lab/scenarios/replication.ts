@@ -161,6 +161,22 @@ export const REPLICATION: readonly Scenario[] = [
     },
   },
   {
+    name: "a longer log of an earlier term wins no vote",
+    edition: 3,
+    play: async (s) => {
+      await s.elect("s1", "s2");
+      for (let count = 0; count < 3; count++) await s.propose("s1");
+      await s.elect("s2", "s3");
+      await s.commit("s2", "s3");
+      // The refusal of this heartbeat makes s1 a follower, which can start an election.
+      await s.move("heartbeat", "s1");
+      await s.exchange(["s1", "s3"]);
+      await s.campaign("s1", "s3");
+      await s.elect("s3", "s1");
+      await s.commit("s3", "s2");
+    },
+  },
+  {
     name: "two of four servers commit nothing",
     servers: 4,
     edition: 3,
