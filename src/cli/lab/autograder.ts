@@ -35,7 +35,7 @@ export function writeAutograder(args: readonly string[], io: CommandIo): ExitCod
   const minutes = integerOption("--minutes", values.minutes, 1, MAX_MINUTES) ?? DEFAULT_MINUTES;
   const seconds = 60 * minutes - SPARE_SECONDS;
   // One slow stage must leave time for the others.
-  const { settings, grading, runs, seed } = parseGrading(values, Math.floor(seconds / 3));
+  const { settings, grading, runs, seed } = parseGrading(values, Math.floor(seconds / 3), io);
   const { stages, points, edition } = settings;
   const options = [
     ...(runs === undefined ? [] : [`--runs ${runs}`]),

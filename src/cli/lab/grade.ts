@@ -60,7 +60,7 @@ function parseGrade(args: readonly string[], io: CommandIo) {
   refuseEmpty("--user", values.user);
   if (packages !== undefined && !existsSync(join(packages, "node_modules")))
     throw badInput(`--packages ${packages} has no node_modules. Run npm install there first.`);
-  const { settings, grading } = parseGrading(values, STAGE_SECONDS);
+  const { settings, grading } = parseGrading(values, STAGE_SECONDS, io);
   const user = values.user === undefined ? undefined : userNamed(values.user, io.env);
   const { students, skipped } = values.one
     ? { students: [folder], skipped: [] }

@@ -6,7 +6,7 @@ import { badInput, type CommandIo } from "../command.ts";
 import type { TestOptions } from "./arguments.ts";
 import { linkPackages } from "./packages.ts";
 import { writeWith } from "./skeleton.ts";
-import { leftOutText, readLabFolder } from "./submissions.ts";
+import { leftOutText, readLabFolder, readSubmission } from "./submissions.ts";
 
 /**
  * Gives `use` the folder to run. That is the student's, unless grading would leave a part of it out.
@@ -20,10 +20,10 @@ export async function withGradedFiles<Result>(
   if (exec !== undefined) return await use(folder);
   const warn = (text: string) => io.stderr(`warning: ${text}\n`);
   const solution = readLabFolder(folder, language.file);
-  if ("problem" in solution) {
-    warn(`Grading gives this folder no points. ${solution.problem}`);
-    return await use(folder);
-  }
+  // Grading also finds a second solution, in a subfolder or in another language.
+  const graded = "problem" in solution ? solution : readSubmission(folder);
+  if ("problem" in graded) warn(`Grading gives this folder no points. ${graded.problem}`);
+  if ("problem" in solution) return await use(folder);
   const { internals, isOfEarlierRelease, files } = solution;
   if (internals !== null && edition >= 3) throw badInput(internals);
   if (internals !== null) warn(internals);
@@ -32,7 +32,10 @@ export async function withGradedFiles<Result>(
   // Without its packages, the folder itself must fail, so that the advice names it.
   const canCopy = edition >= 3 && (!needsPackages || existsSync(join(folder, "node_modules")));
   if (leftOut !== null) warn(`${leftOut}${canCopy ? " These tests leave the same out." : ""}`);
-  if (!canCopy || (leftOut === null && !isOfEarlierRelease)) return await use(folder);
+  // Only a file in UTF-16 is a string here. Grading converts it.
+  const isConverted = [...files.values()].some((content) => typeof content === "string");
+  if (!canCopy || (leftOut === null && !isOfEarlierRelease && !isConverted))
+    return await use(folder);
   return await withScratchFolder("lockstep-graded-", (copy) => {
     writeWith(copy, solution.language, files);
     if (needsPackages) linkPackages(copy, folder, io);

@@ -2,13 +2,16 @@
 import { existsSync } from "node:fs";
 import { EDITION, STAGES } from "../../teach/lab/stages.ts";
 import { randomRunsOf, scenariosOf } from "../../teach/lab/tests.ts";
-import { badInput } from "../command.ts";
+import { badInput, type CommandIo } from "../command.ts";
 import { answerSeconds } from "../fuzz/options.ts";
 import { JSON_OPTION, type OptionValues } from "../option-table.ts";
 import { integerOption } from "../options.ts";
 import { OPTIONS, runsAndSeed } from "./arguments.ts";
 import type { Grading } from "./grade-one.ts";
 import { readSettingsFile } from "./settings.ts";
+
+/** For a file of settings that names no edition, so that a running course keeps its points. */
+const EDITION_OF_RELEASED_SETTINGS = 2;
 
 export const GRADING_OPTIONS = {
   "settings FILE": "a lab.json with the stages, their points and hints",
@@ -22,13 +25,22 @@ export const GRADING_OPTIONS = {
 };
 
 /** The tests and their limits. @param stageSeconds applies without `--stage-timeout` */
-export function parseGrading(values: OptionValues<typeof GRADING_OPTIONS>, stageSeconds: number) {
+export function parseGrading(
+  values: OptionValues<typeof GRADING_OPTIONS>,
+  stageSeconds: number,
+  io: CommandIo,
+) {
   const { settings: file } = values;
   if (file !== undefined && !existsSync(file))
     throw badInput(`--settings ${file} does not exist. Name a file like the lab.json of lab new.`);
   // A student's own lab.json is never read.
   // Without --settings, the empty path names no file, and the defaults apply.
-  const settings = readSettingsFile(file ?? "", STAGES, EDITION);
+  const edition = file === undefined ? EDITION : EDITION_OF_RELEASED_SETTINGS;
+  const settings = readSettingsFile(file ?? "", STAGES, edition);
+  if (settings.edition < EDITION && !settings.namesEdition)
+    io.stderr(
+      `warning: ${file} names no edition, so edition ${edition} applies, and some unsafe solutions pass. For a new course, write "edition":${EDITION} into it.\n`,
+    );
   const { runs, seed } = runsAndSeed(values);
   const grading: Grading = {
     tests: settings.stages.flatMap((it) => [...scenariosOf(it), randomRunsOf(it, runs, seed)]),

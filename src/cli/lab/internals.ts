@@ -5,16 +5,19 @@
  */
 import { type LanguageName, plainText } from "./skeleton.ts";
 
+// A token also matches without its end. Otherwise the search would begin again at each later sign,
+// and one file could stop the grading of a class for minutes.
 const PYTHON_COMMENT_OR_STRING =
-  /#.*|"""[\s\S]*?"""|'''[\s\S]*?'''|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'/g;
+  /#.*|"""[\s\S]*?(?:"""|$)|'''[\s\S]*?(?:'''|$)|"(?:\\.|[^"\\\n])*"?|'(?:\\.|[^'\\\n])*'?/g;
 const C_COMMENT_OR_STRING =
-  /\/\/.*|\/\*[\s\S]*?\*\/|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|`[^`]*`/g;
+  /\/\/.*|\/\*[\s\S]*?(?:\*\/|$)|"(?:\\.|[^"\\\n])*"?|'(?:\\.|[^'\\\n])*'?|`[^`]*`?/g;
 
 /** The first group that matches is the name. */
 const INTERNALS: Readonly<Record<LanguageName, RegExp>> = {
   python:
     /[."'](effects|service_host|_end_start)\b|(_Node__\w*|sentBeforeSave|__stdout__)|\b(?:import|from)\s+(__main__|adapter)\b|modules\[["'](__main__)/g,
-  typescript: /[."'](effects|serviceHost|endStart)\b|(sentBeforeSave|\bNode\.prototype)/g,
+  typescript:
+    /[."'](effects|serviceHost|endStart)\b|(sentBeforeSave|\bNode\.prototype)|\b(effects|serviceHost)\b[\w\s,:.]{0,200}\}\s{0,9}=(?![=>])/g,
   go: /\.((?:Node\.)?(?:effects|serviceHost|savedState|savedText))\b|(SentBeforeSave|\brunningServer\b)/g,
 };
 
@@ -29,12 +32,15 @@ export function useOfInternals(
   const code = plainText(content).replace(tokens, (token) =>
     /^["']\w+["']$/.test(token) ? token : token.replace(/[^\n]+/g, " "),
   );
+  // In Go, a field of the student's own hides the skeleton's field of that name.
+  const own = new Set(
+    language === "go" ? code.match(/(?<=^[ \t]{1,16})\w+(?=[ \t]+[\w*[])/gm) : [],
+  );
   for (const match of code.matchAll(INTERNALS[language])) {
     const name = match.slice(1).find(Boolean) ?? "";
-    // In Go, a field of the student's own hides the skeleton's field of that name.
-    if (language === "go" && new RegExp(`^\\s+${name}\\s+[\\w*[]`, "m").test(code)) continue;
+    if (own.has(name)) continue;
     const line = code.slice(0, match.index).split("\n").length;
-    return `${file}:${line} uses ${name}, which belongs to the skeleton's records of saves and sends. Remove it: code that can change these records is not tested, and gets no points.`;
+    return `${file}:${line} uses ${name}, which belongs to the skeleton's records of saves and sends. Remove it, or rename it if it is your own. Code that can change these records is not tested, and gets no points.`;
   }
   return null;
 }

@@ -13,6 +13,8 @@ export interface Settings {
   readonly stages: readonly Stage[];
   readonly hints: boolean;
   readonly edition: number;
+  /** False if the edition is the default. */
+  readonly namesEdition: boolean;
   /** How many scenarios of its stages only a later edition has. */
   readonly newerScenarios: number;
   /** By the name of a stage: what `lab grade` gives for it. */
@@ -72,7 +74,8 @@ export function readSettingsFile(
     edition,
     scenarios: stage.scenarios.filter((scenario) => !newer.includes(scenario)),
   }));
-  return { stages: ofEdition, hints, points, edition, newerScenarios: newer.length };
+  const namesEdition = "edition" in value;
+  return { stages: ofEdition, hints, points, edition, namesEdition, newerScenarios: newer.length };
 }
 
 function arePoints(value: unknown): value is Record<string, number> {

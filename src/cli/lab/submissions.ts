@@ -30,7 +30,7 @@ import {
 export interface Solution {
   readonly language: LanguageName;
   readonly files: StudentFiles;
-  /** The student's other source files, which are not graded. */
+  /** What else the code may need, which is not graded: source files, their folders, and data. */
   readonly ignored: readonly string[];
   /** The skeleton's files that the student has changed. They are not graded either. */
   readonly changed: readonly string[];
@@ -55,6 +55,8 @@ interface RaftFile {
   readonly bytes: Buffer | null;
   /** All files of its folder. */
   readonly beside: readonly HandedFile[];
+  /** Those and the files of its subfolders, with their paths from that folder. */
+  readonly within: () => readonly string[];
 }
 
 const NAMES = Object.keys(LANGUAGES) as LanguageName[];
@@ -112,10 +114,10 @@ export function readSubmission(source: string): Submission {
   );
 }
 
-/** The solution that a lab's folder has in one language, without a look into subfolders. */
+/** The solution that a lab's folder has in one language. One in a subfolder does not count. */
 export function readLabFolder(folder: string, file: string): Submission {
   return submissionOf(folder, () =>
-    raftFilesOf(filesInFolder(folder, 0)).filter((raft) => nameOf(raft) === file),
+    raftFilesOf(filesInFolder(folder)).filter(({ path }) => path.toLowerCase() === file),
   );
 }
 
@@ -158,7 +160,10 @@ function raftFilesOf(files: readonly HandedFile[]): readonly RaftFile[] {
   if (found.length > MAX_RAFT_FILES) throw several(found.map(({ file }) => file));
   return found.map(({ file: { path, read }, language }) => {
     const beside = files.filter((each) => posix.dirname(each.path) === posix.dirname(path));
-    return { language, path, bytes: read(), beside };
+    const home = path.slice(0, path.lastIndexOf("/") + 1);
+    const within = () =>
+      files.flatMap((each) => (each.path.startsWith(home) ? [each.path.slice(home.length)] : []));
+    return { language, path, bytes: read(), beside, within };
   });
 }
 
@@ -185,18 +190,40 @@ function several(files: readonly { readonly path: string }[]): SubmissionProblem
 
 /**
  * Neither an untouched skeleton nor a copy is a second solution, whatever its line ends are. If
- * there is only a skeleton, it is graded.
+ * there is only a skeleton, it is graded. Of two copies, the one with a written service counts.
  */
 function chosenOf(all: readonly RaftFile[]): RaftFile {
   const written = all.filter(isWritten);
   const [first = all[0]] = written;
   if (first === undefined) throw new SubmissionProblem(NO_SOLUTION);
-  const textOf = (raft: RaftFile) => {
-    const contents = [raft.bytes, ...servicesOf(raft).map(({ read }) => read())];
-    return JSON.stringify([raft.language, ...contents.map((it) => it && plainText(it))]);
-  };
-  if (new Set(written.map(textOf)).size > 1) throw several(written);
-  return first;
+  const textOf = (bytes: Buffer | null) => bytes && plainText(bytes);
+  const rafts = written.map(({ language, bytes }) => JSON.stringify([language, textOf(bytes)]));
+  const services = written.flatMap((raft) =>
+    servicesOf(raft).flatMap((file) => {
+      const bytes = file.read();
+      const isChanged = versionOf(raft.language, nameOf(file), bytes) === "changed";
+      return isChanged ? [{ raft, text: textOf(bytes) }] : [];
+    }),
+  );
+  if (new Set(rafts).size > 1) throw several(written);
+  const homes = new Set(services.map(({ raft }) => raft));
+  if (homes.size > 1 && new Set(services.map(({ text }) => text)).size > 1) throw several(written);
+  return services[0]?.raft ?? first;
+}
+
+/** A file that is no source counts only if a string in the code ends with its name. */
+function ignoredOf(raft: RaftFile, code: string): readonly string[] {
+  const skeleton = skeletonOf(raft.language);
+  const named = new Set(code.match(/(?<=["'`/])[\w.-]+(?=["'`])/g));
+  const paths = raft
+    .within()
+    .filter((path) => !skeleton.has(path.toLowerCase()))
+    .filter(
+      (path) =>
+        extname(path).toLowerCase() === extname(nameOf(raft)) || named.has(posix.basename(path)),
+    );
+  // A subfolder is named once, because it may hold a whole library.
+  return [...new Set(paths.map((path) => path.replace(/\/.*/s, "/")))];
 }
 
 function solutionOf(raft: RaftFile): Solution {
@@ -220,14 +247,11 @@ function solutionOf(raft: RaftFile): Solution {
       name: nameOf(file),
       version: versionOf(language, nameOf(file), file.read()),
     }));
-  const isSource = (file: HandedFile) => extname(nameOf(file)) === extname(nameOf(raft));
   const uses = [...files].map(([name, content]) => useOfInternals(language, name, content));
   return {
     language,
     files,
-    ignored: others
-      .filter((file) => isSource(file) && !skeleton.has(nameOf(file)))
-      .map(({ path }) => posix.basename(path)),
+    ignored: ignoredOf(raft, [...files.values()].map(plainText).join("\n")),
     changed: versions.filter(({ version }) => version === "changed").map(({ name }) => name),
     isOfEarlierRelease: versions.some(({ version }) => version === "earlier"),
     internals: uses.find((use) => use !== null) ?? null,

@@ -1,11 +1,13 @@
 /** `lab test` and `lab grade` run the same files, and give the same verdict. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect } from "vitest";
 import { skeletonOf } from "../../../src/cli/lab/skeleton.ts";
 import { nightly } from "../../nightly.ts";
 import { type Files, replaced, solution } from "./first-failure.ts";
 import { IS_HERE, LONG, labFolders } from "./folders.ts";
 
-const { lab, folderWith } = labFolders();
+const { cwd, lab, folderWith } = labFolders();
 
 async function testedAndGraded(files: Files, edition = 3) {
   const settings = JSON.stringify({ stages: ["elections"], edition });
@@ -47,6 +49,24 @@ describe.runIf(IS_HERE.python)("lab test and lab grade", LONG, () => {
   nightly("both pass a solution that does not need its extra file", async () => {
     const { exitCode, grade } = await testedAndGraded({ "notes.py": "" });
     expect([exitCode, grade.points]).toEqual([0, 10]);
+  });
+
+  nightly("both leave out a file that the code reads, and name it", async () => {
+    const files = { ...inService('open("batch.txt")'), "batch.txt": "" };
+    const { exitCode, text, grade } = await testedAndGraded(files);
+    expect([exitCode, grade.points]).toEqual([2, 0]);
+    for (const each of [text, grade.notes[0]]) expect(each).toContain("and not batch.txt");
+  });
+
+  nightly("both name a second solution", async () => {
+    const { text, grade } = await testedAndGraded({ "raft.go": "package main" });
+    for (const each of [text, grade.cause]) expect(each).toContain("several solutions");
+  });
+
+  nightly("lab test reads UTF-16, as grading does", async () => {
+    const folder = await folderWith("python", {});
+    writeFileSync(join(cwd, folder, "raft.py"), `\uFEFF${solution("raft.py")}`, "utf16le");
+    expect((await lab("test", folder, "--stage", "elections", "--runs", "1")).exitCode).toBe(0);
   });
 
   nightly.each([

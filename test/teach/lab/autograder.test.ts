@@ -22,7 +22,7 @@ import { IS_HERE, LONG, labFolders } from "./folders.ts";
 const { cwd, lab } = labFolders();
 writeFileSync(
   join(cwd, "two.json"),
-  '{"stages":["elections","restarts"],"points":{"elections":20}}',
+  '{"stages":["elections","restarts"],"points":{"elections":20},"edition":3}',
 );
 const CAN_RUN =
   process.platform === "linux" && IS_HERE.python && spawnSync("unzip", ["-v"]).status === 0;
@@ -37,6 +37,20 @@ test("the archive has the course's settings, and the command says what to set", 
     expect(files[name]?.slice(0, 2)).toBe("#!");
   expect(files["settings.sh"]).toMatch(/seconds=1170\noptions=\(--seed 4711 .* 390\)/);
   expect(JSON.parse(files["lab.json"] ?? "")).toMatchObject({ hints: false, edition: 3 });
+});
+
+test.each([
+  [null, 3, false],
+  ["{}", 2, true],
+  ['{"edition":2}', 2, false],
+])("the settings %s give edition %i", async (text, edition, warns) => {
+  writeFileSync(join(cwd, "edition.json"), text ?? "");
+  const options = text === null ? [] : ["--settings", "edition.json"];
+  const { stderr } = await lab("autograder", "--out", "e.zip", ...options);
+  const entries = entriesOfZip(readFileSync(join(cwd, "e.zip")));
+  const settings = entries.find(({ path }) => path === "lab.json")?.read();
+  expect(JSON.parse(`${settings}`).edition).toBe(edition);
+  expect(stderr.includes("names no edition")).toBe(warns);
 });
 
 test.each([

@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { useOfInternals } from "../../../src/cli/lab/internals.ts";
 import { skeletonOf } from "../../../src/cli/lab/skeleton.ts";
-import { readSubmission, studentsIn } from "../../../src/cli/lab/submissions.ts";
+import { readLabFolder, readSubmission, studentsIn } from "../../../src/cli/lab/submissions.ts";
 import { zipOf } from "../../../src/cli/lab/zip.ts";
 import { solution } from "./first-failure.ts";
 import { labFolders } from "./folders.ts";
@@ -58,8 +58,29 @@ test.each<[string, Contents]>([
 });
 
 test("equal files raft with different services are two solutions", () => {
-  const files = { "a/raft.py": RAFT, "b/raft.py": RAFT, "b/service.py": "x" };
+  const files = { "a/raft.py": RAFT, "a/service.py": "y", "b/raft.py": RAFT, "b/service.py": "x" };
   expect(gradedIn(folderOf(files))).toContain("several solutions: a/raft.py, b/raft.py");
+});
+
+test.each<Contents>([{}, { "a/service.py": skeletonOf("python").get("service.py") ?? "" }])(
+  "of two equal files raft, the one with a written service is graded (%#)",
+  (more) => {
+    const files = { "a/raft.py": RAFT, "b/raft.py": RAFT, "b/service.py": "x", ...more };
+    const found = readSubmission(folderOf(files));
+    expect("files" in found && `${found.files.get("service.py")}`).toBe("x");
+  },
+);
+
+test("testing and grading name a subfolder of sources, and data that the code reads", () => {
+  const folder = folderOf({
+    "raft.py": `${RAFT}open("./batch.txt")`,
+    "batch.txt": "",
+    "report.txt": "",
+    "util/a.py": "",
+    "util/b.py": "",
+  });
+  for (const found of [readSubmission(folder), readLabFolder(folder, "raft.py")])
+    expect(found).toMatchObject({ ignored: ["batch.txt", "util/"] });
 });
 
 test.each([
@@ -114,6 +135,7 @@ describe("the skeleton's records", () => {
     ["python", "import __main__", "__main__"],
     ["typescript", "this.effects.watched = [];", "effects"],
     ["typescript", "this.endStart();", "endStart"],
+    ["typescript", "const { effects, log } = this;", "effects"],
     ["go", "r.savedState = r.durableState()", "savedState"],
     ["go", "r.Node.effects.watched = nil", "Node.effects"],
   ] as const)("are found in %s: %s", (language, line, name) => {
@@ -126,6 +148,16 @@ describe("the skeleton's records", () => {
     ["go", "type Raft struct {\n\tsavedState Disk\n}\nfunc f(r *Raft) { r.savedState = Disk{} }"],
   ] as const)("are not a comment or a name of one's own in %s", (language, text) => {
     expect(useOfInternals(language, "f", text)).toBeNull();
+  });
+
+  // A search that begins again at each sign needs minutes for these.
+  test.each([
+    ["typescript", "/* "],
+    ["python", '"\\'],
+    ["go", "\n"],
+  ] as const)("are found in %s behind 1 MiB of %j, unless that is a comment", (language, part) => {
+    const text = `${part.repeat((1 << 20) / part.length)}\n\nx.effects`;
+    expect(useOfInternals(language, "f", text) === null).toBe(part === "/* ");
   });
 
   test.each([
