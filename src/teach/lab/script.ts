@@ -139,7 +139,7 @@ export class Script {
     const { lastIndex, snapshotIndex } = this.state(leader);
     const advice =
       snapshotIndex > 0
-        ? "{onHeartbeatTimeout} and {onInstallSnapshot} (chapter 7; §7)"
+        ? "{onHeartbeatTimeout} and {onInstallSnapshot} (chapter 7b; §7)"
         : "{onHeartbeatTimeout}, {onAppendEntries} and {onAppendEntriesResponse} (chapter 6b; §5.3)";
     const haveAll = () => followers.every((each) => this.state(each).lastIndex === lastIndex);
     await this.beatUntil(
@@ -187,7 +187,7 @@ export class Script {
     this.expect(
       snapshotIndex === lastApplied,
       `${server} should have a snapshot up to entry ${lastApplied}.`,
-      "See {onSnapshotDue} (chapter 7; §7).",
+      "See {onSnapshotDue} (chapter 7b; §7).",
     );
   }
 

@@ -23,11 +23,11 @@ const RISKY_NOTES: Readonly<Record<string, readonly [did: string, advice: string
   ],
   MayCompact: [
     "took a snapshot of entries that it has not applied. A snapshot must end at the last applied entry",
-    "In {onSnapshotDue}, drop the entries only up to {lastApplied} (chapter 7; §7).",
+    "In {onSnapshotDue}, drop the entries only up to {lastApplied} (chapter 7b; §7).",
   ],
   SnapshotIsNews: [
     "took its state machine back to an older snapshot. A server may load only a snapshot that is ahead of it",
-    "In {onInstallSnapshot}, load only a snapshot that is ahead of {commitIndex} (chapter 7; §7).",
+    "In {onInstallSnapshot}, load only a snapshot that is ahead of {commitIndex} (chapter 7b; §7).",
   ],
 };
 

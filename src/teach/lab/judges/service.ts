@@ -95,7 +95,7 @@ export class ServiceJudge {
     const isLoaded = call?.do === "start" || received?.type === "InstallSnapshotRequest";
     if (isLoaded && host.applied === host.state.snapshotIndex) {
       const advice =
-        "{onSnapshot} must return all data, and {onRestore} must put it back (chapter 7; §7).";
+        "{onSnapshot} must return all data, and {onRestore} must put it back (chapter 7b; §7).";
       return { property: "ServiceIsRestored", explanation, advice };
     }
     // The data was right at the last comparison, so only a repeat since then can be the cause.

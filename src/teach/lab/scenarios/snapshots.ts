@@ -95,7 +95,7 @@ export const SNAPSHOTS: readonly Scenario[] = [
       s.expect(
         after >= before,
         `s3 had applied ${before} entries. A late snapshot took its state machine back to ${after}.`,
-        "In {onInstallSnapshot}, load only a snapshot that is ahead of {commitIndex} (chapter 7; §7).",
+        "In {onInstallSnapshot}, load only a snapshot that is ahead of {commitIndex} (chapter 7b; §7).",
       );
       await s.commit("s1", "s3");
     },
