@@ -64,7 +64,7 @@ func decode[Value any](text []byte) (value Value) {
 
 func startServer(r request) *runningServer {
 	raft := &Raft{Node: Node{
-		ID: r.Server, Peers: slices.DeleteFunc(r.Servers, func(each string) bool { return each == r.Server }),
+		ID: r.Server, Peers: slices.DeleteFunc(slices.Clone(r.Servers), func(each string) bool { return each == r.Server }),
 		Role: "Follower", VotesGranted: map[string]bool{}, NextIndex: map[string]int{}, MatchIndex: map[string]int{},
 	}}
 	raft.Node.serviceHost = &serviceHost{raft: raft}
@@ -94,7 +94,16 @@ func (s *runningServer) call(r request) {
 	switch raft := s.raft; r.Do {
 	case "start":
 		if r.Disk != nil {
-			raft.OnRestart(decode[Disk]([]byte(*r.Disk)))
+			raft.Node.savedText = []byte(*r.Disk)
+			raft.OnRestart(decode[Disk](raft.Node.savedText))
+		}
+		// This Raft takes no part in the run.
+		raft.Node.restartFrom = func(text []byte) *Node {
+			restarted := startServer(r).raft
+			if text != nil {
+				restarted.OnRestart(decode[Disk](text))
+			}
+			return &restarted.Node
 		}
 		raft.Node.savedState = raft.Node.durableState()
 	case "timeout":

@@ -80,6 +80,7 @@ type Node struct {
 	serviceHost   *serviceHost
 	savedState    durableState
 	savedText     []byte
+	restartFrom   func(text []byte) *Node // makes a new server from a disk
 }
 
 // durableState changes whenever the term, the vote or the log does.
@@ -100,7 +101,7 @@ type effects struct {
 	TimerReset bool
 	Disk       []byte `json:"-"`
 	// For each message in Sent: what watch gave.
-	watched        []func() bool
+	watched        []func(laterText []byte) bool
 	SentBeforeSave []int `json:",omitempty"`
 }
 
@@ -143,7 +144,7 @@ func (n *Node) Apply(entry Entry) {
 func (n *Node) Save(disk Disk) {
 	text := encode(disk)
 	for at, wasEarly := range n.effects.watched {
-		if wasEarly() && !slices.Equal(text, n.savedText) {
+		if !slices.Equal(text, n.savedText) && wasEarly(text) {
 			n.effects.SentBeforeSave = append(n.effects.SentBeforeSave, at)
 		}
 	}
@@ -166,17 +167,27 @@ func (n *Node) OnConfirmLeadership(string, ConfirmLeadershipRequest)          {}
 func (n *Node) OnConfirmLeadershipResponse(string, ConfirmLeadershipResponse) {}
 
 // watch gives a function that says, at a later Save, whether the disk lacked what the message promised.
-func (n *Node) watch(message any) func() bool {
+func (n *Node) watch(message any) func(laterText []byte) bool {
 	index := -1
 	if response, isResponse := message.(AppendEntriesResponse); isResponse && response.Success {
 		index = response.MatchIndex
 	}
 	then, term := n.durableState(), n.termIfKnown(index)
-	wasSaved := then == n.savedState
-	return func() bool {
+	text, wasSaved := n.savedText, then == n.savedState
+	return func(laterText []byte) bool {
 		termNow := n.termIfKnown(index)
-		return !wasSaved || then.term != n.CurrentTerm || then.votedFor != n.VotedFor || termNow != -1 && termNow != term
+		hasChanged := then.term != n.CurrentTerm || then.votedFor != n.VotedFor || termNow != -1 && termNow != term
+		return !wasSaved || hasChanged || n.isOnlyOnLaterDisk(then, text, laterText)
 	}
+}
+
+// isOnlyOnLaterDisk restarts from both disks. A Save may hold old data, so only a restart shows what a disk has.
+func (n *Node) isOnlyOnLaterDisk(state durableState, text, laterText []byte) bool {
+	if n.restartFrom == nil {
+		return false
+	}
+	restored := n.restartFrom(text).durableState()
+	return restored != state && restored != n.restartFrom(laterText).durableState()
 }
 
 func (n *Node) termIfKnown(index int) int {

@@ -47,11 +47,11 @@ func (r *Raft) OnClientCommand(command string) {
 func (r *Raft) OnRestart(disk Disk) {
 }
 
-// Chapter 7; §7. Keep Machine as SnapshotData, and drop the entries up to LastApplied.
+// Chapter 7b; §7. Keep Machine as SnapshotData, and drop the entries up to LastApplied.
 func (r *Raft) OnSnapshotDue() {
 }
 
-// Chapter 7; §7. The snapshot comes in one piece. Answer with an AppendEntriesResponse.
+// Chapter 7b; §7. The snapshot comes in one piece. Answer with an AppendEntriesResponse.
 func (r *Raft) OnInstallSnapshot(sender string, request InstallSnapshotRequest) {
 }
 

@@ -48,7 +48,15 @@ class Server:
     def __init__(self, name, servers):
         self.raft = Raft(name, servers)
         self.raft.service_host = ServiceHost(self.raft, Service)
+        self.servers = servers
         self.snapshot_index, self.log, self.disk = None, [], None
+
+    def restarted(self, disk):
+        """A Raft that starts from this disk. It takes no part in the run."""
+        raft = Server(self.raft.id, self.servers).raft
+        if disk is not None:
+            raft.on_restart(node.decode_disk(disk))
+        return raft
 
     def call(self, request):
         raft, action = self.raft, request["do"]
@@ -60,7 +68,7 @@ class Server:
             raft.effects["offers"] = {"snapshots": True}
             if request["disk"] is not None:
                 raft.on_restart(node.decode_disk(request["disk"]))
-            raft._end_start()
+            raft._end_start(request["disk"], self.restarted)
         elif action == "propose":
             client_request = parse_request(request["command"])
             if client_request is None:

@@ -58,12 +58,20 @@ class Server {
     this.#raft.serviceHost = this.#host = new ServiceHost(this.#raft, Service);
   }
 
-  call({ do: action, disk, command, id, message }: Request): void {
+  /** A Raft that starts from this disk. It takes no part in the run. */
+  static restarted(start: Request, disk: string | null): InstanceType<typeof Raft> {
+    const raft = new Server(start).#raft;
+    if (disk !== null) raft.onRestart(JSON.parse(disk));
+    return raft;
+  }
+
+  call(call: Request): void {
+    const { do: action, disk, command, id, message } = call;
     const raft = this.#raft;
     raft.effects = new Effects();
     if (message !== undefined) this.#receive(message.from, message);
     if (action === "start" && disk !== null) raft.onRestart(JSON.parse(disk));
-    if (action === "start") raft.endStart();
+    if (action === "start") raft.endStart(disk, (text) => Server.restarted(call, text));
     if (action === "timeout") raft.onElectionTimeout();
     if (action === "heartbeat") raft.onHeartbeatTimeout();
     if (action === "snapshot") raft.onSnapshotDue();

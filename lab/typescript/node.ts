@@ -80,7 +80,7 @@ export class Effects {
   timerReset = false;
   disk: string | null = null;
   /** For each message in `sent`: says at a later save whether the disk lacked what it promised. */
-  watched: (() => boolean)[] = [];
+  watched: ((laterText: string) => boolean)[] = [];
   sentBeforeSave: number[] | undefined;
 }
 
@@ -108,7 +108,8 @@ export class Node<Disk> {
   effects = new Effects();
   serviceHost!: { apply(command: string): void };
   #savedState = "";
-  #savedText = "";
+  #savedText: string | null = null;
+  #restart?: (text: string | null) => Node<Disk>;
 
   constructor(id: string, servers: string[]) {
     this.id = id;
@@ -157,8 +158,10 @@ export class Node<Disk> {
   save(disk: Disk): void {
     const { effects } = this;
     const text = JSON.stringify(disk);
-    const early = effects.watched.flatMap((wasEarly, at) => (wasEarly() ? [at] : []));
-    if (early.length > 0 && text !== this.#savedText) effects.sentBeforeSave = early;
+    if (text !== this.#savedText) {
+      const early = effects.watched.flatMap((wasEarly, at) => (wasEarly(text) ? [at] : []));
+      if (early.length > 0) effects.sentBeforeSave = early;
+    }
     effects.disk = this.#savedText = text;
     this.#savedState = this.#durableState();
   }
@@ -173,8 +176,10 @@ export class Node<Disk> {
     this.effects.answered.push({ id, refused: true });
   }
 
-  /** For the adapter: the state after a start counts as saved. */
-  endStart(): void {
+  /** For the adapter: the state after a start counts as saved. `restart` makes a new server from a disk. */
+  endStart(text: string | null, restart: (text: string | null) => Node<Disk>): void {
+    this.#savedText = text;
+    this.#restart = restart;
     this.#savedState = this.#durableState();
   }
 
@@ -189,17 +194,26 @@ export class Node<Disk> {
     return `${this.currentTerm} ${this.votedFor} ${this.lastIndex()} ${lastTerm}`;
   }
 
-  #watch(message: Message): () => boolean {
+  #watch(message: Message): (laterText: string) => boolean {
     const isSuccess = message.type === "AppendEntriesResponse" && message.success;
     const index = isSuccess ? message.matchIndex : -1;
-    const wasSaved = this.#durableState() === this.#savedState;
+    const [state, text] = [this.#durableState(), this.#savedText];
+    const wasSaved = state === this.#savedState;
     const { currentTerm, votedFor } = this;
     const term = this.#termIfKnown(index);
-    return () =>
+    return (laterText) =>
       !wasSaved ||
       currentTerm !== this.currentTerm ||
       votedFor !== this.votedFor ||
-      (this.#termIfKnown(index) ?? term) !== term;
+      (this.#termIfKnown(index) ?? term) !== term ||
+      this.#isOnlyOnLaterDisk(state, text, laterText);
+  }
+
+  /** A save may hold old data, so only a restart shows what a disk has. */
+  #isOnlyOnLaterDisk(state: string, text: string | null, laterText: string): boolean {
+    if (this.#restart === undefined) return false;
+    const restored = this.#restart(text).#durableState();
+    return restored !== state && restored !== this.#restart(laterText).#durableState();
   }
 
   #termIfKnown(index: number): number | null {

@@ -49,10 +49,10 @@ export class Raft extends Node<Disk> {
   /** Chapter 7; Figure 2. This server is new, and gets what it last gave to save. */
   onRestart(disk: Disk): void {}
 
-  /** Chapter 7; §7. Keep machine as snapshotData, and drop the entries up to lastApplied. */
+  /** Chapter 7b; §7. Keep machine as snapshotData, and drop the entries up to lastApplied. */
   onSnapshotDue(): void {}
 
-  /** Chapter 7; §7. The snapshot comes in one piece. Answer with an AppendEntriesResponse. */
+  /** Chapter 7b; §7. The snapshot comes in one piece. Answer with an AppendEntriesResponse. */
   onInstallSnapshot(sender: string, request: InstallSnapshotRequest): void {}
 
   /**

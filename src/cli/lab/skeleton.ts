@@ -11,15 +11,15 @@ export type StudentFiles = ReadonlyMap<string, string | Uint8Array>;
 
 /** The files as earlier releases wrote them. When a released file changes, add its `digestOf` here. */
 const RELEASED_DIGESTS: Readonly<Record<string, readonly string[]>> = {
-  "adapter.go": ["12b8b768fe17", "61c5b96a9e9c"],
-  "node.go": ["14e61dc5a532", "0fb05fb181c8"],
-  "raft.go": ["fb7b66460eab", "91c05260edb7"],
+  "adapter.go": ["12b8b768fe17", "61c5b96a9e9c", "b7fd1837669f"],
+  "node.go": ["14e61dc5a532", "0fb05fb181c8", "42f3f40cbc2e"],
+  "raft.go": ["fb7b66460eab", "91c05260edb7", "349e8b7f8cb4"],
   "adapter.py": ["b156756d1662", "abd79510ab6e", "6f70b6dfb481"],
-  "node.py": ["b9fbd4e5331c", "f38c1a838f4b"],
-  "raft.py": ["df44b0e85bdf", "d908fed441bc"],
-  "adapter.ts": ["47e57a9366f7", "000df5c6a1af"],
-  "node.ts": ["50f708b6d6d4", "9dcbc7d2e20c"],
-  "raft.ts": ["f45ea3f9ec47", "d98f410bc86d"],
+  "node.py": ["b9fbd4e5331c", "f38c1a838f4b", "c2055221d31b"],
+  "raft.py": ["df44b0e85bdf", "d908fed441bc", "6ead5d53e60a"],
+  "adapter.ts": ["47e57a9366f7", "000df5c6a1af", "4dd78104b8f9"],
+  "node.ts": ["50f708b6d6d4", "9dcbc7d2e20c", "6f2f1be15608"],
+  "raft.ts": ["f45ea3f9ec47", "d98f410bc86d", "26994a5993be"],
   "service.go": ["5792960e7401"],
   "service.py": ["b779e98dbd04"],
   "service.ts": ["0fa7f9d5e953"],

@@ -1,0 +1,66 @@
+/** What counts at a send is what the disk holds, and not whether `save` was called. */
+import { describe, expect, test } from "vitest";
+import { nightly } from "../../nightly.ts";
+import { replaced, solution } from "./first-failure.ts";
+import { IS_HERE, LONG, labFolders } from "./folders.ts";
+
+const { lab, folderWith } = labFolders();
+
+/**
+ * Each Raft saves a granted vote twice: before its reply, and after it. `first` is the save before
+ * the reply. The two saves always differ, so that the skeleton must look into them.
+ */
+const RAFTS = [
+  {
+    language: "python",
+    file: "raft.py",
+    save: "self.voted_for = sender\n            self.persist()",
+    first: (vote: string) =>
+      `self.voted_for = sender\n            self.save({**{name: getattr(self, name) for name in DURABLE}, "voted_for": ${vote}, "extra": 1})`,
+    reply: "RequestVoteResponse(self.current_term, grants))",
+    second: "\n        self.persist()",
+    noVote: "None",
+  },
+  {
+    language: "typescript",
+    file: "raft.ts",
+    save: "this.persist();\n      this.resetElectionTimer();",
+    first: (vote: string) =>
+      `const { currentTerm, log, snapshotIndex, snapshotTerm, snapshotData } = this;
+      this.save({ log, currentTerm, votedFor: ${vote}, snapshotIndex, snapshotTerm, snapshotData });
+      this.resetElectionTimer();`,
+    reply: "term: this.currentTerm, voteGranted });",
+    second: "\nthis.persist();",
+    noVote: "null",
+  },
+  {
+    language: "go",
+    file: "raft.go",
+    save: "r.persist()\n\t\tr.ResetElectionTimer()",
+    first: (vote: string) =>
+      `r.Save(Disk{r.CurrentTerm, r.SnapshotIndex, r.SnapshotTerm, ${vote}, "extra", r.Log})\n\t\tr.ResetElectionTimer()`,
+    reply: "RequestVoteResponse{r.CurrentTerm, grants})",
+    second: "\n\tr.persist()",
+    noVote: '""',
+  },
+] as const;
+
+describe.each(RAFTS)("a $language Raft that saves before and after its vote", LONG, (raft) => {
+  const { language, file, save, first, reply, second, noVote } = raft;
+  if (!IS_HERE[language]) return test.skip("needs its compiler");
+  // The other two need a compiler, which takes seconds.
+  const check = language === "python" ? test : nightly;
+  const testWith = async (vote: string) => {
+    const text = replaced(replaced(solution(file), save, first(vote)), reply, reply + second);
+    const folder = await folderWith(language, { [file]: text });
+    return await lab("test", folder, "--stage", "elections", "--runs", "1");
+  };
+
+  check("fails if the first save lacks the vote", async () => {
+    expect((await testWith(noVote)).stdout).toContain("FAILED  SavesBeforeSending");
+  });
+
+  check("passes if the first save has the vote", async () => {
+    expect(await testWith("sender")).toMatchObject({ exitCode: 0 });
+  });
+});
