@@ -17,7 +17,9 @@ const packetOf = (content: Packet["content"]): Packet => ({
 
 test("only the notes that can lose data fail", () => {
   const record = newRecord(null, new AdapterHost("s1", 0, []), null);
-  const failing = Object.keys(NOTES).filter((kind) => judgeLuck(record, NEW_SERVER, [{ kind }]));
+  const failing = Object.keys(NOTES).filter((kind) =>
+    judgeLuck(record, NEW_SERVER, [{ kind }], []),
+  );
   expect(failing.sort()).toEqual([
     "EntriesAgree",
     "EntryIsOfThisTerm",
@@ -48,5 +50,25 @@ test.each([
   host.state = { ...NEW_SERVER, commitIndex };
   const record = newRecord(null, host, null, { received: packetOf(content) });
   record.sent = [packetOf({ success: true, matchIndex })];
-  expect(judgeLuck(record, { ...NEW_SERVER, commitIndex: 3 }, [])?.property).toBe(rule);
+  expect(judgeLuck(record, { ...NEW_SERVER, commitIndex: 3 }, [], [])?.property).toBe(rule);
 });
+
+// The request ends at entry 5, and the leader's term is 2. The follower has 6 entries.
+test.each([
+  [2, 9, 5, 6, undefined],
+  [1, 9, 5, 6, "AcknowledgedIndex"],
+  [2, 9, 5, 7, "AcknowledgedIndex"],
+  [2, 9, 6, 5, undefined],
+  [1, 9, 6, 5, "CommitIndexWithin"],
+  [2, 5, 6, 5, "CommitIndexWithin"],
+])(
+  "a last entry of term %i, leaderCommit %i, commit %i and acknowledgement %i give %s",
+  (lastTerm, leaderCommit, commitIndex, matchIndex, rule) => {
+    const host = new AdapterHost("s2", 1, []);
+    host.state = { ...NEW_SERVER, term: 2, lastIndex: 6, commitIndex };
+    const record = newRecord(null, host, null, { received: packetOf(request(4, leaderCommit)) });
+    record.sent = [packetOf({ success: true, matchIndex })];
+    const terms = [0, 1, 1, 1, 1, 1, lastTerm, 2];
+    expect(judgeLuck(record, NEW_SERVER, [], terms)?.property).toBe(rule);
+  },
+);

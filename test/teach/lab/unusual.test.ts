@@ -57,6 +57,15 @@ const VARIANTS: Readonly<Record<string, Variant>> = {
       ],
     ],
   ],
+  "acknowledges all entries of its leader's term": [
+    "restarts",
+    [
+      [
+        "True, last))",
+        "True, self.last_index() if self.term_at(self.last_index()) == self.current_term else last))",
+      ],
+    ],
+  ],
   "has a field saved_state of its own": [
     "restarts",
     [after("self.snapshot_data})", "        self.saved_state = {}"), SAVES_AGAIN],

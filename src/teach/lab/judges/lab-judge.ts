@@ -24,6 +24,8 @@ export class LabJudge implements ExtraJudge {
    * Undefined for an empty entry, and for one that the server has only got within a snapshot.
    */
   readonly #commands: (string | undefined)[][] = [];
+  /** By server and index: the terms of the entries that its log has or had. */
+  readonly #terms: number[][] = [];
   readonly #repeats = new RepeatsJudge();
   readonly #edition: number;
 
@@ -49,13 +51,14 @@ export class LabJudge implements ExtraJudge {
   ): AdvisedViolation | null {
     const { applied, timerReset: isReset, service, sentBeforeSave } = answer;
     const commands = this.#followLog(record);
+    const terms = this.#followTerms(record);
     const seen = { applied: Array.isArray(applied) ? applied : [], commands };
     return (
       (applied === undefined ? null : judgeApplied(record, before, seen)) ??
       (typeof isReset === "boolean" ? judgeTimer(record, before, isReset) : null) ??
       // A folder of an earlier edition keeps its verdicts, so it does not get the newer judges.
       (this.#edition >= 2 ? this.#judgeSent(record, sentBeforeSave) : null) ??
-      (this.#edition >= 3 ? judgeLuck(record, before, noted) : null) ??
+      (this.#edition >= 3 ? judgeLuck(record, before, noted, terms) : null) ??
       this.#service?.judge(record, service, commands) ??
       null
     );
@@ -75,5 +78,14 @@ export class LabJudge implements ExtraJudge {
       commands[log.from + at] = command?.startsWith('"') ? command.slice(1, -1) : undefined;
     });
     return commands;
+  }
+
+  #followTerms({ host, log }: MoveRecord): readonly number[] {
+    const terms = this.#terms[host.serverIndex] ?? [];
+    this.#terms[host.serverIndex] = terms;
+    log?.entries.forEach(({ term }, at) => {
+      terms[log.from + at] = term;
+    });
+    return terms;
   }
 }

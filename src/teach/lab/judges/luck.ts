@@ -31,28 +31,42 @@ const RISKY_NOTES: Readonly<Record<string, readonly [did: string, advice: string
   ],
 };
 
-/** @param noted the kinds of the checker's notes so far. A risky one has ended the run, so it is of this move. */
+/**
+ * @param noted the kinds of the checker's notes so far. A risky one has ended the run, so it is of this move.
+ * @param terms by index, the terms of the server's entries after the move
+ */
 export function judgeLuck(
   record: MoveRecord,
   before: Summary,
   noted: readonly { readonly kind: string }[],
+  terms: readonly number[],
 ): AdvisedViolation | null {
   for (const { kind } of noted) {
     const [did, advice] = RISKY_NOTES[kind] ?? [];
     if (advice !== undefined)
       return { property: kind, explanation: `${record.host.id} ${did}. ${HARM}`, advice };
   }
-  return judgeCovered(record, before);
+  return judgeCovered(record, before, terms);
 }
 
-/** A follower knows of two things that its leader has them too: the request, and committed entries. */
+/**
+ * A follower knows that its leader has the request's entries and the committed ones. The leader also
+ * has each entry of its own term, with all before it.
+ */
 function judgeCovered(
   { host: { id, state }, received, sent = [] }: MoveRecord,
   before: Summary,
+  terms: readonly number[],
 ): AdvisedViolation | null {
   const request = received && coveredBy(withNormalizedNames(received.content));
   if (!request) return null;
-  const { end, committed } = request;
+  const { end, leaderCommit } = request;
+  // The terms come from the checker. They are missing only when a run that has passed is repeated.
+  const isLeadersOwn = (index: number) =>
+    index > state.snapshotIndex &&
+    index <= state.lastIndex &&
+    (terms[index] ?? state.term) === state.term;
+  const committed = isLeadersOwn(state.commitIndex) ? leaderCommit : Math.min(leaderCommit, end);
   if (state.commitIndex > Math.max(before.commitIndex, committed)) {
     return {
       property: "CommitIndexWithin",
@@ -64,7 +78,7 @@ function judgeCovered(
   for (const { content } of sent) {
     const { success, matchindex: index } = withNormalizedNames(content);
     if (success !== true || typeof index !== "number") continue;
-    if (index <= Math.max(end, state.commitIndex)) continue;
+    if (index <= Math.max(end, state.commitIndex) || isLeadersOwn(index)) continue;
     return {
       property: "AcknowledgedIndex",
       explanation: `${id} acknowledged entry ${index}, but the request ends at entry ${end}. A follower may acknowledge only what the request covers, or what it has committed. ${HARM}`,
@@ -75,14 +89,14 @@ function judgeCovered(
   return null;
 }
 
-/** The last index of a leader's request, and the last one that it commits. Null for another message. */
+/** The last index of a leader's request, and the last one that the leader has committed. Null for another message. */
 function coveredBy(fields: Readonly<Record<string, unknown>>) {
   const { prevlogindex, entries, leadercommit, lastincludedindex } = fields;
   if (typeof lastincludedindex === "number")
-    return { end: lastincludedindex, committed: lastincludedindex };
+    return { end: lastincludedindex, leaderCommit: lastincludedindex };
   if (typeof prevlogindex !== "number" || typeof leadercommit !== "number") return null;
   // Go writes an empty list as null. An adapter of one's own may have another name for the list.
   if (entries !== null && !Array.isArray(entries)) return null;
   const end = prevlogindex + (entries?.length ?? 0);
-  return { end, committed: Math.min(leadercommit, end) };
+  return { end, leaderCommit: leadercommit };
 }
