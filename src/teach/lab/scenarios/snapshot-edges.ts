@@ -17,6 +17,24 @@ async function repeatAllTo(s: Script, server: string): Promise<void> {
   await s.deliver(sent.filter(({ to }) => to === server));
 }
 
+/** The follower s1 has entries of its own behind a snapshot, which the leader s2 lacks. */
+async function goBackIntoSnapshot(s: Script, withSnapshot: "s1" | "s2"): Promise<void> {
+  await s.elect("s2", "s1");
+  await s.move("heartbeat", "s2");
+  const first = s.holdFor("s1");
+  for (let count = 0; count < 3; count++) await s.commit("s2", "s1", "s3");
+  await s.snapshot(withSnapshot);
+  await s.elect("s1", "s2", "s3");
+  for (let count = 0; count < 2; count++) await s.propose("s1");
+  await s.elect("s2", "s3");
+  await s.move("heartbeat", "s2");
+  await s.repliesTo("s2", s.holdFor("s1"));
+  for (let count = 0; count < 2; count++) await s.commit("s2", "s3");
+  // This refusal may send the leader back into the snapshot.
+  await s.deliver(await s.repliesTo("s2", first));
+  await s.settle("s2", "s1");
+}
+
 const SCENARIOS: readonly Scenario[] = [
   {
     name: "a voter counts the entries of its snapshot",
@@ -57,22 +75,11 @@ const SCENARIOS: readonly Scenario[] = [
   },
   {
     name: "a request inside a snapshot says nothing about the entries behind it",
-    play: async (s) => {
-      await s.elect("s2", "s1");
-      await s.move("heartbeat", "s2");
-      const first = s.holdFor("s1");
-      for (let count = 0; count < 3; count++) await s.commit("s2", "s1", "s3");
-      await s.snapshot("s1");
-      await s.elect("s1", "s2", "s3");
-      for (let count = 0; count < 2; count++) await s.propose("s1");
-      await s.elect("s2", "s3");
-      await s.move("heartbeat", "s2");
-      await s.repliesTo("s2", s.holdFor("s1"));
-      for (let count = 0; count < 2; count++) await s.commit("s2", "s3");
-      // This refusal may send the leader back into the snapshot of s1, which has entries of its own behind it.
-      await s.deliver(await s.repliesTo("s2", first));
-      await s.settle("s2", "s1");
-    },
+    play: (s) => goBackIntoSnapshot(s, "s1"),
+  },
+  {
+    name: "an old snapshot says nothing about the entries behind it",
+    play: (s) => goBackIntoSnapshot(s, "s2"),
   },
   {
     name: "a request across the end of a snapshot adds entries, and removes none",
@@ -92,7 +99,7 @@ const SCENARIOS: readonly Scenario[] = [
     },
   },
   {
-    name: "an old snapshot says nothing about the entries behind it",
+    name: "a repeated snapshot changes nothing",
     play: async (s) => {
       await leaveOneBehind(s, 2);
       await s.snapshot("s1");
