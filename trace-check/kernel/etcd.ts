@@ -15,6 +15,9 @@ import { need, reject } from "./verdict.ts";
 interface Pending {
   /** The position of the line with its initial state. */
   readonly initial: number;
+  readonly initialEvent: Fields;
+  /** Up to this index, its skipped lines show that its log is its leader's. */
+  matched: number;
   /** A line that receives a message has the state before it. So the next line gets the message. */
   received: Message | undefined;
   /** `undone`: lines are skipped, so a crash must follow. `restarting`: an InitState has shown it. */
@@ -52,6 +55,8 @@ export class EtcdLines {
     const known = this.#pending.get(server);
     const pending = known ?? {
       initial: position,
+      initialEvent: event,
+      matched: 0,
       received: undefined,
       phase: "running",
       voters: [],
@@ -78,6 +83,7 @@ export class EtcdLines {
       "a server acknowledges entries that it lacks",
     );
     pending.phase = "running";
+    pending.matched = matchedBy(event);
     pending.received = sent === undefined ? message : undefined;
     const [incoming, outgoing] = list(conf, "conf");
     reader.leaveUnread("the old voters of a joint phase", outgoing);
@@ -118,15 +124,13 @@ export class EtcdLines {
         ? undefined
         : (this.#pending.get(server) ?? reject("a server has no start"));
     if (event === undefined || pending === undefined || position < pending.initial) {
-      need(
-        event === undefined || START_EVENTS.includes(nameOf(event.name)),
-        "a server acts before its start",
-      );
+      if (event && pending) requireNothingLost(event, pending.initialEvent);
       reader.leaveUnread("lines before a start, or of other loggers", value);
       return undefined;
     }
     reader.leaveUnread("lines that a crash has undone", value);
-    this.#requireNoDecision(server as number, event);
+    pending.matched = Math.max(pending.matched, matchedBy(event));
+    this.#requireNoDecision(server as number, event, pending.matched);
     if (event.name === "InitState") pending.phase = "restarting";
     else if (pending.phase !== "restarting") pending.phase = "undone";
     else need(event.name === "ApplyConfChange", "the first line after a restart is skipped");
@@ -134,10 +138,13 @@ export class EtcdLines {
   }
 
   /** A crash undoes what was not stored. It does not excuse an election or a commit without a quorum. */
-  #requireNoDecision(server: number, { role, state }: Fields): void {
+  #requireNoDecision(server: number, { role, state }: Fields, matched: number): void {
     const { spec } = this.#context;
     const { term, commit } = state as Fields;
-    need(natural(commit, "commit") <= spec.committed(), "a skipped line shows a new commit");
+    // A follower may learn of a commit, but only for entries that are its leader's.
+    const learned = role === "StateLeader" ? 0 : Math.min(matched, spec.committed());
+    const limit = Math.max(spec.of("commitIndex", server), learned);
+    need(natural(commit, "commit") <= limit, "a skipped line shows a new commit");
     const leads =
       spec.of<string>("role", server) === "Leader" && term === spec.of("currentTerm", server);
     need(leads || role !== "StateLeader", "a skipped line shows a new leader");
@@ -186,6 +193,31 @@ export class EtcdLines {
 function eventOf(value: Fields): Fields | undefined {
   const event = value.event ?? value;
   return isObject(event) && event.nid !== undefined ? event : undefined;
+}
+
+/** A line before a server's initial state must show nothing that this state lacks. */
+function requireNothingLost(earlier: Fields, initial: Fields): void {
+  const isStart = START_EVENTS.includes(nameOf(earlier.name)) && earlier.role === "StateFollower";
+  need(isStart, "a server acts before its start");
+  const numbersOf = ({ state, log }: Fields) => {
+    const { term, commit } = isObject(state) ? state : reject("the event has no state");
+    return [natural(term, "term"), natural(commit, "commit"), natural(log, "log")];
+  };
+  const limits = numbersOf(initial);
+  need(
+    numbersOf(earlier).every((number, at) => number <= (limits[at] as number)),
+    "a server had more before its start than in it",
+  );
+}
+
+/** Up to which index an event shows that a follower's log is its leader's. */
+function matchedBy({ name, msg }: Fields): number {
+  if (!isObject(msg) || msg.reject === true) return 0;
+  if (nameOf(name).startsWith("Send"))
+    return msg.type === "MsgAppResp" ? natural(msg.index, "index") : 0;
+  // A leader lowers the commit index of a heartbeat to what the follower has acknowledged.
+  if (msg.type === "MsgHeartbeat") return natural(msg.commit, "commit");
+  return msg.type === "MsgSnap" ? natural(msg.entries, "entries") : 0;
 }
 
 /** The voters after the changes of a ChangeConf. Their field depends on the version of raft. */

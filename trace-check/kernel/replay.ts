@@ -260,7 +260,8 @@ export class Replay {
       if (copies === undefined) continue;
       this.#reads.hear(line.server, copies.clock);
       const { message } = copies;
-      if (message?.type === "Commit" && message.count > 0) machine.receiveSnapshot(message.index);
+      const isSnapshot = message?.type === "Commit" && message.count > 0;
+      if (isSnapshot && logged.from !== line.server) machine.receiveSnapshot(message.index);
     }
     for (const asked of line.asked) this.#clients.ask(line.server, asked);
   }

@@ -56,7 +56,7 @@ export class Requests {
     this.#byEnd[server] = ends;
     const key = `${from} ${term} ${end}`;
     if (isFromLeader(request) && !ends.has(key)) ends.set(key, time);
-    if (isFromLeader(request) && !request.hasEntries) ends.set(`${from} without entries`, time);
+    if (isFromLeader(request) && !request.hasEntries) ends.set(`${from} ${term} empty`, time);
     if (this.#format !== "wire" || id === undefined) return;
     const ids = this.#byId[server] ?? new Map<string, Request[]>();
     this.#byId[server] = ids;
@@ -111,9 +111,9 @@ export class Requests {
     if (reply.kind === "Vote") return named?.some(({ kind }) => kind === "PreVote") === true;
     if (named !== undefined) return named.some((it) => isFromLeader(it) && !it.hasEntries);
     const own = this.#ofSameCall(reply, received);
-    // Nothing names its request, so it may answer a heartbeat, if its server has received one.
+    // Nothing names its request, so it may answer a heartbeat, if one of its term has arrived.
     if (own === undefined)
-      return this.#byEnd[host.server]?.has(`${reply.to} without entries`) === true;
+      return this.#byEnd[host.server]?.has(`${reply.to} ${reply.term} empty`) === true;
     // A yes in another term than its snapshot's tells the old leader only that term.
     return own.end === 0 || (own.kind === "Commit" && own.term !== reply.term);
   }

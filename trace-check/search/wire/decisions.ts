@@ -83,8 +83,8 @@ class Incarnation {
   readonly #byId: Map<string, Received[]>[] = [];
   /** By sender, and then by term: its latest requests with different ends. */
   readonly #recent: Map<number, Received[]>[] = [];
-  /** The senders of a request without entries. */
-  readonly #sentNoEntries = new Set<number>();
+  /** The sender and the term of each request without entries. */
+  readonly #sentNoEntries = new Set<string>();
 
   constructor(number: number, history: History, asks: Map<number, Received[]>) {
     this.#number = number;
@@ -102,7 +102,8 @@ class Incarnation {
     if (kind === "Ask" && this.#askOf(from, term) === undefined)
       this.#asks.set(term, [...(this.#asks.get(term) ?? []), received]);
     if (isFromLeader(message)) {
-      if (message.entries.length === 0 && !message.isDone) this.#sentNoEntries.add(from);
+      if (message.entries.length === 0 && !message.isDone)
+        this.#sentNoEntries.add(`${from} ${term}`);
       this.#recent[from] ??= new Map();
       const recent = this.#recent[from].get(term) ?? [];
       this.#recent[from].set(term, recent);
@@ -216,12 +217,12 @@ function termAmong(requests: readonly Received[], { term }: Copies): number | un
 }
 
 function mayPromiseNothing(
-  { index, isYes, to }: Copies,
+  { index, isYes, to, term }: Copies,
   named: readonly Received[] | undefined,
-  sentNoEntries: ReadonlySet<number>,
+  sentNoEntries: ReadonlySet<string>,
 ) {
   if (index !== undefined) return index === 0;
   if (isYes === undefined) return true;
-  if (named === undefined) return sentNoEntries.has(to);
+  if (named === undefined) return sentNoEntries.has(`${to} ${term}`);
   return named.some(({ message }) => message.entries.length === 0 && !message.isDone);
 }

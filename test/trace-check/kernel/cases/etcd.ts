@@ -83,10 +83,10 @@ const acknowledges = (run: Run, index: number, log: number) =>
 const ADDS = (nid: string) => ({ nid, action: "AddNewServer" });
 
 /** The first event of server 2 is skipped, and the second is its initial state. */
-const beginsAfter = (name: string) =>
+const beginsAfter = (name: string, fields: Fields = {}) =>
   new Run()
     .with({ otherServers: VOTERS, voters: VOTERS })
-    .write(event(2, name))
+    .write(event(2, name, fields))
     .write(event(2, "BecomeFollower"))
     .take(["initial", [1]], ["skip", 0])
     .line(event(2, "Ready"));
@@ -98,6 +98,19 @@ const undone = () => skips(idle(), event(1, "BecomeCandidate", CANDIDATE));
 const crashes = (fields: Fields) =>
   skips(skips(idle(), event(1, "Ready", fields)), event(1, "InitState"));
 
+const COMMITTED = { state: { term: 1, vote: "0", commit: 1 }, log: 1 };
+
+/** Entry 1 is committed. Server 2 gets a heartbeat, commits that entry in this role, and crashes. */
+function learns(commit: number, role = "StateFollower"): Run {
+  const msg = { ...ASK, type: "MsgHeartbeat", entries: 0, commit };
+  const run = stored().line(
+    event(1, "Commit", { ...LEADER, ...COMMITTED, state: { ...IN_TERM_1.state, commit: 1 } }),
+    ["Acknowledge", 1, 1, 1], ["CountAck", 1, LAST], ["Commit", 1, 1],
+  );
+  skips(run, event(2, "ReceiveAppendEntriesRequest", { ...inTermOne(1), msg }));
+  return skips(skips(run, event(2, "Ready", { ...COMMITTED, role })), event(2, "InitState"));
+}
+
 // biome-ignore format: one case a line
 export const ETCD: readonly Case[] = [
   ["a line of another logger as an event", "no event of etcd's raft", (ok) => (ok ? skips(idle(), { level: "info" }) : idle().line({ level: "info" }))],
@@ -106,6 +119,7 @@ export const ETCD: readonly Case[] = [
   ["a commit without a quorum", "does not enable ClaimCommit", (ok) => idle().line(event(2, "Commit", { state: { term: 0, vote: "0", commit: ok ? 0 : 1 } }))],
   ["a first event that is no start", "does not begin with its start", (ok) => etcd(ok ? "InitState" : "Commit").line(event(1, "Ready"))],
   ["an action before the start", "acts before its start", (ok) => beginsAfter(ok ? "InitState" : "BecomeLeader")],
+  ["a log that is lost before the start", "had more before its start", (ok) => beginsAfter("InitState", { log: ok ? 0 : 1 })],
   ["a server whose lines are all skipped", "a server has no start", (ok) => skips(idle(), event(ok ? 2 : 3, "InitState"))],
   ["a skipped line, and then no crash", "no crash follows them", (ok) => (ok ? restarted(undone()) : undone()).line(event(1, "BecomeFollower"))],
   ["a skipped last line", "no crash follows them", (ok) => (ok ? restarted(undone()) : undone())],
@@ -120,5 +134,7 @@ export const ETCD: readonly Case[] = [
   ["a change that is no object", "a change is not an object", (ok) => grows(ok ? [ADDS("2")] : [ADDS("2"), null])],
   ["another change than the announced one", "no line shows that", (ok) => grows([ADDS(ok ? "2" : "3")])],
   ["a commit in a skipped line", "shows a new commit", (ok) => crashes({ state: { term: 1, vote: "0", commit: ok ? 0 : 1 } })],
+  ["a follower's commit in a skipped line that no message covers", "shows a new commit", (ok) => learns(ok ? 1 : 0)],
+  ["a leader's commit in a skipped line", "shows a new commit", (ok) => learns(1, ok ? "StateFollower" : "StateLeader")],
   ["a leader in a skipped line", "shows a new leader", (ok) => crashes({ ...IN_TERM_1, role: ok ? "StateCandidate" : "StateLeader" })],
 ];
