@@ -1,7 +1,17 @@
 /** The calls of an EntryArray for which container.ts proves that PackedEntries does the same. */
 import { ts } from "ts-morph";
-import { refuse, split } from "./machine.ts";
-import { describe, UNDEFINED, type Value } from "./values.ts";
+import { cases, refuse, split } from "./machine.ts";
+import { describe, NULL, UNDEFINED, type Value } from "./values.ts";
+
+/** Whether a value has a term, a command and nothing else. A page keeps only these. */
+function isEntry(value: Value): boolean {
+  if (value.kind !== "object" || value.of || value.fields.size !== 2) return false;
+  const has = (name: string, sort: string, none?: Value) =>
+    cases(value.fields.get(name) ?? UNDEFINED).every(
+      ([, each]) => each === none || (each.kind === "term" && each.sort === sort),
+    );
+  return has("term", "Int") && has("command", "Cmd", NULL);
+}
 
 /** Refuses any other call of one of its public methods, such as one that omits an argument. */
 export function checkContainerCall(node: ts.FunctionLikeDeclaration, args: readonly Value[]): void {
@@ -16,13 +26,16 @@ export function checkContainerCall(node: ts.FunctionLikeDeclaration, args: reado
     // Only entries and numbers are allowed. A parameter without a written type counts as a number.
     const fits = (value: Value) =>
       type?.getText() === "Entry"
-        ? value.kind === "object"
+        ? isEntry(value)
         : ["number", "Index"].includes(type?.getText() ?? "number") &&
           value.kind === "term" &&
           value.sort === "Int";
     // Each alternative is checked on its own paths, so a wrong one need only be proved unreachable.
-    split(args[index] ?? UNDEFINED, (each) =>
-      fits(each) ? UNDEFINED : refuse(`${describe(each)} given to ${method}: ${advice}`),
-    );
+    split(args[index] ?? UNDEFINED, (each) => {
+      if (!fits(each)) refuse(`${describe(each)} given to ${method}: ${advice}`);
+      // PackedEntries may keep only a copy. That misses a later change, and is another object.
+      if (each.kind === "object") Object.assign(each, { isFrozen: true, isStored: true });
+      return UNDEFINED;
+    });
   }
 }

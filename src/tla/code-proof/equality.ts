@@ -66,6 +66,8 @@ function compare(a: Value, b: Value): Term {
 function compareObjects(a: ObjectRef, b: ObjectRef): Term {
   if (run.hooks.hidesIdentity)
     refuse("a comparison of objects in a contract: compare their fields");
+  if (a.isStored || b.isStored)
+    refuse("a comparison of entries, which the log may copy: compare their terms");
   if (a === b) return TRUE;
   const { key } = b;
   if (a.key && key) return and(...a.key.map((part, index) => eq(part, key[index] ?? part)));

@@ -132,8 +132,10 @@ function isRef(value: Value): value is Exclude<Ref, { kind: "variable" }> {
 /** The parts of a value that may change, with the value itself first. */
 export function partsOf(value: Value): Ref[] {
   return cases(value).flatMap(([, each]) => {
-    if (!isRef(each) || isFrozen(each)) return [];
-    return [each, ...(each.kind === "object" ? [...each.fields.values()].flatMap(partsOf) : [])];
+    if (!isRef(each) || each.serial <= lastConstant) return [];
+    // A frozen object may still have a part that changes: see `inTurn`.
+    const inner = each.kind === "object" ? [...each.fields.values()].flatMap(partsOf) : [];
+    return isFrozen(each) ? inner : [each, ...inner];
   });
 }
 
@@ -178,10 +180,11 @@ export function inTurn(loop: Loop, value: Value, turn: Term): Value {
       return value;
   }
   // What was there before the loop is the same in each turn. An element of an array is not: its
-  // position may depend on the turn.
-  if (isRef(value) && value.madeIn !== loop && !(value.kind === "object" && value.isElement)) {
-    return value;
-  }
+  // position may depend on the turn. Nor is an array inside such an element.
+  const isOfElement =
+    (value.kind === "object" && value.isElement) ||
+    (value.kind === "array" && value.length.free.includes(loop.turn));
+  if (isRef(value) && value.madeIn !== loop && !isOfElement) return value;
   if (value.kind !== "object") refuse(`${describe(value)} that leaves a loop: use find or filter`);
   const fields = [...value.fields].map(([name, part]) => [name, at(part)] as const);
   const copy = { ...value, ...newObject(fields, value.of), madeIn: null };

@@ -103,7 +103,8 @@ function turnByTurn(node: ts.ForOfStatement, scope: Scope, array: ArrayRef): voi
   for (let index = 0; index < Number(length.literal); index++) {
     const { paths } = run;
     withoutBreak(node, scope, at(int(index)));
-    if (array.at === at && array.length === length) continue;
+    // A step may have changed an array of the server unseen.
+    if (array.at === at && array.length === length && !array.isStale) continue;
     // The turn may have ended all paths, and then `attempt` would ignore the refusal.
     run.paths = paths;
     refuse("a loop that changes its array");

@@ -31,6 +31,8 @@ export function load(sources: Sources, outside: Outside = {}): Program {
   begin();
   const root = new Scope({ evaluate, execute });
   for (const [name, value] of Object.entries(globals())) root.declareConstant(name, value);
+  // A file that nothing imports never runs, so it must not change `Math` for the others.
+  freezeAll();
   const files = [...sources].map(([name, text]) => parseFile(name, text));
   const scopes = new Map(files.map(({ fileName }) => [fileName, root.inner()]));
   const scopeOf = (file: string) => scopes.get(file) ?? refuse(`the file ${file}`);

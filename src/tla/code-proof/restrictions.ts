@@ -60,10 +60,47 @@ export function checkRestrictions(files: readonly ts.SourceFile[]): void {
       if (!isOwn) reject(node, `${node.name.text} of another object: use a getter`);
     }
     if (ts.isFunctionLike(node)) checkSignature(node);
+    if (ts.isClassDeclaration(node)) checkErrorClass(node);
     node.forEachChild(walk);
   };
   for (const file of files) walk(file);
   checkNames(files.flatMap((file) => [...file.statements]));
+}
+
+/** How often a keyword stands in a node. */
+function countOf(kind: ts.SyntaxKind, node: ts.Node): number {
+  let count = node.kind === kind ? 1 : 0;
+  node.forEachChild((child) => {
+    count += countOf(kind, child);
+  });
+  return count;
+}
+
+/**
+ * `classOf` makes an error before its constructor runs, with `name` as a field of its own. JavaScript
+ * makes it in `super(…)`, and inherits `name`. This refuses the classes that could tell.
+ */
+function checkErrorClass({ heritageClauses, members }: ts.ClassDeclaration): void {
+  if (!heritageClauses?.some(({ token }) => token === ts.SyntaxKind.ExtendsKeyword)) return;
+  for (const member of members) {
+    if (ts.isPropertyDeclaration(member) && ts.isLiteralExpression(member.initializer ?? member)) {
+      continue;
+    }
+    if (ts.isPropertyDeclaration(member) && member.initializer === undefined) continue;
+    if (!ts.isConstructorDeclaration(member)) {
+      reject(member, "this member of an error: set a field in the constructor");
+    }
+    const [first] = member.body?.statements ?? [];
+    const call = first && ts.isExpressionStatement(first) ? first.expression : undefined;
+    const beginsWithSuper =
+      call !== undefined &&
+      ts.isCallExpression(call) &&
+      call.expression.kind === ts.SyntaxKind.SuperKeyword &&
+      [call, ...member.parameters].every((each) => countOf(ts.SyntaxKind.ThisKeyword, each) === 0);
+    if (!beginsWithSuper || countOf(ts.SyntaxKind.SuperKeyword, member) !== 1) {
+      reject(member, "this constructor: call super(…) first, once, and without this");
+    }
+  }
 }
 
 /** Results that cannot change later. A caller takes the result of a contract for a new value. */
@@ -155,9 +192,10 @@ function hasPlainDefault({ initializer, type }: ts.ParameterDeclaration): boolea
   return isNumber && PLAIN_DEFAULT.test(initializer.getText());
 }
 
-/** The name of a function means that function in every file, and to the host. */
+/** The name of a function or a class means the same in every file, and to the host. */
 function checkNames(statements: readonly ts.Statement[]): void {
   const functions = statements.filter(ts.isFunctionDeclaration).map(({ name }) => name?.text);
+  const classes = statements.filter(ts.isClassDeclaration);
   for (const node of statements) {
     const names = ts.isVariableStatement(node)
       ? node.declarationList.declarations.map(({ name }) => name.getText())
@@ -166,6 +204,9 @@ function checkNames(statements: readonly ts.Statement[]): void {
     // another file, a caller or the host could get it in place of the function that is proved.
     const twice = names.find((name) => name !== undefined && functions.includes(name));
     if (twice) reject(node, `a second ${twice} beside the function: give it another name`);
+    // A `throw` goes by the name of its class alone.
+    const other = classes.find((each) => each !== node && names.includes(each.name?.text ?? ""));
+    if (other) reject(node, `a second ${other.name?.text} beside the class: give it another name`);
     // `declarationsOf` in program.ts does not follow a re-export. So only the host may import
     // through one.
     const isInIndex = node.getSourceFile().fileName === INDEX;

@@ -2,7 +2,7 @@
 import * as V from "../prover/values.ts";
 import { elementsOf } from "./arrays.ts";
 import { HOST_DATA } from "./commands.ts";
-import { newArray, partsOf } from "./heap.ts";
+import { isFrozen, newArray, partsOf } from "./heap.ts";
 import { callback, exactly, type Layout, list, optional } from "./layout.ts";
 import { call, int, type Term } from "./logic.ts";
 import { cases, merge, refuse, run, termOf, unknown } from "./machine.ts";
@@ -76,10 +76,21 @@ function anyResult(): Value {
   return merge(unknown("Bool"), opaque("the result of a function that returns void"), nullish);
 }
 
+/** Whether nothing can be changed through a value. A function of the core could change anything. */
+function isPlain(value: Value): boolean {
+  return cases(value).every(([, each]) => {
+    if (each.kind === "object") {
+      return isFrozen(each) && !each.of && [...each.fields.values()].every(isPlain);
+    }
+    if (each.kind === "array") return isFrozen(each) && each.isArbitrary === true;
+    return ["term", "list", "opaque", "null", "undefined"].includes(each.kind);
+  });
+}
+
 /** A function of the host gets nothing that may change, because the proof would not see a change. */
 function ofPlainValues(result: () => Value): Parameters<typeof callback>[0] {
   return (_, args) =>
-    args.flatMap(partsOf).length === 0
+    args.every(isPlain)
       ? result()
       : refuse("an object given to a function of the host: give it numbers, booleans or names");
 }

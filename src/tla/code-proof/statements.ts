@@ -95,7 +95,9 @@ function block(all: readonly ts.Statement[], taken: readonly ts.Statement[], sco
  * must be proved unreachable.
  */
 function throwing(error: Value): Value {
-  const name = (error.kind === "object" ? error.of?.name : undefined) ?? refuse("this throw");
+  // Of the objects of a class, only errors are partial.
+  const isError = error.kind === "object" && error.isPartial;
+  const name = (isError ? error.of?.name : undefined) ?? refuse("this throw: throw an Error");
   const { refusesWith = "ActionNotEnabled" } = run.hooks;
   if (name !== refusesWith || run.loop !== null) return fail(`throws ${name}`);
   run.notEnabled = or(run.notEnabled, exit());

@@ -121,6 +121,8 @@ export interface ObjectRef extends Allocated {
   readonly isTyped?: boolean;
   /** It stands for an element of an array, and each look at that element gives a new one. */
   readonly isElement?: boolean;
+  /** It is an entry that the container of a log has got. The host's container may keep a copy. */
+  isStored?: boolean;
   /** Two objects with keys are the same object exactly if their keys are equal. */
   readonly key?: readonly Term[];
 }

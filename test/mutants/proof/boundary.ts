@@ -11,7 +11,8 @@ export interface WrongChange extends Pick<Defect, "name" | "planted"> {
   readonly why: RegExp;
 }
 
-type Edit = readonly [file: string, find: string, by: string];
+/** A text that a file has once, and what takes its place. */
+export type Edit = readonly [file: string, find: string, by: string];
 
 /** A wrong change that consists of these edits. */
 export function wrong(name: string, only: RegExp, why: RegExp, ...edits: Edit[]): WrongChange {
@@ -29,7 +30,12 @@ const appending = (body: string): Edit => [
   `for (const command of commands) { ${body} }`,
 ];
 const TIMES_OUT = '  completeStep(server, "Timeout", {});';
-const inTimeout = (text: string): Edit => ["election.ts", TIMES_OUT, `${text}\n${TIMES_OUT}`];
+/** Adds statements to the action Timeout. */
+export const inTimeout = (text: string): Edit => [
+  "election.ts",
+  TIMES_OUT,
+  `${text}\n${TIMES_OUT}`,
+];
 const SLICE = "Math.max(begin, last - this.#snapshotIndex)";
 const HANDS_OVER =
   '  server.output.messages.push({ id: "", type: "TimeoutNow", from, to: peer, term });\n  completeStep(server, "SendTimeoutNow", {});';

@@ -6,11 +6,12 @@ import { proveCode } from "../../../src/tla/code-proof/prove-code.ts";
 import { RefusedError } from "../../../src/tla/engine/errors.ts";
 import { WRONG_CHANGES, type WrongChange } from "../../mutants/proof/boundary.ts";
 import { WRONG_DEFAULTS } from "../../mutants/proof/defaults.ts";
+import { WRONG_SHORTCUTS } from "../../mutants/proof/shortcuts.ts";
 import { sampled } from "../../nightly.ts";
 import { treeOf, Z3 } from "../prover/tools.ts";
 import { type Edit, edited } from "./translation/tools.ts";
 
-const CHANGES = [...WRONG_CHANGES, ...WRONG_DEFAULTS];
+const CHANGES = [...WRONG_CHANGES, ...WRONG_DEFAULTS, ...WRONG_SHORTCUTS];
 
 const coreWith = ({ planted }: WrongChange) =>
   edited(...planted.map(({ file, find, by }): Edit => [basename(file), find, by]));

@@ -39,8 +39,13 @@ export function targetOf(subject: Subject, name: string) {
 export type Edit = readonly [file: string, find: string, by: string];
 
 export function edited(...edits: readonly Edit[]): Sources {
-  const sources = new Map(CORE);
+  let sources = new Map(CORE);
   for (const [file, find, by] of edits) {
+    if (find === "" && !sources.has(file)) {
+      // An empty text makes a new file, which is read first.
+      sources = new Map([[file, by], ...sources]);
+      continue;
+    }
     const pieces = sources.get(file)?.split(find);
     expect(pieces, `${file} has once: ${find}`).toHaveLength(2);
     sources.set(file, pieces?.join(by) ?? "");
