@@ -43,6 +43,8 @@ type runningServer struct {
 	snapshotIndex int
 	log           []Entry
 	disk          string
+	start         request
+	stored        []byte // what the disk holds
 }
 
 var servers = map[string]*runningServer{}
@@ -68,7 +70,7 @@ func startServer(r request) *runningServer {
 		Role: "Follower", VotesGranted: map[string]bool{}, NextIndex: map[string]int{}, MatchIndex: map[string]int{},
 	}}
 	raft.Node.serviceHost = &serviceHost{raft: raft}
-	return &runningServer{raft: raft, snapshotIndex: -1}
+	return &runningServer{raft: raft, snapshotIndex: -1, start: r}
 }
 
 func receive(raft *Raft, message []byte) {
@@ -94,16 +96,8 @@ func (s *runningServer) call(r request) {
 	switch raft := s.raft; r.Do {
 	case "start":
 		if r.Disk != nil {
-			raft.Node.savedText = []byte(*r.Disk)
-			raft.OnRestart(decode[Disk](raft.Node.savedText))
-		}
-		// This Raft takes no part in the run.
-		raft.Node.restartFrom = func(text []byte) *Node {
-			restarted := startServer(r).raft
-			if text != nil {
-				restarted.OnRestart(decode[Disk](text))
-			}
-			return &restarted.Node
+			s.stored = []byte(*r.Disk)
+			raft.OnRestart(decode[Disk](s.stored))
 		}
 		raft.Node.savedState = raft.Node.durableState()
 	case "timeout":
@@ -123,6 +117,63 @@ func (s *runningServer) call(r request) {
 	case "receive":
 		receive(raft, r.Message)
 	}
+}
+
+// restarted gives a spare Raft that starts from this disk, or nil if it cannot. It takes no part in the run.
+func (s *runningServer) restarted(disk []byte) *Node {
+	defer func() { _ = recover() }()
+	raft := startServer(s.start).raft
+	if disk != nil {
+		raft.OnRestart(decode[Disk](disk))
+	}
+	return &raft.Node
+}
+
+// noteEarlySends restarts from the disk of each send. A Save may hold old data, so only that shows what the disk had.
+func (s *runningServer) noteEarlySends() {
+	done, before := &s.raft.Node.effects, s.stored
+	if done.Disk == nil {
+		return
+	}
+	s.stored = done.Disk
+	for at, disk := range done.disks {
+		if disk == nil {
+			disk = before
+		}
+		if slices.Equal(disk, s.stored) {
+			continue
+		}
+		message := decode[struct {
+			Type                 string
+			Success, VoteGranted bool
+			MatchIndex           int
+		}](done.Sent[at])
+		isPromise := message.Success || message.VoteGranted || message.Type == "RequestVoteRequest"
+		if isPromise && s.restarted(disk).lacksPromiseOf(s.restarted(s.stored), message.MatchIndex) {
+			done.SentBeforeSave = append(done.SentBeforeSave, at)
+		}
+	}
+}
+
+// lacksPromiseOf says whether a restart from the later disk knows more of the term, the vote, or the log up to this index.
+func (early *Node) lacksPromiseOf(late *Node, index int) bool {
+	if early == nil || late == nil {
+		return late != nil
+	}
+	if early.CurrentTerm != late.CurrentTerm || early.VotedFor != late.VotedFor {
+		return true
+	}
+	first, last := max(early.SnapshotIndex, late.SnapshotIndex), min(index, late.LastIndex())
+	if last < max(first, 1) {
+		return early.LastIndex() < last
+	}
+	if early.LastIndex() < last || early.TermAt(first) != late.TermAt(first) {
+		return true
+	}
+	if early.SnapshotIndex == late.SnapshotIndex && early.SnapshotData != late.SnapshotData {
+		return true
+	}
+	return !slices.Equal(early.EntriesFrom(first + 1)[:last-first], late.EntriesFrom(first + 1)[:last-first])
 }
 
 // changedLog gives the first index that has changed, and the entries from there on.
@@ -179,6 +230,7 @@ func handle(r request) (answer any) {
 	server := servers[r.Server]
 	server.raft.Node.effects = effects{}
 	server.call(r)
+	server.noteEarlySends()
 	call := server.report()
 	if r.Do == "start" {
 		call.Offers = map[string]any{"snapshots": true}

@@ -80,7 +80,6 @@ type Node struct {
 	serviceHost   *serviceHost
 	savedState    durableState
 	savedText     []byte
-	restartFrom   func(text []byte) *Node // makes a new server from a disk
 }
 
 // durableState changes whenever the term, the vote or the log does.
@@ -101,8 +100,10 @@ type effects struct {
 	TimerReset bool
 	Disk       []byte `json:"-"`
 	// For each message in Sent: what watch gave.
-	watched        []func(laterText []byte) bool
+	watched        []func() bool
 	SentBeforeSave []int `json:",omitempty"`
+	// For each message in Sent: the last Save of this call before it.
+	disks [][]byte
 }
 
 func (n *Node) LastIndex() int { return n.SnapshotIndex + len(n.Log) }
@@ -128,6 +129,7 @@ func (n *Node) TruncateFrom(index int) { n.Log = n.Log[:n.place(index, n.LastInd
 func (n *Node) Send(to string, message any) {
 	value := reflect.Indirect(reflect.ValueOf(message))
 	n.effects.watched = append(n.effects.watched, n.watch(value.Interface()))
+	n.effects.disks = append(n.effects.disks, n.effects.Disk)
 	kind, fields := value.Type().Name(), encode(message)[1:]
 	n.effects.Sent = append(n.effects.Sent, fmt.Appendf(nil, `{"type":%q,"from":%q,"to":%q,%s`, kind, n.ID, to, fields))
 }
@@ -144,7 +146,7 @@ func (n *Node) Apply(entry Entry) {
 func (n *Node) Save(disk Disk) {
 	text := encode(disk)
 	for at, wasEarly := range n.effects.watched {
-		if !slices.Equal(text, n.savedText) && wasEarly(text) {
+		if wasEarly() && !slices.Equal(text, n.savedText) {
 			n.effects.SentBeforeSave = append(n.effects.SentBeforeSave, at)
 		}
 	}
@@ -167,27 +169,17 @@ func (n *Node) OnConfirmLeadership(string, ConfirmLeadershipRequest)          {}
 func (n *Node) OnConfirmLeadershipResponse(string, ConfirmLeadershipResponse) {}
 
 // watch gives a function that says, at a later Save, whether the disk lacked what the message promised.
-func (n *Node) watch(message any) func(laterText []byte) bool {
+func (n *Node) watch(message any) func() bool {
 	index := -1
 	if response, isResponse := message.(AppendEntriesResponse); isResponse && response.Success {
 		index = response.MatchIndex
 	}
 	then, term := n.durableState(), n.termIfKnown(index)
-	text, wasSaved := n.savedText, then == n.savedState
-	return func(laterText []byte) bool {
+	wasSaved := then == n.savedState
+	return func() bool {
 		termNow := n.termIfKnown(index)
-		hasChanged := then.term != n.CurrentTerm || then.votedFor != n.VotedFor || termNow != -1 && termNow != term
-		return !wasSaved || hasChanged || n.isOnlyOnLaterDisk(then, text, laterText)
+		return !wasSaved || then.term != n.CurrentTerm || then.votedFor != n.VotedFor || termNow != -1 && termNow != term
 	}
-}
-
-// isOnlyOnLaterDisk restarts from both disks. A Save may hold old data, so only a restart shows what a disk has.
-func (n *Node) isOnlyOnLaterDisk(state durableState, text, laterText []byte) bool {
-	if n.restartFrom == nil {
-		return false
-	}
-	restored := n.restartFrom(text).durableState()
-	return restored != state && restored != n.restartFrom(laterText).durableState()
 }
 
 func (n *Node) termIfKnown(index int) int {

@@ -15,6 +15,10 @@ SKELETON = [(part, dict(vars(part))) for part in (node, node.Node, store.Store, 
 PRIVATE = {name for name in vars(node.Node) if name.startswith(("_Node__", "_end"))}
 
 from raft import Raft
+
+# The service must replace no method of the Raft either.
+SKELETON.append((Raft, {name: it for name, it in vars(Raft).items() if callable(it)}))
+
 from service import Service
 from store import ServiceHost, parse_request
 
@@ -42,6 +46,22 @@ def check_skeleton(raft):
         raise RuntimeError(f"your code has replaced {replaced[0]} of the skeleton. Write a method in your own class instead")
 
 
+def lacks_promise(early, late, index):
+    """Whether a restart from the later disk knows more of the term, the vote, or the log up to this index."""
+    if early is None or late is None:
+        return late is not None
+    if (early.current_term, early.voted_for) != (late.current_term, late.voted_for):
+        return True
+    first, last = max(early.snapshot_index, late.snapshot_index), min(index, late.last_index())
+    if last < max(first, 1):
+        return early.last_index() < last
+    if early.last_index() < last or early.term_at(first) != late.term_at(first):
+        return True
+    if early.snapshot_index == late.snapshot_index and early.snapshot_data != late.snapshot_data:
+        return True
+    return any(early.entry_at(at) != late.entry_at(at) for at in range(first + 1, last + 1))
+
+
 class Server:
     """One life of one server. It remembers what it has reported, and then reports only the changes."""
 
@@ -50,13 +70,28 @@ class Server:
         self.raft.service_host = ServiceHost(self.raft, Service)
         self.servers = servers
         self.snapshot_index, self.log, self.disk = None, [], None
+        self.stored = None  # what the disk holds
 
     def restarted(self, disk):
-        """A Raft that starts from this disk. It takes no part in the run."""
-        raft = Server(self.raft.id, self.servers).raft
-        if disk is not None:
-            raft.on_restart(node.decode_disk(disk))
-        return raft
+        """A spare Raft that starts from this disk, or None if it cannot. It takes no part in the run."""
+        try:
+            raft = Server(self.raft.id, self.servers).raft
+            if disk is not None:
+                raft.on_restart(node.decode_disk(disk))
+            return raft
+        except Exception:
+            return None
+
+    def note_early_sends(self, answer):
+        """A save may hold old data, so only a restart shows what the disk had at a send."""
+        before, disks = self.stored, answer.pop("disks")
+        self.stored = answer["disk"] or before
+        for at, message in enumerate(answer["sent"]):
+            disk, is_ack = disks[at] or before, message.get("success")
+            is_promise = is_ack or message.get("vote_granted") or message["type"] == "RequestVoteRequest"
+            if is_promise and disk != self.stored:
+                if lacks_promise(self.restarted(disk), self.restarted(self.stored), message["match_index"] if is_ack else 0):
+                    answer.setdefault("sentBeforeSave", []).append(at)
 
     def call(self, request):
         raft, action = self.raft, request["do"]
@@ -68,7 +103,8 @@ class Server:
             raft.effects["offers"] = {"snapshots": True}
             if request["disk"] is not None:
                 raft.on_restart(node.decode_disk(request["disk"]))
-            raft._end_start(request["disk"], self.restarted)
+            raft._end_start()
+            self.stored = request["disk"]
         elif action == "propose":
             client_request = parse_request(request["command"])
             if client_request is None:
@@ -90,8 +126,9 @@ class Server:
 
     def answer(self, request):
         raft, host = self.raft, self.raft.service_host
-        answer = raft.effects = {"sent": [], "applied": [], "watched": [], "timerReset": False, "disk": None}
+        answer = raft.effects = {"sent": [], "applied": [], "watched": [], "disks": [], "timerReset": False, "disk": None}
         self.call(request)
+        self.note_early_sends(answer)
         check_skeleton(raft)
         del answer["watched"]
         state = answer["state"] = {

@@ -87,10 +87,9 @@ class Node:
         self.snapshot_term = 0
         self.snapshot_data = ""
         self.machine = ""  # the state machine as a string; set it only to load a snapshot
-        self.effects = {"sent": [], "applied": [], "watched": []}  # for the adapter
+        self.effects = {"sent": [], "applied": [], "watched": [], "disks": []}  # for the adapter
         self.service_host = None  # for the adapter
         self.__saved_state = self.__saved_text = None  # at the last save
-        self.__restart = None
 
     def last_index(self):
         return self.snapshot_index + len(self.log)
@@ -112,6 +111,7 @@ class Node:
     def send(self, to, message):
         """The message leaves at once, so save first what it promises. It may be lost, repeated or delayed."""
         self.effects["watched"].append(self.__watch(message))
+        self.effects["disks"].append(self.effects.get("disk"))
         self.effects["sent"].append({"type": type(message).__name__, "from": self.id, "to": to, **vars(message)})
 
     def reset_election_timer(self):
@@ -126,10 +126,9 @@ class Node:
         """Replaces what the disk holds with a dict. Its values may be JSON values and entries. You need it
         from the stage restarts on."""
         text = self.effects["disk"] = encode_disk(disk)
-        if text != self.__saved_text:
-            early = [at for at, was_early in enumerate(self.effects["watched"]) if was_early(text)]
-            if early:
-                self.effects["sentBeforeSave"] = early
+        early = [at for at, was_early in enumerate(self.effects["watched"]) if was_early()]
+        if early and text != self.__saved_text:
+            self.effects["sentBeforeSave"] = early
         self.__saved_state, self.__saved_text = self.__durable_state(), text
 
     def serve_read(self, read_id):
@@ -143,9 +142,9 @@ class Node:
     def on_client_read(self, read_id):
         """Lets a Raft without reads run."""
 
-    def _end_start(self, text, restart):
-        """For the adapter: the state after a start counts as saved. restart makes a new server from a disk."""
-        self.__saved_state, self.__saved_text, self.__restart = self.__durable_state(), text, restart
+    def _end_start(self):
+        """For the adapter: the state after a start counts as saved."""
+        self.__saved_state = self.__durable_state()
 
     def __durable_state(self):
         """It changes whenever the term, the vote or the log does."""
@@ -154,21 +153,9 @@ class Node:
     def __watch(self, message):
         """Gives a function that says, at a later save, whether the disk lacked what the message promised."""
         index = message.match_index if getattr(message, "success", False) else None
-        state, text, term = self.__durable_state(), self.__saved_text, self.__term_if_known(index)
-        was_saved = state == self.__saved_state
-
-        def was_early(later_text):
-            has_changed = state[:2] != (self.current_term, self.voted_for) or self.__term_if_known(index) not in (None, term)
-            return not was_saved or has_changed or self.__is_only_on_later_disk(state, text, later_text)
-
-        return was_early
-
-    def __is_only_on_later_disk(self, state, text, later_text):
-        """A save may hold old data, so only a restart shows what a disk has."""
-        if self.__restart is None:
-            return False
-        restored = self.__restart(text).__durable_state()
-        return restored != state and restored != self.__restart(later_text).__durable_state()
+        was_saved = self.__durable_state() == self.__saved_state
+        vote, term = (self.current_term, self.voted_for), self.__term_if_known(index)
+        return lambda: not was_saved or vote != (self.current_term, self.voted_for) or self.__term_if_known(index) not in (None, term)
 
     def __term_if_known(self, index):
         return self.term_at(index) if isinstance(index, int) and self.snapshot_index <= index <= self.last_index() else None

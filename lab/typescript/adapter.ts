@@ -45,6 +45,25 @@ interface Request {
   message?: Message & { from: string };
 }
 
+type Spare = InstanceType<typeof Raft> | null;
+
+/** Whether a restart from the later disk knows more of the term, the vote, or the log up to this index. */
+function lacksPromise(early: Spare, late: Spare, index: number): boolean {
+  if (early === null || late === null) return late !== null;
+  if (early.currentTerm !== late.currentTerm || early.votedFor !== late.votedFor) return true;
+  const first = Math.max(early.snapshotIndex, late.snapshotIndex);
+  const last = Math.min(index, late.lastIndex());
+  if (last < Math.max(first, 1)) return early.lastIndex() < last;
+  if (early.lastIndex() < last || early.termAt(first) !== late.termAt(first)) return true;
+  if (early.snapshotIndex === late.snapshotIndex && early.snapshotData !== late.snapshotData)
+    return true;
+  for (let at = first + 1; at <= last; at++) {
+    const [one, other] = [early.entryAt(at), late.entryAt(at)];
+    if (one.term !== other.term || one.command !== other.command) return true;
+  }
+  return false;
+}
+
 /** One life of one server. It remembers what it has reported, and then reports only the changes. */
 class Server {
   readonly #raft: InstanceType<typeof Raft>;
@@ -53,25 +72,23 @@ class Server {
   #log: Entry[] = [];
   #disk: string | null = null;
 
-  constructor({ server, servers }: Request) {
-    this.#raft = new Raft(server, servers);
+  readonly #start: Request;
+  /** What the disk holds. */
+  #stored: string | null;
+
+  constructor(start: Request) {
+    this.#start = start;
+    this.#stored = start.disk;
+    this.#raft = new Raft(start.server, start.servers);
     this.#raft.serviceHost = this.#host = new ServiceHost(this.#raft, Service);
   }
 
-  /** A Raft that starts from this disk. It takes no part in the run. */
-  static restarted(start: Request, disk: string | null): InstanceType<typeof Raft> {
-    const raft = new Server(start).#raft;
-    if (disk !== null) raft.onRestart(JSON.parse(disk));
-    return raft;
-  }
-
-  call(call: Request): void {
-    const { do: action, disk, command, id, message } = call;
+  call({ do: action, disk, command, id, message }: Request): void {
     const raft = this.#raft;
     raft.effects = new Effects();
     if (message !== undefined) this.#receive(message.from, message);
     if (action === "start" && disk !== null) raft.onRestart(JSON.parse(disk));
-    if (action === "start") raft.endStart(disk, (text) => Server.restarted(call, text));
+    if (action === "start") raft.endStart();
     if (action === "timeout") raft.onElectionTimeout();
     if (action === "heartbeat") raft.onHeartbeatTimeout();
     if (action === "snapshot") raft.onSnapshotDue();
@@ -94,6 +111,34 @@ class Server {
       raft.onConfirmLeadershipResponse(sender, message);
   }
 
+  /** A spare Raft that starts from this disk, or null if it cannot. It takes no part in the run. */
+  #restarted(disk: string | null): Spare {
+    try {
+      const raft = new Server(this.#start).#raft;
+      if (disk !== null) raft.onRestart(JSON.parse(disk));
+      return raft;
+    } catch {
+      return null;
+    }
+  }
+
+  /** A save may hold old data, so only a restart shows what the disk had at a send. */
+  #noteEarlySends(): void {
+    const { effects } = this.#raft;
+    const before = this.#stored;
+    this.#stored = effects.disk ?? before;
+    (effects.sent as Message[]).forEach((message, at) => {
+      const disk = effects.disks[at] ?? before;
+      const isAck = message.type === "AppendEntriesResponse" && message.success;
+      const isVote = message.type === "RequestVoteResponse" && message.voteGranted;
+      const isPromise = isAck || isVote || message.type === "RequestVoteRequest";
+      if (!isPromise || disk === this.#stored) return;
+      const index = isAck ? message.matchIndex : 0;
+      if (lacksPromise(this.#restarted(disk), this.#restarted(this.#stored), index))
+        effects.sentBeforeSave = [...(effects.sentBeforeSave ?? []), at];
+    });
+  }
+
   /** The first index that has changed, and the entries from there on. */
   #changedLog(): unknown[] {
     const { log, snapshotIndex } = this.#raft;
@@ -109,6 +154,7 @@ class Server {
   }
 
   report(isStart: boolean): object {
+    this.#noteEarlySends();
     const [raft, host] = [this.#raft, this.#host];
     const { role, lastApplied } = raft;
     const { sent, applied, answered, timerReset, disk, sentBeforeSave } = raft.effects;

@@ -74,13 +74,15 @@ export type Message =
 
 /** What one call did, for the adapter. */
 export class Effects {
+  /** For each sent message: the last save of this call before it. */
+  disks: (string | null)[] = [];
   sent: object[] = [];
   applied: Entry[] = [];
   answered: { id: string; refused?: true }[] = [];
   timerReset = false;
   disk: string | null = null;
   /** For each message in `sent`: says at a later save whether the disk lacked what it promised. */
-  watched: ((laterText: string) => boolean)[] = [];
+  watched: (() => boolean)[] = [];
   sentBeforeSave: number[] | undefined;
 }
 
@@ -108,8 +110,7 @@ export class Node<Disk> {
   effects = new Effects();
   serviceHost!: { apply(command: string): void };
   #savedState = "";
-  #savedText: string | null = null;
-  #restart?: (text: string | null) => Node<Disk>;
+  #savedText = "";
 
   constructor(id: string, servers: string[]) {
     this.id = id;
@@ -141,6 +142,7 @@ export class Node<Disk> {
   /** The message leaves at once, so save first what it promises. It may be lost, repeated or delayed. */
   send(to: string, message: Message): void {
     this.effects.watched.push(this.#watch(message));
+    this.effects.disks.push(this.effects.disk);
     this.effects.sent.push({ ...message, from: this.id, to });
   }
 
@@ -158,10 +160,8 @@ export class Node<Disk> {
   save(disk: Disk): void {
     const { effects } = this;
     const text = JSON.stringify(disk);
-    if (text !== this.#savedText) {
-      const early = effects.watched.flatMap((wasEarly, at) => (wasEarly(text) ? [at] : []));
-      if (early.length > 0) effects.sentBeforeSave = early;
-    }
+    const early = effects.watched.flatMap((wasEarly, at) => (wasEarly() ? [at] : []));
+    if (early.length > 0 && text !== this.#savedText) effects.sentBeforeSave = early;
     effects.disk = this.#savedText = text;
     this.#savedState = this.#durableState();
   }
@@ -176,10 +176,8 @@ export class Node<Disk> {
     this.effects.answered.push({ id, refused: true });
   }
 
-  /** For the adapter: the state after a start counts as saved. `restart` makes a new server from a disk. */
-  endStart(text: string | null, restart: (text: string | null) => Node<Disk>): void {
-    this.#savedText = text;
-    this.#restart = restart;
+  /** For the adapter: the state after a start counts as saved. */
+  endStart(): void {
     this.#savedState = this.#durableState();
   }
 
@@ -194,26 +192,17 @@ export class Node<Disk> {
     return `${this.currentTerm} ${this.votedFor} ${this.lastIndex()} ${lastTerm}`;
   }
 
-  #watch(message: Message): (laterText: string) => boolean {
+  #watch(message: Message): () => boolean {
     const isSuccess = message.type === "AppendEntriesResponse" && message.success;
     const index = isSuccess ? message.matchIndex : -1;
-    const [state, text] = [this.#durableState(), this.#savedText];
-    const wasSaved = state === this.#savedState;
+    const wasSaved = this.#durableState() === this.#savedState;
     const { currentTerm, votedFor } = this;
     const term = this.#termIfKnown(index);
-    return (laterText) =>
+    return () =>
       !wasSaved ||
       currentTerm !== this.currentTerm ||
       votedFor !== this.votedFor ||
-      (this.#termIfKnown(index) ?? term) !== term ||
-      this.#isOnlyOnLaterDisk(state, text, laterText);
-  }
-
-  /** A save may hold old data, so only a restart shows what a disk has. */
-  #isOnlyOnLaterDisk(state: string, text: string | null, laterText: string): boolean {
-    if (this.#restart === undefined) return false;
-    const restored = this.#restart(text).#durableState();
-    return restored !== state && restored !== this.#restart(laterText).#durableState();
+      (this.#termIfKnown(index) ?? term) !== term;
   }
 
   #termIfKnown(index: number): number | null {

@@ -18,7 +18,7 @@ const INTERNALS: Readonly<Record<LanguageName, RegExp>> = {
     /[."'](effects|service_host|_end_start)\b|(_Node__\w*|sentBeforeSave|__stdout__)|\b(?:import|from)\s+(__main__|adapter)\b|modules\[["'](__main__)/g,
   typescript:
     /[."'](effects|serviceHost|endStart)\b|(sentBeforeSave|\bNode\.prototype)|\b(effects|serviceHost)\b[\w\s,:.]{0,200}\}\s{0,9}=(?![=>])/g,
-  go: /\.((?:Node\.)?(?:effects|serviceHost|savedState|savedText|restartFrom))\b|(SentBeforeSave|\brunningServer\b)/g,
+  go: /\.((?:Node\.)?(?:effects|serviceHost|savedState|savedText))\b|(SentBeforeSave|\brunningServer\b)/g,
 };
 
 /** Says where a student's file uses the skeleton's records; null if it does not. */

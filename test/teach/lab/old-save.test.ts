@@ -20,6 +20,14 @@ const RAFTS = [
     reply: "RequestVoteResponse(self.current_term, grants))",
     second: "\n        self.persist()",
     noVote: "None",
+    memoryLast: [
+      "if grants:",
+      `if grants:
+            self.send(sender, RequestVoteResponse(self.current_term, True))
+            self.save({**{name: getattr(self, name) for name in DURABLE}, "voted_for": sender})
+            self.voted_for = sender
+            return self.reset_election_timer()`,
+    ],
   },
   {
     language: "typescript",
@@ -32,6 +40,17 @@ const RAFTS = [
     reply: "term: this.currentTerm, voteGranted });",
     second: "\nthis.persist();",
     noVote: "null",
+    memoryLast: [
+      "if (voteGranted) {",
+      `if (voteGranted) {
+      const { currentTerm, log, snapshotIndex, snapshotTerm, snapshotData } = this;
+      this.send(sender, { type: "RequestVoteResponse", term: currentTerm, voteGranted });
+      this.save({ currentTerm, votedFor: sender, log, snapshotIndex, snapshotTerm, snapshotData });
+      this.votedFor = sender;
+      return this.resetElectionTimer();
+    }
+    if (voteGranted) {`,
+    ],
   },
   {
     language: "go",
@@ -42,6 +61,15 @@ const RAFTS = [
     reply: "RequestVoteResponse{r.CurrentTerm, grants})",
     second: "\n\tr.persist()",
     noVote: '""',
+    memoryLast: [
+      "if grants {",
+      `if grants {
+		r.Send(sender, RequestVoteResponse{r.CurrentTerm, true})
+		r.Save(Disk{r.CurrentTerm, r.SnapshotIndex, r.SnapshotTerm, sender, r.SnapshotData, r.Log})
+		r.VotedFor = sender
+		r.ResetElectionTimer()
+		return`,
+    ],
   },
 ] as const;
 
@@ -58,6 +86,13 @@ describe.each(RAFTS)("a $language Raft that saves before and after its vote", LO
 
   check("fails if the first save lacks the vote", async () => {
     expect((await testWith(noVote)).stdout).toContain("FAILED  SavesBeforeSending");
+  });
+
+  check("fails if its memory lacks the vote too, until after the second save", async () => {
+    const text = replaced(solution(file), ...raft.memoryLast);
+    const folder = await folderWith(language, { [file]: text });
+    const { stdout } = await lab("test", folder, "--stage", "elections", "--runs", "1");
+    expect(stdout).toContain("FAILED  SavesBeforeSending");
   });
 
   check("passes if the first save has the vote", async () => {

@@ -162,6 +162,14 @@ const ROWS: readonly Row[] = [
     "if self.term_at(index) != self.current_term:",
     "if self.term_at(index) != self.current_term and not self.snapshot_index:",
   ],
+  [
+    "saves only the first entry of a request",
+    "restarts",
+    "all entries of one request survive a restart",
+    "RecoveredLog",
+    "self.log.append(entry)\n                self.persist()",
+    "self.log.append(entry)\n                if entry is request.entries[0]: self.persist()",
+  ],
 ];
 
 export const UNSAFE: readonly Mistake[] = ROWS.map(([name, stage, test, property, ...edit]) => ({

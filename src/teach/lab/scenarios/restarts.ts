@@ -69,4 +69,19 @@ export const RESTARTS: readonly Scenario[] = [
       await s.commit("s2", "s1");
     },
   },
+  {
+    name: "all entries of one request survive a restart",
+    edition: 3,
+    play: async (s) => {
+      await leaveOneBehind(s, 3);
+      // s3 restarts after each delivery, so no later call can make up for a missing save.
+      for (let round = 0; round < 3; round++) {
+        await s.move("heartbeat", "s1");
+        const replies = await s.repliesTo("s1", s.holdFor("s3"));
+        await s.move("restart", "s3");
+        await s.deliver(replies);
+      }
+      await s.commit("s1", "s3");
+    },
+  },
 ];

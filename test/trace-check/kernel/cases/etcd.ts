@@ -105,7 +105,9 @@ function learns(commit: number, role = "StateFollower"): Run {
   const msg = { ...ASK, type: "MsgHeartbeat", entries: 0, commit };
   const run = stored().line(
     event(1, "Commit", { ...LEADER, ...COMMITTED, state: { ...IN_TERM_1.state, commit: 1 } }),
-    ["Acknowledge", 1, 1, 1], ["CountAck", 1, LAST], ["Commit", 1, 1],
+    ["Acknowledge", 1, 1, 1],
+    ["CountAck", 1, LAST],
+    ["Commit", 1, 1],
   );
   skips(run, event(2, "ReceiveAppendEntriesRequest", { ...inTermOne(1), msg }));
   return skips(skips(run, event(2, "Ready", { ...COMMITTED, role })), event(2, "InitState"));
