@@ -89,7 +89,8 @@ describe.each(RAFTS)("a $language Raft that saves before and after its vote", LO
   });
 
   check("fails if its memory lacks the vote too, until after the second save", async () => {
-    const text = replaced(solution(file), ...raft.memoryLast);
+    const [part, replacement] = raft.memoryLast;
+    const text = replaced(solution(file), part, replacement);
     const folder = await folderWith(language, { [file]: text });
     const { stdout } = await lab("test", folder, "--stage", "elections", "--runs", "1");
     expect(stdout).toContain("FAILED  SavesBeforeSending");

@@ -84,7 +84,7 @@ export class LabJudge implements ExtraJudge {
     const terms = this.#terms[host.serverIndex] ?? [];
     this.#terms[host.serverIndex] = terms;
     log?.entries.forEach(({ term }, at) => {
-      terms[log.from + at] = term;
+      terms[log.from + at] = term ?? 0;
     });
     return terms;
   }
