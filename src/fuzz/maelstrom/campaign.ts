@@ -10,7 +10,7 @@ import type { Judgement } from "./progress.ts";
 import type { Corrections } from "./reading/corrections.ts";
 import { Dialect } from "./reading/dialect.ts";
 import { type LoggedLine, type Reading, writeWireTrace } from "./reading/wire-trace.ts";
-import { type RunOutcome, runNodes } from "./run.ts";
+import { type RunOptions, type RunOutcome, runNodes } from "./run.ts";
 import {
   LinesFile,
   newRunFolder,
@@ -20,7 +20,7 @@ import {
 } from "./run-folder.ts";
 import { REAL_CLOCK } from "./timers.ts";
 
-export interface CampaignOptions {
+export interface CampaignOptions extends Pick<RunOptions, "service"> {
   /** For the system's shell. */
   readonly command: string;
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -40,6 +40,8 @@ export interface CampaignOptions {
   readonly corrections: Corrections;
   readonly allow: readonly string[];
   readonly signal: AbortSignal;
+  /** Adds what only the files of a run show. */
+  amend?(run: JudgedRun): JudgedRun;
   onRun(run: JudgedRun): void;
 }
 
@@ -100,6 +102,7 @@ export async function runCampaign(options: CampaignOptions): Promise<readonly Ju
         }
         run = await runOnce(options, { ...plan, sharesFolder });
       }
+      run = options.amend?.(run) ?? run;
       electionTimeout ??= run.electionTimeout;
       isOver ||= isBadInput(run) || run.messages.isUnread || run.nodeFault?.kind === "NeverFloods";
       runs.push(run);

@@ -38,6 +38,8 @@ export class Network {
   blocks = NONE;
   /** Of a thousand blocked messages, how many try again later. */
   retryRate = 0;
+  /** Is called for each message that will not arrive. */
+  onLost: (packet: Packet) => void = () => {};
   readonly counts: Record<Fault, number> = {
     lose: 0,
     repeat: 0,
@@ -65,6 +67,7 @@ export class Network {
   send(packet: Packet): void {
     if (this.#random.happens(this.rates.lose)) {
       this.counts.lose++;
+      this.onLost(packet);
       return;
     }
     // A forwarded request of a client would run twice. Maelstrom never repeats one, so nodes
@@ -90,7 +93,8 @@ export class Network {
     for (const packet of released) {
       const isTooLate = this.#timers.now - packet.sentAt > MAX_DELAY * this.timeout;
       this.counts[isTooLate ? "lose" : "delay"]++;
-      if (!isTooLate) this.#deliver(packet);
+      if (isTooLate) this.onLost(packet);
+      else this.#deliver(packet);
     }
   }
 
@@ -122,6 +126,7 @@ export class Network {
     const most = Math.min(left, this.timeout * this.#random.pick([0.1, 0.3, 1, MAX_DELAY]));
     if (most >= 1)
       this.#timers.after(1 + this.#random.below(Math.floor(most)), () => this.#arrive(packet));
+    else this.onLost(packet);
   }
 
   /** A hold comes before a block. A blocked packet is lost, unless it tries again. */
@@ -129,6 +134,7 @@ export class Network {
     if (this.#holds(packet)) this.#held.push(packet);
     else if (!this.blocks(packet)) this.#deliver(packet);
     else if (this.#random.happens(this.retryRate)) this.#arriveLate(packet);
+    else this.onLost(packet);
   }
 
   #deliver(packet: Packet): void {

@@ -30,9 +30,16 @@ export interface Envelope {
   readonly body: Body;
 }
 
-/** What a node did that ends the run. The first three kinds are bugs, and the others bad input. */
+/** What a node did that ends the run. The last two kinds are bad input, and the others bugs. */
 export interface NodeFault {
-  readonly kind: "NeverExits" | "NeverFloods" | "KeepsProtocol" | "endsAtStart" | "protocol";
+  readonly kind:
+    | "NeverExits"
+    | "NeverFloods"
+    | "NeverRaces"
+    | "KeepsInterface"
+    | "KeepsProtocol"
+    | "endsAtStart"
+    | "protocol";
   readonly server: string;
   readonly message: string;
 }

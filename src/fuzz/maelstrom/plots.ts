@@ -3,6 +3,7 @@ import type { Random } from "../sim/random.ts";
 import { type Choice, type Fault, MAX_DELAY, type Network, NONE } from "./network.ts";
 import type { Nodes } from "./nodes.ts";
 import type { Moment, Observer } from "./observer.ts";
+import type { Service } from "./service.ts";
 import type { Timers } from "./timers.ts";
 
 /** What plots act on. */
@@ -13,6 +14,7 @@ export interface Stage {
   readonly timers: Timers;
   readonly random: Random;
   readonly faults: ReadonlySet<Fault>;
+  readonly service: Service | null;
   /** A client sends this server a write. */
   write(server: string): void;
   /** Whether clients hold their requests back. */

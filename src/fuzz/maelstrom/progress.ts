@@ -35,6 +35,7 @@ export async function awaitProgress(
   observer.replies = { quick: 0, slow: 0 };
   observer.slowAfter = timeout / 4;
   clients.lastError = null;
+  const watch = stage.service?.watchProgress();
   let lateSteps = 0;
   // It counts steps and not seconds, so the time in which Lockstep does not run is not counted.
   for (let count = 0; count < steps; count++) {
@@ -42,12 +43,14 @@ export async function awaitProgress(
     const due = timers.now + step;
     await timers.sleep(step);
     // Both are numbers of requests. So a late answer to an earlier write does not count.
-    if (clients.lastWritten > before)
+    if (clients.lastWritten > before && !watch?.lacks())
       return { verdict: "holds", explanation: `a write was served ${seconds()} ${when}` };
     if (timers.now - due > timeout / 4) lateSteps++;
   }
-  // The nodes run in real time. Two excuses are ruled out before they are blamed.
-  const fact = `no server acknowledged a write in ${seconds()} ${when}, with all links working`;
+  // The nodes run in real time. Excuses are ruled out before they are blamed.
+  const isServed = clients.lastWritten > before;
+  const lack = (isServed && watch?.lacks()) || "no server acknowledged a write";
+  const fact = `${lack} in ${seconds()} ${when}, with all links working`;
   const { quick, slow } = observer.replies;
   if (lateSteps > MAX_LATE_SHARE * steps || slow > MAX_LATE_SHARE * (quick + slow)) {
     const why = "But the nodes or the machine were slow. Try fewer --workers or --servers";
@@ -57,12 +60,16 @@ export async function awaitProgress(
     const why = "But a leader was still looking for the end of a follower's log";
     return { verdict: "undecided", explanation: `${fact}. ${why}` };
   }
+  const excuse = watch?.excuse();
+  if (excuse) return { verdict: "undecided", explanation: `${fact}. ${excuse}` };
   const { leader } = observer;
   const details = [
     leader ? `The last leader was ${leader.server}, in term ${leader.term}` : "No leader was seen",
-    clients.lastError
-      ? `The last answer was ${excerpt(JSON.stringify(clients.lastError))}`
-      : "No write got an answer",
+    ...(watch?.details() ?? [
+      clients.lastError
+        ? `The last answer was ${excerpt(JSON.stringify(clients.lastError))}`
+        : "No write got an answer",
+    ]),
   ];
   return { verdict: "violated", explanation: [fact, ...details].join(". ") };
 }

@@ -10,11 +10,14 @@ import { Plots, type Stage } from "./plots.ts";
 import { awaitProgress, type Judgement } from "./progress.ts";
 import type { Dialect } from "./reading/dialect.ts";
 import type { LoggedLine } from "./reading/wire-trace.ts";
+import type { Service, ServiceTools } from "./service.ts";
 import { type Clock, Timers } from "./timers.ts";
 
 export interface RunOptions {
   readonly servers: number;
   readonly start: StartNode;
+  /** For processes that do not speak Maelstrom's protocol themselves. */
+  readonly service?: (tools: ServiceTools) => Service;
   readonly clock: Clock;
   readonly seed: number;
   readonly faults: ReadonlySet<Fault>;
@@ -78,19 +81,32 @@ class Run {
     const { servers, start, initSeconds, faults } = options;
     const timers = new Timers(options.clock);
     const random = new Random(options.seed);
+    const fail = (fault: NodeFault) => this.#fail(fault);
+    const service = options.service?.({ start, faults, timers, random, fail }) ?? null;
     const nodes = new Nodes(servers, {
-      start,
+      start: service?.start ?? start,
       timers,
       initSeconds,
       onMessage: (server, envelope, size) => this.#route(server, envelope, size),
       onRestart: (server) => options.log({ t: Math.round(timers.now), server, event: "restarted" }),
-      onFault: (fault) => this.#fail(fault),
+      onFault: fail,
     });
     const network = new Network(nodes, timers, random, (packet) => this.#see("received", packet));
+    network.onLost = ({ envelope }) => service?.onLost(envelope);
     const observer = new Observer(timers);
     this.#clients = new Clients(random, (envelope) => nodes.deliver(envelope));
     const write = (server: string) => this.#clients.ask(server, "write");
-    this.#stage = { nodes, network, observer, timers, random, faults, write, isQuiet: false };
+    this.#stage = {
+      nodes,
+      network,
+      observer,
+      timers,
+      random,
+      faults: service?.faults ?? faults,
+      service,
+      write,
+      isQuiet: false,
+    };
     this.#meter = options.electionTimeout === null ? new TimeoutMeter(timers) : null;
     network.timeout = options.electionTimeout ?? 0;
   }
