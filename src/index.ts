@@ -1,16 +1,6 @@
 /** `lockstep-raft` as a library: a replicated server in a few lines, with a state machine of one's own. */
 
-export type {
-  Command,
-  Entry,
-  Index,
-  Message,
-  Role,
-  Rules,
-  ServerId,
-  Snapshot,
-  Term,
-} from "./core/index.ts";
+export type * from "./core-types.ts";
 export { type AnyBackup, saveBackup } from "./server/backup/backup-file.ts";
 export { type RecoverOptions, recoverCluster } from "./server/backup/recover.ts";
 export { type Restored, type RestoreOptions, restoreBackup } from "./server/backup/restore.ts";

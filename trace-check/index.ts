@@ -23,6 +23,7 @@ export { Receipts } from "./judging/receipts.ts";
 export { createCompiledEngine, createFileEngine, Watch } from "./judging/watch.ts";
 export { type CheckTracesOptions, checkTraces, type TraceLines } from "./library.ts";
 export { lintFile } from "./lint.ts";
+export type * from "./public-types.ts";
 export { encodingOf } from "./reading/lines.ts";
 export { isTraceFile, listTraces } from "./reading/list.ts";
 export { executionsOf, type Section, sectionsOf } from "./reading/sections.ts";

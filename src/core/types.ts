@@ -22,7 +22,8 @@ export type SnapshotData = string;
 /** The three roles of a server (§5.1, Figure 4). */
 export type Role = "Follower" | "Candidate" | "Leader";
 
-interface MessageHeader {
+/** The fields that every message has. */
+export interface MessageHeader {
   /**
    * The message's id in a trace, `server:seq:k`. The sender's observer sets it; without an observer
    * it is empty. Raft never reads it.

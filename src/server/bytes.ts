@@ -6,7 +6,8 @@ import {
   checkMachine,
   wrappedAnswer,
 } from "./machine/checks.ts";
-import { MARKS, noteSnapshotOfWrapper, noteWrapper } from "./machine/snapshot-marks.ts";
+import { MARKS, noteWrapper } from "./machine/snapshot-marks.ts";
+import { noteSnapshotOfWrapper } from "./machine/wrapper-calls.ts";
 import type { Outcome } from "./running-server.ts";
 import type { AsyncStateMachine, CommandContext } from "./state-machine.ts";
 import { mapResult } from "./thenable.ts";
@@ -67,7 +68,7 @@ export class BytesMachine implements AsyncStateMachine {
   }
 
   snapshot(): Iterable<string> | Promise<Iterable<string>> {
-    noteSnapshotOfWrapper();
+    noteSnapshotOfWrapper("BytesMachine");
     return mapResult(this.#machine.snapshot(), (result) => textsOf(checkedPieces(result, BYTES)));
   }
 

@@ -3,11 +3,11 @@ import { checkMachine, TEXTS, wrappedAnswer } from "./machine/checks.ts";
 import {
   MARKS,
   markedSnapshot,
-  noteSnapshotOfWrapper,
   noteWrapper,
   restoreInParts,
   restoreWhole,
 } from "./machine/snapshot-marks.ts";
+import { noteSnapshotOfWrapper } from "./machine/wrapper-calls.ts";
 import {
   decodeSessionCommand,
   type SessionAnswer,
@@ -125,7 +125,7 @@ export class SessionMachine implements AnyStateMachine {
     };
     const head = `${PREFIX}${JSON.stringify(state)}\n`;
     // Before the inner call, whose text must not count as that of a wrapper.
-    noteSnapshotOfWrapper();
+    noteSnapshotOfWrapper("SessionMachine");
     return mapResult(markedSnapshot(this.#machine), (pieces) => withHead(head, pieces));
   }
 

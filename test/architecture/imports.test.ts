@@ -113,6 +113,7 @@ describe("data flows one way", () => {
     const outside = filesUnder("src").filter((file) => folderOf(file) === file);
     expect(outside.filter((file) => !file.startsWith("src/cli/")).sort()).toEqual([
       "src/check.ts",
+      "src/core-types.ts",
       "src/index.ts",
     ]);
   });

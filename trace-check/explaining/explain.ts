@@ -16,7 +16,7 @@ import { type Reasons, reasonOf, reasonsFor } from "./reasons.ts";
 import { specialCaseOf } from "./special-cases.ts";
 
 /** What a name means; undefined for a variable, which needs no explaining. */
-type WithMeaning = { readonly meaning: Meaning | undefined };
+export type WithMeaning = { readonly meaning: Meaning | undefined };
 
 /** The explanation of the first divergence of a trace. */
 export interface Explanation

@@ -30,7 +30,7 @@ export const HANDLER_VERSION = 1;
 export const MAX_UNSHOWN_ENTRIES = 100_000;
 
 /** Makes every field optional: a line may leave it out. */
-type Logged<Fields> = { [Name in keyof Fields]?: Fields[Name] | undefined };
+export type Logged<Fields> = { [Name in keyof Fields]?: Fields[Name] | undefined };
 
 /** An entry as it was logged. Values are canonical JSON. */
 export type LoggedEntry = Logged<{
@@ -60,7 +60,7 @@ export interface AppliedValue {
 }
 
 /** The terms and indexes that a message may have besides its own term. */
-type MessageInteger =
+export type MessageInteger =
   | `${"lastLog" | "prevLog" | "lastIncluded"}${"Index" | "Term"}`
   | ("leaderCommit" | "matchIndex" | "commit" | "commitTerm");
 

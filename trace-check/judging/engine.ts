@@ -16,7 +16,8 @@ export type DivergenceKind = "notEnabled" | "mismatch" | "violated" | "notSent";
 
 /** A value of the spec in a trace's terms: servers and commands by their names. */
 export type Value = Atom | readonly Value[] | { readonly [field: string]: Value };
-type Atom = string | number | boolean | null;
+/** A value that has no parts. */
+export type Atom = string | number | boolean | null;
 
 /** One way in which the event differs from the spec. */
 export interface Finding {

@@ -7,6 +7,7 @@ import { fieldNamed, normalizeName } from "./spelling.ts";
 
 /** The messages that a trace by handler can have. */
 export const MESSAGE_TYPES = [...MODULE.Raft.messages, ...MODULE.RaftSnapshots.messages];
+/** The type of a message in a trace by handler. */
 export type MessageType = (typeof MESSAGE_TYPES)[number];
 
 /** The names of all fields that any form of this message has, separated by spaces. */

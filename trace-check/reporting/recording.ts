@@ -23,7 +23,8 @@ export interface ServerChange {
   readonly where: string;
 }
 
-interface RecordedCall extends ServerChange {
+/** One call of a recording, and what it changed. */
+export interface RecordedCall extends ServerChange {
   readonly event: TraceEvent;
   readonly text: string;
   /** Only from the fuzzer: the move's result, what the program printed, and whether it crashed. */
@@ -32,6 +33,7 @@ interface RecordedCall extends ServerChange {
   readonly isDown?: boolean;
 }
 
+/** The calls of an execution, for a drawing. */
 export interface Recording {
   readonly name: string;
   readonly servers: readonly string[];

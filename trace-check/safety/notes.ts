@@ -79,6 +79,7 @@ export const NOTES = {
   ],
 } as const;
 
+/** A kind of difference that a report notes. */
 export type NoteKind = keyof typeof NOTES;
 
 /** One kind of difference: how many lines have it, and the first of them. */

@@ -48,6 +48,7 @@ export const SITUATIONS = {
   ),
 } as const;
 
+/** A situation that a run may reach. */
 export type Situation = keyof typeof SITUATIONS;
 
 type Pending = Pick<AdapterHost, "pendingWrites" | "pendingApplies">;

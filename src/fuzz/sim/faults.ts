@@ -22,7 +22,9 @@ export const FAULT_KINDS = [
   "memberChange",
   "handover",
 ] as const;
+/** A kind of fault that the fuzzer injects. */
 export type FaultKind = (typeof FAULT_KINDS)[number];
+/** How often each kind of fault was injected. */
 export type FaultCounts = Record<FaultKind, number>;
 
 /** Counts that are all 0. */

@@ -6,12 +6,11 @@
 import type { AnyStateMachine } from "../state-machine.ts";
 import { type MaybePromise, mapResult } from "../thenable.ts";
 import { checkedPieces, TEXTS } from "./checks.ts";
-
-type Wrapper = "SessionMachine" | "BytesMachine";
+import { type Wrapper, watchWrappers } from "./wrapper-calls.ts";
 
 /**
  * Makes a mark harmless. The wrappers of earlier releases skip it as white space. That matters for a
- * wrapper in another thread, or of another copy of this package: its text counts as a user's here.
+ * wrapper in another process, or of an earlier release: its text counts as a user's here.
  */
 const ESCAPE = "\t\r\t\r ";
 
@@ -41,20 +40,9 @@ export class MissingWrapper extends Error {}
 
 const wrappers = new WeakMap<object, Wrapper>();
 
-/**
- * How many snapshots the wrappers have begun. A program may put an object of its own around a
- * wrapper, such as one that logs. Only this count tells its text from a user's with the same mark.
- */
-let snapshotsOfWrappers = 0;
-
 /** For the constructor of a wrapper. */
 export function noteWrapper(machine: AnyStateMachine, wrapper: Wrapper): void {
   wrappers.set(machine, wrapper);
-}
-
-/** For the method `snapshot` of a wrapper. */
-export function noteSnapshotOfWrapper(): void {
-  snapshotsOfWrappers++;
 }
 
 /**
@@ -63,26 +51,25 @@ export function noteSnapshotOfWrapper(): void {
  * @throws WrongResult, or the state machine's error; also while the pieces are read
  */
 export function markedSnapshot(machine: AnyStateMachine): MaybePromise<Iterable<string>> {
-  const before = snapshotsOfWrappers;
+  const calledWrappers = watchWrappers();
   return mapResult(machine.snapshot(), (result) =>
-    escaped(machine, checkedPieces(result, TEXTS), snapshotsOfWrappers !== before),
+    escaped(machine, checkedPieces(result, TEXTS), calledWrappers()),
   );
 }
 
 function* escaped(
   machine: AnyStateMachine,
   pieces: Iterable<string>,
-  hasCalledWrapper: boolean,
+  called: readonly Wrapper[],
 ): Generator<string> {
-  const before = snapshotsOfWrappers;
+  const calledLater = watchWrappers();
   // Null once it has been yielded.
   let beginning: string | null = "";
   const withEscape = (text: string): string => {
     const mark = markOf(text);
     if (mark === null || wrappers.get(machine) === mark) return text;
     // A generator calls its wrapper only when the first piece is taken.
-    const isOfWrapper = hasCalledWrapper || snapshotsOfWrappers !== before;
-    if (!isOfWrapper || !isWrapper(mark)) {
+    if (!isWrapper(mark) || ![...called, ...calledLater()].includes(mark)) {
       const escapedMark = MARKS[ESCAPED[mark]];
       return escapedMark + text.slice(escapedMark.length - ESCAPE.length);
     }

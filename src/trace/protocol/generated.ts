@@ -182,9 +182,12 @@ export const MODULE = {
 } as const;
 
 export type ModuleName = keyof typeof MODULE;
+/** The name of an action of the spec. */
 export type ActionName = (typeof ACTIONS)[number];
+/** The type of a message. */
 export type MessageName = (typeof MESSAGES)[number];
 export type VariableName = (typeof VARIABLES)[number];
+/** The name of a variable that a trace logs. */
 export type LoggedVariable = (typeof LOGGED_VARIABLES)[number];
 export type RuleName = (typeof RULES)[number];
 export type ParameterName = (typeof PARAMETERS)[number];

@@ -19,7 +19,7 @@ test("docs/api-reference.md has the signature of every export, and its doc comme
   expect(reference).not.toMatch(/@internal|#private/);
 });
 
-test.each(["", "/core", "/state-machine", "/trace"].map((path) => `lockstep-raft${path}`))(
+test.each([...entries.keys()])(
   "every type in a signature of %s can be imported from there",
   (entry) => {
     expect(typesMissingFrom(entries.get(entry) ?? [])).toEqual([]);
@@ -28,7 +28,10 @@ test.each(["", "/core", "/state-machine", "/trace"].map((path) => `lockstep-raft
 
 test.each([
   ["lockstep-raft", "Metric"],
+  ["lockstep-raft", "AppendEntriesRefusal"],
+  ["lockstep-raft/check", "Finding"],
   ["lockstep-raft/core", "RaftRulesOf"],
+  ["lockstep-raft/state-machine", "Index"],
   ["lockstep-raft/trace", "MessageName"],
 ])("it is found if %s leaves out %s", (entry, left) => {
   const exports = entries.get(entry)?.filter(({ name }) => name !== left) ?? [];

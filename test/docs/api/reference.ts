@@ -7,9 +7,9 @@ const INTRODUCTION = `# API reference
 
 This page is made from the declarations and doc comments in the code. [Embedding](embedding.md) shows how to use the most important exports.`;
 
-const UNEXPORTED = `## Types that are not exported
+const UNEXPORTED = `## Constants that are not exported
 
-The signatures above name these types. You cannot import them. Your editor shows the types that they name in turn.`;
+Each entry point exports every type that its signatures lead to. Some of these types are derived from the following constants.`;
 
 /** An export, or a type that one names. Overloads of a function are several declarations. */
 export interface Described {
@@ -50,17 +50,16 @@ export function apiReference(entries: ReadonlyMap<string, readonly Described[]>)
   for (const [entry, exports] of entries) {
     parts.push(`## ${entry}`);
     const again = exports.filter(
-      ({ declarations: [first] }) =>
-        shown.has(first) || (isOfCore(first) && !entry.endsWith("/core")),
+      ({ declarations: [first] }) => shown.has(first) || isOfOtherEntry(first, entry),
     );
-    const names = again.map(({ name }) => `\`${name}\``).join(", ");
+    const names = again.map(nameWithOrigin).join(", ");
     if (again.length > 0)
       parts.push(`It also exports these, which another section describes: ${names}.`);
     const own = exports.filter((each) => !again.includes(each));
     parts.push(...own.map(section));
     for (const { declarations } of own) shown.add(declarations[0]);
   }
-  parts.push(UNEXPORTED, ...unexportedTypes([...entries.values()].flat()).map(section));
+  parts.push(UNEXPORTED, ...unexportedConstants([...entries.values()].flat()).map(section));
   return `${parts.join("\n\n")}\n`;
 }
 
@@ -116,31 +115,26 @@ function tagsOf({ declarations }: Described): string {
     .join("\n");
 }
 
-/** The package's own types that the signatures of the exports name. */
-function unexportedTypes(exports: readonly Described[]): readonly Described[] {
+/** The package's own constants that the signatures of the exports name, after `typeof`. */
+function unexportedConstants(exports: readonly Described[]): readonly Described[] {
   const exported = exports.flatMap(({ declarations }) => declarations);
   return [...new Set(exported.flatMap(declarationsNamedBy))]
-    .filter((declaration) => !isAmong(exported, declaration))
+    .filter((declaration) => !exported.includes(declaration))
     .flatMap((each) => (Node.hasName(each) ? { name: each.getName(), declarations: [each] } : []))
     .sort(byName);
 }
 
-/**
- * The types that the exports of one entry point lead to, step by step, and that it does not export.
- * Other entry points leave the parts of a core's type to `lockstep-raft/core`.
- */
+/** The types that the exports of one entry point lead to, step by step, and that it does not export. */
 export function typesMissingFrom(exports: readonly Described[]): readonly string[] {
-  const isCore = exports.every(({ declarations: [first] }) => isOfCore(first));
   const exported = exports.flatMap(({ declarations }) => declarations);
   const reached = new Set(exported);
   // A set also visits what is added during the loop.
   for (const node of reached) {
-    if (isCore || !isOfCore(node))
-      for (const named of declarationsNamedBy(node)) reached.add(named);
+    for (const named of declarationsNamedBy(node)) reached.add(named);
   }
   return (
     [...reached]
-      .filter((declaration) => !isAmong(exported, declaration))
+      .filter((declaration) => !exported.includes(declaration))
       // A constant after `typeof` is not a type.
       .filter((declaration) => !Node.isVariableDeclaration(declaration))
       .map((each) => (Node.hasName(each) ? each.getName() : each.getText()))
@@ -148,20 +142,17 @@ export function typesMissingFrom(exports: readonly Described[]): readonly string
   );
 }
 
-/** An entry point may also declare a type again, under the same name. */
-function isAmong(exported: readonly Node[], declaration: Node): boolean {
-  if (exported.includes(declaration)) return true;
-  return exported.some(
-    (each) =>
-      Node.isTypeAliasDeclaration(each) &&
-      each.getSourceFile().getBaseName() === "index.d.ts" &&
-      Node.hasName(declaration) &&
-      each.getName() === declaration.getName(),
-  );
+/** Whether the entry point of the declaration's own folder is another one. That one describes it. */
+function isOfOtherEntry(declaration: Node | undefined, entry: string): boolean {
+  const [, folder] =
+    /\/dist\/src(\/core|\/trace)\//.exec(declaration?.getSourceFile().getFilePath() ?? "") ?? [];
+  return folder !== undefined && !entry.endsWith(folder);
 }
 
-function isOfCore(declaration: Node | undefined): boolean {
-  return declaration?.getSourceFile().getFilePath().includes("/dist/src/core/") === true;
+/** The exported name, and the declared one if it differs. */
+function nameWithOrigin({ name, declarations: [first] }: Described): string {
+  const declared = first !== undefined && Node.hasName(first) ? first.getName() : name;
+  return declared === name ? `\`${name}\`` : `\`${declared}\` as \`${name}\``;
 }
 
 function declarationsNamedBy(node: Node): readonly Node[] {
