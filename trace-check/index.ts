@@ -23,6 +23,18 @@ export { Receipts } from "./judging/receipts.ts";
 export { createCompiledEngine, createFileEngine, Watch } from "./judging/watch.ts";
 export { type CheckTracesOptions, checkTraces, type TraceLines } from "./library.ts";
 export { lintFile } from "./lint.ts";
+export { type Corrections, parseCorrections } from "./names/corrections.ts";
+export { EntryReader, listOf } from "./names/entries.ts";
+export {
+  type Body,
+  FIELDS_OF,
+  type Field,
+  isBody,
+  type Kind,
+  type Source as FieldSource,
+  sourceOf,
+} from "./names/fields.ts";
+export { fieldsOf, MessageType, proposalsFor, typeNameOf } from "./names/message-type.ts";
 export type * from "./public-types.ts";
 export { encodingOf } from "./reading/lines.ts";
 export { isTraceFile, listTraces } from "./reading/list.ts";

@@ -1,8 +1,9 @@
 /** The clients of Maelstrom's workload `lin-kv`, and the history of what they saw. */
+
+import type { Body } from "../../../trace-check/index.ts";
 import type { HistoryOperation } from "../history/linearizability.ts";
 import type { Random } from "../sim/random.ts";
 import type { Envelope } from "./nodes.ts";
-import type { Body } from "./reading/fields.ts";
 
 type Operation = HistoryOperation["operation"];
 

@@ -1,6 +1,7 @@
 /** The nodes of a run: it starts, pauses and restarts them, and checks what they write. */
+
+import { type Body, isBody } from "../../../trace-check/index.ts";
 import { excerpt } from "../adapter/protocol.ts";
-import { type Body, isBody } from "./reading/fields.ts";
 import type { Timers } from "./timers.ts";
 
 /** A process, or a mock of one. */

@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { readingLines } from "../../../src/cli/fuzz/maelstrom-reading.ts";
 import { judgeMessages } from "../../../src/fuzz/maelstrom/judges.ts";
-import { parseCorrections } from "../../../src/fuzz/maelstrom/reading/corrections.ts";
 import { type LoggedLine, writeWireTrace } from "../../../src/fuzz/maelstrom/reading/wire-trace.ts";
 import { LinesFile } from "../../../src/fuzz/maelstrom/run-folder.ts";
+import { parseCorrections } from "../../../trace-check/index.ts";
 import { dialectOf, type Json } from "./virtual.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "lockstep-maelstrom-"));
@@ -120,6 +120,16 @@ test.each<[string, Json[]]>([
       [{ type: "ok", in_reply_to: 8, ok: true }],
     ],
   ],
+  [
+    "replies whose names say nothing, to requests whose names say nothing",
+    [
+      { ...ASK, type: "canvass", msg_id: 7 },
+      [{ type: "nod", in_reply_to: 7, term: 2, granted: true }],
+      { ...APPEND, type: "sync", msg_id: 8 },
+      [{ type: "synced", in_reply_to: 8, term: 2, success: true }],
+    ],
+  ],
+  ["an entry's term under a longer name", withEntries([{ TermReceived: 2, op }])],
   [
     "one struct for all messages",
     wrapped((type, fields) => ({ ...ASK, ...VOTE, ...APPEND, ...ACK, ...fields, type })),
@@ -331,6 +341,24 @@ test.each<[string, Json[], string[]]>([
   const { sent, problems } = await read(messages, ...corrections);
   expect(problems).toEqual([]);
   expect(sent).toMatchObject(EXPECTED);
+});
+
+test("all missing fields get a proposal, which reads them", async () => {
+  const messages = [
+    { ...ASK, msg_id: 7 },
+    [{ type: "vote", in_reply_to: 7, term: 2, agreed: true }],
+    { type: APPEND.type, term: 2, decided: 0, before_epoch: 1, before: 3, entries: APPEND.entries },
+    [{ type: ACK.type, term: 2, outcome: "fits" }],
+  ];
+  const { proposals } = await read(messages);
+  expect(proposals).toEqual([
+    "voteGranted=agreed",
+    "prevLogIndex=before",
+    "prevLogTerm=before_epoch",
+    "leaderCommit=decided",
+    "success=outcome=fits",
+  ]);
+  expect(await read(messages, ...proposals)).toMatchObject({ problems: [], sent: EXPECTED });
 });
 
 test("a correction that fits nothing is refused", async () => {

@@ -1,8 +1,19 @@
 /** Reads the bodies that nodes send each other as Raft's messages, whatever their author calls them. */
-import type { Corrections } from "./corrections.ts";
-import { EntryReader, listOf } from "./entries.ts";
-import { type Body, FIELDS_OF, type Field, type Kind, type Source, sourceOf } from "./fields.ts";
-import { fieldsOf, MessageType, typeNameOf } from "./message-type.ts";
+import type { Corrections } from "../../../../trace-check/index.ts";
+import {
+  type Body,
+  EntryReader,
+  FIELDS_OF,
+  type Field,
+  type FieldSource,
+  fieldsOf,
+  type Kind,
+  listOf,
+  MessageType,
+  proposalsFor,
+  sourceOf,
+  typeNameOf,
+} from "../../../../trace-check/index.ts";
 
 /** What a message says about the run, as far as the dialect is known. It aims the faults. */
 export interface Gist {
@@ -31,7 +42,7 @@ export class Dialect {
   readonly entries: EntryReader;
   readonly #corrections: Corrections;
   /** Where the user says that a message is marked as a pre-vote. */
-  readonly #preVote: readonly Source[];
+  readonly #preVote: readonly FieldSource[];
   /** The types of recent messages, by sender, receiver and `msg_id`. */
   readonly #recent = new Map<string, MessageType>();
   /** Whether a message has named an entry at index 0. The index of an empty log is then -1. */
@@ -118,6 +129,11 @@ export class Dialect {
   get problems(): readonly string[] {
     const problems = [...this.types.values()].flatMap((type) => type.problems);
     return [...problems, this.entries.problem ?? [], this.#preVoteProblem ?? []].flat();
+  }
+
+  /** The values of `--read` that may end the problems. */
+  get proposals(): readonly string[] {
+    return proposalsFor([...this.types.values()]);
   }
 
   /** A pre-vote that is read as a vote accuses a correct node, and hides a missing majority. */

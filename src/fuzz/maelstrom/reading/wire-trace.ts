@@ -1,7 +1,7 @@
 /** Turns the messages of a run into a wire trace. */
+
+import type { Body, MessageType } from "../../../../trace-check/index.ts";
 import type { Dialect } from "./dialect.ts";
-import type { Body } from "./fields.ts";
-import type { MessageType } from "./message-type.ts";
 import { type Asked, Pairing } from "./pairing.ts";
 
 /** A line of `messages.log`: a message between two nodes as its author wrote it, or a restart. */
@@ -39,6 +39,8 @@ export interface Reading {
   readonly entries: Dialect["entries"]["reading"];
   /** If there is one, the messages are not judged. */
   readonly problems: readonly string[];
+  /** The values of `--read` that may end the problems. */
+  readonly proposals: readonly string[];
   /** Why an acknowledgement may be missing in the trace, and what to do; null if none is. */
   readonly unreadPromise: string | null;
 }
@@ -70,7 +72,13 @@ export async function writeWireTrace(
   });
   const problems = [...dialect.problems, ...translation.problems];
   const { unreadPromise } = translation;
-  return { types, entries: dialect.entries.reading, problems, unreadPromise };
+  return {
+    types,
+    entries: dialect.entries.reading,
+    problems,
+    proposals: dialect.proposals,
+    unreadPromise,
+  };
 }
 
 class Translation {

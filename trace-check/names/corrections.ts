@@ -1,5 +1,5 @@
 /** `--read`: the user corrects how messages are read. */
-import { suggestion } from "../../../support/suggest.ts";
+import { suggestion } from "../../src/support/suggest.ts";
 import { FIELDS, FIELDS_OF, type Kind } from "./fields.ts";
 
 export interface Corrections {

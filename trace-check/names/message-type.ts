@@ -13,13 +13,15 @@ import {
   type Source,
   sourceOf,
 } from "./fields.ts";
+import { propose, type Seen } from "./proposals.ts";
 
 /** What a type means. Only a `Kind` goes into the wire trace. */
 export type Meaning = Kind | "client traffic" | "pre-vote" | "heartbeat" | "ignore" | "unknown";
 
 const REPLY = /(ok|res|resp|response|results?|reply|ack|answer|granted|rejected|denied|failed)$/;
 const CLIENT_NAME = /forward|proxy|proxied|client|redirect|^(read|write|cas|error)(ok)?$/;
-const TAG = /^(msg|message|rpc)?(type|kind|tag|method)$/;
+/** A field that names the type of a message inside a wrapper. */
+export const TAG = /^(msg|message|rpc)?(type|kind|tag|method)$/;
 /** Fields that cannot be an index or a term under another name. */
 const BOOKKEEPING =
   /^(inreplyto|from|to|src|dest|leader|candidate|(msg|leader|candidate|node)?id)$/;
@@ -27,6 +29,15 @@ const PRE_VOTE = /^(is)?prevote$/;
 /** Names for a yes that may also mean only that the request was handled. */
 const VAGUE_YES = /^(ok|accept(ed)?|voted)$/;
 const MAX_PATHS = 100;
+const MAX_WORDS = 8;
+
+/** A field of Raft that cannot be read with certainty. */
+export interface Doubt {
+  readonly field: Field;
+  readonly problem: string;
+  /** Where it may be, as `--read` takes it. Undefined if no field of the messages fits. */
+  readonly proposal: string | undefined;
+}
 
 type Leaves = ReturnType<typeof leavesOf>;
 
@@ -63,10 +74,18 @@ export function typeNameOf(
   const asks = has("prevLogTerm") || has("lastLogTerm");
   // A body with the fields of both a request and a reply is a reply only if it names a request.
   const answers = (has("success") || has("voteGranted")) && (!asks || Boolean(body.in_reply_to));
+  // A reply may have a name such as "vote", and a verdict with an unknown name.
+  const namesRequest =
+    request?.isRequest &&
+    Boolean(body.in_reply_to) &&
+    !asks &&
+    !isForClient &&
+    !has("entries") &&
+    !has("lastIncludedIndex");
   // A reply with a name such as "ok" gets the name of its request, so that each kind has a type.
   if (topicOf(parts.join()) === null && request?.isRequest && !isForClient && !asks)
     parts.push(request.name, "reply");
-  else if (answers && !REPLY.test(plain(parts.join()))) parts.push("reply");
+  else if ((answers || namesRequest) && !REPLY.test(plain(parts.join()))) parts.push("reply");
   const isPreVote =
     leaves.some(([path, is]) => is === true && PRE_VOTE.test(lastName(path))) ||
     (topicOf(parts.join()) === "RequestVote" && preVote.some((mark) => mark.read(body) === true));
@@ -86,14 +105,16 @@ export class MessageType {
   meaning: Meaning = "unknown";
   readonly sources = new Map<Field, Source>();
   readonly #corrections: Corrections;
-  /** For each path, the JSON types of its values other than null. */
-  readonly #paths = new Map<string, Set<string>>();
+  readonly #knownAs: Meaning | undefined;
+  readonly #paths = new Map<string, Seen>();
   /** The type of the first message that one of these has answered. */
   #request: MessageType | undefined;
   #skipsFirstEntry = false;
 
-  constructor(name: string, corrections: Corrections) {
+  /** @param knownAs its meaning, if that needs no guess */
+  constructor(name: string, corrections: Corrections, knownAs?: Meaning) {
     this.name = name;
+    this.#knownAs = knownAs;
     this.#corrections = corrections;
   }
 
@@ -110,6 +131,11 @@ export class MessageType {
     return REPLY.test(plain(this.name));
   }
 
+  /** The fields that its messages have, with dots between nested names. */
+  get paths(): readonly string[] {
+    return [...this.#paths.keys()];
+  }
+
   /** The fields that are true or false, and whose names say nothing. */
   get unknownFlags(): readonly string[] {
     return this.#pathsOf("boolean").filter((path) => {
@@ -124,7 +150,7 @@ export class MessageType {
   }
 
   #pathsOf(type: string): readonly string[] {
-    return [...this.#paths].flatMap(([path, types]) => (types.has(type) ? path : []));
+    return [...this.#paths].flatMap(([path, { types }]) => (types.has(type) ? path : []));
   }
 
   /**
@@ -134,8 +160,12 @@ export class MessageType {
   learn(leaves: Leaves, request: MessageType | undefined): void {
     const known = this.#paths.size;
     for (const [path, value] of leaves) {
-      if (!this.#paths.has(path) && this.#paths.size < MAX_PATHS) this.#paths.set(path, new Set());
-      if (value !== null) this.#paths.get(path)?.add(typeof value);
+      if (!this.#paths.has(path) && this.#paths.size < MAX_PATHS)
+        this.#paths.set(path, { types: new Set(), words: new Set() });
+      const seen = this.#paths.get(path);
+      if (value !== null) seen?.types.add(typeof value);
+      if (typeof value === "string" && seen && seen.words.size < MAX_WORDS)
+        seen.words.add(value.slice(0, 80));
     }
     const isNews = this.#paths.size > known || (this.#request === undefined && request);
     this.#request ??= request;
@@ -153,7 +183,7 @@ export class MessageType {
    * comes before a guess.
    */
   #interpret(): void {
-    this.meaning = this.#corrections.kinds.get(this.name) ?? this.#guessMeaning();
+    this.meaning = this.#corrections.kinds.get(this.name) ?? this.#knownAs ?? this.#guessMeaning();
     this.sources.clear();
     for (const field of this.#fields) {
       const [path, other] = this.#found(field);
@@ -201,6 +231,8 @@ export class MessageType {
     if (topic !== null) return `${topic}${isReply ? "Response" : "Request"}`;
     if (CLIENT_NAME.test(plain(this.name.split("/")[0] ?? ""))) return "client traffic";
     // From here on the name says nothing, and the fields or the request decide.
+    if (isReply && this.#request?.isRequest)
+      return this.#request.meaning.replace(/Request$/, "Response") as Kind;
     if (!isReply && has("prevLogTerm")) return "AppendEntriesRequest";
     if (!isReply && has("lastLogTerm")) return "RequestVoteRequest";
     if (this.#request?.meaning === "client traffic") return "client traffic";
@@ -211,15 +243,35 @@ export class MessageType {
 
   /** Why messages of this type cannot be read with certainty, and what to do. */
   get problems(): readonly string[] {
-    const has = `It has ${[...this.#paths.keys()].join(", ")}`;
+    const has = `It has ${this.paths.join(", ")}`;
     if (this.meaning === "unknown") {
       const remedy = `Add --read ${this.name}=KIND, or --read ${this.name}=ignore`;
       return [`${this.name} is not a known message. ${has}. ${remedy}.`];
     }
-    return this.#fields.flatMap((field) => {
-      const problem = this.#problemOf(field);
-      return problem === null ? [] : `${this.name}: ${problem}. ${has}. Add --read ${field}=PATH.`;
+    return this.doubts.map(
+      ({ field, problem, proposal = "PATH" }) =>
+        `${this.name}: ${problem}. ${has}. Add --read ${field}=${proposal}.`,
+    );
+  }
+
+  /** The fields of Raft that cannot be read with certainty. No two get the same path proposed. */
+  get doubts(): readonly Doubt[] {
+    const doubtful = this.#fields.filter((field) => this.#problemOf(field) !== null);
+    let left = this.#pathsBesides(this.#fields.filter((field) => !doubtful.includes(field)));
+    return doubtful.map((field) => {
+      const found = this.#found(field);
+      // A yes with a vague name is doubted because of another flag, so that one is proposed.
+      const isVague = this.#paths.get(this.sources.get(field)?.path ?? "")?.types.has("boolean");
+      const named = left.filter(([path]) => found.includes(path) !== (isVague === true));
+      const proposed = propose(field, named) ?? propose(field, left);
+      left = left.filter(([path]) => path !== proposed?.path);
+      return { field, problem: this.#problemOf(field) ?? "", proposal: proposed?.text };
     });
+  }
+
+  /** The fields that no field of Raft is read from, without ids and addresses. */
+  get unreadPaths(): readonly string[] {
+    return this.#pathsBesides(this.#fields).map(([path]) => path);
   }
 
   /** Why a field of Raft cannot be read from messages of this type; null if it can. */
@@ -234,7 +286,7 @@ export class MessageType {
       // A reply needs only its verdict. Its request gives the rest.
       if (!this.isRequest) return isVerdict ? `${field} was not found` : null;
       // It may have been 0 or empty in every message. But another field may also be the one.
-      return field === "term" || this.#hasUnreadField() ? `${field} was not found` : null;
+      return field === "term" || this.#hasUnreadField ? `${field} was not found` : null;
     }
     // A constant needs no field in the messages.
     if (source.path === null) return null;
@@ -244,7 +296,7 @@ export class MessageType {
     // One entry without a list may have been split into its fields.
     const isInside = (path: string) => path.startsWith(`${source.path}.`);
     if (field === "entries" && [...this.#paths.keys()].some(isInside)) return null;
-    const types = this.#paths.get(source.path);
+    const types = this.#paths.get(source.path)?.types;
     if (types === undefined) return `no message has ${source.path}`;
     // `a=word` compares the value as text, so the value may have any type.
     if (source.text.includes("=")) return null;
@@ -255,12 +307,31 @@ export class MessageType {
   }
 
   /** Whether the messages have a field that is not read, and that might be a number of Raft. */
-  #hasUnreadField(): boolean {
-    const read = [...this.sources.values()].map(({ path }) => path);
-    return [...this.#paths].some(([path, types]) => {
+  get #hasUnreadField(): boolean {
+    return this.#pathsBesides(this.#fields).some(([, { types }]) => !types.has("boolean"));
+  }
+
+  /** The paths that none of these fields is read from, without ids and addresses. */
+  #pathsBesides(fields: readonly Field[]): (readonly [path: string, seen: Seen])[] {
+    const read = fields.map((field) => this.sources.get(field)?.path);
+    return [...this.#paths].filter(([path]) => {
       const name = lastName(path);
-      if (read.includes(path) || BOOKKEEPING.test(name) || TAG.test(name)) return false;
-      return !types.has("boolean");
+      return !read.includes(path) && !BOOKKEEPING.test(name) && !TAG.test(name);
     });
   }
+}
+
+/** The proposals for all doubts, as values of `--read`. One names its type if others have the field too. */
+export function proposalsFor(
+  types: readonly MessageType[],
+  doubtsOf = (type: MessageType) => type.doubts,
+): readonly string[] {
+  return types.flatMap((type) =>
+    doubtsOf(type).flatMap(({ field, proposal }) => {
+      const hasField = ({ kind }: MessageType) =>
+        kind !== null && (FIELDS_OF[kind] as readonly Field[]).includes(field);
+      const isShared = types.some((other) => other !== type && hasField(other));
+      return proposal === undefined ? [] : `${isShared ? `${type.name}:` : ""}${field}=${proposal}`;
+    }),
+  );
 }

@@ -24,7 +24,7 @@ const NAMES: Readonly<Record<Field, readonly RegExp[]>> = {
   voteGranted: [/^(is)?(vote)?grant(ed)?$/, /^(voted?|suc+es+|accept(ed)?|ok)$/, /^reject(ed)?$/],
   prevLogIndex: [/^prev?(ious)?(log)?(entry)?(index|idx)$/, /^(prefix(length|len)|prevlog)$/],
   prevLogTerm: [/^prev?(ious)?(log)?(entry)?term$/, /^prefixterm$/],
-  entries: [/^(log|new)?entries$/, /^(entry|logs?|suffix)$/],
+  entries: [/^(log|new)?entr(ies|ys)$/, /^(entry|logs?|suffix)$/],
   leaderCommit: [
     /^leaders?commit(t?ed)?(index|idx)?$/,
     /^commit(t?ed)?(index|idx|length|len|logs?)?$/,
@@ -32,8 +32,8 @@ const NAMES: Readonly<Record<Field, readonly RegExp[]>> = {
   success: [/^(is)?(suc+es+(ful)?|succeeded)$/, /^(accept(ed)?|ok)$/, /^reject(ed)?$/],
   // Authors mean different things by this name, and the judge takes it as a promise.
   matchIndex: [],
-  lastIncludedIndex: [/^(lastincluded|snapshot|last)(index|idx)$/],
-  lastIncludedTerm: [/^(lastincluded|snapshot|last)term$/],
+  lastIncludedIndex: [/^(lastincluded?|(last)?snapshot(last)?|last)(log)?(index|idx)$/],
+  lastIncludedTerm: [/^(lastincluded?|(last)?snapshot(last)?|last)(log)?term$/],
   done: [/^done$/],
 };
 

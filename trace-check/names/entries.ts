@@ -53,8 +53,11 @@ export class EntryReader {
     const named = pathsFor("term", paths).filter(
       (path) => !path.includes(".") || this.#paths.get(path),
     );
-    const inTuple = paths.filter((path) => /^\d+$/.test(path) && this.#paths.get(path));
-    const found = named.length > 0 ? named : inTuple;
+    // A place in a tuple, or a name such as `TermReceived`, counts only if all its values fit.
+    const fitting = paths.filter(
+      (path) => /^\d+$|^[^.]*term[^.]*$/i.test(path) && this.#paths.get(path),
+    );
+    const found = named.length > 0 ? named : fitting;
     this.#termPath = this.#toldTerm ?? (found.length === 1 ? found[0] : undefined);
   }
 
