@@ -18,6 +18,8 @@ export interface CheckOptions extends JudgingOptions {
   /** Is called for each trace that diverges. With `needsEvents`, also for each valid trace. */
   readonly onVerdict?: (judged: Judged) => void;
   readonly needsEvents?: boolean;
+  /** For a wire trace that Lockstep has written: by each field, the name that the program gives it. */
+  readonly fieldNames?: Readonly<Record<string, string>>;
   /** Writes a minimal diverging trace to a file. Returns the file and its number of events. */
   readonly minimise?: (judged: Judged) => Promise<Explanation["minimal"]>;
   /** Whether to judge calls and messages without a certificate. They then count as not certified. */

@@ -54,7 +54,8 @@ interface JudgedCalls {
 /** How many events to have in memory before TLC gets them. */
 const EVENTS_PER_BATCH = 100_000;
 
-const ALLOW_NEEDS_CALLS = "--allow applies only to traces by handler, not to traces of steps";
+const ALLOW_NEEDS_CALLS = "--allow does not apply to traces of steps";
+const READ_NEEDS_WIRE = "--read applies only to wire traces";
 
 /** By default TLC skips a trace with more entries than these that no line shows. */
 const MAX_HIDDEN_FOR_TLC = 20_000;
@@ -158,13 +159,21 @@ class Check {
     items: readonly Item[],
     read: (item: Item) => Promise<void>,
   ): Promise<void> {
-    const { from, strict, allow, skipsCertificates, onCertificate } = this.#options;
+    const {
+      from,
+      strict,
+      allow,
+      read: corrections,
+      skipsCertificates,
+      onCertificate,
+    } = this.#options;
     const tasks = items.map(({ files, execution }) => ({
       files,
       execution,
       from,
       strict,
       allow,
+      read: corrections,
       rules: this.#rules,
     }));
     // A thread always certifies, and sends back only counts.
@@ -179,6 +188,8 @@ class Check {
   /** Reads the sections of one execution, and judges them or adds them to the batch. */
   async add(sections: readonly Section[]): Promise<void> {
     const format = formatOf(sections, this.#options);
+    if (format !== "wire" && this.#options.read?.length)
+      this.tally.add({ notes: [READ_NEEDS_WIRE] });
     try {
       if (format === "wire")
         await this.#reportWire(sections, await judgeWire(sections, this.#options));

@@ -21,6 +21,8 @@ export interface JudgingOptions {
   readonly strict?: boolean | undefined;
   /** Rules of SafeRaft that may be false. They are counted, and the check goes on. */
   readonly allow?: readonly string[] | undefined;
+  /** Corrections of how the messages of a wire trace are read, such as `leaderCommit=decided`. */
+  readonly read?: readonly string[] | undefined;
 }
 
 /** The files of one trace, for a worker thread. */

@@ -21,6 +21,7 @@ export { crossCheck } from "./judging/cross-check.ts";
 export { type DivergenceKind, type Engine, EngineError, type Verdict } from "./judging/engine.ts";
 export { Receipts } from "./judging/receipts.ts";
 export { createCompiledEngine, createFileEngine, Watch } from "./judging/watch.ts";
+export { type Source as FieldSource, sourceOf } from "./kernel/source.ts";
 export { type CheckTracesOptions, checkTraces, type TraceLines } from "./library.ts";
 export { lintFile } from "./lint.ts";
 export { type Corrections, parseCorrections } from "./names/corrections.ts";
@@ -31,8 +32,6 @@ export {
   type Field,
   isBody,
   type Kind,
-  type Source as FieldSource,
-  sourceOf,
 } from "./names/fields.ts";
 export { fieldsOf, MessageType, proposalsFor, typeNameOf } from "./names/message-type.ts";
 export type * from "./public-types.ts";

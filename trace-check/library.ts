@@ -4,6 +4,7 @@ import { requireAllowable } from "./call-judge/allowable.ts";
 import { checkPaths } from "./check.ts";
 import { readWords } from "./explaining/words.ts";
 import { createFileEngine } from "./judging/watch.ts";
+import { parseCorrections } from "./names/corrections.ts";
 import { parseJson } from "./reading/json.ts";
 import type { Source } from "./reading/source.ts";
 import { requireCertificate as withRequiredCertificate } from "./reporting/result.ts";
@@ -30,6 +31,8 @@ export interface CheckTracesOptions {
   readonly strict?: boolean;
   /** Rules of SafeRaft that may be false. If one is, the report's `coveredByProof` is false. */
   readonly allow?: readonly string[];
+  /** Corrections of how a wire trace is read, such as `leaderCommit=decided`. */
+  readonly read?: readonly string[];
   /** Reads the traces that etcd's raft writes itself. */
   readonly from?: "etcd-raft";
   /** Whether to count what each rule answered. */
@@ -48,6 +51,7 @@ export async function checkTraces(
     engine = "compiled",
     strict = false,
     allow = [],
+    read = [],
     from,
     coverage = false,
     requireCertificate = false,
@@ -56,6 +60,8 @@ export async function checkTraces(
   if (!["compiled", "tlc"].includes(engine) || ![undefined, "etcd-raft"].includes(from))
     throw new TypeError('checkTraces takes engine "compiled" or "tlc", and from "etcd-raft"');
   requireAllowable(allow);
+  const corrections = parseCorrections(read);
+  if (typeof corrections === "string") throw new TypeError(`read: ${corrections}`);
   const sources = [traces].flat().map(sourceOf);
   const result = await checkPaths(sources, {
     engine:
@@ -66,6 +72,7 @@ export async function checkTraces(
     countRules: coverage,
     strict,
     allow,
+    read,
     from,
   });
   const [first = ""] = sources;

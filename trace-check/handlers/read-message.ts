@@ -220,13 +220,20 @@ export class MessageReader {
 }
 
 /** Returns null if Raft has no such message. */
-function typeOf(message: Fields): LoggedMessage["type"] | null {
+export function typeOf(message: Fields): LoggedMessage["type"] | null {
   // The reply to a snapshot in Figure 13 of the paper has no field that shows its type.
   const isTermAlone = Object.keys(message).every((key) =>
     /^(term|from|to|id)$/.test(normalizeName(key)),
   );
   if (isTermAlone) return "AppendEntriesResponse";
   return isPreVote(message) ? "PreVote" : messageType(message);
+}
+
+/** Whether the format reads this key of a message as that field, or else as any field. */
+export function isNameOf(type: string, key: string, field?: string): boolean {
+  const spelling = MESSAGES.get(type) ?? MESSAGES.get("AppendEntriesResponse");
+  const name = spelling?.fieldFor(key);
+  return name !== undefined && name === (field ?? name);
 }
 
 /** Normalized field names for the sender and the receiver. The format's own name is first. */

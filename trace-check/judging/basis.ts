@@ -17,6 +17,8 @@ export interface Basis {
   undecided?: number;
   /** How many traces were judged by their messages alone, if any were. */
   byMessages?: number;
+  /** By each rule for messages: how many of these traces have a line that it applies to. */
+  tested?: Record<string, number>;
   /** How many entries a state machine may have skipped, if the traces leave that open for any. */
   undecidedEntries?: number;
 }
@@ -45,6 +47,9 @@ export function joinBases(one: Basis, other: Basis): Basis {
   const undecided = (one.undecided ?? 0) + (other.undecided ?? 0);
   const byMessages = (one.byMessages ?? 0) + (other.byMessages ?? 0);
   const undecidedEntries = (one.undecidedEntries ?? 0) + (other.undecidedEntries ?? 0);
+  const tested = { ...one.tested };
+  for (const [rule, count] of Object.entries(other.tested ?? {}))
+    tested[rule] = (tested[rule] ?? 0) + count;
   return {
     servers: [...new Set([...one.servers, ...other.servers])].sort(),
     highestTerm: Math.max(one.highestTerm, other.highestTerm),
@@ -53,7 +58,7 @@ export function joinBases(one: Basis, other: Basis): Basis {
     restarts: one.restarts + other.restarts,
     notCompared: [...new Set([...one.notCompared, ...other.notCompared])],
     ...(undecided > 0 && { undecided }),
-    ...(byMessages > 0 && { byMessages }),
+    ...(byMessages > 0 && { byMessages, tested }),
     ...(undecidedEntries > 0 && { undecidedEntries }),
   };
 }

@@ -14,6 +14,8 @@ export interface Numbering {
   readonly logFrom: number;
   /** Whether each whole log begins with a placeholder. */
   readonly hasPlaceholder: boolean;
+  /** In a wire trace: the empty entries that the indexes of `applied` do not count, in rising order. */
+  readonly uncounted?: readonly number[] | undefined;
 }
 
 /** A log as runs of entries that have one term. */
@@ -77,6 +79,20 @@ export type Move =
  */
 export type Names = (place: string, logged: string, object: unknown) => string | undefined;
 
+/** In a wire trace: how some messages are read that do not have the format's names. */
+export interface Translation {
+  /** Their type and the names of their fields, as in `Sync {id,term,to}`. */
+  readonly shape: string;
+  /** Conditions such as `rpc.kind=vote`, which must all be true. */
+  readonly tags?: readonly string[] | undefined;
+  /** The type of the request whose id they must have. */
+  readonly answers?: string | undefined;
+  /** The format's type, or "ignore". */
+  readonly type: string;
+  /** By the format's name of a field, `entry.term` or `entry.command`: where it is. See source.ts. */
+  readonly fields: Readonly<Record<string, string>>;
+}
+
 export interface Certificate {
   /** Whether a handler trace without states is read as a wire trace. */
   readonly isWire: boolean;
@@ -86,6 +102,7 @@ export interface Certificate {
   readonly voters?: readonly string[] | undefined;
   readonly numbering: Numbering;
   readonly names: Names;
+  readonly translations?: readonly Translation[] | undefined;
   readonly start: Start;
   readonly moves: Iterable<Move>;
 }

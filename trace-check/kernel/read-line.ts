@@ -3,7 +3,8 @@ import { groupOf, type Section } from "./files.ts";
 import { countValues, type Fields, flag, isObject, list, nameOf, natural } from "./json.ts";
 import { type Entry, readEntry } from "./read-entry.ts";
 import { type Message, readMessage } from "./read-message.ts";
-import type { Reader } from "./reader.ts";
+import { indexOfApplied, type Reader } from "./reader.ts";
+import type { Translator } from "./translator.ts";
 import { need, reject } from "./verdict.ts";
 
 /** The log of a server: its entries from an index on. Nothing before that index has changed. */
@@ -61,7 +62,13 @@ export interface Line {
   readonly answered: readonly Answered[];
 }
 
-export function readLine(value: Fields, section: Section, isWire: boolean, reader: Reader): Line {
+export function readLine(
+  value: Fields,
+  section: Section,
+  isWire: boolean,
+  reader: Reader,
+  translator?: Translator,
+): Line {
   const own = reader.fields("line", value);
   const { header, group } = section;
   need(groupOf(own.group ?? header.group) === group, "the kernel reads a group only from `group`");
@@ -69,7 +76,11 @@ export function readLine(value: Fields, section: Section, isWire: boolean, reade
     reject("a wire trace has no states and no clients");
   const server = reader.server(own.server ?? header.server);
   const messages = (end: "from" | "to", all: unknown) =>
-    oneOrMany(all).map((it) => readMessage(it, { server, end, isWire }, reader));
+    oneOrMany(all).map(
+      (it) =>
+        translator?.read(it, { server, end, isWire }, header) ??
+        readMessage(it, { server, end, isWire }, reader),
+    );
   return {
     server,
     seq: reader.term(own.seq, "seq"),
@@ -159,10 +170,8 @@ function readApplied(all: unknown, isWire: boolean, reader: Reader): readonly Ap
       command !== undefined || Object.keys(each as Fields).length === 1,
       "an applied entry has fields, and no command",
     );
-    return {
-      index: reader.position(index, "index") ?? reject("no index is applied"),
-      value: command,
-    };
+    const number = reader.position(index, "index") ?? reject("no index is applied");
+    return { index: indexOfApplied(number, reader.numbering.uncounted), value: command };
   });
 }
 

@@ -82,15 +82,24 @@ export function claimsNothing(kind: Kind): boolean {
   return kind === "Refusal" || kind === "PreVote" || kind === "Other";
 }
 
-/**
- * Reads a message that a server has sent or received.
- *
- * @param end which end of the message that server is. The line may leave it out.
- * @param isWire in a wire trace, a missing number is 0, and a reply without a yes is a refusal
- */
+/** Whether a message of this type has such a field. */
+export function readsField(type: string, field = ""): boolean {
+  return MEANINGS[type]?.fields.has(field) === true;
+}
+
+/** Where a message is logged. */
+export interface MessagePlace {
+  readonly server: number;
+  /** Which end of the message that server is. The line may leave it out. */
+  readonly end: "from" | "to";
+  /** In a wire trace, a missing number is 0, and a reply without a yes is a refusal. */
+  readonly isWire: boolean;
+}
+
+/** Reads a message that a server has sent or received. */
 export function readMessage(
   logged: unknown,
-  { server, end, isWire }: { server: number; end: "from" | "to"; isWire: boolean },
+  { server, end, isWire }: MessagePlace,
   reader: Reader,
 ): Message {
   const [own, others] = reader.split("message", logged);

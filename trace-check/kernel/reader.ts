@@ -8,7 +8,7 @@ const words = (text: string) => new Set(text.trim().split(/\s+/));
 /** The format's own names, by place. They always mean themselves, whatever a certificate says. */
 export const OWN_NAMES = {
   header: words(`format version servers voters witnesses goesByApplied commitQuorum reads
-    startIndex votersChange server execution group`),
+    startIndex votersChange read server execution group`),
   line: words("server group seq initial restarted received sent state applied asked answered"),
   state: words(`currentTerm votedFor role log lastLogIndex lastLogTerm commitIndex lastApplied
     snapshotIndex snapshotTerm votesGranted matchIndex nextIndex`),
@@ -33,6 +33,12 @@ const MAX_NAMES = 1000;
 
 const plain = (name: string) => name.toLowerCase().replace(/[^a-z0-9$]/g, "");
 
+const OBVIOUS_NAMES = new Map(
+  Object.entries(OWN_NAMES).flatMap(([place, names]) =>
+    [...names].map((name) => [`${place} ${plain(name)}`, name]),
+  ),
+);
+
 export class Reader {
   /** The number of each server, from 1. */
   readonly servers = new Map<string, number>();
@@ -44,11 +50,24 @@ export class Reader {
   /** The answers of the table. Each is asked for once, so a name has one meaning in all lines. */
   readonly #answers = new Map<string, string | undefined>();
 
-  constructor(names: Names, { positions, progress, logFrom, hasPlaceholder }: Numbering) {
+  constructor(
+    names: Names,
+    { positions, progress, logFrom, hasPlaceholder, uncounted = [] }: Numbering,
+  ) {
     const isKnown = [positions, progress, Math.abs(logFrom)].every((it) => it === 0 || it === 1);
     need(isKnown && typeof logFrom === "number", "the certificate has an unknown numbering");
+    need(
+      uncounted.every((index, at) => natural(index, "an index") > (uncounted[at - 1] ?? 0)),
+      "the uncounted entries are not in rising order",
+    );
     this.#names = names;
-    this.numbering = { positions, progress, logFrom, hasPlaceholder: hasPlaceholder === true };
+    this.numbering = {
+      positions,
+      progress,
+      logFrom,
+      hasPlaceholder: hasPlaceholder === true,
+      uncounted,
+    };
   }
 
   /** Counts the values of something that is not compared. */
@@ -140,12 +159,17 @@ export class Reader {
   }
 }
 
+/** The index in the log of an applied command, whose number does not count some entries. */
+export function indexOfApplied(number: number, uncounted: readonly number[] = []): number {
+  return uncounted.reduce((index, each) => (each <= index ? index + 1 : index), number);
+}
+
 /** The format's name that differs from a logged one only in case and punctuation. */
-function obviousName(place: Place, logged: string): string | undefined {
+export function obviousName(place: Place, logged: string): string | undefined {
   // A role may have a prefix, as in StateLeader. The name of a type is followed by its fields.
   if (place === "role") return plain(logged).endsWith("leader") ? "Leader" : undefined;
   const name = plain(place === "type" ? logged.replace(/ \{.*/s, "") : logged);
-  return [...OWN_NAMES[place]].find((each) => plain(each) === name);
+  return OBVIOUS_NAMES.get(`${place} ${name}`);
 }
 
 function hasOnly(object: Fields, names: ReadonlySet<string>): boolean {

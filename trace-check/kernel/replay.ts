@@ -17,6 +17,7 @@ import { Reads } from "./reads.ts";
 import { type Observer, Spec, setOf, type Value } from "./spec.ts";
 import { entriesIn, startOf } from "./start.ts";
 import { type Context, compareState, noteIfLower, noteSnapshot } from "./state.ts";
+import { Translator } from "./translator.ts";
 import { type Certified, need, reject } from "./verdict.ts";
 
 /** A server, with its state machine and the entries that it has appended since its last line. */
@@ -35,6 +36,9 @@ export class Replay {
   readonly #reads: Reads;
   readonly #clients: Clients;
   readonly #etcd: EtcdLines | undefined;
+  readonly #translator: Translator | undefined;
+  /** How many of the uncounted entries are known to be empty. */
+  #uncounted = 0;
   /** False until a handler trace has its initial states. The steps before lead to those. */
   #hasBegun: boolean;
   /** The line that has begun, and has not ended. */
@@ -60,6 +64,9 @@ export class Replay {
     this.#clients = new Clients(this.#reads, this.#context, lines.isOneFile);
     this.#etcd = header.format === "etcd" ? new EtcdLines(this.#context) : undefined;
     this.#hasBegun = header.format === "wire";
+    const { translations = [] } = certificate;
+    if (this.#hasBegun && translations.length > 0)
+      this.#translator = new Translator(translations, reader);
     entries.committedAtStart = entriesIn(certificate.start.committed);
     if (this.#hasBegun)
       for (const { host, machine } of this.#servers) machine.beginWith(spec.lastIndex(host.server));
@@ -171,7 +178,7 @@ export class Replay {
     const isWire = this.#header.format === "wire";
     const line =
       this.#etcd?.read(value, position as number) ??
-      readLine(value, section, isWire, this.#context.reader);
+      readLine(value, section, isWire, this.#context.reader, this.#translator);
     const { host } = this.#server(line.server);
     this.#lines.requireNext(host);
     // The numbers may begin at 0 or at 1, and again after a restart.
@@ -299,6 +306,16 @@ export class Replay {
     }
   }
 
+  /** A server has applied this index. The entries before it that its number leaves out must be empty. */
+  #requireEmptyBefore(index: number, server: number): void {
+    const { spec, reader, entries } = this.#context;
+    const { uncounted = [] } = reader.numbering;
+    for (; (uncounted[this.#uncounted] ?? index) < index; this.#uncounted++) {
+      const empty = uncounted[this.#uncounted] as number;
+      entries.skip(spec.entry(server, empty), empty);
+    }
+  }
+
   /** @param indexes of the applied values, if the line does not have them */
   #apply(
     { applied, state: { lastApplied } }: Line,
@@ -310,8 +327,10 @@ export class Replay {
     if (host.isWitness) reader.leaveUnread("the entries of witnesses", applied);
     else if (applied !== undefined) {
       machine.seeList();
-      for (const [position, { index = indexes[position], value }] of applied.entries())
+      for (const [position, { index = indexes[position], value }] of applied.entries()) {
         machine.apply(natural(index, "the index of an applied value"), value);
+        this.#requireEmptyBefore(index as number, host.server);
+      }
     }
     if (lastApplied === undefined) return;
     machine.reach(lastApplied);

@@ -1,6 +1,8 @@
 /** Reads an author's log entries. */
+
+import { valueAt } from "../kernel/source.ts";
 import type { Corrections } from "./corrections.ts";
-import { isBody, lastName, leavesOf, pathsFor, valueAt } from "./fields.ts";
+import { isBody, lastName, leavesOf, pathsFor } from "./fields.ts";
 
 /** An entry of a wire trace. */
 export interface WireEntry {

@@ -43,31 +43,6 @@ const ROLE =
 
 export const FIELDS = Object.keys(NAMES) as readonly Field[];
 
-/** Where the value of a field comes from. */
-export interface Source {
-  /** As the report prints it, and as `--read` takes it. */
-  readonly text: string;
-  /** Null for a constant. */
-  readonly path: string | null;
-  read(body: unknown): unknown;
-}
-
-/** Parses `a.b`, `a+1`, `a-1`, `!a`, `a=word`, `true` or `false`. A list `+1` lacks its first item. */
-export function sourceOf(text: string): Source {
-  if (text === "true" || text === "false") return { text, path: null, read: () => text === "true" };
-  // The path is the shortest start that leaves an offset, an `=word` or nothing.
-  const [, not, path = "", offset, word] = /^(!)?(.*?)(?:([+-]\d+)|=(.*))?$/s.exec(text) ?? [];
-  const read = (body: unknown) => {
-    const value = valueAt(body, path);
-    if (offset !== undefined && Array.isArray(value)) return value.slice(Number(offset));
-    if (offset !== undefined) return typeof value === "number" ? value + Number(offset) : value;
-    // `!a=word` negates the comparison.
-    if (word !== undefined) return (String(value) === word) !== (not !== undefined);
-    return not === undefined ? value : !value;
-  };
-  return { text, path, read };
-}
-
 /** The paths that fit a field best. More than one means that the choice is not clear. */
 export function pathsFor(field: Field, all: readonly string[]): readonly string[] {
   // `prev_log.term` is the term of an entry, and not that of the message.
@@ -110,16 +85,6 @@ export function lastName(path: string): string {
 
 export function isBody(value: unknown): value is Body {
   return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
-/** The value at a path with dots; undefined if there is none. */
-export function valueAt(value: unknown, path: string): unknown {
-  let inner = value;
-  for (const name of path.split(".")) {
-    if (typeof inner !== "object" || inner === null) return undefined;
-    inner = (inner as Body)[name];
-  }
-  return inner;
 }
 
 const MAX_DEPTH = 6;

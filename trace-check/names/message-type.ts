@@ -1,4 +1,6 @@
 /** One type of an author's messages: what it means, and where its fields are. */
+
+import { type Source, sourceOf } from "../kernel/source.ts";
 import type { Corrections } from "./corrections.ts";
 import {
   type Body,
@@ -10,8 +12,6 @@ import {
   leavesOf,
   pathsFor,
   plain,
-  type Source,
-  sourceOf,
 } from "./fields.ts";
 import { propose, type Seen } from "./proposals.ts";
 
@@ -25,7 +25,8 @@ export const TAG = /^(msg|message|rpc)?(type|kind|tag|method)$/;
 /** Fields that cannot be an index or a term under another name. */
 const BOOKKEEPING =
   /^(inreplyto|from|to|src|dest|leader|candidate|(msg|leader|candidate|node)?id)$/;
-const PRE_VOTE = /^(is)?prevote$/;
+/** A flag that marks a pre-vote. */
+export const PRE_VOTE = /^(is)?prevote$/;
 /** Names for a yes that may also mean only that the request was handled. */
 const VAGUE_YES = /^(ok|accept(ed)?|voted)$/;
 const MAX_PATHS = 100;

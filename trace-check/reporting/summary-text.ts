@@ -9,6 +9,7 @@ import {
   PLAIN,
   type Style,
   seenLine,
+  testedLines,
   uncertifiedLines,
   unreadLines,
   verdictLine,
@@ -37,6 +38,7 @@ export function passText(result: CheckResult, options: TextOptions): string {
     ...someUncertified(result, isVerbose),
     ...(wasAllowed ? allowed : []),
     seenLine(result),
+    ...testedLines(result),
     ...unreadLines(result, true),
   ];
   const remarks = [

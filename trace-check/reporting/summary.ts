@@ -92,6 +92,21 @@ export function seenLine({ basis, traces }: CheckResult): string {
   return `seen: ${[seen.join(", "), ...limits].join("; ")}`;
 }
 
+/** Which rules for messages had something to judge. It lists the shorter of the two sets. */
+export function testedLines({ basis: { tested = {} } }: CheckResult): readonly string[] {
+  const all = Object.keys(tested);
+  if (all.length === 0) return [];
+  const some = all.filter((rule) => tested[rule] !== 0);
+  const others = all.filter((rule) => tested[rule] === 0);
+  const count = `tested: ${some.length} of ${all.length} rules`;
+  if (some.length === 0 || others.length === 0) return [count];
+  return [
+    some.length < others.length
+      ? `${count}: ${some.join(", ")}`
+      : `${count}, all but ${others.join(", ")}`,
+  ];
+}
+
 /** How much was not compared. Empty if no trace is certified, because only those are counted. */
 export function unreadLines(result: CheckResult, isShort: boolean): readonly string[] {
   const { certifiedTraces, traces } = result;
@@ -120,6 +135,7 @@ export function runLines(result: CheckResult): readonly string[] {
   if (result.traces === 0) return [];
   return [
     seenLine(result),
+    ...testedLines(result),
     ...unreadLines(result, false),
     ...hiddenLines(result),
     ...allowedLines(result.allowed).map(printable),

@@ -18,7 +18,7 @@ import type { Section } from "../reading/sections.ts";
 import type { Source } from "../reading/source.ts";
 import { withNames } from "./certificate-file.ts";
 import { certificateOfCalls } from "./from-calls.ts";
-import { searchWire } from "./wire/search.ts";
+import { type Reading, searchWire } from "./wire/search.ts";
 
 export { certificateLines } from "./certificate-file.ts";
 
@@ -49,8 +49,11 @@ export async function certifyCalls(
 }
 
 /** Certifies a wire trace, or a handler trace that has only messages. */
-export function certifyWire(sections: readonly Section[]): Promise<Certification> {
-  return certify(sections, searchWire);
+export function certifyWire(
+  sections: readonly Section[],
+  reading?: Reading,
+): Promise<Certification> {
+  return certify(sections, (execution) => searchWire(execution, reading));
 }
 
 /** @param search gives a certificate, or says where it has given up */

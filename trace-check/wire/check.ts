@@ -1,19 +1,29 @@
 /** Reads and judges the wire trace of one execution. */
 import { TraceFormatError } from "../../src/trace/error.ts";
-import { faultInAllowed } from "../call-judge/allowable.ts";
 import type { Explanation } from "../explaining/explain.ts";
 import { executionName, groupOf } from "../handlers/groups.ts";
 import type { Verdict } from "../judging/engine.ts";
 import type { Section } from "../reading/sections.ts";
-import { type LoadedTrace, refuse, WHOLE_FILE } from "../reading/traces.ts";
+import type { LoadedTrace } from "../reading/traces.ts";
 import type { CheckResult } from "../reporting/result.ts";
 import type { AllowedRule } from "../safety/allowed.ts";
-import { eventsAt, explainFinding, type Picture, pictureOf, withOtherEnds } from "./evidence.ts";
+import { judgeBestReading } from "./best-reading.ts";
+import {
+  eventsAt,
+  explainFinding,
+  type Picture,
+  pictureOf,
+  snapshotsBefore,
+  withOtherEnds,
+} from "./evidence.ts";
 import type { Findings, WireFinding } from "./findings.ts";
 import type { At, WireEvent, WireHeader } from "./format.ts";
+import { appointmentIn } from "./gaps.ts";
 import { WireJudge } from "./judge.ts";
 import type { Ended } from "./leaders.ts";
+import type { FieldNames } from "./other-names.ts";
 import { WireReader } from "./read.ts";
+import { withRemedies } from "./refusal.ts";
 import { HARMS, UNSENT_CHANGE } from "./rules.ts";
 import { showsState } from "./stateless.ts";
 
@@ -21,6 +31,10 @@ export interface WireOptions {
   readonly from?: string | undefined;
   readonly strict?: boolean | undefined;
   readonly allow?: readonly string[] | undefined;
+  /** Corrections of how messages are read, as `--read` takes them. */
+  readonly read?: readonly string[] | undefined;
+  /** The program's names of fields, if the trace has the format's in their place. */
+  readonly fieldNames?: FieldNames | undefined;
   /** Whether a report needs all events, also of a valid trace. */
   readonly needsEvents?: boolean | undefined;
 }
@@ -31,6 +45,8 @@ export interface WireResult {
   /** What reports call the execution. */
   readonly name: string;
   readonly counts: Partial<CheckResult> & Pick<CheckResult, "allowed">;
+  /** How the rules have read it. Its certificate reads it in the same way. */
+  readonly reading: Pick<WireReader, "translations" | "uncounted">;
   /** Present if the trace fails, or if its events are needed. */
   readonly judged?: {
     readonly loaded: LoadedTrace;
@@ -78,12 +94,8 @@ export async function judgeWire(
   const first = sections[0] as Section;
   const reader = new WireReader(sections);
   const { header } = reader;
-  const all: WireEvent[] = [];
-  const { judge, ended, basis, notes } = await judgeEvents(
-    sections,
-    reader,
-    options.needsEvents ? all : null,
-  );
+  const outcome = await judgeBestReading(sections, reader, options);
+  const { judge, ended, basis, notes, all } = outcome;
 
   const { findings } = judge.facts;
   const allow = [...new Set([...reader.allow, ...(options.allow ?? [])])];
@@ -96,28 +108,31 @@ export async function judgeWire(
   const allowed = allow.map((rule) => allowedRule(rule, findings, eventAt));
   const counts = { events: judge.events, coverage: judge.coverage, notes, allowed, basis };
   const name = executionName(first, header);
-  const { lines } = reader;
+  const { lines, translations, uncounted } = reader;
+  const result = { name, lines, counts, reading: { translations, uncounted } };
   if (finding === undefined) {
-    if (!options.needsEvents) return { name, lines, counts };
+    if (!options.needsEvents) return result;
     const { loaded } = pictureOf(name, header, all);
     const verdict = { trace: name, eventsChecked: loaded.trace.events.length, divergence: null };
-    return { name, lines, counts, judged: { loaded, verdict, explanation: null } };
+    return { ...result, judged: { loaded, verdict, explanation: null } };
   }
 
-  // This throws if the finding may come only from what the trace leaves out.
-  judge.gaps.refuseIfDoubtful(ended, finding, eventAt(finding.at));
-  const drawn = await withOtherEnds(
-    reader,
-    [finding.at, ...finding.evidence].map(eventAt),
-    finding,
-  );
+  refuseIfDoubtful(outcome, finding, allow, eventAt);
+  const failing = eventAt(finding.at);
+  const snapshots = snapshotsBefore(judge.facts, failing, finding.evidence.map(eventAt));
+  if (snapshots.length > 0) events.push(...(await eventsAt(reader, snapshots)));
+  const whole = { ...finding, evidence: [...finding.evidence, ...snapshots] };
+  const drawn = await withOtherEnds(reader, [failing, ...whole.evidence.map(eventAt)], finding);
   const picture = pictureOf(name, header, options.needsEvents ? all : drawn);
-  const hints = (await mayBeUnsentChange(reader, ended, finding)) ? [UNSENT_CHANGE] : [];
+  const appointment = finding.rule === "IsMajority" && appointmentIn(judge.facts, finding.term);
+  const hints = [
+    ...(appointment ? [`${appointment}. If that is your design, add --allow IsMajority.`] : []),
+    ...((await mayBeUnsentChange(reader, ended, finding)) ? [UNSENT_CHANGE] : []),
+  ];
+  const fieldNames = { ...outcome.retry.names.fieldNames, ...options.fieldNames };
   return {
-    name,
-    lines,
-    counts,
-    judged: explained(finding, picture, drawn, { first, header, hints }),
+    ...result,
+    judged: explained(whole, picture, drawn, { first, header, hints, fieldNames }),
   };
 }
 
@@ -138,37 +153,31 @@ async function mayBeUnsentChange(reader: WireReader, { members }: Ended, finding
 }
 
 /**
- * Gives all events to a judge, and lets it apply its rules.
+ * Refuses the trace if its finding may come only from what it leaves out.
  *
- * @param kept gets every event, unless it is null
- * @throws TraceFormatError if the trace cannot be judged
+ * @throws TraceFormatError
  */
-async function judgeEvents(
-  sections: readonly Section[],
-  reader: WireReader,
-  kept: WireEvent[] | null,
-) {
-  const { file, header } = sections[0] as Section;
-  const atHeader = { file, line: header.line };
-  const fault = faultInAllowed(reader.allow);
-  if (fault !== null) refuse(atHeader, "allow", ...fault);
-  const judge = new WireJudge(reader.header);
-  await reader.read((event) => {
-    judge.take(event);
-    kept?.push(event);
-  });
-  const notes = sections.flatMap(({ notices }) => [...notices]);
-  if (judge.messages === 0) {
-    const remedy = [...notes.slice(0, 1), "Use the names of docs/wire.md"].join(". ");
-    refuse({ file, line: WHOLE_FILE }, "", "it has no message about votes or logs", remedy);
-  }
-  const { ended, basis } = judge.end();
-  const { commitQuorum, votersChange } = reader.header;
-  if (commitQuorum !== null && (votersChange || judge.coverage.ChangeConfiguration > 0)) {
-    const problem = "changes of the voters cannot be judged with other quorums than majorities";
-    refuse(atHeader, "commitQuorum", problem, "Leave it out, or keep the voters as they are");
-  }
-  return { judge, ended, basis, notes };
+function refuseIfDoubtful(
+  { judge: { gaps, facts }, ended, retry }: Awaited<ReturnType<typeof judgeBestReading>>,
+  finding: WireFinding,
+  allow: readonly string[],
+  eventAt: (at: At) => WireEvent,
+): void {
+  const refusalOf = (each: WireFinding) => {
+    try {
+      gaps.refuseIfDoubtful(ended, each, eventAt(each.at));
+      return null;
+    } catch (error) {
+      if (error instanceof TraceFormatError) return error;
+      throw error;
+    }
+  };
+  const refusal = refusalOf(finding);
+  if (refusal === null) return;
+  const doubtful = facts.findings.firsts.filter(refusalOf).map(({ rule }) => rule);
+  const rules = [...new Set([...gaps.rulesWithoutLogEnd, ...doubtful])];
+  const canBeAllowed = !rules.some((rule) => HARMS.includes(rule));
+  throw withRemedies(refusal, retry, canBeAllowed ? rules.filter((it) => !allow.includes(it)) : []);
 }
 
 /** How often an allowed rule was broken, and where first. */
@@ -192,12 +201,18 @@ function explained(
   finding: WireFinding,
   picture: Picture,
   drawn: readonly WireEvent[],
-  { first, header, hints }: { first: Section; header: WireHeader; hints: readonly string[] },
+  {
+    first,
+    header,
+    hints,
+    fieldNames,
+  }: { first: Section; header: WireHeader; hints: readonly string[]; fieldNames: FieldNames },
 ): NonNullable<WireResult["judged"]> {
   const { loaded, divergence, explanation } = explainFinding(
     finding,
     picture,
     new Set(drawn.map(({ at }) => at)),
+    fieldNames,
   );
   const group = groupOf(first.header.value);
   return {

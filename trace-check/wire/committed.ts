@@ -1,6 +1,7 @@
 /** Goes through the terms in their order: what may be committed, and what must then stay. */
 
 import { truncate } from "../explaining/text.ts";
+import type { LoggedEntry } from "../handlers/call.ts";
 import { carries } from "../handlers/entries.ts";
 import { firstPosition } from "./collections.ts";
 import type { Applied, Claim, WireServer } from "./facts.ts";
@@ -90,6 +91,14 @@ export class Commits {
       if (isHigher && !applied.isEarly && applied.index <= reach) highest = applied;
     }
     return highest;
+  }
+
+  /** The committed entry at an index, or else that of the last leader. Undefined if no line shows it. */
+  entryAt(index: number): LoggedEntry | undefined {
+    const { logs } = this.#ended.facts;
+    const term = [...this.#committers(index)].at(-1) ?? this.#reaches.at(-1)?.term;
+    const point = term === undefined ? undefined : logs.pointAt(term, index);
+    return point && logs.entryAt(point)?.entry;
   }
 
   /** How much may be committed when a term ends. */

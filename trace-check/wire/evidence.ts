@@ -13,9 +13,11 @@ import { partsOf } from "../handlers/same-message.ts";
 import type { LoadedTrace } from "../reading/traces.ts";
 import { isYes } from "./collect-replies.ts";
 import { obtain } from "./collections.ts";
+import type { Facts } from "./facts.ts";
 import type { WireFinding } from "./findings.ts";
 import type { At, MessageEvent, WireEvent, WireHeader } from "./format.ts";
 import { actionOf } from "./judge.ts";
+import type { FieldNames } from "./other-names.ts";
 import type { WireReader } from "./read.ts";
 import { WIRE_RULES, type WireRule } from "./rules.ts";
 
@@ -40,6 +42,37 @@ export async function eventsAt(reader: WireReader, all: readonly At[]): Promise<
   const events: WireEvent[] = [];
   await reader.read((event) => void (wanted.has(event.at) && events.push(event)));
   return events;
+}
+
+/** The index that an event builds on; undefined if it names none. */
+function indexBefore(event: WireEvent): number | undefined {
+  if (event.kind === "applied") return event.index - 1;
+  if (!isMessage(event)) return undefined;
+  const { type, lastLogIndex, prevLogIndex } = event.message;
+  if (type === "RequestVoteRequest") return lastLogIndex ?? 0;
+  return type === "AppendEntriesRequest" ? (prevLogIndex ?? 0) : undefined;
+}
+
+/**
+ * The snapshots that may have led to a failing event, and that its evidence lacks. Its server may
+ * have received one since its other evidence, or one that covers the index which the event builds
+ * on. It may also have sent one that ends there, which shows that it has compacted its log.
+ */
+export function snapshotsBefore(
+  facts: Facts,
+  failing: WireEvent,
+  evidence: readonly WireEvent[],
+): At[] {
+  const { snapshots, tenures } = facts.server(failing.server);
+  const index = indexBefore(failing) ?? Number.POSITIVE_INFINITY;
+  const own = evidence.filter(({ server }) => server === failing.server);
+  const last = snapshots.findLast(({ at }) => at < failing.at);
+  const isLatest = own.length > 0 && own.every(({ at }) => at < (last?.at ?? 0));
+  const received = last && (isLatest || last.index >= index) ? last : undefined;
+  const commits = [...tenures.values()].flatMap((tenure) => tenure.commits);
+  const sent = commits.findLast((it) => it.isSnapshot && it.index === index && it.at < failing.at);
+  const found = (received ?? sent)?.at;
+  return found === undefined || evidence.some(({ at }) => at === found) ? [] : [found];
 }
 
 /** Adds the other end of each message, so that a picture can draw its arrow. */
@@ -98,7 +131,8 @@ function eventText(event: WireEvent): string {
   if (event.kind === "other") return `${server} logged another message`;
   if (event.kind === "applied") {
     const command = event.command ? `${truncate(event.command.json, MAX_COMMAND_LENGTH)} at ` : "";
-    return `${server} applied ${command}index ${event.index}`;
+    const number = event.number === event.index ? "" : `, which it numbers ${event.number}`;
+    return `${server} applied ${command}index ${event.index}${number}`;
   }
   const { message } = event;
   const { lastLogIndex, lastLogTerm, leaderCommit, type } = message;
@@ -108,6 +142,24 @@ function eventText(event: WireEvent): string {
     `, last entry ${lastLogIndex ?? 0} of term ${lastLogTerm ?? 0}`;
   const commit = leaderCommit !== undefined && `, commit index ${leaderCommit}`;
   return `${server} ${event.kind} ${messageText(message)} ${peer}${log || commit || ""}`;
+}
+
+/** The fields of a message that the program calls by other names than the format, with their values. */
+function ownFieldsText(event: WireEvent, names: FieldNames): string {
+  if (!isMessage(event)) return "";
+  const values = Object.entries(event.message).flatMap(([field, value]) => {
+    const isShown = Object.hasOwn(names, field) && /^(number|boolean)$/.test(typeof value);
+    return isShown ? `${names[field]} ${value}` : [];
+  });
+  return values.length === 0 ? "" : `: ${values.join(", ")}`;
+}
+
+/** A sentence with the program's names of fields. Words such as "term" are plain English, and stay. */
+function withOwnNames(text: string, names: FieldNames): string {
+  return text.replace(
+    /\b[a-z]+[A-Z]\w+/g,
+    (word) => (Object.hasOwn(names, word) ? names[word] : undefined) ?? word,
+  );
 }
 
 /**
@@ -179,6 +231,7 @@ export function explainFinding(
   finding: WireFinding,
   { events, loaded: whole }: Picture,
   drawn: ReadonlySet<At>,
+  names: FieldNames,
 ) {
   const { rule, text } = finding;
   const position = events.findIndex(({ at }) => at === finding.at);
@@ -204,11 +257,11 @@ export function explainFinding(
   const explanation: Explanation = {
     ...baseExplanation(withCauses(new Set(finding.evidence)), divergence, null, () => meaning),
     byMessages: true,
-    did: `${text}.`,
+    did: `${withOwnNames(text, names)}.`,
     because: [{ name: rule, holds: false, meaning, facts: null }],
-    instead,
-    hints: hint === undefined ? [] : [hint],
-    event: eventText(event),
+    instead: withOwnNames(instead, names),
+    hints: hint === undefined ? [] : [withOwnNames(hint, names)],
+    event: eventText(event) + ownFieldsText(event, names),
     received:
       event.kind === "received" ? (messageData(event.message) as unknown as TraceMessage) : null,
     spec: `spec/Wire.tla, ${rule}`,

@@ -11,7 +11,7 @@ import {
   readHandlerHeader,
 } from "../handlers/call.ts";
 import { Spelling } from "../lenient-decoding/spelling.ts";
-import { integer, readOptional } from "../lenient-decoding/values.ts";
+import { integer, listOf, readOptional } from "../lenient-decoding/values.ts";
 import type { FileLocation } from "../reading/traces.ts";
 
 export const WIRE_FORMAT = "lockstep-raft-wire";
@@ -24,6 +24,8 @@ export interface WireHeader extends HandlerHeader {
   readonly startIndex: number | null;
   /** Whether a leader may have changed the voters, even if no message has a configuration. */
   readonly votersChange: boolean;
+  /** Corrections of how messages are read, as `--read` takes them. */
+  readonly read: readonly string[];
   /** Whether the lines are calls of handlers that show no state. */
   readonly isByHandler: boolean;
 }
@@ -52,7 +54,10 @@ export interface OtherEvent extends EventPlace {
 
 export interface AppliedEvent extends EventPlace {
   readonly kind: "applied";
+  /** In the log. */
   readonly index: number;
+  /** As the line has it. It is lower if the program does not count empty entries. */
+  readonly number: number;
   readonly command: AppliedValue | undefined;
 }
 
@@ -71,18 +76,28 @@ export function isWireHeader(value: unknown): boolean {
 const OWN_OPTIONS = new Spelling("the header", "", {
   startIndex: "startIndex",
   votersChange: "votersChange",
+  read: "read",
 });
 
 /** Reads the first line of a wire trace, or of a trace by handler. @throws FormatError */
 export function readWireHeader(value: unknown): WireHeader {
   const header = readHandlerHeader(value);
   if (!isWireHeader(value))
-    return { ...header, startIndex: null, votersChange: false, isByHandler: true };
+    return { ...header, startIndex: null, votersChange: false, read: [], isByHandler: true };
   const { fields, unknown } = OWN_OPTIONS.read(value);
   const startIndex = readOptional(fields.startIndex, "startIndex", (it) =>
     integer(it, "", NO_INDEX),
   );
   const votersChange = readOptional(fields.votersChange, "votersChange", boolean) ?? false;
+  const read =
+    readOptional(fields.read, "read", (all) => listOf(all, "the corrections", String)) ?? [];
   const ignored = header.ignored?.filter((name) => unknown.includes(name)) ?? [];
-  return { ...header, ignored, startIndex: startIndex ?? null, votersChange, isByHandler: false };
+  return {
+    ...header,
+    ignored,
+    startIndex: startIndex ?? null,
+    votersChange,
+    read,
+    isByHandler: false,
+  };
 }

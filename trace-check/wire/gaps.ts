@@ -7,7 +7,7 @@ import { FormatError } from "../../src/trace/error.ts";
 import type { LoggedMessage } from "../handlers/call.ts";
 import { entryJson, wordsOf } from "../handlers/entries.ts";
 import { type FileLocation, refuse } from "../reading/traces.ts";
-import type { WireServer } from "./facts.ts";
+import type { Facts, WireServer } from "./facts.ts";
 import type { WireFinding } from "./findings.ts";
 import type { MessageEvent } from "./format.ts";
 import { NO_INDEX } from "./format.ts";
@@ -110,6 +110,17 @@ export class Gaps {
       this.#orphans.set(type, event);
   }
 
+  /** Whether each field that the rules need is in some message. */
+  get isComplete(): boolean {
+    return this.#neverLogged.length === 0;
+  }
+
+  /** The rules that nothing can confirm if the requests for votes do not say where the log ends. */
+  get rulesWithoutLogEnd(): readonly string[] {
+    const isLacking = this.#neverLogged.some(([field]) => field.startsWith("lastLog"));
+    return isLacking ? (RESTING_ON.lastLogIndex ?? []) : [];
+  }
+
   get #neverLogged(): readonly (readonly [Field, FileLocation])[] {
     return [...this.#missing].filter(([field]) => !this.#logged.has(field));
   }
@@ -136,11 +147,18 @@ export class Gaps {
    */
   refuseIfDoubtful(ended: Ended, { rule, term }: WireFinding, where: FileLocation): void {
     const cannot = `${rule} cannot be judged`;
-    for (const [field, first] of this.#neverLogged)
-      if (RESTING_ON[field]?.includes(rule))
-        refuse(first, field, `${cannot}: no message has this field`, "Log it");
+    for (const [field, first] of this.#neverLogged) {
+      if (!RESTING_ON[field]?.includes(rule)) continue;
+      const others = this.#neverLogged.flatMap(([other]) => (other === field ? [] : other));
+      const nor = others.length === 0 ? "" : `, nor ${others.join(" or ")}`;
+      const problem = `${cannot}: no message has this field${nor}`;
+      refuse(first, field, problem, nor === "" ? "Log it" : "Log them");
+    }
     const { facts } = ended;
     const isElection = rule === "IsMajority";
+    const appointment = isElection && term === facts.firstTerm && appointmentIn(facts, term);
+    if (appointment)
+      refuse(where, "", `${cannot}: ${appointment}`, "If it has asked for votes, log that");
     const restsOnRequests = RECEIVING.includes(rule);
     if ((isElection || restsOnRequests) && mayBeginLate(ended, rule, term)) {
       const problem = `${cannot}: the trace begins in term ${facts.firstTerm}, and no line shows its election`;
@@ -203,6 +221,18 @@ function requireKnownChanges(
     problem,
     "Give it one, with the voters from there on, even if they stay the same",
   );
+}
+
+/** A clause that says that another server than the leader has collected the votes of a term; or null. */
+export function appointmentIn({ leaders, servers }: Facts, term: number): string | null {
+  const leader = leaders.get(term)?.server;
+  const ballots = leader?.tenures.get(term)?.ballots ?? [];
+  if (!leader || ballots.some(({ candidate }) => candidate === leader.name)) return null;
+  const other = [...servers.values()].find(
+    (it) => it !== leader && it.tenures.get(term)?.voters.size,
+  );
+  if (other === undefined) return null;
+  return `${leader.name} leads term ${term}, but did not collect the votes itself: ${other.name} did`;
 }
 
 /** Whether a rule may be false only because the servers have run before the first line. */

@@ -33,6 +33,7 @@ import { Gaps } from "./gaps.ts";
 import { Holdings } from "./holdings.ts";
 import type { Ended } from "./leaders.ts";
 import { Members } from "./members.ts";
+import { testedRules } from "./tested.ts";
 import { excuseByUnknown, noteUnknown } from "./unknown-messages.ts";
 
 /** The action of the paper that an event belongs to. */
@@ -73,10 +74,17 @@ export class WireJudge {
   events = 0;
   /** How many of the events are messages about votes or logs. */
   messages = 0;
+  #hasUnknownTypes = false;
 
   constructor(header: WireHeader) {
     this.facts = new Facts(header);
     this.gaps = new Gaps(header.isByHandler);
+  }
+
+  /** Whether no rule is broken, and no field or type may be there under another name. */
+  get isClear(): boolean {
+    const { facts, gaps } = this;
+    return !this.#hasUnknownTypes && gaps.isComplete && facts.findings.firsts.length === 0;
   }
 
   /** Takes the next event. @throws FormatError */
@@ -95,8 +103,10 @@ export class WireJudge {
       server.applyOrder = new ApplyOrder();
       if (server.shown !== undefined) server.restart = { at: event.at, shown: server.shown };
     } else if (event.kind === "applied") this.#apply(server, event);
-    else if (event.kind === "other") rememberOther(server, event);
-    else if (event.message.from !== event.message.to) {
+    else if (event.kind === "other") {
+      this.#hasUnknownTypes ||= event.message.type !== "PreVote";
+      rememberOther(server, event);
+    } else if (event.message.from !== event.message.to) {
       const { message } = event;
       const isRequest = message.type.endsWith("Request");
       this.messages++;
@@ -138,7 +148,7 @@ export class WireJudge {
   }
 
   /** Applies the rules that need the whole trace. The findings are in `facts`. Call it once. */
-  end(): { readonly ended: Ended; readonly basis: Basis } {
+  end(): { readonly ended: Ended; readonly commits: Commits; readonly basis: Basis } {
     const { facts } = this;
     facts.logs.close();
     const start = startOf(facts);
@@ -161,7 +171,7 @@ export class WireJudge {
       judgeReceipts(facts, server);
     }
     this.#countDecisions(ended);
-    return { ended, basis: this.#basis(committed) };
+    return { ended, commits: committed, basis: this.#basis(committed) };
   }
 
   /**
@@ -194,6 +204,7 @@ export class WireJudge {
       restarts: coverage.Restart,
       notCompared: [],
       byMessages: 1,
+      tested: testedRules(facts, coverage),
     };
   }
 }

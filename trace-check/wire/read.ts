@@ -3,6 +3,10 @@ import { FormatError } from "../../src/trace/error.ts";
 import { boolean } from "../../src/trace/shape.ts";
 import { readApplied } from "../handlers/read-entry.ts";
 import { MessageReader, readOther } from "../handlers/read-message.ts";
+import type { Translation } from "../kernel/certificate.ts";
+import { isObject } from "../kernel/json.ts";
+import { indexOfApplied } from "../kernel/reader.ts";
+import { type Losses, rowFor, translate } from "../kernel/translate.ts";
 import { Spelling } from "../lenient-decoding/spelling.ts";
 import { inField, integer, readOptional } from "../lenient-decoding/values.ts";
 import type { Fields } from "../reading/fields.ts";
@@ -10,6 +14,7 @@ import { requireSame } from "../reading/merge.ts";
 import type { Section } from "../reading/sections.ts";
 import { atLine } from "../reading/traces.ts";
 import { readWireHeader, type WireEvent, type WireHeader } from "./format.ts";
+import { RequestsById } from "./survey.ts";
 import { hasContent } from "./unknown-messages.ts";
 
 const UNREAD = { note: "note", group: "group", time: "time" };
@@ -21,6 +26,12 @@ const CALL = new Spelling(
   UNREAD,
 );
 const APPLIED = new Spelling("what was applied", "index command");
+
+/** Only a certificate depends on what a translation loses. */
+const ANY_LOSS: Losses = { replace() {}, drop() {} };
+
+/** Gets a message as its line has it. @param end whether the server is its sender or its receiver */
+type TakeLogged = (logged: Fields, server: string, end: "from" | "to") => void;
 
 /** The lines of one server so far. */
 interface Writer {
@@ -36,6 +47,14 @@ export class WireReader {
   lines = 0;
   /** The rules that the headers allow. */
   readonly allow: readonly string[];
+  /** The corrections in the headers. */
+  readonly corrections: readonly string[];
+  /** How messages with other names are read. */
+  translations: readonly Translation[] = [];
+  /** The empty entries that the indexes of `applied` do not count. */
+  uncounted: readonly number[] = [];
+  /** What the last reading has added to the notices of each section. */
+  readonly #notices = new Map<Section, readonly string[]>();
   readonly #sections: readonly (readonly [Section, WireHeader])[];
 
   /** @throws TraceFormatError */
@@ -57,6 +76,7 @@ export class WireReader {
     this.#sections = headers.map(({ header }, position) => [sections[position] as Section, header]);
     this.header = headers[0]?.header as WireHeader;
     this.allow = headers.flatMap(({ header }) => header.allow ?? []);
+    this.corrections = [...new Set(headers.flatMap(({ header }) => header.read))];
   }
 
   /**
@@ -64,9 +84,22 @@ export class WireReader {
    *
    * @throws TraceFormatError also for a FormatError of `take`
    */
-  async read(take: (event: WireEvent) => void): Promise<void> {
+  read(take: (event: WireEvent) => void): Promise<void> {
+    return this.#read(take);
+  }
+
+  /** Calls `take` for each message, and decodes none. @throws TraceFormatError */
+  readAsLogged(take: TakeLogged): Promise<void> {
+    return this.#read(() => {}, take);
+  }
+
+  async #read(take: (event: WireEvent) => void, takeLogged?: TakeLogged): Promise<void> {
     this.lines = 0;
-    const shared = { count: 0, writers: new Map<string, Writer>(), take };
+    const { translations, uncounted } = this;
+    const needsRequests = translations.some(({ answers }) => answers !== undefined);
+    const requests = needsRequests ? new RequestsById<string | undefined>() : undefined;
+    const writers = new Map<string, Writer>();
+    const shared = { count: 0, writers, take, takeLogged, translations, uncounted, requests };
     for (const [section, header] of this.#sections) {
       const reader = new LineReader(section.file, header, shared);
       try {
@@ -76,17 +109,28 @@ export class WireReader {
             atLine(section.file, line, () => reader.read(value, line));
         }
       } finally {
-        for (const notice of reader.parts.notices) section.notices.add(notice);
+        if (takeLogged === undefined) this.#replaceNotices(section, reader.parts.notices);
       }
     }
+  }
+
+  /** A name that an earlier reading has ignored may be known now. */
+  #replaceNotices(section: Section, notices: readonly string[]): void {
+    for (const notice of this.#notices.get(section) ?? []) section.notices.delete(notice);
+    this.#notices.set(section, notices);
+    for (const notice of notices) section.notices.add(notice);
   }
 }
 
 /** What the readers of an execution's files share. */
-interface SharedByReaders {
+interface SharedByReaders extends Readonly<Pick<WireReader, "translations" | "uncounted">> {
   count: number;
   readonly writers: Map<string, Writer>;
   readonly take: (event: WireEvent) => void;
+  /** If it is there, it gets the messages in place of `take`. */
+  readonly takeLogged: TakeLogged | undefined;
+  /** The types of messages by their ids. Undefined unless a translation depends on them. */
+  readonly requests: RequestsById<string | undefined> | undefined;
 }
 
 class LineReader {
@@ -118,23 +162,43 @@ class LineReader {
     eachOf(fields.sent, "sent", (it) => this.#message(it, "sent", server, line));
     eachOf(fields.applied, "applied", (it) => {
       const applied = this.parts.fieldsOf(it, APPLIED, "applied");
-      const index = integer(applied.index, "index");
+      const number = integer(applied.index, "index");
+      const index = indexOfApplied(number, shared.uncounted);
       const [command] = applied.command === undefined ? [] : readApplied([applied.command]);
-      shared.take({ kind: "applied", at: shared.count++, file, line, server, index, command });
+      shared.take({
+        kind: "applied",
+        at: shared.count++,
+        file,
+        line,
+        server,
+        index,
+        number,
+        command,
+      });
     });
   }
 
   /** Reads one message, and passes it on as an event. @throws FormatError */
-  #message(value: unknown, kind: "sent" | "received", server: string, line: number): void {
+  #message(logged: unknown, kind: "sent" | "received", server: string, line: number): void {
     const shared = this.#shared;
     const file = this.#file;
     const isSent = kind === "sent";
     const end = isSent ? "from" : "to";
-    const message = this.parts.message(value, server, end);
+    if (shared.takeLogged !== undefined) {
+      if (isObject(logged)) shared.takeLogged(logged, server, end);
+      return;
+    }
+    const paired = isObject(logged) ? shared.requests?.of(logged, server, end) : undefined;
+    const hasRows = shared.translations.length > 0 && isObject(logged);
+    const row = hasRows ? rowFor(shared.translations, logged, paired?.request) : undefined;
+    const value = row === undefined ? logged : translate(logged as Fields, row, ANY_LOSS);
+    const message = row?.type === "ignore" ? null : this.parts.message(value, server, end);
+    paired?.record(message?.type);
     const at = shared.count++;
     if (message === null || message.type === "PreVote") {
-      const other = readOther(value as Fields);
-      const read = { message: other, hasContent: hasContent(value as Fields, other) };
+      const fields = (row?.type === "ignore" ? logged : value) as Fields;
+      const other = readOther(fields);
+      const read = { message: other, hasContent: hasContent(fields, other) };
       shared.take({ kind: "other", at, file, line, server, isSent, ...read });
       return;
     }

@@ -2,6 +2,7 @@
 
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
+import { parseCorrections } from "../../../trace-check/index.ts";
 import { badInput } from "../command.ts";
 import { parseWords } from "../option-table.ts";
 import { ENGINES, given, integerOption, oneOf, refuseEmpty, refuseEmptyPaths } from "../options.ts";
@@ -30,8 +31,10 @@ export const CHECK_OPTIONS = {
   "from etcd-raft": `read the traces that etcd-io/raft writes when it is built with_tla; the
     compiled engine is the default for them`,
   strict: "fail also where a trace by handler differs safely from the paper",
-  "allow RULE...": `count where RULE is false in a trace by handler, and go on. The proof then does
-    not cover the verdict. The outcome is always judged`,
+  "allow RULE...": `count where RULE is false in a wire trace or a trace by handler, and go on. The
+    proof then does not cover the verdict. The outcome is always judged`,
+  "read FIELD=PATH...": `say where the messages of a wire trace have a field, or with TYPE=KIND what
+    a type of messages is`,
   "require-certificate": "exit with 1 if the verdict is UNCERTIFIED",
   "certificate FILE": `write the certificate of each certified trace to FILE. A trace of steps is its
     own certificate`,
@@ -84,6 +87,9 @@ export function parseCheckArguments(args: readonly string[]) {
       `--${unsupported} reads only Lockstep's own formats, but --from names another one: leave one out.`,
     );
   }
+  const read = values.read ?? [];
+  const corrections = parseCorrections(read);
+  if (typeof corrections === "string") throw badInput(`--read ${corrections}.`);
   if (values.lint) refuseWithLint(format, values);
   if (values.resume !== undefined) refuseWithResume(format, fileReports);
   if (values.certificate !== undefined)
@@ -94,6 +100,7 @@ export function parseCheckArguments(args: readonly string[]) {
     engine: values.engine === undefined ? null : oneOf("--engine", values.engine, ENGINES),
     strict: values.strict,
     allow: allowOption(values.allow),
+    read,
     /** The other project whose format the traces have. Null for Lockstep's. */
     from,
     /** How many threads check files at once. */
@@ -133,6 +140,7 @@ function refuseWithLint(format: Format, values: Readonly<Record<string, unknown>
     "coverage",
     "strict",
     "allow",
+    "read",
   ];
   const [other] = given(values, others);
   if (other === undefined) return;

@@ -66,6 +66,7 @@ Examples:
   lockstep check traces/
   lockstep check node1.ndjson node2.ndjson node3.ndjson
   lockstep check --require-certificate traces/
+  lockstep check --read leaderCommit=decided --read success=status=ok traces/
   lockstep check --engine both traces/
   lockstep check --minimise --open traces/
   lockstep check --format github --report junit=junit.xml --report html=report.html traces/
@@ -176,11 +177,12 @@ async function judge(
   io: CommandIo,
   reportFiles: ReportFiles,
 ): Promise<ResumedResult> {
-  const { countRules, strict, allow, from } = options;
+  const { countRules, strict, allow, read, from } = options;
   const engine = options.engine ?? (from === null ? await defaultEngine(io) : "compiled");
   const check: CheckOptions = {
     strict,
     allow,
+    read,
     engine: engineNamed(engine, options.workers, io),
     isDefaultEngine: options.engine === null,
     countRules: options.countRules,
@@ -212,7 +214,11 @@ async function judge(
   const judgedBy = {
     version: version(),
     // These options change verdicts, so a journal that was written with others must be refused.
-    spec: specDigest() + (strict ? " strict" : "") + allowText(allow.toSorted()),
+    spec:
+      specDigest() +
+      (strict ? " strict" : "") +
+      allowText(allow.toSorted()) +
+      read.map((text) => ` --read ${text}`).join(""),
     engine,
     countRules,
   };

@@ -7,6 +7,7 @@ import {
   outlineOf,
   type ReportedFailure,
   runLines,
+  sourceOf,
 } from "../../../trace-check/index.ts";
 import { counted } from "../../support/counted.ts";
 import { checkLinearizability, type HistoryOperation } from "../history/linearizability.ts";
@@ -42,7 +43,8 @@ export async function judgeMessages(
   if (!reading.types.some(({ as }) => as.endsWith("Request")))
     return unread("The nodes sent each other no message of Raft.");
   // A search for a certificate would hold up the clusters that run beside this one in real time.
-  const options = { engine: createCompiledEngine(), allow, skipsCertificates: true };
+  const fieldNames = fieldNamesOf(reading);
+  const options = { engine: createCompiledEngine(), allow, skipsCertificates: true, fieldNames };
   const result = await checkPaths([file], options);
   const { failures } = outlineOf(result);
   const notes = [...runLines(result), ...notesOf(result)];
@@ -61,6 +63,14 @@ export async function judgeMessages(
   if (result.coverage.AdvanceCommitIndex === 0)
     return { ...judged, verdict: "undecided", explanation: "no message showed a committed entry" };
   return { ...judged, verdict: "holds", explanation: "they break no rule of Raft" };
+}
+
+/** The node's own name of each field. A constant or a sum has none. */
+function fieldNamesOf({ types }: Reading): Record<string, string> {
+  const all = types.flatMap(({ fields }) => Object.entries(fields));
+  return Object.fromEntries(
+    all.filter(([field, text]) => text !== field && sourceOf(text).path === text),
+  );
 }
 
 function readsValue({ operation, answer }: HistoryOperation): boolean {

@@ -6,7 +6,7 @@
  * depends on the others only through what it receives. So each is explained by itself
  * (explain-server.ts), and the steps are merged at the end (moves.ts).
  */
-import type { Certificate, Numbering } from "../../kernel/certificate.ts";
+import type { Certificate, Numbering, Translation } from "../../kernel/certificate.ts";
 import type { Execution } from "../../kernel/files.ts";
 import type { Header } from "../../kernel/header.ts";
 import { type NotCertified, Rejection } from "../../kernel/verdict.ts";
@@ -24,10 +24,20 @@ import { type Line, readTrace } from "./trace.ts";
 /** How often a leader is explained anew, because a yes promises less than it has counted. */
 const MAX_ROUNDS = 8;
 
+/** How the rules have read a trace. Its indexes are as the trace numbers them. */
+export type Reading = Pick<Certificate, "translations"> & Pick<Numbering, "uncounted">;
+
 /** A certificate, or the line at which the search has given up. */
-export function searchWire(execution: Execution): Certificate | NotCertified {
+export function searchWire(
+  execution: Execution,
+  { translations = [], uncounted = [] }: Reading = {},
+): Certificate | NotCertified {
   try {
-    return firstThatWorks(numberingsOf(execution), (numbering) => searchWith(execution, numbering));
+    return firstThatWorks(numberingsOf(execution), (numbering) => {
+      const shifted = uncounted.map((index) => index + numbering.positions);
+      const whole = shifted.length > 0 ? { ...numbering, uncounted: shifted } : numbering;
+      return searchWith(execution, whole, translations);
+    });
   } catch (error) {
     if (!(error instanceof Stuck)) throw error;
     const [first] = execution;
@@ -85,8 +95,12 @@ function startsOf({ startIndex, voters }: Header, order: readonly Line[]) {
 }
 
 /** @throws Stuck */
-function searchWith(execution: Execution, numbering: Numbering): Certificate {
-  const trace = readTrace(execution, numbering);
+function searchWith(
+  execution: Execution,
+  numbering: Numbering,
+  translations: readonly Translation[],
+): Certificate {
+  const trace = readTrace(execution, numbering, translations);
   const { header, otherServers } = trace;
   const order = inCausalOrder(trace);
   const servers = firstThatWorks(startsOf(header, order), (startIndex) =>
@@ -97,6 +111,7 @@ function searchWith(execution: Execution, numbering: Numbering): Certificate {
     otherServers,
     numbering,
     names: lenientNames,
+    ...(translations.length > 0 && { translations }),
     start: startOf(servers),
     moves: movesOf(order, servers),
   };

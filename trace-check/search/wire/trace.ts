@@ -1,11 +1,12 @@
 /** Reads a wire trace as the kernel will, and keeps only what the search needs. */
-import type { Certificate, Numbering } from "../../kernel/certificate.ts";
+import type { Certificate, Numbering, Translation } from "../../kernel/certificate.ts";
 import type { Execution, Section, TextLine } from "../../kernel/files.ts";
 import { type Header, readHeader } from "../../kernel/header.ts";
-import { list, nameOf, parseLine } from "../../kernel/json.ts";
-import { readLine } from "../../kernel/read-line.ts";
+import { type Fields, list, nameOf, parseLine } from "../../kernel/json.ts";
+import { type Line as LoggedLine, readLine } from "../../kernel/read-line.ts";
 import { claimsNothing, type Message } from "../../kernel/read-message.ts";
 import { Reader } from "../../kernel/reader.ts";
+import { Translator } from "../../kernel/translator.ts";
 import { Rejection } from "../../kernel/verdict.ts";
 import { lenientNames } from "../names.ts";
 import { type Copies, CopiesTable, NONE, type Send } from "./copies.ts";
@@ -42,8 +43,15 @@ class SearchReader extends Reader {
 }
 
 /** @throws Stuck at a line that the kernel cannot read */
-export function readTrace(execution: Execution, numbering: Numbering): Trace {
+export function readTrace(
+  execution: Execution,
+  numbering: Numbering,
+  translations: readonly Translation[] = [],
+): Trace {
   const reader = new SearchReader(lenientNames, numbering);
+  const translator = translations.length > 0 ? new Translator(translations, reader) : undefined;
+  const read = (value: Fields, section: Section) =>
+    readLine(value, section, true, reader, translator);
   const asWire = { isWire: true, otherServers: NONE } as unknown as Certificate;
   const header = readHeader(execution, asWire, reader);
   const known = new CopiesTable(execution.reduce((sum, { lines }) => sum + lines.length, 0));
@@ -51,7 +59,7 @@ export function readTrace(execution: Execution, numbering: Numbering): Trace {
   try {
     for (const section of execution)
       for (const line of section.lines)
-        lines.push(lineOf(line, lines.length, section, reader, known));
+        lines.push(lineOf(line, lines.length, section, read, known));
   } catch (error) {
     if (!(error instanceof Rejection)) throw error;
     throw new Stuck(lines.length, error.message);
@@ -68,11 +76,11 @@ function lineOf(
   { text }: TextLine,
   position: number,
   section: Section,
-  reader: Reader,
+  read: (value: Fields, section: Section) => LoggedLine,
   known: CopiesTable,
 ): Line {
   const value = LONG_NUMBER.test(text) ? parseLine(text).fields : JSON.parse(text);
-  const line = readLine(value, section, true, reader);
+  const line = read(value, section);
   let received: readonly Copies[] = NONE;
   let sent: readonly Send[] = NONE;
   if (line.received.length > 0)

@@ -1,0 +1,145 @@
+/** Sorts the messages of a wire trace by their names, and lets `names/` learn from each sort. */
+import { FormatError } from "../../src/trace/error.ts";
+import { readOther, typeOf } from "../handlers/read-message.ts";
+import { OWN_NAMES } from "../kernel/reader.ts";
+import { valueAt } from "../kernel/source.ts";
+import { shapeOf } from "../kernel/translate.ts";
+import { nameOfType, typeNamed } from "../lenient-decoding/messages.ts";
+import type { Corrections } from "../names/corrections.ts";
+import { EntryReader, listOf } from "../names/entries.ts";
+import { type Field, lastName } from "../names/fields.ts";
+import {
+  fieldsOf,
+  type Meaning,
+  MessageType,
+  PRE_VOTE,
+  TAG,
+  typeNameOf,
+} from "../names/message-type.ts";
+import type { Fields } from "../reading/fields.ts";
+
+/** The messages that one row of the table would cover: see `Translation`. */
+export interface Group {
+  readonly shape: string;
+  readonly tags: readonly string[];
+  /** What the request with their id is; undefined if there is none. */
+  readonly answers: string | undefined;
+  readonly type: MessageType;
+  /** What the format takes them for by itself; undefined if it does not know them. */
+  readonly format: Meaning | undefined;
+  /** How many of them were learned from, and how many of those had entries. */
+  readonly learned: { messages: number; entries: number };
+}
+
+/** Learning is slow, and further messages of a group have the same names. */
+const SAMPLE = 200;
+/** A trace may have any number of names. Beyond so many, the others stay unknown. */
+const MAX_GROUPS = 300;
+
+/** By the id of a message: the last one with that id that its server has logged the other way. */
+export class RequestsById<Value> {
+  readonly #last = new Map<string, Value>();
+
+  /** The request that a message may answer, and a function that records the message itself. */
+  of(logged: Fields, server: string, end: "from" | "to") {
+    const other = end === "from" ? "to" : "from";
+    const { id, [other]: peer } = readOther(logged);
+    const key = `${server} ${peer} ${id}`;
+    return {
+      request: this.#last.get(`${other} ${key}`),
+      record: (value: Value) => void (id !== undefined && this.#last.set(`${end} ${key}`, value)),
+    };
+  }
+}
+
+export class Survey {
+  readonly entries: EntryReader;
+  readonly #corrections: Corrections;
+  readonly #groups = new Map<string, Group>();
+  readonly #types = new Map<string, MessageType>();
+  /** By shape: the fields that name the type inside a wrapper. */
+  readonly #tagPaths = new Map<string, readonly string[]>();
+  readonly #requests = new RequestsById<MessageType>();
+
+  constructor(corrections: Corrections) {
+    this.#corrections = corrections;
+    this.entries = new EntryReader(corrections);
+  }
+
+  get groups(): readonly Group[] {
+    return [...this.#groups.values()];
+  }
+
+  /** Takes the next message. @param end whether the server is its sender or its receiver */
+  take(logged: Fields, server: string, end: "from" | "to"): void {
+    const { request: last, record } = this.#requests.of(logged, server, end);
+    const request = last?.isRequest || last?.meaning === "pre-vote" ? last : undefined;
+    const group = this.#groupOf(logged, request);
+    if (group === undefined) return;
+    const { type, learned } = group;
+    if (learned.messages++ < SAMPLE) type.learn(fieldsOf(logged), request);
+    record(type);
+    const value = (field: Field) => type.sources.get(field)?.read(logged);
+    if (learned.entries >= SAMPLE || listOf(value("entries")).length === 0) return;
+    learned.entries++;
+    this.entries.learn(value("entries"), Number(value("prevLogTerm") ?? 0), Number(value("term")));
+  }
+
+  #groupOf(logged: Fields, request: MessageType | undefined): Group | undefined {
+    const shape = shapeOf(logged);
+    const isFull = this.#groups.size >= MAX_GROUPS;
+    const tagPaths = this.#tagPaths.get(shape) ?? (isFull ? [] : tagPathsOf(logged));
+    if (!isFull) this.#tagPaths.set(shape, tagPaths);
+    const tags = tagPaths.map((path) => `${path}=${valueAt(logged, path)}`);
+    const answers = request?.meaning;
+    const key = `${shape} ${tags} ${answers}`;
+    const known = this.#groups.get(key);
+    if (known !== undefined || isFull) return known;
+    const format = formatOf(logged);
+    const type = this.#typeOf(logged, request, format);
+    const group = { shape, tags, answers, type, format, learned: { messages: 0, entries: 0 } };
+    this.#groups.set(key, group);
+    return group;
+  }
+
+  #typeOf(logged: Fields, request: MessageType | undefined, format: Meaning | undefined) {
+    const given = String(nameOfType(logged) ?? "(no type)");
+    // The format tells a pre-vote by its flag, message by message.
+    const leaves = fieldsOf(logged).filter(([path]) => !PRE_VOTE.test(lastName(path)));
+    // Each server may count its own ids. So a name that the format knows outweighs an equal id.
+    const asked = typeNamed(given) === undefined ? request : undefined;
+    const isFixed = OWN_NAMES.type.has(given) || this.#corrections.kinds.has(given);
+    const body = { type: given, in_reply_to: asked !== undefined };
+    const name = isFixed ? given : typeNameOf(body, leaves, asked, []);
+    const isKnown = name === given || (asked === undefined && format?.endsWith("Response"));
+    const knownAs = isKnown ? format : undefined;
+    const key = `${name} ${knownAs}`;
+    const type = this.#types.get(key) ?? new MessageType(name, this.#corrections, knownAs);
+    this.#types.set(key, type);
+    return type;
+  }
+}
+
+function tagPathsOf(logged: Fields): readonly string[] {
+  if (typeNamed(nameOfType(logged)) !== undefined) return [];
+  const isTag = ([path, value]: readonly [string, unknown]) =>
+    typeof value === "string" && path.toLowerCase() !== "type" && TAG.test(lastName(path));
+  return fieldsOf(logged)
+    .filter(isTag)
+    .map(([path]) => path);
+}
+
+/** What the format takes a message for, apart from a flag that marks a pre-vote. */
+function formatOf(logged: Fields): Meaning | undefined {
+  const fields = Object.entries(logged).filter(([key]) => !PRE_VOTE.test(lastName(key)));
+  try {
+    const type = typeOf(Object.fromEntries(fields));
+    if (type === "PreVote") return "pre-vote";
+    const name = String(nameOfType(logged));
+    const isToSnapshot = type === "AppendEntriesResponse" && /snap/i.test(name);
+    return isToSnapshot ? "InstallSnapshotResponse" : ((type as Meaning | null) ?? undefined);
+  } catch (error) {
+    if (error instanceof FormatError) return undefined;
+    throw error;
+  }
+}
