@@ -33,7 +33,7 @@ export {
   isBody,
   type Kind,
 } from "./names/fields.ts";
-export { fieldsOf, MessageType, proposalsFor, typeNameOf } from "./names/message-type.ts";
+export { fieldsOf, LearnedType, proposalsFor, typeNameOf } from "./names/message-type.ts";
 export type * from "./public-types.ts";
 export { encodingOf } from "./reading/lines.ts";
 export { isTraceFile, listTraces } from "./reading/list.ts";

@@ -56,7 +56,7 @@ export function fieldsOf(body: Body): Leaves {
 export function typeNameOf(
   body: Body,
   leaves: Leaves,
-  request: MessageType | undefined,
+  request: LearnedType | undefined,
   preVote: readonly Source[],
 ): string {
   const paths = leaves.map(([path]) => path);
@@ -101,7 +101,7 @@ function topicOf(name: string): "RequestVote" | "AppendEntries" | "InstallSnapsh
 }
 
 /** It learns from every message, because Go leaves out a field that is 0 or false. */
-export class MessageType {
+export class LearnedType {
   readonly name: string;
   meaning: Meaning = "unknown";
   readonly sources = new Map<Field, Source>();
@@ -109,7 +109,7 @@ export class MessageType {
   readonly #knownAs: Meaning | undefined;
   readonly #paths = new Map<string, Seen>();
   /** The type of the first message that one of these has answered. */
-  #request: MessageType | undefined;
+  #request: LearnedType | undefined;
   #skipsFirstEntry = false;
 
   /** @param knownAs its meaning, if that needs no guess */
@@ -158,7 +158,7 @@ export class MessageType {
    * Notes the fields of one more message. A new field, or the first known request, may change what
    * the type means.
    */
-  learn(leaves: Leaves, request: MessageType | undefined): void {
+  learn(leaves: Leaves, request: LearnedType | undefined): void {
     const known = this.#paths.size;
     for (const [path, value] of leaves) {
       if (!this.#paths.has(path) && this.#paths.size < MAX_PATHS)
@@ -324,12 +324,12 @@ export class MessageType {
 
 /** The proposals for all doubts, as values of `--read`. One names its type if others have the field too. */
 export function proposalsFor(
-  types: readonly MessageType[],
-  doubtsOf = (type: MessageType) => type.doubts,
+  types: readonly LearnedType[],
+  doubtsOf = (type: LearnedType) => type.doubts,
 ): readonly string[] {
   return types.flatMap((type) =>
     doubtsOf(type).flatMap(({ field, proposal }) => {
-      const hasField = ({ kind }: MessageType) =>
+      const hasField = ({ kind }: LearnedType) =>
         kind !== null && (FIELDS_OF[kind] as readonly Field[]).includes(field);
       const isShared = types.some((other) => other !== type && hasField(other));
       return proposal === undefined ? [] : `${isShared ? `${type.name}:` : ""}${field}=${proposal}`;

@@ -7,7 +7,7 @@ import type { Translation } from "../kernel/certificate.ts";
 import { sourceOf } from "../kernel/source.ts";
 import type { Corrections } from "../names/corrections.ts";
 import { type Field, type Kind, lastName, plain } from "../names/fields.ts";
-import { type Doubt, type MessageType, PRE_VOTE, proposalsFor } from "../names/message-type.ts";
+import { type Doubt, type LearnedType, PRE_VOTE, proposalsFor } from "../names/message-type.ts";
 import type { WireReader } from "./read.ts";
 import { type Group, Survey } from "./survey.ts";
 
@@ -55,7 +55,7 @@ const familyOf = (meaning: string | undefined) =>
 class Table {
   readonly #survey: Survey;
   readonly #groups: readonly Group[];
-  readonly #types: readonly MessageType[];
+  readonly #types: readonly LearnedType[];
   readonly #corrections: Corrections;
 
   constructor(survey: Survey, corrections: Corrections) {
@@ -85,11 +85,11 @@ class Table {
     };
   }
 
-  #groupsOf(type: MessageType): readonly Group[] {
+  #groupsOf(type: LearnedType): readonly Group[] {
     return this.#groups.filter((group) => group.type === type);
   }
 
-  #isOfFormat(type: MessageType): boolean {
+  #isOfFormat(type: LearnedType): boolean {
     return this.#groupsOf(type).some(({ format }) => familyOf(format) === familyOf(type.meaning));
   }
 
@@ -97,7 +97,7 @@ class Table {
    * Whether a type is taken for what its name or its request suggests. A program has many other
    * messages with words such as "append" in their names, and those must accuse nobody.
    */
-  #isPlausible(type: MessageType): boolean {
+  #isPlausible(type: LearnedType): boolean {
     if (this.#corrections.kinds.has(type.name)) return true;
     if (type.kind === null) return false;
     if (this.#isOfFormat(type)) return true;
@@ -110,7 +110,7 @@ class Table {
   }
 
   /** Whether a plausible type goes into the table. A guess needs all its fields. */
-  #isRead(type: MessageType): boolean {
+  #isRead(type: LearnedType): boolean {
     if (this.#corrections.kinds.has(type.name) || this.#isOfFormat(type)) return true;
     const { sources, isRequest } = type;
     const hasPlace = !isRequest || PLACES.some((field) => sources.has(field));
@@ -118,24 +118,24 @@ class Table {
   }
 
   /** Whether the format finds this field by itself. */
-  #hasOwn({ kind, paths }: MessageType, field: string): boolean {
+  #hasOwn({ kind, paths }: LearnedType, field: string): boolean {
     return kind !== null && paths.some((path) => isNameOf(kind, path, field));
   }
 
-  #told({ name }: MessageType, field: string): string | undefined {
+  #told({ name }: LearnedType, field: string): string | undefined {
     const { fields } = this.#corrections;
     return fields.get(`${name}:${field}`) ?? fields.get(field);
   }
 
   /** The format also reads digits in a string, but a verdict must be true or false. */
-  #doubtsOf(type: MessageType): readonly Doubt[] {
+  #doubtsOf(type: LearnedType): readonly Doubt[] {
     return type.doubts.filter(({ field, proposal }) => {
       if (this.#told(type, field) !== undefined) return false;
       return !this.#hasOwn(type, field) || proposal?.includes("=") === true;
     });
   }
 
-  #doubtText(type: MessageType): readonly string[] {
+  #doubtText(type: LearnedType): readonly string[] {
     const lacking = this.#doubtsOf(type).map(({ field }) => field);
     if (lacking.length === 0) return [];
     const unknown = type.unreadPaths.filter((path) => !isNameOf(type.kind as Kind, path));
@@ -156,7 +156,7 @@ class Table {
     return isSame ? null : { shape, type: type.kind, fields };
   }
 
-  #fieldsOf(type: MessageType): Record<string, string> {
+  #fieldsOf(type: LearnedType): Record<string, string> {
     const doubtful = type.doubts.map(({ field }) => field);
     const sources = [...type.sources].filter(([field, { path }]) => {
       const hasOwn = this.#hasOwn(type, field);
@@ -169,7 +169,7 @@ class Table {
     return Object.fromEntries(sources.map(([field, { text }]) => [field, text]));
   }
 
-  #preVoteOf(type: MessageType): Record<string, string> {
+  #preVoteOf(type: LearnedType): Record<string, string> {
     if (!type.meaning.startsWith("RequestVote")) return {};
     const found = type.paths.find(
       (path) => PRE_VOTE.test(lastName(path)) && plain(path) !== "prevote",
@@ -179,7 +179,7 @@ class Table {
   }
 
   /** Without a correction, all fields of an entry are compared. */
-  #entriesOf(type: MessageType): Record<string, string> {
+  #entriesOf(type: LearnedType): Record<string, string> {
     const entries = type.sources.get("entries")?.text;
     const { term, notCompared = [] } = this.#survey.entries.reading ?? {};
     if (entries === undefined || !term) return {};

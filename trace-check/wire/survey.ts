@@ -10,8 +10,8 @@ import { EntryReader, listOf } from "../names/entries.ts";
 import { type Field, lastName } from "../names/fields.ts";
 import {
   fieldsOf,
+  LearnedType,
   type Meaning,
-  MessageType,
   PRE_VOTE,
   TAG,
   typeNameOf,
@@ -24,7 +24,7 @@ export interface Group {
   readonly tags: readonly string[];
   /** What the request with their id is; undefined if there is none. */
   readonly answers: string | undefined;
-  readonly type: MessageType;
+  readonly type: LearnedType;
   /** What the format takes them for by itself; undefined if it does not know them. */
   readonly format: Meaning | undefined;
   /** How many of them were learned from, and how many of those had entries. */
@@ -56,10 +56,10 @@ export class Survey {
   readonly entries: EntryReader;
   readonly #corrections: Corrections;
   readonly #groups = new Map<string, Group>();
-  readonly #types = new Map<string, MessageType>();
+  readonly #types = new Map<string, LearnedType>();
   /** By shape: the fields that name the type inside a wrapper. */
   readonly #tagPaths = new Map<string, readonly string[]>();
-  readonly #requests = new RequestsById<MessageType>();
+  readonly #requests = new RequestsById<LearnedType>();
 
   constructor(corrections: Corrections) {
     this.#corrections = corrections;
@@ -85,7 +85,7 @@ export class Survey {
     this.entries.learn(value("entries"), Number(value("prevLogTerm") ?? 0), Number(value("term")));
   }
 
-  #groupOf(logged: Fields, request: MessageType | undefined): Group | undefined {
+  #groupOf(logged: Fields, request: LearnedType | undefined): Group | undefined {
     const shape = shapeOf(logged);
     const isFull = this.#groups.size >= MAX_GROUPS;
     const tagPaths = this.#tagPaths.get(shape) ?? (isFull ? [] : tagPathsOf(logged));
@@ -102,7 +102,7 @@ export class Survey {
     return group;
   }
 
-  #typeOf(logged: Fields, request: MessageType | undefined, format: Meaning | undefined) {
+  #typeOf(logged: Fields, request: LearnedType | undefined, format: Meaning | undefined) {
     const given = String(nameOfType(logged) ?? "(no type)");
     // The format tells a pre-vote by its flag, message by message.
     const leaves = fieldsOf(logged).filter(([path]) => !PRE_VOTE.test(lastName(path)));
@@ -114,7 +114,7 @@ export class Survey {
     const isKnown = name === given || (asked === undefined && format?.endsWith("Response"));
     const knownAs = isKnown ? format : undefined;
     const key = `${name} ${knownAs}`;
-    const type = this.#types.get(key) ?? new MessageType(name, this.#corrections, knownAs);
+    const type = this.#types.get(key) ?? new LearnedType(name, this.#corrections, knownAs);
     this.#types.set(key, type);
     return type;
   }

@@ -129,7 +129,11 @@ test("a message that only sounds like one of Raft's accuses nobody", async () =>
 test("a type can be ignored, and a flag can mark a pre-vote", async () => {
   const script = new Script().elect(1, "2", 1).elect(3, "2", 1);
   const asPoll: Rewrite = (it) =>
-    it.from === "n3" ? { ...it, type: "Poll", dry: true } : it.to === "n3" ? { ...it, type: "Polled" } : it;
+    it.from === "n3"
+      ? { ...it, type: "Poll", dry: true }
+      : it.to === "n3"
+        ? { ...it, type: "Polled" }
+        : it;
   const lines = rewritten(script.lines, asPoll);
   expect(verdictOf(await checkTraces({ lines }))).toBe("VoteIsFree");
   for (const read of [["preVote=dry"], ["Poll=ignore", "Polled=ignore"]])

@@ -8,8 +8,8 @@ import {
   type FieldSource,
   fieldsOf,
   type Kind,
+  LearnedType,
   listOf,
-  MessageType,
   proposalsFor,
   sourceOf,
   typeNameOf,
@@ -38,13 +38,13 @@ const MAX_REMEMBERED = 20_000;
 
 /** It learns during the run. The wire trace is written afterwards, with all that it has learned. */
 export class Dialect {
-  readonly types = new Map<string, MessageType>();
+  readonly types = new Map<string, LearnedType>();
   readonly entries: EntryReader;
   readonly #corrections: Corrections;
   /** Where the user says that a message is marked as a pre-vote. */
   readonly #preVote: readonly FieldSource[];
   /** The types of recent messages, by sender, receiver and `msg_id`. */
-  readonly #recent = new Map<string, MessageType>();
+  readonly #recent = new Map<string, LearnedType>();
   /** Whether a message has named an entry at index 0. The index of an empty log is then -1. */
   #countsFromZero = false;
   /** The `lastLogIndex` of a candidate that has no entry. Undefined until one has campaigned. */
@@ -86,14 +86,14 @@ export class Dialect {
   }
 
   /** Finds or makes a type. Beyond MAX_TYPES, all new names share one type, to bound the memory. */
-  #typeNamed(wanted: string): MessageType {
+  #typeNamed(wanted: string): LearnedType {
     const name = this.types.has(wanted) || this.types.size < MAX_TYPES ? wanted : "(more types)";
-    const type = this.types.get(name) ?? new MessageType(name, this.#corrections);
+    const type = this.types.get(name) ?? new LearnedType(name, this.#corrections);
     this.types.set(name, type);
     return type;
   }
 
-  #remember(key: string, type: MessageType): void {
+  #remember(key: string, type: LearnedType): void {
     if (this.#recent.size >= MAX_REMEMBERED)
       for (const old of [...this.#recent.keys()].slice(0, MAX_REMEMBERED / 2))
         this.#recent.delete(old);
@@ -104,7 +104,7 @@ export class Dialect {
    * The fields of a message, under the names of a wire trace. Go leaves out a field that is 0 or
    * false, so most missing fields get that value. Null counts as missing.
    */
-  read(type: MessageType, body: Body): Record<string, unknown> {
+  read(type: LearnedType, body: Body): Record<string, unknown> {
     const value = (field: Field) => type.sources.get(field)?.read(body) ?? undefined;
     const message: Record<string, unknown> = {};
     for (const field of type.kind === null ? [] : FIELDS_OF[type.kind]) {

@@ -1,6 +1,6 @@
 /** Turns the messages of a run into a wire trace. */
 
-import type { Body, MessageType } from "../../../../trace-check/index.ts";
+import type { Body, LearnedType } from "../../../../trace-check/index.ts";
 import type { Dialect } from "./dialect.ts";
 import { type Asked, Pairing } from "./pairing.ts";
 
@@ -119,7 +119,7 @@ class Translation {
    * A logged message as one of a wire trace; null if it is not judged. A reply is paired with its
    * request when it is sent, and keeps that pairing when it is received.
    */
-  #messageOf(type: MessageType, line: LoggedMessage): object | null {
+  #messageOf(type: LearnedType, line: LoggedMessage): object | null {
     const { id, body, event, server, peer } = line;
     const pairing = this.#pairings.get(server) ?? new Pairing();
     this.#pairings.set(server, pairing);
@@ -161,7 +161,7 @@ class Translation {
    * node is accused because of a wrong guess.
    */
   #pair(
-    type: MessageType,
+    type: LearnedType,
     id: number,
     fields: Body,
     { requests: open, isById }: ReturnType<Pairing["replied"]>,
@@ -196,7 +196,7 @@ class Translation {
   }
 
   /** Its request is not in the trace. So it counts only if it says how far the logs match. */
-  #takeReplyToHeartbeat(type: MessageType, id: number): void {
+  #takeReplyToHeartbeat(type: LearnedType, id: number): void {
     const path = type.possibleMatchIndex;
     if (type.sources.has("matchIndex")) this.#replies.set(id, {});
     else if (path !== undefined)
@@ -204,7 +204,7 @@ class Translation {
   }
 
   /** Notes a problem if a yes has no request, or may also be the reply to a pre-vote. */
-  #checkPairing(type: MessageType, possible: readonly Asked[], judged: readonly Asked[]): void {
+  #checkPairing(type: LearnedType, possible: readonly Asked[], judged: readonly Asked[]): void {
     if (possible.length === 0) {
       this.problems.add(
         `${type.name} says yes, but its sender has received no request. If it is no reply, add --read ${type.name}=KIND.`,
