@@ -5,20 +5,22 @@ import { built } from "./test/built.ts";
 
 /** The files that take longest, which begin first: one that begins last is waited for alone. */
 const LONGEST = [
-  "tla/prover/proofs",
-  "fuzz/cluster/processes",
-  "tla/model-check/custom-models",
+  "tla/prover/on-record",
   "teach/explorer/page",
-  "teach/explorer/page-lessons",
+  "fuzz/cluster/processes",
+  "trace-check/damage/left-out",
   "loggers/loggers",
-  "mutants/mutants",
-  "trace-check/reports/html",
-  "cli/package",
+  "teach/lab/lab",
+  "tla/model-check/custom-models",
+  "cli/ci/action",
+  "fuzz/adapter/harm",
   "cli/serve",
-  "tla/model-check/compiled",
-  "tla/model-check/run-tlc",
+  "trace-check/handlers/samples",
   "cli/lockstep",
+  "mutants/mutants",
+  "architecture/instrumentation/instrumentation",
   "peers/etcd-raft",
+  "teach/explorer/page-lessons",
 ];
 
 class LongestFirst extends BaseSequencer {
@@ -49,7 +51,16 @@ const REPLACING = [
   "test/cli/undecided.test.ts",
 ];
 
+/** The projects do not extend the root: its `maxWorkers` would then win over `--maxWorkers`. */
+const common = {
+  setupFiles: "test/optimize-later.ts",
+  // Many tests start Java or other processes: a loaded machine must not make them fail.
+  testTimeout: 300_000,
+  hookTimeout: 300_000,
+};
+
 const ofBuilt = {
+  ...common,
   server: { deps: { external: [/\/dist\/(src|trace-check)\//] } },
   execArgv: ["--enable-source-maps"],
 };
@@ -57,17 +68,12 @@ const ofBuilt = {
 export default defineConfig({
   test: {
     globalSetup: "test/built.ts",
-    setupFiles: "test/optimize-later.ts",
-    // Many tests start Java or other processes: a loaded machine must not make them fail.
-    testTimeout: 300_000,
-    hookTimeout: 300_000,
     // More than there are cores, because tests of clusters and of the page mostly wait.
     maxWorkers: availableParallelism() + 2,
     sequence: { sequencer: LongestFirst },
     reporters: ["default"],
     projects: [
       {
-        extends: true,
         plugins: [built],
         test: {
           ...ofBuilt,
@@ -80,8 +86,8 @@ export default defineConfig({
           exclude: [...ALONE, ...REPLACING],
         },
       },
-      { extends: true, plugins: [built], test: { ...ofBuilt, name: "alone", include: ALONE } },
-      { extends: true, test: { name: "replacing", include: REPLACING } },
+      { plugins: [built], test: { ...ofBuilt, name: "alone", include: ALONE } },
+      { test: { ...common, name: "replacing", include: REPLACING } },
     ],
   },
 });
