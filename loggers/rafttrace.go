@@ -461,8 +461,8 @@ type Test interface {
 }
 
 // Check fails a test with Lockstep's report, unless these traces pass. It runs Node.js on the file that
-// the variable LOCKSTEP names, or on a lockstep.mjs in the current folder or above it. The verdict
-// UNCERTIFIED goes to the test's log, and does not fail it.
+// the variable LOCKSTEP names, or on a lockstep.mjs in the current folder or above it. A pass prints one
+// line. The verdict UNCERTIFIED goes to the test's log, and does not fail it.
 func Check(test Test, paths ...string) {
 	test.Helper()
 	runCheck(test, nil, paths)
@@ -487,6 +487,12 @@ func runCheck(test Test, options []string, paths []string) {
 	if err != nil {
 		test.Fatalf("lockstep check: %v\n%s", err, report)
 		return
+	}
+	for _, line := range strings.Split(string(report), "\n") {
+		if strings.HasPrefix(line, "PASSED") {
+			// The test's log would show it only with -v.
+			fmt.Println("lockstep check:", line)
+		}
 	}
 	logger, hasLog := test.(interface{ Logf(string, ...interface{}) })
 	if hasLog && strings.Contains(string(report), "UNCERTIFIED") {

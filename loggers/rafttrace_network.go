@@ -18,6 +18,7 @@ import (
 	"io/ioutil"
 	"math/rand"
 	"os"
+	"path/filepath"
 	"reflect"
 	"regexp"
 	"strconv"
@@ -83,8 +84,9 @@ type NetworkTest interface {
 	Failed() bool
 }
 
-// CheckedNetwork makes a network whose trace is checked at the end of the test: see Check. The trace of a
-// failed test stays in the folder "traces".
+// CheckedNetwork makes a network whose trace is checked at the end of the test: see Check. The trace stays
+// in the folder that the variable LOCKSTEP_TRACES names, or else in "traces". That of a passed test replaces
+// the one of its last pass.
 func CheckedNetwork(test NetworkTest, servers []string, more ...Header) *Network {
 	test.Helper()
 	must := func(err error) {
@@ -92,8 +94,13 @@ func CheckedNetwork(test NetworkTest, servers []string, more ...Header) *Network
 			test.Fatalf("rafttrace: %v", err)
 		}
 	}
-	must(os.MkdirAll("traces", 0o755))
-	file, err := ioutil.TempFile("traces", regexp.MustCompile(`\W`).ReplaceAllString(test.Name(), "_")+"-*.ndjson")
+	folder := os.Getenv("LOCKSTEP_TRACES")
+	if folder == "" {
+		folder = "traces"
+	}
+	must(os.MkdirAll(folder, 0o755))
+	name := regexp.MustCompile(`\W`).ReplaceAllString(test.Name(), "_")
+	file, err := ioutil.TempFile(folder, name+"-*.ndjson")
 	must(err)
 	must(file.Close())
 	trace, err := OpenWire(file.Name(), servers, "", more...)
@@ -107,7 +114,7 @@ func CheckedNetwork(test NetworkTest, servers []string, more ...Header) *Network
 			Check(test, file.Name())
 		}
 		if !test.Failed() {
-			must(os.Remove(file.Name()))
+			must(os.Rename(file.Name(), filepath.Join(folder, name+".ndjson")))
 		}
 	})
 	return network

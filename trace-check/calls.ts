@@ -1,5 +1,6 @@
 /** Judges a trace by handler, or a trace of etcd's raft, while its lines are read. */
 import { requireHeap } from "../src/support/heap.ts";
+import { failsBySlip, goesBack, SLIP_REMEDY } from "./call-judge/initial-slip.ts";
 import { CallJudge, type JudgeOptions } from "./call-judge/judge.ts";
 import { notesAtEnd } from "./call-judge/summary.ts";
 import { decodeEtcd } from "./etcd-raft/read.ts";
@@ -11,7 +12,7 @@ import { CallReader } from "./handlers/read-call.ts";
 import { mergeStreams } from "./reading/causal-order.ts";
 import { requireSame } from "./reading/merge.ts";
 import type { ParsedLine, Section } from "./reading/sections.ts";
-import { atLine } from "./reading/traces.ts";
+import { atLine, refuse } from "./reading/traces.ts";
 import { MAX_INITIAL_INDEX } from "./safety/start.ts";
 
 /** The headers of one execution must agree on these fields. */
@@ -77,8 +78,10 @@ export async function judgeCalls(
       }
     }
   };
+  const firstCalls = new Map<string, Call>();
   await mergeStreams(files.map(callsOf), judge.order, (call) => {
     memory.beforeCall();
+    if (!firstCalls.has(call.server)) firstCalls.set(call.server, call);
     return judge.take(call);
   });
   const { suspects } = judge.clients;
@@ -89,7 +92,30 @@ export async function judgeCalls(
     return await judgeCalls(sections, { ...options, convicted });
   }
   const notices = sections.flatMap((section) => [...section.notices]);
-  return { judge, notes: notesAtEnd(first.file, judge, notices) };
+  const slips = etcd ? [] : slipsIn(judge, firstCalls);
+  return { judge, notes: [...slips, ...notesAtEnd(first.file, judge, notices)] };
+}
+
+/**
+ * A note for each initial lastApplied that its server's first call contradicts.
+ *
+ * @throws TraceFormatError if that call fails because of it
+ */
+function slipsIn(judge: CallJudge, firstCalls: ReadonlyMap<string, Call>): readonly string[] {
+  const { failure } = judge;
+  return judge.initial.flatMap((initial) => {
+    const next = firstCalls.get(initial.server);
+    if (next === undefined) return [];
+    const problem = `it is ${initial.state.lastApplied} in the initial state of ${initial.server}, and line ${next.line} contradicts that`;
+    const isCause =
+      failure?.call.line === next.line &&
+      failure.call.file === next.file &&
+      failsBySlip(judge, initial, next, diagnosisOf(judge, failure)[0]);
+    if (isCause) refuse(initial, "state.lastApplied", problem, SLIP_REMEDY);
+    return goesBack(initial, next)
+      ? `${initial.file}:${initial.line}: lastApplied: ${problem}. ${SLIP_REMEDY}`
+      : [];
+  });
 }
 
 /** The memory that the judge may need for one step, and for one entry of an initial snapshot. */

@@ -11,10 +11,10 @@ import { lockstepAgain, MAIN, ROOT } from "./program.ts";
 const folder = mkdtempSync(join(tmpdir(), "lockstep-maelstrom-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const INIT_OK = `read line; echo '{"dest":"c0","body":{"type":"init_ok"}}'`;
+const INIT_OK = `read line; echo '{"src":"n0","dest":"c0","body":{"type":"init_ok","in_reply_to":1}}'`;
 /** To two nodes, so that one of them is not the sender. */
 const send = (body: object) =>
-  ["n0", "n1"].map((dest) => `echo '${JSON.stringify({ dest, body })}'`).join("; ");
+  ["n0", "n1"].map((dest) => `echo '${JSON.stringify({ src: "n0", dest, body })}'`).join("; ");
 const EXAMPLE = `"${process.execPath}" docs/examples/maelstrom-node.mjs`;
 
 /** A folder with the script `node.sh`. A shell must not expand its name. */
@@ -108,6 +108,23 @@ describe.skipIf(process.platform === "win32")("a node in sh", () => {
     expect(exitCode).toBe(1);
     expect(stdout).toMatch(/IsMajority.*may have misread a field.*timeline .*wire.ndjson --open/s);
     expect(stdout).not.toMatch(/or logged|header/);
+    expect(stdout).toMatch(/^(NeverExits|The messages of)/);
+  });
+
+  test("gets a command with its unknown names, and is told what it has never served", async () => {
+    const request = send({
+      type: "append_entries",
+      term: 1,
+      entries: [],
+      prev_log_index: 0,
+      prev_log_term: 0,
+      decided: 0,
+    });
+    const { stdout } = await fuzzScript(`${INIT_OK}; read request; ${request}`);
+    expect(stdout).toContain(
+      "fuzz --maelstrom 'sh node.sh' '--runs=1' --read 'leaderCommit=decided'",
+    );
+    expect(stdout).toContain("No read was ever served");
   });
 
   test("runs in the current folder if it starts nowhere else", async () => {

@@ -238,7 +238,10 @@ describe.for(Object.entries(USERS_TESTS))("a user's test in %s", ([name, [progra
       const { status, stdout, stderr } = spawnSync(program ?? "", args, { cwd: home, env });
       return [status, `${stdout}${stderr}`];
     };
-    expect(outcome({ REQUIRE: "1" })[0]).toBe(0);
+    expect(outcome({ REQUIRE: "1" })).toEqual([
+      0,
+      expect.stringMatching(/^lockstep check: PASSED: 1 trace, certified.*\n(?!means)/m),
+    ]);
     const failure = expect.stringMatching(/trace\.ndjson:2 [\s\S]*IsMajority is false/);
     expect(outcome({ BUG: "1" })).toEqual([1, failure]);
     const allowed = { BUG: "1", ALLOW: "IsMajority" };

@@ -1,5 +1,6 @@
 /** The reports of `lockstep fuzz --exec`. All are made from one result, so they agree. */
 import {
+  type AllowedRule,
   allowedLines,
   githubReport,
   junitReport,
@@ -129,14 +130,12 @@ export function textPage(verdict: string, report: string): string {
 }
 
 function outlineOf(result: ExecResult): Outline {
-  const command = "lockstep fuzz";
   if ("error" in result) {
     const title = "the runs did not reach their end";
     const text = messageOf(result.error);
     const verdict = `FAILED: ${title}`;
     const failures = [{ file: "", line: 0, kind: "stopped", title, text }];
-    const summary = `${verdict}\n`;
-    return { command, verdict, failures, passed: null, warning: null, notes: [], summary };
+    return fuzzOutline({ verdict, failures }, null, [], []);
   }
   const { report, saved } = result;
   const [story] = report.failures;
@@ -148,11 +147,21 @@ function outlineOf(result: ExecResult): Outline {
       ? { verdict: `FAILED: ${story.property}, in ${judged}`, failures: [failureOf(story, saved)] }
       : passOutline(passed, judged);
   const notes = [...coverageLines(report), ...(story ? [] : certificateLines(passed))];
+  return fuzzOutline(outcome, story === undefined ? runs : null, notes, report.allowed);
+}
+
+/** The outline of any kind of fuzzing. @param passed what has passed, such as "3 runs"; or null */
+export function fuzzOutline(
+  outcome: Pick<Outline, "verdict" | "failures" | "uncertified">,
+  passed: string | null,
+  notes: readonly string[],
+  allowed: readonly AllowedRule[],
+): Outline {
   return {
-    command,
+    command: "lockstep fuzz",
     ...outcome,
-    passed: story === undefined ? runs : null,
-    warning: proofWarning(report.allowed),
+    passed,
+    warning: proofWarning(allowed),
     notes,
     summary: [...notes, outcome.verdict, ""].join("\n"),
   };

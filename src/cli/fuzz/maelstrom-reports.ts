@@ -1,18 +1,14 @@
 /** The reports of `lockstep fuzz --maelstrom`. All are made from the same runs, so they agree. */
-import {
-  allowedLines,
-  type Outline,
-  proofWarning,
-  type ReportedFailure,
-} from "../../../trace-check/index.ts";
+import { allowedLines, type Outline, type ReportedFailure } from "../../../trace-check/index.ts";
 import type { RunCertificates } from "../../fuzz/adapter/certified-runs.ts";
+import { OPERATIONS } from "../../fuzz/maelstrom/answers.ts";
 import type { JudgedRun } from "../../fuzz/maelstrom/campaign.ts";
 import { HARD_CASES } from "../../fuzz/maelstrom/observer.ts";
 import { allowText } from "../check/allow.ts";
 import type { CommandIo, RunVerdict } from "../command.ts";
 import { jsonText, verdictWord } from "../io.ts";
 import { counted, table, withCommas } from "../progress.ts";
-import { LOCKSTEP, quoted } from "../quoted.ts";
+import { LOCKSTEP, quoted, quotedAll } from "../quoted.ts";
 import {
   certificateLines,
   certificatesJson,
@@ -20,13 +16,15 @@ import {
   passLine,
   passOutline,
 } from "./certificates.ts";
-import { OUTLINE_REPORTS, textPage } from "./exec-reports.ts";
+import { fuzzOutline, OUTLINE_REPORTS, textPage } from "./exec-reports.ts";
 import { readingLines } from "./maelstrom-reading.ts";
 import type { ExecFormat } from "./options.ts";
 
 export interface MaelstromResult {
   readonly runs: readonly JudgedRun[];
   readonly allow: readonly string[];
+  /** The arguments of the command, without its name. */
+  readonly args: readonly string[];
   /** True after Ctrl-C. Runs may be missing then, even if all of these are whole. */
   readonly isInterrupted: boolean;
   /** Runs are tried only if all of them have passed. */
@@ -127,7 +125,12 @@ function documentOf(result: MaelstromResult): object {
 }
 
 /** The first failure of each kind. An undecided run is listed too, because it does not pass. */
-function failuresOf({ runs, allow, isInterrupted }: MaelstromResult): readonly ReportedFailure[] {
+function failuresOf({
+  runs,
+  allow,
+  args,
+  isInterrupted,
+}: MaelstromResult): readonly ReportedFailure[] {
   const first = new Map<string, ReportedFailure>();
   for (const run of runs) {
     const { nodeFault, messages, folder, traceFile, historyFile } = run;
@@ -164,7 +167,9 @@ function failuresOf({ runs, allow, isInterrupted }: MaelstromResult): readonly R
       const isByEarlyEnd = nodeFault !== null && !(isUnread && run.sent > 0);
       if (verdict !== "undecided" || isByEarlyEnd) continue;
       const title = isUnread ? "the messages cannot be read" : `no verdict on the ${judge}`;
-      add(`undecided ${judge}`, title, traceFile, `In ${folder}, ${title}:\n${explanation}`);
+      const retry = isUnread ? retryLines(run, args) : [];
+      const text = [`In ${folder}, ${title}:`, explanation, ...retry].join("\n");
+      add(`undecided ${judge}`, title, traceFile, text);
     }
   }
   if (isInterrupted && first.size === 0) {
@@ -172,6 +177,13 @@ function failuresOf({ runs, allow, isInterrupted }: MaelstromResult): readonly R
     return [{ kind: "interrupted", title, file: "", line: 0, text: "The runs were interrupted." }];
   }
   return [...first.values()];
+}
+
+/** The command with a `--read` for each field that was not found. Empty if nothing fits. */
+function retryLines({ reading: { proposals } }: JudgedRun, args: readonly string[]): string[] {
+  if (proposals.length === 0) return [];
+  const words = [...args, ...proposals.flatMap((text) => ["--read", text])];
+  return [`If these guesses are right, run: ${LOCKSTEP} fuzz ${quotedAll(words)}`];
 }
 
 /** How a correct node can look as if it broke a rule. */
@@ -209,6 +221,7 @@ function coverageLines(result: MaelstromResult): readonly string[] {
     return [index === 0 ? "reached" : "", withCommas(cases[name] ?? 0), text];
   });
   const notes = [
+    ...clientNotes(runs),
     ...(sum(({ faults }) => faults.restart) > 0
       ? []
       : ["No node was restarted. If yours stores its state, add --restarts."]),
@@ -225,6 +238,18 @@ function coverageLines(result: MaelstromResult): readonly string[] {
     ...notes.map((note) => `note     ${note}`),
     ...allowedLines(allowedIn(runs)),
   ];
+}
+
+/** The operations that were never served, and the answers that Maelstrom would not count. */
+function clientNotes(runs: readonly JudgedRun[]): readonly string[] {
+  const unserved = OPERATIONS.flatMap((type) => {
+    const { asked = 0, served = 0 } = totals(
+      runs.map(({ operations }) => ({ ...operations[type] })),
+    );
+    if (asked === 0 || served > 0) return [];
+    return `No ${type} was ever served, in ${counted(asked, "request")}. So nothing is known about it.`;
+  });
+  return [...unserved, ...(runs.find((run) => run.clientNotes.length > 0)?.clientNotes ?? [])];
 }
 
 function allowedIn(runs: readonly JudgedRun[]) {
@@ -267,9 +292,9 @@ function textOf(result: MaelstromResult, io: CommandIo): string {
   // A trace with misread fields would get a verdict that means nothing.
   const again = check ? [...(shown.messages.isUnread ? [] : [check.messages]), check.answers] : [];
   return [
+    ...failuresOf(result).map(({ text }) => `${text}\n`),
     ...coverageLines(result),
     "",
-    ...failuresOf(result).map(({ text }) => `${text}\n`),
     ...(check ? [`kept      ${shown.folder}`] : []),
     ...again.map((command, index) => `${index === 0 ? "again" : "     "}     ${command}`),
     ...judgeLines(runs),
@@ -293,12 +318,5 @@ function outlineOf(result: MaelstromResult): Outline {
     ...judgeLines(runs),
     ...(holds ? certificateLines(passed) : []),
   ];
-  return {
-    command: "lockstep fuzz",
-    ...outcome,
-    passed: holds ? counted(runs.length, "run") : null,
-    warning: proofWarning(allowedIn(runs)),
-    notes,
-    summary: [...notes, outcome.verdict, ""].join("\n"),
-  };
+  return fuzzOutline(outcome, holds ? counted(runs.length, "run") : null, notes, allowedIn(runs));
 }

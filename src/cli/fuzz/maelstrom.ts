@@ -45,7 +45,7 @@ export async function fuzzMaelstrom(
 
 async function runAll(
   settings: MaelstromOptions,
-  { allow, requiresCertificate }: FuzzOptions,
+  { allow, args, requiresCertificate }: FuzzOptions,
   io: CommandIo,
 ): Promise<MaelstromResult> {
   outFolder(settings.out);
@@ -61,7 +61,14 @@ async function runAll(
   if (fault && !runs.some((run) => !isBadInput(run) && verdictOfRun(run) === "violated"))
     throw badInput(nodeFaultText(fault));
   const isInterrupted = signal.aborted;
-  const result = { runs, allow, isInterrupted, requiresCertificate, certificates: NONE_TRIED };
+  const result = {
+    runs,
+    allow,
+    args,
+    isInterrupted,
+    requiresCertificate,
+    certificates: NONE_TRIED,
+  };
   // Only now, because the nodes run in real time, and a search would hold up their messages.
   for (const { traceFile } of verdictOf(result) === "holds" ? runs : []) {
     const tried = await budget.spend(() => certifyRun({ file: traceFile }, allow));

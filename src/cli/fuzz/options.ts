@@ -140,6 +140,8 @@ export function parseOptions(args: readonly string[]) {
     sizes: sizes ?? (values.exec === undefined ? DEFAULT_SIZES : ADAPTER_SIZES),
     /** The command of another Raft's adapter; null for our own. */
     exec: values.exec ?? null,
+    /** As they were given, for a command that repeats them. */
+    args,
     /** How to run a node for Maelstrom; null for none. */
     maelstrom: maelstromOptions(values, {
       // --maelstrom has other defaults, so it gets null for each option that was not given.

@@ -61,6 +61,8 @@ export class ChildAdapter implements Adapter {
   #timer: NodeJS.Timeout | undefined;
   #waiting: Batch | null = null;
   #acceptsBatches = false;
+  /** How long an answer may take now. */
+  #seconds: number;
   /** An error between two calls. The next call gets it. */
   #pendingError: AdapterError | null = null;
   #hasAnswered = false;
@@ -76,6 +78,13 @@ export class ChildAdapter implements Adapter {
   constructor(options: ChildOptions, pipe: BlockingPipe | null = null) {
     this.#options = options;
     this.#pipe = pipe;
+    this.#seconds = options.seconds;
+  }
+
+  hurry(seconds: number | null): void {
+    this.#seconds = Math.min(seconds ?? Number.POSITIVE_INFINITY, this.#options.seconds);
+    // A process that is still starting keeps the limit of a start.
+    if (this.#child !== null && this.#hasAnswered) this.#setTimeout(this.#seconds);
   }
 
   async call(call: string): Promise<string> {
@@ -275,7 +284,7 @@ export class ChildAdapter implements Adapter {
       );
     } else if (waiting !== null && lines.length > 0) {
       // The first answer had the longer limit of a start.
-      if (!this.#hasAnswered) this.#setTimeout(this.#options.seconds);
+      if (!this.#hasAnswered) this.#setTimeout(this.#seconds);
       this.#hasAnswered = true;
       waiting.answers.push(...lines);
       // The limit is for each answer, and not for the whole batch.

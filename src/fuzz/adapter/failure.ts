@@ -8,11 +8,20 @@ import type { AdapterWorld, Subject } from "./world.ts";
 /** Costs, in the unit of `Trial.cost`. A move with a short log costs 1. */
 const COST_OF_A_RUN = 10;
 const COST_OF_A_NEW_PROCESS = 300;
+const COST_OF_A_SECOND = 10_000;
 /** Most adapters show the whole log in each answer. */
 const COST_OF_AN_ENTRY = 0.03;
 
-/** The failure of this run. */
-export function failureOf(subject: Subject, first: AdapterWorld): Failure {
+/**
+ * The failure of this run.
+ *
+ * @param secondsOfAHang the time for an answer, if it is short. Otherwise a hang ends the shrinking
+ */
+export function failureOf(
+  subject: Subject,
+  first: AdapterWorld,
+  secondsOfAHang = Number.POSITIVE_INFINITY,
+): Failure {
   const lastProperty = first.violation?.property ?? "";
   const waitsForProgress = PROGRESS_PROPERTIES.includes(lastProperty);
   const hasDown = waitsForProgress ? first.hosts.some(({ isUp }) => !isUp) : null;
@@ -31,7 +40,7 @@ export function failureOf(subject: Subject, first: AdapterWorld): Failure {
         kindOf(world) === kindOf(first) && symptomsOf(world).every((each) => symptoms.has(each)),
       waitsForProgress,
       isCertain: !waitsForProgress || patience === "full",
-      cost: costOf(world),
+      cost: costOf(world, secondsOfAHang),
     };
   };
   return {
@@ -76,10 +85,10 @@ function symptomsOf({ violation, records, healedAt }: AdapterWorld): readonly st
   });
 }
 
-function costOf({ records, violation }: AdapterWorld): number {
-  // A hang takes the whole timeout. This cost spends the budget, so shrinking ends.
-  if (violation?.property === "NeverHangs") return Number.POSITIVE_INFINITY;
+function costOf({ records, violation }: AdapterWorld, secondsOfAHang: number): number {
   let cost = COST_OF_A_RUN + (violation?.property === "NeverExits" ? COST_OF_A_NEW_PROCESS : 0);
+  if (violation?.property === "NeverHangs")
+    cost += COST_OF_A_NEW_PROCESS + COST_OF_A_SECOND * secondsOfAHang;
   for (const { state } of records)
     cost += 1 + COST_OF_AN_ENTRY * (state ? state.lastIndex - state.snapshotIndex : 0);
   return cost;

@@ -4,6 +4,7 @@ import type { Schedule } from "../sim/schedule.ts";
 import { parseSchedule } from "../sim/schedule-file.ts";
 import { DID_NOT_REPEAT, differenceOnRepeat } from "./determinism.ts";
 import { failureOf } from "./failure.ts";
+import { shrinkableHang } from "./hang.ts";
 import { replayToHarm, searchForHarm, seekingHarm } from "./harm.ts";
 import { AdapterError } from "./protocol.ts";
 import { replay, scheduleOf } from "./replay.ts";
@@ -20,7 +21,7 @@ type Repeated = ReturnType<Find<Story>["repeat"]>;
 export function findOf(subject: Subject, unshrunk: Story, harmMoves?: number): Find<Story> {
   return {
     repeat: async () => {
-      if (unshrunk.property === "NeverHangs") return { story: unshrunk };
+      if (unshrunk.property === "NeverHangs") return await shrinkableHang(subject, unshrunk);
       const world = await replay(subject, parseSchedule(unshrunk.schedule));
       if (world.violation === null)
         return { story: { ...unshrunk, warning: unshrunk.warning ?? DID_NOT_REPEAT } };
@@ -60,7 +61,7 @@ async function harmAfter(subject: Subject, story: Story, long: Schedule, moves?:
 
 /** The failure for the shrinker. A hang, or a run that does not repeat, gives its story at once. */
 async function shrinkable(subject: Subject, world: AdapterWorld): Repeated {
-  // Every attempt to shrink a hang would take the whole timeout.
+  // Only `findOf` shortens the time for an answer. Without that, each attempt would take all of it.
   if (world.violation?.property === "NeverHangs") return { story: await storyOf(world) };
   const warning = await differenceOnRepeat(subject, world);
   if (warning !== null) return { story: { ...(await storyOf(world)), warning } };

@@ -102,6 +102,8 @@ export interface Adapter {
   readonly callAll?: (calls: readonly string[]) => Promise<(string | AdapterError)[]>;
   /** Tests `callAll` with copies of a repeatable call. @returns whether batches work */
   tryBatches?(call: string): Promise<boolean>;
+  /** Shortens the time for an answer. Null gives it the usual time again. */
+  hurry?(seconds: number | null): void;
   /** Ends the process. The next call starts it again. */
   close?(): void;
   /** What it printed since the last call of this method. */

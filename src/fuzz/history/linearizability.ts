@@ -28,6 +28,17 @@ export interface NotLinearizable {
   readonly explanation: string;
 }
 
+/** An answer that no order of the operations gives. */
+export interface Impossible {
+  readonly failing: HistoryOperation;
+  /** What its key may have held after all earlier answers. */
+  readonly values: readonly (string | null)[];
+  /** How many other operations were under way. */
+  readonly concurrent: number;
+  /** The operations on its key that may have had an effect. */
+  readonly all: readonly HistoryOperation[];
+}
+
 export interface LinearizabilityResult {
   readonly fault: NotLinearizable | null;
   /** Keys whose history exceeded the limit. No violation was found in them. */
@@ -43,10 +54,12 @@ export interface LinearizabilityResult {
  * Wing, 1990).
  *
  * @param history in the order of the requests
+ * @param explain puts a fault into the words of the clients
  */
 export function checkLinearizability(
   history: readonly HistoryOperation[],
   maxConfigurations: number = MAX_CONFIGURATIONS,
+  explain = explainForStore,
 ): LinearizabilityResult {
   const byKey = new Map<string, HistoryOperation[]>();
   for (const operation of history) {
@@ -57,7 +70,7 @@ export function checkLinearizability(
   }
   const undecided: string[] = [];
   for (const [key, operations] of byKey) {
-    const outcome = checkKey(key, operations, maxConfigurations);
+    const outcome = checkKey(key, operations, maxConfigurations, [null], explain);
     if (outcome.kind === "undecided") undecided.push(key);
     else if (outcome.kind === "impossible") return { fault: outcome.fault, undecided };
   }
@@ -89,6 +102,7 @@ export function checkKey(
   operations: readonly HistoryOperation[],
   maxConfigurations: number = MAX_CONFIGURATIONS,
   before: readonly (string | null)[] = [null],
+  explain = explainForStore,
 ): KeyOutcome {
   const seen = withoutUnseen(operations);
   const search = new Search(seen, maxConfigurations, before);
@@ -96,10 +110,23 @@ export function checkKey(
     const outcome = search.answer(index);
     if (outcome === "undecided") return { kind: outcome };
     if (outcome === "impossible") {
-      return { kind: outcome, fault: { key, explanation: search.explain(key, index) } };
+      return { kind: outcome, fault: { key, explanation: explain(search.impossible(index)) } };
     }
   }
   return { kind: "possible", values: search.values };
+}
+
+function explainForStore({ failing, values, concurrent }: Impossible): string {
+  const { client, operation, answer } = failing;
+  const held = values.map((value) => JSON.stringify(value)).join(" or ");
+  const isPlain = values.length === 1 && concurrent === 0;
+  const only = isPlain ? `, only ${JSON.stringify(answerOn(failing, values[0] ?? null))}` : "";
+  return (
+    `client ${client} asked ${JSON.stringify(operation)} and was answered ` +
+    `${JSON.stringify(answer)}, but ${operation.key} held ${held} after all ` +
+    `that was answered before, with ${concurrent} other ${concurrent === 1 ? "operation" : "operations"} under way: no order of them ` +
+    `gives that answer${only}`
+  );
 }
 
 /**
@@ -193,25 +220,17 @@ class Search {
         stack.push(this.#withReads(this.#after(next, candidate)));
       }
     }
-    // The old configurations stay, because `explain` describes them.
+    // The old configurations stay, because `impossible` describes them.
     if (after.all.length === 0) return "impossible";
     this.#pending.delete(index);
     this.#configurations = after.all;
     return "possible";
   }
 
-  /** Explains why no order gives the answer of the operation at `index`. */
-  explain(key: string, index: number): string {
-    const operation = this.#at(index);
-    const values = this.values.map((value) => JSON.stringify(value));
-    const others = [...this.#pending].filter((other) => other !== index).length;
-    const expected = answerOn(operation, this.#configurations[0]?.value ?? null);
-    return (
-      `client ${operation.client} asked ${JSON.stringify(operation.operation)} and was answered ` +
-      `${JSON.stringify(operation.answer)}, but ${key} held ${values.join(" or ")} after all ` +
-      `that was answered before, with ${others} other ${others === 1 ? "operation" : "operations"} under way: no order of them ` +
-      `gives that answer${values.length === 1 && others === 0 ? `, only ${JSON.stringify(expected)}` : ""}`
-    );
+  /** Why no order gives the answer of the operation at `index`. */
+  impossible(index: number): Impossible {
+    const concurrent = [...this.#pending].filter((other) => other !== index).length;
+    return { failing: this.#at(index), values: this.values, concurrent, all: this.#operations };
   }
 
   #at(index: number): HistoryOperation {

@@ -47,7 +47,16 @@ export interface CampaignOptions extends Pick<RunOptions, "service"> {
 
 /** A run, with the verdict of each judge. */
 export interface JudgedRun
-  extends Pick<RunOutcome, "electionTimeout" | "served" | "faults" | "hardCases" | "progress"> {
+  extends Pick<
+    RunOutcome,
+    | "electionTimeout"
+    | "served"
+    | "operations"
+    | "clientNotes"
+    | "faults"
+    | "hardCases"
+    | "progress"
+  > {
   readonly folder: string;
   readonly traceFile: string;
   readonly historyFile: string;
@@ -65,9 +74,9 @@ export interface JudgedRun
 /** With less time than so many election timeouts, a further run would see nearly no fault. */
 const LEAST_TIMEOUTS = 8;
 
-/** Whether the run shows that the command is no node for Maelstrom. */
+/** Whether the run shows that the command is no node for Maelstrom, or one that cannot be tested. */
 export function isBadInput({ nodeFault }: JudgedRun): boolean {
-  return nodeFault?.kind === "protocol" || nodeFault?.kind === "endsAtStart";
+  return ["protocol", "endsAtStart", "unsupported"].includes(nodeFault?.kind ?? "");
 }
 
 /**
@@ -174,6 +183,8 @@ async function runOnce(options: CampaignOptions, plan: Plan): Promise<JudgedRun>
     electionTimeout,
     sent: outcome.messages,
     served,
+    operations: outcome.operations,
+    clientNotes: outcome.clientNotes,
     messages: await judgeMessages(traceFile, reading, options.allow),
     answers: judgeAnswers(outcome.history),
     progress,

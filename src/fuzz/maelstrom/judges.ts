@@ -10,7 +10,12 @@ import {
   sourceOf,
 } from "../../../trace-check/index.ts";
 import { counted } from "../../support/counted.ts";
-import { checkLinearizability, type HistoryOperation } from "../history/linearizability.ts";
+import {
+  checkLinearizability,
+  type HistoryOperation,
+  MAX_CONFIGURATIONS,
+} from "../history/linearizability.ts";
+import { explainAnswer } from "./answers.ts";
 import type { Judgement } from "./progress.ts";
 import type { Reading } from "./reading/wire-trace.ts";
 
@@ -78,7 +83,7 @@ function readsValue({ operation, answer }: HistoryOperation): boolean {
 }
 
 export function judgeAnswers(history: readonly HistoryOperation[]): Judgement {
-  const { fault, undecided } = checkLinearizability(history);
+  const { fault, undecided } = checkLinearizability(history, MAX_CONFIGURATIONS, explainAnswer);
   if (fault !== null)
     return { verdict: "violated", explanation: `key ${fault.key}: ${fault.explanation}` };
   if (undecided.length > 0) {

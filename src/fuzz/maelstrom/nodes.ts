@@ -26,12 +26,12 @@ export type StartNode = (server: string, events: NodeEvents) => RunningNode;
 
 /** A message of Maelstrom's protocol. */
 export interface Envelope {
-  readonly src?: unknown;
+  readonly src: string;
   readonly dest: string;
   readonly body: Body;
 }
 
-/** What a node did that ends the run. The last two kinds are bad input, and the others bugs. */
+/** What a node did that ends the run. The last three kinds are bad input, and the others bugs. */
 export interface NodeFault {
   readonly kind:
     | "NeverExits"
@@ -40,6 +40,7 @@ export interface NodeFault {
     | "KeepsInterface"
     | "KeepsProtocol"
     | "endsAtStart"
+    | "unsupported"
     | "protocol";
   readonly server: string;
   readonly message: string;
@@ -50,6 +51,7 @@ export interface NodesOptions {
   readonly timers: Timers;
   /** How long a node may take to answer `init`. */
   readonly initSeconds: number;
+  isClient(name: string): boolean;
   onMessage(server: string, envelope: Envelope, size: number): void;
   /** The old process is gone, and the new one has not begun. */
   onRestart(server: string): void;
@@ -67,6 +69,8 @@ interface Life {
 }
 
 const INIT_CLIENT = "c0";
+const INIT_ID = 1;
+const ENVELOPE_FIELDS = ["src", "dest", "body", "id"];
 const MAX_LINES_A_SECOND = 20_000;
 const MAX_WAITING = 2000;
 const SERVICES = ["lin-kv", "seq-kv", "lww-kv", "lin-tso"];
@@ -103,7 +107,7 @@ export class Nodes {
     });
     const life: Life = { process, state: "starting", onReady() {}, second: 0, linesInSecond: 0 };
     this.#lives.set(server, life);
-    const body = { type: "init", msg_id: 1, node_id: server, node_ids: this.names };
+    const body = { type: "init", msg_id: INIT_ID, node_id: server, node_ids: this.names };
     this.#write(life, { src: INIT_CLIENT, dest: server, body });
     timers.after(1000 * initSeconds, () => {
       const remedy =
@@ -195,18 +199,31 @@ export class Nodes {
    * Passes a message on. One for INIT_CLIENT is the answer to `init`, and only the first counts.
    */
   #take(server: string, life: Life, envelope: Envelope, size: number): void {
-    const { dest, body } = envelope;
+    const { src, dest, body } = envelope;
+    const unknown = [src, dest].find((name) => !this.#isKnown(name));
     if (SERVICES.includes(dest)) {
-      const what = `uses Maelstrom's service ${dest}. Lockstep has no services: it tests nodes that run Raft themselves`;
-      this.#fail("protocol", server, what);
+      const what = `uses Maelstrom's service ${dest}. Maelstrom allows that, but Lockstep has no services, and cannot test this node`;
+      this.#fail("unsupported", server, what);
+    } else if (unknown !== undefined) {
+      const what = `sent a message ${unknown === dest ? "to" : "from"} ${excerpt(JSON.stringify(unknown))}, which is no node and no client`;
+      this.#fail("protocol", server, `${what}: ${excerpt(JSON.stringify(envelope))}`);
     } else if (dest !== INIT_CLIENT) this.#options.onMessage(server, envelope, size);
     else if (life.state !== "starting") return;
-    else if (body.type === "error")
-      this.#fail("protocol", server, `answered init with ${excerpt(JSON.stringify(body))}`);
-    else {
+    else if (body.type !== "init_ok" || body.in_reply_to !== INIT_ID) {
+      const remedy = `The answer must be init_ok, with the number ${INIT_ID} in in_reply_to`;
+      this.#fail(
+        "protocol",
+        server,
+        `answered init with ${excerpt(JSON.stringify(body))}\n${remedy}`,
+      );
+    } else {
       this.#run(server, life);
       life.onReady();
     }
+  }
+
+  #isKnown(name: string): boolean {
+    return this.names.includes(name) || name === INIT_CLIENT || this.#options.isClient(name);
   }
 
   #fail(kind: NodeFault["kind"], server: string, what: string): void {
@@ -227,7 +244,12 @@ function parseEnvelope(line: string): Envelope | string {
       : "Write one message on each line, and all other text to standard error";
     return `wrote a line that is not JSON: ${excerpt(line)}\n${remedy}`;
   }
-  if (isBody(value) && typeof value.dest === "string" && isBody(value.body))
-    return { src: value.src, dest: value.dest, body: value.body };
-  return `wrote a line without "dest" or "body": ${excerpt(line)}\nWrite all other text to standard error`;
+  if (!isBody(value) || typeof value.dest !== "string" || !isBody(value.body))
+    return `wrote a line without "dest" or "body": ${excerpt(line)}\nWrite all other text to standard error`;
+  if (typeof value.src !== "string")
+    return `wrote a message without "src": ${excerpt(line)}\nEvery message needs the node_id of its sender there`;
+  const other = Object.keys(value).find((name) => !ENVELOPE_FIELDS.includes(name));
+  if (other !== undefined)
+    return `wrote a message with ${excerpt(JSON.stringify(other))} beside its body: ${excerpt(line)}\nMove that field into the body`;
+  return { src: value.src, dest: value.dest, body: value.body };
 }

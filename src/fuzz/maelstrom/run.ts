@@ -38,6 +38,9 @@ export interface RunOutcome {
   readonly electionTimeout: number | null;
   readonly history: readonly HistoryOperation[];
   readonly served: number;
+  readonly operations: Clients["operations"];
+  /** About answers that Maelstrom would not count. */
+  readonly clientNotes: readonly string[];
   readonly messages: number;
   readonly progress: Judgement;
   readonly nodeFault: NodeFault | null;
@@ -87,6 +90,7 @@ class Run {
       start: service?.start ?? start,
       timers,
       initSeconds,
+      isClient: (name) => this.#clients.has(name),
       onMessage: (server, envelope, size) => this.#route(server, envelope, size),
       onRestart: (server) => options.log({ t: Math.round(timers.now), server, event: "restarted" }),
       onFault: fail,
@@ -132,6 +136,8 @@ class Run {
       electionTimeout: network.timeout || null,
       history: this.#clients.history,
       served: this.#clients.served,
+      operations: this.#clients.operations,
+      clientNotes: this.#clients.notes,
       messages: this.#messages,
       progress,
       nodeFault: this.#nodeFault,
@@ -213,7 +219,9 @@ class Run {
     const { dest: to, body } = envelope;
     if (this.#nodeFault !== null) return;
     if (!nodes.names.includes(to)) {
-      this.#clients.answer(envelope);
+      const fault = this.#clients.answer(envelope);
+      if (fault !== null)
+        this.#fail({ kind: "protocol", server: from, message: `${from} ${fault}` });
       return;
     }
     const id = ++this.#messages;

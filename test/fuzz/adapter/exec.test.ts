@@ -39,7 +39,7 @@ test.each(["windows", "large-integer", "reads-chunks", "overtakes", "loud"])(
 sampled(
   [
     ["exits", 1, /ended with exit code 7[\s\S]*It takes 2 moves/],
-    ["hangs", 1, /NeverHangs: the adapter gave no answer within 1 s/],
+    ["hangs", 1, /NeverHangs: the adapter gave no answer within 1 s[\s\S]*It takes 2 moves/],
     ["no-newline", 2, /End this line with a newline/],
     ["prints", 2, /hello\nPrint all other text to standard error/],
     ["floods", 2, /more than 16 MiB/],

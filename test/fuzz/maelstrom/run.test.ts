@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { judgeAnswers } from "../../../src/fuzz/maelstrom/judges.ts";
 import type { StartNode } from "../../../src/fuzz/maelstrom/nodes.ts";
 import { nightly } from "../../nightly.ts";
-import { TIMEOUT, virtualRun } from "./virtual.ts";
+import { type Json, type MockOptions, TIMEOUT, virtualRun } from "./virtual.ts";
 
 const runs = await Promise.all([1, 2, 3, 4].map((seed) => virtualRun(seed)));
 
@@ -94,15 +94,105 @@ test("a broken line of a cluster that has served is a failure, and not bad input
   });
 });
 
-const INIT_OK = '{"dest":"c0","body":{"type":"init_ok"}}';
+/** Changes the bodies of one type that a node sends to its clients. */
+const answering = (type: string, change: (body: Json) => Json): MockOptions => ({
+  misanswer: (it) =>
+    it.body.type === type ? { ...it, body: { ...it.body, ...change(it.body) } } : it,
+});
+
+/** These faults need only a calm cluster. */
+const calmRun = (mock: MockOptions) =>
+  virtualRun(1, mock, { faults: new Set(["pause"]), electionTimeout: TIMEOUT, deadline: 3000 });
+
+test.each<[string, MockOptions, RegExp]>([
+  [
+    "loses key 0",
+    { misread: (it) => (it.type === "write" && it.key === 0 ? { ...it, key: -1 } : it) },
+    /^key 0: /,
+  ],
+  [
+    "loses the value 0",
+    { misread: (it) => (it.value === 0 ? { ...it, key: -1 } : it) },
+    /got (no value|the error)/,
+  ],
+  [
+    "returns a value as text",
+    answering("read_ok", ({ value }) => ({ value: `${value}` })),
+    /read_ok with "\d+". Nobody wrote/,
+  ],
+])("a node that %s is not linearizable", async (_, mock, explanation) => {
+  expect(judgeAnswers((await calmRun(mock)).history).explanation).toMatch(explanation);
+});
+
+function byIdAlone(): MockOptions {
+  const waiting = new Map<number, string>();
+  return {
+    misread: (request, client) => void waiting.set(request.msg_id, client),
+    misanswer: (it) =>
+      /^(read|write|cas)_ok$/.test(it.body.type)
+        ? { ...it, dest: waiting.get(it.body.in_reply_to) }
+        : it,
+  };
+}
+
+test.each<[string, MockOptions, string, RegExp]>([
+  [
+    "finds its client by msg_id alone",
+    byIdAlone(),
+    "KeepsProtocol",
+    /each client counts its msg_id from 1/,
+  ],
+  [
+    "answers a cas with write_ok",
+    answering("cas_ok", () => ({ type: "write_ok" })),
+    "KeepsProtocol",
+    /must be cas_ok/,
+  ],
+  [
+    "gives in_reply_to as text",
+    answering("error", (it) => ({ in_reply_to: `${it.in_reply_to}` })),
+    "protocol",
+    /no client gets its answer/,
+  ],
+  [
+    "uses a service after it has served",
+    { misanswer: (it) => (it.body.type === "read_ok" ? { ...it, dest: "lin-tso" } : it) },
+    "unsupported",
+    /lin-tso/,
+  ],
+])("a node that %s is told so", async (_, mock, kind, message) => {
+  expect((await calmRun(mock)).nodeFault).toMatchObject({
+    kind,
+    message: expect.stringMatching(message),
+  });
+});
+
+test("the served operations are counted by their type", async () => {
+  const { operations } = await calmRun({
+    misread: (it) => (it.type === "cas" ? { ...it, type: "read", msg_id: 0 } : it),
+  });
+  expect([operations.cas.served, operations.cas.asked > 0, operations.read.served > 0]).toEqual([
+    0,
+    true,
+    true,
+  ]);
+});
+
+const INIT_OK = '{"src":"n0","dest":"c0","body":{"type":"init_ok","in_reply_to":1}}';
 const OLD_LOG =
-  '{"dest":"n1","body":{"type":"request_vote","term":9,"last_log_index":7,"last_log_term":8}}';
+  '{"src":"n0","dest":"n1","body":{"type":"request_vote","term":9,"last_log_index":7,"last_log_term":8}}';
 
 test.each([
   [[], "protocol", "n0 did not answer init within 30 s"],
   [["hello"], "protocol", "n0 wrote a line that is not JSON: hello"],
   [["[1]"], "protocol", 'n0 wrote a line without "dest" or "body"'],
-  [['{"dest":"lin-kv","body":{}}'], "protocol", "n0 uses Maelstrom's service lin-kv"],
+  [['{"src":"n0","dest":"c0","body":{"type":"hello"}}'], "protocol", "must be init_ok"],
+  [[INIT_OK.replace(":1", ":2")], "protocol", "with the number 1 in in_reply_to"],
+  [[INIT_OK.replace('"src":"n0",', "")], "protocol", 'n0 wrote a message without "src"'],
+  [[INIT_OK.replace("n0", "me")], "protocol", 'n0 sent a message from "me", which is no node'],
+  [[INIT_OK.replace("c0", "n99")], "protocol", 'n0 sent a message to "n99", which is no node'],
+  [[INIT_OK.replace("{", '{"term":1,')], "protocol", 'with "term" beside its body'],
+  [['{"src":"n0","dest":"lin-kv","body":{}}'], "unsupported", "n0 uses Maelstrom's service lin-kv"],
   [[INIT_OK], "protocol", "No node sent a message to another one in 30 s"],
   [[INIT_OK, OLD_LOG], "protocol", "n0 began with the log of an earlier run"],
   [new Array(20_001).fill(""), "NeverFloods", "n0 wrote more than 20000 lines in a second"],
@@ -126,7 +216,7 @@ test.each([
 // It parses 22 MB. `npm test` has a flood of lines, above.
 nightly("tiny entries count for a flood with their size in the trace", async () => {
   const entries = `[${"0,".repeat(1_000_000)}0]`;
-  const line = `{"dest":"n1","body":{"type":"append_entries","term":1,"entries":${entries}}}`;
+  const line = `{"src":"n0","dest":"n1","body":{"type":"append_entries","term":1,"entries":${entries}}}`;
   const start: StartNode = (server, events) => {
     const lines = server === "n0" ? new Array<string>(11).fill(line) : [];
     queueMicrotask(() => lines.map((each) => events.onLine(each)));

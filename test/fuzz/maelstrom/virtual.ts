@@ -48,6 +48,10 @@ export interface MockOptions {
   readonly rules?: raft.Rules;
   /** Changes a message to another node. It arrives unchanged, as `original`. */
   readonly respell?: (body: Json) => Json;
+  /** Changes what it reads from a client. */
+  readonly misread?: (request: Json, client: string) => Json;
+  /** Changes a whole message to a client. */
+  readonly misanswer?: (message: Json) => Json;
   /** Whether it answers reads from its own state, without the log. */
   readonly readsLocally?: boolean;
   /** Whether it handles no message of Raft once it has seen this term. */
@@ -75,7 +79,9 @@ export function mockNodes(clock: Clock, seed: number, options: MockOptions): Sta
     let isIdle = false;
     const send = (dest: string, body: Json, src = id) => {
       const garbles = server.currentTerm >= (options.garblesFromTerm ?? Number.POSITIVE_INFINITY);
-      events.onLine(JSON.stringify({ src, dest, body }).repeat(garbles ? 2 : 1));
+      const message = { src, dest, body };
+      const changed = dest.startsWith("c") ? options.misanswer?.(message) : undefined;
+      events.onLine(JSON.stringify(changed ?? message).repeat(garbles ? 2 : 1));
     };
     const apply = ({ type, key, value, from, to }: Json) => {
       if (type !== "write" && !store.has(key)) return { type: "error", code: 20 };
@@ -130,7 +136,12 @@ export function mockNodes(clock: Clock, seed: number, options: MockOptions): Sta
         flush(original);
       } else if (body.type === "read" && options.readsLocally) {
         send(src, { ...apply(body), in_reply_to: body.msg_id });
-      } else if (raft.propose(server, [JSON.stringify({ ...body, client: src, via: id })])) flush();
+      } else if (
+        raft.propose(server, [
+          JSON.stringify({ ...(options.misread?.(body, src) ?? body), client: src, via: id }),
+        ])
+      )
+        flush();
       else if (server.knownLeader && !body.isForwarded)
         send(server.knownLeader, { ...body, isForwarded: true }, src);
       else send(src, { type: "error", code: 11, in_reply_to: body.msg_id });

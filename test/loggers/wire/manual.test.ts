@@ -2,6 +2,7 @@
 import { cpSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { checkTraces } from "../../../src/check.ts";
 import { readDocument } from "../../docs/documents.ts";
 import { nightly } from "../../nightly.ts";
 import { buildPatchedDriver, hashicorpWithLoggers, PLANTED } from "../../peers/go-driver.ts";
@@ -26,13 +27,17 @@ test("the page's changes fit, and are as short as it says", () => {
 
 // They compile Go, and run clusters in real time.
 describe("the page's test", { timeout: 900_000 }, () => {
-  nightly("passes a Raft on blocking calls, and fails it with a bug", () => {
+  nightly("passes a Raft on blocking calls, and fails it with a bug", async () => {
     const folder = withLoggers("lab", "module 6.5840\n\ngo 1.15\n");
     applyDiff(LAB, folder);
     const traces = () => readdirSync(join(folder, "raft", "traces"));
-    const correct = run("go test -race -count=1 ./raft", folder);
+    // As the workflow of docs/ci.md does it.
+    const env = { LOCKSTEP_TRACES: join(folder, "traces") };
+    expect(readDocument("docs/ci.md")).toMatch(/LOCKSTEP_TRACES: .*workspace.*\/traces\n/);
+    const correct = run("go test -v -race -count=1 ./raft", folder, env);
     expect(correct.status, correct.output).toBe(0);
-    expect(traces()).toEqual([]);
+    expect(correct.output).toContain("lockstep check: PASSED");
+    expect((await checkTraces(env.LOCKSTEP_TRACES)).certified).toBe(true);
     const wrong = run("go test -count=1 -run UnderFaults ./raft", folder, { BUG: "1" });
     expect(wrong).toEqual({ status: 1, output: expect.stringMatching(/MayApply/) });
     expect(traces()).toHaveLength(1);

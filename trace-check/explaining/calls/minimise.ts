@@ -1,5 +1,6 @@
 /** Shrinks a trace by handler to a few calls that still fail in the same way. */
 import { TraceFormatError } from "../../../src/trace/error.ts";
+import { failsBySlip } from "../../call-judge/initial-slip.ts";
 import { CallJudge, type Failure } from "../../call-judge/judge.ts";
 import type { Call } from "../../handlers/call.ts";
 import { Effort, removeKinds, removeRuns, type Search } from "../shrink.ts";
@@ -94,7 +95,14 @@ function searcher(judge: CallJudge, failure: Failure, effort: Effort) {
       const found = again.failure;
       if (found?.call !== failure.call)
         return { left: null, obstacle: calls.find((call) => call === found?.call) };
-      if (diagnosisOf(again, found).join() === wanted) return { left: calls };
+      // Directly behind its initial state, the call could look like a slip of logging.
+      const { server } = failure.call;
+      const own = calls.some((call) => call.server === server)
+        ? undefined
+        : initial.find((call) => call.server === server);
+      const diagnosis = diagnosisOf(again, found);
+      const isSlip = own !== undefined && failsBySlip(again, own, failure.call, diagnosis[0]);
+      if (diagnosis.join() === wanted && !isSlip) return { left: calls };
       return { left: null, obstacle: undefined };
     },
   });
