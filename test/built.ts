@@ -4,8 +4,9 @@
  */
 import { existsSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
 import type { Plugin } from "vitest/config";
-import { prepare, ROOT } from "../src/support/prepare.mjs";
+import { prepare, ROOT, say } from "../src/support/prepare.mjs";
 
 const SOURCE = /^(src|trace-check)\/.*\.ts$/;
 
@@ -22,5 +23,13 @@ export const built: Plugin = {
   },
 };
 
-/** Before the tests: builds what is out of date. */
-export default prepare;
+/** Before the tests: builds what is out of date, and chooses z3, so that no test downloads one. */
+export default async function setUp(): Promise<void> {
+  prepare();
+  const z3: typeof import("../src/tla/setup/z3.ts") = await import(
+    pathToFileURL(join(ROOT, "dist", "src", "tla", "setup", "z3.js")).href
+  );
+  const native = await z3.locateNativeZ3({ env: process.env, onProgress: say });
+  if (native.program === undefined) say(`${native.why}\nz3 runs as WebAssembly, which is slower.`);
+  process.env.LOCKSTEP_Z3 = native.program ?? z3.WEBASSEMBLY;
+}

@@ -33,6 +33,7 @@ function cut(name, file, patterns) {
 export const PARTS = [
   ...cut("proofs", "tla/prover/proofs", [
     /(RaftComplete|SafeRaft) is proved/,
+    /in WebAssembly/,
     /cvc5 confirms SafeRaft/,
     /cvc5 confirms/,
   ]),

@@ -12,7 +12,6 @@ import { claimOf } from "../tla/prover/kinds.ts";
 import { readProof } from "../tla/prover/modules.ts";
 import { proofFile, proofNames, prove, rulesOf } from "../tla/prover/prove.ts";
 import { fileOf as smtFileOf } from "../tla/prover/script.ts";
-import { locateZ3 } from "../tla/prover/solver.ts";
 import { statementOf } from "../tla/prover/statement.ts";
 import { digest } from "../tla/prover/terms.ts";
 import { badInput, type Command, type CommandIo, EXIT, type ExitCode } from "./command.ts";
@@ -31,6 +30,7 @@ import {
 } from "./prove-code.ts";
 import { hasNoFailure, type NamedProof, proofReport } from "./prove-report.ts";
 import { quoted } from "./quoted.ts";
+import { chooseZ3 } from "./z3.ts";
 
 /**
  * Without a rule some goal is false, and z3 would spend every attempt on it, which takes minutes.
@@ -41,7 +41,7 @@ const RUN_OPTIONS = {
   "forget RULE": "remove a rule, and stop at the first obligation that is not proved",
   recheck: `have cvc5 prove the obligations too, and the axioms of Counting.tla; the program is
     cvc5, or what LOCKSTEP_CVC5 names`,
-  "z3 PROGRAM": "a native z3 in place of the package z3-solver (or set LOCKSTEP_Z3)",
+  "z3 PROGRAM": "the z3 to run, or wasm for the package z3-solver (or set LOCKSTEP_Z3)",
   "seed S": "the seed of z3's search (0)",
   "workers N": "how many z3 run at once (one a core, at most 4)",
   ...JSON_OPTION,
@@ -128,7 +128,7 @@ async function run(args: readonly string[], io: CommandIo): Promise<ExitCode> {
   }
   const names = positionals.length > 0 ? positionals : proofNames();
   const files = new Map(names.map((name) => [name, fileOf(name)]));
-  const options = optionsOf(flags, io);
+  const options = await optionsOf(flags, io);
   const sany = await locateModelChecker(io.env);
   const proofs: NamedProof[] = [];
   const rules = new Set<string>();
@@ -188,7 +188,7 @@ async function proveTheCode(names: readonly string[], flags: Flags, io: CommandI
     throw badInput(`Prove ${CODE} without ${other === undefined ? "other names" : `--${other}`}.`);
   }
   refuseEmpty("--core", flags.core);
-  const { z3, workers, seed, only, attempts } = optionsOf(flags, io);
+  const { z3, workers, seed, only, attempts } = await optionsOf(flags, io);
   const options = {
     z3,
     workers,
@@ -232,8 +232,9 @@ function unknownRule(rule: string, where: string, rules: readonly string[]): Err
   );
 }
 
-function optionsOf(flags: Flags, io: CommandIo) {
+async function optionsOf(flags: Flags, io: CommandIo) {
   for (const name of ["z3", "cache", "dump"] as const) refuseEmpty(`--${name}`, flags[name]);
+  const env = { ...io.env, LOCKSTEP_Z3: flags.z3 ?? io.env.LOCKSTEP_Z3 };
   const read = <T>(name: "only" | "cache", parse: (text: string) => T) => {
     const text = flags[name];
     try {
@@ -255,7 +256,7 @@ function optionsOf(flags: Flags, io: CommandIo) {
       // The flag "a+" creates the file if it is missing.
       (file) => new Set(readFileSync(file, { encoding: "utf8", flag: "a+" }).split("\n")),
     ),
-    z3: locateZ3(flags.z3 ?? io.env.LOCKSTEP_Z3),
+    z3: await chooseZ3(env, (line) => io.stderr(`${line}\n`)),
     cvc5: flags.recheck ? io.env.LOCKSTEP_CVC5 || "cvc5" : undefined,
   };
 }

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { packageFolder, readPackageFile } from "../../support/environment.ts";
 import { SINGLE_FILE } from "../../support/single-file.ts";
+import { zipOf } from "../../support/zip.ts";
 import { pointsOfStage } from "../../teach/lab/grades.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode } from "../command.ts";
 import { jsonText } from "../io.ts";
@@ -11,7 +12,6 @@ import { parseFlags } from "../option-table.ts";
 import { integerOption } from "../options.ts";
 import { writeOut } from "../out-folder.ts";
 import { GRADING_OPTIONS, parseGrading } from "./grading-options.ts";
-import { zipOf } from "./zip.ts";
 
 /** Gradescope's default time limit, and the highest that a course can set. */
 const DEFAULT_MINUTES = 10;

@@ -1,7 +1,7 @@
 /** Lists what a student has handed in, in a folder or in a zip archive. */
 import { type Dirent, lstatSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { entriesOfZip, ZipError } from "./zip.ts";
+import { entriesOfZip, ZipError } from "../../support/zip.ts";
 
 /** An archive may keep the whole path from a student's machine. */
 export const MAX_DEPTH = 10;

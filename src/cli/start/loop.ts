@@ -21,8 +21,8 @@ export interface LoopOptions {
   readonly sizes: readonly number[];
   /** Null: nothing here can run the model, and it is left out. */
   readonly modelEngine: ModelEngine | null;
-  /** Proves Raft.tla. Absent: Java or z3 is missing, and the proof is left out. */
-  readonly prover?: (() => Promise<TimedProof>) | undefined;
+  /** Proves Raft.tla. Absent, or with the result null: Java or z3 is missing, and it is left out. */
+  readonly prover?: (() => Promise<TimedProof | null>) | undefined;
   /** Proves the code of Raft.tla's actions. Absent, or with the result null: it is left out. */
   readonly codeProver?: (() => Promise<CodeProof | null>) | undefined;
   /** The engines that check the traces. Without any, only the simulator's own checks run. */
@@ -75,14 +75,14 @@ export interface LoopResult {
 /** The model that `npm start` explores. */
 export const SMOKE_MODEL = "Smoke";
 
-/** Runs the stages one after another. A failure in one does not stop the others. */
+/** Runs all stages at once, so that no core is idle. A failure in one does not stop the others. */
 export async function runLoop(options: LoopOptions): Promise<LoopResult> {
-  const modelAndRuns = async () => [await checkSmokeModel(options), await fuzz(options)] as const;
-  // Each stage leaves a core idle for much of its time, so the proofs run beside the others.
-  const [[model, fuzzed], proof = null, code = null] = await Promise.all([
-    modelAndRuns(),
+  // The simulator keeps this thread busy, so the stages that start other processes come first.
+  const [model, proof = null, code = null, fuzzed] = await Promise.all([
+    checkSmokeModel(options),
     options.prover?.(),
     options.codeProver?.(),
+    fuzz(options),
   ]);
   const { faults, actions } = fuzzed.campaign;
   const faultsNotSeen = FAULT_KINDS.filter((kind) => faults[kind] === 0);

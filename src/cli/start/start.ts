@@ -13,8 +13,7 @@ import { exploreModel } from "../../tla/model-check/compiled/explore-model.ts";
 import { ModelCompiler } from "../../tla/model-check/compiled/spec-of-model.ts";
 import { readManifest } from "../../tla/model-check/manifest.ts";
 import { readProof } from "../../tla/prover/modules.ts";
-import { proofFile, prove } from "../../tla/prover/prove.ts";
-import { locateZ3 } from "../../tla/prover/solver.ts";
+import { type ProveOptions, proofFile, prove } from "../../tla/prover/prove.ts";
 import { type Command, type CommandIo, exitCodeOfVerdict } from "../command.ts";
 import { version } from "../dispatch.ts";
 import { jsonText } from "../io.ts";
@@ -24,6 +23,7 @@ import { counted, progressReporter } from "../progress.ts";
 import { PROOF_WORKERS, throwAsBadInput } from "../prove.ts";
 import { canProveCode, codeDocument } from "../prove-code.ts";
 import { tuneV8 } from "../tune-v8.ts";
+import { chooseZ3 } from "../z3.ts";
 import {
   type Judge,
   type LoopOptions,
@@ -31,6 +31,7 @@ import {
   type ModelEngine,
   runLoop,
   SMOKE_MODEL,
+  type TimedProof,
 } from "./loop.ts";
 import { proveRaftActions } from "./raft-actions.ts";
 import { summaryText } from "./summary.ts";
@@ -97,7 +98,7 @@ interface Tools extends Pick<LoopOptions, "prover" | "codeProver"> {
   readonly modelEngine: ModelEngine | null;
   readonly judges: readonly Judge[];
   /**
-   * The proof of the code may add to this very array while it runs, so do not copy it before then.
+   * The proofs may add to this very array while they run, so do not copy it before then.
    */
   readonly leftOut: readonly string[];
 }
@@ -134,38 +135,49 @@ async function findTools(io: CommandIo, report: (line: string) => void): Promise
   }
 }
 
+/** The proofs wait for z3, so that its download delays nothing else. */
 function findProver(
   sany: ModelChecker,
   io: CommandIo,
 ): Pick<Tools, "prover" | "codeProver" | "leftOut"> {
-  try {
-    const z3 = locateZ3(io.env.LOCKSTEP_Z3);
-    // Two proofs share the cores. Each further z3 needs seconds until it runs at full speed.
-    const workers = canProveCode() ? Math.ceil(PROOF_WORKERS / 2) : PROOF_WORKERS;
-    const prover = async () => {
-      io.stderr("prove: z3 proves Raft.tla for any number of servers, terms and entries\n");
-      const begin = performance.now();
-      const report = progressReporter(io, { everySeconds: 5 });
-      let count = 0;
-      const onOutcome = () => {
-        count += 1;
-        report(() => `prove: ${counted(count, "obligation")}`);
-      };
-      const tree = await readProof(proofFile("Raft"), sany);
-      const result = await prove(tree, { z3, workers, stopsEarly: true, onOutcome });
-      return { ...result, seconds: (performance.now() - begin) / 1000 };
-    };
-    const leftOut: string[] = [];
-    const onLeftOut = (why: string) => leftOut.push(`the proof of the code: ${why}`);
-    return {
-      prover: () => prover().catch(throwAsBadInput),
-      codeProver: () => proveRaftActions({ z3, workers }, sany, io, onLeftOut),
-      leftOut,
-    };
-  } catch (error) {
+  const leftOut: string[] = [];
+  const found = chooseZ3(io.env, (line) => io.stderr(`${line}\n`)).catch((error: unknown) => {
     if (!(error instanceof EnvironmentError)) throw error;
-    return { leftOut: [`the proofs. ${error.message}`] };
-  }
+    leftOut.push(`the proofs. ${error.message}`);
+    return null;
+  });
+  // Two proofs share the cores.
+  const workers = canProveCode() ? Math.ceil(PROOF_WORKERS / 2) : PROOF_WORKERS;
+  const onLeftOut = (why: string) => leftOut.push(`the proof of the code: ${why}`);
+  return {
+    prover: async () => {
+      const z3 = await found;
+      return z3 && (await proveRaft({ z3, workers }, sany, io).catch(throwAsBadInput));
+    },
+    codeProver: async () => {
+      const z3 = await found;
+      return z3 && (await proveRaftActions({ z3, workers }, sany, io, onLeftOut));
+    },
+    leftOut,
+  };
+}
+
+async function proveRaft(
+  solvers: Pick<ProveOptions, "z3" | "workers">,
+  sany: ModelChecker,
+  io: CommandIo,
+): Promise<TimedProof> {
+  io.stderr("prove: z3 proves Raft.tla for any number of servers, terms and entries\n");
+  const begin = performance.now();
+  const report = progressReporter(io, { everySeconds: 5 });
+  let count = 0;
+  const onOutcome = () => {
+    count += 1;
+    report(() => `prove: ${counted(count, "obligation")}`);
+  };
+  const tree = await readProof(proofFile("Raft"), sany);
+  const result = await prove(tree, { ...solvers, stopsEarly: true, onOutcome });
+  return { ...result, seconds: (performance.now() - begin) / 1000 };
 }
 
 function tlcOn(checker: ModelChecker): ModelEngine {

@@ -1,5 +1,5 @@
-/** Downloads a small file, and saves it only if its SHA-256 is correct. */
-import { createHash } from "node:crypto";
+/** Downloads a file into memory, and saves it only if its SHA-256 is correct. */
+import { createHash, randomUUID } from "node:crypto";
 import { readFile, rename, rm, writeFile } from "node:fs/promises";
 import { EnvironmentError } from "../../support/environment-error.ts";
 
@@ -14,6 +14,8 @@ export interface Download {
   readonly stallMilliseconds?: number;
   /** The wait before the second attempt; it doubles with each. */
   readonly retryMilliseconds?: number;
+  /** How often it is tried. */
+  readonly attempts?: number;
 }
 
 const ATTEMPTS = 4;
@@ -30,7 +32,7 @@ export async function download(wanted: Download): Promise<Buffer> {
     } catch (error) {
       // `fetchOnce` throws this kind only for an answer that another attempt would not change.
       if (error instanceof EnvironmentError) throw error;
-      if (attempt === ATTEMPTS) throw downloadError(wanted, reasonOf(error));
+      if (attempt >= (wanted.attempts ?? ATTEMPTS)) throw downloadError(wanted, reasonOf(error));
       await new Promise((resolve) => setTimeout(resolve, wait));
       wait *= 2;
     }
@@ -78,14 +80,14 @@ function reasonOf(error: unknown): string {
   return error.cause instanceof Error ? `${error.message} (${error.cause.message})` : error.message;
 }
 
-/**
- * Verifies the bytes, and writes them atomically: a reader never sees part of the file.
- * @throws EnvironmentError if their SHA-256 is wrong
- */
-export async function saveVerified(
-  bytes: Buffer,
-  { from, file, sha256 }: { readonly from: string; readonly file: string; readonly sha256: string },
-): Promise<void> {
+/** Where a file comes from, for the error, and what it must be. */
+interface Expected {
+  readonly from: string;
+  readonly sha256: string;
+}
+
+/** @throws EnvironmentError if the SHA-256 of the bytes is wrong */
+export function verify(bytes: Buffer, { from, sha256 }: Expected): void {
   const actual = digestOf(bytes);
   if (actual !== sha256) {
     throw new EnvironmentError(
@@ -94,9 +96,20 @@ export async function saveVerified(
         "try again, or on another network.",
     );
   }
-  const part = `${file}.${process.pid}.part`;
+}
+
+/**
+ * Verifies the bytes, and writes them atomically: a reader never sees part of the file.
+ * @throws EnvironmentError if their SHA-256 is wrong
+ */
+export async function saveVerified(
+  bytes: Buffer,
+  { file, mode = 0o666, ...expected }: Expected & { readonly file: string; readonly mode?: number },
+): Promise<void> {
+  verify(bytes, expected);
+  const part = `${file}.${randomUUID()}.part`;
   try {
-    await writeFile(part, bytes);
+    await writeFile(part, bytes, { mode });
     await rename(part, file);
   } finally {
     await rm(part, { force: true });

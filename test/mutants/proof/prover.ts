@@ -1,5 +1,6 @@
 /** Proves many changed cores in one process. Only what a change touches is proved again. */
 import { join } from "node:path";
+import { chooseZ3 } from "../../../src/cli/z3.ts";
 import { packageFolder } from "../../../src/support/environment.ts";
 import {
   type CodeOptions,
@@ -10,7 +11,7 @@ import { readSources } from "../../../src/tla/code-proof/source.ts";
 import { RefusedError } from "../../../src/tla/engine/errors.ts";
 import { locateModelChecker } from "../../../src/tla/model-check/check-model.ts";
 import { readProof } from "../../../src/tla/prover/modules.ts";
-import { locateZ3, Solver } from "../../../src/tla/prover/solver.ts";
+import { Solver } from "../../../src/tla/prover/solver.ts";
 import type { Defect } from "../defect.ts";
 import { plant } from "../plant.ts";
 import { readSource } from "../workshop.ts";
@@ -38,7 +39,7 @@ export async function startProver() {
   const core = readSources(join(packageFolder(), CORE));
   const lemmas = join(packageFolder(), "spec", "proofs", "CodeLemmas.tla");
   const tree = await readProof(lemmas, await locateModelChecker(process.env));
-  const z3 = locateZ3(process.env.LOCKSTEP_Z3);
+  const z3 = await chooseZ3(process.env, console.error);
   const solver = new Solver(z3);
   const proved = new Set<string>();
   const common = { z3, solver, workers: 1, attempts: ATTEMPTS, stopsEarly: true, proved };

@@ -12,8 +12,8 @@ import {
 import { userInfo } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { entriesOfZip } from "../../../src/cli/lab/zip.ts";
 import { packageFolder } from "../../../src/support/environment.ts";
+import { entriesOfZip } from "../../../src/support/zip.ts";
 import { runProgram } from "../../cli/program.ts";
 import { nightly } from "../../nightly.ts";
 import { replaced, solution } from "./first-failure.ts";

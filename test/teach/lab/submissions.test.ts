@@ -6,7 +6,7 @@ import { describe, expect, test } from "vitest";
 import { useOfInternals } from "../../../src/cli/lab/internals.ts";
 import { skeletonOf } from "../../../src/cli/lab/skeleton.ts";
 import { readLabFolder, readSubmission, studentsIn } from "../../../src/cli/lab/submissions.ts";
-import { zipOf } from "../../../src/cli/lab/zip.ts";
+import { zipOf } from "../../../src/support/zip.ts";
 import { solution } from "./first-failure.ts";
 import { labFolders } from "./folders.ts";
 

@@ -8,18 +8,18 @@ import { basename, dirname, join, relative, sep } from "node:path";
 import { packageFolder } from "../../../src/support/environment.ts";
 import { digestOf } from "../../../src/tla/model-check/compiled/parsed-models.ts";
 import { type ProveOptions, prove } from "../../../src/tla/prover/prove.ts";
-import { locateZ3 } from "../../../src/tla/prover/solver.ts";
 import type { ProofTree } from "../../../src/tla/prover/syntax.ts";
 import { digest } from "../../../src/tla/prover/terms.ts";
 import { specFolders } from "../../../src/tla/setup/spec-folders.ts";
 import { TLC } from "../../../src/tla/setup/tlc.ts";
+import { Z3 } from "./tools.ts";
 
 /** The digests of what goes into a proof. */
 export interface Inputs {
   readonly modules: string;
   /** SANY, and the code that makes obligations of what it has parsed. */
   readonly prover: string;
-  /** z3, and the code that asks it. */
+  /** The version of the package z3-solver, and the code that asks any z3. */
   readonly solver: string;
 }
 
@@ -58,9 +58,8 @@ class EveryScript extends Set<string> {
 async function digestOfRun(tree: ProofTree, cache?: ProveOptions["cache"]): Promise<string> {
   const scripts = new Set<string>();
   const { notProved } = await prove(tree, {
-    // The record names the z3 of the package, whatever LOCKSTEP_Z3 says.
-    z3: locateZ3(),
-    workers: 1,
+    // What one z3 has proved is true, so a record does not depend on which one ran.
+    ...Z3,
     stopsEarly: true,
     cache,
     onOutcome: (_, script) => scripts.add(digest(script)),

@@ -7,6 +7,7 @@ import { discharge } from "../../../src/tla/prover/discharge.ts";
 import { obligationsOf } from "../../../src/tla/prover/obligations.ts";
 import { outlineOf } from "../../../src/tla/prover/outline.ts";
 import { proofNames, prove } from "../../../src/tla/prover/prove.ts";
+import { locateZ3 } from "../../../src/tla/prover/solver.ts";
 import { statementOf } from "../../../src/tla/prover/statement.ts";
 import { Syntax } from "../../../src/tla/prover/syntax.ts";
 import { FALSE, or, type Term } from "../../../src/tla/prover/terms.ts";
@@ -92,6 +93,12 @@ for (const name of proofNames()) {
     expect(notProved).toEqual([]);
   });
 }
+
+// The fallback is another version of z3, and searches differently. z3.test.ts has a small proof.
+nightly.each(proofNames())("z3 in WebAssembly proves %s", AN_HOUR, async (name) => {
+  const options = { ...Z3, z3: locateZ3(), stopsEarly: true };
+  expect((await prove(await treeOf(name), options)).notProved).toEqual([]);
+});
 
 /** cvc5 gets no hints that are tuned for it. Version 1.0.3 leaves so many obligations unconfirmed. */
 const UNCONFIRMED: Readonly<Record<string, number>> = { RaftComplete: 1, SafeRaft: 4 };

@@ -4,15 +4,15 @@ import { writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
 import { onTestFinished } from "vitest";
+import { chooseZ3 } from "../../../src/cli/z3.ts";
 import { makeScratchFolder } from "../../../src/support/scratch.ts";
 import { locateModelChecker } from "../../../src/tla/model-check/check-model.ts";
 import { readProof } from "../../../src/tla/prover/modules.ts";
 import { proofFile } from "../../../src/tla/prover/prove.ts";
-import { locateZ3 } from "../../../src/tla/prover/solver.ts";
 import type { ProofTree } from "../../../src/tla/prover/syntax.ts";
 import { specFolders } from "../../../src/tla/setup/spec-folders.ts";
 
-export const Z3 = { z3: locateZ3(process.env.LOCKSTEP_Z3), workers: 1 };
+export const Z3 = { z3: await chooseZ3(process.env, console.error), workers: 1 };
 
 export const CVC5 = process.env.LOCKSTEP_CVC5 || "cvc5";
 

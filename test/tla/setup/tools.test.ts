@@ -14,8 +14,9 @@ import { cacheFolder, findProgram, packageFolder } from "../../../src/support/en
 import { EnvironmentError } from "../../../src/support/environment-error.ts";
 import { sha256Of } from "../../../src/tla/setup/download.ts";
 import { majorOf } from "../../../src/tla/setup/java.ts";
+import { invocationOf } from "../../../src/tla/setup/registries.ts";
 import { startTlc } from "../../../src/tla/setup/start-tlc.ts";
-import { findTlc, invocationOf, locateJava, locateTlc, TLC } from "../../../src/tla/setup/tlc.ts";
+import { findTlc, locateJava, locateTlc, TLC } from "../../../src/tla/setup/tlc.ts";
 import { serve } from "./file-server.ts";
 
 let folder: string;

@@ -1,0 +1,117 @@
+/** Finds a native z3, or fetches one into the cache folder. It is five times as fast as WebAssembly. */
+import { execFile } from "node:child_process";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { promisify } from "node:util";
+import { cacheFolder, type Environment, findProgram } from "../../support/environment.ts";
+import { EnvironmentError } from "../../support/environment-error.ts";
+import { makeCacheFolder, statsOf } from "../../support/folders.ts";
+import { codeOf } from "../../support/system-error.ts";
+import { sha256Of } from "./download.ts";
+import { fetchZ3, indexPageOfZ3, Z3_BUILDS, Z3_VERSION, type Z3Build } from "./z3-wheel.ts";
+
+/** The value of LOCKSTEP_Z3 that chooses the package z3-solver, and prevents any download. */
+export const WEBASSEMBLY = "wasm";
+
+/**
+ * The versions with which all our proofs hold. Another one searches differently, and may run out of
+ * steps on a true goal. So it is used only if the user names it.
+ */
+export const TESTED_VERSIONS: readonly string[] = [Z3_VERSION];
+
+/** After a failed download, a machine without a network is spared further attempts for so long. */
+const PAUSE_MILLISECONDS = 24 * 60 * 60 * 1000;
+
+/** A native z3, or why there is none. */
+export type NativeZ3 =
+  | { readonly program: string; readonly from: "LOCKSTEP_Z3" | "PATH" | "cache" }
+  | { readonly program?: undefined; readonly why: string; readonly canBeFetched: boolean };
+
+export interface Z3Options {
+  readonly env: Environment;
+  /** The wheels by system and processor. By default, those of z3's makers. */
+  readonly builds?: Readonly<Record<string, Z3Build>>;
+  /** Gets progress lines, without a newline, during a download. */
+  readonly onProgress?: (line: string) => void;
+  /** Tries a download even if the last one has just failed. */
+  readonly insists?: boolean;
+}
+
+const MACHINE = `${process.platform}-${process.arch}`;
+
+/** The z3 of LOCKSTEP_Z3, else a tested version on the PATH, else the cached one. It fetches nothing. */
+export async function findNativeZ3({ env, builds = Z3_BUILDS }: Z3Options): Promise<NativeZ3> {
+  const named = env.LOCKSTEP_Z3;
+  if (named === WEBASSEMBLY) return { why: `LOCKSTEP_Z3 is ${WEBASSEMBLY}.`, canBeFetched: false };
+  if (named) return { program: named, from: "LOCKSTEP_Z3" };
+  const onPath = findProgram("z3", env);
+  if (onPath !== undefined && TESTED_VERSIONS.includes((await versionOfZ3(onPath)) ?? "")) {
+    return { program: onPath, from: "PATH" };
+  }
+  const build = builds[MACHINE];
+  if (build === undefined) {
+    return { why: `No native z3 is pinned for ${MACHINE}.`, canBeFetched: false };
+  }
+  const program = cachedProgram(env);
+  if (!statsOf(program)?.isFile() || (await sha256Of(program).catch(String)) !== build.program) {
+    return { why: `The native z3 ${Z3_VERSION} is not fetched yet.`, canBeFetched: true };
+  }
+  if ((await versionOfZ3(program)) !== undefined) return { program, from: "cache" };
+  // It needs a recent glibc on Linux. The file stays, so that it is not fetched again.
+  return { why: `${program} does not run on this machine.`, canBeFetched: false };
+}
+
+/**
+ * Like `findNativeZ3`, but it fetches a missing z3. A failed download is no error: the result says
+ * why it failed. Several processes may call this at once.
+ */
+export async function locateNativeZ3(options: Z3Options): Promise<NativeZ3> {
+  const { env, builds = Z3_BUILDS, onProgress = () => {}, insists = false } = options;
+  const found = await findNativeZ3(options);
+  const build = builds[MACHINE];
+  if (found.program !== undefined || !found.canBeFetched || build === undefined) return found;
+  const program = cachedProgram(env);
+  const note = `${program}.failed`;
+  try {
+    const index = indexPageOfZ3(env).url;
+    if (!insists && hasJustFailed(note, index)) {
+      const why = `The last download of z3 failed. To try it again today, delete ${note}.`;
+      return { why, canBeFetched: true };
+    }
+    makeCacheFolder(dirname(program));
+    onProgress(`fetching z3 ${Z3_VERSION} (${build.megabytes} MB, once) into ${dirname(program)}`);
+    const reasons = await fetchZ3(build, program, env, onProgress);
+    rmSync(note, { force: true });
+    if (reasons === null) return await findNativeZ3(options);
+    writeFileSync(note, `${index}\n${reasons}\n`);
+    const advice = "For a mirror of PyPI, set LOCKSTEP_PYPI_INDEX.";
+    return { why: `z3 could not be fetched.\n${reasons}\n${advice}`, canBeFetched: true };
+  } catch (error) {
+    // A full disk, for example, must not prevent a proof either.
+    if (!(error instanceof EnvironmentError || (error instanceof Error && codeOf(error))))
+      throw error;
+    return { why: `z3 could not be fetched: ${error.message}`, canBeFetched: true };
+  }
+}
+
+/** The version of a z3, such as "5.3.0". Undefined if the program does not run, or is no z3. */
+export async function versionOfZ3(program: string): Promise<string | undefined> {
+  try {
+    const { stdout } = await promisify(execFile)(program, ["--version"], { timeout: 20_000 });
+    return /^Z3 version (\S+)/.exec(stdout)?.[1];
+  } catch {
+    return undefined;
+  }
+}
+
+function cachedProgram(env: Environment): string {
+  const ending = process.platform === "win32" ? ".exe" : "";
+  return join(cacheFolder(env), `z3-${Z3_VERSION}-${MACHINE}${ending}`);
+}
+
+/** A failure with another index says nothing about this one. */
+function hasJustFailed(note: string, index: string): boolean {
+  const stats = statsOf(note);
+  if (stats === null || Date.now() - stats.mtimeMs > PAUSE_MILLISECONDS) return false;
+  return readFileSync(note, "utf8").startsWith(`${index}\n`);
+}
