@@ -26,9 +26,10 @@ async function main(words) {
     say(`The long run has no part ${unknown}. Choose from: ${names.join(", ")}.`);
     return 2;
   }
-  if (!(await prepareTests())) return 3;
+  if (!(await prepareTests(RESULTS))) return 3;
   const chosen = PARTS.filter(({ name }) => words.length === 0 || words.includes(name));
-  const runs = chosen.map(runPart);
+  const runs = [];
+  for (const part of chosen) runs.push(await runPart(part));
   writeFileSync(RESULTS, JSON.stringify(reportOf(runs.flatMap(({ files }) => files))));
   summarise(runs);
   process.stdout.write(skippedText(readResults(RESULTS)));
@@ -36,12 +37,12 @@ async function main(words) {
 }
 
 /** @param {import("./long-parts.mjs").Part} part */
-function runPart(part) {
+async function runPart(part) {
   const content = contentOf(part, testFiles());
   const results = RESULTS.replace(/json$/, `${part.name}.json`);
   const filters = [...content.files.map((file) => `test/${file}`), "-t", content.names.source];
   rmSync(results, { force: true });
-  const done = vitestStage(part.name, filters, results);
+  const done = await vitestStage(part.name, filters, results);
   /** @type {import("./results.mjs").FileResult[]} */
   const all = existsSync(results) ? JSON.parse(readFileSync(results, "utf8")).testResults : [];
   // Vitest counts the tests of other parts as skipped.

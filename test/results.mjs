@@ -3,21 +3,21 @@
 import { existsSync, readFileSync } from "node:fs";
 import { relative } from "node:path";
 
-/** @typedef {{ name: string, status?: string, assertionResults: { status: string, fullName: string }[] }} FileResult */
+/** @typedef {{ name: string, status?: string, startTime?: number, endTime?: number, assertionResults: { status: string, fullName: string }[] }} FileResult */
 
 /**
  * Any skipped test without "(nightly)" in its name lacks a tool: `lacking` counts them by file.
  * A file that fails without a failed test, in an import or a hook, counts as one failure.
- * @param {string} file the report of vitest's JSON reporter
+ * @param {string[]} files reports of vitest's JSON reporter. A test must have passed in each.
  */
-export function readResults(file) {
-  const report = existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {};
-  const passed = report.numPassedTests ?? 0;
-  let failed = report.numFailedTests ?? 0;
+export function readResults(...files) {
+  const reports = files.map(readReport);
+  const passed = reports.reduce((sum, report) => sum + report.numPassedTests, 0);
+  let failed = reports.reduce((sum, report) => sum + report.numFailedTests, 0);
   /** @type {Map<string, number>} */
   const lacking = new Map();
   let [skipped, nightly] = [0, 0];
-  for (const result of /** @type {FileResult[]} */ (report.testResults ?? [])) {
+  for (const result of reports.flatMap(({ testResults }) => testResults)) {
     const { name, assertionResults } = result;
     const isBroken =
       result.status === "failed" && assertionResults.every(({ status }) => status !== "failed");
@@ -31,7 +31,32 @@ export function readResults(file) {
     if (others > 0 && !isBroken) lacking.set(relative(".", name), others);
   }
   const counts = `${passed} passed, ${failed} failed, ${skipped} skipped`;
-  return { hasPassed: passed > 0 && failed === 0, counts, nightly, lacking };
+  const hasPassed = failed === 0 && reports.every(({ numPassedTests }) => numPassedTests > 0);
+  return { hasPassed, counts, nightly, lacking };
+}
+
+/**
+ * @param {string} file
+ * @returns {ReturnType<typeof reportOf>} an empty one if the file is missing
+ */
+function readReport(file) {
+  return { ...reportOf([]), ...(existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {}) };
+}
+
+/**
+ * The ten files of tests that took longest.
+ * @param {string} file the report of vitest's JSON reporter
+ */
+export function slowestText(file) {
+  const times = readReport(file).testResults.map(({ name, startTime = 0, endTime = 0 }) => ({
+    name: relative(".", name),
+    seconds: (endTime - startTime) / 1000,
+  }));
+  const lines = times
+    .sort((one, other) => other.seconds - one.seconds)
+    .slice(0, 10)
+    .map(({ name, seconds }) => `${seconds.toFixed(1).padStart(7)} s  ${name}\n`);
+  return lines.length > 1 ? `\nThe slowest files:\n${lines.join("")}` : "";
 }
 
 /**

@@ -53,30 +53,55 @@ const ENVIRONMENT = 3;
 
 /** Installs and builds what is missing or out of date. If that fails, it exits with a message. */
 export function prepare() {
-  requireNode();
-  if (!arePackagesInstalled()) installPackages();
-  if (isBuildStale()) build();
+  install();
+  if (!isBuilt(SINGLE_FILE, sourceStamp())) build();
 }
 
-/** Compiles the TypeScript, and makes `npx lockstep` find it. */
+/**
+ * Like `prepare`, but in a fresh clone it builds only the program: no declarations, no page and no
+ * single file. Once a clone has those, they are kept up to date.
+ */
+export function prepareProgram() {
+  if (existsSync(SINGLE_FILE)) return prepare();
+  install();
+  const stamp = `only the program\n${sourceStamp()}`;
+  if (isBuilt(MAIN, stamp)) return;
+  // This build overwrites files that tsc has on record. The page is built again at its next use.
+  for (const file of [BUILD_RECORD, PAGE]) rmSync(file, { force: true });
+  compile(["--declaration", "false", "--sourceMap", "false"]);
+  writeFileSync(STAMP, stamp);
+}
+
+function install() {
+  requireNode();
+  if (!arePackagesInstalled()) installPackages();
+}
+
 function build() {
-  say("building (tsc)");
-  const tsc = join(ROOT, "node_modules", "typescript", "bin", "tsc");
   const stamp = sourceStamp();
   // tsc trusts its record, and would not write a deleted file again.
   if (!existsSync(MAIN)) rmSync(BUILD_RECORD, { force: true });
-  const incremental = ["--incremental", "--tsBuildInfoFile", BUILD_RECORD];
+  compile(["--incremental", "--tsBuildInfoFile", BUILD_RECORD]);
+  ignoreUnreachedDeclarations();
+  buildPage();
+  bundle();
+  writeFileSync(STAMP, stamp);
+}
+
+/**
+ * Compiles the TypeScript, and makes `npx lockstep` find it.
+ * @param {readonly string[]} flags for tsc
+ */
+function compile(flags) {
+  say("building (tsc)");
+  const tsc = join(ROOT, "node_modules", "typescript", "bin", "tsc");
   // `npm test` checks the types, so that `npm start` need not wait for that.
-  const args = [tsc, "-p", "tsconfig.json", "--noCheck", ...incremental];
+  const args = [tsc, "-p", "tsconfig.json", "--noCheck", ...flags];
   const { status } = run(process.execPath, args);
   if (status !== 0) fail(1, "The build failed: tsc says above what is wrong.");
   removeLeftovers();
-  ignoreUnreachedDeclarations();
   writeParserFiles();
-  buildPage();
-  bundle();
   linkProgram();
-  writeFileSync(STAMP, stamp);
 }
 
 /**
@@ -157,9 +182,13 @@ function installPackages() {
   );
 }
 
-function isBuildStale() {
-  const isComplete = [MAIN, SINGLE_FILE, STAMP].every((file) => existsSync(file));
-  return !isComplete || readFileSync(STAMP, "utf8") !== sourceStamp();
+/**
+ * @param {string} last the last file that this kind of build writes
+ * @param {string} stamp
+ */
+function isBuilt(last, stamp) {
+  const isComplete = [MAIN, last, STAMP].every((file) => existsSync(file));
+  return isComplete && readFileSync(STAMP, "utf8") === stamp;
 }
 
 /**

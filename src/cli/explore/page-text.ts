@@ -1,6 +1,10 @@
 /** The explorer's page as text, and how a trace is embedded in it. */
-import { readPackageFile } from "../../support/environment.ts";
+import { spawnSync } from "node:child_process";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { packageFolder, readPackageFile } from "../../support/environment.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
+import { SINGLE_FILE } from "../../support/single-file.ts";
 import type { Embedded } from "../../teach/explorer/model/embedded.ts";
 
 /** The page's path in the package. */
@@ -20,6 +24,7 @@ export function withTrace(page: string, trace: Embedded): string {
 
 /** The built page, without a trace. */
 export function emptyPage(): string {
+  if (SINGLE_FILE === null) buildMissingPage();
   try {
     return readPackageFile(PAGE);
   } catch {
@@ -27,4 +32,12 @@ export function emptyPage(): string {
       `${PAGE} is not there: in a clone run npm run build, else install lockstep-raft anew`,
     );
   }
+}
+
+/** `npm start` does not build the page. An installed package has the page, and no build script. */
+function buildMissingPage(): void {
+  const script = join(packageFolder(), "src", "support", "page.mjs");
+  if (existsSync(join(packageFolder(), PAGE)) || !existsSync(script)) return;
+  // Standard output may be a report, so all that the build prints goes to standard error.
+  spawnSync(process.execPath, [script], { stdio: ["ignore", 2, 2] });
 }
