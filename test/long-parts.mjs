@@ -33,9 +33,9 @@ function cut(name, file, patterns) {
 export const PARTS = [
   ...cut("proofs", "tla/prover/proofs", [
     /(RaftComplete|SafeRaft) is proved/,
-    /in WebAssembly/,
     /cvc5 confirms SafeRaft/,
     /cvc5 confirms/,
+    /in WebAssembly/,
   ]),
   { name: "prover-rules", paths: ["tla/prover/safe-raft-rules", "tla/prover/forgotten-rules"] },
   { name: "prover", paths: ["tla/prover/"] },
