@@ -18,6 +18,7 @@ const LAYERS = [
   "tlc",
   "explaining",
   "reporting",
+  "names",
   "wire",
   "search",
 ];
