@@ -30,6 +30,7 @@ const PACKED = {
   "spec/models/forgotten": /\.(tla|cfg)$/,
   "src/tla/compiler": /\.java$/,
   "dist/src/tla/parser": /\.wasm\.gz$/,
+  "src/fuzz/labrpc": /\.go$/,
   "src/tla/setup": /\.java$/,
   "trace-check/tlc": /\.java$/,
   "dist/src/teach/explorer": /^page\.html$/,

@@ -47,7 +47,7 @@ import { fuzzAdapter } from "./exec.ts";
 import { coreFindOf, coreStoryOf, described, type ReplayedFailure } from "./failure.ts";
 import { failureOutput, saveFailure } from "./failure-files.ts";
 import { fuzzMaelstrom } from "./maelstrom.ts";
-import { MAELSTROM_OPTIONS } from "./maelstrom-options.ts";
+import { LABRPC_OPTIONS, MAELSTROM_OPTIONS } from "./maelstrom-options.ts";
 import {
   COMMON_OPTIONS,
   EXEC_OPTIONS,
@@ -75,6 +75,7 @@ Usage: lockstep fuzz [OPTIONS]
        lockstep fuzz --forget RULE [OPTIONS]
        lockstep fuzz --exec COMMAND [OPTIONS]
        lockstep fuzz --maelstrom COMMAND [OPTIONS]
+       lockstep fuzz --labrpc DIR [OPTIONS]
        lockstep fuzz --replay FILE
        lockstep fuzz --list-rules
 
@@ -88,11 +89,15 @@ For an unchanged node of Maelstrom (docs/maelstrom.md); --allow, --require-certi
 --format and --report work here too:
 ${optionsHelp(MAELSTROM_OPTIONS)}
 
+For an unchanged solution of MIT's Raft lab (docs/labrpc.md); the options of --maelstrom work here too:
+${optionsHelp(LABRPC_OPTIONS)}
+
 Examples:
   lockstep fuzz
   lockstep fuzz --exec "python3 adapter.py"
   lockstep fuzz --exec ./adapter --for 10m --corpus fuzz-corpus
   lockstep fuzz --maelstrom "python3 raft.py"
+  lockstep fuzz --labrpc 6.5840/src/raft1
   lockstep fuzz --runs 10000 --servers 3,5 --seed 42
   lockstep fuzz --forget LogIsUpToDate
   lockstep fuzz --replay ${FAILURE_FOLDER}/failure-seed-3.schedule.json

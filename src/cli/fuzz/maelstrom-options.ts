@@ -1,5 +1,4 @@
-/** The options of `lockstep fuzz --maelstrom`. */
-
+/** The options of `lockstep fuzz --maelstrom` and `--labrpc`. */
 import { parseCorrections } from "../../../trace-check/index.ts";
 import { FAULTS, type Fault } from "../../fuzz/maelstrom/network.ts";
 import { CAN_PAUSE } from "../../fuzz/maelstrom/node-process.ts";
@@ -9,6 +8,16 @@ import { given, integerOption, oneOf } from "../options.ts";
 
 const DEFAULT_SECONDS = 60;
 export const MAELSTROM_FOLDER = "maelstrom-runs";
+
+const LABRPC_FOLDER = "labrpc-runs";
+/** The lab's servers mostly wait, so even one core runs several clusters. */
+const LABRPC_WORKERS = 4;
+
+export const LABRPC_OPTIONS = {
+  "labrpc DIR": `build the Raft in or below this folder with Go, and run it like a node of Maelstrom,
+    but with snapshots and restarts, and ${LABRPC_WORKERS} clusters at a time. --faults also takes restart. All
+    files are kept, in ${LABRPC_FOLDER} or in --out`,
+};
 
 export const MAELSTROM_OPTIONS = {
   "maelstrom COMMAND": `run this node of Maelstrom's lin-kv in real time: by default for
@@ -35,7 +44,7 @@ const NOT_WITH_MAELSTROM = [
   "open",
 ];
 
-type Values = OptionValues<typeof MAELSTROM_OPTIONS> & Readonly<Record<string, unknown>>;
+type Values = OptionValues<typeof MAELSTROM_OPTIONS & typeof LABRPC_OPTIONS> & Readonly<Record<string, unknown>>;
 
 /** What the options that all kinds of fuzzing share have given; null if one is absent. */
 interface Shared {
@@ -51,35 +60,43 @@ export type MaelstromOptions = NonNullable<ReturnType<typeof maelstromOptions>>;
 
 /** Refuses options that do not go together. @throws CommandError */
 export function checkMaelstrom(values: Values): void {
-  if (values.maelstrom === undefined) {
+  const [mode, otherMode] = given(values, ["maelstrom", "labrpc"]);
+  if (mode === undefined) {
     const [option] = given(values, ["election-timeout", "restarts", "faults", "read"]);
-    if (option !== undefined) throw badInput(`--${option} needs --maelstrom.`);
+    if (option !== undefined) throw badInput(`--${option} needs --maelstrom or --labrpc.`);
     return;
   }
-  if (values.maelstrom.trim() === "")
+  if (otherMode !== undefined) throw badInput("Give --maelstrom or --labrpc, not both.");
+  if (values.labrpc === "") throw badInput("--labrpc is empty: give the folder of your Raft.");
+  if (values.maelstrom?.trim() === "")
     throw badInput("--maelstrom is empty: give the command that starts your node.");
   const [option] = given(values, NOT_WITH_MAELSTROM);
   if (option === undefined) return;
   const why = ["seed", "replay", "corpus"].includes(option)
     ? " Its runs do not repeat. To judge one again, give its files to lockstep check."
     : "";
-  throw badInput(`--maelstrom does not take --${option}: leave it out.${why}`);
+  throw badInput(`--${mode} does not take --${option}: leave it out.${why}`);
 }
 
-/** @returns null without `--maelstrom` @throws CommandError */
+/** @returns null without `--maelstrom` and `--labrpc` @throws CommandError */
 export function maelstromOptions(values: Values, shared: Shared) {
-  const { maelstrom: command } = values;
-  if (command === undefined) return null;
-  const corrections = parseCorrections(values.read ?? []);
+  const { maelstrom: command = "", labrpc = null } = values;
+  if (command === "" && labrpc === null) return null;
+  const isLab = labrpc !== null;
+  // The host shows the command of each entry under this name.
+  const corrections = parseCorrections([...(isLab ? ["entry.command=Command"] : []), ...(values.read ?? [])]);
   if (typeof corrections === "string") throw badInput(`--read ${corrections}.`);
   if (shared.sizes?.some((size) => size < 3))
-    throw badInput("--servers: with --maelstrom, give 3 or more. Fewer cannot replace a leader.");
-  const named = values.faults?.split(",").map((fault) => oneOf("--faults", fault, FAULTS));
-  const faults = new Set<Fault>(named ?? FAULTS);
+    throw badInput(`--servers: with --${isLab ? "labrpc" : "maelstrom"}, give 3 or more. Fewer cannot replace a leader.`);
+  const all: readonly Fault[] = isLab ? [...FAULTS, "restart"] : FAULTS;
+  const named = values.faults?.split(",").map((fault) => oneOf("--faults", fault, all));
+  const faults = new Set<Fault>(named ?? all);
   if (!CAN_PAUSE) faults.delete("pause");
   if (values.restarts) faults.add("restart");
   return {
     command,
+    /** The folder of a solution of the lab, which takes the place of `command`; or null. */
+    labrpc,
     corrections,
     faults,
     electionTimeout:
@@ -87,9 +104,9 @@ export function maelstromOptions(values: Values, shared: Shared) {
     // Either limit may be given alone. With neither, the search ends after the default time.
     runs: shared.runs ?? Number.POSITIVE_INFINITY,
     duration: shared.duration ?? (shared.runs === null ? DEFAULT_SECONDS : null),
-    workers: shared.workers ?? 1,
+    workers: shared.workers ?? (isLab ? LABRPC_WORKERS : 1),
     sizes: shared.sizes ?? [3, 5],
-    out: shared.out ?? MAELSTROM_FOLDER,
+    out: shared.out ?? (isLab ? LABRPC_FOLDER : MAELSTROM_FOLDER),
     initSeconds: shared.initSeconds,
   };
 }

@@ -22,6 +22,8 @@ import type { ExecFormat } from "./options.ts";
 
 export interface MaelstromResult {
   readonly runs: readonly JudgedRun[];
+  /** Null unless the nodes are a solution of MIT's lab. */
+  readonly lab: { readonly findsRaces: boolean } | null;
   readonly allow: readonly string[];
   /** The arguments of the command, without its name. */
   readonly args: readonly string[];
@@ -34,6 +36,11 @@ export interface MaelstromResult {
 
 const JUDGES = ["messages", "answers", "progress"] as const;
 const WORDS = { holds: "passed", violated: "FAILED", undecided: "undecided" } as const;
+const NO_RESTARTS = {
+  maelstrom: "No node was restarted. If yours stores its state, add --restarts.",
+  labrpc: "No server was restarted. Restarts begin when the Raft has saved state in its persister.",
+};
+const NO_RACE_DETECTOR = "Data races were not looked for: go build -race does not work here.";
 const PASS_NOTE =
   "Messages show less than handlers: a pass covers only these runs, and no state that stayed inside a node.";
 
@@ -127,6 +134,7 @@ function documentOf(result: MaelstromResult): object {
 /** The first failure of each kind. An undecided run is listed too, because it does not pass. */
 function failuresOf({
   runs,
+  lab,
   allow,
   args,
   isInterrupted,
@@ -146,7 +154,7 @@ function failuresOf({
       const { title, text, line } = messages.failure;
       const whole = [
         `The messages of ${folder} break a rule:`,
-        text.replace(HINT_FOR_LOGGERS, () => otherCauses(run)).trimEnd(),
+        text.replace(HINT_FOR_LOGGERS, () => otherCauses(run, lab !== null)).trimEnd(),
         `timeline  ${check.messages} --open`,
       ].join("\n");
       add(messages.rule ?? "messages", title, traceFile, whole, line);
@@ -187,14 +195,14 @@ function retryLines({ reading: { proposals } }: JudgedRun, args: readonly string
 }
 
 /** How a correct node can look as if it broke a rule. */
-function otherCauses({ faults, messages }: JudgedRun): string {
+function otherCauses({ faults, messages }: JudgedRun, isLab: boolean): string {
   const misread = 'Lockstep may have misread a field. Compare the lines "read" with your code.';
   const noDisk = "A node that does not store its state must not run with --restarts.";
   const promise = "If a reply promises more than its request shows, add --read matchIndex=PATH.";
   const causes = [
     misread,
     ...(messages.rule === "IsCommitted" ? [promise] : []),
-    ...(faults.restart > 0 ? [noDisk] : []),
+    ...(faults.restart > 0 && !isLab ? [noDisk] : []),
   ];
   return `  or         ${causes.join(`\n${" ".repeat(13)}`)}`;
 }
@@ -224,7 +232,8 @@ function coverageLines(result: MaelstromResult): readonly string[] {
     ...clientNotes(runs),
     ...(sum(({ faults }) => faults.restart) > 0
       ? []
-      : ["No node was restarted. If yours stores its state, add --restarts."]),
+      : [result.lab === null ? NO_RESTARTS.maelstrom : NO_RESTARTS.labrpc]),
+    ...(result.lab?.findsRaces === false ? [NO_RACE_DETECTOR] : []),
     ...(runs.some(({ sharesFolder }) => sharesFolder)
       ? ["The command starts only in this folder, so all nodes ran in it."]
       : []),

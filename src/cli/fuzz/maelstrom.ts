@@ -6,11 +6,13 @@ import {
   NONE_TRIED,
 } from "../../fuzz/adapter/certified-runs.ts";
 import { isBadInput, type JudgedRun, runCampaign } from "../../fuzz/maelstrom/campaign.ts";
+import { withScratchFolder } from "../../support/scratch.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode, exitCodeOfVerdict } from "../command.ts";
 import { outFolder } from "../out-folder.ts";
 import { interruption } from "../signals.ts";
 import { lacksRequiredCertificate } from "./certificates.ts";
 import { withReports } from "./exec-reports.ts";
+import { type BuiltSolution, buildSolution } from "./labrpc.ts";
 import type { MaelstromOptions } from "./maelstrom-options.ts";
 import {
   type MaelstromResult,
@@ -31,7 +33,7 @@ export async function fuzzMaelstrom(
   const { result, writeError } = await withReports(
     options,
     io,
-    () => runAll(settings, options, io),
+    () => buildAndRun(settings, options, io),
     maelstromReport,
   );
   const verdict = verdictOf(result);
@@ -43,8 +45,17 @@ export async function fuzzMaelstrom(
   return writeError?.exitCode ?? EXIT.holds;
 }
 
+function buildAndRun(settings: MaelstromOptions, options: FuzzOptions, io: CommandIo): Promise<MaelstromResult> {
+  const { labrpc } = settings;
+  if (labrpc === null) return runAll(settings, null, options, io);
+  return withScratchFolder("lockstep-labrpc-", async (scratch) =>
+    runAll(settings, await buildSolution(labrpc, scratch, io), options, io),
+  );
+}
+
 async function runAll(
   settings: MaelstromOptions,
+  lab: BuiltSolution | null,
   { allow, args, requiresCertificate }: FuzzOptions,
   io: CommandIo,
 ): Promise<MaelstromResult> {
@@ -55,7 +66,7 @@ async function runAll(
   };
   io.stderr(`Running the nodes in real time. The files of each run go to ${settings.out}.\n`);
   const budget = new CertificateBudget();
-  const runs = await runCampaign({ ...settings, env: io.env, allow, signal, onRun }).finally(end);
+  const runs = await runCampaign({ ...settings, env: io.env, ...lab?.campaign, allow, signal, onRun }).finally(end);
   const fault = runs.find(isBadInput)?.nodeFault;
   // A run that does not start must not hide the failure of an earlier one.
   if (fault && !runs.some((run) => !isBadInput(run) && verdictOfRun(run) === "violated"))
@@ -63,6 +74,7 @@ async function runAll(
   const isInterrupted = signal.aborted;
   const result = {
     runs,
+    lab,
     allow,
     args,
     isInterrupted,

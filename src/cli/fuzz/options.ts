@@ -14,7 +14,7 @@ import { JSON_OPTION, parseFlags } from "../option-table.ts";
 import { ENGINES, given, integerOption, oneOf, refuseEmpty } from "../options.ts";
 import { LOCKSTEP } from "../quoted.ts";
 import { reportChoices, reportOptions } from "../report-files.ts";
-import { checkMaelstrom, MAELSTROM_OPTIONS, maelstromOptions } from "./maelstrom-options.ts";
+import { checkMaelstrom, LABRPC_OPTIONS, MAELSTROM_OPTIONS, maelstromOptions } from "./maelstrom-options.ts";
 
 export type FuzzOptions = Readonly<ReturnType<typeof parseOptions>>;
 
@@ -74,7 +74,7 @@ export const EXEC_OPTIONS = {
   "report FORMAT=FILE...": "write another report to a file",
 };
 
-export const FUZZ_OPTIONS = { ...COMMON_OPTIONS, ...EXEC_OPTIONS, ...MAELSTROM_OPTIONS };
+export const FUZZ_OPTIONS = { ...COMMON_OPTIONS, ...EXEC_OPTIONS, ...MAELSTROM_OPTIONS, ...LABRPC_OPTIONS };
 
 /** What a shell offers for the options. */
 export function fuzzChoices(): Choices {
@@ -101,7 +101,7 @@ export function parseOptions(args: readonly string[]) {
   }
   const engine = oneOf("--engine", values.engine ?? "compiled", ENGINES);
   // --maelstrom takes some options that `checkExec` would refuse without --exec, such as --timeout.
-  if (values.maelstrom === undefined) checkExec(values, engine);
+  if (values.maelstrom === undefined && values.labrpc === undefined) checkExec(values, engine);
   // The first option that only the simulator of the core takes, such as an --engine with TLC.
   const [coreOption] =
     engine === "compiled"
@@ -142,7 +142,7 @@ export function parseOptions(args: readonly string[]) {
     exec: values.exec ?? null,
     /** As they were given, for a command that repeats them. */
     args,
-    /** How to run a node for Maelstrom; null for none. */
+    /** How to run a node for Maelstrom, or a solution of MIT's lab; null for none. */
     maelstrom: maelstromOptions(values, {
       // --maelstrom has other defaults, so it gets null for each option that was not given.
       runs: values.runs === undefined ? null : runs,

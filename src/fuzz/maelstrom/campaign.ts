@@ -20,7 +20,7 @@ import {
 } from "./run-folder.ts";
 import { REAL_CLOCK } from "./timers.ts";
 
-export interface CampaignOptions extends Pick<RunOptions, "service"> {
+export interface CampaignOptions {
   /** For the system's shell. */
   readonly command: string;
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -40,6 +40,8 @@ export interface CampaignOptions extends Pick<RunOptions, "service"> {
   readonly corrections: Corrections;
   readonly allow: readonly string[];
   readonly signal: AbortSignal;
+  /** What differs from run to run. It is called before each one. */
+  prepare?(): Pick<CampaignOptions, "command"> & Pick<RunOptions, "service">;
   /** Adds what only the files of a run show. */
   amend?(run: JudgedRun): JudgedRun;
   onRun(run: JudgedRun): void;
@@ -137,7 +139,8 @@ interface Plan {
   readonly sharesFolder: boolean;
 }
 
-async function runOnce(options: CampaignOptions, plan: Plan): Promise<JudgedRun> {
+async function runOnce(campaign: CampaignOptions, plan: Plan): Promise<JudgedRun> {
+  const options = { ...campaign, ...campaign.prepare?.() };
   const { sharesFolder } = plan;
   const folder = newRunFolder(options.out);
   const log = new LinesFile(join(folder, "messages.log"));

@@ -1,5 +1,6 @@
 /** The faults of a run. Most wait for a moment at which a Raft is easy to get wrong. */
 import type { Random } from "../sim/random.ts";
+import { across, isAcknowledgement, isCampaign, isVote } from "./choices.ts";
 import { type Choice, type Fault, MAX_DELAY, type Network, NONE } from "./network.ts";
 import type { Nodes } from "./nodes.ts";
 import type { Moment, Observer } from "./observer.ts";
@@ -47,6 +48,7 @@ export class Plots {
       [["split", "delay"], () => this.#rivals()],
       // Of fewer than five servers, a leader and one follower may commit.
       ...(this.#majority > 2 ? [[["split", "delay"], () => this.#leadAgain()] as const] : []),
+      ...(stage.service?.takesSnapshots ? [[["split"], () => this.#stopAfterSnapshot()] as const] : []),
     ];
     this.#plots = plots.filter(([needs]) => needs.every((fault) => stage.faults.has(fault)));
   }
@@ -209,21 +211,26 @@ export class Plots {
     const voter = this.#leader;
     // With equal logs, both candidates deserve the vote.
     this.#stage.isQuiet = true;
-    await this.#sleep(0.3, 0.5);
+    await this.#entriesAcknowledged(voter);
+    await this.#sleep(0.5, 0.8);
     // Nobody hears the leader, so the followers campaign. Their requests to the voter are saved.
     this.#block(() => true);
     network.hold(({ gist, to }) => gist?.kind === "RequestVoteRequest" && to === voter);
     const isAsked = (moment: Moment) => isCampaign(moment) && moment.to === voter;
-    const first = await this.#next(isAsked, { withinTimeouts: 4 });
-    const isRival = (moment: Moment) => moment.term === first?.term && moment.from !== first.from;
-    const second =
-      first && (await this.#next((each) => isAsked(each) && isRival(each), { withinTimeouts: 2 }));
+    const firstOfTerm = new Map<number, Moment>();
+    const isRival = (moment: Moment) => {
+      if (!firstOfTerm.has(moment.term)) firstOfTerm.set(moment.term, moment);
+      return firstOfTerm.get(moment.term)?.from !== moment.from;
+    };
+    const second = await this.#next((each) => isAsked(each) && isRival(each), { withinTimeouts: 5 });
+    const first = second && firstOfTerm.get(second.term);
     if (first && second) {
-      // Only the second request and the voter's grants can pass. The next line releases the first.
-      this.#block(({ from, id, gist }) => id !== second.id && (from !== voter || !gist?.isYes));
+      // Only the two requests and the voter's grants can pass. The next line releases the first.
+      const asks = [first.id, second.id];
+      this.#block(({ from, id, gist }) => !asks.includes(id) && (from !== voter || !gist?.isYes));
       network.hold(({ gist, id }) => gist?.kind === "RequestVoteRequest" && id !== first.id);
       const vote = await this.#next((moment) => isVote(moment) && moment.from === voter, {
-        withinTimeouts: 0.5,
+        withinTimeouts: 1,
       });
       if (vote !== null && faults.has("restart") && random.happens(800)) {
         observer.cases.restartAfterVote++;
@@ -263,6 +270,29 @@ export class Plots {
       await this.#sleep(0.3, 0.6);
     }
     stage.isQuiet = false;
+  }
+
+  /** A follower gets a snapshot, and nothing more. Its next election shows what it has kept. */
+  async #stopAfterSnapshot(): Promise<void> {
+    const stage = this.#stage;
+    const leader = this.#leader;
+    const [behind = leader] = this.#followers(1);
+    this.#block(across([behind]));
+    for (let count = 0; count < 12; count++) stage.write(leader);
+    for (let count = 0; count < 3; count++) await this.#entriesAcknowledged(leader);
+    // The snapshot of the next leader ends in an earlier term than its own.
+    stage.isQuiet = true;
+    this.#block(stage.random.pick([NONE, across([leader])]));
+    const snapshot = await this.#next(
+      ({ event, kind }) => event === "received" && kind === "InstallSnapshotRequest",
+      { withinTimeouts: 5 },
+    );
+    stage.isQuiet = false;
+    if (snapshot === null) return;
+    this.#block(across([snapshot.to]));
+    await this.#sleep(0.2, 0.4);
+    if (stage.faults.has("restart") && stage.random.happens(500)) await this.#restart(snapshot.to);
+    await this.#next((moment) => isCampaign(moment) && moment.from === snapshot.to, { withinTimeouts: 3 });
   }
 
   /** Before a leader was seen, each use draws another random server. */
@@ -356,20 +386,4 @@ export class Plots {
     const { timers, random, network } = this.#stage;
     return timers.sleep((least + ((most - least) * random.below(1000)) / 1000) * network.timeout);
   }
-}
-
-function across(side: readonly string[]): Choice {
-  return ({ from, to }) => side.includes(from) !== side.includes(to);
-}
-
-function isCampaign({ event, kind }: Moment): boolean {
-  return event === "sent" && kind === "RequestVoteRequest";
-}
-
-function isVote({ kind, isYes }: Moment): boolean {
-  return kind === "RequestVoteResponse" && isYes;
-}
-
-function isAcknowledgement({ event, kind, isYes }: Moment): boolean {
-  return event === "sent" && kind === "AppendEntriesResponse" && isYes;
 }

@@ -129,7 +129,7 @@ class Run {
     } finally {
       signal?.removeEventListener("abort", interrupt);
       timers.stop();
-      await nodes.killAll();
+      await Promise.all([this.#stage.service?.stop(), nodes.killAll()]);
     }
     return {
       servers: nodes.names,
@@ -238,7 +238,7 @@ class Run {
       const message = `${from} began with the log of an earlier run. Let it store its files in its working folder, or in $LOCKSTEP_NODE_DIR`;
       this.#fail({ kind: "protocol", server: from, message });
     }
-    this.#meter?.see(packet);
+    this.#meter?.see({ ...packet, sentAt: this.#stage.service?.senderTime ?? packet.sentAt });
     this.#see("sent", packet);
     network.send(packet);
   }

@@ -9,6 +9,12 @@ export interface Service {
   readonly start: StartNode;
   /** The faults that may happen. They are read when the cluster has served its first write. */
   readonly faults: ReadonlySet<Fault>;
+  /** Whether a server takes a snapshot after at most ten commands. */
+  readonly takesSnapshots: boolean;
+  /** When the latest message left, by its sender's clock. A busy machine delivers lines in bursts. */
+  readonly senderTime: number;
+  /** The run is over. Resolves when all processes have ended. */
+  stop(): Promise<void>;
   /** The network has lost this message. */
   onLost(envelope: Envelope): void;
   /** A wait for progress begins. */

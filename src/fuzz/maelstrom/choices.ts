@@ -1,0 +1,23 @@
+/** The messages and moments that plots choose. */
+import type { Choice } from "./network.ts";
+import type { Moment } from "./observer.ts";
+
+/** The messages between these servers and all others. */
+export function across(side: readonly string[]): Choice {
+  return ({ from, to }) => side.includes(from) !== side.includes(to);
+}
+
+/** A request for a vote is sent. */
+export function isCampaign({ event, kind }: Moment): boolean {
+  return event === "sent" && kind === "RequestVoteRequest";
+}
+
+/** A granted vote is sent or received. */
+export function isVote({ kind, isYes }: Moment): boolean {
+  return kind === "RequestVoteResponse" && isYes;
+}
+
+/** A follower says yes to an AppendEntries. */
+export function isAcknowledgement({ event, kind, isYes }: Moment): boolean {
+  return event === "sent" && kind === "AppendEntriesResponse" && isYes;
+}
