@@ -49,6 +49,7 @@ const ELSEWHERE: readonly (readonly [command: RegExp, test: string])[] = [
   [/^npm run test:mutations/, "test/mutants/random/mutations.test.ts"],
   [/^npm run test:code-proof/, "test/mutants/proof/rewrites.test.ts"],
   [/^npx lockstep check --history/, "test/cli/check-history.test.ts"],
+  [/^npx lockstep fuzz --labrpc/, "test/fuzz/labrpc/command.test.ts"],
   [/^npx lockstep fuzz --maelstrom/, "test/cli/fuzz-maelstrom.test.ts"],
   [/^go build -C test\/peers|^cargo install/, "test/peers/findings.test.ts"],
   [/^go build|^lockstep check traces$/, "test/peers/etcd-raft.test.ts"],

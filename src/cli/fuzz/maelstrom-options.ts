@@ -44,7 +44,8 @@ const NOT_WITH_MAELSTROM = [
   "open",
 ];
 
-type Values = OptionValues<typeof MAELSTROM_OPTIONS & typeof LABRPC_OPTIONS> & Readonly<Record<string, unknown>>;
+type Values = OptionValues<typeof MAELSTROM_OPTIONS & typeof LABRPC_OPTIONS> &
+  Readonly<Record<string, unknown>>;
 
 /** What the options that all kinds of fuzzing share have given; null if one is absent. */
 interface Shared {
@@ -84,10 +85,15 @@ export function maelstromOptions(values: Values, shared: Shared) {
   if (command === "" && labrpc === null) return null;
   const isLab = labrpc !== null;
   // The host shows the command of each entry under this name.
-  const corrections = parseCorrections([...(isLab ? ["entry.command=Command"] : []), ...(values.read ?? [])]);
+  const corrections = parseCorrections([
+    ...(isLab ? ["entry.command=Command"] : []),
+    ...(values.read ?? []),
+  ]);
   if (typeof corrections === "string") throw badInput(`--read ${corrections}.`);
   if (shared.sizes?.some((size) => size < 3))
-    throw badInput(`--servers: with --${isLab ? "labrpc" : "maelstrom"}, give 3 or more. Fewer cannot replace a leader.`);
+    throw badInput(
+      `--servers: with --${isLab ? "labrpc" : "maelstrom"}, give 3 or more. Fewer cannot replace a leader.`,
+    );
   const all: readonly Fault[] = isLab ? [...FAULTS, "restart"] : FAULTS;
   const named = values.faults?.split(",").map((fault) => oneOf("--faults", fault, all));
   const faults = new Set<Fault>(named ?? all);

@@ -45,7 +45,11 @@ export async function fuzzMaelstrom(
   return writeError?.exitCode ?? EXIT.holds;
 }
 
-function buildAndRun(settings: MaelstromOptions, options: FuzzOptions, io: CommandIo): Promise<MaelstromResult> {
+function buildAndRun(
+  settings: MaelstromOptions,
+  options: FuzzOptions,
+  io: CommandIo,
+): Promise<MaelstromResult> {
   const { labrpc } = settings;
   if (labrpc === null) return runAll(settings, null, options, io);
   return withScratchFolder("lockstep-labrpc-", async (scratch) =>
@@ -66,7 +70,14 @@ async function runAll(
   };
   io.stderr(`Running the nodes in real time. The files of each run go to ${settings.out}.\n`);
   const budget = new CertificateBudget();
-  const runs = await runCampaign({ ...settings, env: io.env, ...lab?.campaign, allow, signal, onRun }).finally(end);
+  const runs = await runCampaign({
+    ...settings,
+    env: io.env,
+    ...lab?.campaign,
+    allow,
+    signal,
+    onRun,
+  }).finally(end);
   const fault = runs.find(isBadInput)?.nodeFault;
   // A run that does not start must not hide the failure of an earlier one.
   if (fault && !runs.some((run) => !isBadInput(run) && verdictOfRun(run) === "violated"))

@@ -14,7 +14,12 @@ import { JSON_OPTION, parseFlags } from "../option-table.ts";
 import { ENGINES, given, integerOption, oneOf, refuseEmpty } from "../options.ts";
 import { LOCKSTEP } from "../quoted.ts";
 import { reportChoices, reportOptions } from "../report-files.ts";
-import { checkMaelstrom, LABRPC_OPTIONS, MAELSTROM_OPTIONS, maelstromOptions } from "./maelstrom-options.ts";
+import {
+  checkMaelstrom,
+  LABRPC_OPTIONS,
+  MAELSTROM_OPTIONS,
+  maelstromOptions,
+} from "./maelstrom-options.ts";
 
 export type FuzzOptions = Readonly<ReturnType<typeof parseOptions>>;
 
@@ -74,7 +79,12 @@ export const EXEC_OPTIONS = {
   "report FORMAT=FILE...": "write another report to a file",
 };
 
-export const FUZZ_OPTIONS = { ...COMMON_OPTIONS, ...EXEC_OPTIONS, ...MAELSTROM_OPTIONS, ...LABRPC_OPTIONS };
+export const FUZZ_OPTIONS = {
+  ...COMMON_OPTIONS,
+  ...EXEC_OPTIONS,
+  ...MAELSTROM_OPTIONS,
+  ...LABRPC_OPTIONS,
+};
 
 /** What a shell offers for the options. */
 export function fuzzChoices(): Choices {

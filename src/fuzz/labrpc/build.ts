@@ -33,9 +33,20 @@ export async function buildHost(folder: string, scratch: string, userEnv: Env): 
   const layout = layoutOf(folder);
   const env = { ...userEnv, ...layout.env };
   const go = (...args: string[]) => runGo(args, folder, env);
-  const listed = await go("list", "-overlay", writeOverlay(layout.files, scratch), "-deps", "-f", "{{.ImportPath}}\t{{.Dir}}", ".");
+  const listed = await go(
+    "list",
+    "-overlay",
+    writeOverlay(layout.files, scratch),
+    "-deps",
+    "-f",
+    "{{.ImportPath}}\t{{.Dir}}",
+    ".",
+  );
   if (listed.error !== null) throw buildError(folder, listed.error);
-  const packages = listed.stdout.trim().split(/\r?\n/).map((line) => line.split("\t"));
+  const packages = listed.stdout
+    .trim()
+    .split(/\r?\n/)
+    .map((line) => line.split("\t"));
   // A package outside a module and GOPATH has no path by which it can be imported.
   const [path = ""] = packages.at(-1) ?? [];
   const host = readPackageFile("src/fuzz/labrpc/host.go");

@@ -46,4 +46,5 @@ export type HostEvent = {
   | { readonly event: "applied"; readonly index: number; readonly command: number }
   | { readonly event: "installed"; readonly index: number; readonly commands: readonly number[] }
   | { readonly event: "leads"; readonly term: number }
-  | { readonly event: "tick"; readonly isStuck: boolean });
+  | { readonly event: "tick"; readonly isStuck: boolean }
+);

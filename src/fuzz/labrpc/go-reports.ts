@@ -34,7 +34,11 @@ export function withGoReports(run: JudgedRun, folder: string): JudgedRun {
 /** The innermost call of a stack that is the user's, as `raft.go:12 (ticker)`; null if none is. */
 function placeIn(stack: string, folder: string): string | null {
   const frames = [...stack.matchAll(FRAME)].map(([, name = "", file = "", line]) => {
-    return { name: name.replace(/^.*\/[^.]*\.|^[^.]*\./, "").replace(/^\(.*?\)\./, ""), line, file: relative(folder, file) };
+    return {
+      name: name.replace(/^.*\/[^.]*\.|^[^.]*\./, "").replace(/^\(.*?\)\./, ""),
+      line,
+      file: relative(folder, file),
+    };
   });
   // The package beside the Raft's may be the user's too, but the lab's are not the cause.
   const frame =
@@ -44,12 +48,19 @@ function placeIn(stack: string, folder: string): string | null {
 }
 
 function panicIn(stderr: string, folder: string) {
-  const [text, reason = ""] = /^(?:panic|fatal error): (.*)[\s\S]*?^goroutine [\s\S]*?(?=\n\n|\n?$(?![\s\S]))/m.exec(stderr) ?? [];
+  const [text, reason = ""] =
+    /^(?:panic|fatal error): (.*)[\s\S]*?^goroutine [\s\S]*?(?=\n\n|\n?$(?![\s\S]))/m.exec(
+      stderr,
+    ) ?? [];
   if (text === undefined) return null;
   return { reason, place: placeIn(text, folder) ?? "a call of the Raft", text: firstLines(text) };
 }
 
-function racesOf(server: string, run: string, folder: string): NonNullable<JudgedRun["nodeFault"]>[] {
+function racesOf(
+  server: string,
+  run: string,
+  folder: string,
+): NonNullable<JudgedRun["nodeFault"]>[] {
   const own = join(run, server);
   const names = existsSync(own) ? readdirSync(own).filter((name) => /^race\.\d+$/.test(name)) : [];
   return names.flatMap((name) => {
@@ -80,7 +91,8 @@ function waitsIn(stderr: string, folder: string): string {
     const wait = `${/\[([^,\]]*)/.exec(stack)?.[1]} at ${place}`;
     if (place !== null) counts.set(wait, (counts.get(wait) ?? 0) + 1);
   }
-  const waitsForLock = (wait: string) => Number(/Lock|semacquire/.test(wait.split(" at ")[0] ?? ""));
+  const waitsForLock = (wait: string) =>
+    Number(/Lock|semacquire/.test(wait.split(" at ")[0] ?? ""));
   const waits = [...counts.keys()].sort((one, other) => waitsForLock(one) - waitsForLock(other));
   return ["Its goroutines wait in:", ...waits.slice(0, MAX_PLACES)].join("\n  ");
 }

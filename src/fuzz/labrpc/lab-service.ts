@@ -1,7 +1,8 @@
 /** Makes nodes for Maelstrom of the processes of host.go: calls become messages. */
+
+import type { Body } from "../../../trace-check/index.ts";
 import type { Fault } from "../maelstrom/network.ts";
 import type { Envelope, NodeEvents, RunningNode } from "../maelstrom/nodes.ts";
-import type { Body } from "../../../trace-check/index.ts";
 import type { ProgressWatch, Service, ServiceTools } from "../maelstrom/service.ts";
 import { Contract, FIRST_COMMAND } from "./contract.ts";
 import { type HostEvent, TICK_MILLISECONDS } from "./events.ts";
@@ -125,7 +126,8 @@ export class LabService implements Service {
     const isCatchingUp = (server: string) =>
       timers.now - (this.#appliedAt.get(server) ?? began) < CATCHING_UP_MILLISECONDS;
     return {
-      lacks: () => (behind().length === 0 ? null : `${behind().join(" and ")} did not apply index ${goal}`),
+      lacks: () =>
+        behind().length === 0 ? null : `${behind().join(" and ")} did not apply index ${goal}`,
       excuse: () => {
         const due = (timers.now - began) / TICK_MILLISECONDS;
         if (all.some(({ ticks }) => ticks < LEAST_SHARE_OF_TICKS * due))
@@ -134,7 +136,9 @@ export class LabService implements Service {
       },
       details: () => [
         `The last applied indexes are ${this.#names.map((server) => `${this.#contract.reachedBy(server)} at ${server}`).join(", ")}`,
-        ...all.flatMap(({ server, isStuck }) => (isStuck ? `GetState of ${server} does not return` : [])),
+        ...all.flatMap(({ server, isStuck }) =>
+          isStuck ? `GetState of ${server} does not return` : [],
+        ),
       ],
     };
   }
@@ -160,13 +164,16 @@ export class LabService implements Service {
     if (incarnation.init === null) {
       incarnation.init = envelope;
       this.#names = body.node_ids as readonly string[];
-      host.make({
-        order: "make",
-        me: this.#names.indexOf(server),
-        servers: this.#names.length,
-        snapshotEvery: this.#snapshotEvery,
-        asksToInstall: this.#tester.asksToInstall,
-      }, { ...events, onEvent: (event) => this.#take(incarnation, event) });
+      host.make(
+        {
+          order: "make",
+          me: this.#names.indexOf(server),
+          servers: this.#names.length,
+          snapshotEvery: this.#snapshotEvery,
+          asksToInstall: this.#tester.asksToInstall,
+        },
+        { ...events, onEvent: (event) => this.#take(incarnation, event) },
+      );
     } else if (parcel === undefined || !this.#names.includes(String(envelope.src))) {
       const command = FIRST_COMMAND + this.#requests.size;
       this.#requests.set(command, envelope);
@@ -191,7 +198,10 @@ export class LabService implements Service {
       case "called": {
         const method = event.method.slice(event.method.lastIndexOf(".") + 1);
         const parcel = { caller: incarnation, call: event.id, method, gob: event.gob };
-        this.#send(incarnation, this.#names[event.peer] ?? server, parcel, { ...event.fields, type: method });
+        this.#send(incarnation, this.#names[event.peer] ?? server, parcel, {
+          ...event.fields,
+          type: method,
+        });
         break;
       }
       case "replied": {
@@ -229,7 +239,8 @@ export class LabService implements Service {
     if (!isNext) return;
     this.#appliedAt.set(server, this.#tools.timers.now);
     const request = this.#requests.get(command);
-    if (request !== undefined) this.#answerClient(incarnation, command, execute(store, request.body));
+    if (request !== undefined)
+      this.#answerClient(incarnation, command, execute(store, request.body));
   }
 
   #restore(incarnation: Incarnation, index: number, commands: readonly number[]): void {

@@ -28,7 +28,9 @@ export function findSolution(given: string): Solution {
     );
   }
   if (others.length > 0)
-    throw new SolutionError(`${given} has several Rafts. Give one of ${[folder, ...others].join(", ")}.`);
+    throw new SolutionError(
+      `${given} has several Rafts. Give one of ${[folder, ...others].join(", ")}.`,
+    );
   // The tester lies beside the Raft. Since 2022 it has ingestSnap, and rejects a repeated command.
   const source = sourceOf(folder);
   const tester = {

@@ -48,7 +48,9 @@ export class Plots {
       [["split", "delay"], () => this.#rivals()],
       // Of fewer than five servers, a leader and one follower may commit.
       ...(this.#majority > 2 ? [[["split", "delay"], () => this.#leadAgain()] as const] : []),
-      ...(stage.service?.takesSnapshots ? [[["split"], () => this.#stopAfterSnapshot()] as const] : []),
+      ...(stage.service?.takesSnapshots
+        ? [[["split"], () => this.#stopAfterSnapshot()] as const]
+        : []),
     ];
     this.#plots = plots.filter(([needs]) => needs.every((fault) => stage.faults.has(fault)));
   }
@@ -222,7 +224,9 @@ export class Plots {
       if (!firstOfTerm.has(moment.term)) firstOfTerm.set(moment.term, moment);
       return firstOfTerm.get(moment.term)?.from !== moment.from;
     };
-    const second = await this.#next((each) => isAsked(each) && isRival(each), { withinTimeouts: 5 });
+    const second = await this.#next((each) => isAsked(each) && isRival(each), {
+      withinTimeouts: 5,
+    });
     const first = second && firstOfTerm.get(second.term);
     if (first && second) {
       // Only the two requests and the voter's grants can pass. The next line releases the first.
@@ -292,7 +296,9 @@ export class Plots {
     this.#block(across([snapshot.to]));
     await this.#sleep(0.2, 0.4);
     if (stage.faults.has("restart") && stage.random.happens(500)) await this.#restart(snapshot.to);
-    await this.#next((moment) => isCampaign(moment) && moment.from === snapshot.to, { withinTimeouts: 3 });
+    await this.#next((moment) => isCampaign(moment) && moment.from === snapshot.to, {
+      withinTimeouts: 3,
+    });
   }
 
   /** Before a leader was seen, each use draws another random server. */

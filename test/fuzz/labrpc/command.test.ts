@@ -1,0 +1,192 @@
+/** `lockstep fuzz --labrpc` from the single file, on our own Raft in the folder `lab`. */
+import { spawnSync } from "node:child_process";
+import {
+  cpSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { lockstepAgain, ROOT, runProgram } from "../../cli/program.ts";
+import { nightly } from "../../nightly.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "lockstep-labrpc-test-"));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const LAB = join(import.meta.dirname, "lab");
+const MINUTES = 60_000;
+
+type Edit = readonly [from: string | RegExp, to: string];
+
+/** A copy of the lab, in a folder named `src` below one with a blank. */
+function labWith(...edits: readonly Edit[]): string {
+  const src = join(mkdtempSync(join(folder, "my lab-")), "src");
+  cpSync(LAB, src, { recursive: true });
+  edit(join(src, "raft1", "raft.go"), edits);
+  return src;
+}
+
+function edit(file: string, edits: readonly Edit[]): void {
+  let text = readFileSync(file, "utf8");
+  for (const [from, to] of edits) {
+    expect(text).toMatch(from);
+    text = text.replace(from, to);
+  }
+  writeFileSync(file, text);
+}
+
+function fuzz(src: string, ...args: readonly string[]) {
+  const single = join(ROOT, "dist", "lockstep.mjs");
+  const cwd = mkdtempSync(join(folder, "cwd-"));
+  return runProgram(process.execPath, [single, "fuzz", "--labrpc", src, ...args], { cwd });
+}
+
+/** Runs do not repeat, so a search goes on until it has its finding. */
+async function expectFinding(src: string, finding: RegExp, ...args: readonly string[]) {
+  let result = await fuzz(src, ...args);
+  for (let more = 5; more > 0 && !finding.test(result.stdout); more--)
+    result = await fuzz(src, ...args);
+  expect(result.stdout, result.stderr).toMatch(finding);
+  expect(result.exitCode).toBe(1);
+}
+
+function filesOf(src: string) {
+  return readdirSync(src, { recursive: true, withFileTypes: true }).map((entry) => {
+    const path = join(entry.parentPath, entry.name);
+    return [path, entry.isFile() ? readFileSync(path, "utf8") : null];
+  });
+}
+
+test.each([
+  [["--labrpc="], "--labrpc is empty"],
+  [["--labrpc=x", "--maelstrom=y"], "not both"],
+  [["--labrpc=x", "--seed=1"], "--labrpc does not take --seed"],
+  [["--labrpc=x", "--servers=2"], "with --labrpc, give 3 or more"],
+  [["--labrpc=missing"], "missing is not a folder"],
+  [["--labrpc", join(LAB, "labrpc")], "has the lab's func Make"],
+])("refuses %j", async (args, message) => {
+  const { exitCode, stderr } = await lockstepAgain(["fuzz", ...args], { cwd: folder });
+  expect([exitCode, stderr]).toEqual([2, expect.stringContaining(message)]);
+});
+
+test("names the Rafts of a folder that has several", async () => {
+  const src = labWith();
+  cpSync(join(src, "raft1"), join(src, "raft"), { recursive: true });
+  const { exitCode, stderr } = await lockstepAgain(["fuzz", "--labrpc", src], { cwd: folder });
+  expect([exitCode, stderr]).toEqual([2, expect.stringMatching(/several Rafts.*raft, .*raft1/)]);
+});
+
+test("a missing Go is a fault of the environment", async () => {
+  const options = { cwd: folder, env: { PATH: folder } };
+  const { exitCode, stderr } = await lockstepAgain(["fuzz", "--labrpc", LAB], options);
+  expect([exitCode, stderr]).toEqual([3, expect.stringContaining("needs Go")]);
+});
+
+// `npm test` has the service with a mock of the host, in service.test.ts.
+describe.skipIf(spawnSync("go", ["version"]).status !== 0)(
+  "with Go",
+  { timeout: 10 * MINUTES },
+  () => {
+    nightly("a correct Raft passes with snapshots and restarts, and no file changes", async () => {
+      const src = labWith();
+      const before = filesOf(src);
+      const { stdout, stderr } = await fuzz(src, "--runs=3", "--json");
+      const { verdict, certificates, faults } = JSON.parse(stdout);
+      expect(verdict, stderr).toBe("holds");
+      expect(certificates.certified).toBe(certificates.tried);
+      expect(faults.restart).toBeGreaterThan(0);
+      expect(stdout).toContain("InstallSnapshotRequest");
+      expect(filesOf(src)).toEqual(before);
+    });
+
+    nightly.each([
+      ["relative paths", "../"],
+      ["GOPATH", ""],
+      ["the path of a lost go.mod", "6.824/src/"],
+    ])("the lab of 2020 may import by %s", async (_, prefix) => {
+      const src = labWith([/"standin\//g, `"${prefix}`]);
+      rmSync(join(src, "go.mod"));
+      renameSync(join(src, "raft1"), join(src, "raft"));
+      const { stdout, stderr } = await fuzz(src, "--runs=1", "--for=1s");
+      expect(stdout, stderr).toMatch(/^progress +passed/m);
+    });
+
+    nightly("a Raft may call itself, and add an entry of its own", async () => {
+      const src = labWith(
+        [/if peer == rf.me \{\s+continue\s+\}/, ""],
+        ["votes := 1", "votes := 0"],
+        [
+          "rf.broadcast()\n}\n\nfunc (rf *Raft) broadcast",
+          "rf.Log = append(rf.Log, Entry{Term: rf.Term})\nrf.save()\n$&",
+        ],
+      );
+      const { stdout, stderr } = await fuzz(src, "--runs=2");
+      expect(stdout, stderr).toMatch(/^PASSED/m);
+    });
+
+    nightly("a Raft that saves nothing is not restarted", async () => {
+      const src = labWith(["rf.persister.Save(state.Bytes(), rf.snapshot)", ""]);
+      const { stdout, exitCode } = await fuzz(src, "--runs=1");
+      expect([exitCode, stdout]).toEqual([0, expect.stringContaining("No server was restarted")]);
+    });
+
+    nightly("a Raft that does not compile gets Go's message", async () => {
+      const { exitCode, stderr } = await fuzz(labWith(["votes := 1", "votes = 1"]));
+      expect([exitCode, stderr]).toEqual([
+        2,
+        expect.stringMatching(/raft.go:\d+.*undefined: votes/),
+      ]);
+    });
+
+    nightly.each<[string, Edit, RegExp]>([
+      ["a vote that is not stored", ["rf.save() // the vote", ""], /VoteIsFree/],
+      ["a commit of an earlier term", [" && rf.termAt(index) == rf.Term", ""], /EntryIsOfThisTerm/],
+      [
+        "truncation by a stale request",
+        [
+          "rf.save() // the entries",
+          "if index >= rf.commit { rf.Log = rf.Log[:index-rf.Base+1] }\n$&",
+        ],
+        /KeepsPromise/,
+      ],
+      [
+        "a wrong term after a snapshot",
+        ["{{Term: args.LastIncludedTerm}}", "{{}}"],
+        /KeepsPromise|ClaimsOwnLog/,
+      ],
+    ])("finds %s", (_, bug, finding) => expectFinding(labWith(bug), finding, "--runs=4"));
+
+    nightly.each<[string, Edit, RegExp]>([
+      [
+        "a panic",
+        ["rf.Log[index-rf.Base:], index, snapshot", "rf.Log[index+1000:], index, snapshot"],
+        /NeverExits: n\d panicked at raft.go:\d+ \(Snapshot\): runtime error: slice bounds/,
+      ],
+      [
+        "a data race",
+        [/(GetState\(\) \(int, bool\) \{)\s+rf.mu.Lock\(\)\s+defer rf.mu.Unlock\(\)/, "$1"],
+        /NeverRaces: n\d has a data race: .*a read at raft.go:\d+ \(GetState\)/,
+      ],
+      [
+        "a deadlock",
+        [
+          "applyCh <- *message",
+          "rf.mu.Lock()\ntime.Sleep(time.Millisecond)\napplyCh <- *message\nif message.CommandIndex == 2 { select {} }\nrf.mu.Unlock()",
+        ],
+        /GetState of n\d does not return[\s\S]*select \(no cases\) at raft.go:\d+ \(apply\)/,
+      ],
+      [
+        "a skipped index",
+        ["CommandIndex: rf.applied}", "CommandIndex: rf.applied + 1}"],
+        /KeepsInterface: n\d sent index 2 on applyCh, but index 1 was next/,
+      ],
+    ])("reports %s with its place", (_, bug, finding) =>
+      expectFinding(labWith(bug), finding, "--runs=1", "--for=5s"),
+    );
+  },
+);
