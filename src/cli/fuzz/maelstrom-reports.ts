@@ -90,9 +90,10 @@ export function runLine(run: JudgedRun): string {
 
 /** What a node did, with the end of its standard error. */
 export function nodeFaultText(fault: NonNullable<JudgedRun["nodeFault"]>): string {
-  const { message, server, stderr, stderrFile } = fault;
+  const { kind, message, server, stderr, stderrFile } = fault;
+  if (kind === "KeepsInterface") return `${message}.`;
   if (stderr === "") return `${message}.\n${server} wrote nothing to standard error.`;
-  return `${message}.\nThe end of ${stderrFile}:\n${stderr.replace(/^/gm, "  ")}`;
+  return `${message}.\n${kind === "NeverRaces" ? "From" : "The end of"} ${stderrFile}:\n${stderr.replace(/^/gm, "  ")}`;
 }
 
 function countsOf(runs: readonly JudgedRun[], judge: (typeof JUDGES)[number]) {

@@ -174,7 +174,7 @@ export class LabService implements Service {
         },
         { ...events, onEvent: (event) => this.#take(incarnation, event) },
       );
-    } else if (parcel === undefined || !this.#names.includes(String(envelope.src))) {
+    } else if (parcel === undefined || !this.#names.includes(envelope.src)) {
       const command = FIRST_COMMAND + this.#requests.size;
       this.#requests.set(command, envelope);
       incarnation.waiting.add(command);

@@ -56,6 +56,7 @@ const MAX_MESSAGES = 500_000;
 /** An entry has at least so many characters in the wire trace, however short its author writes it. */
 const ENTRY_CHARACTERS = 26;
 const FINAL_READS = 50;
+const MAX_WAITS_FOR_READS = 10;
 const WAKING_MILLISECONDS = 100;
 
 /** Runs a cluster. When it returns, all nodes have ended. */
@@ -169,9 +170,12 @@ class Run {
 
     stage.isQuiet = true;
     const progress = await awaitProgress(stage, this.#clients, "after the faults");
-    // These reads show a lost write. The sleep gives them time for their answers.
+    // These reads show a lost write. A slow cluster gets more time for the first answer.
+    const { served } = this.#clients;
     this.#clients.readAgain(observer.leader?.server ?? nodes.names[0] ?? "", FINAL_READS);
-    await timers.sleep(network.timeout / 2);
+    let waits = progress.verdict === "holds" ? MAX_WAITS_FOR_READS : 1;
+    do await timers.sleep(network.timeout / 2);
+    while (--waits > 0 && this.#clients.served === served);
     return progress;
   }
 
