@@ -189,7 +189,7 @@ export function codeFailures(
   });
   const missed = proof.missed.map(
     ({ name, place }) =>
-      `${styled(io, "red", "NOT PROVED")}  no proved function calls ${name} (${place}). Give it @step or @trusted.`,
+      `${styled(io, "red", "NOT PROVED")}  no proved function calls ${name} (${place}). Call it from one, or remove it.`,
   );
   const dead = (proof.deadBranches ?? []).map(
     ({ name, what, place }) =>
@@ -236,7 +236,6 @@ export function codeReport(proof: CodeProof, flags: string, io: CommandIo): stri
       "PASSED, but some functions were left out: a proof is a run without --only and --record.";
     return [...head, styled(io, "yellow", partly), ""].join("\n");
   }
-  const trusted = proof.trusted.map(({ name, place }) => `the function ${name} (${place})`);
   return [
     ...head,
     `${CODE} proves, together with lockstep prove RaftComplete:`,
@@ -248,7 +247,7 @@ export function codeReport(proof: CodeProof, flags: string, io: CommandIo): stri
     "The queries of rule 2, with their contracts in src/tla/code-proof/host-queries.ts:",
     wrapped("  ", Object.keys(HOST_QUERIES).join(", ")),
     "It trusts:",
-    ...[...TRUSTED, ...trusted].map((each) => wrapped("  - ", each)),
+    ...TRUSTED.map((each) => wrapped("  - ", each)),
     "",
     styled(io, "green", "PROVED for every host that keeps this contract."),
     "",

@@ -3,6 +3,7 @@ import type { ts } from "ts-morph";
 import type { State } from "../prover/states.ts";
 import { conjuncts } from "../prover/terms.ts";
 import * as V from "../prover/values.ts";
+import { element, property } from "./builtins.ts";
 import { demandFit, type Subject } from "./contracts.ts";
 import { layoutsOf } from "./core-layout.ts";
 import {
@@ -23,12 +24,13 @@ import {
   withNetwork,
 } from "./hypotheses.ts";
 import { Memory } from "./layout.ts";
-import { and, FALSE, implies, named, not, or, type Term, TRUE } from "./logic.ts";
-import { assume, demand, run } from "./machine.ts";
+import { and, FALSE, implies, minus, named, not, ONE, or, type Term, TRUE } from "./logic.ts";
+import { assume, attempt, cases, demand, run, termOf } from "./machine.ts";
 import { type SpecArguments, sentBy, specArguments } from "./messages.ts";
 import { demandReported, type Report, watchReports } from "./reports.ts";
 import { type CodeStep, compare, messagesIn } from "./same-step.ts";
 import type { Conjunct, Spec } from "./spec.ts";
+import type { Value } from "./values.ts";
 
 /** The actions of functions that take no action of the spec. */
 export const INIT = "Init";
@@ -82,6 +84,7 @@ export function executeAction(
   });
   // Operators of the spec in `@ensures` would read the state before the step.
   contracts.state = undefined;
+  if (action === "ReadRequest") demandWaiting(ran);
   contracts.demandEnsured(ran.call, ran.result, old);
 
   // From here on each obligation names the paths that it is about.
@@ -129,6 +132,20 @@ function viewAfter({ ran, ends, takesOutput }: ActionRun, memory: Memory) {
   }
   demandFit(memory);
   return { serverAfter, sent };
+}
+
+/** The read that a host gets must be the very one that waits: an old one, or else the last. */
+function demandWaiting({ result, server }: FunctionRun): void {
+  const made = cases(result).filter(([, read]) => read.kind === "object" && !read.key);
+  run.hooks.newReads = made.map(([, read]) => read);
+  const last = attempt(() => {
+    const reads = property(server, "reads");
+    return element(reads, minus(termOf("Int", property(reads, "length")), ONE));
+  });
+  const isLast = ([where, read]: readonly [Term, Value]) =>
+    implies(where, or(...cases(last).map(([there, each]) => (each === read ? there : FALSE))));
+  const isOwn = areOwn({ received: [] }, [result], "server");
+  demand("it returns the read that waits", and(isOwn, ...made.map(isLast)));
 }
 
 /** This is a part of being enabled. Once it is proved, z3 need not count votes in later obligations. */

@@ -146,7 +146,7 @@ function some(array: ArrayRef, test: Test): Term {
 }
 
 /**
- * In a `@step`, `some` only decides when to act. So its result is left open, and both outcomes are
+ * In a `@step`, `some` and `every` only decide when to act. So the result is left open, and both outcomes are
  * proved. The test runs on any element, so that it is seen to throw nothing.
  */
 function someLeftOpen(array: ArrayRef, test: Test): Term {
@@ -160,6 +160,11 @@ function someLeftOpen(array: ArrayRef, test: Test): Term {
     ),
   );
   return and(unknown("Bool"), lt(ZERO, length));
+}
+
+function someOrOpen(array: ArrayRef, test: Test): Term {
+  const { takesSteps, isContract } = run.hooks;
+  return takesSteps && !isContract && array.isArbitrary ? someLeftOpen(array, test) : some(array, test);
 }
 
 /** A position as `slice` and `splice` read it. */
@@ -228,14 +233,11 @@ export const ARRAY: Methods<ArrayRef> = {
   forEach: [1, forEach],
   findLast: [1, (array, callback) => elementAt(array, positionOf(array, testOf(callback), "down"))],
   findLastIndex: [1, (array, callback) => positionOf(array, testOf(callback), "down")],
-  some: [
+  some: [1, (array, callback) => someOrOpen(array, testOf(callback))],
+  every: [
     1,
-    (array, callback) =>
-      run.hooks.takesSteps && array.isArbitrary
-        ? someLeftOpen(array, testOf(callback))
-        : some(array, testOf(callback)),
+    (array, callback) => not(someOrOpen(array, (each, at) => not(testOf(callback)(each, at)))),
   ],
-  every: [1, (array, callback) => not(some(array, (each) => not(testOf(callback)(each))))],
   includes: [1, (array, value = UNDEFINED) => some(array, (each) => isSame(each, value))],
   filter: [
     1,

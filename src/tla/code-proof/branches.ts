@@ -5,7 +5,7 @@
 import { ts } from "ts-morph";
 import { DEAD_BRANCHES } from "./dead-branches.ts";
 import type { Taken } from "./machine.ts";
-import { isLoop, placeOf, tagsOf } from "./source.ts";
+import { isLoop, placeOf } from "./source.ts";
 
 const K = ts.SyntaxKind;
 
@@ -63,7 +63,7 @@ function sidesOf(node: ts.Node): [side: boolean, what: string][] {
   return ts.isFunctionLike(node) && "body" in node ? [[true, `the function ${text()}`]] : [];
 }
 
-/** The branches inside the functions of some files, except in those with `@trusted`. */
+/** The branches inside the functions of some files. */
 export function branchesOf(files: readonly ts.SourceFile[]): Branch[] {
   const branches: Branch[] = [];
   let owners = 0;
@@ -82,7 +82,7 @@ export function branchesOf(files: readonly ts.SourceFile[]): Branch[] {
       }
       if (!isOfGuard) node.forEachChild(walk);
     };
-    if (tagsOf(owner, "trusted").length === 0) owner.forEachChild(walk);
+    owner.forEachChild(walk);
   };
   const atTop = (node: ts.Node): void => {
     if (ts.isFunctionLike(node) && "body" in node) inFunction(node);

@@ -1,7 +1,7 @@
 /** The properties of all values, and the global names. What is not listed here is refused. */
 import { apply } from "../prover/terms.ts";
-import { NO_OP } from "../prover/values.ts";
-import { ARRAY, BAG, elementAt, type Methods } from "./arrays.ts";
+import { NIL, NO_OP } from "../prover/values.ts";
+import { ARRAY, BAG, elementAt, knownElements, type Methods } from "./arrays.ts";
 import { COMMAND, lengthOfCommand, parse, STRING, stringify } from "./commands.ts";
 import { isTruthy } from "./equality.ts";
 import { newObject, newTable, reading, setField } from "./heap.ts";
@@ -13,6 +13,7 @@ import {
   min,
   minus,
   ONE,
+  or,
   serversWhere,
   sizeOf,
   type Term,
@@ -197,6 +198,17 @@ function ofOne(compute: (value: Value) => Value): Value {
   );
 }
 
+/** The servers in an array of servers, or in an array such as `[server.id]`. */
+function membersIn(array: Value): (server: Term) => Term {
+  const list = asList(array);
+  if (list !== undefined) return list.has;
+  const known = array.kind === "array" ? knownElements(array) : undefined;
+  if (!known) refuse(`a Set of ${describe(array)}: write new Set(), and add each server`);
+  const servers = known.map((each) => termOf("Node", each));
+  for (const each of servers) never(eq(each, NIL), "uses null as a key");
+  return (server) => or(...servers.map((each) => eq(server, each)));
+}
+
 /** The names that every file has. */
 export function globals(): Record<string, Value> {
   return {
@@ -232,14 +244,7 @@ export function globals(): Record<string, Value> {
     // A Set holds only servers, and a Map only a number for each server: see `TableRef`.
     Set: builtInClass("Set", ([servers]) => {
       if (servers === undefined) return newTable(() => FALSE);
-      return split(servers, (each) =>
-        newTable(
-          (
-            asList(each) ??
-            refuse(`a Set of ${describe(each)}: write new Set(), and add each server`)
-          ).has,
-        ),
-      );
+      return split(servers, (each) => newTable(membersIn(each)));
     }),
     Map: builtInClass("Map", ([pairs]) => {
       if (pairs === undefined)

@@ -266,7 +266,10 @@ export class Container {
     const wanted = callOn(plain);
     // The proof of the core has these at each call, such as that `truncate` makes no holes. So here
     // they become hypotheses. One with a free variable is about a turn of a loop, and is left out.
-    const ofCaller = run.obligations.splice(0).filter(({ goal }) => goal.free.length === 0);
+    const all = run.obligations.splice(0);
+    // A refusal stays: the same code may be understood for the arguments that the core gives it.
+    run.obligations.push(...all.filter(({ isRefusal }) => isRefusal));
+    const ofCaller = all.filter(({ goal, isRefusal }) => !isRefusal && goal.free.length === 0);
     // But a query may throw a RangeError. So nobody has proved that a method throws none.
     for (const { name, goal } of ofCaller) {
       if (name !== "never throws RangeError") assume(goal);
@@ -308,7 +311,7 @@ export class Container {
     // If no path returns, there is no state to look at. The proof fails anyway: `proveTarget`
     // demands that some call returns.
     if (returns !== FALSE) {
-      after.view(this.#layout, packed, "the container", returns);
+      after.view(this.#layout, packed, "container", returns);
       after.view(
         array(this.#entry, { mayChange: true }),
         fieldOf(plain, "#entries"),

@@ -15,7 +15,6 @@ import { type Layout, Memory, number } from "./layout.ts";
 import { FALSE, not, type Term } from "./logic.ts";
 import { assume, attempt, demand, refuse, refuseUnless, run } from "./machine.ts";
 import type { Program } from "./program.ts";
-import { usesAssignment } from "./restrictions.ts";
 import type { Scope } from "./scope.ts";
 import { parseFile, syntaxErrorOf, tagsOf } from "./source.ts";
 import type { Spec } from "./spec.ts";
@@ -77,6 +76,8 @@ export class Contracts {
   readonly #layouts = new Map<Value, Layout>();
   /** The state of the spec, if the execution has one. */
   state: State | undefined;
+  /** Set in the proof of a summarized function. So no `@ensures` can be proved from itself. */
+  usesNoContract = false;
 
   constructor(subject: Subject) {
     this.#subject = subject;
@@ -126,7 +127,6 @@ export class Contracts {
       if (syntaxErrorOf(file) || other || !statement || !ts.isExpressionStatement(statement)) {
         refuse(`the contract ${text}`);
       }
-      if (usesAssignment(statement)) refuse("an assignment in a contract");
       const scope = outer.inner();
       for (const [name, each] of Object.entries(more)) if (each) scope.declareConstant(name, each);
       // A call of a name with a capital letter is a call of an operator of Code.tla.
@@ -140,6 +140,7 @@ export class Contracts {
       run.hooks = {
         ...hooks,
         call: (_node, _args, _self, inline) => inline(),
+        isContract: true,
         hidesIdentity: more.old !== undefined || more.result !== undefined,
       };
       try {
@@ -236,9 +237,10 @@ export class Contracts {
     this.demandRequired(call);
     if (!isSummarized(call.node)) return inline();
     if (run.loop !== null) refuse("a call of a function with @ensures in this loop");
+    if (this.usesNoContract) refuse("a function with @ensures that calls one: remove one @ensures");
     for (const [index, { layout, name }] of parametersOf(this.program, call.node).entries()) {
       // The function is proved for arguments that it cannot change, so they may be shared.
-      this.view(layout, call.args[index] ?? UNDEFINED, name);
+      this.view(layout, call.args[index] ?? UNDEFINED, `the-${name}`);
     }
     const result = this.any(resultOf(this.program, call.node), `result${++run.unknowns}`);
     this.assume(call, "ensures", { result });

@@ -5,14 +5,13 @@
  */
 import { ts } from "ts-morph";
 import { RefusedError } from "../engine/errors.ts";
-import { HOST_FIELDS, SETS } from "./commands.ts";
+import { HOST_FIELDS } from "./commands.ts";
 import { declaresType, exportOf } from "./declarations.ts";
 import * as L from "./layout.ts";
 import { bool, call, string, TRUE } from "./logic.ts";
 import { merge } from "./machine.ts";
 import type { Program } from "./program.ts";
-import { INDEX, notUnderstood } from "./restrictions.ts";
-import { placeOf } from "./source.ts";
+import { INDEX, notUnderstood, placeOf } from "./source.ts";
 import * as S from "./special-layouts.ts";
 import { type Field, isNamed, type ObjectType, type Type, Types, unionOf } from "./types.ts";
 import { NULL, UNDEFINED } from "./values.ts";
@@ -39,20 +38,8 @@ const WITH_NULL: Readonly<Record<string, L.Layout>> = {
   Command: L.commandOrNull,
 };
 
-/**
- * The spec compares an entry, a read or a configuration as a whole, and the proof of PackedEntries
- * knows one field of EntryArray. With a further field, such a comparison would be false, and a
- * hypothesis with it would exclude real states.
- */
-const FIXED_FIELDS: Readonly<Record<string, readonly string[]>> = {
-  Entry: ["term", "command"],
-  Read: ["round", "index"],
-  Configuration: [...SETS, ...HOST_FIELDS],
-  EntryArray: ["#entries"],
-};
-
 /** The layouts name unknowns of their own so. A field with such a name would share one with them. */
-const RESERVED = ["isSet", "isNull"];
+const RESERVED = ["isSet", "isNull", "length", "generation"];
 
 /** A field that is absent or an object, as `hostData` takes it. */
 const OPTIONAL_OBJECT = /\?: (Readonly<Record<\w+, \w+>>|readonly \w+\[\]);?$/;
@@ -68,8 +55,6 @@ export class Layouts {
   readonly entry: L.Layout;
   /** By the field `type`. */
   readonly messages: ReadonlyMap<string, L.Layout>;
-  /** The declarations of the fields of all messages. */
-  readonly messageFields: readonly Field[];
   readonly #files: readonly ts.SourceFile[];
   readonly #types: Types;
   readonly #simple: Readonly<Record<string, L.Layout>>;
@@ -97,9 +82,6 @@ export class Layouts {
         );
       }),
     );
-    this.messageFields = forms.flatMap((form) =>
-      form.kind === "object" ? this.#types.fieldsOf(form) : [],
-    );
   }
 
   /**
@@ -117,15 +99,24 @@ export class Layouts {
     const [name, other] = new Set(this.#formsOf(type).map((each) => this.#messageTypeOf(each)));
     const message = other === undefined ? this.messages.get(name ?? "") : undefined;
     if (name !== undefined && message !== undefined) return { type: name, layout: message };
+    if (text === "Read") return { type: text, layout: this.#read() };
+    if (text === "Read | null") return { type: text, layout: L.maybe(this.#read()) };
     const layout = this.#derive(type, "frozen");
     if (layout === undefined) throw notUnderstood(`the type ${text}: ${ADVICE}`, placeOf(node));
-    const generation = (name: string) => call(`${name}.generation`, "Int");
-    return { type: text, layout: text === "Read" ? S.waiting(layout, generation) : layout };
+    return { type: text, layout };
   }
 
   /** The layout of a class whose objects may change. */
   ofClass(node: ts.ClassDeclaration): L.Layout {
     return this.#object({ kind: "object", name: node.name?.text ?? "", node }, "server");
+  }
+
+  /** A read that may be one of any state of the server. */
+  #read(): L.Layout {
+    return S.waiting(this.#exported("Read", "frozen"), (name, numbers) =>
+      // An argument or a result has one generation. Each element of an array has its own.
+      call(`${name}.generation`, "Int", numbers[0]?.args ?? []),
+    );
   }
 
   #typeOf(name: string): Type {
@@ -270,19 +261,15 @@ export class Layouts {
         return S.literal(UNDEFINED);
       case "ServerOptions.makeEntries":
         return L.optional(S.makeEntries);
-      // A host gives back all that it was told to store. A narrower type would leave out real states.
-      case "PersistentState.votedFor":
-        return L.serverOrNull;
-      case "PersistentState.snapshot":
-        return L.maybe(this.#exported("Snapshot", "frozen"), [NULL, UNDEFINED]);
-      case "PersistentState.log":
-        return L.array(this.#exported("Entry", "frozen"));
       case "Server.rules":
         return L.exactly((program) => program.find("rules.ts", "raftRules"));
       case "Server.voterSets":
         return L.maybe(S.voterSets);
       case "Output.messages":
         return L.outbox;
+      case "Output.answeredReads":
+      case "Output.droppedReads":
+        return L.array(this.#read());
       case "Server.reads": {
         const read = S.waiting(this.#exported("Read", "frozen"), (path, numbers) =>
           S.generationOf(path.replace(/\.reads$/, ""), numbers),
@@ -300,22 +287,15 @@ export class Layouts {
   }
 }
 
-/** @throws RefusedError for a field that the proof would confuse with another, or cannot have */
-function checkFields({ name: owner, node }: ObjectType, fields: readonly Field[]): void {
+/** @throws RefusedError for a field that the proof would confuse with another */
+function checkFields({ name: owner }: ObjectType, fields: readonly Field[]): void {
   const names = fields.map(({ name }) => name);
-  const fixed = Object.hasOwn(FIXED_FIELDS, owner) ? FIXED_FIELDS[owner] : undefined;
-  const advice = `${owner} must have exactly the fields ${fixed?.join(", ")}`;
-  for (const { name, node: field } of fields) {
-    const reject = (why: string) =>
-      notUnderstood(`the field ${owner}.${name}: ${why}`, placeOf(field));
-    if (fixed?.includes(name) === false) throw reject(advice);
+  for (const { name, node } of fields) {
     // `#x` and `x` would have the same unknowns.
     if (RESERVED.includes(name.replace("#", "")) || names.includes(`#${name}`)) {
-      throw reject("give it another name");
+      throw notUnderstood(`the field ${owner}.${name}: give it another name`, placeOf(node));
     }
   }
-  const missing = fixed?.find((name) => !names.includes(name));
-  if (missing) throw notUnderstood(`${owner} without ${missing}: ${advice}`, placeOf(node));
 }
 
 const known = new WeakMap<Program, Layouts>();

@@ -1,7 +1,6 @@
 /** Which declaration a name stands for, across imports and exports. It reads only the syntax. */
 import { ts } from "ts-morph";
-import { INDEX, notUnderstood } from "./restrictions.ts";
-import { placeOf } from "./source.ts";
+import { INDEX } from "./source.ts";
 
 export type TypeDeclaration =
   | ts.InterfaceDeclaration
@@ -28,20 +27,9 @@ function isExported(node: ts.Statement): boolean {
   return modifiers?.some(({ kind }) => kind === ts.SyntaxKind.ExportKeyword) === true;
 }
 
-function exportsOnlyType(
-  { isTypeOnly, exportClause }: ts.ExportDeclaration,
-  name: string,
-): boolean {
-  const elements = exportClause && ts.isNamedExports(exportClause) ? exportClause.elements : [];
-  return isTypeOnly || elements.some((each) => each.isTypeOnly && each.name.text === name);
-}
-
 /** The statement of the file itself that declares a name. */
 function ownDeclaration(file: ts.SourceFile, name: string): ts.Statement | undefined {
-  const [first, second] = file.statements.filter((node) => namesOf(node).includes(name));
-  // TypeScript merges two interfaces of one name, and the first alone would lack fields.
-  if (second) throw notUnderstood(`a second ${name}: declare it once`, placeOf(second));
-  return first;
+  return file.statements.find((node) => namesOf(node).includes(name));
 }
 
 /** The declaration that the file at a path exports under a name. */
@@ -54,16 +42,10 @@ export function exportOf(
   if (file === undefined) return undefined;
   const own = ownDeclaration(file, name);
   if (own !== undefined && isExported(own)) return own;
-  const from = (node: ts.ExportDeclaration) => {
-    const found = exportOf(files, node.moduleSpecifier?.getText().slice(1, -1) ?? "", name);
-    // TypeScript erases such an export, so a host could get the value of another file.
-    if (found && !declaresType(found) && exportsOnlyType(node, name)) {
-      throw notUnderstood(`the export of ${name} as a type: remove the word type`, placeOf(node));
-    }
-    return found;
-  };
+  const from = (node: ts.ExportDeclaration) =>
+    exportOf(files, node.moduleSpecifier?.getText().slice(1, -1) ?? "", name);
   const exports = file.statements.filter(ts.isExportDeclaration);
-  // As in JavaScript, an export by name hides those of `export *`. `load` refuses an `as`.
+  // As in JavaScript, an export by name hides those of `export *`.
   const byName = exports.find(
     ({ exportClause }) =>
       exportClause &&
@@ -83,10 +65,8 @@ export function declarationIn(
   for (const { importClause, moduleSpecifier } of file.statements.filter(ts.isImportDeclaration)) {
     const bindings = importClause?.namedBindings;
     if (bindings === undefined || !ts.isNamedImports(bindings)) continue;
-    const imported = bindings.elements.find((each) => each.name.text === name);
-    if (imported === undefined) continue;
-    const original = (imported.propertyName ?? imported.name).text;
-    return exportOf(files, moduleSpecifier.getText().slice(1, -1), original);
+    if (bindings.elements.every((each) => each.name.text !== name)) continue;
+    return exportOf(files, moduleSpecifier.getText().slice(1, -1), name);
   }
   // A host uses the names that this file exports.
   return file.fileName === INDEX ? exportOf(files, INDEX, name) : ownDeclaration(file, name);

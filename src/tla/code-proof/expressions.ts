@@ -72,11 +72,7 @@ export function evaluate(node: ts.Expression, scope: Scope): Value {
   if (node.kind === K.ThisKeyword) return scope.find("this").value;
   if (node.kind === K.SuperKeyword) return scope.find("super").value;
   if (isTransparent(node)) return scope.evaluate(node.expression);
-  if (ts.isVoidExpression(node)) {
-    scope.evaluate(node.expression);
-    return UNDEFINED;
-  }
-  if (ts.isArrowFunction(node) || ts.isFunctionExpression(node)) return closure(node, scope);
+  if (ts.isArrowFunction(node)) return closure(node, scope);
   if (ts.isTemplateExpression(node)) return template(node, scope);
   if (ts.isElementAccessExpression(node)) {
     return unlessNullish(node, scope.evaluate(node.expression), (base) =>
@@ -107,10 +103,7 @@ export function evaluate(node: ts.Expression, scope: Scope): Value {
 /** Whether an expression is only its inner one: in brackets, or with a type. */
 function isTransparent(node: ts.Expression): node is ts.Expression & { expression: ts.Expression } {
   return (
-    ts.isParenthesizedExpression(node) ||
-    ts.isAsExpression(node) ||
-    ts.isSatisfiesExpression(node) ||
-    ts.isNonNullExpression(node)
+    ts.isParenthesizedExpression(node) || ts.isAsExpression(node) || ts.isSatisfiesExpression(node)
   );
 }
 
@@ -135,12 +128,7 @@ function unlessNullish(
  * is the only call with a spread.
  */
 function call(node: ts.CallExpression, scope: Scope): Value {
-  let callee: ts.Expression = node.expression;
-  // These keep the object before the dot as `this`.
-  while (isTransparent(callee)) callee = callee.expression;
-  // Brackets end a chain, so `(a?.f)()` throws where `a?.f()` does nothing.
-  if (callee !== node.expression && ts.isOptionalChain(callee))
-    refuse("a call of a?.f in brackets");
+  const callee = node.expression;
   const apply = (target: Value, self: Value) =>
     unlessNullish(node, target, (each) =>
       invoke(
@@ -149,7 +137,6 @@ function call(node: ts.CallExpression, scope: Scope): Value {
         self,
       ),
     );
-  if (ts.isElementAccessExpression(callee)) refuse("a call of an element");
   if (!ts.isPropertyAccessExpression(callee)) return apply(scope.evaluate(callee), UNDEFINED);
   const text = memberNameOf(callee.name);
   const [first, second] = node.arguments;
@@ -168,13 +155,9 @@ function pushAll(array: Value, more: Value): Value {
   return opaque("the result of push");
 }
 
-/** A text is only for people. `checkRestrictions` makes sure that no conversion runs code. */
+/** A text is only for people. `showsPrimitive` has made sure that no conversion runs code. */
 function template(node: ts.TemplateExpression, scope: Scope): Value {
-  for (const { expression } of node.templateSpans) {
-    split(scope.evaluate(expression), (each) =>
-      each.kind === "object" || each.kind === "array" ? refuse("an object in a text") : UNDEFINED,
-    );
-  }
+  for (const { expression } of node.templateSpans) scope.evaluate(expression);
   return opaque("a text");
 }
 
@@ -200,10 +183,8 @@ function objectLiteral(
       ),
     );
   }
-  if (ts.isAccessor(first)) refuse("a getter or a setter in an object literal: use a method");
-  const value = ts.isMethodDeclaration(first)
-    ? closure(first, scope)
-    : scope.evaluate(ts.isPropertyAssignment(first) ? first.initializer : first.name);
+  if (ts.isFunctionLike(first)) refuse("a method outside of a class");
+  const value = scope.evaluate(ts.isPropertyAssignment(first) ? first.initializer : first.name);
   return objectLiteral(rest, [...fields, [nameOf(first.name), value]], scope, isTyped);
 }
 

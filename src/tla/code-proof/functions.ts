@@ -11,12 +11,7 @@ import { type ClassValue, type FunctionValue, native, UNDEFINED, type Value } fr
 
 /** The name of a property or a variable, which must be written out. */
 export function nameOf(name: ts.Node | undefined): string {
-  const isWrittenOut =
-    name !== undefined && (ts.isIdentifier(name) || ts.isPrivateIdentifier(name));
-  // In an object literal, `__proto__` sets the prototype and makes no field.
-  return isWrittenOut && name.text !== "__proto__"
-    ? memberNameOf(name)
-    : refuse("a name that is not plain");
+  return name && ts.isMemberName(name) ? memberNameOf(name) : refuse("a name that is not plain");
 }
 
 type Binding = ts.ParameterDeclaration | ts.VariableDeclaration | ts.BindingElement;
@@ -25,7 +20,7 @@ type Binding = ts.ParameterDeclaration | ts.VariableDeclaration | ts.BindingElem
 export function bind(node: Binding, given: Value, scope: Scope, { isConstant = false } = {}): void {
   const { name } = node;
   const isVariable = ts.isVariableDeclaration(node);
-  if (!isVariable && node.dotDotDotToken) refuse("a rest parameter");
+  if (!isVariable && node.dotDotDotToken) refuse("the rest of an array: use slice");
   // The initializer of a variable is no default: the caller has evaluated it, and it is `given`.
   const byDefault = isVariable ? undefined : node.initializer;
   const value = byDefault
@@ -34,8 +29,6 @@ export function bind(node: Binding, given: Value, scope: Scope, { isConstant = f
   // A pattern without a plain part is refused. In JavaScript it throws for null and undefined, and here only the
   // read of a part demands that the value is neither.
   if (ts.isIdentifier(name)) {
-    // TypeScript erases such a parameter, so each later one would get the wrong argument here.
-    if (name.text === "this") refuse("a parameter with the name this");
     scope.declare(name.text, value, { isConstant });
   } else if (![...name.elements].some((each) => ts.isBindingElement(each) && !each.dotDotDotToken))
     refuse("a pattern without a plain part");
@@ -87,11 +80,6 @@ export function scopeOfCall(
   return Object.assign(scope, { frame });
 }
 
-function hasModifier(node: ts.Node, ...kinds: readonly ts.SyntaxKind[]): boolean {
-  const { modifiers = [] } = node as { modifiers?: readonly ts.Node[] };
-  return modifiers.some(({ kind }) => kinds.includes(kind));
-}
-
 const scopes = new WeakMap<ts.Node, Scope>();
 
 /** The scope around a function of a file or of a class. */
@@ -107,12 +95,6 @@ export function closure(node: ts.FunctionLikeDeclaration, outer: Scope): Functio
   if (!ts.isArrowFunction(node)) scopes.set(node, outer);
   const inline = (args: readonly Value[], self: Value) => {
     const body = node.body ?? refuse("a function without a body");
-    // Inside it, that name would hide an outer one.
-    if (ts.isFunctionExpression(node) && node.name)
-      refuse("a function expression with a name: remove the name");
-    if (node.asteriskToken || hasModifier(node, ts.SyntaxKind.AsyncKeyword)) {
-      refuse("an async function or a generator");
-    }
     const { paths, exits, place } = run;
     // `called` decides which functions the proof has missed, and leaves out calls in contracts.
     // `bodiesRun` is for footprints, and has those too.
@@ -137,7 +119,7 @@ export function closure(node: ts.FunctionLikeDeclaration, outer: Scope): Functio
     const { call } = run.hooks;
     return call ? call(node, args, self, () => inline(args, self)) : inline(args, self);
   });
-  const isBare = node.parameters.length === 0 && node.modifiers === undefined;
+  const isBare = node.parameters.length === 0;
   if (isBare && node.body?.kind === ts.SyntaxKind.FalseKeyword) idle.add(functionValue);
   return functionValue;
 }
@@ -161,30 +143,11 @@ export function doesNothing(value: Value): boolean {
   return idle.has(value);
 }
 
-/**
- * Whether a member is a field, a method, a getter or a constructor, with no modifier that changes
- * what it does.
- */
-function isUnderstoodMember(member: ts.ClassElement): boolean {
-  if (hasModifier(member, ts.SyntaxKind.StaticKeyword, ts.SyntaxKind.Decorator)) return false;
-  if (ts.isPropertyDeclaration(member)) {
-    return !hasModifier(member, ts.SyntaxKind.DeclareKeyword, ts.SyntaxKind.AccessorKeyword);
-  }
-  const isFunction =
-    ts.isConstructorDeclaration(member) ||
-    ts.isMethodDeclaration(member) ||
-    ts.isGetAccessor(member);
-  return isFunction && member.parameters.every((each) => each.modifiers === undefined);
-}
-
-/** A class of the source. It may extend only Error. */
+/** A class of the source. `isPlainClass` has made sure that it extends at most Error. */
 export function classOf(node: ts.ClassDeclaration, outer: Scope): ClassValue {
   const name = nameOf(node.name);
   const clause = node.heritageClauses?.find(({ token }) => token === ts.SyntaxKind.ExtendsKeyword);
   const base = clause?.types[0]?.getText();
-  const isUnderstood =
-    node.members.every(isUnderstoodMember) && !hasModifier(node, ts.SyntaxKind.Decorator);
-  if ((base ?? "Error") !== "Error" || !isUnderstood) refuse(`the class ${name}`);
   const members = new Map<string, { f: FunctionValue; isGetter: boolean }>();
   for (const member of node.members) {
     if (!ts.isMethodDeclaration(member) && !ts.isGetAccessor(member)) continue;

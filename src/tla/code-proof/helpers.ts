@@ -21,6 +21,7 @@ import { without } from "./messages.ts";
 /** Executes a function that changes nothing, and has `@ensures`. */
 export function executeSummarized(subject: Subject, node: ts.FunctionDeclaration): Execution {
   const contracts = beginPlain(subject, node);
+  contracts.usesNoContract = true;
   const { call, result, returns, notEnabled } = runOnAnyArguments(contracts, node, (each) =>
     contracts.assume(each, "requires"),
   );

@@ -6,9 +6,9 @@ import type { ts } from "ts-morph";
 import { RefusedError } from "../engine/errors.ts";
 import { exportOf } from "./declarations.ts";
 import { HOST_CALLS } from "./host-contract.ts";
+import { checkHostParameters, checkHostTypes } from "./host-types.ts";
 import type { Program } from "./program.ts";
-import { INDEX } from "./restrictions.ts";
-import { actionOf, placeOf, tagsOf } from "./source.ts";
+import { actionOf, INDEX, notUnderstood, placeOf, tagsOf } from "./source.ts";
 
 /** Whether a host can import the function from index.ts. */
 function isExported({ files }: Program, node: ts.FunctionDeclaration): boolean {
@@ -33,7 +33,7 @@ export function hostCallsOf(program: Program): Map<string, string[]> {
   return calls;
 }
 
-/** @throws RefusedError if the core's tags are not those of `HOST_CALLS` */
+/** @throws RefusedError if the core's tags are not those of `HOST_CALLS`, or its types not those of host-types.ts */
 export function checkHostCalls(program: Program): void {
   const [found, listed] = [hostCallsOf(program), new Map(Object.entries(HOST_CALLS))];
   for (const name of new Set([...found.keys(), ...listed.keys()])) {
@@ -44,5 +44,14 @@ export function checkHostCalls(program: Program): void {
       `The core exports ${name} with the tags ${actual} (${node ? placeOf(node) : INDEX}), but the theorem has ${wanted}. ` +
         "Restore them, or change the theorem: HOST_CALLS in src/tla/code-proof/host-contract.ts.",
     );
+  }
+  checkHostTypes(program);
+  for (const [name, node] of program.functions) {
+    if (listed.has(name)) checkHostParameters(name, node);
+    else if (actionOf(node) !== undefined) {
+      // It would lack the `@ensures` of the listed one, which says more than the spec's action.
+      const what = `a second function of ${actionOf(node)}: remove the tag, and call it from the first`;
+      throw notUnderstood(what, placeOf(node));
+    }
   }
 }

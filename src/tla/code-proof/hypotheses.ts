@@ -59,7 +59,7 @@ export function isDelivered(spec: Spec, { received }: SpecArguments, state: Stat
 
 /** That each message is for SELF, and that each read is of the server's present state. */
 export function areOwn(
-  { received }: SpecArguments,
+  { received }: Pick<SpecArguments, "received">,
   args: readonly Value[],
   serverName: string,
 ): Term {

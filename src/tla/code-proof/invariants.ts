@@ -4,6 +4,7 @@
  */
 import { ts } from "ts-morph";
 import { isTruthy } from "./equality.ts";
+import { asLarge, mayBeKept, TOO_LARGE } from "./exact.ts";
 import { bind, reserve } from "./functions.ts";
 import { allocate, changingOnly, current, isFrozen } from "./heap.ts";
 import { and, FALSE, le, lt, named, ONE, or, plus, type Term, TRUE, ZERO } from "./logic.ts";
@@ -61,6 +62,12 @@ function sortOf({ value }: Cell): string {
     : refuse(
         `a loop that changes a variable with ${describe(value)}: keep only numbers and booleans there`,
       );
+}
+
+/** The next turn takes a number in a variable for a large one, so it must not be larger. */
+function checkSize({ value }: Cell): void {
+  const isNumber = value.kind === "term" && value.sort === "Int";
+  if (isNumber && !mayBeKept(value, "turn.variable")) refuse(TOO_LARGE);
 }
 
 /**
@@ -144,9 +151,10 @@ export function byInvariant(node: ts.IterationStatement, outer: Scope, begin: Be
   const variables = assignedIn(node, scope);
   const sorts = variables.map(sortOf);
   for (const cell of variables) {
+    checkSize(cell);
     // A `changingOnly` around this loop may forbid the change.
     run.hooks.write?.(cell);
-    cell.value = merge(run.paths, unknown(sortOf(cell)), cell.value);
+    cell.value = merge(run.paths, asLarge(unknown(sortOf(cell))), cell.value);
   }
   turns.forget();
   const count = counted ? unknown("Int") : ZERO;
@@ -163,6 +171,7 @@ export function byInvariant(node: ts.IterationStatement, outer: Scope, begin: Be
     // The unknown above has the first sort, so it would not cover a next turn with another one.
     if (variables.some((cell, index) => sortOf(cell) !== sorts[index]))
       refuse("a variable's new type");
+    for (const cell of variables) checkSize(cell);
     turns.end();
     check("a turn keeps the invariant", plus(count, ONE));
     exit();

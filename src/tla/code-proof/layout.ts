@@ -6,6 +6,7 @@
  * Here a `path` names a field, such as `server.log`. The paths of the execution are in `guard`.
  */
 import * as V from "../prover/values.ts";
+import { mayBeKept, TOO_LARGE } from "./exact.ts";
 import { doesNothing } from "./functions.ts";
 import { allocate, isFrozen, newArray, newObject, newTable } from "./heap.ts";
 import {
@@ -126,7 +127,14 @@ function notNull(none: Term): Layout {
   };
 }
 
-export const number = simple("Int");
+export const number: Layout = {
+  ...simple("Int"),
+  view(memory, value, path, guard) {
+    if (value.kind !== "term" || value.sort !== "Int") return undefined;
+    if (!mayBeKept(value, path)) memory.misfit(guard, `${path} is ${TOO_LARGE}`);
+    return value;
+  },
+};
 export const boolean = simple("Bool");
 export const text = simple("Str");
 export const serverOrNull = simple("Node", V.NIL);
@@ -222,6 +230,7 @@ function table({ isMap }: { isMap: boolean }): Layout {
       memory.reach(value, path, guard, { mayChange: true });
       const keys = V.setOfSort("Node", value.has);
       if (value.get === undefined) return keys;
+      number.view(memory, value.get(variable("Node")), path, guard);
       return V.record([
         ["keys", keys],
         ["at", { kind: "function", domain: V.SERVER, at: value.get }],

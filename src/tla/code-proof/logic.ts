@@ -30,6 +30,8 @@ export interface Term extends T.Term {
   readonly selects?: Range & { readonly holds: Term };
   /** The execution leaves its value open: the proof holds for each. */
   readonly isOpen?: boolean;
+  /** How large this unknown can be, if its name does not say that: see exact.ts. */
+  readonly magnitude?: number;
 }
 
 /** A variable with `low <= i < high`. */

@@ -1,6 +1,7 @@
 /** Loops without an invariant: their turns must not depend on each other. */
 import { ts } from "ts-morph";
 import { positionsOf } from "./arrays.ts";
+import { noteRange } from "./exact.ts";
 import { bind, nameOf, reserve } from "./functions.ts";
 import { allocate, current, inTurn, reading } from "./heap.ts";
 import {
@@ -147,6 +148,7 @@ export function counting(node: ts.ForStatement, outer: Scope): void {
     direction === "down"
       ? { i, low: bound, high: plus(first, ONE) }
       : { i, low: first, high: isInclusive ? plus(bound, ONE) : bound };
+  noteRange(i, range.low, range.high);
   // As a constant, the counter cannot be changed by the body.
   scope.declareConstant(name, i);
   overRange(node, scope, range, direction, () => {

@@ -65,10 +65,14 @@ export interface Hooks {
   ) => Value;
   /** Is called before a change, and may refuse it. */
   write?: ((ref: Ref) => void) | undefined;
-  /** Gets the arguments of each call of the server's observer. */
+  /** Gets the arguments of each call of the server's observer. Only an action may call it. */
   observe?: (args: readonly Value[]) => void;
+  /** What ReadRequest returns. No other function makes a read. */
+  newReads?: readonly Value[];
   /** It is the execution of a `@step`. */
   takesSteps?: boolean;
+  /** A contract is being evaluated. */
+  isContract?: boolean;
   /** `old` and `result` are copies in one proof and not in another, so their identity means nothing. */
   hidesIdentity?: boolean;
   /** The class of the error with which the function may refuse. By default ActionNotEnabled. */

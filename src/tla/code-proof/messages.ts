@@ -2,28 +2,15 @@
 import { anyValue, type Shape } from "../prover/shapes.ts";
 import * as V from "../prover/values.ts";
 import { commandOfConfiguration } from "./commands.ts";
-import type { Contracts, Parameter, Subject } from "./contracts.ts";
+import type { Contracts, Parameter } from "./contracts.ts";
 import { layoutsOf } from "./core-layout.ts";
 import type { Memory } from "./layout.ts";
 import { and, type Term, TRUE } from "./logic.ts";
 import { cases } from "./machine.ts";
-import { notUnderstood } from "./restrictions.ts";
-import { placeOf } from "./source.ts";
 import { type BagRef, UNDEFINED, type Value } from "./values.ts";
 
 /** What a message of the code has, and one of the spec does not. */
 const OF_CODE = ["id", "data", "configuration"];
-
-/** @throws RefusedError if the type of a message has a field that no message of the spec has */
-export function checkMessageFields({ program, spec }: Subject): void {
-  for (const { name, node } of layoutsOf(program).messageFields) {
-    if (OF_CODE.includes(name) || spec.messageFields.includes(name)) continue;
-    throw notUnderstood(
-      `the field ${name} of a message: add it to the messages of the spec first`,
-      placeOf(node),
-    );
-  }
-}
 
 /** A record without some fields. */
 export function without(record: V.Value, names: readonly string[]): V.RecordValue {

@@ -2,13 +2,32 @@
  * What the proof trusts of src/server/host/pages.ts: a page gives back the entries that were last
  * packed into it, and `pack` changes only the spare page that it gets, or a new one.
  */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { packageFolder } from "../../support/environment.ts";
+import { RefusedError } from "../engine/errors.ts";
 import { layoutsOf } from "./core-layout.ts";
 import { newObject, reading, writing } from "./heap.ts";
 import { type Layout, Memory } from "./layout.ts";
 import { and, call, eq, int, ite, le, lt, max, named, not, type Term, ZERO } from "./logic.ts";
 import { fail, merge, never, refuse, run, split, termOf, unknown } from "./machine.ts";
 import type { Program } from "./program.ts";
+import { digestOfSources } from "./source.ts";
 import { describe, native, UNDEFINED, type Value } from "./values.ts";
+
+/** The digest of the pages.ts of which that is trusted. Comments have no part in it. */
+const TRUSTED_PAGES = "c9f5d845dd888b282f36a5a5";
+
+/** @throws RefusedError if pages.ts is another one than the trusted one */
+export function checkPages(
+  text = readFileSync(join(packageFolder(), "src", "server", "host", "pages.ts"), "utf8"),
+): void {
+  const found = digestOfSources(new Map([["pages.ts", text]]));
+  if (found === TRUSTED_PAGES) return;
+  throw new RefusedError(
+    `src/server/host/pages.ts has changed, and the proof only trusts it. If a page still gives back its entries, set TRUSTED_PAGES in src/tla/code-proof/page-memory.ts to "${found}".`,
+  );
+}
 
 /** Only the proof knows the number of a page. Code cannot read a private field of another class. */
 const NUMBER = "#numberOfPage";

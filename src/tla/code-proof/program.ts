@@ -6,9 +6,9 @@ import { evaluate } from "./expressions.ts";
 import { classOf, closure, nameOf } from "./functions.ts";
 import { allocate, freezeAll } from "./heap.ts";
 import { begin, Refusal, refuse, run } from "./machine.ts";
-import { checkRestrictions, notUnderstood } from "./restrictions.ts";
 import { Scope } from "./scope.ts";
-import { parseFile, placeOf, type Sources, syntaxErrorOf } from "./source.ts";
+import { checkSignature } from "./signatures.ts";
+import { notUnderstood, parseFile, placeOf, type Sources, syntaxErrorOf } from "./source.ts";
 import { execute } from "./statements.ts";
 import type { Cell, Value } from "./values.ts";
 
@@ -26,12 +26,16 @@ export interface Program {
 /** The exports of modules that are not read, by the paths that import them. */
 export type Outside = Readonly<Record<string, Readonly<Record<string, Value>>>>;
 
-/** Loads files, each of which may import the others by `./name`. @throws RefusedError */
+/**
+ * Loads files, each of which may import the others by `./name`. The translation is right only for
+ * files that pass `checkSubset`.
+ *
+ * @throws RefusedError
+ */
 export function load(sources: Sources, outside: Outside = {}): Program {
   begin();
   const root = new Scope({ evaluate, execute });
   for (const [name, value] of Object.entries(globals())) root.declareConstant(name, value);
-  // A file that nothing imports never runs, so it must not change `Math` for the others.
   freezeAll();
   const files = [...sources].map(([name, text]) => parseFile(name, text));
   const scopes = new Map(files.map(({ fileName }) => [fileName, root.inner()]));
@@ -53,23 +57,17 @@ export function load(sources: Sources, outside: Outside = {}): Program {
     if (error !== undefined) throw new RefusedError(`The code cannot be parsed: ${error}.`);
     const scope = scopeOf(file.fileName);
     for (const node of file.statements) {
-      // Only the children: the statement itself may declare a function or a class.
-      node.forEachChild(refuseHoisting);
       at(node, () => {
         for (const [name, compute] of declarationsOf(node, scope, moduleAt)) {
-          // `classOf` takes the name Error for JavaScript's own class.
-          if (scope.declares(name) || root.declares(name))
-            refuse(`a second ${name}: give it another name`);
           scope.declareLazily(name, once(compute));
           constants.push(() => at(node, () => scope.find(name)));
         }
         if (!ts.isFunctionDeclaration(node)) return;
-        if (functions.has(nameOf(node.name))) refuse(`a second function ${nameOf(node.name)}`);
+        checkSignature(node);
         functions.set(nameOf(node.name), node);
       });
     }
   }
-  checkRestrictions(files);
   // This computes each constant now. In an execution, its `freezeAll` would freeze the server too.
   for (const compute of constants) compute();
   const find = (file: string, name: string) => {
@@ -124,30 +122,17 @@ function declarationsOf(
   if (ts.isImportDeclaration(node)) {
     // This comes first, so that an unknown module is refused even in an import of types.
     const from = imported(node.moduleSpecifier);
-    const { name, namedBindings, phaseModifier } = node.importClause ?? refuse("this import");
-    if (name || !namedBindings || !ts.isNamedImports(namedBindings)) refuse("this import");
+    const { namedBindings, phaseModifier } = node.importClause ?? refuse("this import");
+    if (!namedBindings || !ts.isNamedImports(namedBindings)) refuse("this import");
     if (phaseModifier === ts.SyntaxKind.TypeKeyword) return [];
     return namedBindings.elements
       .filter(({ isTypeOnly }) => !isTypeOnly)
-      .map((each) => [
-        each.name.text,
-        () => from.find((each.propertyName ?? each.name).text).value,
-      ]);
+      .map(({ name }) => [name.text, () => from.find(name.text).value]);
   }
-  if (ts.isExportDeclaration(node)) {
-    // This only checks the module. A re-export declares no name here: see `checkNames`.
-    imported(node.moduleSpecifier ?? refuse("this export"));
-    const { exportClause } = node;
-    // With another name, a caller would get another function than the one that is proved.
-    const keepsNames =
-      exportClause &&
-      ts.isNamedExports(exportClause) &&
-      exportClause.elements.every((each) => !each.propertyName);
-    return !exportClause || keepsNames ? [] : refuse("an export under another name");
-  }
+  // Only a host imports through an export of another file's name.
+  if (ts.isExportDeclaration(node)) return [];
   if (ts.isFunctionDeclaration(node)) return [[nameOf(node.name), () => closure(node, scope)]];
   if (ts.isClassDeclaration(node)) return [[nameOf(node.name), () => classOf(node, scope)]];
-  // A `let` is refused below, because it could carry a value from one call to the next.
   if (ts.isVariableStatement(node) && node.declarationList.flags & ts.NodeFlags.Const) {
     return node.declarationList.declarations.map(({ name, initializer }) => [
       nameOf(name),
@@ -156,25 +141,4 @@ function declarationsOf(
   }
   if (ts.isInterfaceDeclaration(node) || ts.isTypeAliasDeclaration(node)) return [];
   return refuse(`the syntax ${ts.SyntaxKind[node.kind]} outside of a function`);
-}
-
-/**
- * Refuses `var`, and inner functions, classes and enums. JavaScript declares them even where they
- * are never reached, but the execution sees only what it reaches.
- */
-function refuseHoisting(node: ts.Node): void {
-  if (ts.isVariableDeclarationList(node)) {
-    // `var` has none of these flags. `using` has others, and is refused too.
-    const kind = node.flags & ts.NodeFlags.BlockScoped;
-    if (kind !== ts.NodeFlags.Let && kind !== ts.NodeFlags.Const) {
-      throw notUnderstood("this declaration: use let or const", placeOf(node));
-    }
-  }
-  if (ts.isFunctionDeclaration(node) || ts.isClassDeclaration(node) || ts.isEnumDeclaration(node)) {
-    throw notUnderstood(
-      "an inner declaration: move it to the top of the file, or write const f = () => …",
-      placeOf(node),
-    );
-  }
-  node.forEachChild(refuseHoisting);
 }

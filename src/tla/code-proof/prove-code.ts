@@ -9,6 +9,7 @@ import { Solver, type Z3Command } from "../prover/solver.ts";
 import type { ProofTree } from "../prover/syntax.ts";
 import { digest } from "../prover/terms.ts";
 import { branchesOf, deadBranches, type PlacedBranch, type Visit } from "./branches.ts";
+import { checkSubset } from "./check-subset.ts";
 import { Container, readContainer } from "./container.ts";
 import type { Subject } from "./contracts.ts";
 import { proveFacts } from "./facts.ts";
@@ -16,7 +17,7 @@ import { type Footprint, Footprints } from "./footprints.ts";
 import { checkHostCalls } from "./host-calls.ts";
 import { and } from "./logic.ts";
 import type { Obligation, Taken } from "./machine.ts";
-import { checkMessageFields } from "./messages.ts";
+import { checkPages } from "./page-memory.ts";
 import { load } from "./program.ts";
 import {
   followsAtOnce,
@@ -79,7 +80,7 @@ export interface CodeResult {
   readonly holds: boolean;
   /** No function was left out by `only`. */
   readonly isComplete: boolean;
-  /** The functions with `@trusted`. */
+  /** Always empty: the core may have no function with `@trusted`. It is a released field. */
   readonly trusted: readonly PlacedFunction[];
   /** The functions that no proof has reached. */
   readonly missed: readonly PlacedFunction[];
@@ -101,13 +102,15 @@ export async function proveCode(
   options: CodeOptions,
 ): Promise<CodeResult> {
   const { only, stopsEarly, onFunction } = options;
+  const packed = options.container ?? readContainer();
+  checkSubset(sources, packed);
+  checkPages();
   const subject: Subject = { program: load(sources), spec: specOf(tree) };
   const footprints = new Footprints(subject.program.files);
   checkHostCalls(subject.program);
-  checkMessageFields(subject);
   const isChosen = ({ name, action = name }: Pick<Target, "name" | "action">) =>
     only === undefined || only.test(name) || only.test(action);
-  const container = new Container(subject, options.container ?? readContainer());
+  const container = new Container(subject, packed);
   const all = [...targetsOf(subject), ...container.targets];
   // A host acts on what the queries return, after each call. So a part of the proof that has code
   // of the core has them too. They take little time.
@@ -156,7 +159,7 @@ export async function proveCode(
   }
   const isComplete = only === undefined && !isStopped;
   const called = new Set(visits.flatMap((visit) => [...visit.called]));
-  const { trusted, missed } = functionsLeftOut(files, called);
+  const missed = functionsLeftOut(files, called);
   // A proof of only some targets cannot reach all functions, so there `missed` does not count.
   const holds = !isLost() && (!isComplete || missed.length + branches.dead.length === 0);
   return {
@@ -166,7 +169,7 @@ export async function proveCode(
     })),
     holds,
     isComplete,
-    trusted,
+    trusted: [],
     // A refusal ends its paths, so a function behind one may look missed although the code calls it.
     missed: isComplete && !isLost() ? missed : [],
     deadBranches: branches.dead,

@@ -13,8 +13,7 @@ import { array, Memory } from "./layout.ts";
 import { eq, FALSE, TRUE } from "./logic.ts";
 import { assume, attempt, demand, run } from "./machine.ts";
 import type { Program } from "./program.ts";
-import { INDEX } from "./restrictions.ts";
-import { parseFile } from "./source.ts";
+import { INDEX, parseFile } from "./source.ts";
 
 const PLACE = "host-queries.ts";
 

@@ -2,10 +2,19 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { ts } from "ts-morph";
+import { RefusedError } from "../engine/errors.ts";
 import { digest } from "../prover/terms.ts";
 
 /** The text of each file, by its name. */
 export type Sources = ReadonlyMap<string, string>;
+
+/** The file from which a host imports. */
+export const INDEX = "index.ts";
+
+/** The error for code that the proof does not understand. */
+export function notUnderstood(what: string, place: string): RefusedError {
+  return new RefusedError(`The proof of the code does not understand ${what} (${place}).`);
+}
 
 /** The TypeScript files of a folder. */
 export function readSources(folder: string): Map<string, string> {
@@ -88,6 +97,12 @@ export function tagsOf(node: ts.Node, tag: Tag): string[] {
 /** The action of the spec that a function takes. `@proves` names Init or Stuttering in its place. */
 export function actionOf(node: ts.Node): string | undefined {
   return [...tagsOf(node, "action"), ...tagsOf(node, "proves")][0]?.split(" ")[0];
+}
+
+/** Whether a function has a proof of its own, which its callers may use in place of its body. */
+export function isProvedAlone(node: ts.Node): boolean {
+  const tags = [...tagsOf(node, "step"), ...tagsOf(node, "ensures")];
+  return actionOf(node) !== undefined || tags.length > 0;
 }
 
 /** A digest of all that the proof reads. Layout and comments have no part in it, except the tags. */

@@ -102,13 +102,6 @@ export class Spec {
     return [...this.#calls.keys()];
   }
 
-  /** The fields that some message of the spec has. */
-  get messageFields(): string[] {
-    const shape = this.#translator.shapes.get("messages");
-    const record = shape?.kind === "set" ? shape.of : undefined;
-    return record?.kind === "record" ? record.fields.map(({ name }) => name) : [];
-  }
-
   /** A state with the variables of proofs too, such as the log of each term's leader. */
   withHistory(state: State, name: string): State {
     const { shapes, ghosts } = this.#translator;

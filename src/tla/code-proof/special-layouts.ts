@@ -2,6 +2,7 @@
 import * as V from "../prover/values.ts";
 import { elementsOf } from "./arrays.ts";
 import { HOST_DATA } from "./commands.ts";
+import { asLarge } from "./exact.ts";
 import { isFrozen, newArray, partsOf } from "./heap.ts";
 import { callback, exactly, type Layout, list, optional } from "./layout.ts";
 import { call, int, type Term } from "./logic.ts";
@@ -24,13 +25,21 @@ export function generationOf(serverName: string, numbers: readonly Term[]): Term
   return call(`${serverName}.reads.generation`, "Int", run.hooks.takesSteps ? numbers : []);
 }
 
-/** The layout of a read whose key decides `===`: see `generationOf`. */
+/**
+ * The layout of a read whose key decides `===`: see `generationOf`. A host waits for the very object,
+ * and the spec sees only its numbers. So a copy does not fit.
+ */
 export function waiting(
   read: Layout,
   generation: (name: string, numbers: readonly Term[]) => Term,
 ): Layout {
   return {
-    view: read.view,
+    view(memory, value, path, guard) {
+      if (value.kind === "object" && !value.key && !run.hooks.newReads?.includes(value)) {
+        memory.misfit(guard, `${path} is a copy of a read: pass on the one in server.reads`);
+      }
+      return read.view(memory, value, path, guard);
+    },
     make(memory, name, args) {
       const value = memory.make(read, name, args);
       if (value.kind !== "object") return value;
@@ -102,13 +111,14 @@ export const CALLBACKS: Readonly<Record<string, Layout>> = {
     ofPlainValues(() => unknown("Bool")),
     { allowsIdle: true },
   ),
-  number: callback(ofPlainValues(() => unknown("Int"))),
+  number: callback(ofPlainValues(() => asLarge(unknown("Int")))),
 };
 
 /** The observer may set the `id` of each message that the step has sent. */
 export const observer = callback(
   (_, args) => {
-    run.hooks.observe?.(args);
+    const observe = run.hooks.observe ?? refuse("a call of the observer outside of an action");
+    observe(args);
     const sent = partsOf(args[0] ?? UNDEFINED).flatMap((part) =>
       part.kind === "bag" ? part.added.flatMap(({ value }) => cases(value)) : [],
     );

@@ -66,7 +66,6 @@ function perform(node: ts.Statement, scope: Scope): void {
     (ts.isBreakStatement(node) ? turn.breaks : turn.continues).push(exit());
   } else if (ts.isThrowStatement(node)) split(scope.evaluate(node.expression), throwing);
   else if (ts.isSwitchStatement(node)) switching(node, scope);
-  else if (ts.isEmptyStatement(node)) return;
   else if (!isLoop(node))
     refuse(
       `the syntax ${ts.SyntaxKind[node.kind]}: use if, switch, for … of, while, return or throw`,
@@ -111,15 +110,9 @@ function throwing(error: Value): Value {
 function switching(node: ts.SwitchStatement, outer: Scope): void {
   const value = outer.evaluate(node.expression);
   const { clauses } = node.caseBlock;
-  // No label has an effect or can throw, so it does not matter which ones JavaScript evaluates.
-  const matches = clauses.map((each) => {
-    if (!ts.isCaseClause(each)) return FALSE;
-    const label = each.expression;
-    if (!ts.isStringLiteral(label) && !ts.isNumericLiteral(label)) {
-      refuse("this case: write a string or a number there, or use if");
-    }
-    return isSame(value, outer.evaluate(label));
-  });
+  const matches = clauses.map((each) =>
+    ts.isCaseClause(each) ? isSame(value, outer.evaluate(each.expression)) : FALSE,
+  );
   const all = clauses.flatMap((each) => [...each.statements]);
   const { paths, exits } = run;
   // A `break` ends the switch, but a `continue` belongs to the loop around it.

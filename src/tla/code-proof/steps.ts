@@ -15,7 +15,7 @@ import { demandAskedFor, demandPassedOn } from "./appends.ts";
 import { type Call, Contracts, parametersOf, resultOf, type Subject } from "./contracts.ts";
 import { type Layouts, layoutsOf } from "./core-layout.ts";
 import { Decisions } from "./decisions.ts";
-import { demandAlwaysEnabled, type Execution, finish, runTop } from "./execution.ts";
+import { demandAlwaysEnabled, type Execution, finish, outboxesOf, runTop } from "./execution.ts";
 import { scopeAround, scopeOfCall } from "./functions.ts";
 import { allocate, copyOf, partsOf, writing } from "./heap.ts";
 import { OF_LOG } from "./helpers.ts";
@@ -30,18 +30,7 @@ import {
 import type { BeginLoop } from "./invariants.ts";
 import { Memory } from "./layout.ts";
 import { and, FALSE, not, or, TRUE } from "./logic.ts";
-import {
-  assume,
-  begin,
-  cases,
-  demand,
-  type Mark,
-  markOf,
-  never,
-  refuse,
-  refuseUnless,
-  run,
-} from "./machine.ts";
+import { assume, begin, demand, type Mark, markOf, never, refuse, run } from "./machine.ts";
 import { specArguments } from "./messages.ts";
 import { actionOf, placeOf, tagsOf } from "./source.ts";
 import { loops } from "./statements.ts";
@@ -69,6 +58,12 @@ export function executeStep(
   return executions;
 }
 
+/** A call with its defaults as arguments. They may read the server, which the call then changes. */
+function withDefaults({ node, args }: Call): Call {
+  const scope = scopeOfCall(node, scopeAround(node), args, UNDEFINED);
+  return { node, args: node.parameters.map(({ name }) => scope.find(name.getText()).value) };
+}
+
 /**
  * One way through a function with `@step`. At each call of an action, and at each loop, it decides
  * whether it gets there.
@@ -89,6 +84,8 @@ class StepExecution {
   #state: State;
   /** The server as it was then. */
   #serverAfterStep: V.Value = V.NOTHING;
+  /** Its messages then. */
+  #outbox: Value | undefined;
   /** The body of `#top` has begun. A further call of it is a recursion, and uses its contract. */
   #isInside = false;
   /** The message that has arrived. Undefined if the function takes none. */
@@ -169,6 +166,7 @@ class StepExecution {
   #enter(state: State): void {
     this.#state = state;
     this.#contracts.state = state;
+    this.#outbox = outboxesOf(this.#server)[0]?.[1];
     this.#serverAfterStep = new Memory(this.#subject.program).view(
       this.#layouts.server,
       this.#server,
@@ -193,6 +191,10 @@ class StepExecution {
     for (const part of partsOf(this.#server)) {
       if (part.kind !== "bag") continue;
       for (const { guard } of part.added) never(guard, "sends a message outside of an action");
+    }
+    // Another array could have messages that no action has sent.
+    for (const [where, bag] of outboxesOf(this.#server)) {
+      if (bag !== this.#outbox) never(where, "replaces the messages of the output");
     }
     const goals = [
       // No variable of the spec has changed: the state is still that of the last step.
@@ -230,15 +232,17 @@ class StepExecution {
    * A call inside the function. That of an action or a `@step` does not run its body: the server
    * becomes any that the callee's own proof allows.
    */
-  #call(call: Call, inline: () => Value): Value {
-    const { node, args } = call;
+  #call(written: Call, inline: () => Value): Value {
+    const { node } = written;
     // The first call is the one that is being proved, so only there does the body run.
     if (node === this.#top && !this.#isInside) {
       this.#isInside = true;
       return inline();
     }
     const action = ts.isFunctionDeclaration(node) ? actionOf(node) : undefined;
-    if (action === undefined && !isStep(node)) return this.#contracts.callPlain(call, inline);
+    if (action === undefined && !isStep(node)) return this.#contracts.callPlain(written, inline);
+    const call = withDefaults(written);
+    const { args } = call;
     // The execution follows only one server, and only the spec's actions give it a next state.
     if (args[0] !== this.#server || action === INIT || action === NO_ACTION) {
       refuse(`this call of ${node.name?.getText()}`);
@@ -277,13 +281,13 @@ class StepExecution {
    * A call of another `@step`. It may take any steps, so nothing is known of the state afterwards.
    */
   #callStep(call: Call): void {
-    // The function is proved for arguments of its types, so its default values must have them too.
-    const scope = scopeOfCall(call.node, scopeAround(call.node), call.args, UNDEFINED);
-    for (const { layout, name, type } of parametersOf(this.#subject.program, call.node).slice(1)) {
-      const argument = scope.find(name).value;
+    // The function is proved for arguments of its types.
+    const parameters = parametersOf(this.#subject.program, call.node);
+    for (const [index, { layout, name, type }] of [...parameters.entries()].slice(1)) {
+      const argument = call.args[index] ?? UNDEFINED;
       if (this.#layouts.messages.has(type))
         refuse("a message that is given to a @step: remove the tag");
-      this.#contracts.view(layout, this.#contracts.having(layout, argument), name);
+      this.#contracts.view(layout, this.#contracts.having(layout, argument), `the-${name}`);
     }
     this.#contracts.demandRequired(call);
     demandPassedOn({ node: this.#top, args: this.#args }, call);
@@ -305,13 +309,6 @@ class StepExecution {
     // Only the message that has arrived is known to be in the spec's network.
     if (args.received.length > 0 && call.args[1] !== this.#message) {
       refuse("a handler that gets another message than the one that has arrived");
-    }
-    for (const [index, { type }] of parametersOf(this.#subject.program, call.node).entries()) {
-      // The action looks for the very object, and the spec only for its numbers.
-      for (const [where, read] of type === "Read" ? cases(call.args[index] ?? UNDEFINED) : []) {
-        if (read.kind === "object" && read.key) continue;
-        refuseUnless(not(where), "a read that is a copy: pass the one in server.reads");
-      }
     }
     this.#contracts.demandRequired(call);
     const top = { node: this.#top, args: this.#args };

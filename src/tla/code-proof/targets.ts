@@ -10,8 +10,7 @@ import { executeHostWrites, executeLostSteps } from "./host-freedoms.ts";
 import { HOST_QUERIES } from "./host-queries.ts";
 import { Refusal, run } from "./machine.ts";
 import { executeQuery } from "./queries.ts";
-import { notUnderstood } from "./restrictions.ts";
-import { actionOf, placeOf, tagsOf } from "./source.ts";
+import { actionOf, notUnderstood, placeOf, tagsOf } from "./source.ts";
 import { executeStep, isStep } from "./steps.ts";
 
 export interface Target {
@@ -103,27 +102,20 @@ export interface PlacedFunction {
   readonly place: string;
 }
 
-/**
- * The functions with `@trusted`, and the others whose bodies have not run. It does not look at a
- * function inside another one.
- */
+/** The functions whose bodies have not run. It does not look at a function inside another one. */
 export function functionsLeftOut(
   files: readonly ts.SourceFile[],
   called: ReadonlySet<ts.Node>,
-): { trusted: PlacedFunction[]; missed: PlacedFunction[] } {
-  const found = { trusted: [] as PlacedFunction[], missed: [] as PlacedFunction[] };
+): PlacedFunction[] {
+  const missed: PlacedFunction[] = [];
   const walk = (node: ts.Node): void => {
     // The type of a function is "function-like" too, but has no body.
-    if (!ts.isFunctionLike(node) || !("body" in node)) {
-      node.forEachChild(walk);
-      return;
+    if (!ts.isFunctionLike(node) || !("body" in node)) node.forEachChild(walk);
+    else if (!called.has(node)) {
+      const name = ts.getNameOfDeclaration(node)?.getText() ?? "constructor";
+      missed.push({ name, place: placeOf(node) });
     }
-    const isTrusted = tagsOf(node, "trusted").length > 0;
-    // A function with `@trusted` is listed even if its body has run.
-    if (called.has(node) && !isTrusted) return;
-    const name = ts.getNameOfDeclaration(node)?.getText() ?? "constructor";
-    (isTrusted ? found.trusted : found.missed).push({ name, place: placeOf(node) });
   };
   for (const file of files) walk(file);
-  return found;
+  return missed;
 }

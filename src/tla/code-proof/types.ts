@@ -4,8 +4,7 @@
  */
 import { ts } from "ts-morph";
 import { declarationIn, declaresType, type TypeDeclaration } from "./declarations.ts";
-import { notUnderstood } from "./restrictions.ts";
-import { memberNameOf, placeOf } from "./source.ts";
+import { memberNameOf, notUnderstood, placeOf } from "./source.ts";
 
 const K = ts.SyntaxKind;
 
@@ -35,9 +34,6 @@ export interface Field {
 
 /** These names say more than their declarations, so they are not unfolded. */
 const MEANINGFUL = ["ServerId", "Command", "Observer", "Entries", "Rules", "Page"];
-
-/** The theorem is about hosts that give any string for these, and nothing else. */
-const STRINGS = ["ServerId", "Command", "SnapshotData"];
 
 const KEYWORDS = [
   K.NumberKeyword,
@@ -108,10 +104,6 @@ export class Types {
   /** The type of a declaration. */
   declaredBy(node: TypeDeclaration): Type {
     const name = node.name?.text ?? "";
-    const isString = ts.isTypeAliasDeclaration(node) && node.type.kind === K.StringKeyword;
-    if (STRINGS.includes(name) && !isString) {
-      throw notUnderstood(`this ${name}: declare it as string`, placeOf(node));
-    }
     if (MEANINGFUL.includes(name)) return named(name);
     if (node.typeParameters !== undefined) return { kind: "other" };
     if (!ts.isTypeAliasDeclaration(node)) return { kind: "object", name, node };

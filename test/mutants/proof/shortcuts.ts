@@ -4,20 +4,21 @@
  */
 import { type Edit, inTimeout, type WrongChange, wrong } from "./boundary.ts";
 
-const inLeaderTimeout = (text: string): Edit => [
+/** Adds statements to the step function `leaderTimeout`. */
+export const inLeaderTimeout = (text: string): Edit => [
   "step-leadership.ts",
   "  server.successor = null;",
   `  server.successor = null;\n${text}`,
 ];
 
 /** Adds declarations to a file that imports the type of a server or of a term. */
-function top(file: "election.ts" | "step-leadership.ts", text: string): Edit {
+export function top(file: "election.ts" | "step-leadership.ts", text: string): Edit {
   const find = file === "election.ts" ? "import type { Term }" : "import type { ServerId }";
   return [file, find, `${text}\n${find}`];
 }
 
 /** Adds a field to the server, with its first value. */
-const field = (declaration: string, first: string): Edit[] => [
+export const field = (declaration: string, first: string): Edit[] => [
   ["server.ts", "  sentBefore: number;", `  sentBefore: number;\n  ${declaration}`],
   ["start.ts", "    sentBefore: 0,", `    sentBefore: 0,\n    ${first}`],
 ];
