@@ -164,7 +164,9 @@ function someLeftOpen(array: ArrayRef, test: Test): Term {
 
 function someOrOpen(array: ArrayRef, test: Test): Term {
   const { takesSteps, isContract } = run.hooks;
-  return takesSteps && !isContract && array.isArbitrary ? someLeftOpen(array, test) : some(array, test);
+  return takesSteps && !isContract && array.isArbitrary
+    ? someLeftOpen(array, test)
+    : some(array, test);
 }
 
 /** A position as `slice` and `splice` read it. */

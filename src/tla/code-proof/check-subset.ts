@@ -148,8 +148,11 @@ function checkNames(files: readonly ts.SourceFile[], builtIn: readonly ts.Source
       throw notUnderstood(`a second ${text}: give it another name`, placeOf(name));
     taken.add(text);
   }
-  const pages = files.find(({ fileName }) => fileName === "pages.ts");
-  if (pages) throw notUnderstood("a second pages.ts: give it another name", placeOf(pages));
+  const all = [...builtIn, ...files];
+  const twice = all.find(
+    ({ fileName }, at) => all.findIndex((it) => it.fileName === fileName) < at,
+  );
+  if (twice) throw notUnderstood("a second file of this name: give it another", placeOf(twice));
 }
 
 /** A program of just these files. An import finds its file by the last part of its path. */

@@ -9,7 +9,18 @@ import { bind, reserve } from "./functions.ts";
 import { allocate, changingOnly, current, isFrozen } from "./heap.ts";
 import { and, FALSE, le, lt, named, ONE, or, plus, type Term, TRUE, ZERO } from "./logic.ts";
 import { collectionOf, oneTurn, use } from "./loops.ts";
-import { assume, branch, demand, exit, merge, refuse, run, split, unknown } from "./machine.ts";
+import {
+  assume,
+  branch,
+  cases,
+  demand,
+  exit,
+  merge,
+  refuse,
+  run,
+  split,
+  unknown,
+} from "./machine.ts";
 import type { Scope } from "./scope.ts";
 import { tagsOf } from "./source.ts";
 import { itemOf } from "./tables.ts";
@@ -133,7 +144,9 @@ export function byInvariant(node: ts.IterationStatement, outer: Scope, begin: Be
   // An iterator must be newer than this, or an earlier loop may have used it up.
   const { serial } = allocate();
   const collection = ts.isForOfStatement(node) ? collectionOf(node, scope) : undefined;
-  if (collection?.kind === "array") current(collection);
+  for (const [, each] of collection ? cases(collection) : []) {
+    if (each.kind === "array") current(each);
+  }
   const turns = begin(node, scope);
   if (turns === undefined) return;
   const invariants = tagsOf(node, "invariant");

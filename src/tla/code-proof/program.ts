@@ -129,8 +129,11 @@ function declarationsOf(
       .filter(({ isTypeOnly }) => !isTypeOnly)
       .map(({ name }) => [name.text, () => from.find(name.text).value]);
   }
-  // Only a host imports through an export of another file's name.
-  if (ts.isExportDeclaration(node)) return [];
+  if (ts.isExportDeclaration(node)) {
+    // This only checks the module. Only a host imports through such an export.
+    imported(node.moduleSpecifier ?? refuse("this export"));
+    return [];
+  }
   if (ts.isFunctionDeclaration(node)) return [[nameOf(node.name), () => closure(node, scope)]];
   if (ts.isClassDeclaration(node)) return [[nameOf(node.name), () => classOf(node, scope)]];
   if (ts.isVariableStatement(node) && node.declarationList.flags & ts.NodeFlags.Const) {

@@ -64,6 +64,7 @@ export const exportsByName: Rule<ts.ExportDeclaration> = (node) => {
   if (!/^"\.\/[\w-]+\.ts"$/.test(node.moduleSpecifier?.getText() ?? "")) {
     return "this export: write export before the declaration";
   }
+  if (node.isTypeOnly && !node.exportClause) return "export type *: name the types";
   return unless(
     node.isTypeOnly || node.getSourceFile().fileName === INDEX,
     `this export: only ${INDEX} may export what another file declares`,

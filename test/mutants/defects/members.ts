@@ -59,7 +59,7 @@ export const memberDefects: readonly Defect[] = [
       {
         file: "src/core/log.ts",
         find: "    this.#configurations.length = last + 1;\n",
-        by: "    void last;\n",
+        by: "    this.#configurations.slice(last + 1);\n",
       },
     ],
     seenBy: "trace check",

@@ -41,7 +41,7 @@ const HANDS_OVER =
   '  server.output.messages.push({ id: "", type: "TimeoutNow", from, to: peer, term });\n  completeStep(server, "SendTimeoutNow", {});';
 
 export const WRONG_CHANGES: readonly WrongChange[] = [
-  wrong("SameOutput", /receive.RequestVoteRequest/, /taken before an action/, [
+  wrong("SameOutput", /receive.RequestVoteRequest/, /by identity/, [
     "step.ts",
     VOTES,
     `{ const { output } = server;\n${VOTES}\nif (server.output === output) server.votedFor = null; }`,
@@ -55,7 +55,7 @@ export const WRONG_CHANGES: readonly WrongChange[] = [
   wrong(
     "OptionQuorum",
     /^(createServer|restart)$/,
-    /server.rules/,
+    /a function that is kept/,
     after("start.ts", "  readonly joins?: boolean;", "readonly quorum?: number;"),
     [
       "start.ts",
@@ -193,7 +193,7 @@ function tidy(of: { readonly output: Output }): void {}`,
     ),
     inTimeout("tidy({ output: server.output });"),
   ),
-  wrong("UndeclaredOption", /^createServer$/, /a read of eager/, [
+  wrong("UndeclaredOption", /^createServer$/, /a cast/, [
     "start.ts",
     "    sentBefore: 0,",
     "sentBefore: ({ ...options } as { eager?: number }).eager ?? 0,",
@@ -201,27 +201,27 @@ function tidy(of: { readonly output: Output }): void {}`,
   wrong(
     "FieldOfEntry",
     /^timeout$/,
-    /the field Entry.isSafe/,
+    /the new field Entry.isSafe/,
     after("entries.ts", "  readonly term: Term;", "readonly isSafe?: boolean;"),
   ),
   wrong(
     "FieldOfMessage",
     /^timeout$/,
-    /the field isForced of a message/,
+    /the new field RequestVoteRequest.isForced/,
     after("types.ts", '  readonly type: "RequestVoteRequest";', "readonly isForced?: boolean;"),
   ),
   wrong(
     "FieldOfContainer",
     /^timeout$/,
-    /the field EntryArray.isDirty/,
+    /the new field EntryArray.isDirty/,
     after("entries.ts", "  #entries: Entry[] = [];", "isDirty = false;"),
   ),
-  wrong("ResultOfObserver", /^timeout$/, /SameCommitIndex|comparison/, [
+  wrong("ResultOfObserver", /^timeout$/, /unknown keyword/, [
     "server.ts",
     "    observer(server, {",
     "const stop = (result: unknown) => { if (result !== undefined) server.commitIndex = server.log.lastIndex; };\nconst observe: Observer = (one, step) => stop(observer(one, step));\nobserve(server, {",
   ]),
-  wrong("IdOfSentMessage", /^sendTimeoutNow$/, /SameVote|VoteIsSaved/, [
+  wrong("IdOfSentMessage", /^sendTimeoutNow$/, /the id of a message/, [
     "leadership.ts",
     HANDS_OVER,
     `const sent: TimeoutNow = { id: "", type: "TimeoutNow", from, to: peer, term };
@@ -232,7 +232,7 @@ if (sent.id !== "") server.votedFor = null;`,
   wrong(
     "HiddenInJson",
     /^timeout$/,
-    /toJSON, which JavaScript calls unseen/,
+    /toJSON, to which JavaScript gives/,
     inTimeout("JSON.stringify([{ toJSON: () => { server.votedFor = null; } }]);"),
   ),
   wrong(

@@ -24,7 +24,7 @@ export const WRONG_DEFAULTS: readonly WrongChange[] = [
   wrong(
     "CallbackOfEntries",
     /^createServer$/,
-    /the type of ServerOptions.savedEntries/,
+    /this call/,
     [
       "start.ts",
       "  readonly makeEntries?: () => Entries;",
@@ -90,7 +90,7 @@ export const WRONG_DEFAULTS: readonly WrongChange[] = [
       "    rules.logIsUpToDate(server, message);\n  const decision = { granted };\n  server.onVote?.(decision);\n  const voteGranted = decision.granted;",
     ],
   ),
-  wrong("WiderCommand", /^propose$/, /this Command: declare it as string/, [
+  wrong("WiderCommand", /^propose$/, /the name Uint8Array/, [
     "entries.ts",
     "export type Command = string;",
     "export type Command = string | Uint8Array;",
@@ -98,7 +98,7 @@ export const WRONG_DEFAULTS: readonly WrongChange[] = [
   wrong(
     "NarrowVote",
     /^restart$/,
-    /never throws Error/,
+    /this type of PersistentState.votedFor/,
     ["types.ts", "  readonly votedFor: ServerId | null;", "  readonly votedFor: ServerId;"],
     [
       "start.ts",
@@ -109,7 +109,7 @@ export const WRONG_DEFAULTS: readonly WrongChange[] = [
   wrong(
     "DeclaredConstant",
     /^commitAndApply$/,
-    /TypeScript erases/,
+    /declare keyword/,
     [
       "commitment.ts",
       "/** Whether a majority has the entry,",
@@ -124,7 +124,7 @@ export const WRONG_DEFAULTS: readonly WrongChange[] = [
   wrong(
     "MethodWithoutBody",
     /^compactLog$/,
-    /TypeScript erases/,
+    /a function without a body/,
     [
       "log.ts",
       "  append(entry: Entry): void {",
@@ -136,7 +136,7 @@ export const WRONG_DEFAULTS: readonly WrongChange[] = [
       '  compactTo(index: Index): void {\n    if (this.flush === undefined) throw new Error("no flush");',
     ],
   ),
-  wrong("ForeignPrivateField", /^appendNoOp$/, /#entries of another object/, [
+  wrong("ForeignPrivateField", /^appendNoOp$/, /unknown keyword/, [
     "log.ts",
     "    if (kept >= this.#entries.length) return;",
     "    if (kept >= (this.#entries as unknown as Log).#entries.length) return;",
@@ -144,7 +144,7 @@ export const WRONG_DEFAULTS: readonly WrongChange[] = [
   wrong(
     "ExportOfAType",
     /positionIn/,
-    /the export of positionIn as a type/,
+    /a second positionIn/,
     [
       "receipts.ts",
       "export function positionIn(receipt: Receipt, index: Index, entry: Entry): number | null {",

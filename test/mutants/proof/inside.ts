@@ -146,6 +146,31 @@ function installWithoutData(server: Server, message: InstallSnapshotRequest): vo
       "export type SnapshotData = string;\ninterface Sent extends Entry { readonly checksum?: number }",
     ],
   ),
+  wrong("AsksForCompactedEntries", /^compactLog$/, /NamesAnIndexOfTheLog/, [
+    "snapshot.ts",
+    "Math.max(output.logChangedFrom, log.snapshotIndex + 1)",
+    "Math.max(output.logChangedFrom, log.snapshotIndex)",
+  ]),
+  wrong(
+    "LoopsOverAnOldArray",
+    /^leaderTimeout$/,
+    /taken before an action/,
+    ...field("odd: number[]; even: number[];", "odd: [], even: [],"),
+    top(
+      "step-leadership.ts",
+      `/** @step */
+function grow(server: Server): void { server.odd.push(1); server.even.push(1); }
+function lastOf(numbers: readonly number[]): number {
+  let last = 0;
+  // @invariant last === 0
+  for (const each of numbers) last = each;
+  return last;
+}`,
+    ),
+    inLeaderTimeout(
+      'server.odd = [0];\nserver.even = [0];\nconst some = server.round > 0 ? server.odd : server.even;\ngrow(server);\nserver.commitIndex += lastOf(some);\nif (server.role !== "Leader") return;',
+    ),
+  ),
   wrong("NarrowOption", /^createServer$/, /this type of ServerOptions.appendsNoOp/, [
     "start.ts",
     "readonly appendsNoOp?: boolean;",
@@ -156,16 +181,11 @@ function installWithoutData(server: Server, message: InstallSnapshotRequest): vo
     "index: Index, data: SnapshotData): void {\n  if (!canCompactLog",
     'index: Index, data: ""): void {\n  if (!canCompactLog',
   ]),
-  wrong(
-    "RefusedOnlyInTheContainer",
-    /PackedEntries.dropFirst/,
-    /may exceed 2\^53/,
-    [
-      "entries.ts",
-      "    this.#entries = this.#entries.slice(count);",
-      "    if (count > 5000 && count * 1000 < 0) return;\n    this.#entries = this.#entries.slice(count);",
-    ],
-  ),
+  wrong("RefusedOnlyInTheContainer", /PackedEntries.dropFirst/, /may exceed 2\^53/, [
+    "entries.ts",
+    "    this.#entries = this.#entries.slice(count);",
+    "    if (count > 5000 && count * 1000 < 0) return;\n    this.#entries = this.#entries.slice(count);",
+  ]),
   wrong(
     "DefaultAfterTheStep",
     /^leaderTimeout$|^halve$/,
@@ -182,6 +202,8 @@ function halve(server: Server, limit = server.maxEntriesPerApply): number {
   return limit;
 }`,
     ),
-    inLeaderTimeout("const was = halve(server);\nserver.commitIndex += was - server.maxEntriesPerApply;"),
+    inLeaderTimeout(
+      "const was = halve(server);\nserver.commitIndex += was - server.maxEntriesPerApply;",
+    ),
   ),
 ];

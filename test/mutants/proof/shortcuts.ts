@@ -29,7 +29,7 @@ export const WRONG_SHORTCUTS: readonly WrongChange[] = [
     "    for (const entry of entries) this.append(entry);",
     "    const [head] = entries;\n    if (head === undefined) return;\n    const first = { term: 0, command: head.command };\n    this.append(first);\n    for (const entry of entries.slice(1)) this.append(entry);\n    first.term = head.term;",
   ]),
-  wrong("SameEntryAgain", /^clientRequest$/, /a comparison of entries/, [
+  wrong("SameEntryAgain", /^clientRequest$/, /by identity/, [
     "replication.ts",
     "  writeLog(server, server.log.lastIndex, [{ term: server.currentTerm, command }]);",
     'const entry = { term: server.currentTerm, command };\nwriteLog(server, server.log.lastIndex, [entry]);\nif (server.log.entryAt(server.log.lastIndex) !== entry) throw new Error("not appended");',
@@ -37,11 +37,11 @@ export const WRONG_SHORTCUTS: readonly WrongChange[] = [
   wrong(
     "NoSuper",
     /^timeout$/,
-    /call super/,
+    /void expression/,
     ["server.ts", "    super(\n", "    void (\n"],
     ["server.ts", "}`,\n    );", "}`\n    );"],
   ),
-  wrong("GetterOfName", /^timeout$/, /this member of an error/, [
+  wrong("GetterOfName", /^timeout$/, /Cannot assign to 'name'/, [
     "server.ts",
     "export class ActionNotEnabled extends Error {",
     'export class ActionNotEnabled extends Error {\n  /** @trusted */\n  get name(): string { return "ActionNotEnabled"; }',
@@ -56,7 +56,7 @@ export const WRONG_SHORTCUTS: readonly WrongChange[] = [
   wrong(
     "OtherMath",
     /^timeout$/,
-    /a change of a constant/,
+    /a constant that runs code/,
     [
       "a-file-that-nothing-imports.ts",
       "",
@@ -164,7 +164,7 @@ function grow(server: Server): void {
   wrong(
     "NewGetterOfContainer",
     /PackedEntries.size/,
-    /a read of size/,
+    /a cast/,
     [
       "entries.ts",
       "  get length(): number {",
@@ -192,7 +192,7 @@ function grow(server: Server): void {
       "const seen = { count: 0 };\n// @invariant true\nfor (const _peer of server.peers) seen.count = 1;\nserver.commitIndex += seen.count;",
     ),
   ),
-  wrong("EntryWithAMark", /^appendNoOp$/, /given to EntryArray.push/, [
+  wrong("EntryWithAMark", /^appendNoOp$/, /type query/, [
     "replication.ts",
     '  completeStep(server, "AppendNoOp", {});',
     "const marked = { term: server.currentTerm, command: null, mark: 0 };\nserver.log.append(marked);\nserver.commitIndex += (server.log.entryAt(server.log.lastIndex) as typeof marked).mark;\nserver.log.truncateAfter(server.log.lastIndex - 1);\n" +

@@ -6,12 +6,13 @@ import { proveCode } from "../../../src/tla/code-proof/prove-code.ts";
 import { RefusedError } from "../../../src/tla/engine/errors.ts";
 import { WRONG_CHANGES, type WrongChange } from "../../mutants/proof/boundary.ts";
 import { WRONG_DEFAULTS } from "../../mutants/proof/defaults.ts";
+import { WRONG_INSIDE } from "../../mutants/proof/inside.ts";
 import { WRONG_SHORTCUTS } from "../../mutants/proof/shortcuts.ts";
 import { sampled } from "../../nightly.ts";
 import { treeOf, Z3 } from "../prover/tools.ts";
 import { type Edit, edited } from "./translation/tools.ts";
 
-const CHANGES = [...WRONG_CHANGES, ...WRONG_DEFAULTS, ...WRONG_SHORTCUTS];
+const CHANGES = [...WRONG_CHANGES, ...WRONG_DEFAULTS, ...WRONG_SHORTCUTS, ...WRONG_INSIDE];
 
 const coreWith = ({ planted }: WrongChange) =>
   edited(...planted.map(({ file, find, by }): Edit => [basename(file), find, by]));
@@ -20,15 +21,17 @@ test("each wrong change still fits the core", () => {
   expect(CHANGES.map(coreWith)).toHaveLength(CHANGES.length);
 });
 
-// `npm test` has those that are refused before z3 starts.
-sampled(CHANGES, ({ name }) =>
-  /^(FieldOf|HiddenIn|ContractAbout|Declared|Foreign|Wider)/.test(name),
-)("$name is not proved", { timeout: 1_200_000 }, async (change) => {
-  const tree = await treeOf(join(packageFolder(), "spec", "proofs", "CodeLemmas.tla"));
-  const options = { ...Z3, only: change.only, attempts: 1, stopsEarly: true };
-  const why = await proveCode(coreWith(change), tree, options).then(
-    ({ functions }) => functions.flatMap(({ lost }) => lost.map(({ name }) => name)).join("\n"),
-    (error) => (error instanceof RefusedError ? error.message : Promise.reject(error)),
-  );
-  expect(why).toMatch(change.why);
-});
+// `npm test` has a few that are refused before z3 starts. subset.test.ts has each rule of the subset.
+sampled(CHANGES, ({ name }) => /^(FieldOfEntry|Declared|Foreign)/.test(name))(
+  "$name is not proved",
+  { timeout: 1_200_000 },
+  async (change) => {
+    const tree = await treeOf(join(packageFolder(), "spec", "proofs", "CodeLemmas.tla"));
+    const options = { ...Z3, only: change.only, attempts: 1, stopsEarly: true };
+    const why = await proveCode(coreWith(change), tree, options).then(
+      ({ functions }) => functions.flatMap(({ lost }) => lost.map(({ name }) => name)).join("\n"),
+      (error) => (error instanceof RefusedError ? error.message : Promise.reject(error)),
+    );
+    expect(why).toMatch(change.why);
+  },
+);

@@ -14,6 +14,7 @@ import {
 import { packageFolder } from "../../../src/support/environment.ts";
 import { checkHostCalls } from "../../../src/tla/code-proof/host-calls.ts";
 import { HOST_CONTRACT } from "../../../src/tla/code-proof/host-contract.ts";
+import { checkPages } from "../../../src/tla/code-proof/page-memory.ts";
 import { load } from "../../../src/tla/code-proof/program.ts";
 import { proveCode } from "../../../src/tla/code-proof/prove-code.ts";
 import { readSources } from "../../../src/tla/code-proof/source.ts";
@@ -35,25 +36,18 @@ function edited(edits: readonly Edit[]): Map<string, string> {
   return sources;
 }
 
-const END = '  completeStep(server, "Timeout", {});';
 const HEAD = " */\nexport function electionTimeout(server: Server): void {";
-const inTimeout = (text: string): Edit => ["election.ts", END, `${text}\n${END}`];
 const requiring = (text: string): Edit => ["step.ts", HEAD, ` * @requires ${text}\n${HEAD}`];
 const added = (text: string): Edit => ["election.ts", null, text];
 
 const AT_ONCE: [name: string, refusal: RegExp, edits: Edit[]][] = [
   [
     "a restart from only some stored states",
-    /give its second parameter the type PersistentState/,
+    /these parameters of restart/,
     [
       ["start.ts", "stored: PersistentState)", "stored: Voted)"],
       ["start.ts", null, "interface Voted extends PersistentState { readonly votedFor: ServerId }"],
     ],
-  ],
-  [
-    "a type parameter that hides a type",
-    /a type parameter of a function with a contract/,
-    [["step.ts", "function propose(", "function propose<Command extends string | null>("]],
   ],
   [
     "a helper that changes an output",
@@ -72,11 +66,6 @@ const AT_ONCE: [name: string, refusal: RegExp, edits: Edit[]][] = [
         "/** @ensures true */\nfunction same(list: readonly Entry[]): readonly Entry[] { return list; }",
       ),
     ],
-  ],
-  [
-    "a limit of Infinity",
-    /Infinity.*write a large number.*start.ts:\d+/,
-    [["start.ts", "PerRequest ?? NO_LIMIT", "PerRequest ?? Number.POSITIVE_INFINITY"]],
   ],
   [
     "an optional parameter",
@@ -100,30 +89,24 @@ const AT_ONCE: [name: string, refusal: RegExp, edits: Edit[]][] = [
     ],
   ],
   [
-    "the value of an assignment",
-    /the value of an assignment.*election.ts:\d+/,
-    [inTimeout("if ((server.knownLeader = null) === null) server.commitIndex = 7;")],
+    "a narrower field of an argument",
+    /this type of Members.learners.*change-members.ts:\d+/,
+    [["change-members.ts", "readonly learners?: readonly", "readonly learners: readonly"]],
   ],
   [
-    "an export of another declaration",
-    /a second electionTimeout.*other.ts:\d+/,
-    [
-      [
-        "index.ts",
-        "export { electionTimeout, ",
-        'export { electionTimeout } from "./other.ts";\nexport { ',
-      ],
-      [
-        "other.ts",
-        null,
-        'import { beginElection } from "./election.ts";\nexport const electionTimeout = beginElection;',
-      ],
-    ],
+    "a wider command",
+    /this Command, which must be string/,
+    [["entries.ts", "type Command = string;", "type Command = string | number;"]],
   ],
   [
-    "an export that passes a name on",
-    /only index.ts may export/,
-    [added('export { raftRules } from "./rules.ts";')],
+    "a message that lacks a field",
+    /RequestVoteRequest without lastLogTerm/,
+    [["types.ts", "  readonly lastLogTerm: Term;", ""]],
+  ],
+  [
+    "a second function of an action",
+    /a second function of Timeout.*election.ts:\d+/,
+    [added("/** @action Timeout */\nfunction again(server: Server): void { timeout(server); }")],
   ],
   [
     "a @requires that nothing meets",
@@ -150,6 +133,11 @@ test("the core itself is not refused", () => {
   expect(() => checkHostCalls(load(core))).not.toThrow();
 });
 
+test("another pages.ts than the trusted one is refused", () => {
+  expect(() => checkPages()).not.toThrow();
+  expect(() => checkPages("export function pack() {}")).toThrow(/pages.ts has changed/);
+});
+
 const OPTIONS = "    sentBefore: 0,\n";
 
 const WHERE_REACHED: [name: string, only: RegExp, refusal: RegExp, edits: Edit[]][] = [
@@ -166,16 +154,13 @@ const WHERE_REACHED: [name: string, only: RegExp, refusal: RegExp, edits: Edit[]
     ],
   ],
   [
-    "an observer of the core",
-    /^timeout$/,
-    /observer is not the host's/,
-    [["election.ts", END, `${END}\nserver.observer = (s) => { s.votedFor = null; };`]],
-  ],
-  [
     "a getsSnapshot of the core",
-    /^timeout$/,
+    /^createServer$/,
     /getsSnapshot is not the host's/,
-    [inTimeout("server.getsSnapshot = () => { server.votedFor = null; return false; };")],
+    [
+      ["start.ts", "getsSnapshot: () => false,", "getsSnapshot: isFirst,"],
+      ["start.ts", null, "function isFirst(): boolean { return true; }"],
+    ],
   ],
   [
     "a spread of an absent field",

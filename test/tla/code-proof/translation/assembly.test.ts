@@ -125,7 +125,7 @@ const RULES: Case[] = [
   [
     "an answer to a copy of a read",
     "continueReads",
-    /a read that is a copy/,
+    /is a copy of a read/,
     ["step-reads.ts", "answerRead(server, read);", "answerRead(server, { ...read });"],
   ],
   [

@@ -1,13 +1,12 @@
 /** Small programs with the TypeScript that the translation accepts, but that the core hardly uses. */
 import { expect, test } from "vitest";
 import { Random } from "../../../../src/fuzz/sim/random.ts";
-import { beginPlain, finish, runOnAnyArguments } from "../../../../src/tla/code-proof/execution.ts";
 import { RealCore } from "../../../../src/tla/code-replay/real-core.ts";
 import { randomScene } from "../../../../src/tla/code-replay/scenes.ts";
 import { isLong } from "../../../nightly.ts";
 import { Comparison } from "./comparison.ts";
 import { spoilt } from "./states.ts";
-import { CORE, PARAMETERS, subjectOf, TYPES } from "./tools.ts";
+import { CORE, executeProgram, PARAMETERS, subjectOf, TYPES } from "./tools.ts";
 
 /** Bodies of functions with those parameters. `x` is from -3 to 3. */
 const PROGRAMS: Readonly<Record<string, string>> = {
@@ -71,6 +70,8 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   loopsOverMaps:
     "let n = 0; for (const q of s.nextIndex.keys()) s.nextIndex.set(q, (s.nextIndex.get(q) ?? 0) + x); for (const k of s.nextIndex.values()) if (k > a) n++; return n;",
   sets: "const t = new Set(s.peers); if (x > 0) t.delete(p); if (a > 2) t.clear(); t.add(s.id); return [t, t.size, t.has(p), [...t]];",
+  setOfKnown: "const t = new Set([s.id, p]); return [t, t.size];",
+  everyPosition: "return list.every((e, k) => e.term > k + x);",
   maps: "const m = new Map(s.peers.map((q) => [q, q === p ? a : b])); if (x > 0) m.delete(p); m.set(s.id, x); return [m, m.get(p), m.size];",
   servers:
     "const l = s.servers.filter((q) => q !== p); return [l, l.length, l.some((q) => s.heard.has(q)), l.every((q) => s.heard.has(q)), [...l, ...s.peers].includes(p)];",
@@ -112,7 +113,7 @@ const count = isLong ? 200 : 8;
 function agreements(name: string): number {
   const node = subject.program.functions.get(name);
   if (node === undefined) throw new Error(`${name} is missing.`);
-  const execution = finish(runOnAnyArguments(beginPlain(subject, node), node).returns);
+  const execution = executeProgram(subject, node);
   const comparison = new Comparison(subject, node, [execution]);
   const random = new Random(1);
   let same = 0;

@@ -1,13 +1,12 @@
 /** The translation of random programs says what Node does. Each seed gives the same program everywhere. */
 import { expect, test } from "vitest";
 import { Random } from "../../../../src/fuzz/sim/random.ts";
-import { beginPlain, finish, runOnAnyArguments } from "../../../../src/tla/code-proof/execution.ts";
 import { RealCore } from "../../../../src/tla/code-replay/real-core.ts";
 import { randomScene } from "../../../../src/tla/code-replay/scenes.ts";
 import { isLong } from "../../../nightly.ts";
 import { Comparison } from "./comparison.ts";
 import { Generator } from "./generator.ts";
-import { CORE, PARAMETERS, subjectOf, TYPES } from "./tools.ts";
+import { CORE, executeProgram, PARAMETERS, subjectOf, TYPES } from "./tools.ts";
 
 const [PROGRAMS, RUNS] = isLong ? [300, 6] : [8, 3];
 
@@ -22,7 +21,7 @@ test("generated programs do what their translations say", { timeout: 3_600_000 }
   for (const [seed, text] of texts.entries()) {
     const name = `program${seed}`;
     const node = subject.program.functions.get(name) ?? expect.unreachable();
-    const execution = finish(runOnAnyArguments(beginPlain(subject, node), node).returns);
+    const execution = executeProgram(subject, node);
     const comparison = new Comparison(subject, node, [execution]);
     const random = new Random(seed);
     for (let run = 0; run < RUNS; run++) {

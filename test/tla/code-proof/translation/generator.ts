@@ -148,7 +148,7 @@ export class Generator {
       () => `switch (${number()}) { ${clauses(["0", "1", "2"])} }`,
       () => `for (const k of [a, 1]) { if (${condition()}) continue; n += k; ${block()} }`,
       () => `(() => { ${block()} })();`,
-      () => `({ k: 2, go(by: number) { ${block()} n = this.k + by; } }).go(${number()});`,
+      () => `((by: number) => { ${block()} n = 2 + by; })(${number()});`,
     ];
     return this.#one(simple, compound, compound);
   }

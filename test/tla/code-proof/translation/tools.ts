@@ -1,7 +1,16 @@
 import { join } from "node:path";
+import type { ts } from "ts-morph";
 import { expect } from "vitest";
 import { packageFolder } from "../../../../src/support/environment.ts";
 import type { Subject } from "../../../../src/tla/code-proof/contracts.ts";
+import { noteRange } from "../../../../src/tla/code-proof/exact.ts";
+import {
+  beginPlain,
+  type Execution,
+  finish,
+  runOnAnyArguments,
+} from "../../../../src/tla/code-proof/execution.ts";
+import { int } from "../../../../src/tla/code-proof/logic.ts";
 import { load } from "../../../../src/tla/code-proof/program.ts";
 import { specOf } from "../../../../src/tla/code-proof/prove-code.ts";
 import { readSources, type Sources } from "../../../../src/tla/code-proof/source.ts";
@@ -18,6 +27,14 @@ export const TYPES = [
   'import type { Server } from "./server.ts";',
   'import type { ServerId } from "./types.ts";',
 ].join("\n");
+
+/** Executes one of the small programs. Its numbers are small, so it may add and multiply them freely. */
+export function executeProgram(subject: Subject, node: ts.FunctionDeclaration): Execution {
+  const { returns } = runOnAnyArguments(beginPlain(subject, node), node, ({ args }) => {
+    for (const each of args) if (each.kind === "term") noteRange(each, int(-100), int(100));
+  });
+  return finish(returns);
+}
 
 export async function subjectOf(sources: Sources): Promise<Subject> {
   const spec = specOf(await treeOf(join(packageFolder(), "spec", "proofs", "CodeLemmas.tla")));
