@@ -32,8 +32,7 @@ test("a function is executed again if anything that it has read has changed", PA
 /** @requires isFine(index) */
 function check(index: Index): void {}
 function isFine(index: Index): boolean { return index > LOWEST; }
-function lowest(): Index { return -1; }
-const LOWEST = lowest();
+const LOWEST = -1;
 `;
   const withCall = changed(
     core,
@@ -53,7 +52,7 @@ const LOWEST = lowest();
   expect(await isSpared("reads.ts", "server.round++", "server.round--")).toBe(true);
   expect(await isSpared("commitment.ts", "lastApplied = index", "lastApplied = 0")).toBe(false);
   expect(await isSpared("commitment.ts", "index > LOWEST", "index < LOWEST")).toBe(false);
-  expect(await isSpared("commitment.ts", "return -1", "return 9")).toBe(false);
+  expect(await isSpared("commitment.ts", "LOWEST = -1", "LOWEST = 9")).toBe(false);
   expect(await isSpared("commitment.ts", "@requires isFine", "@requires !isFine")).toBe(false);
 });
 

@@ -5,7 +5,7 @@ import { checkSubset } from "../../../src/tla/code-proof/check-subset.ts";
 const OTHER = "export const ONE = 1; export function other(): number { return 1; }";
 
 function check(text: string, name = "a.ts"): void {
-  const files = { [name]: `// The first line.\n${text}`, "other.ts": OTHER };
+  const files = { "other.ts": OTHER, [name]: `// The first line.\n${text}` };
   checkSubset(new Map(Object.entries(files)), new Map());
 }
 
@@ -65,6 +65,7 @@ const BODIES: [text: string, refusal: RegExp][] = [
   ["return list.reverse();", /the member reverse: .*filter/],
   ["const least = Math.min;", /min as a value/],
   ["return { Math };", /Math as a value/],
+  ["(list.at)(0);", /this call/],
   ["return 0.5;", /write a whole one/],
   ["return n | 1;", /the operator \|/],
   ["return s + n;", /give it two numbers/],

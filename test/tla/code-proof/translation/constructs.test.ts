@@ -90,7 +90,6 @@ const REFUSED: Readonly<Record<string, string>> = {
   missingField: "return (s as { other?: number }).other;",
   largeNumbers: "return (a + Number.MAX_SAFE_INTEGER + 2) - Number.MAX_SAFE_INTEGER;",
   caseVariables: "switch (0) { case 0: const k = a; case 1: return k; }",
-  brackets: "const o = x > 0 ? { f: () => 1 } : undefined; return (o?.f as () => number)();",
 };
 
 const COUNTER = `class Counter {
