@@ -19,7 +19,7 @@ export interface Footprint {
 
 type FunctionWithBody = ts.FunctionLikeDeclaration & { readonly body: ts.Node };
 
-/** The footprints in one program. Make it right after the program is loaded. */
+/** The footprints in one program. */
 export class Footprints {
   /** The functions that stand outside of any other function. */
   readonly #functions: FunctionWithBody[] = [];
@@ -37,10 +37,9 @@ export class Footprints {
       } else node.forEachChild(walk);
     };
     for (const file of files) walk(file);
-    // Every execution depends on what has made the constants, and on which functions are `() => false`.
-    const atLoad = takeBodiesRun();
+    // Every execution depends on which functions are `() => false`.
     const apart = this.#functions
-      .filter((each) => !atLoad.has(each) && each.body.kind !== ts.SyntaxKind.FalseKeyword)
+      .filter((each) => each.body.kind !== ts.SyntaxKind.FalseKeyword)
       // A getter may give a private field its name: see `memberNameOf`.
       .filter((each) => !ts.isGetAccessor(each))
       .map(({ body }) => body);

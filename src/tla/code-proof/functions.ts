@@ -126,7 +126,7 @@ export function closure(node: ts.FunctionLikeDeclaration, outer: Scope): Functio
 
 let bodiesRun = new Set<ts.Node>();
 
-/** The functions whose bodies have run since the last call: in code, contracts or constants. */
+/** The functions whose bodies have run since the last call: in code or in contracts. */
 export function takeBodiesRun(): ReadonlySet<ts.Node> {
   const taken = bodiesRun;
   bodiesRun = new Set();

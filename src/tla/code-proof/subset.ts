@@ -3,6 +3,7 @@
  * also where it is never reached. `checkSubset` applies it to each node, before any is translated.
  */
 import { ts } from "ts-morph";
+import * as D from "./subset-declarations.ts";
 import * as R from "./subset-rules.ts";
 
 const K = ts.SyntaxKind;
@@ -131,22 +132,22 @@ export const WITH_RULE: ReadonlyMap<ts.SyntaxKind, R.Rule<never>> = new Map<
   R.Rule<never>
 >([
   // A file only declares things. So nothing runs when it is loaded, and calls share no state.
-  [K.ImportDeclaration, R.importsByName],
-  [K.ExportDeclaration, R.exportsByName],
-  [K.ImportSpecifier, R.keepsItsName],
-  [K.ExportSpecifier, R.keepsItsName],
-  [K.InterfaceDeclaration, R.isAtTheTop],
-  [K.TypeAliasDeclaration, R.isAtTheTop],
-  [K.FunctionDeclaration, R.both(R.isAtTheTop, R.isPlainFunction)],
-  [K.ClassDeclaration, R.both(R.isAtTheTop, R.isPlainClass)],
-  [K.VariableDeclarationList, R.isLetOrConstant],
+  [K.ImportDeclaration, D.importsByName],
+  [K.ExportDeclaration, D.exportsByName],
+  [K.ImportSpecifier, D.keepsItsName],
+  [K.ExportSpecifier, D.keepsItsName],
+  [K.InterfaceDeclaration, D.isAtTheTop],
+  [K.TypeAliasDeclaration, D.isAtTheTop],
+  [K.FunctionDeclaration, R.both(D.isAtTheTop, D.isPlainFunction)],
+  [K.ClassDeclaration, R.both(D.isAtTheTop, D.isPlainClass)],
+  [K.VariableDeclarationList, D.isLetOrConstant],
   // Functions and classes.
-  [K.Constructor, R.isPlainFunction],
-  [K.MethodDeclaration, R.both(R.isInClass, R.isPlainFunction)],
-  [K.GetAccessor, R.both(R.isInClass, R.isPlainFunction)],
-  [K.ArrowFunction, R.both(R.staysLocal, R.isPlainFunction)],
-  [K.Parameter, R.isPlainParameter],
-  [K.SuperKeyword, R.beginsConstructor],
+  [K.Constructor, D.isPlainFunction],
+  [K.MethodDeclaration, R.both(D.isInClass, D.isPlainFunction)],
+  [K.GetAccessor, R.both(D.isInClass, D.isPlainFunction)],
+  [K.ArrowFunction, R.both(D.staysLocal, D.isPlainFunction)],
+  [K.Parameter, D.isPlainParameter],
+  [K.SuperKeyword, D.beginsConstructor],
   // Statements.
   [K.IfStatement, R.testing<ts.IfStatement>((node) => node.expression)],
   [K.WhileStatement, R.testing<ts.WhileStatement>((node) => node.expression)],
@@ -165,7 +166,7 @@ export const WITH_RULE: ReadonlyMap<ts.SyntaxKind, R.Rule<never>> = new Map<
   [K.CallExpression, R.callsByName],
   [K.ElementAccessExpression, R.hasPosition],
   [K.SpreadElement, R.isInArray],
-  [K.PropertyAssignment, R.hasName],
+  [K.PropertyAssignment, D.hasName],
   [K.TemplateSpan, R.showsPrimitive],
   [K.AsExpression, R.cannotLie],
 ]);
