@@ -269,6 +269,7 @@ type outcome struct {
 // exchange sends a request, and fills the reply with the first one that comes back in time.
 func (node *Node) exchange(peer string, request encoded, reply interface{}, deliver deliverer) error {
 	n := node.network
+	withEnds(request, node.life.server, peer)
 	id, copies, patience := n.plan(node.life.server, request)
 	if !node.sent(To(peer, request).WithID(id)) {
 		// A stopped server may retry in a loop.
@@ -306,6 +307,13 @@ func (node *Node) exchange(peer string, request encoded, reply interface{}, deli
 	return err
 }
 
+// withEnds names both ends of a message. Otherwise the check would take a field such as LeaderId for its
+// sender, although that may be unset, or name another server.
+func withEnds(message encoded, from, to string) {
+	setField(message, "from", from)
+	setField(message, "to", to)
+}
+
 // roundTrip takes one copy of a request to the peer, and its reply back.
 func (n *Network) roundTrip(from, to string, id int64, request encoded, fresh interface{}, deliver deliverer) (encoded, error) {
 	if !n.travel(from, to) {
@@ -320,6 +328,7 @@ func (n *Network) roundTrip(from, to string, id int64, request encoded, fresh in
 	if err != nil {
 		return nil, err
 	}
+	withEnds(response, to, from)
 	// If the peer has restarted meanwhile, either life may have replied. Then the reply is lost.
 	if !receiver.sent(To(from, response).WithID(id)) || !n.travel(to, from) {
 		return nil, errNoReply

@@ -110,7 +110,9 @@ export class Reader {
       const name = this.ownName(place, key, value);
       if (name === key || (name !== undefined && !(name in value) && !(name in own)))
         own[name] = value[key];
-      else others.push([key, value[key]]);
+      // A field such as `candidateId` may repeat `from`, which only the receiver's line has.
+      else if (name !== "from" || nameOf(own.from ?? value.from) !== nameOf(value[key]))
+        others.push([key, value[key]]);
     }
     return others.length === 0 ? [own] : [own, Object.fromEntries(others)];
   }

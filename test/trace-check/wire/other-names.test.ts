@@ -126,6 +126,17 @@ test("a message that only sounds like one of Raft's accuses nobody", async () =>
   expect((await checkTraces(script)).certified).toBe(true);
 });
 
+test("a request may name its sender as the paper does, beside the end that its line names", async () => {
+  const asInPaper = (receivedAs: (from: string) => string) =>
+    run(true).map(({ sent, received, ...line }) => ({
+      ...line,
+      sent: sent && { ...sent, from: undefined, LeaderId: sent.from },
+      received: received && { ...received, to: undefined, LeaderId: receivedAs(received.from) },
+    }));
+  expect((await checkTraces({ lines: asInPaper((from) => from) })).certified).toBe(true);
+  expect((await checkTraces({ lines: asInPaper(() => "n3") })).certified).toBe(false);
+});
+
 test("a type can be ignored, and a flag can mark a pre-vote", async () => {
   const script = new Script().elect(1, "2", 1).elect(3, "2", 1);
   const asPoll: Rewrite = (it) =>
