@@ -9,8 +9,6 @@ import type { LoadedTrace } from "./reading/traces.ts";
 
 export interface CheckOptions extends JudgingOptions {
   readonly engine: Engine;
-  /** True if the user chose no engine. TLC then skips a trace that is too large for it. */
-  readonly isDefaultEngine?: boolean;
   /** By default those of the package, which are read only if a trace needs them. */
   readonly words?: Words;
   /** Whether to count how often each rule allowed and refused a step. */

@@ -15,7 +15,8 @@ import {
   NOT_SOUGHT,
 } from "./certifying.ts";
 import type { CheckOptions, Judged } from "./check-options.ts";
-import { executionKey, formatOf, groupSectionsOf } from "./executions.ts";
+import { judgeExactSteps } from "./exact-steps.ts";
+import { executionKey, formatOf, groupSectionsOf, validSteps } from "./executions.ts";
 import { asEvents } from "./explaining/calls/as-events.ts";
 import { diagnosisOf } from "./explaining/calls/diagnosis.ts";
 import { explainCall } from "./explaining/calls/explain-call.ts";
@@ -25,13 +26,17 @@ import { readWords } from "./explaining/words.ts";
 import { groupOf } from "./handlers/groups.ts";
 import { emptyRuleCounts } from "./judging/coverage.ts";
 import { EngineError, type Verdict } from "./judging/engine.ts";
+import { decodeEvent } from "./judging/event-records.ts";
+import { Names } from "./judging/names.ts";
 import { judge } from "./judging/watch.ts";
+import { rereadable } from "./reading/bytes.ts";
 import { listTraces } from "./reading/list.ts";
 import type { Section } from "./reading/sections.ts";
 import type { Source } from "./reading/source.ts";
 import { malformedBy } from "./reading/traces.ts";
 import { type CheckResult, Tally } from "./reporting/result.ts";
-import { faultsOf, judgeSteps, type LoadedSteps, loadSteps, stepCounter } from "./steps.ts";
+import { stepCounter } from "./step-counter.ts";
+import { faultsOf, type LoadedSteps, loadSteps } from "./steps.ts";
 import { inThreads } from "./threads.ts";
 import { judgeIfStateless, judgeWire, type WireResult } from "./wire/check.ts";
 
@@ -57,12 +62,6 @@ const EVENTS_PER_BATCH = 100_000;
 const ALLOW_NEEDS_CALLS = "--allow does not apply to traces of steps";
 const READ_NEEDS_WIRE = "--read applies only to wire traces";
 
-/** By default TLC skips a trace with more entries than these that no line shows. */
-const MAX_HIDDEN_FOR_TLC = 20_000;
-const MORE_HIDDEN_PER_CALL = 10;
-const NOT_FOR_TLC =
-  "only the compiled engine judged it, because its lines stand for very many entries. To wait for TLC, add --engine tlc";
-
 /** An engine that fails on more traces than these is itself broken. */
 const MAX_ENGINE_FAULTS = 3;
 
@@ -87,8 +86,7 @@ export async function checkPaths(
     source,
   }));
   await check.each(singleFiles, async ({ source }) => {
-    const sections =
-      (await check.guarded(source.file, () => groupSectionsOf(source, options))) ?? [];
+    const sections = (await check.guarded(source.file, () => check.open(source))) ?? [];
     // A file of etcd's raft is one execution, whatever its lines look like.
     if (options.from !== undefined && sections.length > 0) return await check.add(sections);
     for (const section of sections) {
@@ -104,30 +102,22 @@ export async function checkPaths(
   await check.each(joined, ({ execution }) => check.add(executions.get(execution) ?? []));
   await check.endBatch();
   const result = check.tally.result(process.uptime() - started);
-  return { ...result, engine: enginesOf(result, check.tracesWithoutTlc) };
+  return { ...result, engine: enginesOf(result) };
 }
 
 /** Who has judged. A wire trace has a judge of its own, whatever the engine. */
-function enginesOf({ engine, traces, basis }: CheckResult, withoutTlc: number): string {
+function enginesOf({ engine, traces, basis }: CheckResult): string {
   const byMessages = basis.byMessages ?? 0;
   const engines = [
-    ...(traces === 0 || traces > byMessages + withoutTlc ? [engine] : []),
-    ...(withoutTlc > 0 ? ["compiled"] : []),
+    ...(traces === 0 || traces > byMessages ? [engine] : []),
     ...(byMessages > 0 ? ["wire"] : []),
   ];
   return engines.join(" and ");
 }
 
-/** Whether a few lines stand for very many entries. TLC would get each of them as text. */
-function hidesManyEntries({ cluster, initial, calls }: CallJudge): boolean {
-  const inSnapshots = initial.reduce((sum, { state }) => sum + (state.snapshotIndex ?? 0), 0);
-  return inSnapshots + cluster.unshownEntries > MAX_HIDDEN_FOR_TLC + MORE_HIDDEN_PER_CALL * calls;
-}
-
 /** Sends traces to the engine in batches, and adds up the results. */
 class Check {
   readonly tally: Tally;
-  tracesWithoutTlc = 0;
   readonly #options: CheckOptions;
   readonly #rules: readonly string[] | null;
   /** 0 if traces of steps must be loaded whole for the engine. */
@@ -185,11 +175,27 @@ class Check {
     }
   }
 
+  /** The sections of a file that are still to be judged. An exact, valid trace of steps leaves none. */
+  async open(input: Source): Promise<readonly Section[]> {
+    const source = await rereadable(input);
+    const mayBeSteps = this.#workers > 0 && this.#options.from === undefined;
+    const counts = mayBeSteps ? await judgeExactSteps([source], { rules: this.#rules }) : null;
+    if (counts === null) return await groupSectionsOf(source, this.#options);
+    this.#noteUnusedOptions("steps");
+    await this.#report(counts);
+    return [];
+  }
+
+  #noteUnusedOptions(format: ReturnType<typeof formatOf>): void {
+    const { allow, read } = this.#options;
+    if (format !== "wire" && read?.length) this.tally.add({ notes: [READ_NEEDS_WIRE] });
+    if (format === "steps" && allow?.length) this.tally.add({ notes: [ALLOW_NEEDS_CALLS] });
+  }
+
   /** Reads the sections of one execution, and judges them or adds them to the batch. */
   async add(sections: readonly Section[]): Promise<void> {
     const format = formatOf(sections, this.#options);
-    if (format !== "wire" && this.#options.read?.length)
-      this.tally.add({ notes: [READ_NEEDS_WIRE] });
+    this.#noteUnusedOptions(format);
     try {
       if (format === "wire")
         await this.#reportWire(sections, await judgeWire(sections, this.#options));
@@ -212,10 +218,9 @@ class Check {
    * @throws TraceFormatError
    */
   async #addSteps(sections: readonly Section[]): Promise<void> {
-    const counts = this.#workers > 0 ? await judgeSteps(sections, this.#rules) : null;
+    const counts = this.#workers > 0 ? await validSteps(sections, this.#rules) : null;
     if (counts !== null) return await this.#report(counts);
     const loaded = await loadSteps(sections);
-    if (this.#options.allow?.length) this.tally.add({ notes: [ALLOW_NEEDS_CALLS] });
     this.tally.add({ notes: loaded.notes });
     this.#steps.push({ ...loaded, name: loaded.trace.name });
     this.#eventsWaiting += loaded.trace.events.length;
@@ -251,8 +256,6 @@ class Check {
     }
     this.tally.add({ notes });
     const calls = { name: judge.name, judge, group: groupOf(sections[0]?.header.value), part };
-    if (engine.confirm && options.isDefaultEngine && hidesManyEntries(judge))
-      return await this.#reportWithoutTlc(calls);
     // The verdict is known, but `endBatch` reports it only after the engine has confirmed it.
     this.#calls.push(calls);
     this.#eventsWaiting += judge.cluster.spec.steps?.length ?? 0;
@@ -264,17 +267,6 @@ class Check {
       ? NOT_SOUGHT
       : await certifyMessages(sections, wire);
     await this.#report(wire.counts, wire.judged, part);
-  }
-
-  /**
-   * Reports calls that only the compiled spec has judged. The batch ends first, to keep the order
-   * of the traces.
-   */
-  async #reportWithoutTlc(calls: JudgedCalls): Promise<void> {
-    await this.endBatch();
-    this.tracesWithoutTlc++;
-    this.tally.add({ notes: [`${calls.name}: ${NOT_FOR_TLC}`] });
-    await this.#report(...this.#resultOfCalls(calls));
   }
 
   /**
@@ -332,7 +324,8 @@ class Check {
     const { eventsChecked, divergence } = verdict;
     const { counts, count, certified } = stepCounter(trace.header, this.#rules);
     if (counts.rules !== null) judge(trace, counts);
-    trace.events.slice(0, eventsChecked).forEach(count);
+    const names = new Names(trace.header.servers);
+    for (const event of trace.events.slice(0, eventsChecked)) count(decodeEvent(names, event));
     const explanation = divergence && explain(loaded, divergence, this.#words);
     const part = divergence === null ? { counts: certified(loaded.values) } : NOT_SOUGHT;
     return [counts, { loaded, verdict, explanation }, part];

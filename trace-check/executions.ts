@@ -2,6 +2,7 @@
 
 import { countsOf } from "./call-judge/summary.ts";
 import { certifyMessages, judgeAndCertifyCalls } from "./certifying.ts";
+import { judgeExactExecution, judgeExactSteps } from "./exact-steps.ts";
 import { isHandlerHeader } from "./handlers/call.ts";
 import { groupOf, splitByGroup } from "./handlers/groups.ts";
 import { fieldNamed } from "./lenient-decoding/spelling.ts";
@@ -84,6 +85,14 @@ export function executionKey(header: unknown, { from }: JudgingOptions): string 
   return JSON.stringify([format, text, hasGroups ? groupOf(header) : null]);
 }
 
+/** The counts of a valid trace of steps. Null if it must be loaded whole. @throws TraceFormatError */
+export async function validSteps(sections: readonly Section[], rules: readonly string[] | null) {
+  // A file that is a whole trace had the fast way before its sections were sought.
+  const isExecution = executionKey(sections[0]?.header.value, {}) !== null;
+  const counts = isExecution ? await judgeExactExecution(sections, rules) : null;
+  return counts ?? (await judgeSteps(sections, rules));
+}
+
 /**
  * The work of a thread: judges and certifies the files of one trace, and returns its counts. Null
  * unless they are exactly one valid trace. The main thread then reads them again, to explain the
@@ -92,6 +101,12 @@ export function executionKey(header: unknown, { from }: JudgingOptions): string 
  * @throws TraceFormatError
  */
 export async function validCounts(task: Task) {
+  // Only the main thread notes that --allow and --read do not apply to steps.
+  const takesSteps = task.from === undefined && !task.allow?.length && !task.read?.length;
+  const sources = task.files.map((file) => ({ file }));
+  const isAlone = takesSteps && task.execution === null;
+  const counts = isAlone ? await judgeExactSteps(sources, { rules: task.rules }) : null;
+  if (counts !== null) return counts;
   const sections: Section[] = [];
   for (const file of task.files) {
     if (executionKey(await firstValueOf({ file }), task) !== task.execution) return null;
@@ -102,7 +117,7 @@ export async function validCounts(task: Task) {
   // A file with several headers holds several traces.
   if (sections.length > task.files.length) return null;
   const format = formatOf(sections, task);
-  if (format === "steps") return await judgeSteps(sections, task.rules);
+  if (format === "steps") return takesSteps ? await validSteps(sections, task.rules) : null;
   if (format === "wire") {
     const wire = await judgeWire(sections, task);
     if (wire.judged) return null;

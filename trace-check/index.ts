@@ -10,6 +10,7 @@ export * from "./browser.ts";
 export { allowableRules, faultInAllowed, requireAllowable } from "./call-judge/allowable.ts";
 export { checkPaths } from "./check.ts";
 export type { CheckOptions, Judged } from "./check-options.ts";
+export { decodeExactSteps, judgeExactSteps } from "./exact-steps.ts";
 export { executionKey, hasCalls } from "./executions.ts";
 export { minimiseCalls } from "./explaining/calls/minimise.ts";
 export { diagnose } from "./explaining/diagnose.ts";

@@ -1,23 +1,17 @@
 /** Reads the events of a trace of steps, and judges them while they are read. */
-import {
-  noActions,
-  type TraceChanges,
-  type TraceEvent,
-  type TraceHeader,
-} from "../src/trace/format.ts";
+import type { TraceEvent } from "../src/trace/format.ts";
 import { isSeveralSteps } from "../src/trace/lint-steps.ts";
-import { addEvent, emptyBasis } from "./judging/basis.ts";
-import { emptyRuleCounts } from "./judging/coverage.ts";
 import { Receipts } from "./judging/receipts.ts";
 import { judge, Watch } from "./judging/watch.ts";
 import { References } from "./lenient-decoding/references.ts";
 import { mistakeAt, splitSteps } from "./lenient-decoding/split-steps.ts";
 import { StepReader } from "./lenient-decoding/steps.ts";
-import { UnreadValues } from "./lenient-decoding/unread-values.ts";
+import type { UnreadValues } from "./lenient-decoding/unread-values.ts";
 import { mergeStreams } from "./reading/causal-order.ts";
 import { executionOf, isOfExecution, refuseEmpty, type StepLine } from "./reading/merge.ts";
 import type { Section } from "./reading/sections.ts";
 import type { FileLocation, LoadedTrace } from "./reading/traces.ts";
+import { stepCounter } from "./step-counter.ts";
 
 /** Decodes the headers of an execution. @throws TraceFormatError */
 export function openSteps(sections: readonly Section[]) {
@@ -82,51 +76,6 @@ export async function faultsOf(sections: readonly Section[]): Promise<readonly u
   return faults;
 }
 
-/** The variables that spec/traces/TraceRaft.tla compares only in one role, after the step. */
-const ONLY_IN_ROLE = Object.entries({
-  votesGranted: "Candidate",
-  nextIndex: "Leader",
-  matchIndex: "Leader",
-  round: "Leader",
-  confirmedRound: "Leader",
-}) as readonly [keyof TraceChanges, string][];
-
-/**
- * Counts the coverage and the basis of a trace, and the values that the spec does not compare.
- *
- * @param rules the rules whose results are counted
- */
-export function stepCounter(header: TraceHeader, rules: readonly string[] | null) {
-  const counts = { events: 0, coverage: noActions(), basis: emptyBasis(header) };
-  const skipped = new UnreadValues();
-  // If a trace does not log the role, none is known, and the variables of roles count as unread.
-  const roles = new Map<string, string>();
-  const count = (event: TraceEvent) => {
-    const { server, action, changed } = event;
-    counts.events++;
-    counts.coverage[action]++;
-    addEvent(counts.basis, event);
-    if (action === "Restart") roles.delete(server);
-    if (changed === undefined) return;
-    if (changed.role !== undefined) roles.set(server, changed.role);
-    for (const [name, role] of ONLY_IN_ROLE)
-      if (name in changed && roles.get(server) !== role)
-        skipped.add(`changed.${name}`, changed[name]);
-  };
-  /**
-   * What a valid trace adds to the result. It names its actions, so it is its own certificate.
-   *
-   * @param decoded the values that the decoder of each file has counted
-   */
-  const certified = (decoded: readonly UnreadValues[]) => ({
-    certifiedTraces: 1,
-    values: decoded.reduce((sum, { values }) => sum + values, 0),
-    unread: [...decoded, skipped].flatMap(({ unread }) => unread),
-  });
-  const all = Object.assign(counts, { rules: rules && emptyRuleCounts(rules) });
-  return { counts: all, count, certified };
-}
-
 /**
  * Judges a trace while it is read, and returns its counts. Null means that it must be loaded whole:
  * it diverges, or its logger has its own message ids.
@@ -138,11 +87,14 @@ export async function judgeSteps(sections: readonly Section[], rules: readonly s
   const { counts, count, certified } = stepCounter(trace.header, rules);
   const options = { ...trace, rules: counts.rules, receipts: await Receipts.in(sections) };
   const watch = new Watch(trace.name, trace.header, options);
-  const isValid = () => watch.divergence === null && references.writtenIds.size === 0;
+  let diverges = false;
+  const isValid = () => !diverges && references.writtenIds.size === 0;
   const notes = await read((event) => {
-    if (!isValid() || !watch.take(event)) return false;
-    count(event);
-    return true;
+    if (!isValid()) return false;
+    const decoded = watch.decode(event);
+    count(decoded);
+    diverges = watch.step(decoded) !== null;
+    return !diverges;
   });
   return isValid() ? { ...counts, notes, ...certified(readers.map((it) => it.values)) } : null;
 }

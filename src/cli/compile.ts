@@ -34,7 +34,7 @@ const HELP = `Writes the files that are generated from the spec:
                              as SANY, the parser of TLC, reads them, for \`--engine compiled\`
   spec/trace.schema.json     the schema of a trace's lines
   src/trace/protocol/generated.ts  the names of actions, messages, variables and rules
-  src/tla/engine/generated/      the spec in TypeScript, for \`lockstep check --engine compiled\`
+  src/tla/engine/generated/      the spec in TypeScript, for \`lockstep check\`
 
 It needs Java if something has changed. After a change of the spec, run it before you build.
 

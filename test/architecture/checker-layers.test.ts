@@ -12,6 +12,7 @@ const LAYERS = [
   "outcome",
   "etcd-raft",
   "judging",
+  "scanning",
   "safety",
   "clients",
   "call-judge",

@@ -146,9 +146,9 @@ describe("the package, installed elsewhere", () => {
   nightly("checks traces with TLC", async () => {
     const name = "election.ndjson";
     cpSync(join(ROOT, "spec", "examples", name), join(elsewhere, "traces", name));
-    const { exitCode, stdout } = await lockstep("check", "traces", "--json");
+    const { exitCode, stdout } = await lockstep("check", "traces", "--json", "--engine=tlc");
     const result = JSON.parse(stdout);
-    expect(result).toMatchObject({ invalid: 0, divergences: [] });
+    expect(result).toMatchObject({ engine: "tlc", invalid: 0, divergences: [] });
     expect(result.valid).toBeGreaterThan(0);
     expect(exitCode).toBe(0);
   });

@@ -31,12 +31,9 @@ const IS_UPDATING = process.env.UPDATE_README === "1";
 /** Of these only a part is shown: from the line with the first text to that with the second. */
 const PARTS: Readonly<Record<string, readonly [from: string, to: string]>> = {
   "npm start": ["the spec", "checked, compiled"],
-  "npx lockstep check --engine compiled docs/examples/votes-twice.ndjson": ["n2 #2", "instead"],
-  "npx lockstep check --engine compiled docs/examples/wire-votes-twice.ndjson": [
-    "FAILED",
-    "instead",
-  ],
-  "npx lockstep check --engine compiled --allow VoteIsFree docs/examples/votes-twice.ndjson": [
+  "npx lockstep check docs/examples/votes-twice.ndjson": ["n2 #2", "instead"],
+  "npx lockstep check docs/examples/wire-votes-twice.ndjson": ["FAILED", "instead"],
+  "npx lockstep check --allow VoteIsFree docs/examples/votes-twice.ndjson": [
     "UNCERTIFIED",
     "no certificate:",
   ],
@@ -44,7 +41,7 @@ const PARTS: Readonly<Record<string, readonly [from: string, to: string]>> = {
 };
 
 /** These find a bug, and end with 1. */
-const FINDS_BUG = /--forget|compiled \S*votes-twice/;
+const FINDS_BUG = /--forget|check \S*votes-twice/;
 
 /** A folder of its own, since a failure leaves files; it sees the spec as a clone does. */
 let folder: string;

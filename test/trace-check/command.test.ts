@@ -204,9 +204,10 @@ describe("lockstep check, on input that is not a trace", () => {
     expect(error).toMatchObject({ exitCode: 2, message: expect.stringContaining(output) });
   });
 
-  test("uses the compiled engine without Java, unless TLC is named", async () => {
+  test("uses the compiled engine, with or without Java, unless TLC is named", async () => {
     const file = await write("java.ndjson", valid);
     const env = { ...process.env, PATH: "/nonexistent", JAVA_HOME: "" };
+    expect((await check([file])).stdout).toMatch(/PASSED: .* by compiled/);
     expect((await check([file], env)).stdout).toMatch(/PASSED: .* by compiled/);
     await expect(check(["--engine", "tlc", file], env)).rejects.toThrow("No Java was found");
     expect((await check([join(folder, "nowhere")], env)).exitCode).toBe(2);

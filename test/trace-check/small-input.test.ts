@@ -27,7 +27,7 @@ async function checkWithHeap(mebibytes: number, lines: readonly object[], ...mor
   return { exitCode, ...JSON.parse(stdout) };
 }
 
-test("initial snapshots at the limit need little memory, and no TLC", async () => {
+test("initial snapshots at the limit need little memory", async () => {
   const state = { currentTerm: 1, log: [], snapshotIndex: MAX_INITIAL_INDEX, snapshotTerm: 1 };
   const initial = HEADER.servers.map((server) => ({ server, initial: true, state }));
   const campaigns = { ...state, currentTerm: 2, votedFor: "n1", role: "Candidate" };

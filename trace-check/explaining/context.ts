@@ -1,7 +1,7 @@
 /** The state of the compiled spec just before the event that is explained. */
 import { EvaluationError } from "../../src/tla/engine/errors.ts";
 import type { TraceEvent } from "../../src/trace/format.ts";
-import { eventRecord } from "../judging/event-records.ts";
+import { decodeEvent, eventRecord } from "../judging/event-records.ts";
 import { serverState } from "../judging/plain-values.ts";
 import { TraceWalk } from "../judging/walk.ts";
 import { watchOf } from "../judging/watch.ts";
@@ -16,8 +16,9 @@ export function contextAt(trace: TraceToCheck, position: number) {
   if (!trace.events.slice(0, position).every((event) => watch.take(event))) return null;
   const { names, walk, now: before, network } = watch;
   const event = trace.events[position] as TraceEvent;
-  const messages = network.take(event);
-  const record = eventRecord(names, event, messages);
+  const decoded = watch.decode(event);
+  const messages = network.take(decoded);
+  const record = eventRecord(decoded, messages);
   return {
     trace,
     position,
@@ -33,7 +34,8 @@ export function contextAt(trace: TraceToCheck, position: number) {
      * Converts the event to a record of the spec. It also takes another event with the same
      * messages.
      */
-    recordOf: (other = event) => (other === event ? record : eventRecord(names, other, messages)),
+    recordOf: (other = event) =>
+      other === event ? record : eventRecord(decodeEvent(names, other), messages),
     /** A spec without these rules. */
     walkWithout: (forgotten: readonly string[]) => new TraceWalk(trace, names, { forgotten }),
   };

@@ -1,5 +1,5 @@
 /** What a verdict rests on. A check says nothing about what the traces do not have. */
-import type { TraceEvent, TraceHeader } from "../../src/trace/format.ts";
+import type { TraceHeader } from "../../src/trace/format.ts";
 
 /** What the traces showed, and what they did not. */
 export interface Basis {
@@ -30,16 +30,6 @@ export const CORE_VARIABLES = ["currentTerm", "votedFor", "role", "log", "commit
 export function emptyBasis(header?: TraceHeader): Basis {
   const notCompared = CORE_VARIABLES.filter((name) => header?.variables.includes(name) === false);
   return { servers: [], highestTerm: 0, leaders: 0, committed: 0, restarts: 0, notCompared };
-}
-
-/** Adds an event to the basis of its trace. */
-export function addEvent(basis: Basis, { server, action, index, changed, sent }: TraceEvent): void {
-  if (!basis.servers.includes(server)) basis.servers.push(server);
-  // A trace may leave out currentTerm. A sent message then shows the term.
-  basis.highestTerm = Math.max(basis.highestTerm, changed?.currentTerm ?? sent?.[0]?.term ?? 0);
-  if (action === "BecomeLeader") basis.leaders++;
-  else if (action === "Restart") basis.restarts++;
-  else if (action === "AdvanceCommitIndex") basis.committed = Math.max(basis.committed, index ?? 0);
 }
 
 /** The basis of two sets of traces together. */

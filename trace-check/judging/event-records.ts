@@ -1,12 +1,23 @@
 /** Events and messages of a trace as the records of `spec/traces/TraceData.tla`. */
-import { EMPTY_TUPLE, record, recordShape, setOf, tuple } from "../../src/tla/engine/runtime.ts";
+import {
+  EMPTY_TUPLE,
+  field,
+  fieldName,
+  Len,
+  record,
+  recordShape,
+  setOf,
+  tuple,
+} from "../../src/tla/engine/runtime.ts";
 import type { Value } from "../../src/tla/engine/values.ts";
 import {
   ACTIONS,
+  type TraceAction,
   type TraceChanges,
   type TraceEntry,
   type TraceEvent,
   type TraceMessage,
+  type TraceVariable,
   VARIABLES,
 } from "../../src/trace/format.ts";
 import {
@@ -18,6 +29,7 @@ import {
   VARIABLE,
 } from "../../src/trace/protocol/index.ts";
 import { type Names, NIL, NOBODY } from "./names.ts";
+import type { MessageKey, Receipts } from "./receipts.ts";
 
 const NOTHING = EMPTY_TUPLE;
 
@@ -45,7 +57,9 @@ export const EVENT_FIELDS = [...Object.keys(FIELDS), ...VARIABLES].sort();
 const EVENT = recordShape(EVENT_FIELDS);
 const EMPTY_EVENT = EVENT_FIELDS.map((name): Value => Reflect.get(FIELDS, name) ?? NOTHING);
 const FIELD_POSITIONS = EVENT_FIELDS.map((name, position) => [name, position]);
-const AT: Readonly<Record<keyof typeof FIELDS, number>> = Object.fromEntries(FIELD_POSITIONS);
+/** The position of each field. */
+export const AT: Readonly<Record<keyof typeof FIELDS | TraceVariable, number>> =
+  Object.fromEntries(FIELD_POSITIONS);
 const CHANGES = new Map(
   VARIABLES.map((name) => [`${name}`, { ...VARIABLE[name], position: EVENT_FIELDS.indexOf(name) }]),
 );
@@ -56,10 +70,7 @@ const CHANGES = new Map(
  * characters.
  */
 const ACTION_INFO = new Map(
-  ACTIONS.map((action) => {
-    const { receives } = ACTION[action];
-    return [action, { action, receives, hasPeer: messageToPeer(action) !== null }];
-  }),
+  ACTIONS.map((action) => [action, { action, hasPeer: messageToPeer(action) !== null }]),
 );
 
 /**
@@ -67,12 +78,12 @@ const ACTION_INFO = new Map(
  */
 const BEYOND_ANY_LOG = 2 ** 30;
 
-const ENTRY = recordShape(["command", "term"]);
-const APPLIED = recordShape(["command"]);
-const CONFIGURATION = recordShape(["learners", "newVoters", "voters"]);
+export const ENTRY = recordShape(["command", "term"]);
+export const APPLIED = recordShape(["command"]);
+export const CONFIGURATION = recordShape(["learners", "newVoters", "voters"]);
 
 /** By type, the forms of a message. The form of a refusal is second. */
-const FORMS = new Map(
+export const FORMS = new Map(
   MESSAGES.map((type) => {
     // No trace logs the entries that a snapshot includes.
     const unlogged = type === "InstallSnapshotRequest" ? ["included"] : [];
@@ -101,43 +112,92 @@ export interface MessagesOfEvent {
   readonly kept: readonly Value[];
 }
 
+/** An event as values of the spec, before the network has found the message that it receives. */
+export interface DecodedEvent {
+  /** The trace's name of the server. */
+  readonly server: string;
+  readonly seq: number;
+  readonly action: TraceAction;
+  /** The values of its record. An optional field is an empty sequence, or a sequence of its value. */
+  readonly fields: Value[];
+  received: MessageKey | undefined;
+  sent: readonly Value[];
+  /** The key of each sent message. */
+  keys: readonly MessageKey[];
+}
+
+const NONE: readonly never[] = [];
+
+/** An event without parameters, messages and changes. */
+export function blankEvent(
+  server: string,
+  serverInSpec: string,
+  seq: number,
+  action: TraceAction,
+): DecodedEvent {
+  const fields = EMPTY_EVENT.slice();
+  fields[AT.action] = action;
+  fields[AT.server] = serverInSpec;
+  return { server, seq, action, fields, received: undefined, sent: NONE, keys: NONE };
+}
+
 /**
- * Converts an event to a record of the spec. This runs for every event, so it fills a copy of an
- * array by positions. An optional field is an empty sequence, or a sequence of its one value.
+ * Converts an event to values of the spec.
+ *
+ * @param receipts gives the keys of messages. Without it, they are the ids.
  */
-export function eventRecord(names: Names, event: TraceEvent, messages: MessagesOfEvent): Value {
-  const { received, sent, kept } = messages;
-  const { changed, configuration, applied } = event;
-  const { action = "", receives, hasPeer } = ACTION_INFO.get(event.action) ?? {};
-  const values = EMPTY_EVENT.slice();
-  values[AT.action] = action;
-  values[AT.server] = names.server(event.server);
-  values[AT.command] = names.command(event.command ?? null);
+export function decodeEvent(names: Names, event: TraceEvent, receipts?: Receipts): DecodedEvent {
+  const { server, changed, configuration, applied, received, sent } = event;
+  const { action = event.action, hasPeer } = ACTION_INFO.get(event.action) ?? {};
+  const decoded = blankEvent(server, names.server(server), event.seq, action);
+  const { fields } = decoded;
+  if (received !== undefined) decoded.received = receipts?.keyOf(received) ?? received;
+  if (sent !== undefined) {
+    decoded.sent = sent.map((message) => messageRecord(names, message));
+    decoded.keys = sent.map(({ id }) => receipts?.keyOf(id) ?? id);
+  }
+  fields[AT.command] = names.command(event.command ?? null);
   if (configuration !== undefined) {
     const { learners, newVoters, voters } = configuration;
     const members = [learners, newVoters, voters].map((each) => specValue(names, "servers", each));
-    values[AT.configuration] = tuple([record(CONFIGURATION, members)]);
+    fields[AT.configuration] = tuple([record(CONFIGURATION, members)]);
   }
   if (applied !== undefined)
-    values[AT.applied] = tuple([tuple(applied.map((it) => record(APPLIED, [names.command(it)])))]);
-  values[AT.index] = event.index ?? 0;
-  values[AT.readRound] = event.round ?? 0;
-  if (received !== undefined) values[AT.received] = tuple([received]);
-  else if (receives) values[AT.notSent] = true;
-  values[AT.isLast] = messages.isLast;
-  if (sent.length > 0) values[AT.sent] = setOf(sent);
+    fields[AT.applied] = tuple([tuple(applied.map((it) => record(APPLIED, [names.command(it)])))]);
+  fields[AT.index] = event.index ?? 0;
+  fields[AT.readRound] = event.round ?? 0;
+  if (hasPeer && decoded.sent.length > 0) addPeerParameters(decoded);
+  if (changed !== undefined) addChanges(fields, names, changed);
+  return decoded;
+}
+
+const TYPE = fieldName("type");
+const TO = fieldName("to");
+const PREV_LOG_INDEX = fieldName("prevLogIndex");
+const ENTRIES = fieldName("entries");
+
+/** The parameters of an action that sends to one peer are not logged. Its message shows them. */
+export function addPeerParameters({ action, fields, sent }: DecodedEvent): void {
+  const message = sent[0] as Value;
+  fields[AT.to] = field(message, TO);
+  if (action !== "SendAppendEntries" || field(message, TYPE) !== "AppendEntriesRequest") return;
+  fields[AT.prevLogIndex] = Math.min(field(message, PREV_LOG_INDEX) as number, BEYOND_ANY_LOG);
+  fields[AT.count] = Len(field(message, ENTRIES));
+}
+
+const RECEIVING = new Set(ACTIONS.filter((action) => ACTION[action].receives));
+
+/** The spec's record of an event. It takes over the event's fields, so call it only once for each. */
+export function eventRecord({ action, fields }: DecodedEvent, messages: MessagesOfEvent): Value {
+  const { received, sent, kept } = messages;
+  if (received !== undefined) fields[AT.received] = tuple([received]);
+  else if (RECEIVING.has(action)) fields[AT.notSent] = true;
+  fields[AT.isLast] = messages.isLast;
+  if (sent.length > 0) fields[AT.sent] = setOf(sent);
   // `kept` is a part of `sent`. So at the same length they are equal, and share one set.
   if (kept.length > 0)
-    values[AT.kept] = kept.length === sent.length ? (values[AT.sent] as Value) : setOf(kept);
-  // The parameters of an action that sends to one peer are not logged. Its message shows them.
-  const toPeer = hasPeer ? event.sent?.[0] : undefined;
-  if (toPeer !== undefined) values[AT.to] = names.server(toPeer.to);
-  if (action === "SendAppendEntries" && toPeer?.type === "AppendEntriesRequest") {
-    values[AT.prevLogIndex] = Math.min(toPeer.prevLogIndex, BEYOND_ANY_LOG);
-    values[AT.count] = toPeer.entries.length;
-  }
-  if (changed !== undefined) addChanges(values, names, changed);
-  return record(EVENT, values);
+    fields[AT.kept] = kept.length === sent.length ? (fields[AT.sent] as Value) : setOf(kept);
+  return record(EVENT, fields);
 }
 
 /** Writes the changed variables into the values of an event's record. */
@@ -157,7 +217,7 @@ function addChanges(values: Value[], names: Names, changed: TraceChanges): void 
 }
 
 /** Converts a message to a record of the spec. The spec has no message ids. */
-export function messageRecord(names: Names, message: TraceMessage): Value {
+function messageRecord(names: Names, message: TraceMessage): Value {
   const isRefusal = "success" in message && !message.success;
   const form = FORMS.get(message.type)?.[isRefusal ? 1 : 0];
   const { blank, fields, shape } = form as NonNullable<typeof form>;
@@ -186,9 +246,18 @@ const SHAPES = new Map<string, ReturnType<typeof recordShape>>();
 /** Indexes by peer, as an optional record with the spec's names of the peers. */
 function indexesOf(names: Names, indexes: Readonly<Record<string, number>>): Value {
   const peers = Object.keys(indexes).map((peer) => names.server(peer));
-  if (peers.length === 0) return NOTHING;
+  // To the spec, any empty sequence is no value. This one shows that the line has the variable.
+  if (peers.length === 0) return tuple([]);
+  return tuple([record(shapeOfPeers(peers), Object.values(indexes))]);
+}
+
+/** The shape of a record with a field for each of these peers. */
+export function shapeOfPeers(peers: readonly string[]): ReturnType<typeof recordShape> {
   const key = peers.length === 1 ? (peers[0] ?? "") : peers.join();
-  const shape = SHAPES.get(key) ?? recordShape(peers);
-  if (SHAPES.size < MAX_SHAPES) SHAPES.set(key, shape);
-  return tuple([record(shape, Object.values(indexes))]);
+  let shape = SHAPES.get(key);
+  if (shape === undefined) {
+    shape = recordShape(peers);
+    if (SHAPES.size < MAX_SHAPES) SHAPES.set(key, shape);
+  }
+  return shape;
 }

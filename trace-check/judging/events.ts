@@ -1,17 +1,26 @@
 /** Finds the message that an event receives, and which of its sent messages are received later. */
 import { equal } from "../../src/tla/engine/runtime.ts";
-import type { Value } from "../../src/tla/engine/values.ts";
-import type { TraceEvent, TraceMessage } from "../../src/trace/format.ts";
-import { eventRecord, type MessagesOfEvent, messageRecord } from "./event-records.ts";
+import { FunctionValue, type Value } from "../../src/tla/engine/values.ts";
+import type { TraceEvent } from "../../src/trace/format.ts";
+import {
+  type DecodedEvent,
+  decodeEvent,
+  eventRecord,
+  type MessagesOfEvent,
+} from "./event-records.ts";
 import type { Names } from "./names.ts";
-import { Receipts } from "./receipts.ts";
+import { type MessageKey, Receipts } from "./receipts.ts";
 
 /** The content that equal messages share, and how many receipts of it are still to come. */
 interface MessageContent {
   readonly value: Value;
   readonly hash: number;
   outstanding: number;
+  /** The next content with the same hash. */
+  next: MessageContent | undefined;
 }
+
+const NONE: readonly Value[] = [];
 
 /** In V8, a Map with many deletions keeps its old tables in memory. So it is copied regularly. */
 const EVENTS_PER_MAP = 1024;
@@ -20,15 +29,13 @@ const EVENTS_PER_ITEM = 8;
 
 /** Takes events one after the other. It holds only the messages that are still to be received. */
 export class Network {
-  readonly #names: Names;
   readonly #receipts: Receipts | undefined;
-  #byId = new Map<string, { readonly content: MessageContent; outstanding: number }>();
-  #byHash = new Map<number, readonly MessageContent[]>();
+  #byId = new Map<MessageKey, { readonly content: MessageContent; outstanding: number }>();
+  #byHash = new Map<number, MessageContent>();
   #eventsSinceCopy = 0;
 
   /** @param receipts the counts for the whole trace. Without them, every message is kept. */
-  constructor(names: Names, receipts?: Receipts) {
-    this.#names = names;
+  constructor(receipts?: Receipts) {
     this.#receipts = receipts;
   }
 
@@ -36,7 +43,7 @@ export class Network {
    * Finds the message that an event receives, and keeps those of its sent messages that are
    * received later.
    */
-  take(event: TraceEvent): MessagesOfEvent {
+  take(event: DecodedEvent): MessagesOfEvent {
     this.#eventsSinceCopy++;
     if (this.#eventsSinceCopy > EVENTS_PER_MAP + EVENTS_PER_ITEM * this.#byId.size) {
       this.#byId = new Map(this.#byId);
@@ -46,13 +53,14 @@ export class Network {
     const content = event.received === undefined ? undefined : this.#receive(event.received);
     // This must come before the sends. One with the same content would raise the count again.
     const isLast = content?.outstanding === 0;
-    const sent: Value[] = [];
-    const kept: Value[] = [];
-    for (const message of event.sent ?? []) {
-      const value = messageRecord(this.#names, message);
-      sent.push(value);
-      const outstanding = this.#receipts?.count(message.id) ?? Number.POSITIVE_INFINITY;
-      if (outstanding > 0) kept.push(this.#send(message, value, outstanding));
+    const { sent, keys } = event;
+    let kept = NONE;
+    for (let number = 0; number < sent.length; number++) {
+      const key = keys[number] as MessageKey;
+      const outstanding = this.#receipts?.count(key) ?? Number.POSITIVE_INFINITY;
+      if (outstanding === 0) continue;
+      const value = this.#send(key, sent[number] as Value, outstanding);
+      kept = kept === NONE ? [value] : [...kept, value];
     }
     return { received: content?.value, isLast, sent, kept };
   }
@@ -61,15 +69,18 @@ export class Network {
    * The content of a message; undefined if nobody sent this id. It is dropped after its last
    * receipt.
    */
-  #receive(id: string): MessageContent | undefined {
+  #receive(id: MessageKey): MessageContent | undefined {
     const message = this.#byId.get(id);
     if (message === undefined) return undefined;
     const { content } = message;
     if (--message.outstanding === 0) this.#byId.delete(id);
     if (--content.outstanding > 0) return content;
-    const bucket = this.#byHash.get(content.hash) ?? [];
-    if (bucket.length === 1) this.#byHash.delete(content.hash);
-    else this.#byHash.set(content.hash, bucket.toSpliced(bucket.indexOf(content), 1));
+    let earlier = this.#byHash.get(content.hash) as MessageContent;
+    if (earlier !== content) {
+      while (earlier.next !== content) earlier = earlier.next as MessageContent;
+      earlier.next = content.next;
+    } else if (content.next === undefined) this.#byHash.delete(content.hash);
+    else this.#byHash.set(content.hash, content.next);
     return content;
   }
 
@@ -77,48 +88,36 @@ export class Network {
    * Keeps a message. To the spec, messages with equal content are one, so they share a value.
    * @param outstanding how many receipts are to come
    */
-  #send(message: TraceMessage, value: Value, outstanding: number): Value {
-    const hash = hashOf(message);
-    const bucket = this.#byHash.get(hash) ?? [];
-    const content = bucket.find((each) => equal(each.value, value)) ?? {
-      value,
-      hash,
-      outstanding: 0,
-    };
-    if (content.outstanding === 0) this.#byHash.set(hash, bucket.concat(content));
+  #send(id: MessageKey, value: Value, outstanding: number): Value {
+    const hash = hashOf(value as FunctionValue);
+    const first = this.#byHash.get(hash);
+    let content = first;
+    while (content !== undefined && !equal(content.value, value)) content = content.next;
+    if (content === undefined) {
+      content = { value, hash, outstanding: 0, next: first };
+      this.#byHash.set(hash, content);
+    }
     content.outstanding += outstanding;
-    this.#byId.set(message.id, { content, outstanding });
+    this.#byId.set(id, { content, outstanding });
     return content.value;
   }
-}
-
-/** The fields that the hash covers. Each type of message has only some of them. */
-interface HashedFields extends Pick<TraceMessage, "from" | "to" | "term"> {
-  readonly prevLogIndex?: number;
-  readonly matchIndex?: number;
-  readonly leaderCommit?: number;
-  readonly round?: number;
-  readonly entries?: readonly unknown[];
 }
 
 /** V8 stores an integer of 30 bits without allocating. */
 const SMALL_INTEGER_MASK = 0x3fffffff;
 
-/** A small hash of the content. Equal messages have the same one. The factors are any primes. */
-function hashOf(message: HashedFields): number {
-  const {
-    from,
-    to,
-    term,
-    prevLogIndex,
-    matchIndex = 0,
-    leaderCommit = 0,
-    round,
-    entries,
-  } = message;
-  const ends = 31 * from.charCodeAt(from.length - 1) + to.charCodeAt(to.length - 1);
-  const index = 31 * (prevLogIndex ?? round ?? ~matchIndex) + (entries?.length ?? 0);
-  return (1021 * (1021 * (1021 * term + ends) + index) + leaderCommit) & SMALL_INTEGER_MASK;
+/** A small hash of a message. Equal messages have the same one. The factor is any prime. */
+function hashOf({ values }: FunctionValue): number {
+  let hash = 0;
+  for (let position = 0; position < values.length; position++) {
+    const value = values[position];
+    let part = 0;
+    if (typeof value === "number") part = value;
+    else if (typeof value === "string") part = value.charCodeAt(value.length - 1);
+    else if (value instanceof FunctionValue) part = value.domain.size;
+    hash = (Math.imul(hash, 1021) + part) & SMALL_INTEGER_MASK;
+  }
+  return hash;
 }
 
 /** The events of a whole trace as records of the spec, by position from 0. */
@@ -128,14 +127,18 @@ export class Events {
   readonly #messages: readonly MessagesOfEvent[];
 
   constructor(events: readonly TraceEvent[], names: Names) {
-    const network = new Network(names, Receipts.of(events));
+    const receipts = Receipts.of(events);
+    const network = new Network(receipts);
     this.#events = events;
     this.#names = names;
-    this.#messages = events.map((event) => network.take(event));
+    this.#messages = events.map((event) => network.take(decodeEvent(names, event, receipts)));
   }
 
   /** @param event replaces the event at this position, and must have the same messages */
   at(position: number, event = this.#events[position] as TraceEvent): Value {
-    return eventRecord(this.#names, event, this.#messages[position] as MessagesOfEvent);
+    return eventRecord(
+      decodeEvent(this.#names, event),
+      this.#messages[position] as MessagesOfEvent,
+    );
   }
 }

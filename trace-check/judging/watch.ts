@@ -13,12 +13,12 @@ import {
   requireEvents,
   type Verdict,
 } from "./engine.ts";
-import { eventRecord } from "./event-records.ts";
+import { type DecodedEvent, decodeEvent, eventRecord } from "./event-records.ts";
 import { Network } from "./events.ts";
 import { Names } from "./names.ts";
 import { plainRows } from "./plain-values.ts";
 import { Receipts } from "./receipts.ts";
-import { divergenceOf } from "./verdict.ts";
+import { divergenceOf, type Refusal } from "./verdict.ts";
 import { type SpecOptions, type TraceToWalk, TraceWalk } from "./walk.ts";
 
 interface WatchOptions extends SpecOptions, Pick<TraceToWalk, "loggedBy"> {
@@ -39,6 +39,7 @@ export class Watch {
   readonly names: Names;
   readonly walk: TraceWalk;
   readonly network: Network;
+  readonly #receipts: Receipts | undefined;
   readonly #name: string;
   readonly #rules: RuleCounts | null;
 
@@ -46,7 +47,8 @@ export class Watch {
     this.#name = name;
     this.#rules = options.rules ?? null;
     this.names = new Names(header.servers);
-    this.network = new Network(this.names, options.receipts);
+    this.#receipts = options.receipts;
+    this.network = new Network(options.receipts);
     this.walk = new TraceWalk({ ...options, name, header }, this.names, options);
     this.now = this.walk.initial();
   }
@@ -58,17 +60,34 @@ export class Watch {
    */
   take(event: TraceEvent): boolean {
     if (this.divergence !== null) return false;
+    const refusal = this.step(this.decode(event));
+    if (refusal !== null)
+      this.divergence = divergenceOf(refusal, event, this.events - 1, this.names);
+    return refusal === null;
+  }
+
+  decode(event: TraceEvent): DecodedEvent {
+    return decodeEvent(this.names, event, this.#receipts);
+  }
+
+  /**
+   * The same as `take`, but it only says why the spec rejects the event. Null if it does not. After a
+   * refusal, do not use the watch again.
+   *
+   * @throws EngineError
+   */
+  step(event: DecodedEvent): Refusal | null {
     const { names, walk, now } = this;
     try {
-      const record = eventRecord(names, event, this.network.take(event));
+      const record = eventRecord(event, this.network.take(event));
       const step = walk.step(now, record);
-      const position = this.events++;
-      if ("kind" in step) this.divergence = divergenceOf(step, event, position, names);
-      else this.now = step.after;
-      if (this.divergence !== null || this.#rules === null) return this.divergence === null;
+      this.events++;
+      if ("kind" in step) return step;
+      this.now = step.after;
+      if (this.#rules === null) return null;
       const rows = walk.on(record).RuleAnswers(now, this.now, record, names.server(event.server));
       addAnswers(this.#rules, plainRows(rows));
-      return true;
+      return null;
     } catch (error) {
       if (!(error instanceof EvaluationError || error instanceof RefusedError)) throw error;
       const problem = `the compiled spec has no value on ${this.#name}, saying:\n${error.message}`;

@@ -13,8 +13,11 @@ export class UnreadValues {
 
   /** Counts a part of a line as unread. */
   add(kind: string, value: unknown): void {
-    if (value === undefined) return;
-    this.#counts.set(kind, (this.#counts.get(kind) ?? 0) + valuesIn(value));
+    if (value !== undefined) this.addCount(kind, valuesIn(value));
+  }
+
+  addCount(kind: string, count: number): void {
+    this.#counts.set(kind, (this.#counts.get(kind) ?? 0) + count);
   }
 
   get unread(): readonly Unread[] {

@@ -11,6 +11,11 @@ export interface StepLine extends FileLocation, Pick<TraceEvent, "server"> {
   readonly events: readonly TraceEvent[];
 }
 
+/** What the order of an execution depends on. */
+interface OrderedLine extends FileLocation, Pick<TraceEvent, "server"> {
+  readonly events: readonly { readonly seq: number; readonly received?: string | undefined }[];
+}
+
 /** A header, and where it is written. */
 type WithHeader<Header> = FileLocation & { readonly header: Header };
 
@@ -50,7 +55,9 @@ export function requireSame<Header>(
  *
  * @throws TraceFormatError
  */
-export function executionOf(files: readonly WithHeader<TraceHeader>[]) {
+export function executionOf<Line extends OrderedLine = StepLine>(
+  files: readonly WithHeader<TraceHeader>[],
+) {
   const first = files[0] as WithHeader<TraceHeader>;
   const { servers, execution } = first.header;
   const name = `execution ${execution}`;
@@ -67,7 +74,7 @@ export function executionOf(files: readonly WithHeader<TraceHeader>[]) {
   );
   const loggedBy = new Map(headers.map(({ server = "", variables }) => [server, variables]));
   const missing = servers.filter((server) => !loggedBy.has(server));
-  const order = orderOfSteps(name, servers, missing);
+  const order = orderOfSteps<Line>(name, servers, missing);
   const notes = missing.map(
     (server) =>
       `${name}: there is no file of ${server}, and no other server received a message from it`,
@@ -80,9 +87,13 @@ export function executionOf(files: readonly WithHeader<TraceHeader>[]) {
  *
  * @param missing the servers without a file. A message from one of them is an error.
  */
-function orderOfSteps(name: string, servers: readonly string[], missing: readonly string[]) {
+function orderOfSteps<Line extends OrderedLine>(
+  name: string,
+  servers: readonly string[],
+  missing: readonly string[],
+) {
   const reached = new Map<string, number>();
-  return new CausalOrder<StepLine>({
+  return new CausalOrder<Line>({
     rankOf: ({ server }) => servers.indexOf(server),
     taken: ({ server, events }) => reached.set(server, events.at(-1)?.seq ?? 0),
     waitOf(line) {

@@ -7,7 +7,7 @@
  */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { judgeSteps, openSteps, Receipts, sectionsOf } from "../../../trace-check/index.ts";
+import { decodeExactSteps, judgeExactSteps } from "../../../trace-check/index.ts";
 import { secondsOfParsing, startCpuClock } from "./measuring.ts";
 
 /** The CPU seconds of each run. */
@@ -23,17 +23,13 @@ export interface CheckTimings {
 
 async function checkAll(files: readonly string[]): Promise<void> {
   for (const file of files) {
-    const counts = await judgeSteps(await sectionsOf({ file }), null);
+    const counts = await judgeExactSteps([{ file }], { rules: null });
     if (counts === null) throw new Error(`${file} is not valid: nothing was measured`);
   }
 }
 
 async function readAll(files: readonly string[]): Promise<void> {
-  for (const file of files) {
-    const sections = await sectionsOf({ file });
-    await Receipts.in(sections);
-    await openSteps(sections).read(() => true);
-  }
+  for (const file of files) await decodeExactSteps({ file });
 }
 
 async function secondsOf(work: () => Promise<void>): Promise<number> {

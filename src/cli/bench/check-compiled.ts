@@ -67,7 +67,7 @@ export async function measureFiles(bench: Bench) {
   const figures = [
     ...[three, five, shortest, short, long, longest, growing].map(({ speed }) => speed),
     figure("compiled: an event of 1,000,000 by one of 1,000 a trace", byLength, "times", {
-      most: 1.2,
+      most: 1.3,
     }),
     figure("compiled: memory for a trace of 1,000,000 events", longest.peak, "MiB", { most: 300 }),
     figure(
@@ -76,7 +76,7 @@ export async function measureFiles(bench: Bench) {
       "events a CPU s",
     ),
     figure("JSON.parse alone on the same lines", three.parsed, "events a CPU s"),
-    figure("file to verdict by JSON.parse alone", three.byParsing, "times"),
+    figure("file to verdict by JSON.parse alone", three.byParsing, "times", { least: 0.2 }),
     figure("the same, 3 servers, clients that ask all the time", growing.byParsing, "times"),
   ];
   return { figures, eventsPerSecond: three.speed.value };

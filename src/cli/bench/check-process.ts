@@ -28,7 +28,7 @@ export async function measureProcess(bench: Bench): Promise<readonly Figure[]> {
     .filter((name) => name.endsWith(".ndjson"))
     .map((name) => join(folder, name));
   const ways = {
-    checking: () => cpuSecondsOf(["check", folder, "--engine", "compiled", "--workers", "1"]),
+    checking: () => cpuSecondsOf(["check", folder, "--workers", "1"]),
     parsing: async () => secondsOfParsing(files),
   };
   const { checking = [], parsing = [] } = await alternating(bench, "lockstep check", ways, (way) =>
@@ -41,6 +41,7 @@ export async function measureProcess(bench: Bench): Promise<readonly Figure[]> {
       "whole process: its speed relative to JSON.parse alone",
       medianRatio(parsing, checking),
       "times",
+      { least: 0.06 },
     ),
   ];
 }

@@ -26,10 +26,9 @@ export type Format = (typeof FORMATS)[number];
 const SOURCES = ["etcd-raft"] as const;
 
 export const CHECK_OPTIONS = {
-  "engine tlc|compiled|both": `TLC, the TLA+ model checker (the default with Java); the spec
-    compiled to JavaScript (needs no Java; the default of lockstep.mjs); or both, which must agree`,
-  "from etcd-raft": `read the traces that etcd-io/raft writes when it is built with_tla; the
-    compiled engine is the default for them`,
+  "engine compiled|tlc|both": `the spec compiled to JavaScript (the default); TLC, the TLA+ model
+    checker, which needs Java and is much slower; or both, which must agree`,
+  "from etcd-raft": "read the traces that etcd-io/raft writes when it is built with_tla",
   strict: "fail also where a trace by handler differs safely from the paper",
   "allow RULE...": `count where RULE is false in a wire trace or a trace by handler, and go on. The
     proof then does not cover the verdict. The outcome is always judged`,
@@ -96,8 +95,7 @@ export function parseCheckArguments(args: readonly string[]) {
     refuseWithCertificate(values.certificate, values.resume, fileReports);
   return {
     paths: positionals,
-    /** Null if none is named. */
-    engine: values.engine === undefined ? null : oneOf("--engine", values.engine, ENGINES),
+    engine: oneOf("--engine", values.engine ?? "compiled", ENGINES),
     strict: values.strict,
     allow: allowOption(values.allow),
     read,

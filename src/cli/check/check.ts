@@ -35,7 +35,7 @@ import {
   parseCheckArguments,
 } from "./arguments.ts";
 import { certificateWriter } from "./certificate.ts";
-import { defaultEngine, engineNamed, styleOf } from "./engine.ts";
+import { engineNamed, styleOf } from "./engine.ts";
 import { HISTORY_OPTION, judgeHistoryFile, namesHistory } from "./history.ts";
 import { minimalWriter } from "./minimal.ts";
 import { explorerReport, openAddress, temporaryReportPath } from "./open.ts";
@@ -79,8 +79,8 @@ The verdict is PASSED if each trace has a certificate, and FAILED if a rule is b
 UNCERTIFIED if no rule is broken and no certificate was found.
 
 Exit codes: 0 PASSED or UNCERTIFIED; 1 a trace diverges, or the required coverage or certificate is
-missing; 2 a trace is malformed, a path is missing or a folder has no trace; 3 there is no Java or
-no TLC (--engine compiled needs neither), or Lockstep itself failed on a trace.
+missing; 2 a trace is malformed, a path is missing or a folder has no trace; 3 --engine tlc or
+both finds no Java or no TLC, or Lockstep itself failed on a trace.
 `;
 
 export const checkCommand: Command = {
@@ -136,7 +136,7 @@ async function checkAndReport(
     }
     judged = await judge(options, reports, io, files);
   } catch (error) {
-    const stopped = stoppedResult(options.engine ?? "none", firstPath, messageOf(error));
+    const stopped = stoppedResult(options.engine, firstPath, messageOf(error));
     // `dispatch` prints the error as text, and as the document of --json.
     // The first report is the one for standard output, so it is skipped in those cases.
     const isPrintedByDispatch = format === "text" || options.isJson;
@@ -177,14 +177,12 @@ async function judge(
   io: CommandIo,
   reportFiles: ReportFiles,
 ): Promise<ResumedResult> {
-  const { countRules, strict, allow, read, from } = options;
-  const engine = options.engine ?? (from === null ? await defaultEngine(io) : "compiled");
+  const { countRules, strict, allow, read, engine } = options;
   const check: CheckOptions = {
     strict,
     allow,
     read,
     engine: engineNamed(engine, options.workers, io),
-    isDefaultEngine: options.engine === null,
     countRules: options.countRules,
     ...(options.from === null ? {} : { from: options.from }),
     ...(options.minimiseInto === null ? {} : { minimise: minimalWriter(options.minimiseInto, io) }),

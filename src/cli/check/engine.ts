@@ -11,23 +11,9 @@ import {
   type Style,
 } from "../../../trace-check/index.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
-import { SINGLE_FILE } from "../../support/single-file.ts";
-import { locateJava } from "../../tla/setup/java.ts";
 import type { CommandIo } from "../command.ts";
 import { styled } from "../io.ts";
 import type { EngineName } from "../options.ts";
-
-/**
- * TLC, or the compiled spec if there is no Java. The single file always takes the compiled spec, so
- * that it downloads nothing unless it is asked to.
- */
-export async function defaultEngine(io: CommandIo): Promise<EngineName> {
-  if (SINGLE_FILE !== null) return "compiled";
-  return await locateJava(io.env).then(
-    () => "tlc",
-    () => "compiled",
-  );
-}
 
 /** @param workers how many threads check files at once, if the engine supports that */
 export function engineNamed(name: EngineName, workers: number, io: CommandIo): Engine {

@@ -27,7 +27,7 @@ ${optionsHelp(RUN_OPTIONS)}
 Examples:
   lockstep cluster --seconds 5
   lockstep cluster --servers 5 --seconds 60 --chaos
-  lockstep cluster --chaos --seed 42 --out run && lockstep check --engine compiled run
+  lockstep cluster --chaos --seed 42 --out run && lockstep check run
 
 Exit codes: 0 everything holds; 1 a step diverges from the spec, the history is not linearizable,
 acknowledged data was lost, or the cluster did not serve; 2 bad usage; 3 the machine lacks
@@ -52,7 +52,7 @@ export const clusterCommand: Command = {
     report(
       `running ${counted(servers, "server")} for ${seconds} s, seed ${seed}; everything is written to ${folder}`,
     );
-    const checkCommand = `lockstep check --engine compiled ${folder}`;
+    const checkCommand = `lockstep check ${folder}`;
     const announceFolder = (): void =>
       report(
         `the run was not finished; ${folder} has what was recorded, and ${checkCommand} checks its steps`,

@@ -62,7 +62,7 @@ export function summaryText(run: JudgedRun, io: CommandIo): string {
     "",
     ...(options.chaos ? ["Faults during the run", faultTable(result), ""] : []),
     ...clientLines(result),
-    `${options.folder} has the traces (lockstep check --engine compiled ${options.folder}), the clients'`,
+    `${options.folder} has the traces (lockstep check ${options.folder}), the clients'`,
     "view (history.jsonl), the faults (chaos.jsonl), and the disks and logs of the servers.",
     ...(verdict === "holds"
       ? []

@@ -107,9 +107,7 @@ describe("lockstep cluster", () => {
       expect(stderr).toContain(`everything is written to ${out}\n`);
       if (signals.length < 2) return;
       expect(stderr).toContain("interrupted: what was recorded is checked");
-      expect(stderr).toContain(
-        `${out} has what was recorded, and lockstep check --engine compiled ${out} `,
-      );
+      expect(stderr).toContain(`${out} has what was recorded, and lockstep check ${out} `);
     },
   );
 });
