@@ -22,14 +22,9 @@ Usage: lockstep doctor [--json]
 
 Needed: Node (20.19, 22.12 or newer), Java (11 or newer), TLC (downloaded when it is first needed).
 Optional: javac (part of a JDK), with which TLC reads traces faster; Go, for the comparison with
-<<<<<<< HEAD
 etcd's raft in lockstep bench core; z3, for lockstep prove (downloaded when it is first needed);
 git, to work on lockstep itself.
-lockstep check --engine compiled needs only Node.
-=======
-etcd's raft in lockstep bench core; z3, for lockstep prove; git, to work on lockstep itself.
 lockstep check needs only Node.
->>>>>>> 74232756 (Check traces with the compiled engine by default, and in one pass)
 
 Environment variables of all commands:
   TLA2TOOLS_JAR              another jar of TLC
