@@ -60,6 +60,7 @@ const OPTIONS = {
     members measures before it replaces a server (10)`,
   "megabytes N": "the size of the state that members copies to the new server (1000, at most 4000)",
   "samples FILE": "write the samples of hour, one every ten seconds, as CSV",
+  "examples FOLDER": "a clone of github.com/tlaplus/Examples: explore takes five of its models too",
   small: `a hundredth of the work of core, sim, check, explore and restart: it shows that they run,
     and the figures mean nothing`,
   list: "list the benchmarks, and run none",
@@ -102,6 +103,7 @@ export const benchCommand: Command = {
       megabytes: integerOption("--megabytes", values.megabytes, 1, 4000),
       isSmall: values.small,
       samplesFile: values.samples,
+      examplesFolder: values.examples,
     };
     const benchmarks = select(positionals, values.list);
     if (values.list) {

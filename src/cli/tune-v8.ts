@@ -18,6 +18,14 @@ export function tuneV8(): void {
     setFlagsFromString("--max-inlined-bytecode-size-cumulative=50");
 }
 
+/** Tunes V8 for a search of the compiled engine. Call it before a module of TLA+ is parsed. */
+export function tuneForSearch(): void {
+  // The parser's WebAssembly is done before its optimised code is, which takes a second to make.
+  setFlagsFromString("--no-wasm-dynamic-tiering");
+  setFlagsFromString("--no-wasm-tier-up");
+  setFlagsFromString("--no-parallel-scavenge");
+}
+
 let collect: ((options: { type: "minor" }) => void) | undefined;
 
 /**

@@ -34,8 +34,10 @@ export const COMMON_OPTIONS = {
     JavaScript, which refuses what it does not cover, such as liveness, and needs Java only to read
     rare syntax, such as proofs; or, for a model of your own, both, which must agree`,
   "size smoke|full|deep": "the models of this size: seconds, minutes, hours (smoke)",
-  "workers N": `how many threads TLC works with (one a core; models whose figures hold at one worker
-    are run with one)`,
+  "workers N": `how many threads work (one a core; TLC has one for a model of your own, and for a
+    model whose figures hold only at one worker)`,
+  "memory MB": `the most memory for the compiled engine, which stops there and says how far it got
+    (85 % of the machine's)`,
   distributed: `TLC's distributed mode: a server, and --workers processes that work for it; for
     models that have invariants only, any other is refused`,
   "listen HOST": "the same, for workers on other machines too, which reach this one by HOST",
@@ -60,8 +62,10 @@ export function parseModelArguments(args: readonly string[]) {
   };
   const engine = oneOf("--engine", values.engine ?? "tlc", ENGINES);
   if (engine !== "tlc") {
-    const why = "needs TLC: the compiled engine explores a model in one thread, in memory";
-    refuse(["workers", ...LONG_RUN_OPTIONS, "simulate"], why);
+    const why = "needs TLC: the compiled engine explores a model in one process, in memory";
+    refuse([...LONG_RUN_OPTIONS, "simulate"], why);
+  } else {
+    refuse(["memory"], "needs --engine compiled: TLC keeps its states on disk");
   }
   if (values.format !== undefined) oneOf("--format", values.format, ["itf"]);
   if (positionals.some(isModelFile)) {
@@ -89,6 +93,7 @@ export function parseModelArguments(args: readonly string[]) {
     names: positionals,
     size: values.size === undefined ? undefined : oneOf("--size", values.size, SIZES),
     workers: integerOption("--workers", values.workers, 1, 9999),
+    megabytes: integerOption("--memory", values.memory, 1, 99_999_999),
     list: values.list,
     json: values.json,
     /** The host name under which workers reach the server. Null unless the run is distributed. */

@@ -1,5 +1,6 @@
 /** `lockstep model --engine compiled`: the models on the engine that needs no Java. */
 
+import { availableParallelism } from "node:os";
 import { endingAtSignal } from "../../support/exit-on-signals.ts";
 import { RefusedError } from "../../tla/engine/errors.ts";
 import {
@@ -23,21 +24,23 @@ export interface LeftOut {
 }
 
 /**
- * Explores the models one after the other, each in this thread.
+ * Explores the models one after the other.
  *
  * @throws CommandError if the engine refuses a model that the user named
  */
 export async function* compiledVerdicts(
   models: readonly Model[],
-  { names }: ModelArguments,
+  { names, workers = availableParallelism(), megabytes }: ModelArguments,
   io: CommandIo,
 ): AsyncGenerator<CompiledVerdict | LeftOut> {
   const compiler = new ModelCompiler((why) => locateChecker(io, whySany(why)));
   for (const model of models) {
     try {
       const spec = await compiler.compile(model);
-      const onProgress = modelProgressReporter(model, 1, io);
-      yield await endingAtSignal(() => exploreModel(model, spec, { onProgress }));
+      const onProgress = modelProgressReporter(model, workers, io);
+      yield await endingAtSignal(() =>
+        exploreModel(model, spec, { onProgress, workers, megabytes }),
+      );
     } catch (error) {
       if (error instanceof MistakeError) throw badInput(mistakeReport(error, specFolders()));
       if (!(error instanceof RefusedError)) throw error;

@@ -1,6 +1,7 @@
 /**
  * `lockstep model FILE.cfg`: checks a custom model, which is one that the manifest does not list.
  */
+import { availableParallelism } from "node:os";
 import { adviceOn } from "../../tla/model-check/custom/advice.ts";
 import { findCustomModel, NoModelError } from "../../tla/model-check/custom/find-model.ts";
 import { itfOf } from "../../tla/model-check/custom/itf.ts";
@@ -27,14 +28,16 @@ export async function checkCustomModel(options: ModelArguments, io: CommandIo): 
   const verdicts: CustomVerdict[] = [];
   let printed: readonly PrintedState[] = [];
   for (const engine of engines) {
-    const workers = options.workers ?? 1;
+    // With several workers, TLC's counterexample changes from run to run. That of the other does not.
+    const workers = options.workers ?? (engine === "tlc" ? 1 : availableParallelism());
+    const { megabytes } = options;
     const onProgress = modelProgressReporter(custom.model, workers, io);
     // Only a simulation writes its behaviours, and only if --out is given.
     const behavioursFolder = options.simulate === null ? undefined : (options.out ?? undefined);
     const onPrint = (line: string) => io.stderr(`${line}\n`);
     const searched = await searchCustomModel(
       custom,
-      { engine, workers, onProgress, onPrint, behaviours: behavioursFolder },
+      { engine, workers, megabytes, onProgress, onPrint, behaviours: behavioursFolder },
       io,
     );
     const isFirst = verdicts.length === 0;

@@ -18,6 +18,7 @@ import { jsonText } from "../io.ts";
 import { optionsHelp } from "../option-table.ts";
 import { outFolder } from "../out-folder.ts";
 import { counted, duration } from "../progress.ts";
+import { tuneForSearch } from "../tune-v8.ts";
 import {
   COMMON_OPTIONS,
   CUSTOM_MODEL_OPTIONS,
@@ -64,7 +65,7 @@ Examples:
   lockstep model MyModel.cfg --expect violated:ElectionSafety
 
 Exit codes: 0 every model has the expected result; 1 one has another result; 2 bad usage, an invalid
-spec, or a model that the chosen engine refuses; 3 there is no Java or no TLC.
+spec, or a model that the chosen engine refuses; 3 there is no Java or no TLC, or memory ran out.
 `;
 
 export const modelCommand: Command = {
@@ -77,6 +78,7 @@ export const modelCommand: Command = {
   run: async (args, io) => {
     const options = parseModelArguments(args);
     if (options.newModel !== null) return createModel(options.newModel, io);
+    if (options.engine !== "tlc") tuneForSearch();
     if (options.names.some(isModelFile)) return await checkCustomModel(options, io);
     const models = selectModels(options);
     if (options.list) {

@@ -42,6 +42,8 @@ interface SearchOptions
   extends Pick<TlcRun, "workers" | "behaviours" | "timeoutSeconds" | "onPrint"> {
   readonly engine: SearchEngine;
   readonly onProgress: (progress: TlcProgress) => void;
+  /** The most memory for the compiled engine. */
+  readonly megabytes?: number | undefined;
 }
 
 /** @throws CommandError if the spec is invalid, or the compiled engine refuses it */

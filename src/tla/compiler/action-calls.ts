@@ -33,6 +33,7 @@ import {
   type Expression,
   type Id,
   operandAt,
+  refuse,
 } from "./tree.ts";
 import { showType, type Type } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
@@ -85,7 +86,10 @@ export class ActionCalls {
   /** The statement that records which action starts. The enclosing definition gives the name. */
   actionStart(): string {
     this.actions.add(this.#currentDefinition);
-    return `R.currentStep.action = ${JSON.stringify(this.#currentDefinition)};`;
+    const name = JSON.stringify(this.#currentDefinition);
+    const { output, sites } = this.#writer;
+    if (sites === null) return `R.currentStep.action = ${name};`;
+    return `T.start(${output.constant("action", `T.numberOfAction(${name})`)});`;
   }
 
   /**
@@ -177,6 +181,7 @@ export class ActionCalls {
       const target = targetState(context);
       const ofTarget = output.arrow([target], () => value().js);
       if (operand.kind === "operator") return code(ofTarget);
+      if (this.#writer.sites !== null) refuse("a cached copy of the next state", operand.place);
       return code(`(${ofTarget})(R.assignedSoFar(${target}))`);
     };
     // `R.lazy` would not do: it could keep a value of x' after the search has backtracked.

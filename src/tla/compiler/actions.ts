@@ -135,7 +135,9 @@ export class Actions {
         );
       case "or":
         return this.#branches(operands.length, then, (next) =>
-          operands.map((operand) => this.write(operand, context, extent, next)).join("\n"),
+          operands
+            .map((operand) => this.#alternative(() => this.write(operand, context, extent, next)))
+            .join("\n"),
         );
       case "implication":
         return this.#implication(expression, context, then);
@@ -195,28 +197,42 @@ export class Actions {
    * disjunct.
    */
   #writeLaterConjunct(operand: Argument, context: Context, then: Then): string {
-    const { analysis, output } = this.#writer;
+    const { analysis, sites } = this.#writer;
     if (!this.#isExploring || !analysis.hasBranches(operand))
       return this.write(operand, context, "part", then);
     // Which variables have values depends on the branches that the search took. So the code has the
     // conjunct in both forms, tested and split, and chooses one when it runs.
-    const name = output.fresh("following");
-    const following = output.block(then);
+    const { declaration, call } = this.#following(then);
     const state = context.isInitial ? "now" : "after";
-    const isComplete = analysis.variables.map((each) => `${state}.${each} !== undefined`);
+    const isComplete =
+      sites === null
+        ? analysis.variables.map((each) => `${state}.${each} !== undefined`).join(" && ")
+        : "T.isComplete()";
     const truth = this.#writer.truth(operand, context);
     return [
       "{",
-      `  const ${name} = () => {`,
-      indent(indent(following)),
-      "  };",
-      `  if (${isComplete.join(" && ")}) {`,
-      `    if (${truth}) ${name}();`,
+      indent(declaration),
+      `  if (${isComplete}) {`,
+      `    if (${truth}) ${call}`,
       "  } else {",
-      indent(indent(this.write(operand, context, "part", () => `${name}();`))),
+      indent(indent(this.write(operand, context, "part", () => call))),
       "  }",
       "}",
     ].join("\n");
+  }
+
+  /** The rest of an action as a local function: its declaration, and a statement that calls it. */
+  #following(then: Then): { readonly declaration: string; readonly call: string } {
+    const { output, sites } = this.#writer;
+    if (sites !== null) return { declaration: "", call: sites.following(then) };
+    const name = output.fresh("following");
+    const declaration = `const ${name} = () => {\n${indent(output.block(then))}\n};`;
+    return { declaration, call: `${name}();` };
+  }
+
+  /** One of several ways in which an action goes on. Cached code caches each by itself. */
+  #alternative(write: () => string): string {
+    return this.#writer.sites?.partOfAction(write) ?? write();
   }
 
   /**
@@ -227,6 +243,8 @@ export class Actions {
    * @param write must end each branch with `next`, in place of `then`
    */
   #branches(count: number, then: Then, write: (next: Then) => string): string {
+    const call = this.#writer.sites?.following(then);
+    if (call !== undefined) return write(() => call);
     const following = this.#writer.output.block(then);
     if (count < 2 || following.length < MAX_REPEATED_LENGTH) {
       // `Output.block` puts a `let` first if the text has temporaries. Two copies in one scope
@@ -292,7 +310,8 @@ export class Actions {
     const start = startsAction ? `${this.calls.actionStart()}\n` : "";
     // The loops are wrapped around the body from the innermost outwards. The body is written inside
     // `block`, so that each element gets new temporaries: see `Output.temporary`.
-    let write = () => this.write(body, inner, splitsActions ? "actions" : "part", then);
+    let write = () =>
+      this.#alternative(() => this.write(body, inner, splitsActions ? "actions" : "part", then));
     for (const { name, domain } of [...loops].reverse()) {
       const within = write;
       write = () => {
@@ -346,7 +365,7 @@ export class Actions {
   /** JavaScript that lists one set of a quantifier whose body is split. */
   #elements(set: Code, quantifier: Application, context: Context): string {
     const sets = quantifier.bounds.flatMap(({ domain }) => domain ?? []);
-    return `R.enumerated(${this.#assignments.lasting(set.js, sets, context)})`;
+    return this.#assignments.lastingElements(set.js, sets, context);
   }
 
   /** The statements of `laterBounds`, as one text. */

@@ -1,5 +1,6 @@
 /** Compiles the formulas that assign a variable: x' = e, x' \in S, UNCHANGED x. */
 import type { Assigned } from "./assigned.ts";
+import { CachedAssignments } from "./cached-assignments.ts";
 import type { Code } from "./code.ts";
 import type { Conjuncts, Then } from "./conjuncts.ts";
 import { formOf } from "./operators.ts";
@@ -19,11 +20,21 @@ export class Assignments {
   readonly #writer: ExpressionWriter;
   readonly #conjuncts: Conjuncts;
   readonly #assigned: Assigned;
+  /** Null unless the code is to have caches. */
+  readonly #cached: CachedAssignments | null;
 
   constructor(writer: ExpressionWriter, conjuncts: Conjuncts, assigned: Assigned) {
     this.#assigned = assigned;
     this.#writer = writer;
     this.#conjuncts = conjuncts;
+    this.#cached = writer.sites && new CachedAssignments(writer, writer.sites);
+  }
+
+  /** JavaScript that lists a set whose elements later conjuncts use. */
+  lastingElements(set: string, sources: readonly Argument[], context: Context): string {
+    if (this.#cached === null) return `R.enumerated(${this.#lasting(set, sources, context)})`;
+    const readsTarget = sources.some((each) => mayAssign(this.#writer.analysis, each, context));
+    return readsTarget ? `T.settledElements(${set})` : `R.enumerated(${set})`;
   }
 
   /**
@@ -32,7 +43,7 @@ export class Assignments {
    *
    * @param sources the expressions that `js` evaluates
    */
-  lasting(js: string, sources: readonly Argument[], context: Context): string {
+  #lasting(js: string, sources: readonly Argument[], context: Context): string {
     const { analysis, startsFromCopy } = this.#writer;
     if (startsFromCopy || !sources.some((each) => mayAssign(analysis, each, context))) return js;
     const target = targetState(context);
@@ -64,7 +75,7 @@ export class Assignments {
   #rightSide(assignment: Application, context: Context): Pick<Code, "js" | "type"> {
     const right = operandAt(assignment, 1);
     const { js, type } = this.#writer.value(right, context);
-    return { js: this.lasting(js, [right], context), type };
+    return { js: this.#lasting(js, [right], context), type };
   }
 
   /** Fresh names for a variable's old and new value. */
@@ -99,6 +110,15 @@ export class Assignments {
   equation(expression: Application, context: Context, then: Then): string {
     const variable = this.#assignedVariable(operandAt(expression, 0), context);
     if (variable === null) return this.#conjuncts.guard(expression, context, then);
+    if (this.#cached !== null) {
+      const value = { expression: operandAt(expression, 1), context };
+      // The next state has no value yet, so a variable is found by its prime.
+      const isOwn = (operand: Formula): boolean =>
+        !operand.context.isPrimed &&
+        this.#assignedVariable(operand.expression, { ...operand.context, isPrimed: true }) ===
+          variable;
+      return this.#cached.equation(variable, value, isOwn, then);
+    }
     const { js: value, type } = this.#rightSide(expression, context);
     this.#checkType(variable, type, expression);
     const target = `${targetState(context)}.${variable}`;
@@ -122,6 +142,10 @@ export class Assignments {
   membership(expression: Application, context: Context, then: Then): string {
     const variable = this.#assignedVariable(operandAt(expression, 0), context);
     if (variable === null) return this.#conjuncts.guard(expression, context, then);
+    if (this.#cached !== null) {
+      const { js } = this.#writer.value(operandAt(expression, 1), context);
+      return this.#cached.membership(variable, js, then);
+    }
     const target = `${targetState(context)}.${variable}`;
     const [before, after] = this.#names(variable);
     const { js: set, type } = this.#rightSide(expression, context);
@@ -151,6 +175,7 @@ export class Assignments {
     if (variables === null) return this.#conjuncts.guard(unchangedFormula(operand), context, then);
     for (const variable of variables) this.#conjuncts.register(operand, variable, "variable");
     if (variables.length === 0 || this.#setsDirectly(variables, context)) return then();
+    if (this.#cached !== null) return this.#cached.unchanged(variables, then);
     const all = variables.map((variable) => {
       const before = this.#writer.output.fresh(`${variable}Before`);
       return { variable, before, agrees: `R.agree(${before}, now.${variable})` };

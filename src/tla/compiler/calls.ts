@@ -197,6 +197,7 @@ function writeFunction(
   const { names, inner } = nameParameters(writer, definition, scope, types, lazy);
   if (names.length === 0 && states.length === 0)
     return output.memoizedFunction(name, () => writer.value(definition.body, inner));
+  writer.sites?.allow(definition.body);
   const body = output.block(() => {
     const other = alternative(writer, definition, scope, names, types);
     const { js, type } = returnStatements(writer, definition.body, inner);

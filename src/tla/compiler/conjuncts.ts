@@ -45,6 +45,8 @@ export class Conjuncts {
     then: Then,
     truth = this.#writer.truth(expression, context),
   ): string {
+    // Only a search runs cached code, and it reports no guards.
+    if (this.#writer.sites !== null) return `if (${truth}) {\n${indent(then())}\n}`;
     const { values, ...reported } = this.#reported(expression, context);
     const number = this.register(expression, this.#nameOf(expression), "guard", reported);
     const isWaived = `R.failedConjuncts.isOn && R.failedConjuncts.guard(${[number, ...values].join(", ")})`;

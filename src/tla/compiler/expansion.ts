@@ -9,7 +9,7 @@
  * 3. `expandLocal` binds each parameter to its operand, and has the caller write the body.
  */
 import type { Analysis, Reach } from "./analysis.ts";
-import { once } from "./code.ts";
+import { once } from "./once.ts";
 import { instanceOf, isAtomic, isRigid, readsNext } from "./rigidity.ts";
 import { type Binding, bind, type Context, usedIn } from "./scope.ts";
 import {
@@ -94,7 +94,7 @@ export function expandOnce<T>(
   purpose: Purpose,
   write: WriteBody<T>,
 ): { readonly preparations: readonly string[]; readonly body: T } {
-  const { analysis, output } = writer;
+  const { analysis } = writer;
   const primed = analysis.primes.parametersOf(definition.id);
   const preparations: string[] = [];
   const bindings: (readonly [Id, Binding])[] = [];
@@ -122,7 +122,7 @@ export function expandOnce<T>(
     const name = analysis.spec.parameters.get(parameter)?.name ?? "x";
     // An operand that the body may skip could fail, so it waits for its first use.
     const isEager = analysis.evaluation.strictParameters(definition.id).has(parameter);
-    const shared = once(output, name, isEager, () => writer.value(operand, context));
+    const shared = once(writer, name, isEager, () => writer.value(operand, context));
     preparations.push(...shared.preparations);
     const id = writer.freshParameterId();
     bindings.push([id, { kind: "value", value: shared.value }]);

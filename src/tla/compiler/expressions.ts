@@ -11,6 +11,7 @@ import { letValue } from "./lets.ts";
 import type { Output } from "./output.ts";
 import { boundValue, declarationValue } from "./references.ts";
 import { type Context, instantiate } from "./scope.ts";
+import { Sites } from "./sites.ts";
 import { type Application, type Argument, type Definition, type Id, refuse } from "./tree.ts";
 import type { Type } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
@@ -28,6 +29,7 @@ export class Expressions implements ExpressionWriter {
   readonly constantNames: ReadonlyMap<Id, string>;
   readonly declared = new Map<string, Type>();
   readonly startsFromCopy: boolean;
+  readonly sites: Sites | null;
   #freshId = 0;
   /** The definitions that are being inlined, the outermost first. */
   readonly #expanding: Definition[] = [];
@@ -37,8 +39,9 @@ export class Expressions implements ExpressionWriter {
     output: Output,
     constantNames: ReadonlyMap<Id, string>,
     foreign: ReadonlySet<string>,
-    { startsFromCopy }: { startsFromCopy: boolean },
+    { startsFromCopy, isCached }: { startsFromCopy: boolean; isCached?: boolean | undefined },
   ) {
+    this.sites = isCached ? new Sites(output) : null;
     this.startsFromCopy = startsFromCopy;
     this.analysis = analysis;
     this.output = output;
@@ -47,6 +50,11 @@ export class Expressions implements ExpressionWriter {
   }
 
   value(expression: Argument, context: Context): Code {
+    if (this.sites === null) return this.#value(expression, context);
+    return this.sites.expression(expression, () => this.#value(expression, context));
+  }
+
+  #value(expression: Argument, context: Context): Code {
     switch (expression.kind) {
       case "number":
         if (expression.value > MAX_TLC_INTEGER)

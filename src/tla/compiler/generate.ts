@@ -58,6 +58,8 @@ export interface GenerateOptions {
    * current state, and overwrite all of the next state that they are given.
    */
   readonly hasShapes?: boolean;
+  /** Whether to write the code of a search, with caches: see sites.ts. It has no initial states. */
+  readonly isCached?: boolean;
   /** Whether to write TypeScript, with types, and not JavaScript. */
   readonly isTyped?: boolean;
   /** Gives the text of conjuncts, to be included in the compiled spec. */
@@ -120,6 +122,7 @@ class Generator {
     const { foreign, hasShapes = false } = options;
     this.#expressions = new Expressions(analysis, this.#output, names, new Set(foreign), {
       startsFromCopy: hasShapes,
+      isCached: options.isCached,
     });
     if (hasShapes) {
       const { declared } = this.#expressions;

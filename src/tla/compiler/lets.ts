@@ -1,6 +1,7 @@
 /** Compiles LET. Its definitions become JavaScript variables and functions, or are inlined. */
-import { type Code, code, once, withPreparations } from "./code.ts";
+import { type Code, code, withPreparations } from "./code.ts";
 import { unevaluated } from "./lazy-functions.ts";
+import { once } from "./once.ts";
 import { nameParameters } from "./parameters.ts";
 import { isRigid, mayAssign, readsNext } from "./rigidity.ts";
 import { bind, type Context, functionOfTarget, targetState } from "./scope.ts";
@@ -13,7 +14,8 @@ export function returnStatements(
   expression: Expression,
   context: Context,
 ): Code {
-  if (expression.kind !== "let") {
+  // In cached code the whole LET may become a site, so it stays one expression.
+  if (expression.kind !== "let" || writer.sites !== null) {
     const { js, type } = writer.value(expression, context);
     return code(`  return ${js};`, type);
   }
@@ -84,7 +86,7 @@ export function bindDefinitions(
       preparations.push(`${name} = ${localFunction(writer, definition, inner)}`);
       continue;
     }
-    const shared = once(output, definition.name, evaluated.has(id), () =>
+    const shared = once(writer, definition.name, evaluated.has(id), () =>
       unevaluated(writer, definition.body, scope),
     );
     preparations.push(...shared.preparations);

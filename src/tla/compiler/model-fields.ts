@@ -54,8 +54,9 @@ export class ModelFields {
     const ofStepByName = (name: string) =>
       named(name, this.#predicate(["now", "after"], this.formula(name)));
     const assumed = analysis.spec.assumptions.map((expression) => ({ expression, context: TOP }));
+    const isCached = this.#expressions.sites !== null;
     return {
-      init: specified === null ? "null" : this.#init(specified),
+      init: specified === null || isCached ? "null" : this.#init(specified),
       next: specified === null ? "null" : this.#next(specified),
       invariants: list([...invariants, ...ofProperties(({ always }) => always.map(ofState))]),
       initialProperties: list(ofProperties(({ initial }) => initial.map(ofState))),
@@ -148,8 +149,9 @@ export class ModelFields {
       );
     }
     const { expression, context } = step.action;
+    const emit = this.#expressions.sites === null ? "emit(after);" : "emit();";
     const body = this.#output.block(() =>
-      this.#actions.write(expression, context, "actions", () => "emit(after);"),
+      this.#actions.write(expression, context, "actions", () => emit),
     );
     return `(now, after, emit) => {\n${indent(indent(body))}\n  }`;
   }

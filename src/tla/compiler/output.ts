@@ -3,7 +3,7 @@ import type { Type } from "./types.ts";
 
 /** JavaScript's own words, and the fixed names of the generated code. */
 const RESERVED = new Set(
-  "abstract arguments async await boolean break case catch class const continue debugger default delete do else enum eval export extends false finally for function if implements import in instanceof interface let new null of package private protected public return static super switch this throw true try typeof undefined var void while with yield R C H copy now after emit then blank configure constants build state runtime Value".split(
+  "abstract arguments async await boolean break case catch class const continue debugger default delete do else enum eval export extends false finally for function if implements import in instanceof interface let new null of package private protected public return static super switch this throw true try typeof undefined var void while with yield R C H T copy now after emit then blank configure constants build state runtime Value".split(
     " ",
   ),
 );
@@ -45,6 +45,17 @@ function namesIn(js: string): ReadonlySet<string> {
   return new Set(js.match(/"(?:[^"\\]|\\.)*"|\.?[\w$]+/g));
 }
 
+/** Code that may stay where it is, or may become the body of a function. Use it in one way only. */
+export interface Draft {
+  readonly text: string;
+  /** The local names from around it that it uses. */
+  readonly names: readonly string[];
+  /** The text, whose temporaries the enclosing block then declares. */
+  inPlace(): string;
+  /** Statements with the text, after the declarations of its temporaries. */
+  asBody(statements: string): string;
+}
+
 /** Hands out names that are not used yet, and keeps what is generated. */
 export class Output {
   /** Whether to write TypeScript, with types, and not JavaScript. */
@@ -68,6 +79,9 @@ export class Output {
    */
   readonly results = new Map<string, Type>();
 
+  /** The bodies of the module's functions that have parameters, by name. */
+  readonly bodies = new Map<string, string>();
+
   constructor({ isTyped }: { isTyped: boolean }) {
     this.isTyped = isTyped;
   }
@@ -76,6 +90,7 @@ export class Output {
   declaration(name: string, parameters: readonly string[], body: string): string {
     const typed = (each: string) => (this.isTyped ? `${markIfUnused(each, body)}: Value` : each);
     const result = this.isTyped ? ": Value" : "";
+    if (parameters.length > 0) this.bodies.set(name, body);
     return `function ${name}(${parameters.map(typed).join(", ")})${result} {\n${body}\n}`;
   }
 
@@ -117,6 +132,28 @@ export class Output {
     const name = this.global(wanted);
     this.functions.push(this.declaration(name, parameters, indent(body)));
     return `${name}(${parameters.join(", ")})`;
+  }
+
+  /** Writes code of which it is not yet known whether it becomes a function. */
+  draft(write: () => string): Draft {
+    const outer = ["now", "after", "then", "emit", ...this.#local];
+    const around = this.#temporaries;
+    const own: string[] = [];
+    this.#temporaries = own;
+    const text = write();
+    this.#temporaries = around;
+    const used = namesIn(text);
+    const declared = own.filter((name) => used.has(name));
+    return {
+      text,
+      names: outer.filter((name) => used.has(name)),
+      inPlace: () => {
+        around.push(...own);
+        return text;
+      },
+      asBody: (statements) =>
+        declared.length === 0 ? statements : `let ${declared.join(", ")};\n${statements}`,
+    };
   }
 
   /** A fresh local name, similar to `name`. */

@@ -2,6 +2,7 @@
 import { callValue } from "./calls.ts";
 import { atom, type Code, code, withPreparations } from "./code.ts";
 import { unevaluated } from "./lazy-functions.ts";
+import { readOf } from "./paths.ts";
 import { isAtomic } from "./rigidity.ts";
 import { type Context, usedIn } from "./scope.ts";
 import { positionOf, shapeOf } from "./shapes.ts";
@@ -25,6 +26,9 @@ export function functionApplied(
     target.kind === "apply" && target.operator.kind === "definition"
       ? callValue(writer, target.operator.id, target, context)
       : unevaluated(writer, target, context);
+  const { path } = applied;
+  if (path !== undefined)
+    return readOf({ ...path, keys: [...path.keys, writer.value(argument, context)] });
   if (argument.kind === "string") return field(writer, applied, argument.value);
   const key = writer.value(argument, context);
   const type = rangeOf(applied.type);

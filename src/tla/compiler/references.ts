@@ -1,6 +1,7 @@
 /** Compiles a reference to a variable, a constant, a parameter, or an operator that was passed. */
 import { atom, type Code, code } from "./code.ts";
 import { builtinOperator } from "./operators.ts";
+import { readOf } from "./paths.ts";
 import { isAtomic } from "./rigidity.ts";
 import { type Binding, bind, type Context, usedIn } from "./scope.ts";
 import {
@@ -42,7 +43,13 @@ export function declarationValue(
  * Reads a variable. In a state that is being generated it may have no value yet, and `R.primed`
  * then throws. A next state that starts as a copy has all its values.
  */
-function variable({ declared, startsFromCopy }: ExpressionWriter, name: string, context: Context) {
+function variable(writer: ExpressionWriter, name: string, context: Context): Code {
+  const { analysis, declared, startsFromCopy, sites } = writer;
+  if (sites !== null) {
+    const state = context.isPrimed ? "after" : "now";
+    const isAtomic = !context.isPrimed && !context.isInitial;
+    return readOf({ state, variable: analysis.variables.indexOf(name), keys: [] }, isAtomic);
+  }
   const type = declared.get(name);
   if (context.isPrimed && startsFromCopy) return atom(`after.${name}`, type);
   if (context.isPrimed) return code(`R.primed(after.${name}, "${name}'")`, type);

@@ -2,6 +2,7 @@
  * Typing rules for operators: the type of the result, and simpler code for operands of known types.
  */
 import type { Code } from "./code.ts";
+import { variableInBothStates } from "./paths.ts";
 import { isAllServers } from "./shapes.ts";
 import { join, kindOf, partOf, primitiveOf, type Type } from "./types.ts";
 
@@ -72,6 +73,8 @@ export function equality(a: Code, b: Code): string {
   if (b.js === "R.EMPTY_TUPLE" && isSequence(a)) return `(${a.js}.domain.size === 0)`;
   if (b.js === "R.EMPTY_SET" && kindOf(a.type) === "set") return `(${a.js}.size === 0)`;
   const general = `R.equal(${a.js}, ${b.js})`;
+  const variable = variableInBothStates(a, b);
+  if (variable !== null) return `(T.isSame(${variable}) || ${general})`;
   // A step keeps the same object for a value that it does not change.
   const mayBeSame = a.isAtomic && b.isAtomic && kindOf(a.type) === kindOf(b.type);
   // For a set, the runtime must first check that it can be enumerated.

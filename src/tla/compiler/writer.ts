@@ -3,6 +3,7 @@ import type { Analysis } from "./analysis.ts";
 import type { Code } from "./code.ts";
 import type { Output } from "./output.ts";
 import type { Context } from "./scope.ts";
+import type { Sites } from "./sites.ts";
 import type { Argument, Definition, Id } from "./tree.ts";
 import type { Type } from "./types.ts";
 
@@ -22,6 +23,8 @@ export interface ExpressionWriter {
    * Whether the next state starts as a copy of the current one. Otherwise it starts without values.
    */
   readonly startsFromCopy: boolean;
+  /** Null unless the code is to have caches. */
+  readonly sites: Sites | null;
   /** The value of an expression. */
   value(expression: Argument, context: Context): Code;
   /** The value as a JavaScript boolean. */

@@ -2,7 +2,7 @@
 import { EvaluationError, RefusedError } from "./errors.ts";
 import { setOf } from "./listed-set.ts";
 import * as R from "./runtime.ts";
-import type { CompiledSpec, Constants, Foreign } from "./spec.ts";
+import type { CompiledSpec, Constants, Foreign, Model } from "./spec.ts";
 import { ModelValue, type Value } from "./values.ts";
 
 /**
@@ -12,6 +12,42 @@ import { ModelValue, type Value } from "./values.ts";
 export function loadSpec(text: string, constants: Constants, foreign: Foreign = {}): CompiledSpec {
   const build = new Function("R", "C", "H", `"use strict";\n${text}`);
   return build(R, constants, foreign);
+}
+
+/** A compiled model as texts, which can be sent to another thread. */
+export interface ModelCode {
+  readonly plain: string;
+  /** The code with caches. Null if the compiler cannot write that. */
+  readonly cached: string | null;
+  readonly constants: ReadonlyMap<string, WrittenValue>;
+}
+
+/** A model that another thread can load too. */
+export interface LoadedModel extends Model {
+  readonly code: ModelCode;
+}
+
+/** The specs that were loaded, by their code. */
+export type LoadedSpecs = Map<string, CompiledSpec>;
+
+/**
+ * Loads a compiled model. It reads `code.cached` only when a search has become long.
+ *
+ * @param loaded give the same map for models that differ only in constants, and they run faster.
+ * An earlier model with the same code must not be used afterwards.
+ */
+export function loadModel(code: ModelCode, loaded: LoadedSpecs = new Map()): LoadedModel {
+  const models = new ModelValues();
+  const constants = constantsOf(code.constants, models);
+  loaded.get(code.plain)?.configure(constants);
+  const spec = loaded.get(code.plain) ?? loadSpec(code.plain, constants);
+  loaded.set(code.plain, spec);
+  const cached: Model["cached"] = () => {
+    if (code.cached === null) return null;
+    const build = new Function("R", "C", "T", `"use strict";\n${code.cached}`);
+    return (cache) => build({ ...R }, constants, cache);
+  };
+  return { ...spec, code, cached, modelValues: models.all };
 }
 
 /** A value of a .cfg: a number, a string, TRUE or FALSE, a name (a model value), or a set of them. */
@@ -28,6 +64,10 @@ export type WrittenValue =
  */
 export class ModelValues {
   readonly #byName = new Map<string, ModelValue>();
+
+  get all(): readonly ModelValue[] {
+    return [...this.#byName.values()];
+  }
 
   get(name: string): ModelValue {
     let value = this.#byName.get(name);

@@ -13,6 +13,10 @@ import { type Domain, FunctionValue, forced, SetValue, type Value } from "./valu
 /** The subsets of a larger set are not listed. A set of this size has 16 million. */
 const MAX_ELEMENTS_FOR_SUBSETS = 24;
 
+/** A set remembers members only after so many tests. Most sets do not live that long. */
+const FEW_TESTS = 256;
+const KNOWN_MEMBERS = 1 << 11;
+
 interface Rule {
   readonly contains: (candidate: Value) => boolean;
   /** Its elements as TLC enumerates them to generate states. Null if only membership is known. */
@@ -28,6 +32,9 @@ interface Rule {
 export class RuleSet extends SetValue {
   readonly #rule: Rule;
   #listed: ListedSet | null = null;
+  #tests = 0;
+  /** Numbered values that were found in it: pairs of a number and its numbering. */
+  #members: Int32Array | null = null;
 
   constructor(rule: Rule) {
     super();
@@ -71,7 +78,17 @@ export class RuleSet extends SetValue {
   }
 
   has(candidate: Value): boolean {
-    return this.#rule.contains(candidate);
+    if (typeof candidate !== "object" || candidate.numbering === 0 || this.#tests++ < FEW_TESTS)
+      return this.#rule.contains(candidate);
+    // A search tests the same parts of states against the sets of a type invariant again and again.
+    this.#members ??= new Int32Array(2 * KNOWN_MEMBERS);
+    const { numbering, number } = candidate;
+    const slot = 2 * (number & (KNOWN_MEMBERS - 1));
+    if (this.#members[slot] === number && this.#members[slot + 1] === numbering) return true;
+    if (!this.#rule.contains(candidate)) return false;
+    this.#members[slot] = number;
+    this.#members[slot + 1] = numbering;
+    return true;
   }
 
   list(): readonly Value[] {

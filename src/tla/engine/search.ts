@@ -1,29 +1,30 @@
 /**
- * Breadth-first search through the states of a spec. It counts as TLC does with one worker: a state
- * outside a constraint is generated and checked, but not counted as distinct and not explored.
+ * Breadth-first search through the states of a spec. It counts as TLC does with one worker.
  *
- * Whole states are kept only for two levels. Of the others, the search keeps a fingerprint and a
- * parent, both by the state's number. A counterexample is generated again from those.
+ * A state is a vector of numbered values (states/numbering.ts), and is kept only until it is
+ * explored. Afterwards it is a fingerprint and a link to its parent. A counterexample is generated
+ * again from those.
  *
- * TLC stops at the first violation, and so meets no error in a later successor. The callbacks of
- * this search therefore throw `Stop` through the compiled code.
+ * Other threads may visit batches of states in advance (batch.ts). This thread still adds every
+ * state itself, in the order of a search without them. So no result depends on their number.
  */
-
+import type { Helpers, VisitedBatch } from "./batch.ts";
 import { EvaluationError, RefusedError } from "./errors.ts";
 import { currentStep } from "./failed-conjuncts.ts";
-import { Fingerprints } from "./fingerprints.ts";
-import { Identity } from "./identity.ts";
-import { stored } from "./rule-sets.ts";
-import type { CompiledSpec, State, StepPredicate } from "./spec.ts";
-
-/** In place of the number of a state: an initial state has none before it. */
-const NO_STATE = -1;
+import type { Model, State } from "./spec.ts";
+import { Fingerprints } from "./states/fingerprints.ts";
+import { pack, unpack } from "./states/packing.ts";
+import { BATCH, NO_STATE, Queue } from "./states/queue.ts";
+import { type Fault, TUNING, type Tuning, Visitor } from "./visitor.ts";
 
 /** Ends the generation of states. Compiled code has no other way to stop early. */
 class Stop extends Error {}
 
 export interface ExploreOptions {
+  /** It may throw, to end the search. */
   readonly onProgress?: (progress: Progress) => void;
+  readonly helpers?: Helpers | undefined;
+  readonly tuning?: Partial<Tuning>;
 }
 
 export interface Progress {
@@ -59,302 +60,212 @@ export interface Exploration extends Progress {
   readonly actions: ReadonlyMap<string, number>;
 }
 
-interface Found {
-  readonly kind: Violation["kind"];
-  readonly name: string;
-  /** The number of the state that was being explored, or `NO_STATE`. */
-  readonly from: number;
-  /**
-   * The violating step. It is kept, because under a view or a symmetry a harmless step may have the
-   * same fingerprint. Null if the trace ends at `from`: a deadlock, an error, an assumption.
-   */
-  readonly step: TakenStep | null;
+interface Found extends Omit<Violation, "trace"> {
+  /** The last step, if the trace does not end at the state that was being explored. */
+  readonly choice: Fault["choice"];
 }
 
-/** Progress is reported after exploring this many states. */
+/** Progress is reported after exploring this many states, and after so many initial ones. */
 const PROGRESS_EVERY = 256;
 
 /** Visits every state of the spec, or stops at the first that violates a property. */
-export function explore(spec: CompiledSpec, options: ExploreOptions = {}): Exploration {
-  return new Search(spec, options).run();
+export function explore(model: Model, options: ExploreOptions = {}): Exploration {
+  return new Search(model, options).run();
 }
 
 class Search {
-  readonly #spec: CompiledSpec;
+  readonly #model: Model;
   readonly #options: ExploreOptions;
-  readonly #identity: Identity;
+  readonly #visitor: Visitor;
   readonly #seen = new Fingerprints();
-  /** By the number of a state, the number of the state from which it was first reached. */
-  readonly #parents: number[] = [];
-  readonly #actions = new Map<string, number>();
-  #generated = 0;
-  #queue = 0;
-  /** The level that is being explored. The initial states are level 1, and it is 0 before them. */
+  readonly #queue: Queue;
+  /** The number of the state that is being explored. */
+  #current = NO_STATE;
+  /** Its level. The initial states are level 1, and it is 0 before them. */
   #depth = 0;
-  /** The length of the path to the newest state. */
-  #deepest = 0;
-  #found: Found | null = null;
-  /** What is being evaluated, as a key of `places`. Null for an action or the initial states. */
-  #evaluating: string | null = null;
+  /** The number of the first state of the next level. */
+  #levelEnd = 0;
+  /** The batches before this one have been offered to the helpers. */
+  #offered = 0;
 
-  constructor(spec: CompiledSpec, options: ExploreOptions) {
-    this.#spec = spec;
+  constructor(model: Model, options: ExploreOptions) {
+    this.#model = model;
     this.#options = options;
-    this.#identity = new Identity(spec);
-    for (const action of spec.actions) this.#actions.set(action, 0);
+    this.#queue = new Queue(model.variables.length);
+    this.#visitor = new Visitor(model, { ...TUNING, ...options.tuning }, (lane1, lane2, choice) => {
+      if (!this.#seen.add(lane1, lane2)) return false;
+      this.#queue.add(this.#visitor.step.after, 0, this.#current, choice);
+      return true;
+    });
   }
 
   run(): Exploration {
-    try {
-      return this.#explore();
-    } catch (error) {
-      if (!(error instanceof RefusedError)) throw error;
-      throw new RefusedError(`${error.message} It is met in ${this.#where()}.`);
-    }
-  }
-
-  #where(): string {
-    const name = this.#evaluating ?? currentStep.action;
-    const location = this.#spec.places[name];
-    return location === undefined ? `module ${this.#spec.name}` : `${name}, ${location}`;
-  }
-
-  /**
-   * Searches breadth first, until no new state is left or something is violated. States are
-   * numbered in the order in which they are found, and `first` is the number of the frontier's
-   * first. So every state that gets a number must join the frontier, unless the search ends.
-   */
-  #explore(): Exploration {
     currentStep.action = "";
-    this.#guarded(NO_STATE, () => this.#checkAssumptions());
-    let frontier = this.#found === null ? this.#initialStates() : [];
-    let first = 0;
-    while (frontier.length > 0 && this.#found === null) {
-      this.#depth++;
-      const next: State[] = [];
-      const nextFirst = this.#seen.count;
-      for (let i = 0; i < frontier.length && this.#found === null; i++) {
-        this.#queue = frontier.length - i - 1 + next.length;
-        if (i % PROGRESS_EVERY === 0) this.#options.onProgress?.(this.#progress());
-        this.#visit(frontier[i] as State, first + i, next);
-      }
-      first = nextFirst;
-      frontier = next;
+    let found: Found | null;
+    try {
+      found = this.#falseAssumption() ?? this.#initialStates() ?? this.#explore();
+    } catch (error) {
+      found = this.#errorFound(error);
     }
-    if (this.#found === null) return this.#result(null);
-    const { kind, name } = this.#found;
     // The search stopped inside a level. States that it found in the next one count for the depth.
-    if (this.#depth > 0) this.#depth = this.#deepest;
-    return this.#result({ kind, name, trace: this.#trace(this.#found) });
-  }
-
-  #checkAssumptions(): void {
-    const broken = this.#spec.assumptions.findIndex((holds) => !holds());
-    if (broken < 0) return;
-    const location = this.#spec.places[`ASSUME ${broken + 1}`] ?? `number ${broken + 1}`;
-    const name = `An ASSUME or AXIOM is false (${location}): change it, or the constants in the configuration.`;
-    this.#found = { kind: "assumption", name, from: NO_STATE, step: null };
+    if (this.#depth > 0 && this.#queue.count > this.#levelEnd) this.#depth++;
+    const violation = found && { kind: found.kind, name: found.name, trace: this.#trace(found) };
+    const countsAsTlc = this.#model.symmetry === null || this.#model.view === null;
+    return { ...this.#progress(), violation, countsAsTlc, actions: this.#visitor.actions };
   }
 
   #progress(): Progress {
     return {
-      generatedStates: this.#generated,
-      distinctStates: this.#seen.count,
+      generatedStates: this.#visitor.generated,
+      distinctStates: this.#queue.count,
       depth: this.#depth,
-      queue: this.#queue,
+      queue: this.#queue.count - this.#current - 1,
     };
   }
 
-  #result(violation: Violation | null): Exploration {
-    const countsAsTlc = this.#spec.symmetry === null || this.#spec.view === null;
-    return { ...this.#progress(), violation, countsAsTlc, actions: this.#actions };
+  #falseAssumption(): Found | null {
+    const broken = this.#model.assumptions.findIndex((holds) => !holds());
+    if (broken < 0) return null;
+    const location = this.#model.places[`ASSUME ${broken + 1}`] ?? `number ${broken + 1}`;
+    const name = `An ASSUME or AXIOM is false (${location}): change it, or the constants in the configuration.`;
+    return { kind: "assumption", name, choice: null };
   }
 
-  /**
-   * Generates and judges the initial states. Returns those that are new and meet the constraints.
-   */
-  #initialStates(): State[] {
-    const states: State[] = [];
-    const spec = this.#spec;
-    if (spec.init === null || spec.next === null)
+  #initialStates(): Found | null {
+    const { init, next, blank } = this.#model;
+    if (init === null || next === null)
       throw new RefusedError(
         "A configuration without SPECIFICATION, or INIT and NEXT, is not covered by the compiled engine.",
       );
-    this.#guarded(NO_STATE, () => {
-      spec.init?.(spec.blank(), (generated) => {
-        this.#generated++;
-        const state = this.#complete(generated);
-        const inModel = this.#isInModel(null, state);
-        // A state outside the constraints is not remembered, so it is judged each time.
-        const isNew = !inModel || this.#addIfNew(state, NO_STATE);
-        this.#evaluating = null;
-        if (!isNew) return;
-        this.#judge("invariant", spec.invariants, NO_STATE, state);
-        this.#judge("property", spec.initialProperties, NO_STATE, state);
-        if (inModel) states.push(state);
-        this.#evaluating = null;
-      });
-    });
-    return states;
-  }
-
-  /** A copy of a generated state. Every variable must have a value. */
-  #complete(generated: State): State {
-    const state = this.#spec.blank();
-    for (const name of this.#spec.variables) {
-      const value = generated[name];
-      if (value === undefined) {
-        throw new EvaluationError(
-          `Successor state is not completely specified by action ${currentStep.action} of the next-state relation. The following variable is not assigned: ${name}.`,
-        );
-      }
-      // A lazy value may depend on variables that change later.
-      state[name] = stored(value);
-    }
-    return state;
-  }
-
-  /** Adds a state to those that were seen, with its parent. Returns false if it was among them. */
-  #addIfNew(state: State, parent: number): boolean {
-    if (this.#spec.view !== null) this.#evaluating = "VIEW";
-    this.#identity.compute(state);
-    const number = this.#seen.add(this.#identity.lane1, this.#identity.lane2);
-    if (number < 0) return false;
-    this.#parents.push(parent);
-    this.#deepest = this.#depth + 1;
-    return true;
-  }
-
-  /** Evaluates a predicate, and notes its name for the message of an error. */
-  #holds({ name, holds }: StepPredicate, state: State, next: State = state): boolean {
-    this.#evaluating = name;
-    return holds(state, next);
-  }
-
-  /** Whether a state and its step meet the constraints. `before` is null for an initial state. */
-  #isInModel(before: State | null, state: State): boolean {
-    const { constraints, actionConstraints } = this.#spec;
-    return (
-      constraints.every((each) => this.#holds(each, state)) &&
-      (before === null || actionConstraints.every((each) => this.#holds(each, before, state)))
+    let fault: Fault | null = null;
+    let choice = 0;
+    untilStopped(() =>
+      init(blank(), (generated) => {
+        fault = this.#visitor.visitInitial(generated, choice++);
+        if (fault !== null) throw new Stop();
+        if (choice % PROGRESS_EVERY === 0) this.#options.onProgress?.(this.#progress());
+      }),
     );
+    return fault;
   }
 
-  /** Records the first predicate that is false of a state or its step, and then throws `Stop`. */
-  #judge(
-    kind: "invariant" | "property",
-    predicates: readonly StepPredicate[],
-    from: number,
-    state: State,
-    before = state,
-  ): void {
-    for (const each of predicates) {
-      if (this.#holds(each, before, state)) continue;
-      const action = from === NO_STATE ? null : currentStep.action;
-      this.#found = { kind, name: each.name, from, step: { action, state } };
-      throw new Stop();
-    }
-  }
-
-  /** Generates and judges the successors of one state, and adds the new ones to `frontier`. */
-  #visit(state: State, number: number, frontier: State[]): void {
-    const spec = this.#spec;
-    let hasNext = false;
-    this.#guarded(number, () => {
-      spec.next?.(state, spec.blank(), (generated) => {
-        hasNext = true;
-        this.#generated++;
-        this.#actions.set(currentStep.action, (this.#actions.get(currentStep.action) ?? 0) + 1);
-        this.#addSuccessor(state, this.#complete(generated), number, frontier);
-        this.#evaluating = null;
+  #explore(): Found | null {
+    const queue = this.#queue;
+    for (let batch = 0; batch * BATCH < queue.count; batch++) {
+      this.#visitor.tidy((old) => {
+        for (let later = batch; later < queue.batches.length; later++) {
+          const vectors = queue.vectorsOf(later);
+          vectors.set(unpack(this.#visitor.numbering, pack(old, vectors)));
+        }
       });
-    });
-    if (!hasNext && spec.checkDeadlock && this.#found === null) {
-      this.#found = { kind: "deadlock", name: "deadlock", from: number, step: null };
+      const visited = this.#visitedByHelper(batch);
+      const fault = visited === null ? this.#visit(batch) : this.#merge(visited);
+      if (fault !== null) return fault;
+      queue.batches[batch] = null;
     }
+    return null;
   }
 
-  /**
-   * Judges a successor as TLC does. One outside the constraints is judged too, but is not explored.
-   */
-  #addSuccessor(before: State, state: State, number: number, frontier: State[]): void {
-    const spec = this.#spec;
-    const inModel = this.#isInModel(before, state);
-    const isNew = !inModel || this.#addIfNew(state, number);
-    if (isNew) this.#judge("invariant", spec.invariants, number, state);
-    // A step to a known state may still be a new step, and violate a property.
-    this.#judge("property", spec.stepProperties, number, state, before);
-    if (inModel && isNew) frontier.push(state);
-  }
-
-  /** Records an evaluation error as a result, as TLC does. An uncertain one becomes a refusal. */
-  #guarded(from: number, work: () => void): void {
-    try {
-      work();
-    } catch (error) {
-      // `#judge` has already recorded the violation.
-      if (error instanceof Stop) return;
-      // Compiled code recurses on JavaScript's stack, so an overflow is an error of the model. Any
-      // other error but an `EvaluationError` is not a result, and is passed on.
-      const isTooDeep = error instanceof RangeError && error.message.includes("call stack");
-      if (!isTooDeep && !(error instanceof EvaluationError)) throw error;
-      if (error instanceof EvaluationError && !error.isCertain)
-        throw new RefusedError(
-          `${error.message}\nIt is not certain that TLC meets this error, so the expression is not covered by the compiled engine.`,
-        );
-      const why = isTooDeep
-        ? "A recursion of the model does not end, or is too deep."
-        : error.message;
-      this.#found = {
-        kind: "error",
-        name: `${why}\nIt is met in ${this.#where()}.`,
-        from,
-        step: null,
-      };
+  /** Goes on to the next state of the queue. */
+  #advance(): void {
+    if (++this.#current === this.#levelEnd) {
+      this.#depth++;
+      this.#levelEnd = this.#queue.count;
     }
+    if (this.#current % PROGRESS_EVERY === 0) this.#options.onProgress?.(this.#progress());
   }
 
-  /**
-   * The states from an initial one to the violation. They are generated again along the parent
-   * links.
-   */
-  #trace(found: Found): readonly TakenStep[] {
-    const path: number[] = [];
-    for (let at = found.from; at >= 0; at = this.#parents[at] ?? NO_STATE) path.unshift(at);
+  /** The batch may still grow while it is visited. */
+  #visit(batch: number): Fault | null {
+    const vectors = this.#queue.batches[batch] as Int32Array;
+    const width = this.#model.variables.length;
+    for (let i = 0; i < BATCH && this.#current + 1 < this.#queue.count; i++) {
+      this.#advance();
+      const fault = this.#visitor.visit(vectors, i * width);
+      if (fault !== null) return fault;
+    }
+    return null;
+  }
+
+  /** Offers later batches to the helpers, and returns their result for this one, if there is any. */
+  #visitedByHelper(batch: number): VisitedBatch | null {
+    const { helpers } = this.#options;
+    if (helpers === undefined) return null;
+    const full = Math.floor(this.#queue.count / BATCH);
+    this.#offered = Math.max(this.#offered, batch + 1);
+    for (; this.#offered < Math.min(full, batch + helpers.reach); this.#offered++) {
+      const vectors = this.#queue.vectorsOf(this.#offered);
+      helpers.offer(this.#offered, this.#seen, () => pack(this.#visitor.numbering, vectors));
+    }
+    return helpers.take(batch);
+  }
+
+  /** Adds the states that a helper has found, as if this thread had visited the batch. */
+  #merge({ states, found, actions }: VisitedBatch): null {
+    const vectors = unpack(this.#visitor.numbering, states);
+    const width = this.#model.variables.length;
+    for (let parent = 0, i = 0; parent < BATCH; parent++) {
+      this.#advance();
+      for (; 4 * i < found.length && found[4 * i] === parent; i++) {
+        if (this.#seen.add(found[4 * i + 2] as number, found[4 * i + 3] as number))
+          this.#queue.add(vectors, i * width, this.#current, found[4 * i + 1] as number);
+      }
+    }
+    for (const [action, count] of actions) this.#visitor.count(action, count);
+    return null;
+  }
+
+  /** An evaluation error is a result, as in TLC. An uncertain one becomes a refusal. */
+  #errorFound(error: unknown): Found {
+    const name = this.#visitor.evaluating;
+    const location = this.#model.places[name];
+    const where = location === undefined ? `module ${this.#model.name}` : `${name}, ${location}`;
+    const refusal = (message: string) => new RefusedError(`${message} It is met in ${where}.`);
+    if (error instanceof RefusedError) throw refusal(error.message);
+    // Compiled code recurses on JavaScript's stack, so an overflow is an error of the model. Any
+    // other error but an `EvaluationError` is not a result, and is passed on.
+    const isTooDeep = error instanceof RangeError && error.message.includes("call stack");
+    if (!isTooDeep && !(error instanceof EvaluationError)) throw error;
+    if (error instanceof EvaluationError && !error.isCertain)
+      throw refusal(
+        `${error.message}\nIt is not certain that TLC meets this error, so the expression is not covered by the compiled engine.`,
+      );
+    const why = isTooDeep
+      ? "A recursion of the model does not end, or is too deep."
+      : error.message;
+    return { kind: "error", name: `${why}\nIt is met in ${where}.`, choice: null };
+  }
+
+  /** The states from an initial one to the violation. The plain code generates them again. */
+  #trace({ choice }: Found): readonly TakenStep[] {
+    const choices = this.#queue.choicesTo(this.#current);
     const steps: TakenStep[] = [];
-    for (const number of path) {
-      const before = steps[steps.length - 1]?.state ?? null;
-      steps.push(this.#regenerateStep(before, number));
-    }
-    return found.step === null ? steps : [...steps, found.step];
+    for (const each of choice === null ? choices : [...choices, choice])
+      steps.push(this.#stepAfter(steps.at(-1)?.state ?? null, each));
+    return steps;
   }
 
-  #numberOf(state: State): number {
-    this.#identity.compute(state);
-    return this.#seen.numberOf(this.#identity.lane1, this.#identity.lane2);
-  }
-
-  /**
-   * Finds a state of a counterexample again among the successors of `before`, because the search
-   * keeps only hashes. If `before` is null, it looks among the initial states. Several may have
-   * the same fingerprint. The search explored the first of those that meet the constraints.
-   */
-  #regenerateStep(before: State | null, number: number): TakenStep {
+  /** The successor at a position. If `before` is null, it is the initial state at that position. */
+  #stepAfter(before: State | null, choice: number): TakenStep {
+    const { init, next, blank } = this.#model;
     let step: TakenStep | null = null;
+    let position = 0;
     const offer = (generated: State): void => {
-      const state = this.#complete(generated);
-      if (!this.#isInModel(before, state) || this.#numberOf(state) !== number) return;
-      step = { action: before === null ? null : currentStep.action, state };
+      if (position++ < choice) return;
+      const action = before === null ? null : currentStep.action;
+      step = { action, state: this.#visitor.complete(generated) };
       throw new Stop();
     };
-    const spec = this.#spec;
-    try {
-      if (before === null) spec.init?.(spec.blank(), offer);
-      else spec.next?.(before, spec.blank(), offer);
-    } catch (error) {
-      if (!(error instanceof Stop)) throw error;
-    }
+    untilStopped(() => (before === null ? init?.(blank(), offer) : next?.(before, blank(), offer)));
     if (step === null) throw new Error("A state of a counterexample was not found again.");
     return step;
+  }
+}
+
+function untilStopped(generate: () => void): void {
+  try {
+    generate();
+  } catch (error) {
+    if (!(error instanceof Stop)) throw error;
   }
 }

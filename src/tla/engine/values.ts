@@ -19,8 +19,17 @@
  * - A `RuleSet` without `isFinite`, such as `Nat`, can only test membership.
  */
 
+/** What remembers the number that a search gave it: see states/numbering.ts. */
+export interface Numbered {
+  /** The serial number of the numbering in which `number` holds, or 0. */
+  numbering: number;
+  number: number;
+}
+
 /** A model value: equal to itself alone. */
-export class ModelValue {
+export class ModelValue implements Numbered {
+  numbering = 0;
+  number = 0;
   readonly name: string;
   /** Its position among the model values of a model, in the order of their creation. */
   readonly index: number;
@@ -35,21 +44,21 @@ export class ModelValue {
 }
 
 /**
- * A cached hash: two lanes of 32 bits, and two more for each permutation. Constructors set these
+ * A cached hash: two lanes of 32 bits. Constructors set these
  * fields themselves, because a base class or field initialisers would cost a call for each value.
  * That is also why the fields of values are written with `declare`.
  */
-interface Hashed {
+interface Hashed extends Numbered {
   lane1: number;
   lane2: number;
   /** Whether the two lanes are computed. A lane of 0 may be a real hash. */
   hashed: boolean;
-  /** Null until the value is hashed under a permutation. See `hashPermuted` in hash.ts. */
-  permuted: number[] | null;
 }
 
 /** A finite domain: its keys in order, and the position of each. Get one only from domains.ts. */
-export abstract class Domain {
+export abstract class Domain implements Numbered {
+  numbering = 0;
+  number = 0;
   /** "tuple" for 1..n, also if it is empty. "record" for strings. "function" for any other keys. */
   abstract readonly kind: "tuple" | "record" | "function";
   abstract readonly size: number;
@@ -78,7 +87,8 @@ export class FunctionValue implements Hashed {
   declare lane1: number;
   declare lane2: number;
   declare hashed: boolean;
-  declare permuted: number[] | null;
+  declare numbering: number;
+  declare number: number;
   declare readonly domain: Domain;
   declare readonly values: readonly Value[];
   /** Whether the array is one that sequences share, and to which the longest may append. */
@@ -91,7 +101,8 @@ export class FunctionValue implements Hashed {
     this.lane1 = 0;
     this.lane2 = 0;
     this.hashed = false;
-    this.permuted = null;
+    this.numbering = 0;
+    this.number = 0;
   }
 
   /**
@@ -106,7 +117,9 @@ export class FunctionValue implements Hashed {
 }
 
 /** A function that is evaluated when it is applied: a recursive one, or one on `Nat`. */
-export class LazyFunction {
+export class LazyFunction implements Numbered {
+  numbering = 0;
+  number = 0;
   readonly domain: Value;
   readonly rule: (argument: Value) => Value;
   readonly #list: (() => FunctionValue) | null;
@@ -140,13 +153,15 @@ export abstract class SetValue implements Hashed {
   declare lane1: number;
   declare lane2: number;
   declare hashed: boolean;
-  declare permuted: number[] | null;
+  declare numbering: number;
+  declare number: number;
 
   constructor() {
     this.lane1 = 0;
     this.lane2 = 0;
     this.hashed = false;
-    this.permuted = null;
+    this.numbering = 0;
+    this.number = 0;
   }
 
   /** Whether x is in it; throws an EvaluationError where TLC cannot say. */

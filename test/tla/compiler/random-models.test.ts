@@ -7,9 +7,8 @@ import { join } from "node:path";
 import { expect } from "vitest";
 import { withScratchFolder } from "../../../src/support/scratch.ts";
 import { parseConfiguration } from "../../../src/tla/compiler/configuration.ts";
-import { generate } from "../../../src/tla/compiler/generate.ts";
+import { compileModel } from "../../../src/tla/compiler/model.ts";
 import { RefusedError } from "../../../src/tla/engine/errors.ts";
-import { constantsOf, loadSpec, ModelValues } from "../../../src/tla/engine/load.ts";
 import { locateModelChecker } from "../../../src/tla/model-check/check-model.ts";
 import { exploreCompiled } from "../../../src/tla/model-check/compiled/explore-model.ts";
 import { parseModule } from "../../../src/tla/model-check/compiled/parsed-models.ts";
@@ -18,6 +17,7 @@ import type { TlcReport } from "../../../src/tla/model-check/tlc-report.ts";
 import { SHORT_SEARCH_FLAGS, TlcPool } from "../../../src/tla/setup/tlc-pool.ts";
 import { isLong, sampled } from "../../nightly.ts";
 import { recordBeside } from "../../record.ts";
+import { exploreEachWay } from "../engine/each-way.ts";
 import { randomModel } from "./random-models.ts";
 
 const isOnRecord = recordBeside(import.meta.filename);
@@ -63,11 +63,9 @@ sampled(STARTS, (start) => start === FIRST || areSeedsGiven)(
         let difference: string;
         try {
           const configuration = parseConfiguration(files["Root.cfg"] ?? "");
-          const code = generate({
-            spec: await parseModule("Root", checker, [folder]),
-            configuration,
-          });
-          const spec = loadSpec(code, constantsOf(configuration.constants, new ModelValues()));
+          const tree = await parseModule("Root", checker, [folder]);
+          const spec = compileModel({ spec: tree, configuration });
+          exploreEachWay(spec);
           const ours = exploreCompiled(spec);
           const tlc = await runTlc({
             ...checker,

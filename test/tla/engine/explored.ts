@@ -3,16 +3,16 @@ import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { parseConfiguration } from "../../../src/tla/compiler/configuration.ts";
-import { generate } from "../../../src/tla/compiler/generate.ts";
+import { compileModel } from "../../../src/tla/compiler/model.ts";
 import { readSpec } from "../../../src/tla/compiler/read.ts";
 import { exportXml } from "../../../src/tla/compiler/sany.ts";
 import type { SpecTree } from "../../../src/tla/compiler/tree.ts";
-import { constantsOf, loadSpec, ModelValues } from "../../../src/tla/engine/load.ts";
-import { type Exploration, explore } from "../../../src/tla/engine/search.ts";
-import type { CompiledSpec } from "../../../src/tla/engine/spec.ts";
+import type { LoadedModel } from "../../../src/tla/engine/load.ts";
+import type { Exploration } from "../../../src/tla/engine/search.ts";
 import { currentTree, readParsed } from "../../../src/tla/model-check/compiled/parsed-models.ts";
 import { locateJava } from "../../../src/tla/setup/java.ts";
 import { locateTlc } from "../../../src/tla/setup/tlc.ts";
+import { exploreEachWay } from "./each-way.ts";
 
 /** The result of exploring a model, in terms that TLC and the engine share. */
 export interface Explored {
@@ -76,16 +76,15 @@ export async function treeOf(model: Model): Promise<SpecTree> {
 }
 
 /** A model as the engine runs it. */
-export async function compiled(model: Model): Promise<CompiledSpec> {
+export async function compiled(model: Model): Promise<LoadedModel> {
   const configuration = parseConfiguration(await readFile(model.configuration, "utf8"));
   const tree = trees.get(model.module) ?? treeOf(model);
   trees.set(model.module, tree);
-  const text = generate({ spec: await tree, configuration });
-  return loadSpec(text, constantsOf(configuration.constants, new ModelValues()));
+  return compileModel({ spec: await tree, configuration });
 }
 
 export async function exploredByEngine(model: Model): Promise<Explored> {
-  return summary(explore(await compiled(model)));
+  return summary(exploreEachWay(await compiled(model)));
 }
 
 export function summary(exploration: Exploration): Explored {

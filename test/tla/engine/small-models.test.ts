@@ -6,9 +6,10 @@ import { show } from "../../../src/tla/engine/show.ts";
 import { ALTERNATIVE } from "../../../src/tla/engine/spec.ts";
 import type { Value } from "../../../src/tla/engine/values.ts";
 import { nightly } from "../../nightly.ts";
+import { exploreEachWay } from "./each-way.ts";
 import { type Explored, summary } from "./explored.ts";
 import { LATE_READS } from "./late-reads.ts";
-import { type Case, smallByTlc, smallSpec } from "./small-models.ts";
+import { type Case, smallByTlc, smallModel, smallSpec } from "./small-models.ts";
 
 const INV = "INVARIANT Inv";
 const ZERO = "Init == x = 0\n";
@@ -307,7 +308,7 @@ function textOf({ result, generatedStates }: Explored): string {
 
 describe.each(CASES)("$name", (model) => {
   test("the engine has TLC's result, or refuses", async () => {
-    const result = smallSpec(model).then((spec) => textOf(summary(explore(spec))));
+    const result = smallModel(model).then((spec) => textOf(summary(exploreEachWay(spec))));
     if (model.refusal === undefined) return expect(await result).toBe(model.engine ?? model.tlc);
     await expect(result).rejects.toThrow(RefusedError);
     await expect(result).rejects.toThrow(model.refusal);
@@ -321,7 +322,7 @@ describe.each(CASES)("$name", (model) => {
 
 describe("a counterexample has the states that the search met", () => {
   async function traceOf(text: string, settings: string): Promise<string[] | undefined> {
-    const { violation } = explore(await smallSpec({ text, settings }));
+    const { violation } = exploreEachWay(await smallModel({ text, settings }));
     return violation?.trace.map(({ action, state }) => `${action} ${show(state.x as Value)}`);
   }
 

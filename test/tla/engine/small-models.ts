@@ -4,7 +4,13 @@ import { join } from "node:path";
 import { withScratchFolder } from "../../../src/support/scratch.ts";
 import { parseConfiguration } from "../../../src/tla/compiler/configuration.ts";
 import { type GenerateOptions, generate } from "../../../src/tla/compiler/generate.ts";
-import { constantsOf, loadSpec, ModelValues } from "../../../src/tla/engine/load.ts";
+import { compileModel } from "../../../src/tla/compiler/model.ts";
+import {
+  constantsOf,
+  type LoadedModel,
+  loadSpec,
+  ModelValues,
+} from "../../../src/tla/engine/load.ts";
 import type { CompiledSpec } from "../../../src/tla/engine/spec.ts";
 import type { Value } from "../../../src/tla/engine/values.ts";
 import { parserInNode } from "../../../src/tla/parser/in-node.ts";
@@ -41,6 +47,13 @@ export async function smallSpec(
   const configuration = parseConfiguration(configurationOf(model));
   const constants = constantsOf(configuration.constants, new ModelValues());
   return loadSpec(generate({ spec, configuration, ...options }), new Map([...constants, ...more]));
+}
+
+/** A small model as the command explores it, with its cached code. */
+export async function smallModel(model: SmallModel): Promise<LoadedModel> {
+  const modules = modulesOf(model);
+  const spec = resolveSpec(await parserInNode(), "Small", (name) => modules[name]);
+  return compileModel({ spec, configuration: parseConfiguration(configurationOf(model)) });
 }
 
 export function smallByTlc(model: SmallModel): Promise<Explored> {

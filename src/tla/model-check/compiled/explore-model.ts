@@ -1,5 +1,6 @@
 /** Checks one model of the manifest with the compiled engine, and reports as TLC does. */
-import { explore, type Violation } from "../../engine/search.ts";
+import type { LoadedModel } from "../../engine/load.ts";
+import { explore, type Progress, type Violation } from "../../engine/search.ts";
 import { show } from "../../engine/show.ts";
 import type { CompiledSpec, State } from "../../engine/spec.ts";
 import type { Value } from "../../engine/values.ts";
@@ -7,6 +8,8 @@ import { walk } from "../../engine/walk.ts";
 import { folderOf, type Model, type Simulation } from "../manifest.ts";
 import type { Observer, PrintedState, TlcProgress, TlcReport } from "../tlc-report.ts";
 import { judge, type ModelVerdict } from "../verdict.ts";
+import { HelperThreads } from "./helper-threads.ts";
+import { MemoryWatch } from "./memory.ts";
 
 /** The compiled engine's result for a model. */
 export interface CompiledVerdict extends ModelVerdict {
@@ -17,8 +20,8 @@ export interface CompiledVerdict extends ModelVerdict {
 /** Explores a compiled model, and compares the result with the manifest. */
 export function exploreModel(
   model: Model,
-  spec: CompiledSpec,
-  options: Pick<Observer, "onProgress"> = {},
+  spec: LoadedModel,
+  options: Pick<SearchOptions, "onProgress" | "workers" | "megabytes"> = {},
 ): CompiledVerdict {
   const begin = performance.now();
   const { countsAsTlc, ...report } = exploreCompiled(spec, {
@@ -28,10 +31,12 @@ export function exploreModel(
   const notCompared = whyNotCompared(model, report, countsAsTlc);
   const seconds = (performance.now() - begin) / 1000;
   const engine = "the compiled engine";
+  // With any number of workers, the states are visited in the order of one.
   const measured = { report, seconds, workers: 1, folder: folderOf(model), engine };
   // `judge` compares only the counts that the model has.
   const { distinctStates, generatedStates, ...uncounted } = model;
-  return { ...judge(notCompared === null ? model : uncounted, measured), notCompared };
+  const verdict = judge(notCompared === null ? model : uncounted, measured);
+  return { ...verdict, workers: options.workers ?? 1, notCompared };
 }
 
 /**
@@ -71,23 +76,34 @@ interface SearchOptions extends Pick<Observer, "onProgress"> {
   readonly simulate?: Simulation | undefined;
   /** The search ends with an error after this time. */
   readonly timeoutSeconds?: number;
+  /** How many threads work. No result depends on it. */
+  readonly workers?: number | undefined;
+  /** The most memory that the process may take. */
+  readonly megabytes?: number | undefined;
 }
 
-/** Runs a compiled model, of the manifest or a user's, and reports as TLC does. */
+/**
+ * Runs a compiled model, of the manifest or a user's, and reports as TLC does.
+ *
+ * @throws EnvironmentError if the memory runs out
+ */
 export function exploreCompiled(
-  spec: CompiledSpec,
-  { simulate, onProgress, timeoutSeconds = Infinity }: SearchOptions = {},
+  spec: LoadedModel,
+  { simulate, onProgress, timeoutSeconds = Infinity, workers = 1, megabytes }: SearchOptions = {},
 ): TlcReport & { readonly countsAsTlc?: boolean } {
   if (simulate !== undefined) return simulateBehaviours(spec, simulate);
   const end = performance.now() + timeoutSeconds * 1000;
+  const memory = new MemoryWatch(megabytes);
+  const helpers = workers > 1 ? new HelperThreads(spec.code, workers) : undefined;
   // The search never yields, so no timer could stop it. The time is checked when it reports
   // progress.
-  const checkTime = (progress: TlcProgress): void => {
+  const checkTime = (progress: Progress): void => {
     if (performance.now() > end) throw new SearchTimeout(progress);
+    memory.check(progress);
     onProgress?.(progress);
   };
   try {
-    const found = explore(spec, { onProgress: checkTime });
+    const found = explore(spec, { onProgress: checkTime, helpers });
     const { violation, distinctStates, generatedStates, depth, countsAsTlc } = found;
     return {
       ...resultOf(violation),
@@ -100,9 +116,11 @@ export function exploreCompiled(
       actions: violation === null ? found.actions : new Map(),
     };
   } catch (error) {
-    if (!(error instanceof SearchTimeout)) throw error;
+    if (!(error instanceof SearchTimeout)) throw memory.explained(error);
     const nothing = { violated: null, counterexample: [], depth: null, actions: new Map() };
     return { result: "error", problem: error.message, ...nothing, ...error.progress };
+  } finally {
+    helpers?.close();
   }
 }
 

@@ -2,11 +2,10 @@
 import { readFile } from "node:fs/promises";
 import { EnvironmentError } from "../../../support/environment-error.ts";
 import { parseConfiguration } from "../../compiler/configuration.ts";
-import { generate } from "../../compiler/generate.ts";
+import { compileModel } from "../../compiler/model.ts";
 import { ParseError } from "../../compiler/sany.ts";
 import type { SpecTree } from "../../compiler/tree.ts";
-import { constantsOf, loadSpec, ModelValues } from "../../engine/load.ts";
-import type { CompiledSpec } from "../../engine/spec.ts";
+import type { LoadedModel } from "../../engine/load.ts";
 import { readTree } from "../../parser/in-node.ts";
 import { MissingModuleError, MistakeError, UnreadError } from "../../parser/mistake.ts";
 import { specFile, specFolders } from "../../setup/spec-folders.ts";
@@ -32,12 +31,11 @@ export class ModelCompiler {
    *
    * @throws RefusedError with the name and location of a construct that the engine does not support
    */
-  async compile({ module, config }: Pick<Model, "module" | "config">): Promise<CompiledSpec> {
+  async compile({ module, config }: Pick<Model, "module" | "config">): Promise<LoadedModel> {
     const configuration = parseConfiguration(
       await readFile(specFile(config, this.#folders), "utf8"),
     );
-    const text = generate({ spec: await this.treeOf(module), configuration });
-    return loadSpec(text, constantsOf(configuration.constants, new ModelValues()));
+    return compileModel({ spec: await this.treeOf(module), configuration });
   }
 
   /** A root module as SANY resolves it. */

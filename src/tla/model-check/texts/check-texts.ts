@@ -1,12 +1,11 @@
 /** Checks a model that is given as texts. It uses no API of Node, so it runs in a browser's worker. */
 import { type Configuration, parseConfiguration } from "../../compiler/configuration.ts";
-import { generate } from "../../compiler/generate.ts";
+import { compileModel } from "../../compiler/model.ts";
 import { EvaluationError, RefusedError, UndefinedNameError } from "../../engine/errors.ts";
-import { constantsOf, loadSpec, ModelValues } from "../../engine/load.ts";
+import type { LoadedSpecs } from "../../engine/load.ts";
 import { type PrintedValue, parseValue } from "../../engine/printed-value.ts";
 import { explore, type Progress, type TakenStep } from "../../engine/search.ts";
 import { show } from "../../engine/show.ts";
-import type { CompiledSpec } from "../../engine/spec.ts";
 import type { Value } from "../../engine/values.ts";
 import { lineOf, MistakeError } from "../../parser/mistake.ts";
 import { resolveSpec } from "../../parser/modules.ts";
@@ -64,8 +63,7 @@ export type TextResult =
       readonly shown?: PrintedValue;
     });
 
-/** The specs that earlier checks have loaded, by their code. */
-export type LoadedSpecs = Map<string, CompiledSpec>;
+export type { LoadedSpecs };
 
 /**
  * Visits all states of the model. It returns only at the end: to stop it, end its worker or throw
@@ -120,12 +118,8 @@ function search(
     return modules.get(module);
   };
   const values = texts.shown === undefined ? [] : [texts.shown];
-  const code = generate({ spec: resolveSpec(parser, texts.root, textOf), configuration, values });
-  const constants = constantsOf(configuration.constants, new ModelValues());
-  // A spec from an earlier check still has the constants of that check.
-  loaded.get(code)?.configure(constants);
-  const spec = loaded.get(code) ?? loadSpec(code, constants);
-  loaded.set(code, spec);
+  const tree = resolveSpec(parser, texts.root, textOf);
+  const spec = compileModel({ spec: tree, configuration, values }, loaded);
   const { violation, actions, countsAsTlc, ...counts } = explore(spec, { onProgress });
   if (violation === null) {
     // Without a state, every property would hold.

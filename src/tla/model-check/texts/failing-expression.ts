@@ -16,6 +16,7 @@ import {
 import { EvaluationError, RefusedError, type SourceLocation } from "../../engine/errors.ts";
 import { constantsOf, loadSpec, ModelValues } from "../../engine/load.ts";
 import { explore, type Progress } from "../../engine/search.ts";
+import type { StepPredicate } from "../../engine/spec.ts";
 import type { Value } from "../../engine/values.ts";
 import { resolveSpec } from "../../parser/modules.ts";
 import type { ModuleParser } from "../../parser/syntax.ts";
@@ -44,17 +45,17 @@ export function failingExpression(
   const plain = resolveSpec(parser, texts.root, (name) => modules.get(name));
   const watcher = new Watcher(plain);
   const configuration = parseConfiguration(texts.configuration);
-  // Undefined until the first error. Null if that is another error, or is in no watched expression.
+  // Undefined until the error is met. Null if it is in no watched expression.
   let place: SourceLocation | null | undefined;
   // After an error, the search repeats steps to make its trace. So only the first error counts.
   const noting =
-    <Operands extends unknown[]>(run: (...operands: Operands) => void) =>
-    (...operands: Operands): void => {
+    <Operands extends unknown[], Result>(run: (...operands: Operands) => Result) =>
+    (...operands: Operands): Result => {
       try {
-        run(...operands);
+        return run(...operands);
       } catch (error) {
         const isSame = error instanceof Error && error.message.startsWith(message);
-        if (place === undefined) place = isSame ? watcher.placeOf(message) : null;
+        if (place === undefined && isSame) place = watcher.placeOf(message);
         throw error;
       }
     };
@@ -64,7 +65,16 @@ export function failingExpression(
     const constants = constantsOf(configuration.constants, new ModelValues());
     const spec = loadSpec(code, constants, watcher.calls);
     const [init, next] = [spec.init && noting(spec.init), spec.next && noting(spec.next)];
-    explore({ ...spec, init, next }, { onProgress });
+    const noted = <Each extends StepPredicate>(predicates: readonly Each[]): Each[] =>
+      predicates.map((each) => ({ ...each, holds: noting(each.holds) }));
+    const predicates = {
+      invariants: noted(spec.invariants),
+      stepProperties: noted(spec.stepProperties),
+      constraints: noted(spec.constraints),
+      actionConstraints: noted(spec.actionConstraints),
+    };
+    const view = spec.view && noting(spec.view);
+    explore({ ...spec, ...predicates, init, next, view }, { onProgress });
   } catch (error) {
     if (!(error instanceof EvaluationError || error instanceof RefusedError)) throw error;
   }

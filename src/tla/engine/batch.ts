@@ -1,0 +1,76 @@
+/** How another thread helps a search: it visits a batch of states, and reports what may be new. */
+import type { Model } from "./spec.ts";
+import { Fingerprints } from "./states/fingerprints.ts";
+import { type PackedStates, pack, unpack } from "./states/packing.ts";
+import { BATCH } from "./states/queue.ts";
+import { TUNING, type Tuning, Visitor } from "./visitor.ts";
+
+/** A batch in which nothing is wrong. */
+export interface VisitedBatch {
+  /** The successors that may be new, in the order in which they were generated. */
+  readonly states: PackedStates;
+  /** For each: its parent's place in the batch, its choice (see `Queue`), and its two lanes. */
+  readonly found: Int32Array;
+  /** How many states each action has generated. */
+  readonly actions: ReadonlyMap<string, number>;
+}
+
+/** Other threads, as a search sees them. */
+export interface Helpers {
+  /** How many batches ahead of the search they may work. */
+  readonly reach: number;
+  /** Offers a batch. The batches come in their order, and the helpers may leave any. */
+  offer(batch: number, seen: Fingerprints, states: () => PackedStates): void;
+  /** The result for a batch. With null, the search visits the batch itself. */
+  take(batch: number): VisitedBatch | null;
+}
+
+/** A helper forgets what it has reported after so many states. The search has those by then. */
+const MAX_REPORTED = 1 << 15;
+
+/** One helper. It must get its batches in their order. */
+export class BatchVisitor {
+  readonly #visitor: Visitor;
+  #seen = new Fingerprints();
+  #reported = new Fingerprints();
+  #parent = 0;
+  #found: number[] = [];
+  #vectors: number[] = [];
+
+  constructor(model: Model, tuning: Partial<Tuning> = {}) {
+    const own = { ...TUNING, plainStates: 0, ...tuning };
+    this.#visitor = new Visitor(model, own, (lane1, lane2, choice) => {
+      if (this.#seen.has(lane1, lane2) || !this.#reported.add(lane1, lane2)) return false;
+      this.#found.push(this.#parent, choice, lane1, lane2);
+      const { after } = this.#visitor.step;
+      for (let i = 0; i < after.length; i++) this.#vectors.push(after[i] as number);
+      return true;
+    });
+  }
+
+  /**
+   * Visits a batch. It returns null at a violation or an error, and for a lazy value in a state.
+   * The search then visits the batch itself, and so finds what it would find without helpers.
+   *
+   * @param seen the slots of the search's fingerprints
+   */
+  visit(batch: PackedStates, seen: Int32Array): VisitedBatch | null {
+    const visitor = this.#visitor;
+    visitor.tidy(() => undefined);
+    visitor.taken.fill(0);
+    this.#seen = new Fingerprints(seen);
+    if (this.#reported.count > MAX_REPORTED) this.#reported = new Fingerprints();
+    this.#found = [];
+    this.#vectors = [];
+    const vectors = unpack(visitor.numbering, batch);
+    try {
+      for (this.#parent = 0; this.#parent < BATCH; this.#parent++)
+        if (visitor.visit(vectors, this.#parent * visitor.step.width) !== null) return null;
+    } catch {
+      return null;
+    }
+    const states = pack(visitor.numbering, new Int32Array(this.#vectors));
+    if (states.lazyValues.length > 0) return null;
+    return { states, found: new Int32Array(this.#found), actions: visitor.actions };
+  }
+}

@@ -1,0 +1,312 @@
+/**
+ * The `T` of cached code (src/tla/compiler/sites.ts). Such code reads and assigns variables only
+ * through this object, so a recording has everything on which a site's result depends.
+ *
+ * A site is cached only if each operand has a number. A function, or a lazy set, may read the state
+ * when it is used. With such an operand the site runs as a part of its caller, which made it.
+ */
+import { equal } from "../compare.ts";
+import { apply, tuple } from "../functions.ts";
+import { enumerated } from "../set-operators.ts";
+import { NONE, type Numbering, TRUE } from "../states/numbering.ts";
+import type { Step } from "../states/step.ts";
+import type { Value } from "../values.ts";
+import { changed, EXCEPT, overlaps } from "./changes.ts";
+import { NotCached } from "./not-cached.ts";
+import { IS_SAME, READS, READS_AFTER, READS_NOTHING, READS_NOW, VARIABLE } from "./queries.ts";
+import type { Recording } from "./recording.ts";
+import { type Capacity, Replay } from "./replay.ts";
+import { Site, type SiteCode } from "./site.ts";
+import {
+  ASSIGN,
+  ASSIGN_BY_QUERY,
+  CHANGE,
+  CHANGE_BY_QUERY,
+  EMIT,
+  operation,
+  PART,
+  START,
+  UNASSIGN,
+} from "./trees.ts";
+
+// The operands of a site that are not values.
+const NOW = -READS_NOW;
+const AFTER = -READS_AFTER;
+const THEN = -3;
+/** A definition of a LET that is not evaluated yet. */
+const NOTHING = -4;
+
+export class Cache {
+  readonly replay: Replay;
+  readonly #step: Step;
+  readonly #now: Int32Array;
+  readonly #after: Int32Array;
+  readonly #numbering: Numbering;
+  readonly #recording: Recording;
+  /** The variables that running code has assigned, in order. */
+  readonly #assigned: number[] = [];
+  readonly #row: number[] = [];
+
+  constructor(step: Step, numbering: Numbering, capacity: Capacity) {
+    this.#step = step;
+    this.#now = step.now;
+    this.#after = step.after;
+    this.#numbering = numbering;
+    this.replay = new Replay(step, numbering, capacity, (word) => this.#operandOf(word));
+    this.#recording = this.replay.recording;
+  }
+
+  /** Call it after the code has thrown. */
+  recover(): void {
+    this.#assigned.length = 0;
+    this.replay.hasFailed = false;
+  }
+
+  site(code: SiteCode, isShared = false): Site {
+    const site = new Site(this.replay.sites.length, code, isShared);
+    this.replay.sites.push(site);
+    return site;
+  }
+
+  /** The query for a call of a site, or `NONE` if an operand has no number. */
+  queryOf(site: Site, operands: readonly unknown[]): number {
+    const row = this.#row;
+    let reads = READS_NOTHING;
+    row[0] = site.number;
+    for (let i = 0; i < operands.length; i++) {
+      const word = this.#wordOf(operands[i]);
+      if (word === NONE) return NONE;
+      if (word === NOW || word === AFTER) reads = Math.max(reads, -word);
+      row[i + 1] = word;
+    }
+    return this.replay.queries.ofSite(row, operands.length + 1, reads);
+  }
+
+  #wordOf(operand: unknown): number {
+    if (operand === this.#now) return NOW;
+    if (operand === this.#after) return AFTER;
+    if (typeof operand === "function") return operand === this.emit ? THEN : NONE;
+    return operand === undefined ? NOTHING : this.#numbering.numberOf(operand as Value);
+  }
+
+  #operandOf(word: number): unknown {
+    if (word > 0) return this.#numbering.valueOf(word);
+    if (word === NOW) return this.#now;
+    if (word === AFTER) return this.#after;
+    return word === THEN ? this.emit : undefined;
+  }
+
+  /** Whether the caller is to run the site's code itself. */
+  skips(site: Site): boolean {
+    if (site.isInline) return true;
+    // A caller that is being recorded needs the query: what the site reads would spoil its tree.
+    if (site.pause === 0 || this.#recording.isOn || site.isShared) return false;
+    site.pause--;
+    return true;
+  }
+
+  /** The value of a site. */
+  value(site: Site, operands: never[]): Value {
+    const query = this.queryOf(site, operands);
+    if (query !== NONE && this.replay.isKnown(query)) site.hits++;
+    const number = query === NONE ? NONE : this.replay.valueOf(query);
+    if (number === NONE) return site.code(...operands) as Value;
+    if (this.replay.queries.records[query + READS] !== READS_NOTHING)
+      this.#recording.test(query, number);
+    return this.#numbering.valueOf(number);
+  }
+
+  /** The value of a variable. */
+  read(state: Int32Array, variable: number): Value {
+    const number = state[variable] as number;
+    if (number === NONE) throw new NotCached();
+    if (this.#recording.isOn) this.#recording.test(this.#variableQuery(state, variable), number);
+    return this.#numbering.valueOf(number);
+  }
+
+  /** `variable[key]`. */
+  readElement(state: Int32Array, variable: number, key: Value): Value {
+    if (this.#recording.isOn) return this.readPath(state, variable, [key]);
+    return apply(this.read(state, variable), key);
+  }
+
+  /** `variable[key]...[key]`. The rest of the variable does not count as read. */
+  readPath(state: Int32Array, variable: number, keys: readonly Value[]): Value {
+    const query = this.#recording.isOn ? this.#pathQuery(state, variable, keys) : NONE;
+    const number = query === NONE ? NONE : this.replay.valueOf(query);
+    if (number !== NONE) {
+      this.#recording.test(query, number);
+      return this.#numbering.valueOf(number);
+    }
+    let value = this.read(state, variable);
+    for (let i = 0; i < keys.length; i++) value = apply(value, keys[i] as Value);
+    return value;
+  }
+
+  /** Whether a variable certainly has the same value in both states. False says nothing. */
+  isSame(variable: number): boolean {
+    const query = 4 * variable + IS_SAME;
+    const number = this.replay.valueOf(query);
+    this.#recording.test(query, number);
+    return number === TRUE;
+  }
+
+  #variableQuery(state: Int32Array, variable: number): number {
+    return 4 * (state === this.#now ? variable : this.#step.width + variable) + VARIABLE;
+  }
+
+  #pathQuery(state: Int32Array, variable: number, keys: readonly Value[]): number {
+    let query = this.#variableQuery(state, variable);
+    for (let i = 0; i < keys.length && query !== NONE; i++) {
+      const key = this.#numbering.numberOf(keys[i] as Value);
+      query = key === NONE ? NONE : this.replay.queries.ofElement(query, key);
+    }
+    return query;
+  }
+
+  /**
+   * Adds one clause of an EXCEPT to those before it, and returns them all: see changes.ts.
+   *
+   * @param value gives the new element. If it has a parameter, that is `@`.
+   */
+  clause(
+    before: Value[],
+    now: Int32Array,
+    variable: number,
+    keys: readonly Value[],
+    value: (old?: Value) => Value,
+  ): Value[] {
+    if (value.length === 0) return [...before, tuple([...keys, value()])];
+    const old = before.some((clause) => overlaps(clause, keys))
+      ? keys.reduce(apply, changed(this.read(now, variable), tuple([EXCEPT, ...before])))
+      : this.readPath(now, variable, keys);
+    return [...before, tuple([...keys, value(old)])];
+  }
+
+  /** The elements of a set that reads the next state. A lazy one would see that state change. */
+  settledElements(set: Value): readonly Value[] {
+    const elements = enumerated(set);
+    if (elements.some((each) => this.#numbering.numberOf(each) === NONE)) throw new NotCached();
+    return elements;
+  }
+
+  /**
+   * Runs a part of an action. It is cached only if nothing is assigned yet. Its operands show that
+   * nothing follows it either: no other function than `emit` is taken as one.
+   */
+  generate(site: Site, operands: never[]): void {
+    const query = this.#assigned.length === 0 ? this.queryOf(site, operands) : NONE;
+    if (query === NONE) {
+      site.code(...operands);
+      return;
+    }
+    this.replay.generate(query);
+    this.#recording.add(PART, query);
+  }
+
+  numberOfAction(name: string): number {
+    return this.#step.numberOfAction(name);
+  }
+
+  start(action: number): void {
+    this.replay.action = action;
+    this.#recording.add(START, action);
+  }
+
+  /** Whether every variable has its next value. */
+  isComplete(): boolean {
+    return this.#assigned.length === this.#after.length;
+  }
+
+  readonly emit = (): void => {
+    if (!this.isComplete()) throw new NotCached();
+    this.#step.addSuccessor(this.replay.action);
+    this.#recording.add(EMIT, 0);
+  };
+
+  /** The next value of a variable, if it has one. */
+  assigned(variable: number): Value | undefined {
+    return this.#after[variable] === NONE ? undefined : this.read(this.#after, variable);
+  }
+
+  /** `variable' = value`: assigns the variable, or tests it if it has its next value. */
+  assign(variable: number, value: Value): boolean {
+    const before = this.assigned(variable);
+    if (before !== undefined) return equal(before, value);
+    const number = this.#numbering.numberOf(value);
+    this.#set(variable, number);
+    this.#recording.add(operation(ASSIGN, variable), number);
+    return true;
+  }
+
+  /** Like `assign`, for the value of a site. The caller's tree then does not branch on that value. */
+  assignBySite(variable: number, site: Site, operands: never[]): boolean {
+    if (this.skips(site)) return this.assign(variable, site.code(...operands) as Value);
+    const query = this.#after[variable] === NONE ? this.queryOf(site, operands) : NONE;
+    if (query === NONE) return this.assign(variable, this.value(site, operands));
+    this.#set(variable, this.replay.valueOf(query));
+    this.#recording.add(operation(ASSIGN_BY_QUERY, variable), query);
+    return true;
+  }
+
+  /** Like `assign`, for the variable's current value with a change: see changes.ts. */
+  change(variable: number, change: Value): boolean {
+    const number = this.#after[variable] === NONE ? this.#numbering.numberOf(change) : NONE;
+    if (number === NONE)
+      return this.assign(variable, changed(this.read(this.#now, variable), change));
+    this.#set(variable, this.replay.changes.applied(this.#now[variable] as number, number));
+    this.#recording.add(operation(CHANGE, variable), number);
+    return true;
+  }
+
+  /** Like `change`, for the value of a site. */
+  changeBySite(variable: number, site: Site, operands: never[]): boolean {
+    if (this.skips(site)) return this.change(variable, site.code(...operands) as Value);
+    const query = this.#after[variable] === NONE ? this.queryOf(site, operands) : NONE;
+    if (query === NONE) return this.change(variable, this.value(site, operands));
+    const change = this.replay.valueOf(query);
+    this.#set(variable, this.replay.changes.applied(this.#now[variable] as number, change));
+    this.#recording.add(operation(CHANGE_BY_QUERY, variable), query);
+    return true;
+  }
+
+  /** `UNCHANGED variable`. */
+  keep(variable: number): boolean {
+    if (this.#after[variable] !== NONE) return this.#isKept(variable);
+    this.#set(variable, this.#now[variable] as number);
+    this.#recording.keep(variable);
+    return true;
+  }
+
+  #isKept(variable: number): boolean {
+    if (this.isSame(variable)) return true;
+    const after = this.read(this.#after, variable);
+    const now = this.read(this.#now, variable);
+    return after === now || equal(after, now);
+  }
+
+  #set(variable: number, number: number): void {
+    if (number === NONE) throw new NotCached();
+    this.#after[variable] = number;
+    this.#assigned.push(variable);
+    this.replay.afterChanged();
+  }
+
+  /** What `undo` needs to come back to this point. */
+  mark(): number {
+    return this.#assigned.length;
+  }
+
+  /** Takes back the assignments since `mark`. */
+  undo(mark: number): void {
+    const assigned = this.#assigned;
+    if (assigned.length === mark) return;
+    while (assigned.length > mark) {
+      const variable = assigned.pop() as number;
+      this.#after[variable] = NONE;
+      if (mark > 0) this.#recording.add(UNASSIGN, variable);
+    }
+    if (mark === 0) this.#recording.unassignAll();
+    this.replay.afterChanged();
+  }
+}

@@ -1,0 +1,266 @@
+/**
+ * Answers queries from the trees of earlier evaluations, on numbers alone. Where a tree does not
+ * know the way, the site's code runs, and what it does is added to the tree.
+ */
+
+import { FALSE, NONE, type Numbering, TRUE } from "../states/numbering.ts";
+import type { Step } from "../states/step.ts";
+import { Changes } from "./changes.ts";
+import { NotCached } from "./not-cached.ts";
+import * as Q from "./queries.ts";
+import { Recording } from "./recording.ts";
+import type { Site } from "./site.ts";
+import * as Tree from "./trees.ts";
+
+// V8 builds constants of this module into the machine code, but loads imported ones at each use.
+const { ELEMENT, SITE, VARIABLE, READS_AFTER, READS_NOW } = Q;
+const { LAST_DOMAIN, LAST_POSITION, LAST_WHOLE, READS, ROOT, SITE_NUMBER, TIME, VALUE, WHOLE } = Q;
+const { ASSIGN, ASSIGN_BY_QUERY, EMIT, END, KEEP, PART, RESULT, START, UNASSIGN, UNKNOWN } = Tree;
+const { CHANGE, CHANGE_BY_QUERY, branch, kindOf, variableOf } = Tree;
+
+/** How much a cache may hold before it starts again. */
+export interface Capacity {
+  readonly queries: number;
+  /** In words of 32 bits. */
+  readonly trees: number;
+}
+
+/** The clock has 31 bits, and is set back between two states after this time. */
+const MAX_TIME = 1 << 29;
+
+export class Replay {
+  readonly queries: Q.Queries;
+  readonly recording = new Recording();
+  readonly changes: Changes;
+  readonly sites: Site[] = [];
+  /** The action that has started last. */
+  action = 0;
+  /** Whether a site has thrown. The code around it may have caught that, and recorded too little. */
+  hasFailed = false;
+  readonly #step: Step;
+  readonly #numbering: Numbering;
+  readonly #trees: Tree.Trees;
+  readonly #both: Int32Array;
+  readonly #records: Int32Array;
+  readonly #entries: Int32Array;
+  /** By `READS`: when that last changed. */
+  readonly #times = new Int32Array([1, 1, 1]);
+  readonly #operandOf: (word: number) => unknown;
+
+  /** @param operandOf gives the operand of a site that a word of its query stands for */
+  constructor(
+    step: Step,
+    numbering: Numbering,
+    capacity: Capacity,
+    operandOf: (word: number) => unknown,
+  ) {
+    this.#step = step;
+    this.#numbering = numbering;
+    this.#operandOf = operandOf;
+    this.queries = new Q.Queries(capacity.queries);
+    this.#trees = new Tree.Trees(capacity.trees);
+    this.#records = this.queries.records;
+    this.#entries = this.#trees.entries;
+    this.#both = step.both;
+    this.changes = new Changes(numbering);
+  }
+
+  get isFull(): boolean {
+    return (
+      this.queries.isFull || this.#trees.isFull || (this.#times[READS_AFTER] as number) > MAX_TIME
+    );
+  }
+
+  /** Forgets all queries and trees. No site may be running. */
+  restart(): void {
+    this.queries.restart();
+    this.#trees.restart();
+    this.changes.restart();
+    this.#times.fill(1);
+    this.hasFailed = false;
+  }
+
+  /** Call it when the current state has changed. */
+  nowChanged(): void {
+    this.afterChanged();
+    this.#times[READS_NOW] = this.#times[READS_AFTER] as number;
+  }
+
+  /** Call it when the next state has changed. */
+  afterChanged(): void {
+    this.#times[READS_AFTER] = (this.#times[READS_AFTER] as number) + 1;
+  }
+
+  /** Whether a query's last value still holds. */
+  isKnown(query: number): boolean {
+    return this.#records[query + TIME] === this.#times[this.#records[query + READS] as number];
+  }
+
+  /** The number of a query's value, or `NONE`. */
+  valueOf(query: number): number {
+    const kind = query & 3;
+    if (kind === VARIABLE) return this.#both[query >> 2] as number;
+    if (kind === SITE) return this.#valueOfSite(query);
+    return kind === ELEMENT ? this.#element(query) : this.#isSame(query >> 2);
+  }
+
+  /** Even a value's comparison with itself may fail, if it has a lazy part. */
+  #isSame(variable: number): number {
+    const { now, after } = this.#step;
+    const isSame = now[variable] === after[variable] && this.#numbering.lazyValues.length === 0;
+    return isSame ? TRUE : FALSE;
+  }
+
+  #element(query: number): number {
+    const records = this.#records;
+    const source = records[query + WHOLE] as number;
+    const whole =
+      (source & 3) === VARIABLE ? (this.#both[source >> 2] as number) : this.#element(source);
+    if (whole === records[query + LAST_WHOLE]) return records[query + VALUE] as number;
+    const { words, starts } = this.#numbering.rows;
+    const start = starts[whole] as number;
+    const domain = words[start] as number;
+    if (whole === NONE || domain < 0) return NONE;
+    if (domain !== records[query + LAST_DOMAIN]) this.#locate(query, domain);
+    const position = records[query + LAST_POSITION] as number;
+    const value = position < 0 ? NONE : (words[start + 1 + position] as number);
+    records[query + LAST_WHOLE] = whole;
+    records[query + VALUE] = value;
+    return value;
+  }
+
+  #locate(query: number, domain: number): void {
+    const key = this.#numbering.valueOf(this.queries.operand(query, 1));
+    this.#records[query + LAST_POSITION] = this.#numbering.domainOf(domain).position(key);
+    this.#records[query + LAST_DOMAIN] = domain;
+  }
+
+  #valueOfSite(query: number): number {
+    const records = this.#records;
+    const time = this.#times[records[query + READS] as number] as number;
+    if (records[query + TIME] === time) return records[query + VALUE] as number;
+    const entries = this.#entries;
+    const site = this.sites[records[query + SITE_NUMBER] as number] as Site;
+    let position = site.pause > 0 ? UNKNOWN : (records[query + ROOT] as number);
+    while (position > UNKNOWN && entries[position] !== RESULT) position = this.#test(position);
+    let value: number;
+    if (position === UNKNOWN) value = this.#run(query, site, RESULT);
+    else {
+      site.hits++;
+      value = position < 0 ? -position : (entries[position + 1] as number);
+    }
+    records[query + TIME] = time;
+    records[query + VALUE] = value;
+    return value;
+  }
+
+  /** How a tree continues after the test at a position: see `branch`. */
+  #test(position: number): number {
+    const entries = this.#entries;
+    const value = this.valueOf(entries[position] as number);
+    const own = entries[position + 1] as number;
+    if (own < 0) return value === NONE ? UNKNOWN : branch(entries, -own, value);
+    return value === own ? position + 2 : UNKNOWN;
+  }
+
+  /** Adds the states that a part of an action generates. No variable may have a next value yet. */
+  generate(query: number): void {
+    const step = this.#step;
+    const entries = this.#entries;
+    const site = this.sites[this.#records[query + SITE_NUMBER] as number] as Site;
+    const { end } = step;
+    const { action } = this;
+    let position = site.pause > 0 ? UNKNOWN : (this.#records[query + ROOT] as number);
+    let hasAssigned = false;
+    while (position !== UNKNOWN) {
+      const word = entries[position] as number;
+      if (word > 0) {
+        position = this.#test(position);
+        continue;
+      }
+      const operand = entries[position + 1] as number;
+      if (word === END) {
+        site.hits++;
+        return;
+      }
+      if (word === START) this.action = operand;
+      else if (word === PART) this.generate(operand);
+      else if (word === EMIT) step.addSuccessor(this.action);
+      else {
+        this.#change(word, operand);
+        hasAssigned = true;
+      }
+      position += 2;
+    }
+    // The code starts from the beginning, so what the tree has done so far is taken back.
+    step.end = end;
+    this.action = action;
+    if (hasAssigned) this.#change(Tree.UNASSIGN_ALL, 0);
+    this.#run(query, site, END);
+  }
+
+  /** Does an operation that changes the next state. */
+  #change(word: number, operand: number): void {
+    const { now, after } = this.#step;
+    const variable = variableOf(word);
+    switch (kindOf(word)) {
+      case ASSIGN:
+        after[variable] = operand;
+        break;
+      case ASSIGN_BY_QUERY: {
+        const value = this.valueOf(operand);
+        if (value === NONE) throw new NotCached();
+        after[variable] = value;
+        break;
+      }
+      case CHANGE:
+        after[variable] = this.changes.applied(now[variable] as number, operand);
+        break;
+      case CHANGE_BY_QUERY:
+        after[variable] = this.changes.applied(now[variable] as number, this.valueOf(operand));
+        break;
+      case KEEP:
+        for (let bits = operand, at = variable; bits !== 0; bits >>>= 1, at++)
+          if ((bits & 1) !== 0) after[at] = now[at] as number;
+        break;
+      case UNASSIGN:
+        after[operand] = NONE;
+        break;
+      default:
+        for (let at = 0; at < after.length; at++) after[at] = NONE;
+    }
+    this.afterChanged();
+  }
+
+  /** Runs a site's code, and returns the number of its value if `last` is `RESULT`. */
+  #run(query: number, site: Site, last: typeof RESULT | typeof END): number {
+    const { recording, queries } = this;
+    const operands = new Array<never>(queries.operandCount(query));
+    for (let i = 0; i < operands.length; i++)
+      operands[i] = this.#operandOf(queries.operand(query, i)) as never;
+    const { isOn: wasOn, end: from, testsFrom } = recording;
+    recording.testsFrom = from;
+    const isRecorded = site.pause === 0;
+    if (isRecorded) site.countMiss();
+    else site.pause--;
+    recording.isOn = isRecorded;
+    try {
+      const result = site.code(...operands);
+      const value = result === undefined ? NONE : this.#numbering.numberOf(result);
+      if (last === RESULT && value === NONE) site.isInline = true;
+      else if (isRecorded && !this.hasFailed) {
+        recording.add(last, value);
+        const root = this.#records[query + ROOT] as number;
+        this.#records[query + ROOT] = this.#trees.add(root, recording.words, from, recording.end);
+      }
+      return value;
+    } catch (error) {
+      this.hasFailed = true;
+      throw error;
+    } finally {
+      recording.isOn = wasOn;
+      recording.end = from;
+      recording.testsFrom = testsFrom;
+    }
+  }
+}

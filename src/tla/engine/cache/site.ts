@@ -1,0 +1,42 @@
+/** An expression, or a part of an action, whose evaluations are cached. */
+import type { Value } from "../values.ts";
+
+/** The compiled code of a site. Its operands are the states and the names that it uses. */
+export type SiteCode = (...operands: never[]) => Value | undefined;
+
+/** A site is judged after so many misses. */
+const WINDOW = 2048;
+
+/** The longest pause, in calls. */
+const MAX_PAUSE = 1 << 28;
+
+export class Site {
+  readonly number: number;
+  readonly code: SiteCode;
+  /** Whether it is the value of a LET, which must not be evaluated anew at each use. */
+  readonly isShared: boolean;
+  /** Whether it had a value without a number. It then counts as a part of what calls it. */
+  isInline = false;
+  /** For how many more calls it runs without its cache, because that seldom hit. */
+  pause = 0;
+  hits = 0;
+  #misses = 0;
+  #nextPause = 4 * WINDOW;
+
+  constructor(number: number, code: SiteCode, isShared: boolean) {
+    this.number = number;
+    this.code = code;
+    this.isShared = isShared;
+  }
+
+  /** Counts a miss. A cache that does not pay pauses, twice as long each time. */
+  countMiss(): void {
+    if (++this.#misses < WINDOW) return;
+    if (this.hits < WINDOW) {
+      this.pause = this.#nextPause;
+      this.#nextPause = Math.min(2 * this.#nextPause, MAX_PAUSE);
+    }
+    this.hits = 0;
+    this.#misses = 0;
+  }
+}

@@ -1,0 +1,288 @@
+/**
+ * Visits one state: generates its successors, and judges each as TLC does. A successor outside a
+ * constraint is generated and checked, but is not counted as distinct and not explored.
+ *
+ * It asks the cached code first (cache/cached-spec.ts), and the plain code where that has no answer.
+ */
+import { CachedSpec, CONSTRAINTS, INVARIANTS, STEP_PROPERTIES } from "./cache/cached-spec.ts";
+import type { Capacity } from "./cache/replay.ts";
+import { EvaluationError } from "./errors.ts";
+import { currentStep } from "./failed-conjuncts.ts";
+import { stored } from "./rule-sets.ts";
+import type { Model, State, StepPredicate } from "./spec.ts";
+import { Numbering } from "./states/numbering.ts";
+import { StateIdentity } from "./states/state-identity.ts";
+import { Step } from "./states/step.ts";
+
+/** Sizes that change how fast a search is and how much memory it takes, but never its result. */
+export interface Tuning extends Capacity {
+  /** The cached code is compiled after so many generated states. A small model is done sooner. */
+  readonly plainStates: number;
+  /** Values are numbered anew, without the unused ones, when they take so many more bytes. */
+  readonly valueBytes: number;
+}
+
+export const TUNING: Tuning = {
+  plainStates: 3000,
+  queries: 1 << 18,
+  trees: 1 << 22,
+  valueBytes: 1 << 27,
+};
+
+/** A rough cost of a value beside its row: its object, and its slots in the tables. */
+const BYTES_A_VALUE = 160;
+
+/** The cached code is dropped if it has no answer so often, and for most states. */
+const MAX_UNANSWERED = 1000;
+
+/**
+ * Takes the step's next state, with its fingerprint and its position among the successors. Returns
+ * whether the state is new.
+ */
+export type Offer = (lane1: number, lane2: number, choice: number) => boolean;
+
+/** What is wrong with a state, or with one of its successors. */
+export interface Fault {
+  readonly kind: "invariant" | "property" | "deadlock";
+  readonly name: string;
+  /** The position of the successor. Null for a deadlock. */
+  readonly choice: number | null;
+}
+
+export class Visitor {
+  readonly step: Step;
+  readonly numbering: Numbering;
+  generated = 0;
+  /** How many states each action has generated, by its number in `step`. */
+  readonly taken: number[] = [];
+  /** What the plain code is evaluating, as a key of `places`. */
+  evaluating = "";
+  readonly #model: Model;
+  readonly #tuning: Tuning;
+  readonly #offer: Offer;
+  readonly #identity: StateIdentity;
+  readonly #hasConstraints: boolean;
+  #cached: CachedSpec | null = null;
+  #hasTriedCache = false;
+  #visited = 0;
+  #unanswered = 0;
+  #valueLimit: number;
+
+  constructor(model: Model, tuning: Tuning, offer: Offer) {
+    this.#model = model;
+    this.#tuning = tuning;
+    this.#offer = offer;
+    this.step = new Step(model.variables.length);
+    this.numbering = new Numbering(model.modelValues);
+    this.#identity = new StateIdentity(model, this.numbering);
+    this.#hasConstraints = model.constraints.length + model.actionConstraints.length > 0;
+    this.#valueLimit = tuning.valueBytes;
+    for (const action of model.actions) this.count(action, 0);
+  }
+
+  /** Counts states that an action has generated. */
+  count(action: string, states: number): void {
+    const number = this.step.numberOfAction(action);
+    this.taken[number] = (this.taken[number] ?? 0) + states;
+    this.generated += states;
+  }
+
+  /** How many states each action has generated. */
+  get actions(): Map<string, number> {
+    return new Map(this.step.actions.map((name, number) => [name, this.taken[number] ?? 0]));
+  }
+
+  get #valueBytes(): number {
+    const { rows } = this.numbering;
+    return 4 * (rows.size + this.#identity.size) + BYTES_A_VALUE * rows.count;
+  }
+
+  /**
+   * Numbers the values anew if they take too much memory.
+   *
+   * @param keep must number all vectors that are still needed again
+   */
+  tidy(keep: (old: Pick<Numbering, "rows" | "lazyValues">) => void): void {
+    if (this.#valueBytes < this.#valueLimit) return;
+    const { rows, lazyValues } = this.numbering;
+    this.numbering.restart();
+    this.#identity.restart();
+    this.#cached?.restart();
+    keep({ rows, lazyValues });
+    // The values that stay raise the limit. Otherwise they could be copied for each state.
+    this.#valueLimit = 2 * this.#valueBytes + this.#tuning.valueBytes;
+  }
+
+  /** Judges an initial state, which the plain code has just generated. */
+  visitInitial(generated: State, choice: number): Fault | null {
+    const model = this.#model;
+    this.generated++;
+    const state = this.complete(generated);
+    this.#number(state);
+    // A state outside the constraints is not remembered, so it is judged each time.
+    const inModel = this.#firstFalse(model.constraints, state, state) === null;
+    const isNew = !inModel || this.#isNew(choice);
+    const fault = isNew
+      ? (this.#fault("invariant", model.invariants, state, state, choice) ??
+        this.#fault("property", model.initialProperties, state, state, choice))
+      : null;
+    this.evaluating = "";
+    return fault;
+  }
+
+  /** Visits the state whose vector begins at `at`. It throws where TLC meets an error. */
+  visit(vectors: Int32Array, at: number): Fault | null {
+    const { step } = this;
+    const { width, now, after } = step;
+    for (let i = 0; i < width; i++) now[i] = vectors[at + i] as number;
+    const failure = this.#generateCached() ? null : this.#generatePlain();
+    const { successors, end } = step;
+    for (let from = 0, choice = 0; from < end; from += width + 1, choice++) {
+      let isSame = true;
+      for (let i = 0; i < width; i++) {
+        after[i] = successors[from + i] as number;
+        if (after[i] !== now[i]) isSame = false;
+      }
+      const action = successors[from + width] as number;
+      this.taken[action] = (this.taken[action] ?? 0) + 1;
+      this.generated++;
+      this.evaluating = step.actions[action] as string;
+      const fault = this.#judge(choice, isSame);
+      if (fault !== null) return fault;
+    }
+    // TLC judges each successor before it generates the next. So it meets this error only now.
+    if (failure !== null) {
+      this.evaluating = failure.action;
+      throw failure.error;
+    }
+    if (end > 0 || !this.#model.checkDeadlock) return null;
+    return { kind: "deadlock", name: "deadlock", choice: null };
+  }
+
+  #generateCached(): boolean {
+    if (!this.#hasTriedCache && this.generated >= this.#tuning.plainStates) {
+      this.#hasTriedCache = true;
+      const build = this.#model.cached?.() ?? null;
+      this.#cached = build && new CachedSpec(build, this.step, this.numbering, this.#tuning);
+    }
+    if (this.#cached === null) return false;
+    this.#visited++;
+    this.step.end = 0;
+    if (this.#cached.generate()) return true;
+    if (++this.#unanswered > Math.max(MAX_UNANSWERED, this.#visited / 2)) this.#cached = null;
+    return false;
+  }
+
+  /** Sets the successors. After an error it keeps those so far, and returns the error. */
+  #generatePlain(): { readonly error: unknown; readonly action: string } | null {
+    const { step } = this;
+    step.end = 0;
+    try {
+      this.#model.next?.(this.#stateOf(step.now), this.#model.blank(), (generated) => {
+        this.#number(this.complete(generated));
+        step.addSuccessor(step.numberOfAction(currentStep.action));
+      });
+      return null;
+    } catch (error) {
+      return { error, action: currentStep.action };
+    }
+  }
+
+  /** @param isSame whether the step changes nothing */
+  #judge(choice: number, isSame: boolean): Fault | null {
+    const { invariants, stepProperties } = this.#model;
+    const cached = this.#cached;
+    cached?.afterChanged();
+    const inModel = !this.#hasConstraints || (cached?.holds(CONSTRAINTS) ?? this.#isInModel());
+    const isNew = !inModel || (!isSame && this.#isNew(choice));
+    if (isNew && invariants.length > 0 && cached?.holds(INVARIANTS) !== true) {
+      const after = this.#stateOf(this.step.after);
+      const fault = this.#fault("invariant", invariants, after, after, choice);
+      if (fault !== null) return fault;
+    }
+    // A step to a known state may still be a new step, and violate a property.
+    if (stepProperties.length === 0 || cached?.holds(STEP_PROPERTIES) === true) return null;
+    const { now, after } = this.step;
+    return this.#fault(
+      "property",
+      stepProperties,
+      this.#stateOf(now),
+      this.#stateOf(after),
+      choice,
+    );
+  }
+
+  #isInModel(): boolean {
+    const { constraints, actionConstraints } = this.#model;
+    const after = this.#stateOf(this.step.after);
+    return (
+      this.#firstFalse(constraints, after, after) === null &&
+      this.#firstFalse(actionConstraints, this.#stateOf(this.step.now), after) === null
+    );
+  }
+
+  #isNew(choice: number): boolean {
+    const identity = this.#identity;
+    const { view } = this.#model;
+    if (view === null) identity.ofState(this.step.after);
+    else {
+      this.evaluating = "VIEW";
+      const cached = this.#cached?.view() ?? null;
+      if (cached === null || !identity.ofView(cached, false))
+        identity.ofView(view(this.#stateOf(this.step.after)), true);
+    }
+    return this.#offer(identity.lane1, identity.lane2, choice);
+  }
+
+  #fault(
+    kind: Fault["kind"],
+    predicates: readonly StepPredicate[],
+    now: State,
+    after: State,
+    choice: number,
+  ): Fault | null {
+    const name = this.#firstFalse(predicates, now, after);
+    return name === null ? null : { kind, name, choice };
+  }
+
+  #firstFalse(predicates: readonly StepPredicate[], now: State, after: State): string | null {
+    for (const { name, holds } of predicates) {
+      this.evaluating = name;
+      if (!holds(now, after)) return name;
+    }
+    return null;
+  }
+
+  /** A copy of a generated state. Every variable must have a value. */
+  complete(generated: State): State {
+    const state = this.#model.copy(generated);
+    for (const name of this.#model.variables) {
+      const value = generated[name];
+      if (value === undefined) {
+        throw new EvaluationError(
+          `Successor state is not completely specified by action ${currentStep.action} of the next-state relation. The following variable is not assigned: ${name}.`,
+        );
+      }
+      // A lazy value may depend on variables that change later.
+      const kept = stored(value);
+      if (kept !== value) state[name] = kept;
+    }
+    return state;
+  }
+
+  /** Makes a complete state the step's next state. */
+  #number(state: State): void {
+    const { variables } = this.#model;
+    for (let i = 0; i < variables.length; i++)
+      this.step.after[i] = this.numbering.numberOfSettled(state[variables[i] as string] as never);
+  }
+
+  /** A new object each time, because a lazy value in a state may keep reading it. */
+  #stateOf(vector: Int32Array): State {
+    const { variables } = this.#model;
+    const state = this.#model.blank();
+    for (let i = 0; i < variables.length; i++)
+      state[variables[i] as string] = this.numbering.valueOf(vector[i] as number);
+    return state;
+  }
+}

@@ -1,0 +1,55 @@
+/** Ends a search before the system or Node ends the process, which would leave no word of it. */
+import { totalmem } from "node:os";
+import { getHeapStatistics } from "node:v8";
+import { EnvironmentError } from "../../../support/environment-error.ts";
+import type { Progress } from "../../engine/search.ts";
+
+const MEGABYTE = 2 ** 20;
+
+/** The share of the machine's memory, and of Node's heap, that a search may take. */
+const SHARE = 0.85;
+
+/** For a moment, the table of fingerprints needs so many more bytes for each state, when it grows. */
+const BYTES_TO_GROW = 24;
+
+/** The part of the heap's limit that only new objects may use. */
+const YOUNG_BYTES = 48 * MEGABYTE;
+
+/** Watches the memory of one search. */
+export class MemoryWatch {
+  readonly #limit: number;
+  #last: Progress = { distinctStates: 0, generatedStates: 0, depth: 0, queue: 0 };
+
+  /** @param megabytes the most that the process may take. By default, most of the machine's. */
+  constructor(megabytes?: number) {
+    const ofMachine = Math.min(totalmem(), process.constrainedMemory() || Infinity);
+    this.#limit = megabytes === undefined ? SHARE * ofMachine : megabytes * MEGABYTE;
+  }
+
+  /** @throws EnvironmentError if too little memory is left */
+  check(progress: Progress): void {
+    this.#last = progress;
+    if (process.memoryUsage.rss() + BYTES_TO_GROW * progress.distinctStates > this.#limit)
+      throw this.#error(`It may take ${Math.round(this.#limit / MEGABYTE)} MB: see --memory.`);
+    const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
+    if (used > YOUNG_BYTES + SHARE * (limit - 2 * YOUNG_BYTES))
+      throw this.#error("Node's heap is full: set NODE_OPTIONS=--max-old-space-size=MEGABYTES.");
+  }
+
+  /** The error to report in place of one that the search has thrown. */
+  explained(error: unknown): unknown {
+    const isAllocation =
+      error instanceof RangeError && /allocation|typed array/.test(error.message);
+    return isAllocation ? this.#error("The system gives it no more.") : error;
+  }
+
+  #error(cause: string): EnvironmentError {
+    const { distinctStates, queue, depth } = this.#last;
+    const [found, open] = [distinctStates, queue].map((count) => count.toLocaleString("en-US"));
+    return new EnvironmentError(
+      `The search has no verdict, because its memory ran out. ${cause} It had reached depth ${depth} ` +
+        `with ${found} distinct states, of which ${open} were not explored yet. ` +
+        "Nothing was violated so far. Make the model smaller, or use --engine tlc, which keeps states on disk.",
+    );
+  }
+}
