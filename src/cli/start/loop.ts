@@ -25,6 +25,8 @@ export interface LoopOptions {
   readonly prover?: (() => Promise<TimedProof | null>) | undefined;
   /** Proves the code of Raft.tla's actions. Absent, or with the result null: it is left out. */
   readonly codeProver?: (() => Promise<CodeProof | null>) | undefined;
+  /** The simulator waits for this download: it blocks the thread, so the server would seem silent. */
+  readonly download?: Promise<unknown> | undefined;
   /** The engines that check the traces. Without any, only the simulator's own checks run. */
   readonly judges: readonly Judge[];
   readonly onStage: (line: string) => void;
@@ -77,7 +79,6 @@ export const SMOKE_MODEL = "Smoke";
 
 /** Runs all stages at once, so that no core is idle. A failure in one does not stop the others. */
 export async function runLoop(options: LoopOptions): Promise<LoopResult> {
-  // The simulator keeps this thread busy, so the stages that start other processes come first.
   const [model, proof = null, code = null, fuzzed] = await Promise.all([
     checkSmokeModel(options),
     options.prover?.(),
@@ -121,6 +122,7 @@ async function checkSmokeModel(options: LoopOptions): Promise<ModelVerdict | nul
 
 async function fuzz(options: LoopOptions) {
   const { runs, seed, sizes, judges, onStage } = options;
+  await options.download;
   onStage(
     `fuzz: ${counted(runs, "execution")} of ${sizes.join(" and ")} servers under every kind of fault`,
   );

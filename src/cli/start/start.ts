@@ -94,7 +94,7 @@ export const startCommand: Command = {
   },
 };
 
-interface Tools extends Pick<LoopOptions, "prover" | "codeProver"> {
+interface Tools extends Pick<LoopOptions, "prover" | "codeProver" | "download"> {
   readonly modelEngine: ModelEngine | null;
   readonly judges: readonly Judge[];
   /**
@@ -135,11 +135,11 @@ async function findTools(io: CommandIo, report: (line: string) => void): Promise
   }
 }
 
-/** The proofs wait for z3, so that its download delays nothing else. */
+/** The provers wait for z3, so that TLC can explore the model during its download. */
 function findProver(
   sany: ModelChecker,
   io: CommandIo,
-): Pick<Tools, "prover" | "codeProver" | "leftOut"> {
+): Pick<Tools, "prover" | "codeProver" | "download" | "leftOut"> {
   const leftOut: string[] = [];
   const found = chooseZ3(io.env, (line) => io.stderr(`${line}\n`)).catch((error: unknown) => {
     if (!(error instanceof EnvironmentError)) throw error;
@@ -158,6 +158,7 @@ function findProver(
       const z3 = await found;
       return z3 && (await proveRaftActions({ z3, workers }, sany, io, onLeftOut));
     },
+    download: found,
     leftOut,
   };
 }
