@@ -48,6 +48,6 @@ export function withRemedies(
     ...(needsAllow ? [`If your design cannot show that, ${allow} gives a weaker verdict.`] : []),
   ];
   if (more.length === 0) return error;
-  const remedy = [error.remedy.replace(/\w$|"$/, "$&."), ...more].join("\n  ");
+  const remedy = [error.remedy.replace(/\w$|"$/, "$&."), ...more].join(" ");
   return new TraceFormatError(file, line, new FormatError(field, problem, remedy));
 }

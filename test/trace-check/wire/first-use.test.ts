@@ -20,6 +20,7 @@ test("all missing fields are named at once, with a command that certifies the tr
   expect(text).toContain("RequestVoteResponse lacks voteGranted, and has the unknown agreed");
   expect(text).toContain("lacks leaderCommit, and has the unknown decidedUpTo");
   expect(text).toContain("lacks success, and has the unknown outcome");
+  expect(text).toMatch(/\. If these guesses are right, run: lockstep check .*\.ndjson\n/);
   expect(text).toMatch(/NO VERDICT: 1 input cannot be checked\n$/);
   const read = optionsIn(text, "read");
   expect((await checkTraces(fileOf("other-field-names"), { read })).certified).toBe(true);
