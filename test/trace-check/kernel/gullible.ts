@@ -13,7 +13,7 @@ const BLIND: readonly Edit[] = [
   ["safety/phases/apply.ts", "if («actual === undefined || actual === expected») return", "true"],
   ["safety/matching.ts", "if («difference !== null») mismatch", "false"],
   ["safety/logs.ts", 'if («server.isShownAs(server.entryAt(index), entry, "log")») return', "true"],
-  ["wire/check.ts", "judged: «explained(finding, picture, drawn, { first, header, hints })»", "null"],
+  ["wire/check.ts", "judged: «explained(whole, picture, drawn, { first, header, hints, fieldNames })»", "null"],
 ];
 
 /** A step is taken although its guard is false. */
