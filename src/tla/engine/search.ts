@@ -1,7 +1,7 @@
 /**
  * Breadth-first search through the states of a spec. It counts as TLC does with one worker.
  *
- * A state is a vector of numbered values (states/numbering.ts), and is kept only until it is
+ * A state is a vector of numbered values (numbered/numbering.ts), and is kept only until it is
  * explored. Afterwards it is a fingerprint and a link to its parent. A counterexample is generated
  * again from those.
  *
@@ -12,9 +12,9 @@ import type { Helpers, VisitedBatch } from "./batch.ts";
 import { EvaluationError, RefusedError } from "./errors.ts";
 import { currentStep } from "./failed-conjuncts.ts";
 import type { Model, State } from "./spec.ts";
-import { Fingerprints } from "./states/fingerprints.ts";
-import { pack, unpack } from "./states/packing.ts";
-import { BATCH, NO_STATE, Queue } from "./states/queue.ts";
+import { Fingerprints } from "./numbered/fingerprints.ts";
+import { pack, unpack } from "./numbered/packing.ts";
+import { BATCH, NO_STATE, Queue } from "./numbered/queue.ts";
 import { type Fault, TUNING, type Tuning, Visitor } from "./visitor.ts";
 
 /** Ends the generation of states. Compiled code has no other way to stop early. */

@@ -19,7 +19,7 @@
  * - A `RuleSet` without `isFinite`, such as `Nat`, can only test membership.
  */
 
-/** What remembers the number that a search gave it: see states/numbering.ts. */
+/** What remembers the number that a search gave it: see numbered/numbering.ts. */
 export interface Numbered {
   /** The serial number of the numbering in which `number` holds, or 0. */
   numbering: number;

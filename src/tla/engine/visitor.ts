@@ -10,9 +10,9 @@ import { EvaluationError } from "./errors.ts";
 import { currentStep } from "./failed-conjuncts.ts";
 import { stored } from "./rule-sets.ts";
 import type { Model, State, StepPredicate } from "./spec.ts";
-import { Numbering } from "./states/numbering.ts";
-import { StateIdentity } from "./states/state-identity.ts";
-import { Step } from "./states/step.ts";
+import { Numbering } from "./numbered/numbering.ts";
+import { StateIdentity } from "./numbered/state-identity.ts";
+import { Step } from "./numbered/step.ts";
 
 /** Sizes that change how fast a search is and how much memory it takes, but never its result. */
 export interface Tuning extends Capacity {

@@ -8,8 +8,8 @@
 import { equal } from "../compare.ts";
 import { apply, tuple } from "../functions.ts";
 import { enumerated } from "../set-operators.ts";
-import { NONE, type Numbering, TRUE } from "../states/numbering.ts";
-import type { Step } from "../states/step.ts";
+import { NONE, type Numbering, TRUE } from "../numbered/numbering.ts";
+import type { Step } from "../numbered/step.ts";
 import type { Value } from "../values.ts";
 import { changed, EXCEPT, overlaps } from "./changes.ts";
 import { NotCached } from "./not-cached.ts";

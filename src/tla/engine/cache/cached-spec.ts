@@ -5,8 +5,8 @@
  */
 import { EvaluationError, RefusedError } from "../errors.ts";
 import type { CompiledSpec, StepPredicate } from "../spec.ts";
-import { FALSE, NONE, type Numbering, TRUE } from "../states/numbering.ts";
-import type { Step } from "../states/step.ts";
+import { FALSE, NONE, type Numbering, TRUE } from "../numbered/numbering.ts";
+import type { Step } from "../numbered/step.ts";
 import type { Value } from "../values.ts";
 import { Cache } from "./cache.ts";
 import { NotCached } from "./not-cached.ts";

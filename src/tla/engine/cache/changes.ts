@@ -9,7 +9,7 @@
 import { equal } from "../compare.ts";
 import { replaced } from "../functions.ts";
 import { difference, union } from "../set-operators.ts";
-import { NONE, type Numbering } from "../states/numbering.ts";
+import { NONE, type Numbering } from "../numbered/numbering.ts";
 import { FunctionValue, type Value } from "../values.ts";
 import { NotCached } from "./not-cached.ts";
 

@@ -2,8 +2,8 @@
  * What an evaluation can ask about a step. A query is a positive number, whose last two bits give its
  * kind. The queries of elements and sites are stored once each, and have a record.
  */
-import { NONE } from "../states/numbering.ts";
-import { Rows } from "../states/rows.ts";
+import { NONE } from "../numbered/numbering.ts";
+import { Rows } from "../numbered/rows.ts";
 
 /** The value of a site for some operands. The query is the position of its record. */
 export const SITE = 0;

@@ -3,8 +3,8 @@
  * know the way, the site's code runs, and what it does is added to the tree.
  */
 
-import { FALSE, NONE, type Numbering, TRUE } from "../states/numbering.ts";
-import type { Step } from "../states/step.ts";
+import { FALSE, NONE, type Numbering, TRUE } from "../numbered/numbering.ts";
+import type { Step } from "../numbered/step.ts";
 import { Changes } from "./changes.ts";
 import { NotCached } from "./not-cached.ts";
 import * as Q from "./queries.ts";

@@ -12,8 +12,8 @@ import {
 import { packageFolder } from "../../../support/environment.ts";
 import type { Helpers, VisitedBatch } from "../../engine/batch.ts";
 import type { ModelCode } from "../../engine/load.ts";
-import type { Fingerprints } from "../../engine/states/fingerprints.ts";
-import type { PackedStates } from "../../engine/states/packing.ts";
+import type { Fingerprints } from "../../engine/numbered/fingerprints.ts";
+import type { PackedStates } from "../../engine/numbered/packing.ts";
 
 /** What a helper gets when it starts. */
 export interface HelperData {

@@ -1,0 +1,223 @@
+/**
+ * Gives each value a number. A value is a row: its kind, and then the numbers of its parts. So a
+ * state is a vector of numbers, and states share whatever they have in common.
+ *
+ * Values with one number behave alike in every way. Equal values may have two numbers: `1..2` is
+ * not stored as `{1, 2}`, because TLC counts states differently for the two (see ../values.ts).
+ */
+import { domainOf } from "../domains.ts";
+import { Interval } from "../intervals.ts";
+import { ListedSet } from "../listed-set.ts";
+import { type Domain, FunctionValue, ModelValue, type Value } from "../values.ts";
+import { Rows } from "./rows.ts";
+
+/** In place of a number: a variable without a value, or a value that can have no number. */
+export const NONE = 0;
+
+// The first word of a row. That of a function is positive: it is the number of its domain.
+// These kinds are followed by the numbers of their parts.
+export const SET = -1;
+export const DOMAIN = -2;
+// These are followed by plain integers.
+export const INTERVAL = -3;
+const INTEGER = -4;
+const BOOLEAN = -5;
+const STRING = -6;
+const MODEL_VALUE = -7;
+/** A lazy set or function in a state. The row only says which object it is. */
+export const LAZY = -8;
+
+/** Whether the words that follow this first word are numbers of values. */
+export function hasParts(kind: number): boolean {
+  return kind >= DOMAIN;
+}
+
+export const FALSE = 1;
+export const TRUE = 2;
+/** The integers from 0 up to `SMALL` are numbered in advance, from `ZERO` on. */
+const ZERO = 3;
+const SMALL = 128;
+
+let lastSerial = 0;
+
+export class Numbering {
+  rows = new Rows();
+  /** What the rows of the kind `LAZY` stand for. */
+  lazyValues: Value[] = [];
+  /** A value's own field `number` counts only if its field `numbering` is this. */
+  #serial = 0;
+  /** By number, the values and domains that have been built from their rows. */
+  #objects: (Value | Domain | undefined)[] = [];
+  readonly #strings = new Map<string, number>();
+  /** By index. They are compared with `===`, so they are never built again. */
+  readonly #modelValues: ModelValue[];
+  /** The rows that are being made: each is followed by that of the part which is being numbered. */
+  readonly #stack: number[] = [];
+
+  /** @param modelValues needed only to read rows that another thread has made */
+  constructor(modelValues: readonly ModelValue[] = []) {
+    this.#modelValues = [...modelValues];
+    this.restart();
+  }
+
+  /** Forgets all numbers. The old `rows` and `lazyValues` stay as they are, for whoever has them. */
+  restart(): void {
+    this.#serial = ++lastSerial;
+    this.rows = new Rows();
+    this.lazyValues = [];
+    this.#objects = [undefined];
+    this.#strings.clear();
+    for (const truth of [0, 1]) this.#pair(BOOLEAN, truth, 0);
+    for (let integer = 0; integer < SMALL; integer++) this.#pair(INTEGER, integer, 0);
+  }
+
+  /** The number of a value. It is `NONE` if a part is lazy, for that may read a state later. */
+  numberOf(value: Value): number {
+    return this.#number(value, 0, false);
+  }
+
+  /** The number of a value whose lazy parts read no state that can still change. */
+  numberOfSettled(value: Value): number {
+    return this.#number(value, 0, true);
+  }
+
+  /** The number of the row that is in `row` up to `length`. */
+  numberOfRow(row: readonly number[], length: number): number {
+    return this.rows.numberOf(row, 0, length);
+  }
+
+  /** The value that has a number. */
+  valueOf(number: number): Value {
+    const objects = this.#objects;
+    const known = number < objects.length ? objects[number] : undefined;
+    return (known ?? this.#build(number)) as Value;
+  }
+
+  /** The domain that has a number. */
+  domainOf(number: number): Domain {
+    return this.valueOf(number) as unknown as Domain;
+  }
+
+  /** @param top where the free part of the stack begins */
+  #number(value: Value, top: number, takesLazy: boolean): number {
+    if (typeof value === "object") {
+      if (value.numbering === this.#serial) return value.number;
+      const number = this.#numberOfObject(value, top, takesLazy);
+      if (number === NONE) return NONE;
+      value.numbering = this.#serial;
+      value.number = number;
+      return number;
+    }
+    if (typeof value === "number")
+      return value >= 0 && value < SMALL ? ZERO + value : this.#pair(INTEGER, value, top);
+    if (typeof value === "boolean") return value ? TRUE : FALSE;
+    return this.#strings.get(value) ?? this.#numberOfString(value);
+  }
+
+  #numberOfObject(value: Value & object, top: number, takesLazy: boolean): number {
+    if (value instanceof FunctionValue) {
+      const { domain } = value;
+      const kind =
+        domain.numbering === this.#serial
+          ? domain.number
+          : this.#numberOfDomain(domain, top, takesLazy);
+      return kind === NONE ? NONE : this.#list(kind, value.values, domain.size, top, takesLazy);
+    }
+    if (value instanceof ListedSet)
+      return this.#list(SET, value.elements, value.elements.length, top, takesLazy);
+    if (value instanceof Interval) return this.numberOfRow([INTERVAL, value.low, value.high], 3);
+    if (value instanceof ModelValue) {
+      this.#modelValues[value.index] = value;
+      return this.#pair(MODEL_VALUE, value.index, top);
+    }
+    return takesLazy ? this.#pair(LAZY, this.lazyValues.push(value) - 1, top) : NONE;
+  }
+
+  #numberOfDomain(domain: Domain, top: number, takesLazy: boolean): number {
+    const number = this.#list(DOMAIN, domain.keys(), domain.size, top, takesLazy);
+    if (number === NONE) return NONE;
+    domain.numbering = this.#serial;
+    domain.number = number;
+    this.#keep(number, domain);
+    return number;
+  }
+
+  #numberOfString(text: string): number {
+    const row = [STRING];
+    for (let i = 0; i < text.length; i++) row.push(text.charCodeAt(i));
+    const number = this.numberOfRow(row, row.length);
+    this.#strings.set(text, number);
+    this.#keep(number, text);
+    return number;
+  }
+
+  #pair(kind: number, word: number, top: number): number {
+    this.#stack[top] = kind;
+    this.#stack[top + 1] = word | 0;
+    return this.rows.numberOf(this.#stack, top, top + 2);
+  }
+
+  #list(
+    kind: number,
+    parts: readonly Value[],
+    size: number,
+    top: number,
+    takesLazy: boolean,
+  ): number {
+    const stack = this.#stack;
+    let end = top;
+    stack[end++] = kind;
+    for (let i = 0; i < size; i++) {
+      const part = this.#number(parts[i] as Value, end, takesLazy);
+      if (part === NONE) return NONE;
+      stack[end++] = part;
+    }
+    return this.rows.numberOf(stack, top, end);
+  }
+
+  #keep(number: number, object: Value | Domain): void {
+    const objects = this.#objects;
+    // An array with a wide gap would become a hash table.
+    while (objects.length < number) objects.push(undefined);
+    objects[number] = object;
+  }
+
+  #build(number: number): Value | Domain {
+    const object = this.#fromRow(number);
+    if (typeof object === "object") {
+      object.numbering = this.#serial;
+      object.number = number;
+    }
+    this.#keep(number, object);
+    return object;
+  }
+
+  #fromRow(number: number): Value | Domain {
+    const { words, starts } = this.rows;
+    const start = starts[number] as number;
+    const end = starts[number + 1] as number;
+    const kind = words[start] as number;
+    if (number === NONE) throw new Error("A value was asked for that has no number.");
+    if (hasParts(kind)) {
+      const parts = new Array<Value>(end - start - 1);
+      for (let i = 0; i < parts.length; i++) parts[i] = this.valueOf(words[start + 1 + i] as number);
+      if (kind === SET) return new ListedSet(parts);
+      return kind === DOMAIN ? domainOf(parts) : new FunctionValue(this.domainOf(kind), parts);
+    }
+    const first = words[start + 1] as number;
+    switch (kind) {
+      case INTEGER:
+        return first;
+      case BOOLEAN:
+        return first === 1;
+      case INTERVAL:
+        return new Interval(first, words[start + 2] as number);
+      case STRING:
+        return Array.from(words.subarray(start + 1, end), (c) => String.fromCharCode(c)).join("");
+      case MODEL_VALUE:
+        return this.#modelValues[first] as ModelValue;
+      default:
+        return this.lazyValues[first] as Value;
+    }
+  }
+}
