@@ -7,9 +7,9 @@
  */
 import { equal } from "../compare.ts";
 import { apply, tuple } from "../functions.ts";
-import { enumerated } from "../set-operators.ts";
 import { NONE, type Numbering, TRUE } from "../numbered/numbering.ts";
 import type { Step } from "../numbered/step.ts";
+import { enumerated } from "../set-operators.ts";
 import type { Value } from "../values.ts";
 import { changed, EXCEPT, overlaps } from "./changes.ts";
 import { NotCached } from "./not-cached.ts";

@@ -4,9 +4,9 @@
  * every violation that is reported comes from that code.
  */
 import { EvaluationError, RefusedError } from "../errors.ts";
-import type { CompiledSpec, StepPredicate } from "../spec.ts";
 import { FALSE, NONE, type Numbering, TRUE } from "../numbered/numbering.ts";
 import type { Step } from "../numbered/step.ts";
+import type { CompiledSpec, StepPredicate } from "../spec.ts";
 import type { Value } from "../values.ts";
 import { Cache } from "./cache.ts";
 import { NotCached } from "./not-cached.ts";

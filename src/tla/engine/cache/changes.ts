@@ -8,8 +8,8 @@
  */
 import { equal } from "../compare.ts";
 import { replaced } from "../functions.ts";
-import { difference, union } from "../set-operators.ts";
 import { NONE, type Numbering } from "../numbered/numbering.ts";
+import { difference, union } from "../set-operators.ts";
 import { FunctionValue, type Value } from "../values.ts";
 import { NotCached } from "./not-cached.ts";
 

@@ -200,7 +200,8 @@ export class Numbering {
     if (number === NONE) throw new Error("A value was asked for that has no number.");
     if (hasParts(kind)) {
       const parts = new Array<Value>(end - start - 1);
-      for (let i = 0; i < parts.length; i++) parts[i] = this.valueOf(words[start + 1 + i] as number);
+      for (let i = 0; i < parts.length; i++)
+        parts[i] = this.valueOf(words[start + 1 + i] as number);
       if (kind === SET) return new ListedSet(parts);
       return kind === DOMAIN ? domainOf(parts) : new FunctionValue(this.domainOf(kind), parts);
     }
