@@ -60,8 +60,8 @@ export async function outcomeOf(checker: Checker, { files, from }: Trace): Promi
 /** Null if a rule is broken. */
 async function certificationOf(checker: Checker, sections: Section[], from: Trace["from"]) {
   if (checker.formatOf(sections, { from }) === "wire") {
-    const { judged } = await checker.judgeWire(sections, {});
-    return judged?.explanation ? null : await checker.certifyWire(sections);
+    const { judged, reading } = await checker.judgeWire(sections, {});
+    return judged?.explanation ? null : await checker.certifyWire(sections, reading);
   }
   const { judge } = await checker.judgeCalls(sections, { from, recordsSteps: true });
   return judge.failure === null ? await checker.certifyCalls(sections, judge) : null;
