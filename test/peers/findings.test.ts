@@ -13,7 +13,15 @@ import { buildDriver, drive, hashicorpWithLoggers } from "./go-driver.ts";
 
 const PAGE = readDocument("test/peers/findings/README.md");
 const FINDINGS = join(import.meta.dirname, "findings");
-const LIBRARIES = ["etcd", "raft-rs", "hashicorp", "dragonboat", "ratis", "openraft"];
+const LIBRARIES = [
+  "etcd",
+  "raft-rs",
+  "hashicorp",
+  "dragonboat",
+  "ratis",
+  "openraft",
+  "jgroups-raft",
+];
 
 const RATIS_FAULTS = [
   "late-append",
@@ -85,19 +93,25 @@ async function buildGoTests(library: string) {
   return { names, command: (name: string) => [program, `-test.run=^${name}$`] };
 }
 
-/** Returns the arguments of `java` that run the tests with this version of Ratis. */
-async function buildRatisTests(version: string) {
-  const [lib, classes] = [join(home, `lib-${version}`), join(home, `classes-${version}`)];
+/** Returns the arguments of `java` that give it a library and its tests. */
+async function buildJavaTests(library: string, ...mavenOptions: string[]) {
+  const folder = mkdtempSync(join(home, `${library}-`));
+  const [lib, classes] = [join(folder, "lib"), join(folder, "classes")];
   const classPath = [classes, join(lib, "*")].join(delimiter);
   const fetch = ["dependency:copy-dependencies", `-DoutputDirectory=${lib}`];
+  const sources = readdirSync(join(FINDINGS, library)).filter((name) => name.endsWith(".java"));
   for (const [program = "", ...args] of [
-    ["mvn", "-B", "-q", `-Dratis.version=${version}`, ...fetch],
-    ["javac", "-proc:none", "-cp", classPath, "-d", classes, "Findings.java", "Register.java"],
+    ["mvn", "-B", "-q", ...mavenOptions, ...fetch],
+    ["javac", "-proc:none", "-cp", classPath, "-d", classes, ...sources],
   ]) {
-    const built = await run(join(FINDINGS, "ratis"), program, ...args);
+    const built = await run(join(FINDINGS, library), program, ...args);
     expect(built.failed, built.output).toBe(false);
   }
-  return ["-cp", classPath, "Findings"];
+  return ["-cp", classPath];
+}
+
+async function buildRatisTests(version: string) {
+  return [...(await buildJavaTests("ratis", `-Dratis.version=${version}`)), "Findings"];
 }
 
 // These stand for the nightly tests below, whose builds take minutes.
@@ -172,6 +186,11 @@ describe("the findings", { timeout: 3_600_000 }, () => {
       ...name.split(" "),
     ]);
     expect(await run(home, "java", ...current, "heartbeat")).toMatchObject({ failed: false });
+  });
+
+  nightly("do harm in jgroups-raft alone", async () => {
+    const java = ["java", ...(await buildJavaTests("jgroups-raft")), "OwnEnd"];
+    await expectHarm("jgroups-raft", ["harm", "control"], (name) => [...java, name]);
   });
 
   nightly("can be recorded again with openraft", async () => {

@@ -1,0 +1,13 @@
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>lockstep</groupId>
+  <artifactId>jgroups-raft-findings</artifactId>
+  <version>1</version>
+  <dependencies>
+    <dependency>
+      <groupId>org.jgroups</groupId>
+      <artifactId>jgroups-raft</artifactId>
+      <version>1.1.4.Final</version>
+    </dependency>
+  </dependencies>
+</project>
