@@ -5,7 +5,7 @@ import { parseSchedule } from "../sim/schedule-file.ts";
 import { DID_NOT_REPEAT, differenceOnRepeat } from "./determinism.ts";
 import { failureOf } from "./failure.ts";
 import { shrinkableHang } from "./hang.ts";
-import { replayToHarm, searchForHarm, seekingHarm } from "./harm.ts";
+import { type Origin, replayToHarm, searchForHarm, seekingHarm } from "./harm.ts";
 import { AdapterError } from "./protocol.ts";
 import { replay, scheduleOf } from "./replay.ts";
 import { type Story, storyOf } from "./story.ts";
@@ -25,8 +25,8 @@ export function findOf(subject: Subject, unshrunk: Story, harmMoves?: number): F
       const world = await replay(subject, parseSchedule(unshrunk.schedule));
       if (world.violation === null)
         return { story: { ...unshrunk, warning: unshrunk.warning ?? DID_NOT_REPEAT } };
-      const seekHarm = (story: Story) => ({
-        repeat: () => harmAfter(subject, story, scheduleOf(world), harmMoves),
+      const seekHarm = (story: Story, clusterOf?: Origin["clusterOf"]) => ({
+        repeat: () => harmAfter(subject, story, { long: scheduleOf(world), clusterOf }, harmMoves),
       });
       return { ...(await shrinkable(subject, world)), seekHarm };
     },
@@ -45,16 +45,14 @@ export function explainFailure(subject: Subject, world: AdapterWorld): Promise<S
 /**
  * Goes on from a broken rule to its harm, within `moves` moves. Without `moves` the story stays as
  * it is.
- *
- * @param long the failure as it was found
  */
-async function harmAfter(subject: Subject, story: Story, long: Schedule, moves?: number): Repeated {
+async function harmAfter(subject: Subject, story: Story, origin: Origin, moves?: number): Repeated {
   if (moves === undefined || story.firstWrongStep === null || story.warning !== null)
     return { story };
   if (moves === 0) return { story: { ...story, movesWithoutHarm: 0 } };
   const short = parseSchedule(story.schedule);
   const harmed =
-    (await replayToHarm(subject, short)) ?? (await searchForHarm(subject, short, long, moves));
+    (await replayToHarm(subject, short)) ?? (await searchForHarm(subject, short, origin, moves));
   if (harmed === null) return { story: { ...story, movesWithoutHarm: moves } };
   return await shrinkable(seekingHarm(subject), harmed);
 }

@@ -3,12 +3,11 @@
  * This search goes on from a broken rule until there is harm.
  */
 
-import { scriptOf } from "../sim/driver/anchored-moves.ts";
 import { Random, scatter } from "../sim/random.ts";
 import type { Schedule } from "../sim/schedule.ts";
-import { withInterludes } from "./interludes.ts";
 import { replay } from "./replay.ts";
 import { emptySchedule, runPlan } from "./run.ts";
+import { Scenario } from "./scenario.ts";
 import type { AdapterWorld, Subject } from "./world.ts";
 
 /** How many moves the search for harm makes by default. */
@@ -17,8 +16,23 @@ export const HARM_MOVES = 100_000;
 /** One number is drawn for each run. */
 const NEW_MOVES = [20, 50, 100, 200];
 
+/** So many moves go to continuations of the short failure for each that goes to the scheduler. */
+const STEERED_PER_SCHEDULED = 3;
+/** They begin alone, because they find most harm in fewer moves than a few scheduled runs make. */
+const FIRST_STEERED_MOVES = 5000;
+
+/** The clusters of so many seeds show which sizes a campaign has. */
+const SEEDS_FOR_SIZES = 100;
 const MAX_SEEDS = 200;
 const MOVES_FOR_SEEDS = 3000;
+
+/** Where a failure comes from. */
+export interface Origin {
+  /** The failure as it was found. It may have what the harm needs, such as committed entries. */
+  readonly long: Schedule;
+  /** The clusters of the campaign. The search uses no larger ones. A replay has none. */
+  readonly clusterOf?: ((seed: number) => Schedule) | undefined;
+}
 
 /** The same Raft, judged so that a run goes on after a broken rule. */
 export const seekingHarm = (subject: Subject): Subject => ({ ...subject, seeksHarm: true });
@@ -31,15 +45,14 @@ export async function replayToHarm(subject: Subject, schedule: Schedule) {
 
 /**
  * A run that breaks the same rule first, and then does harm. Null if there is none within so many
- * moves. Half of the moves go to variations of the short failure, and half to the scheduler.
+ * moves. Most moves go to the continuations that fit the rule, and the rest to the scheduler.
  *
  * @param short the failure after shrinking
- * @param long the failure as it was found. It may have what the harm needs, such as committed entries
  */
 export async function searchForHarm(
   subject: Subject,
   short: Schedule,
-  long: Schedule,
+  { long, clusterOf = () => long }: Origin,
   maxMoves: number,
 ): Promise<AdapterWorld | null> {
   const seeking = seekingHarm(subject);
@@ -47,23 +60,48 @@ export async function searchForHarm(
   const random = new Random(scatter(cause.seed));
   const clusters = await clustersWithCause(subject, short, cause);
   const anew = () => random.pick(clusters);
-  const varied = () =>
-    replay(seeking, anew(), scriptOf(withInterludes(cause, random), "takeLatest"));
+  const sizes = Array.from(
+    { length: SEEDS_FOR_SIZES },
+    (_, seed) => clusterOf(seed).parameters.servers,
+  );
+  const largest = Math.max(...sizes, long.parameters.servers);
+  const rule = cause.violation?.property;
+  const steered = () =>
+    replay(
+      seeking,
+      random.happens(350) ? grown(anew(), largest) : anew(),
+      function* (stage, world) {
+        for (const move of new Scenario(cause, world, random).moves(stage)) {
+          // Harm after another rule would not count.
+          if ((world.trace.cause?.rule ?? rule) !== rule) return;
+          yield move;
+        }
+      },
+    );
   const scheduled = async (run: number) => {
     const start = random.pick([short, long, anew()]);
     const plan = { seed: run, choices: random.next(), start, newMoves: random.pick(NEW_MOVES) };
     return (await runPlan(seeking, plan)).world;
   };
-  const spent = { varied: 0, scheduled: 0 };
-  for (let run = 0; spent.varied + spent.scheduled < maxMoves; run++) {
-    const kind = spent.varied <= spent.scheduled ? "varied" : "scheduled";
-    const world = await (kind === "varied" ? varied() : scheduled(run));
+  const spent = { steered: 0, scheduled: 0 };
+  for (let run = 0; spent.steered + spent.scheduled < maxMoves; run++) {
+    const share = FIRST_STEERED_MOVES + STEERED_PER_SCHEDULED * spent.scheduled;
+    const kind = spent.steered <= share ? "steered" : "scheduled";
+    const world = await (kind === "steered" ? steered() : scheduled(run));
     const { trace, violation, records } = world;
     if (violation?.property === "NeverHangs") return null;
-    if (trace.harm !== null && trace.cause?.rule === cause.violation?.property) return world;
+    if (trace.harm !== null && trace.cause?.rule === rule) return world;
     spent[kind] += records.length;
   }
   return null;
+}
+
+/** Some harm needs a quorum without both the culprit and an old leader, and so five servers. */
+function grown(cluster: Schedule, servers: number): Schedule {
+  const { parameters } = cluster;
+  const allVote = parameters.firstVoters === parameters.servers;
+  const firstVoters = allVote ? servers : parameters.firstVoters;
+  return { ...cluster, parameters: { ...parameters, servers, firstVoters } };
 }
 
 /**

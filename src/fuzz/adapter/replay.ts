@@ -1,5 +1,5 @@
 /** Makes a schedule of a run of another Raft, and replays a schedule. */
-import type { Script } from "../sim/driver/script.ts";
+import type { Stage } from "../sim/driver/script.ts";
 import type { Move } from "../sim/moves.ts";
 import type { Schedule } from "../sim/schedule.ts";
 import {
@@ -10,6 +10,9 @@ import {
   subsetsOf,
 } from "./progress.ts";
 import { AdapterWorld, type Subject } from "./world.ts";
+
+/** Gives moves one by one. It may read the run that they are made in. */
+type Script = (stage: Stage, world: AdapterWorld) => Iterable<Move>;
 
 /**
  * Repeats a schedule. A move that is not possible is skipped.
@@ -64,7 +67,7 @@ async function makeMoves(
     if (!host?.isUp || host.pendingWrites + host.pendingApplies === 0) return null;
     return { type: host.pendingWrites > 0 ? "flush" : "apply", server };
   };
-  for (const move of script({ parameters, records, messages, workOf })) {
+  for (const move of script({ parameters, records, messages, workOf }, world)) {
     if (world.violation !== null) break;
     // Each move is made before the next is taken, because a script may read its result.
     if (world.apply(move)) await world.flush();

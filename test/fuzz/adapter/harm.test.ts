@@ -8,8 +8,11 @@ import {
 } from "../../../src/check.ts";
 import { connectAdapter } from "../../../src/fuzz/adapter/campaign.ts";
 import { explainFailure } from "../../../src/fuzz/adapter/find.ts";
+import { replayToHarm, searchForHarm } from "../../../src/fuzz/adapter/harm.ts";
 import type { AdapterAnswer } from "../../../src/fuzz/adapter/protocol.ts";
-import { adapterParameters, runSeed } from "../../../src/fuzz/adapter/run.ts";
+import { replay, scheduleOf } from "../../../src/fuzz/adapter/replay.ts";
+import { adapterParameters, emptySchedule, runSeed } from "../../../src/fuzz/adapter/run.ts";
+import { parseSchedule } from "../../../src/fuzz/sim/schedule-file.ts";
 import { isLong, nightly } from "../../nightly.ts";
 import { alone } from "./alone.mjs";
 import { type Flaw, type Request, smallRaft } from "./small-raft.ts";
@@ -59,6 +62,56 @@ nightly("a Raft that acknowledges before it writes goes on to a lost write", () 
     /^(OneEntryPerIndex|AcknowledgedIs\w+)$/,
   ),
 );
+
+/** The smallest failure of each flaw: a server restarts after it has answered. */
+const ELECTION = ["timeout s1", "flush s1", "deliver s1 to s2 RequestVoteRequest", "flush s2"];
+const LOST_VOTE = [...ELECTION, "restart s2"];
+const LOST_TERM = [
+  ...[...ELECTION, "flush s2", "deliver s2 to s1 RequestVoteResponse"],
+  ...["deliver s1 to s3 AppendEntriesRequest", "flush s3", "flush s3", "restart s3"],
+];
+
+/** Searches from these moves of three servers, in a campaign with this many. */
+async function harmFrom(flaw: Flaw | undefined, moves: string[], servers: number, limit: number) {
+  const subject = await subjectOf(smallRaft(flaw));
+  const file = { format: "lockstep-schedule", version: 1, forgotten: null, dials: {}, moves };
+  const long = parseSchedule(JSON.stringify({ ...file, adapter: { seed: 1, heals: false } }));
+  const clusterOf = (seed: number) => emptySchedule({ ...long.parameters, servers }, seed);
+  const world = await searchForHarm(subject, long, { long, clusterOf }, limit);
+  if (world === null) return null;
+  const schedule = scheduleOf(world);
+  const again = await replayToHarm(subject, schedule);
+  expect(again?.trace.harm).toEqual(world.trace.harm);
+  expect((await replay(await subjectOf(smallRaft()), schedule)).violation).toBeNull();
+  return { cause: world.trace.cause?.rule, harm: world.trace.harm?.rule, ...schedule.parameters };
+}
+
+async function subjectOf(raft: Raft) {
+  const call = async (line: string) => JSON.stringify(raft(JSON.parse(line)));
+  const subject = await connectAdapter({ call, takeOutput: async () => "" }, "safety");
+  // Without other seeds to try, the search begins at once.
+  return { ...subject, offers: { ...subject.offers, seed: false } };
+}
+
+test("after a lost vote, a second candidate is elected", async () => {
+  expect(await harmFrom("does not store its vote", LOST_VOTE, 3, 1000)).toMatchObject({
+    cause: "RecoveredVotedFor",
+    harm: "OneLeaderPerTerm",
+    servers: 3,
+  });
+});
+
+nightly("after a lost term, the old leader replaces a committed entry", async () => {
+  expect(await harmFrom("does not store an adopted term", LOST_TERM, 5, 30_000)).toMatchObject({
+    cause: "RecoveredCurrentTerm",
+    harm: "OneEntryPerIndex",
+    servers: 5,
+  });
+});
+
+nightly("the same moves do no harm to a correct Raft", async () => {
+  expect(await harmFrom(undefined, LOST_TERM, 5, 10_000)).toBeNull();
+});
 
 test("a search that finds no harm says so", async () => {
   const { story, text } = await failureOf(smallRaft("acknowledges before it writes"), {

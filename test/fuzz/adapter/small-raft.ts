@@ -4,6 +4,8 @@ import type { AdapterAnswer, AdapterRequest } from "../../../src/check.ts";
 /** The bugs that a test can switch on. */
 export type Flaw =
   | "acknowledges before it writes"
+  | "does not store an adopted term"
+  | "does not store its vote"
   | "serves reads without a quorum"
   | "answers before it commits"
   | "never answers"
@@ -175,8 +177,11 @@ class Server {
   }
 
   #write(): void {
-    const disk = { term: this.#term, vote: this.#vote, log: [...this.#log] };
-    this.#writes.push({ disk, after: [] });
+    // With this flaw, a term reaches the disk only together with a vote.
+    const skipsTerm = this.#flaw === "does not store an adopted term" && this.#vote === null;
+    const last = this.#writes.at(-1)?.disk ?? this.#disk;
+    const { term, vote } = skipsTerm ? last : { term: this.#term, vote: this.#vote };
+    this.#writes.push({ disk: { term, vote, log: [...this.#log] }, after: [] });
   }
 
   #afterWrites(act: () => void): void {
@@ -348,7 +353,7 @@ class Server {
       if (this.#flaw === "resets its timer for every candidate") this.#resetTimer();
       if (voteGranted) {
         this.#vote = m.from;
-        this.#write();
+        if (this.#flaw !== "does not store its vote") this.#write();
         this.#resetTimer();
       }
       this.#send(m.from, { type: "RequestVoteResponse", voteGranted });

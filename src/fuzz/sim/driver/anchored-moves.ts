@@ -23,8 +23,6 @@ export interface AnchoredMove {
 export interface Calm {
   /** The server whose messages and work wait. */
   readonly cutOff?: number;
-  /** The server whose work waits. */
-  readonly slow?: number;
 }
 
 /** What a delivery does if the move that sent its message is gone. */
@@ -52,7 +50,7 @@ export function scriptOf(moves: readonly AnchoredMove[], withoutSender: WithoutS
 }
 
 /** Turns anchored moves into moves of the run that is being made. */
-class Player {
+export class Player {
   readonly #stage: Stage;
   readonly #withoutSender: WithoutSender;
   /** By the id of a move: what it has sent in this run. */
@@ -75,6 +73,8 @@ class Player {
    */
   *play(moves: readonly AnchoredMove[]): Iterable<Move> {
     for (const { id, move, sender, calm } of moves) {
+      // Other moves may have been made since the last one.
+      this.#takeSent();
       const next =
         move.type === "deliver" ? this.#deliveryOf(this.#messageOf(move, sender), move.held) : move;
       if (next !== null) yield next;
@@ -110,9 +110,9 @@ class Player {
   }
 
   /** Ends a write or an apply, or else delivers the oldest message. Null if nothing waits. */
-  #calmMove({ cutOff, slow }: Calm): Move | null {
+  #calmMove({ cutOff }: Calm): Move | null {
     for (let server = 0; server < this.#stage.parameters.servers; server++) {
-      const work = server === cutOff || server === slow ? null : this.#stage.workOf(server);
+      const work = server === cutOff ? null : this.#stage.workOf(server);
       if (work !== null) return work;
     }
     const oldest = [...this.#undelivered].find(
@@ -124,9 +124,11 @@ class Player {
   /** The messages that were sent since the last call of this method. */
   #takeSent(): readonly Envelope[] {
     const { records } = this.#stage;
-    const sent = records.slice(this.#recordsSeen).flatMap((record) => record.sent ?? []);
+    const made = records.slice(this.#recordsSeen);
+    const sent = made.flatMap((record) => record.sent ?? []);
     this.#recordsSeen = records.length;
     for (const message of sent) this.#undelivered.add(message);
+    for (const { received } of made) if (received) this.#undelivered.delete(received);
     return sent;
   }
 }

@@ -42,7 +42,7 @@ export interface Shrinkable<Story> {
   readonly failure: Failure;
   tell(short: Schedule): Promise<Story>;
   /** Goes on from a broken rule until a second judge fails. */
-  seekHarm?(story: Story): Find<Story>;
+  seekHarm?(story: Story, clusterOf?: (seed: number) => Schedule): Find<Story>;
 }
 
 /** Makes runs until one fails. */
@@ -68,7 +68,7 @@ export async function firstFailure<Run extends SearchedRun, Found>(
 /**
  * The shortest story of a failure, up to its harm if that is found.
  *
- * @param clusterOf gives the clusters in which a shorter failure is searched for
+ * @param clusterOf gives the clusters in which a shorter failure, and harm, are searched for
  */
 export async function explain<Story>(
   find: Find<Story>,
@@ -78,7 +78,7 @@ export async function explain<Story>(
     const repeated = await find.repeat();
     if ("story" in repeated) return repeated.story;
     const story = await repeated.tell(await shortestFailure(repeated.failure, clusterOf));
-    return repeated.seekHarm ? await explain(repeated.seekHarm(story)) : story;
+    return repeated.seekHarm ? await explain(repeated.seekHarm(story, clusterOf)) : story;
   } catch (error) {
     if (find.storyAfter === undefined) throw error;
     return find.storyAfter(error);
