@@ -21,6 +21,8 @@ export type Action =
   | "settle"
   /** The culprit gets the messages that one server of the side has sent earlier. */
   | "late"
+  /** The culprit campaigns, and gets all that the side has ever sent to it again. */
+  | "repeat"
   /** These are done by the culprit if it is on the side, and otherwise by all of the side. */
   | "compact"
   | "restart";
@@ -38,8 +40,8 @@ export interface Continuation {
   readonly after: readonly Step[];
   /** Whether the culprit is the candidate of its side. Otherwise a shared culprit only votes. */
   readonly campaigns?: boolean;
-  /** Whether the culprit applies nothing in these steps. */
-  readonly appliesLate?: boolean;
+  /** The work of the culprit that does not end, until a step restarts it. */
+  readonly stalls?: "flush" | "apply";
 }
 
 /** The culprit helps one side to decide, forgets that, and helps the other. */
@@ -61,6 +63,14 @@ const SAME_TERM_AGAIN: Continuation = {
   campaigns: true,
   meanwhile: ["write own"],
   after: ["write own", "restart own", "elect own", "late own", "write own"],
+};
+
+/** The culprit leads a term that it has not stored, and the same votes elect it again. */
+const SAME_VOTES_AGAIN: Continuation = {
+  isShared: true,
+  campaigns: true,
+  stalls: "flush",
+  after: ["elect all", "write all", "restart own", "repeat all", "write all"],
 };
 
 /** The others replace the culprit, which goes on as if they had not. */
@@ -107,7 +117,7 @@ const EARLY_COUNT: Continuation = {
 /** The other side becomes the voters, while the culprit still goes by the old ones. */
 const OLD_MEMBERS: Continuation = {
   isShared: false,
-  appliesLate: true,
+  stalls: "apply",
   meanwhile: ["takeOver other", "write all"],
   after: ["elect other", "write other", "write own"],
 };
@@ -127,7 +137,7 @@ const OTHER_MEMBERS: Continuation = {
 
 /** The names of the rules of one kind, and what exposes them. */
 const BY_RULE: readonly (readonly [RegExp, readonly Continuation[]])[] = [
-  [/^(RecoveredCurrentTerm|Term)/, [OLD_LEADER, SECOND_CANDIDATE, SAME_TERM_AGAIN]],
+  [/^(RecoveredCurrentTerm|Term)/, [OLD_LEADER, SECOND_CANDIDATE, SAME_VOTES_AGAIN]],
   [/Vote(Is|dFor)|IsCandidate/, [SECOND_CANDIDATE, SAME_TERM_AGAIN]],
   [/^Recovered|^Snapshot|Promise|WholeLog|AppendOnly/, [SECOND_CANDIDATE, SAME_TERM_AGAIN]],
   [/^ReadSees/, [UNKNOWN_COMMIT, OVERTAKEN]],

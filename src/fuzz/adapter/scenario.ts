@@ -14,14 +14,17 @@ import {
 import type { AdapterHost } from "./host.ts";
 import { LogView } from "./log-view.ts";
 import { type Group, type Moves, Steering } from "./steering.ts";
-import type { AdapterWorld } from "./world.ts";
+import type { AdapterWorld, Packet } from "./world.ts";
 
 /** A step that no continuation asks for has one of these. */
 const ACTIONS: readonly Action[] = [
   ...(["elect", "write", "elect", "write", "elect", "write", "writeAlone"] as const),
-  ...(["read", "change", "takeOver", "settle", "late", "compact", "restart"] as const),
+  ...(["read", "change", "takeOver", "settle", "late", "repeat", "compact", "restart"] as const),
 ];
 const SIDES: readonly Side[] = ["own", "other", "own", "other", "all"];
+
+/** The moves that only follow from earlier ones. */
+const EFFECTS = ["deliver", "flush", "apply"];
 
 /** How many such steps end an attempt. One number is drawn. */
 const FURTHER_STEPS = [0, 0, 2, 4, 8];
@@ -39,6 +42,7 @@ export class Scenario {
   readonly #continuation: Continuation;
   readonly #culprit: AdapterHost;
   readonly #sides: Record<Side, Group>;
+  #hasRestarted = false;
 
   /** @param cause a run that ends with the broken rule @param world the run to steer */
   constructor(cause: AdapterWorld, world: AdapterWorld, random: Random) {
@@ -71,7 +75,13 @@ export class Scenario {
     const { before = [], meanwhile = [], after } = this.#continuation;
     const player = new Player(stage, "takeLatest");
     const moves = anchoredMovesOf(this.#cause.records);
-    const pause = random.between(0, moves.length);
+    // What a server has begun before the pause is out of date after it. So most pauses come late,
+    // and before a new input.
+    const inputs = [...moves.keys()].filter((at) => !EFFECTS.includes(moves[at]?.move.type ?? ""));
+    const pause =
+      inputs.length > 0 && random.happens(600)
+        ? Math.max(random.pick(inputs), random.pick(inputs))
+        : random.between(0, moves.length);
     // The steps alone may break the rule too, and in a cluster that has more to lose.
     const end = random.happens(750) ? moves.length : random.between(0, pause);
     yield* this.#take(before);
@@ -109,7 +119,7 @@ export class Scenario {
     const { isShared } = this.#continuation;
     const half = Math.floor(hosts.length / 2);
     // Unless the members change, the other side needs a majority without the culprit.
-    const most = this.#continuation.appliesLate ? half : Math.max(0, half - 1);
+    const most = this.#continuation.stalls === "apply" ? half : Math.max(0, half - 1);
     const count = isShared ? half : this.#random.between(0, most);
     const other = [...peers.slice(count), ...(isShared ? [culprit] : [])];
     return { own: [culprit, ...peers.slice(0, count)], other, all: hosts };
@@ -179,19 +189,18 @@ export class Scenario {
         for (const host of targets) yield* steering[action](host);
         return;
       case "late": {
-        const senders = group.map(({ id }) => id);
-        const held = steering.held.filter(
-          ({ from, to }) => to === this.#culprit.id && senders.includes(from),
-        );
+        const held = this.#toCulprit(steering.held, group);
         if (held.length === 0) return;
         const { from } = random.pick(held);
         const late = held.filter((each) => each.from === from && random.happens(800));
         return yield* steering.deliver(late, random.happens(500) ? group : [this.#culprit]);
       }
-      case "read": {
-        const client = random.between(0, Math.max(0, this.#world.parameters.clients - 1));
-        return yield* steering.read(this.#leaderOf(group) ?? random.pick(targets), group, client);
+      case "repeat": {
+        const sent = this.#world.records.flatMap((record) => record.sent ?? []);
+        return yield* steering.campaignWith(this.#culprit, this.#toCulprit(sent, group));
       }
+      case "read":
+        return yield* steering.read(this.#leaderOf(group) ?? random.pick(targets), group);
       case "write":
       case "writeAlone": {
         const leader = yield* this.#electIfNone(group);
@@ -271,12 +280,20 @@ export class Scenario {
 
   /** The work of the culprit that does not end in the next step. */
   #stalledWork(action: Action): "flush" | "apply" | null {
-    if (this.#continuation.appliesLate) return "apply";
+    const { stalls } = this.#continuation;
+    this.#hasRestarted ||= action === "restart";
+    if (stalls !== undefined && !this.#hasRestarted) return stalls;
     const last = this.#cause.records.at(-1);
     // If the rule broke at a restart or before a write, the harm may need a slow disk too.
     const needsSlowDisk = last?.move?.type === "restart" || (last?.pendingWrites ?? 0) > 0;
     if (needsSlowDisk && action !== "elect" && this.#random.happens(400)) return "flush";
     return this.#random.happens(100) ? this.#random.pick(["flush", "apply"] as const) : null;
+  }
+
+  #toCulprit(packets: readonly Packet[], senders: Group): readonly Packet[] {
+    return packets.filter(
+      ({ from, to }) => to === this.#culprit.id && senders.some(({ id }) => id === from),
+    );
   }
 
   /** The leader of the latest term in a group. */

@@ -72,7 +72,9 @@ export class Steering {
       yield* this.#ask(heartbeat(leader), group, () => endsAtCommit && isDone());
   }
 
-  *read(host: AdapterHost, group: Group, client = 0): Moves {
+  *read(host: AdapterHost, group: Group): Moves {
+    // A client of its own, because a schedule may repeat the last read of any other.
+    const client = this.#world.parameters.clients;
     yield* this.#ask({ type: "read", client, server: host.serverIndex, again: false }, group);
   }
 
@@ -92,6 +94,12 @@ export class Steering {
 
   *restart({ serverIndex: server }: AdapterHost): Moves {
     yield { type: "restart", server };
+  }
+
+  /** A campaign whose requests are held back. Old messages arrive in place of the replies. */
+  *campaignWith(candidate: AdapterHost, packets: readonly Packet[]): Moves {
+    yield* this.#ask(timeout(candidate), [candidate]);
+    for (const packet of packets) if (!candidate.leads) yield* this.deliver([packet], [candidate]);
   }
 
   /** Delivers these messages, and what follows from them in the group. */

@@ -6,6 +6,7 @@ export type Flaw =
   | "acknowledges before it writes"
   | "does not store an adopted term"
   | "does not store its vote"
+  | "commits entries of earlier terms"
   | "serves reads without a quorum"
   | "answers before it commits"
   | "never answers"
@@ -163,6 +164,10 @@ class Server {
     return this.#voters.includes(this.#id) || this.#lastChange > this.#commit;
   }
 
+  get #countsAnyEntry(): boolean {
+    return this.#flaw === "commits entries of earlier terms";
+  }
+
   #hasQuorum(agrees: (voter: string) => boolean): boolean {
     return 2 * this.#voters.filter(agrees).length > this.#voters.length;
   }
@@ -264,7 +269,8 @@ class Server {
         type: "AppendEntriesRequest",
         prevLogIndex: previous,
         prevLogTerm: this.#termAt(previous),
-        entries: this.#log.slice(previous),
+        // That flaw shows only if an old entry can arrive without the leader's own.
+        entries: this.#log.slice(previous, this.#countsAnyEntry ? previous + 1 : undefined),
         leaderCommit: this.#commit,
         wire: this.#round,
       });
@@ -326,7 +332,8 @@ class Server {
       this.#hasQuorum((voter) => this.#peer(voter).match >= index) &&
       (this.#flaw !== "needs s2 to commit" || this.#peer("s2").match >= index);
     for (let index = this.#log.length; index > this.#commit; index--) {
-      if (this.#termAt(index) === this.#term && isStored(index)) this.#commit = index;
+      const counts = this.#termAt(index) === this.#term || this.#countsAnyEntry;
+      if (counts && isStored(index)) this.#commit = index;
     }
     this.#reads = this.#reads.filter(({ id, round, index }) => {
       const isConfirmed = this.#hasQuorum((voter) => this.#peer(voter).round >= round);
