@@ -109,6 +109,15 @@ nightly("after a lost term, the old leader replaces a committed entry", async ()
   });
 });
 
+nightly("a commit of an earlier term's entry goes on to Figure 8", async () => {
+  const raft = smallRaft("commits entries of earlier terms");
+  const { story } = await failureOf(raft, { harmMoves: 30_000 });
+  expect(story).toMatchObject({
+    property: "EntryIsOfThisTerm",
+    harm: { property: "OneEntryPerIndex" },
+  });
+});
+
 nightly("the same moves do no harm to a correct Raft", async () => {
   expect(await harmFrom(undefined, LOST_TERM, 5, 10_000)).toBeNull();
 });
