@@ -16,10 +16,23 @@ import { LogView } from "./log-view.ts";
 import { type Group, type Moves, Steering } from "./steering.ts";
 import type { AdapterWorld, Packet } from "./world.ts";
 
-/** A step that no continuation asks for has one of these. */
+/** A step that no continuation asks for has one of these. Elections and writes come most often. */
 const ACTIONS: readonly Action[] = [
-  ...(["elect", "write", "elect", "write", "elect", "write", "writeAlone"] as const),
-  ...(["read", "change", "takeOver", "settle", "late", "repeat", "compact", "restart"] as const),
+  "elect",
+  "write",
+  "elect",
+  "write",
+  "elect",
+  "write",
+  "writeAlone",
+  "read",
+  "change",
+  "takeOver",
+  "settle",
+  "late",
+  "repeat",
+  "compact",
+  "restart",
 ];
 const SIDES: readonly Side[] = ["own", "other", "own", "other", "all"];
 

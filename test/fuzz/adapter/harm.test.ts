@@ -67,8 +67,13 @@ nightly("a Raft that acknowledges before it writes goes on to a lost write", () 
 const ELECTION = ["timeout s1", "flush s1", "deliver s1 to s2 RequestVoteRequest", "flush s2"];
 const LOST_VOTE = [...ELECTION, "restart s2"];
 const LOST_TERM = [
-  ...[...ELECTION, "flush s2", "deliver s2 to s1 RequestVoteResponse"],
-  ...["deliver s1 to s3 AppendEntriesRequest", "flush s3", "flush s3", "restart s3"],
+  ...ELECTION,
+  "flush s2",
+  "deliver s2 to s1 RequestVoteResponse",
+  "deliver s1 to s3 AppendEntriesRequest",
+  "flush s3",
+  "flush s3",
+  "restart s3",
 ];
 
 /** Searches from these moves of three servers, in a campaign with this many. */
