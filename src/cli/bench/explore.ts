@@ -146,10 +146,8 @@ async function byEngine(
   const program = builtProgram(import.meta.url, "../main");
   const options = ["--engine", "compiled", "--workers", String(workers), "--json"];
   // It fails unless the model has the expected result.
-  const { stdout, stderr } = await promisify(execFile)(process.execPath, [
-    ...["--import", SIZE_AT_EXIT, program],
-    ...["model", ...words, ...options],
-  ]);
+  const args = ["--import", SIZE_AT_EXIT, program, "model", ...words, ...options];
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, args);
   const bytes = 1024 * Number(stderr.slice(stderr.lastIndexOf("\n")));
   return { ...JSON.parse(stdout).models[0], bytes };
 }

@@ -2,7 +2,6 @@
  * Pieces of generated JavaScript. In that JavaScript, `R` is
  * the runtime. ../README.md lists its other fixed names.
  */
-import type { Path } from "./paths.ts";
 import type { Type } from "./types.ts";
 
 /** JavaScript that gives a value. */
@@ -19,6 +18,14 @@ export interface Code {
   readonly position?: string;
   /** In cached code: the variable or its element, if the code only reads that. */
   readonly path?: Path;
+}
+
+/** A variable, or an element of one. */
+export interface Path {
+  readonly state: "now" | "after";
+  /** The variable's position among the variables. */
+  readonly variable: number;
+  readonly keys: readonly Code[];
 }
 
 /** JavaScript that may take time or fail, unless `isAtomic` is true. */

@@ -1,13 +1,5 @@
 /** In cached code, `log[s][i]` is one read. What is cached then does not depend on the other logs. */
-import { type Code, code } from "./code.ts";
-
-/** A variable, or an element of one. */
-export interface Path {
-  readonly state: "now" | "after";
-  /** The variable's position among the variables. */
-  readonly variable: number;
-  readonly keys: readonly Code[];
-}
+import { type Code, code, type Path } from "./code.ts";
 
 /** The code that reads a path. */
 export function readOf(path: Path, isAtomic = false): Code {

@@ -1,9 +1,9 @@
 /** How another thread helps a search: it visits a batch of states, and reports what may be new. */
 
+import type { Model } from "./model.ts";
 import { Fingerprints } from "./numbered/fingerprints.ts";
 import { type PackedStates, pack, unpack } from "./numbered/packing.ts";
 import { BATCH } from "./numbered/queue.ts";
-import type { Model } from "./spec.ts";
 import { TUNING, type Tuning, Visitor } from "./visitor.ts";
 
 /** A batch in which nothing is wrong. */

@@ -1,8 +1,9 @@
 /** Loads compiled text and the constants of a configuration as a running spec, without a file. */
 import { EvaluationError, RefusedError } from "./errors.ts";
 import { setOf } from "./listed-set.ts";
+import type { Model } from "./model.ts";
 import * as R from "./runtime.ts";
-import type { CompiledSpec, Constants, Foreign, Model } from "./spec.ts";
+import type { CompiledSpec, Constants, Foreign } from "./spec.ts";
 import { ModelValue, type Value } from "./values.ts";
 
 /**

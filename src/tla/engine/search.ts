@@ -11,10 +11,11 @@
 import type { Helpers, VisitedBatch } from "./batch.ts";
 import { EvaluationError, RefusedError } from "./errors.ts";
 import { currentStep } from "./failed-conjuncts.ts";
+import type { Model } from "./model.ts";
 import { Fingerprints } from "./numbered/fingerprints.ts";
 import { pack, unpack } from "./numbered/packing.ts";
 import { BATCH, NO_STATE, Queue } from "./numbered/queue.ts";
-import type { Model, State } from "./spec.ts";
+import type { State } from "./spec.ts";
 import { type Fault, TUNING, type Tuning, Visitor } from "./visitor.ts";
 
 /** Ends the generation of states. Compiled code has no other way to stop early. */

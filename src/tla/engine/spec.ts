@@ -1,8 +1,7 @@
 /** The interface of a compiled spec. */
 
-import type { BuildCached } from "./cache/cached-spec.ts";
 import { EvaluationError } from "./errors.ts";
-import type { ModelValue, Value } from "./values.ts";
+import type { Value } from "./values.ts";
 
 /** A state: a value for each variable. One that is being generated may lack some. */
 export type State = Record<string, Value | undefined>;
@@ -83,14 +82,6 @@ export interface CompiledSpec {
    * C".
    */
   readonly places: Readonly<Record<string, string>>;
-}
-
-/** A spec with its constants, as a search takes it. */
-export interface Model extends CompiledSpec {
-  /** Compiles it again, with caches. Null if that is not possible. Without it, a search is slower. */
-  readonly cached?: () => BuildCached | null;
-  /** All model values, by their index. */
-  readonly modelValues?: readonly ModelValue[];
 }
 
 /** Definitions that the caller of the spec supplies. */

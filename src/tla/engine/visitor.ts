@@ -8,11 +8,12 @@ import { CachedSpec, CONSTRAINTS, INVARIANTS, STEP_PROPERTIES } from "./cache/ca
 import type { Capacity } from "./cache/replay.ts";
 import { EvaluationError } from "./errors.ts";
 import { currentStep } from "./failed-conjuncts.ts";
+import type { Model } from "./model.ts";
 import { Numbering } from "./numbered/numbering.ts";
 import { StateIdentity } from "./numbered/state-identity.ts";
 import { Step } from "./numbered/step.ts";
 import { stored } from "./rule-sets.ts";
-import type { Model, State, StepPredicate } from "./spec.ts";
+import type { State, StepPredicate } from "./spec.ts";
 
 /** Sizes that change how fast a search is and how much memory it takes, but never its result. */
 export interface Tuning extends Capacity {

@@ -1,9 +1,9 @@
 /** Explores a model in each way that the engine has. Nothing that a user sees may differ. */
 import { deepStrictEqual } from "node:assert";
 import { RefusedError } from "../../../src/tla/engine/errors.ts";
+import type { Model } from "../../../src/tla/engine/model.ts";
 import { type Exploration, type ExploreOptions, explore } from "../../../src/tla/engine/search.ts";
 import { show } from "../../../src/tla/engine/show.ts";
-import type { Model } from "../../../src/tla/engine/spec.ts";
 import type { Value } from "../../../src/tla/engine/values.ts";
 
 export const PLAIN: ExploreOptions = { tuning: { plainStates: Infinity } };

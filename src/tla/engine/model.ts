@@ -1,0 +1,12 @@
+/** What a search explores. */
+import type { BuildCached } from "./cache/cached-spec.ts";
+import type { CompiledSpec } from "./spec.ts";
+import type { ModelValue } from "./values.ts";
+
+/** A spec with its constants, as a search takes it. */
+export interface Model extends CompiledSpec {
+  /** Compiles it again, with caches. Null if that is not possible. Without it, a search is slower. */
+  readonly cached?: () => BuildCached | null;
+  /** All model values, by their index. */
+  readonly modelValues?: readonly ModelValue[];
+}
