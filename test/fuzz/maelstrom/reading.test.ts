@@ -214,6 +214,18 @@ test("a reply to a bare heartbeat that may acknowledge entries is no ground to a
   expect(await judged(ACK)).toMatchObject({ rule: "IsCommitted" });
 });
 
+test("a failure has the node's own names", async () => {
+  const election = [{ ...ASK, last_log_index: 0, last_log_term: 0 }, [VOTE]];
+  const first = { ...APPEND, prev_log_index: 0, prev_log_term: 0 };
+  const { lines, ...reading } = await read([...election, { ...first, leader_commit: 1 }]);
+  const file = new LinesFile(join(folder, "names.ndjson"));
+  const header = { format: "lockstep-raft-wire", version: 1, servers: ["a", "b", "c"] };
+  for (const line of [header, ...lines]) file.write(line);
+  file.close();
+  const { failure } = await judgeMessages(file.path, reading, []);
+  expect(failure?.text).toContain("prev_log_index 0, prev_log_term 0, leader_commit 1");
+});
+
 test("a snapshot's reply with only a term says yes in that term", async () => {
   const request = {
     type: "install_snapshot",
