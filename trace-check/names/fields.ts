@@ -21,7 +21,11 @@ const NAMES: Readonly<Record<Field, readonly RegExp[]>> = {
   term: [/^term$/, /^(curr?(ent)?)?term(id|num)?$/],
   lastLogIndex: [/^last(log)?(entry)?(index|idx)$/, /^log(length|len)$/],
   lastLogTerm: [/^last(log)?(entry)?term$/, /^logterm$/],
-  voteGranted: [/^(is)?(vote)?grant(ed)?$/, /^(voted?|suc+es+|accept(ed)?|ok)$/, /^reject(ed)?$/],
+  voteGranted: [
+    /^(is)?(vote)?grant(ed)?$/,
+    /^(is)?(voted?|suc+es+|accept(ed)?|ok)$/,
+    /^reject(ed)?$/,
+  ],
   prevLogIndex: [/^prev?(ious)?(log)?(entry)?(index|idx)$/, /^(prefix(length|len)|prevlog)$/],
   prevLogTerm: [/^prev?(ious)?(log)?(entry)?term$/, /^prefixterm$/],
   entries: [/^(log|new)?entr(ies|ys)$/, /^(entry|logs?|suffix)$/],

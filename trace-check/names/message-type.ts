@@ -28,7 +28,7 @@ const BOOKKEEPING =
 /** A flag that marks a pre-vote. */
 export const PRE_VOTE = /^(is)?prevote$/;
 /** Names for a yes that may also mean only that the request was handled. */
-const VAGUE_YES = /^(ok|accept(ed)?|voted)$/;
+const VAGUE_YES = /^(is)?(ok|accept(ed)?|voted)$/;
 const MAX_PATHS = 100;
 const MAX_WORDS = 8;
 

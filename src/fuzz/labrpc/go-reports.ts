@@ -17,6 +17,14 @@ export function withGoReports(run: JudgedRun, folder: string): JudgedRun {
   if (nodeFault?.kind === "NeverExits") {
     const panic = panicIn(readFileSync(nodeFault.stderrFile, "utf8"), folder);
     if (panic === null) return run;
+    // Without a frame of the user's, the host has failed. That says nothing about the Raft.
+    if (panic.place === null) {
+      const message = `Lockstep cannot call this Raft: ${panic.reason}. It needs the lab's Make, Start, GetState and ApplyMsg, and a method for each RPC`;
+      return {
+        ...run,
+        nodeFault: { ...nodeFault, kind: "unsupported", message, stderr: panic.text },
+      };
+    }
     const message = `${nodeFault.server} panicked at ${panic.place}: ${panic.reason}`;
     return { ...run, nodeFault: { ...nodeFault, message, stderr: panic.text } };
   }
@@ -53,7 +61,7 @@ function panicIn(stderr: string, folder: string) {
       stderr,
     ) ?? [];
   if (text === undefined) return null;
-  return { reason, place: placeIn(text, folder) ?? "a call of the Raft", text: firstLines(text) };
+  return { reason, place: placeIn(text, folder), text: firstLines(text) };
 }
 
 function racesOf(

@@ -38,16 +38,11 @@ type order struct {
 	Gob                                     []byte
 }
 
-type labRaft interface {
-	Start(command interface{}) (int, int, bool)
-	GetState() (int, bool)
-}
-
 // A Raft from its Make to its crash.
 type incarnation struct {
 	// Closed when Make has returned. Only then may rf be read.
 	made      chan struct{}
-	rf        labRaft
+	rf        interface{}
 	persister reflect.Value
 	isCrashed bool
 }
@@ -131,7 +126,7 @@ func makeRaft(settings order) *incarnation {
 	go server.watch()
 	go func() {
 		result := invoke(constructor, peers.Interface(), settings.Me, server.persister.Interface(), applyCh.Interface())
-		server.rf = result[0].Interface().(labRaft)
+		server.rf = result[0].Interface()
 		close(server.made)
 		server.apply(applyCh, commands, settings)
 	}()
@@ -152,8 +147,21 @@ func (server *incarnation) crash() {
 
 func (server *incarnation) start(command int) {
 	<-server.made
-	index, _, isLeader := server.rf.Start(command)
-	server.emit(object{"event": "started", "command": command, "index": index, "isLeader": isLeader})
+	result := server.call("Start", command)
+	server.emit(object{"event": "started", "command": command, "index": result[0].Int(), "isLeader": result[2].Bool()})
+}
+
+// Authors give the parameters and results types of their own, which no Go interface would fit.
+func (server *incarnation) call(name string, arguments ...interface{}) []reflect.Value {
+	return invoke(server.method(name), arguments...)
+}
+
+func (server *incarnation) method(name string) reflect.Value {
+	method := methodOf(reflect.ValueOf(server.rf), name)
+	if !method.IsValid() {
+		panic("the Raft has no method " + name)
+	}
+	return method
 }
 
 // Takes the place of ClientEnd.Call. Values travel as gob, as they do in the lab.
@@ -187,10 +195,7 @@ func endCall(id int, answer []byte) {
 
 func (server *incarnation) handle(request order) {
 	<-server.made
-	handler := methodOf(reflect.ValueOf(server.rf), request.Method)
-	if !handler.IsValid() {
-		panic("the Raft calls " + request.Method + ", but has no such method")
-	}
+	handler := server.method(request.Method)
 	args := reflect.New(handler.Type().In(0))
 	must(gob.NewDecoder(bytes.NewReader(request.Gob)).DecodeValue(args))
 	reply := reflect.New(handler.Type().In(1).Elem())
@@ -256,10 +261,12 @@ func view(value reflect.Value, item object) interface{} {
 // Reads the channel of applied commands. Like the lab's tester, it calls Snapshot before it reads on.
 func (server *incarnation) apply(applyCh reflect.Value, commands []int, settings order) {
 	// In 2020, snapshots were not a part of the interface. Each author made up their own.
-	_, hasSnapshots := applyCh.Type().Elem().FieldByName("SnapshotValid")
-	compactor, canCompact := server.rf.(interface{ Snapshot(int, []byte) })
+	compactor, hasSnapshots := server.rf.(interface{ Snapshot(int, []byte) })
 	installer, canDecline := server.rf.(interface{ CondInstallSnapshot(int, int, []byte) bool })
-	hasSnapshots = hasSnapshots && canCompact
+	for _, name := range []string{"SnapshotValid", "Snapshot", "SnapshotIndex", "SnapshotTerm"} {
+		_, hasField := applyCh.Type().Elem().FieldByName(name)
+		hasSnapshots = hasSnapshots && hasField
+	}
 	for {
 		message, isOpen := applyCh.Recv()
 		if !isOpen {
@@ -315,9 +322,10 @@ func (server *incarnation) watch() {
 	defer close(asks)
 	go func() {
 		<-server.made
-		reported := -1
+		reported := int64(-1)
 		for range asks {
-			if term, isLeader := server.rf.GetState(); isLeader && term != reported {
+			state := server.call("GetState")
+			if term := state[0].Int(); state[1].Bool() && term != reported {
 				reported = term
 				server.emit(object{"event": "leads", "term": term})
 			}

@@ -135,6 +135,21 @@ describe.skipIf(spawnSync("go", ["version"]).status !== 0)(
       expect([exitCode, stdout]).toEqual([0, expect.stringContaining("No server was restarted")]);
     });
 
+    nightly("Start may take a type of the author's, but must exist", async () => {
+      const ownType: Edit = [") raftapi.Raft {", ") *Raft {"];
+      const start = "func (rf *Raft) Start(command interface{})";
+      const typed = labWith(ownType, [
+        start,
+        "type Any interface{}\nfunc (rf *Raft) Start(command Any)",
+      ]);
+      expect((await fuzz(typed, "--runs=1", "--for=1s")).stdout).toMatch(/^progress +passed/m);
+      const { exitCode, stderr } = await fuzz(
+        labWith(ownType, [") Start(", ") Begin("]),
+        "--runs=1",
+      );
+      expect([exitCode, stderr]).toEqual([2, expect.stringContaining("has no method Start")]);
+    });
+
     nightly("a Raft that does not compile gets Go's message", async () => {
       const { exitCode, stderr } = await fuzz(labWith(["votes := 1", "votes = 1"]));
       expect([exitCode, stderr]).toEqual([

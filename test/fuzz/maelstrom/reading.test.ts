@@ -56,6 +56,14 @@ const EXPECTED = [
   { type: "AppendEntriesResponse", id: 3, term: 2, success: true },
 ];
 
+test("a refusal may be called IsVoted, and have term -1", async () => {
+  const { sent, problems } = await read([ASK, [{ type: "VoteReply", Term: -1, IsVoted: false }]]);
+  expect([problems, sent[1]]).toEqual([
+    [],
+    { ...EXPECTED[1], to: "a", term: 0, voteGranted: false },
+  ]);
+});
+
 const respelled = (change: (json: string) => string) => JSON.parse(change(JSON.stringify(SNAKE)));
 const wrapped = (wrap: (type: string, fields: Json) => Json) =>
   SNAKE.map((message: Json) => {

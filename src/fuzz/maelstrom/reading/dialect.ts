@@ -113,6 +113,8 @@ export class Dialect {
       else if (field === "success" || field === "voteGranted") message[field] = given === true;
       // If no message of the type has `done`, each is a whole snapshot.
       else if (field === "done") message[field] = given === true || !type.sources.has(field);
+      // Some authors refuse with term -1. Like term 0, it shows nothing.
+      else if (field === "term" && Number(given) < 0) message[field] = 0;
       // These two get no default. The caller gives a reply without a term that of its request.
       else if (field === "term" || field === "matchIndex") message[field] = given;
       else if (field.endsWith("Term")) message[field] = Math.max(0, Number(given ?? 0));
