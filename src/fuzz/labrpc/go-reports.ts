@@ -56,12 +56,13 @@ function placeIn(stack: string, folder: string): string | null {
 }
 
 function panicIn(stderr: string, folder: string) {
-  const [text, reason = ""] =
-    /^(?:panic|fatal error): (.*)[\s\S]*?^goroutine [\s\S]*?(?=\n\n|\n?$(?![\s\S]))/m.exec(
-      stderr,
-    ) ?? [];
-  if (text === undefined) return null;
-  return { reason, place: placeIn(text, folder), text: firstLines(text) };
+  // It does not begin a line if the Raft has printed without a newline.
+  const start = [...stderr.matchAll(/(?:panic|fatal error): (.*)/g)].at(-1);
+  const rest = start === undefined ? "" : stderr.slice(start.index);
+  const [stack] = /^goroutine .*(?:\n.+)*/m.exec(rest) ?? [];
+  if (start === undefined || stack === undefined) return null;
+  const text = firstLines(`${start[0]}\n${stack}`);
+  return { reason: start[1], place: placeIn(stack, folder), text };
 }
 
 function racesOf(
