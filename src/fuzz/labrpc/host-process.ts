@@ -9,6 +9,7 @@ export interface HostListener extends Omit<NodeEvents, "onLine"> {
 
 export class HostProcess {
   readonly process: RunningNode;
+  hasMadeRaft = false;
   #listener: HostListener | null = null;
   /** How many Rafts were ordered, and are not ready yet. Until then, events are of a crashed one. */
   #awaited = 0;
@@ -29,6 +30,7 @@ export class HostProcess {
   /** Makes a new Raft. From now on, only this listener gets events. */
   make(order: Extract<Order, { order: "make" }>, listener: HostListener): void {
     this.#listener = listener;
+    this.hasMadeRaft = true;
     this.#awaited++;
     if (this.#exit === null) this.order(order);
     else listener.onExit(this.#exit);

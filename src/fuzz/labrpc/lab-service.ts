@@ -41,6 +41,7 @@ interface Parcel {
   readonly gob: string;
 }
 
+const INIT_OK = { type: "init_ok" };
 /** The runs take these in turn. Without snapshots, logs differ for longer. */
 const SNAPSHOT_INTERVALS = [3, 10, 0];
 /** A call whose message is lost fails within one of these times, in milliseconds. */
@@ -164,6 +165,9 @@ export class LabService implements Service {
     if (incarnation.init === null) {
       incarnation.init = envelope;
       this.#names = body.node_ids as readonly string[];
+      // Otherwise a busy machine could make a restart time out. Later orders wait in the pipe.
+      if (host.hasMadeRaft)
+        this.#tools.timers.after(0, () => this.#answer(incarnation, envelope, INIT_OK));
       host.make(
         {
           order: "make",
@@ -193,7 +197,7 @@ export class LabService implements Service {
     switch (event.event) {
       case "ready":
         this.#restore(incarnation, event.commands.length, event.commands);
-        this.#answer(incarnation, incarnation.init, { type: "init_ok" });
+        this.#answer(incarnation, incarnation.init, INIT_OK);
         break;
       case "called": {
         const method = event.method.slice(event.method.lastIndexOf(".") + 1);

@@ -98,6 +98,15 @@ test("what a crashed Raft has said does not count for the next one", async () =>
   expect(failures).toEqual(["n0 sent index 5 on applyCh, but index 1 was next"]);
 });
 
+test("a restart does not wait for a slow process", async () => {
+  const { sent, nodes, make, passTime } = cluster();
+  await nodes[0]?.kill();
+  sent.length = 0;
+  make("n0");
+  passTime();
+  expect(sent).toMatchObject([{ src: "n0", body: { type: "init_ok" } }]);
+});
+
 test("restarts begin when a Raft has saved state", () => {
   const { service, say } = cluster();
   expect([...service.faults]).toEqual([]);
