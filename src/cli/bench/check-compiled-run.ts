@@ -3,7 +3,7 @@
  * checks the traces of a folder, which have one shape. It prints a `CheckTimings` as one line of
  * JSON.
  *
- * Usage: node check-compiled-run.js FOLDER RUNS WARM-UPS
+ * Usage: node check-compiled-run.js FOLDER RUNS WARM-UPS [OTHER-FOLDER]
  */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -13,6 +13,8 @@ import { secondsOfParsing, startCpuClock } from "./measuring.ts";
 /** The CPU seconds of each run. */
 export interface CheckTimings {
   readonly checking: readonly number[];
+  /** Checking the other folder, if there is one: the mean of a few times before and after. */
+  readonly checkingOthers: readonly number[];
   /** Reading alone, without the spec. */
   readonly reading: readonly number[];
   /** `JSON.parse` on the same lines, which were read and split before. */
@@ -38,19 +40,33 @@ async function secondsOf(work: () => Promise<void>): Promise<number> {
   return cpuSeconds();
 }
 
-const [folder = "", runs, warmUps] = process.argv.slice(2);
-const files = readdirSync(folder).map((name) => join(folder, name));
+function filesIn(folder: string): readonly string[] {
+  return readdirSync(folder).map((name) => join(folder, name));
+}
+
+const TIMES_OF_OTHERS = 3;
+
+const [folder = "", runs, warmUps, otherFolder] = process.argv.slice(2);
+const files = filesIn(folder);
+const others = otherFolder === undefined ? [] : filesIn(otherFolder);
+const repeatedOthers = Array.from({ length: TIMES_OF_OTHERS }, () => others).flat();
 for (let run = 0; run < Number(warmUps); run++) await checkAll(files);
 // Taken now, because `secondsOfParsing` loads whole files and would raise the peak.
 const peak = process.resourceUsage().maxRSS;
 for (let run = 0; run < Number(warmUps); run++) await readAll(files);
+await checkAll(others);
 const checking: number[] = [];
+const checkingOthers: number[] = [];
 const reading: number[] = [];
 const parsing: number[] = [];
 // Alternate, so that other load on the machine affects all of them alike.
 for (let run = 0; run < Number(runs); run++) {
+  const before = await secondsOf(() => checkAll(repeatedOthers));
   checking.push(await secondsOf(() => checkAll(files)));
+  const after = await secondsOf(() => checkAll(repeatedOthers));
+  checkingOthers.push((before + after) / (2 * TIMES_OF_OTHERS));
   reading.push(await secondsOf(() => readAll(files)));
   parsing.push(secondsOfParsing(files));
 }
-console.log(JSON.stringify({ checking, reading, parsing, peak } satisfies CheckTimings));
+const timings: CheckTimings = { checking, checkingOthers, reading, parsing, peak };
+console.log(JSON.stringify(timings));

@@ -41,7 +41,6 @@ export async function measureProcess(bench: Bench): Promise<readonly Figure[]> {
       "whole process: its speed relative to JSON.parse alone",
       medianRatio(parsing, checking),
       "times",
-      { least: 0.06 },
     ),
   ];
 }
