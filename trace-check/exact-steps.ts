@@ -18,7 +18,7 @@ interface ExactOptions {
   readonly rules: readonly string[] | null;
   /** True if the sources are all files of one execution. Otherwise there is one, a whole trace. */
   readonly isExecution?: boolean;
-  /** For tests. */
+  /** How far ahead receipts are counted. */
   readonly lookAheadBytes?: number;
 }
 

@@ -85,6 +85,7 @@ function damaged(line: string, lines: readonly string[], random: (bound: number)
     () => replace(random(line.length), 1 + random(3), ""),
     () => line.slice(0, random(line.length)),
     () => line + pick(BYTES),
+    () => line.replace('"command":"', `$&${pick(BYTES)}`),
     () => replace(digitsAt, digits.length, pick(NUMBERS)),
     () => replace(digitsAt, digits.length, `${Number(digits) + pick([-1, 1, 2, 9])}`),
     () => replace(index, token.length, pick([...OTHERS, ...NUMBERS])),
@@ -184,6 +185,7 @@ const CHANGING = { version: 2, voters: HEADER.servers } as const;
 const change = (voters: string, newVoters: string, learners: string) =>
   `"ChangeConfiguration","command":"c","configuration":{"voters":[${voters}],"newVoters":[${newVoters}],"learners":[${learners}]}`;
 const restart = (changed: string) => `"Restart","changed":{"currentTerm":1,${changed}}`;
+const request = (command: string) => `"ClientRequest","command":"${command}"`;
 const TIMEOUT_NOW = '{"id":"n1:1:1","type":"TimeoutNow","from":"n1","to":"n2","term":1}';
 const RECOVERED = restart('"votedFor":null,"log":[1,[]]');
 
@@ -200,6 +202,8 @@ test.each([
     restart('"votedFor":null,"log":[2,[]],"snapshotIndex":1'),
   ],
   ["a restart that sends", {}, RECOVERED.replace(",", `,"sent":[${TIMEOUT_NOW}],`), RECOVERED],
+  ["a command that is not UTF-8", {}, request("\xc3"), request("\xc3\xa9")],
+  ["an invalid escape", {}, request("\\x"), request("\\n")],
   ["applied elsewhere", {}, '"Timeout","applied":["a"]', '"Apply","index":1,"applied":["a"]'],
 ] as const)("both ways refuse %s", (_, ofHeader, wrong, right) => {
   const header: TraceHeader = { ...HEADER, ...ofHeader };
