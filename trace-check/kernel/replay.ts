@@ -109,6 +109,7 @@ export class Replay {
     this.#network.finish();
     this.#clients.finish();
     this.#etcd?.finish();
+    this.#translator?.finish();
     return {
       isCertified: true,
       steps: this.#network.steps,

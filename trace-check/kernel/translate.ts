@@ -19,9 +19,14 @@ function typeKeyOf(logged: Fields): string {
   return Object.keys(logged).find((key) => key.toLowerCase() === "type") ?? "type";
 }
 
+/** The type of a message, as it is logged. */
+export function typeNameIn(logged: Fields): string {
+  return nameOf(logged[typeKeyOf(logged)]);
+}
+
 /** The type of a message and the names of its fields. A row applies only to one such shape. */
 export function shapeOf(logged: Fields): string {
-  return `${nameOf(logged[typeKeyOf(logged)])} {${Object.keys(logged).sort()}}`;
+  return `${typeNameIn(logged)} {${Object.keys(logged).sort()}}`;
 }
 
 /** @param request the type of the request that has the message's id */

@@ -1,9 +1,16 @@
 /** Reads messages by the certificate's table of translations, and records each row that it uses. */
 import type { Translation } from "./certificate.ts";
 import { type Fields, isObject, list, nameOf } from "./json.ts";
-import { type Kind, type Message, type MessagePlace, readMessage } from "./read-message.ts";
-import type { Reader } from "./reader.ts";
-import { rowFor, translate } from "./translate.ts";
+import {
+  type Kind,
+  type Message,
+  type MessagePlace,
+  readMessage,
+  readsField,
+} from "./read-message.ts";
+import { OWN_NAMES, obviousName, type Reader } from "./reader.ts";
+import { sourceOf, valueAt } from "./source.ts";
+import { rowFor, translate, typeNameIn } from "./translate.ts";
 import { need } from "./verdict.ts";
 
 const REQUESTS: Partial<Record<Kind, string>> = {
@@ -18,8 +25,13 @@ export class Translator {
   readonly #used = new Set<Translation>();
   /** The type of the last message with each id, by its server, its end and its peer. */
   readonly #requests: Map<string, string | undefined> | undefined;
+  /** The paths that messages have, with their type. */
+  readonly #present = new Set<string>();
+  /** By such a path: the correction that has read its absence as true. */
+  readonly #absent = new Map<string, string>();
 
   constructor(table: readonly Translation[], reader: Reader) {
+    table.forEach(requireWellFormed);
     this.#table = table;
     this.#reader = reader;
     if (table.some(({ answers }) => answers !== undefined)) this.#requests = new Map();
@@ -39,6 +51,12 @@ export class Translator {
     return message;
   }
 
+  /** `!x` is a constant if no message has `x`. */
+  finish(): void {
+    for (const [path, correction] of this.#absent)
+      need(this.#present.has(path), needsHeader(correction));
+  }
+
   #translate(logged: Fields, row: Translation, header: Fields): Fields {
     const reader = this.#reader;
     if (!this.#used.has(row)) {
@@ -50,15 +68,56 @@ export class Translator {
         reader.readAs.push({ place: "field", logged: `${source} of ${type}`, name });
     }
     // Only the trace itself can give one of the format's own names another meaning.
-    const isTold = (correction: string) =>
-      list(header.read, "read").some((it) => `:${it}`.endsWith(`:${correction}`));
+    const name = typeNameIn(logged);
+    const isTold = (correction: string) => hasCorrection(header, name, correction);
+    const replace = (correction: string) => need(isTold(correction), needsHeader(correction));
+    // In a message of the format, a missing field has a meaning too.
+    for (const [field, text] of obviousName("type", name) ? Object.entries(row.fields) : []) {
+      if (field.startsWith("entry.")) continue;
+      const { path, read } = sourceOf(text);
+      const correction = `${field}=${text}`;
+      if (isInvented(row.type, field, text)) replace(correction);
+      else if (valueAt(logged, path as string) !== undefined) this.#present.add(`${name} ${path}`);
+      else if (read(logged) === true && !isTold(correction))
+        this.#absent.set(`${name} ${path}`, correction);
+    }
     return translate(logged, row, {
-      replace: (correction) =>
-        need(
-          isTold(correction),
-          `${correction} changes the meaning of a name of the format, so the header needs it in "read"`,
-        ),
+      replace,
       drop: (fields) => reader.leaveUnread("fields of entries besides the command", fields),
     });
   }
+}
+
+const needsHeader = (correction: string) =>
+  `${correction} changes the meaning of a name of the format, so the header needs it in "read"`;
+
+/** Whether the header has a correction for all types or for this one, as in `raft/vote:term=t`. */
+function hasCorrection(header: Fields, type: string, correction: string): boolean {
+  return list(header.read, "read").some((it) => {
+    if (!`${it}`.endsWith(`:${correction}`)) return it === correction;
+    return `/${`${it}`.slice(0, -correction.length - 1)}/`.includes(`/${type}/`);
+  });
+}
+
+/** The format's field at the top of a path. */
+const ownFieldOf = (path: string | null) => obviousName("message", path?.split(".")[0] ?? "");
+
+/** Whether a source is a constant, or is computed from a field that has a meaning already. */
+function isInvented(type: string, field: string, text: string): boolean {
+  const { path } = sourceOf(text);
+  const own = ownFieldOf(path);
+  if (own === undefined) return path === null;
+  const isFree = !readsField(type, own) || (own === "commit" && field === "leaderCommit");
+  return text !== path || !(own === field || isFree);
+}
+
+/** Otherwise a row could write `Success` past the checks, or pick one message by its id. */
+function requireWellFormed({ fields, tags = [] }: Translation): void {
+  for (const field of Object.keys(fields))
+    need(
+      OWN_NAMES.message.has(field) || field === "entry.term" || field === "entry.command",
+      `${field} is no name of the format`,
+    );
+  for (const tag of tags)
+    need(ownFieldOf(sourceOf(tag).path) === undefined, `the tag ${tag} uses a name of the format`);
 }

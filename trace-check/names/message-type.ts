@@ -29,6 +29,8 @@ const BOOKKEEPING =
 export const PRE_VOTE = /^(is)?prevote$/;
 /** Names for a yes that may also mean only that the request was handled. */
 const VAGUE_YES = /^(is)?(ok|accept(ed)?|voted)$/;
+/** A word that refuses, such as the value of `status`. */
+export const REFUSAL = /^no$|nack|fail|reject|refus|den[iy]|stale|conflict|mismatch/i;
 const MAX_PATHS = 100;
 const MAX_WORDS = 8;
 
@@ -93,6 +95,10 @@ export function typeNameOf(
   return [...(isPreVote ? ["pre-vote"] : []), ...parts].join("/");
 }
 
+function refuses(path: string, value: unknown): boolean {
+  return typeof value === "string" && path !== "type" && REFUSAL.test(value);
+}
+
 function topicOf(name: string): "RequestVote" | "AppendEntries" | "InstallSnapshot" | null {
   const letters = plain(name);
   if (letters.includes("vote")) return "RequestVote";
@@ -111,6 +117,8 @@ export class LearnedType {
   /** The type of the first message that one of these has answered. */
   #request: LearnedType | undefined;
   #skipsFirstEntry = false;
+  /** By the path of a flag: the field that had a refusing word while that flag was true. */
+  readonly #contradictions = new Map<string, string>();
 
   /** @param knownAs its meaning, if that needs no guess */
   constructor(name: string, corrections: Corrections, knownAs?: Meaning) {
@@ -168,6 +176,10 @@ export class LearnedType {
       if (typeof value === "string" && seen && seen.words.size < MAX_WORDS)
         seen.words.add(value.slice(0, 80));
     }
+    const [refusal] = leaves.find(([path, it]) => refuses(path, it)) ?? [];
+    for (const [path, value] of refusal === undefined ? [] : leaves)
+      if (value === true && this.#paths.has(path))
+        this.#contradictions.set(path, refusal as string);
     const isNews = this.#paths.size > known || (this.#request === undefined && request);
     this.#request ??= request;
     if (isNews) this.#interpret();
@@ -264,7 +276,7 @@ export class LearnedType {
       // A yes with a vague name is doubted because of another flag, so that one is proposed.
       const isVague = this.#paths.get(this.sources.get(field)?.path ?? "")?.types.has("boolean");
       const named = left.filter(([path]) => found.includes(path) !== (isVague === true));
-      const proposed = propose(field, named) ?? propose(field, left);
+      const proposed = propose(field, named) ?? (isVague ? undefined : propose(field, left));
       left = left.filter(([path]) => path !== proposed?.path);
       return { field, problem: this.#problemOf(field) ?? "", proposal: proposed?.text };
     });
@@ -291,8 +303,11 @@ export class LearnedType {
     }
     // A constant needs no field in the messages.
     if (source.path === null) return null;
-    const [flag] = this.unknownFlags;
-    const isVague = isVerdict && !this.#told(field) && VAGUE_YES.test(lastName(source.path));
+    const flag = this.unknownFlags[0] ?? this.#contradictions.get(source.path);
+    const name = lastName(source.path);
+    // A request for a vote may succeed as a call, and get no vote.
+    const mayMeanCall = VAGUE_YES.test(name) || (field === "voteGranted" && /suc+es/.test(name));
+    const isVague = isVerdict && !this.#told(field) && mayMeanCall;
     if (isVague && flag !== undefined) return `${field} may be ${source.path} or ${flag}`;
     // One entry without a list may have been split into its fields.
     const isInside = (path: string) => path.startsWith(`${source.path}.`);

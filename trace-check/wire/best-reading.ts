@@ -51,7 +51,7 @@ export async function judgeBestReading(
   const retry = { names, options, files: sections.map(({ file }) => file) };
   if (judged instanceof TraceFormatError) throw withRemedies(judged, retry);
   const notes = [
-    ...(names.proposals.length > 0 ? [doubtLines(retry).join(" ")] : []),
+    ...(names.proposals.length > 0 || names.isUnsure ? [doubtLines(retry).join(" ")] : []),
     ...names.notes,
     ...(reader.uncounted.length > 0 ? [UNCOUNTED] : []),
     ...judged.notes,

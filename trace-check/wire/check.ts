@@ -4,7 +4,7 @@ import type { Explanation } from "../explaining/explain.ts";
 import { executionName, groupOf } from "../handlers/groups.ts";
 import type { Verdict } from "../judging/engine.ts";
 import type { Section } from "../reading/sections.ts";
-import type { LoadedTrace } from "../reading/traces.ts";
+import { type LoadedTrace, refuse } from "../reading/traces.ts";
 import type { CheckResult } from "../reporting/result.ts";
 import type { AllowedRule } from "../safety/allowed.ts";
 import { judgeBestReading } from "./best-reading.ts";
@@ -18,12 +18,12 @@ import {
 } from "./evidence.ts";
 import type { Findings, WireFinding } from "./findings.ts";
 import type { At, WireEvent, WireHeader } from "./format.ts";
-import { appointmentIn } from "./gaps.ts";
+import { appointmentIn, restsOnMessages } from "./gaps.ts";
 import { WireJudge } from "./judge.ts";
 import type { Ended } from "./leaders.ts";
 import type { FieldNames } from "./other-names.ts";
 import { WireReader } from "./read.ts";
-import { withRemedies } from "./refusal.ts";
+import { doubtLines, withRemedies } from "./refusal.ts";
 import { HARMS, UNSENT_CHANGE } from "./rules.ts";
 import { showsState } from "./stateless.ts";
 
@@ -47,6 +47,8 @@ export interface WireResult {
   readonly counts: Partial<CheckResult> & Pick<CheckResult, "allowed">;
   /** How the rules have read it. Its certificate reads it in the same way. */
   readonly reading: Pick<WireReader, "translations" | "uncounted">;
+  /** Why that reading may have missed something; null if there is no such doubt. */
+  readonly doubt: string | null;
   /** Present if the trace fails, or if its events are needed. */
   readonly judged?: {
     readonly loaded: LoadedTrace;
@@ -109,7 +111,8 @@ export async function judgeWire(
   const counts = { events: judge.events, coverage: judge.coverage, notes, allowed, basis };
   const name = executionName(first, header);
   const { lines, translations, uncounted } = reader;
-  const result = { name, lines, counts, reading: { translations, uncounted } };
+  const doubt = outcome.retry.names.isUnsure ? doubtLines(outcome.retry).join(" ") : null;
+  const result = { name, lines, counts, reading: { translations, uncounted }, doubt };
   if (finding === undefined) {
     if (!options.needsEvents) return result;
     const { loaded } = pictureOf(name, header, all);
@@ -166,6 +169,10 @@ function refuseIfDoubtful(
   const refusalOf = (each: WireFinding) => {
     try {
       gaps.refuseIfDoubtful(ended, each, eventAt(each.at));
+      if (retry.names.lacksMessages && restsOnMessages(each.rule)) {
+        const problem = `${each.rule} cannot be judged: some messages of Raft may not have been read`;
+        refuse(eventAt(each.at), "", problem, "Say with --read what they are");
+      }
       return null;
     } catch (error) {
       if (error instanceof TraceFormatError) return error;

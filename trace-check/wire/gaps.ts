@@ -60,6 +60,11 @@ const RESTING_ON: Partial<Record<Field, readonly WireRuleName[]>> = {
   leaderCommit: ["MayApply"],
 };
 
+/** Whether a rule may be false only because some messages are not read. */
+export function restsOnMessages(rule: WireRuleName): boolean {
+  return rule === "IsMajority" || COUNTING.includes(rule) || RECEIVING.includes(rule);
+}
+
 export class Gaps {
   readonly #isByHandler: boolean;
   readonly #logged = new Set<Field>();

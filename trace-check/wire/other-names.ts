@@ -7,9 +7,10 @@ import type { Translation } from "../kernel/certificate.ts";
 import { sourceOf } from "../kernel/source.ts";
 import type { Corrections } from "../names/corrections.ts";
 import { type Field, type Kind, lastName, plain } from "../names/fields.ts";
-import { type Doubt, type LearnedType, PRE_VOTE, proposalsFor } from "../names/message-type.ts";
+import { type LearnedType, PRE_VOTE, proposalsFor } from "../names/message-type.ts";
+import { familyOf, Guesses, hasOwn, toldOf } from "./guesses.ts";
 import type { WireReader } from "./read.ts";
-import { type Group, Survey } from "./survey.ts";
+import { type Group, MAX_GROUPS, Survey } from "./survey.ts";
 
 export interface Recognition {
   readonly translations: readonly Translation[];
@@ -19,6 +20,10 @@ export interface Recognition {
   readonly doubts: readonly string[];
   /** The values of `--read` that may end these doubts. */
   readonly proposals: readonly string[];
+  /** Whether some messages seem to be Raft's, and are not read. A rule may be false only for that. */
+  readonly lacksMessages: boolean;
+  /** Whether the table may leave out something that the rules need. A pass then gets no certificate. */
+  readonly isUnsure: boolean;
   /** The program's own name of each field, if it is not the format's. */
   readonly fieldNames: FieldNames;
 }
@@ -31,11 +36,12 @@ export const NOTHING_RECOGNISED: Recognition = {
   notes: [],
   doubts: [],
   proposals: [],
+  lacksMessages: false,
+  isUnsure: false,
   fieldNames: {},
 };
 
-/** A request that only a guess has recognised must show a place in the log. */
-const PLACES: readonly Field[] = ["lastLogIndex", "prevLogIndex", "lastIncludedIndex"];
+const TOO_MANY = `The messages have more than ${MAX_GROUPS} forms, so other names are not recognised, and --read is not applied. Use the names of docs/wire.md.`;
 
 /** Reads the trace once. @throws TraceFormatError */
 export async function recognise(
@@ -44,30 +50,30 @@ export async function recognise(
 ): Promise<Recognition> {
   const survey = new Survey(corrections);
   await reader.readAsLogged((...message) => survey.take(...message));
+  if (survey.isIncomplete) {
+    const lacksMessages = corrections.kinds.size + corrections.fields.size > 0;
+    return { ...NOTHING_RECOGNISED, doubts: [TOO_MANY], isUnsure: true, lacksMessages };
+  }
   survey.entries.settle();
   return new Table(survey, corrections).recognition;
 }
 
-/** The format reads the reply to a snapshot as any other acknowledgement. */
-const familyOf = (meaning: string | undefined) =>
-  meaning === "InstallSnapshotResponse" ? "AppendEntriesResponse" : meaning;
-
 class Table {
   readonly #survey: Survey;
   readonly #groups: readonly Group[];
-  readonly #types: readonly LearnedType[];
+  readonly #guesses: Guesses;
   readonly #corrections: Corrections;
 
   constructor(survey: Survey, corrections: Corrections) {
     this.#survey = survey;
     this.#groups = survey.groups;
-    this.#types = [...new Set(this.#groups.map(({ type }) => type))];
+    this.#guesses = new Guesses(survey, corrections);
     this.#corrections = corrections;
   }
 
   get recognition(): Recognition {
-    const plausible = this.#types.filter((type) => this.#isPlausible(type));
-    const read = plausible.filter((type) => this.#isRead(type));
+    const guesses = this.#guesses;
+    const { plausible, read, unread } = guesses;
     const rows = new Map(
       this.#groups.map((group) => [group, read.includes(group.type) ? this.#rowOf(group) : null]),
     );
@@ -75,8 +81,18 @@ class Table {
     return {
       translations: this.#merged(rows),
       notes: [...this.#readingNote(rows), ...this.#unusedNote()],
-      doubts: [...plausible.flatMap((type) => this.#doubtText(type)), ...this.#entryDoubts()],
-      proposals: proposalsFor(plausible, (type) => this.#doubtsOf(type)),
+      doubts: [
+        ...new Set(plausible.flatMap((type) => this.#doubtText(type))),
+        ...this.#entryDoubts(),
+      ],
+      proposals: [
+        ...proposalsFor(plausible, (type) => guesses.doubtsOf(type)),
+        ...plausible
+          .flatMap((type) => guesses.possiblePreVote(type) ?? [])
+          .map((it) => `preVote=${it}`),
+      ],
+      lacksMessages: unread.length > 0,
+      isUnsure: unread.length > 0 || read.some((type) => guesses.mayHideField(type)),
       fieldNames: Object.fromEntries(
         paths.flatMap(([field, { text, path }]) =>
           text === path && path !== field ? [[field, path]] : [],
@@ -85,59 +101,17 @@ class Table {
     };
   }
 
-  #groupsOf(type: LearnedType): readonly Group[] {
-    return this.#groups.filter((group) => group.type === type);
-  }
-
-  #isOfFormat(type: LearnedType): boolean {
-    return this.#groupsOf(type).some(({ format }) => familyOf(format) === familyOf(type.meaning));
-  }
-
-  /**
-   * Whether a type is taken for what its name or its request suggests. A program has many other
-   * messages with words such as "append" in their names, and those must accuse nobody.
-   */
-  #isPlausible(type: LearnedType): boolean {
-    if (this.#corrections.kinds.has(type.name)) return true;
-    if (type.kind === null) return false;
-    if (this.#isOfFormat(type)) return true;
-    const shapes = this.#groupsOf(type).map(({ shape }) => shape);
-    const alike = this.#groups.filter(({ shape }) => shapes.includes(shape));
-    if (!type.isRequest && alike.every(({ answers }) => answers !== undefined)) return true;
-    // The reply to a snapshot needs no field that could confirm its name.
-    if (type.kind === "InstallSnapshotResponse") return false;
-    return this.#types.every((other) => other === type || other.kind !== type.kind);
-  }
-
-  /** Whether a plausible type goes into the table. A guess needs all its fields. */
-  #isRead(type: LearnedType): boolean {
-    if (this.#corrections.kinds.has(type.name) || this.#isOfFormat(type)) return true;
-    const { sources, isRequest } = type;
-    const hasPlace = !isRequest || PLACES.some((field) => sources.has(field));
-    return sources.has("term") && hasPlace && this.#doubtsOf(type).length === 0;
-  }
-
-  /** Whether the format finds this field by itself. */
-  #hasOwn({ kind, paths }: LearnedType, field: string): boolean {
-    return kind !== null && paths.some((path) => isNameOf(kind, path, field));
-  }
-
-  #told({ name }: LearnedType, field: string): string | undefined {
-    const { fields } = this.#corrections;
-    return fields.get(`${name}:${field}`) ?? fields.get(field);
-  }
-
-  /** The format also reads digits in a string, but a verdict must be true or false. */
-  #doubtsOf(type: LearnedType): readonly Doubt[] {
-    return type.doubts.filter(({ field, proposal }) => {
-      if (this.#told(type, field) !== undefined) return false;
-      return !this.#hasOwn(type, field) || proposal?.includes("=") === true;
-    });
-  }
-
   #doubtText(type: LearnedType): readonly string[] {
-    const lacking = this.#doubtsOf(type).map(({ field }) => field);
-    if (lacking.length === 0) return [];
+    const flag = this.#guesses.possiblePreVote(type);
+    const rival = this.#guesses.rivalOf(type);
+    const lacking = this.#guesses.doubtsOf(type).map(({ field }) => field);
+    if (flag !== undefined)
+      return [`${flag} may mark ${type.name} as a pre-vote. If not, add --read preVote=false.`];
+    if (lacking.length === 0) {
+      const remedy = `For each, add --read TYPE=${type.kind} or --read TYPE=ignore`;
+      const names = [type.name, rival?.name].sort().join(" and ");
+      return rival ? [`${names} may both be the reply. ${remedy}.`] : [];
+    }
     const unknown = type.unreadPaths.filter((path) => !isNameOf(type.kind as Kind, path));
     const has = unknown.length === 0 ? "" : `, and has the unknown ${unknown.join(", ")}`;
     return [`${type.name} lacks ${lacking.join(", ")}${has}.`];
@@ -159,14 +133,23 @@ class Table {
   #fieldsOf(type: LearnedType): Record<string, string> {
     const doubtful = type.doubts.map(({ field }) => field);
     const sources = [...type.sources].filter(([field, { path }]) => {
-      const hasOwn = this.#hasOwn(type, field);
+      const isOwn = hasOwn(type, field);
       // A correction for all types leaves out those that have the field itself, and not the path.
-      if (this.#told(type, field) !== undefined)
-        return path === null || !hasOwn || type.paths.includes(path);
-      // A `done` further down may belong to the data of a snapshot.
-      return !hasOwn && !doubtful.includes(field) && field !== "done";
+      if (toldOf(this.#corrections, type, field) !== undefined)
+        return path === null || !isOwn || type.paths.includes(path);
+      // A `done` elsewhere may belong to the data of a snapshot.
+      const isMisplaced = field === "done" && !isBeside(path, type, "lastIncludedIndex");
+      return !isOwn && !doubtful.includes(field) && !isMisplaced;
     });
-    return Object.fromEntries(sources.map(([field, { text }]) => [field, text]));
+    // The format reads this name at the top, and it limits a yes just as much further down.
+    const matchIndex = type.paths.find(
+      (path) =>
+        lastName(path) === "matchindex" && path.includes(".") && isBeside(path, type, "success"),
+    );
+    return {
+      ...(matchIndex !== undefined && { matchIndex }),
+      ...Object.fromEntries(sources.map(([field, { text }]) => [field, text])),
+    };
   }
 
   #preVoteOf(type: LearnedType): Record<string, string> {
@@ -174,7 +157,7 @@ class Table {
     const found = type.paths.find(
       (path) => PRE_VOTE.test(lastName(path)) && plain(path) !== "prevote",
     );
-    const preVote = this.#told(type, "preVote") ?? found;
+    const preVote = toldOf(this.#corrections, type, "preVote") ?? found;
     return preVote === undefined || preVote === "false" ? {} : { preVote };
   }
 
@@ -185,13 +168,23 @@ class Table {
     if (entries === undefined || !term) return {};
     const places = new Set(notCompared.map((path) => path.replace(/\..*/s, "")));
     const isPair = /^\d+$/.test(term) && places.size === 1;
-    const command =
-      this.#corrections.fields.get("entry.command") ?? (isPair ? [...places][0] : undefined);
+    // A misspelled correction would make all entries equal.
+    const isUsed = this.#commandPaths.some((path) => this.#isInEntries(path));
+    const command = isUsed ? this.#commandPaths.join() : isPair ? [...places][0] : undefined;
     const fields = {
       ...(plain(term) !== "term" && { "entry.term": term }),
       ...(command !== undefined && { "entry.command": command }),
     };
     return Object.keys(fields).length === 0 ? {} : { entries, ...fields };
+  }
+
+  get #commandPaths(): readonly string[] {
+    return this.#corrections.fields.get("entry.command")?.split(",") ?? [];
+  }
+
+  #isInEntries(path: string): boolean {
+    const { notCompared = [] } = this.#survey.entries.reading ?? {};
+    return notCompared.some((it) => `${it}.`.startsWith(`${path}.`));
   }
 
   /** One row for each shape, unless its tags or its request decide what it is. */
@@ -224,16 +217,23 @@ class Table {
 
   #unusedNote(): readonly string[] {
     const { kinds, fields } = this.#corrections;
-    const isType = (name: string) => this.#types.some((type) => type.name === name);
+    const isType = (name: string) => this.#guesses.types.some((type) => type.name === name);
     const isPath = (path: string | null) =>
       path === null ||
-      this.#types.some(({ paths }) => paths.some((it) => `${it}.`.startsWith(`${path}.`)));
+      this.#guesses.types.some(({ paths }) => paths.some((it) => `${it}.`.startsWith(`${path}.`)));
     const unused = [
       ...[...kinds].filter(([name]) => !isType(name)),
       ...[...fields].filter(
         ([field, text]) => !field.startsWith("entry.") && !isPath(sourceOf(text).path),
       ),
+      ...this.#commandPaths.flatMap((it) => (this.#isInEntries(it) ? [] : [["entry.command", it]])),
     ];
     return unused.map((pair) => `--read ${pair.join("=")} fits no message of a trace`);
   }
+}
+
+/** Whether a path is in the same object as the source of a field. */
+function isBeside(path: string | null, { sources }: LearnedType, field: Field): boolean {
+  const parentOf = (it: string | null | undefined) => it?.slice(0, it.lastIndexOf(".") + 1);
+  return parentOf(path) === parentOf(sources.get(field)?.path);
 }

@@ -41,8 +41,9 @@ export function withRemedies(
 ): TraceFormatError {
   const { file, line, field, problem } = error;
   const allow = rules.map((rule) => `--allow ${rule}`).join(" ");
+  const { proposals, lacksMessages } = retry.names;
   // A field under another name needs no weaker check.
-  const needsAllow = rules.length > 0 && retry.names.proposals.length === 0;
+  const needsAllow = rules.length > 0 && proposals.length === 0 && !lacksMessages;
   const more = [
     ...doubtLines(retry),
     ...(needsAllow ? [`If your design cannot show that, ${allow} gives a weaker verdict.`] : []),

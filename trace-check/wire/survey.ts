@@ -13,6 +13,7 @@ import {
   LearnedType,
   type Meaning,
   PRE_VOTE,
+  REFUSAL,
   TAG,
   typeNameOf,
 } from "../names/message-type.ts";
@@ -24,17 +25,26 @@ export interface Group {
   readonly tags: readonly string[];
   /** What the request with their id is; undefined if there is none. */
   readonly answers: string | undefined;
+  readonly request: LearnedType | undefined;
   readonly type: LearnedType;
   /** What the format takes them for by itself; undefined if it does not know them. */
   readonly format: Meaning | undefined;
-  /** How many of them were learned from, and how many of those had entries. */
-  readonly learned: { messages: number; entries: number };
+  /** The outlines of those that were learned from, and how many of them had entries. */
+  readonly learned: { readonly outlines: Set<string>; messages: number; entries: number };
 }
 
-/** Learning is slow, and further messages of a group have the same names. */
+/** Learning is slow. After so many messages of a group, only those with a new outline count. */
 const SAMPLE = 200;
-/** A trace may have any number of names. Beyond so many, the others stay unknown. */
-const MAX_GROUPS = 300;
+const MAX_OUTLINES = 1000;
+const MAX_DEPTH = 12;
+/** A trace may have any number of names. Beyond so many, none is recognised. */
+export const MAX_GROUPS = 300;
+
+/** A message, and the replies that its receiver has sent. */
+interface Exchange {
+  readonly type: LearnedType;
+  replies: readonly LearnedType[];
+}
 
 /** By the id of a message: the last one with that id that its server has logged the other way. */
 export class RequestsById<Value> {
@@ -54,12 +64,15 @@ export class RequestsById<Value> {
 
 export class Survey {
   readonly entries: EntryReader;
+  /** Whether some messages fit into no group. */
+  isIncomplete = false;
   readonly #corrections: Corrections;
   readonly #groups = new Map<string, Group>();
   readonly #types = new Map<string, LearnedType>();
   /** By shape: the fields that name the type inside a wrapper. */
   readonly #tagPaths = new Map<string, readonly string[]>();
-  readonly #requests = new RequestsById<LearnedType>();
+  readonly #requests = new RequestsById<Exchange>();
+  readonly #rivals = new Map<LearnedType, Set<LearnedType>>();
 
   constructor(corrections: Corrections) {
     this.#corrections = corrections;
@@ -70,19 +83,39 @@ export class Survey {
     return [...this.#groups.values()];
   }
 
+  /** The other types that a server has sent in answer to the same request as this one. */
+  rivalsOf(type: LearnedType): readonly LearnedType[] {
+    return [...(this.#rivals.get(type) ?? [])];
+  }
+
   /** Takes the next message. @param end whether the server is its sender or its receiver */
   take(logged: Fields, server: string, end: "from" | "to"): void {
-    const { request: last, record } = this.#requests.of(logged, server, end);
+    const { request: exchange, record } = this.#requests.of(logged, server, end);
+    const last = exchange?.type;
     const request = last?.isRequest || last?.meaning === "pre-vote" ? last : undefined;
     const group = this.#groupOf(logged, request);
+    this.isIncomplete ||= group === undefined;
     if (group === undefined) return;
     const { type, learned } = group;
-    if (learned.messages++ < SAMPLE) type.learn(fieldsOf(logged), request);
-    record(type);
+    const outline = outlineOf(logged);
+    const isNew = !learned.outlines.has(outline);
+    if (learned.outlines.size < MAX_OUTLINES) learned.outlines.add(outline);
+    if (learned.messages++ < SAMPLE || isNew) type.learn(fieldsOf(logged), request);
+    record({ type, replies: [] });
+    if (exchange && request && end === "from") this.#noteReply(exchange, type);
     const value = (field: Field) => type.sources.get(field)?.read(logged);
-    if (learned.entries >= SAMPLE || listOf(value("entries")).length === 0) return;
+    if ((learned.entries >= SAMPLE && !isNew) || listOf(value("entries")).length === 0) return;
     learned.entries++;
     this.entries.learn(value("entries"), Number(value("prevLogTerm") ?? 0), Number(value("term")));
+  }
+
+  #noteReply(exchange: Exchange, type: LearnedType): void {
+    for (const other of exchange.replies) {
+      if (other === type) continue;
+      this.#rivals.set(type, new Set([...this.rivalsOf(type), other]));
+      this.#rivals.set(other, new Set([...this.rivalsOf(other), type]));
+    }
+    if (!exchange.replies.includes(type)) exchange.replies = [...exchange.replies, type];
   }
 
   #groupOf(logged: Fields, request: LearnedType | undefined): Group | undefined {
@@ -92,12 +125,13 @@ export class Survey {
     if (!isFull) this.#tagPaths.set(shape, tagPaths);
     const tags = tagPaths.map((path) => `${path}=${valueAt(logged, path)}`);
     const answers = request?.meaning;
-    const key = `${shape} ${tags} ${answers}`;
+    const key = `${shape} ${tags} ${answers} ${request?.name}`;
     const known = this.#groups.get(key);
     if (known !== undefined || isFull) return known;
     const format = formatOf(logged);
     const type = this.#typeOf(logged, request, format);
-    const group = { shape, tags, answers, type, format, learned: { messages: 0, entries: 0 } };
+    const learned = { outlines: new Set<string>(), messages: 0, entries: 0 };
+    const group = { shape, tags, answers, request, type, format, learned };
     this.#groups.set(key, group);
     return group;
   }
@@ -118,6 +152,17 @@ export class Survey {
     this.#types.set(key, type);
     return type;
   }
+}
+
+/** All that a type learns from a message: its nested names, its flags, and where it refuses. */
+function outlineOf(value: unknown, depth = 0): string {
+  if (typeof value === "string") return REFUSAL.test(value) ? "no" : "text";
+  if (typeof value === "number") return "0";
+  if (typeof value !== "object" || value === null) return String(value);
+  if (depth > MAX_DEPTH) return "…";
+  if (Array.isArray(value))
+    return `[${[...new Set(value.slice(-8).map((it) => outlineOf(it, depth + 1)))]}]`;
+  return `{${Object.entries(value).map(([key, it]) => `${key}:${outlineOf(it, depth + 1)}`)}}`;
 }
 
 function tagPathsOf(logged: Fields): readonly string[] {

@@ -1,9 +1,9 @@
 /** A wire trace under other names and numbers gets the verdict that it has under the format's. */
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
-import { checkPaths, createCompiledEngine, verifyFiles } from "../../../trace-check/index.ts";
 import type { Line } from "../damage/correct-runs.ts";
 import { filesOf, verdictOf } from "../handlers/lines.ts";
+import { type Rewrite, rewritten, verified } from "./rewrite.ts";
 import { EMPTY, entry, Script } from "./script.ts";
 
 /** n1 commits two entries. In the unsafe twin, n2 refuses the second. */
@@ -15,13 +15,6 @@ function run(isSafe: boolean): readonly Line[] {
   if (isSafe) script.accept(script.snapshot(1, 3, 1, [2, 1]));
   return script.elect(2, "3", 2, [isSafe ? 2 : 1, 1]).lines;
 }
-
-type Rewrite = (message: Line) => Line;
-
-const rewritten = (lines: readonly Line[], rewrite: Rewrite): Line[] =>
-  JSON.parse(JSON.stringify(lines), (key, it) =>
-    /^(sent|received)$/.test(key) ? rewrite(it) : it,
-  );
 
 /** Renames fields, and types. */
 const renamed =
@@ -211,27 +204,6 @@ test.each<[string, Script, string]>([
   const report = await checkTraces(script);
   expect([verdictOf(report), report.certified]).toEqual([verdict, verdict === "passes"]);
 });
-
-/** The kernel's verdict on other lines, with a changed copy of this trace's certificate. */
-async function verified(
-  lines: readonly Line[],
-  others: readonly Line[],
-  change = (it: Line) => it,
-) {
-  const sourceOf = (all: readonly unknown[]) => ({
-    file: "trace",
-    content: Buffer.from(all.map((line) => `${JSON.stringify(line)}\n`).join("")),
-  });
-  let certificate: Line[] = [];
-  await checkPaths([sourceOf(lines)], {
-    engine: createCompiledEngine(),
-    onCertificate: (all) => {
-      certificate = [...all].map((line) => JSON.parse(line));
-    },
-  });
-  const [header = {}, ...moves] = certificate;
-  return (await verifyFiles([sourceOf(others)], sourceOf([change(header), ...moves])))[0];
-}
 
 test("the kernel alone reads a trace by its stored table, and lists that table", async () => {
   const lines = rewritten(run(true), asOneReply);

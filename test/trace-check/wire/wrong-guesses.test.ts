@@ -1,0 +1,177 @@
+/** Names that invite a wrong guess. None may certify an unsafe trace, or accuse a correct one. */
+import { expect, test } from "vitest";
+import { checkTraces } from "../../../src/check.ts";
+import type { Line } from "../damage/correct-runs.ts";
+import { verdictOf } from "../handlers/lines.ts";
+import { type Rewrite, rewritten, verified } from "./rewrite.ts";
+import { EMPTY, entry, Script } from "./script.ts";
+
+/** The broken rule, or else how the check ends. */
+async function outcomeOf(lines: readonly Line[], read: string[] = []): Promise<string> {
+  const report = await checkTraces({ lines }, { read });
+  if (report.malformed.length > 0) return "refused";
+  if (report.divergences.length > 0) return verdictOf(report);
+  return report.certified ? "certified" : "uncertified";
+}
+
+const elected = () => new Script().elect(1, "2", 1);
+const nested: Rewrite = ({ type, id, from, to, ...args }) => ({ type, id, from, to, args });
+
+/** n2 refuses an entry, after a message of this type with the request's id. */
+function refusalAfter(other: Line, commits: boolean): readonly Line[] {
+  const script = elected();
+  script.append(1, 2, 1, EMPTY, [entry(1, "x")]);
+  const request = script.receive(script.append(1, 2, 1, [1, 1], [entry(1, "y")]));
+  script.receive(script.send(2, 1, { id: request.id, term: 1, ...other }));
+  script.receive(script.no(request));
+  return (commits ? script.commit(1, 1, [2, 1]) : script).lines;
+}
+
+test.each([
+  { type: "Delivered", ok: true },
+  { type: "ReadIndexReply", success: true },
+])("%j with the id of a request is not its reply, beside the real one", async (other) => {
+  expect(await outcomeOf(refusalAfter(other, false))).toBe("certified");
+  expect(await outcomeOf(refusalAfter(other, true))).toBe("IsCommitted");
+});
+
+test("of two unknown replies to one request, the user must choose", async () => {
+  const lines = (commits: boolean) =>
+    rewritten(refusalAfter({ type: "Delivered", ok: true }, commits), ({ success, ...it }) =>
+      success === undefined ? it : { ...it, type: "Done", ok: success },
+    );
+  expect(await outcomeOf(lines(false))).toBe("uncertified");
+  expect(await outcomeOf(lines(true))).toBe("refused");
+  expect(await outcomeOf(lines(false), ["Delivered=ignore"])).toBe("certified");
+  expect(await outcomeOf(lines(true), ["Delivered=ignore"])).toBe("IsCommitted");
+});
+
+test("an unknown reply beside the format's own is neither counted nor held against the leader", async () => {
+  const script = elected().copy(1, "3", 1, EMPTY, []);
+  script.accept(script.append(1, 2, 1, EMPTY, [entry(1)]), { type: "Done" }).commit(1, 1, [1, 1]);
+  expect(await outcomeOf(script.lines)).toBe("refused");
+  expect(await outcomeOf(script.lines, ["Done=AppendEntriesResponse"])).toBe("certified");
+});
+
+test("the reply to a request that is not read is not read either", async () => {
+  const script = elected();
+  const probe = script.send(3, 2, { type: "VoteProbe", term: 1, lastIdx: 0, lastTerm: 0 });
+  script.accept(probe, { type: "Nod", success: undefined, ok: true });
+  const lines = rewritten(script.lines, ({ voteGranted, ...it }) =>
+    voteGranted ? { ...it, type: "Nod", ok: true } : it,
+  );
+  expect(await outcomeOf(lines)).toBe("certified");
+});
+
+test("a nested field that is left out while it is 0 is read when it appears", async () => {
+  const script = elected();
+  for (let count = 0; count < 205; count++) script.append(1, 2, 1, EMPTY);
+  script.copy(1, "2", 1, EMPTY, [entry(1)]).append(1, 2, 1, [1, 1], [entry(1)], 2);
+  const lines = rewritten(script.lines, (it) =>
+    nested(Object.fromEntries(Object.entries(it).filter(([, v]) => v && `${v}` !== ""))),
+  );
+  expect(await outcomeOf(lines)).toBe("IsCommitted");
+});
+
+test("a call that has succeeded is no yes, if a word or a flag beside it refuses", async () => {
+  const append = elected();
+  append.receive(append.no(append.receive(append.append(1, 2, 1, EMPTY, [entry(1)]))));
+  const withWord = rewritten(append.commit(1, 1, [1, 1]).lines, ({ success, ...it }) =>
+    success === undefined ? it : { ...it, ok: true, status: "rejected" },
+  );
+  expect(await outcomeOf(withWord)).toBe("refused");
+  expect(JSON.stringify(await checkTraces({ lines: withWord }))).not.toContain("success=ok");
+  const vote = new Script();
+  vote.receive(vote.no(vote.receive(vote.ask(1, 2, 1))));
+  const withFlag = rewritten(vote.commit(1, 1, EMPTY).lines, ({ voteGranted, ...it }) =>
+    voteGranted === undefined ? it : { ...it, success: true, agreed: false },
+  );
+  expect(await outcomeOf(withFlag)).toBe("refused");
+  expect(await outcomeOf(withFlag, ["voteGranted=agreed"])).toBe("IsMajority");
+});
+
+test("matchIndex and done are read beside the other nested fields", async () => {
+  const partial = elected();
+  partial.accept(partial.append(1, 2, 1, EMPTY, [entry(1, "x"), entry(1, "y")]), { matchIndex: 1 });
+  expect(await outcomeOf(rewritten(partial.commit(1, 1, [2, 1]).lines, nested))).toBe(
+    "IsCommitted",
+  );
+  const chunk = elected().copy(1, "2", 1, EMPTY, [entry(1)]);
+  const fields = { term: 1, lastIncludedIndex: 1, lastIncludedTerm: 1, done: false };
+  chunk.accept(chunk.send(1, 3, { type: "InstallSnapshotRequest", ...fields })).ask(3, 2, 2);
+  expect(await outcomeOf(rewritten(chunk.lines, nested))).toBe("certified");
+});
+
+test("a follower that asks for a snapshot sends none", async () => {
+  const script = elected().copy(1, "2", 1, EMPTY, [entry(1)]);
+  script.send(2, 1, { type: "RequestSnapshot", term: 1, lastIndex: 1, lastTerm: 1 });
+  expect(await outcomeOf(script.lines)).toBe("certified");
+});
+
+test("an unknown flag in a guessed request for a vote accuses nobody", async () => {
+  const lines = rewritten(elected().elect(3, "2", 1).lines, (it) => {
+    const { lastLogTerm, voteGranted, ...rest } = it;
+    if (voteGranted) return { ...rest, type: "Nod", ok: true };
+    return { ...rest, type: "AskVote", lastTerm: lastLogTerm, dryRun: it.from === "n3" };
+  });
+  const { malformed } = await checkTraces({ lines });
+  expect(JSON.stringify(malformed)).toContain("--read preVote=dryRun");
+  expect(await outcomeOf(lines, ["preVote=false"])).toBe("VoteIsFree");
+});
+
+test("a misspelled entry.command does not make all entries equal", async () => {
+  const script = elected().copy(1, "2", 1, EMPTY, [{ term: 1, data: "x" }]);
+  const { lines } = script.copy(1, "3", 1, EMPTY, [{ term: 1, data: "y" }]);
+  const report = await checkTraces({ lines }, { read: ["entry.command=dta"] });
+  expect(verdictOf(report)).toBe("LogMatching");
+  expect(report.notes.join()).toContain("entry.command=dta fits no message");
+});
+
+test("a pass gets no certificate while a field may be there under another name", async () => {
+  const script = elected();
+  script.append(1, 2, 1, EMPTY, [entry(1)], 1);
+  const lines = rewritten(script.lines, ({ leaderCommit: decided, ...it }) => ({ ...it, decided }));
+  expect(await outcomeOf(lines)).toBe("uncertified");
+  expect(await outcomeOf(lines, ["leaderCommit=decidd"])).toBe("uncertified");
+  expect(await outcomeOf(lines, ["leaderCommit=decided"])).toBe("IsCommitted");
+  expect(await outcomeOf(lines, ["leaderCommit=leaderCommit"])).toBe("certified");
+});
+
+test("nor does it get one if the messages have too many forms to recognise them", async () => {
+  const script = elected();
+  for (let count = 0; count <= 300; count++) script.send(1, 2, { type: "Ping", tag: `t${count}` });
+  script.send(1, 2, { type: "AppendEntriesRequest", term: 1, LeaderCommitIndex: 1 });
+  expect(await outcomeOf(script.lines)).toBe("uncertified");
+});
+
+const ACK = "AppendEntriesResponse";
+const committed = (header = {}) =>
+  new Script("123", header)
+    .elect(1, "2", 1)
+    .copy(1, "2", 1, EMPTY, [entry(1)])
+    .commit(1, 1, [1, 1]).lines;
+
+/** The kernel's verdict on a commit whose only acknowledgement lacks `success`. */
+function withInventedYes(row: Line, header = {}) {
+  const refusing = rewritten(committed(header), ({ success, ...it }) => it);
+  const translations = [{ shape: `${ACK} {from,id,term,to,type}`, type: ACK, ...row }];
+  return verified(committed(), refusing, (it) => ({ ...it, translations }));
+}
+
+test.each([
+  [{ fields: { success: "true" } }, "the header needs it"],
+  [{ fields: { success: "!nothing" } }, "the header needs it"],
+  [{ fields: { success: "term=1" } }, "the header needs it"],
+  [{ fields: { Success: "true" } }, "Success is no name of the format"],
+  [{ fields: {}, tags: ["id=2"] }, "uses a name of the format"],
+])("a table cannot invent what a message of the format leaves out: %j", async (row, reason) => {
+  expect(await withInventedYes(row)).toMatchObject({ reason: expect.stringContaining(reason) });
+});
+
+test("the header's correction for one type permits none for another", async () => {
+  const isCertified = async (type: string) =>
+    (await withInventedYes({ fields: { success: "true" } }, { read: [`${type}:success=true`] }))
+      ?.isCertified;
+  expect(await isCertified(ACK)).toBe(true);
+  expect(await isCertified("InstallSnapshotResponse")).toBe(false);
+});
