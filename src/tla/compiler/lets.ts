@@ -22,7 +22,7 @@ export function returnStatements(
   const { preparations, inner } = bindDefinitions(writer, expression, context, "value");
   const { js, type } = returnStatements(writer, expression.body, inner);
   return code(
-    [...withoutUnusedFunctions(preparations, js).map((each) => `  ${each};`), js].join("\n"),
+    [...withoutUnused(preparations, js).map((each) => `  ${each};`), js].join("\n"),
     type,
   );
 }
@@ -35,20 +35,22 @@ export function letValue(
 ): Code {
   const { preparations, inner } = bindDefinitions(writer, expression, context, "value");
   const body = writer.value(expression.body, inner);
-  return withPreparations(withoutUnusedFunctions(preparations, body.js), body);
+  return withPreparations(withoutUnused(preparations, body.js), body);
 }
 
 /**
- * Drops the preparations that define a function which nothing calls. That happens if selection.ts
- * inlines its only use. The pattern matches the text that `Output.arrow` writes.
+ * Drops the preparations of functions and lazy values that nothing uses. They may name a state that
+ * the function around them does not take. The pattern matches what `Output.arrow` and `once` write.
  */
-function withoutUnusedFunctions(preparations: readonly string[], body: string): readonly string[] {
-  return preparations.filter((each, i) => {
-    const name = /^(\w+) = \([\w:, ]*\) => /.exec(each)?.[1];
-    if (name === undefined) return true;
-    const rest = [...preparations.slice(0, i), ...preparations.slice(i + 1), body].join("\n");
-    return new RegExp(`\\b${name}\\b`).test(rest);
-  });
+function withoutUnused(preparations: readonly string[], body: string): readonly string[] {
+  // A definition is used only by later ones, and by the body.
+  const kept: string[] = [];
+  for (const each of preparations.toReversed()) {
+    const name = /^(\w+) = (R\.lazy\()?\([\w:, ]*\) => /.exec(each)?.[1];
+    const users = [...kept, body].join("\n");
+    if (name === undefined || new RegExp(`\\b${name}\\b`).test(users)) kept.unshift(each);
+  }
+  return kept;
 }
 
 /** The preparations for the definitions of a LET, and the context of its body. */

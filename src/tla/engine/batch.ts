@@ -50,14 +50,13 @@ export class BatchVisitor {
   }
 
   /**
-   * Visits a batch. It returns null at a violation or an error, and for a lazy value in a state.
+   * Visits a batch. It returns null at a violation or an error, and for a value that cannot be sent.
    * The search then visits the batch itself, and so finds what it would find without helpers.
    *
    * @param seen the slots of the search's fingerprints
    */
   visit(batch: PackedStates, seen: Int32Array): VisitedBatch | null {
     const visitor = this.#visitor;
-    visitor.tidy(() => undefined);
     visitor.taken.fill(0);
     this.#seen = new Fingerprints(seen);
     if (this.#reported.count > MAX_REPORTED) this.#reported = new Fingerprints();
@@ -65,13 +64,23 @@ export class BatchVisitor {
     this.#vectors = [];
     const vectors = unpack(visitor.numbering, batch);
     try {
-      for (this.#parent = 0; this.#parent < BATCH; this.#parent++)
+      for (this.#parent = 0; this.#parent < BATCH; this.#parent++) {
+        if (visitor.needsTidying) this.#tidy(vectors);
         if (visitor.visit(vectors, this.#parent * visitor.step.width) !== null) return null;
+      }
     } catch {
       return null;
     }
     const states = pack(visitor.numbering, new Int32Array(this.#vectors));
     if (states.lazyValues.length > 0) return null;
     return { states, found: new Int32Array(this.#found), actions: visitor.actions };
+  }
+
+  #tidy(batch: Int32Array): void {
+    const { numbering } = this.#visitor;
+    this.#visitor.tidy((old) => {
+      batch.set(unpack(numbering, pack(old, batch)));
+      this.#vectors = [...unpack(numbering, pack(old, new Int32Array(this.#vectors)))];
+    });
   }
 }

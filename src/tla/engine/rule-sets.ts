@@ -64,6 +64,20 @@ export class RuleSet extends SetValue {
     return set;
   }
 
+  /** A symbolic set whose elements TLC enumerates in this order, and with these repeats. */
+  static enumerating(elements: readonly Value[]): RuleSet {
+    const listed = setOf(elements);
+    const isSorted = elements.every((each, i) => each === listed.elements[i]);
+    const set = new RuleSet({
+      contains: (candidate) => listed.has(candidate),
+      elements: () => elements,
+      name: () => "",
+      hasRepeats: () => !isSorted,
+    });
+    set.#listed = listed;
+    return set;
+  }
+
   /** A set of which only membership is known. Its `isFinite` is false. */
   static unlisted(name: string, contains: (candidate: Value) => boolean): RuleSet {
     return new RuleSet({ contains, elements: null, name: () => name });
@@ -101,9 +115,10 @@ export class RuleSet extends SetValue {
 
   /** The set as a variable stores it. TLC has normalised it by then, so it has no repeats. */
   stored(): RuleSet {
-    return this.#rule.hasRepeats?.()
-      ? new RuleSet({ ...this.#rule, hasRepeats: () => false })
-      : this;
+    if (!this.#rule.hasRepeats?.()) return this;
+    const set = new RuleSet({ ...this.#rule, hasRepeats: () => false });
+    set.#listed = this.#listed;
+    return set;
   }
 
   override get symbol(): string | null {

@@ -15,7 +15,7 @@ import type { Model } from "./model.ts";
 import { Fingerprints } from "./numbered/fingerprints.ts";
 import { pack, unpack } from "./numbered/packing.ts";
 import { BATCH, NO_STATE, Queue } from "./numbered/queue.ts";
-import type { State } from "./spec.ts";
+import type { State, StepPredicate } from "./spec.ts";
 import { type Fault, TUNING, type Tuning, Visitor } from "./visitor.ts";
 
 /** Ends the generation of states. Compiled code has no other way to stop early. */
@@ -66,8 +66,8 @@ interface Found extends Omit<Violation, "trace"> {
   readonly choice: Fault["choice"];
 }
 
-/** Progress is reported after exploring this many states, and after so many initial ones. */
-const PROGRESS_EVERY = 256;
+/** Progress is reported after exploring this many states, or sooner after generating this many. */
+const PROGRESS_EVERY = { explored: 256, generated: 4096 };
 
 /** Visits every state of the spec, or stops at the first that violates a property. */
 export function explore(model: Model, options: ExploreOptions = {}): Exploration {
@@ -88,6 +88,8 @@ class Search {
   #levelEnd = 0;
   /** The batches before this one have been offered to the helpers. */
   #offered = 0;
+  /** How many states had been generated at the last report of progress. */
+  #reported = 0;
 
   constructor(model: Model, options: ExploreOptions) {
     this.#model = model;
@@ -144,7 +146,7 @@ class Search {
       init(blank(), (generated) => {
         fault = this.#visitor.visitInitial(generated, choice++);
         if (fault !== null) throw new Stop();
-        if (choice % PROGRESS_EVERY === 0) this.#options.onProgress?.(this.#progress());
+        this.#betweenStates(false);
       }),
     );
     return fault;
@@ -153,12 +155,6 @@ class Search {
   #explore(): Found | null {
     const queue = this.#queue;
     for (let batch = 0; batch * BATCH < queue.count; batch++) {
-      this.#visitor.tidy((old) => {
-        for (let later = batch; later < queue.batches.length; later++) {
-          const vectors = queue.vectorsOf(later);
-          vectors.set(unpack(this.#visitor.numbering, pack(old, vectors)));
-        }
-      });
       const visited = this.#visitedByHelper(batch);
       const fault = visited === null ? this.#visit(batch) : this.#merge(visited);
       if (fault !== null) return fault;
@@ -173,7 +169,23 @@ class Search {
       this.#depth++;
       this.#levelEnd = this.#queue.count;
     }
-    if (this.#current % PROGRESS_EVERY === 0) this.#options.onProgress?.(this.#progress());
+  }
+
+  /** Reports the progress if it is due, and drops the values that no waiting state needs. */
+  #betweenStates(isDue: boolean): void {
+    const visitor = this.#visitor;
+    if (isDue || visitor.generated >= this.#reported + PROGRESS_EVERY.generated) {
+      this.#reported = visitor.generated;
+      this.#options.onProgress?.(this.#progress());
+    }
+    if (!visitor.needsTidying) return;
+    visitor.tidy((old) => {
+      this.#queue.batches.forEach((waiting, batch) => {
+        if (waiting === null) return;
+        const vectors = this.#queue.vectorsOf(batch);
+        vectors.set(unpack(visitor.numbering, pack(old, vectors)));
+      });
+    });
   }
 
   /** The batch may still grow while it is visited. */
@@ -182,6 +194,7 @@ class Search {
     const width = this.#model.variables.length;
     for (let i = 0; i < BATCH && this.#current + 1 < this.#queue.count; i++) {
       this.#advance();
+      this.#betweenStates(i % PROGRESS_EVERY.explored === 0);
       const fault = this.#visitor.visit(vectors, i * width);
       if (fault !== null) return fault;
     }
@@ -213,6 +226,7 @@ class Search {
       }
     }
     for (const [action, count] of actions) this.#visitor.count(action, count);
+    this.#betweenStates(true);
     return null;
   }
 
@@ -238,12 +252,26 @@ class Search {
   }
 
   /** The states from an initial one to the violation. The plain code generates them again. */
-  #trace({ choice }: Found): readonly TakenStep[] {
+  #trace({ name, choice }: Found): readonly TakenStep[] {
     const choices = this.#queue.choicesTo(this.#current);
     const steps: TakenStep[] = [];
     for (const each of choice === null ? choices : [...choices, choice])
       steps.push(this.#stepAfter(steps.at(-1)?.state ?? null, each));
+    if (choice !== null && !this.#isViolated(name, steps))
+      throw new Error(`The counterexample that was generated again does not violate ${name}.`);
     return steps;
+  }
+
+  #isViolated(name: string, steps: readonly TakenStep[]): boolean {
+    const { invariants, initialProperties, stepProperties } = this.#model;
+    const last = (steps.at(-1) as TakenStep).state;
+    const before = steps.at(-2)?.state;
+    const isFalse = (now: State) => (each: StepPredicate) =>
+      each.name === name && !each.holds(now, last);
+    if (invariants.some(isFalse(last))) return true;
+    return before === undefined
+      ? initialProperties.some(isFalse(last))
+      : stepProperties.some(isFalse(before));
   }
 
   /** The successor at a position. If `before` is null, it is the initial state at that position. */

@@ -33,6 +33,9 @@ export const TUNING: Tuning = {
 /** A rough cost of a value beside its row: its object, and its slots in the tables. */
 const BYTES_A_VALUE = 160;
 
+/** With so many new values for each generated state, values count as seldom repeating. */
+const FRESH_VALUES = 2;
+
 /** The cached code is dropped if it has no answer so often, and for most states. */
 const MAX_UNANSWERED = 1000;
 
@@ -67,7 +70,8 @@ export class Visitor {
   #hasTriedCache = false;
   #visited = 0;
   #unanswered = 0;
-  #valueLimit: number;
+  /** The values that stayed at the last `tidy`, and how many states had been generated. */
+  #tidied = { bytes: 0, count: 0, generated: 0 };
 
   constructor(model: Model, tuning: Tuning, offer: Offer) {
     this.#model = model;
@@ -77,7 +81,6 @@ export class Visitor {
     this.numbering = new Numbering(model.modelValues);
     this.#identity = new StateIdentity(model, this.numbering);
     this.#hasConstraints = model.constraints.length + model.actionConstraints.length > 0;
-    this.#valueLimit = tuning.valueBytes;
     for (const action of model.actions) this.count(action, 0);
   }
 
@@ -98,20 +101,29 @@ export class Visitor {
     return 4 * (rows.size + this.#identity.size) + BYTES_A_VALUE * rows.count;
   }
 
+  /** Whether the values take too much memory. */
+  get needsTidying(): boolean {
+    // If values seldom repeat, old ones are of no use. A small table stays in the processor's cache.
+    const { bytes, count, generated } = this.#tidied;
+    const areFresh =
+      this.numbering.rows.count - count > FRESH_VALUES * (this.generated - generated);
+    // The values that stayed raise the limit. Otherwise they could be copied for each state.
+    return this.#valueBytes >= 2 * bytes + this.#tuning.valueBytes / (areFresh ? 32 : 1);
+  }
+
   /**
-   * Numbers the values anew if they take too much memory.
+   * Numbers the values anew, between two states.
    *
    * @param keep must number all vectors that are still needed again
    */
   tidy(keep: (old: Pick<Numbering, "rows" | "lazyValues">) => void): void {
-    if (this.#valueBytes < this.#valueLimit) return;
     const { rows, lazyValues } = this.numbering;
     this.numbering.restart();
     this.#identity.restart();
     this.#cached?.restart();
     keep({ rows, lazyValues });
-    // The values that stay raise the limit. Otherwise they could be copied for each state.
-    this.#valueLimit = 2 * this.#valueBytes + this.#tuning.valueBytes;
+    const { generated } = this;
+    this.#tidied = { bytes: this.#valueBytes, count: this.numbering.rows.count, generated };
   }
 
   /** Judges an initial state, which the plain code has just generated. */
@@ -138,10 +150,12 @@ export class Visitor {
     for (let i = 0; i < width; i++) now[i] = vectors[at + i] as number;
     const failure = this.#generateCached() ? null : this.#generatePlain();
     const { successors, end } = step;
+    const { hasLazySets } = this.numbering;
     for (let from = 0, choice = 0; from < end; from += width + 1, choice++) {
       let isSame = true;
       for (let i = 0; i < width; i++) {
-        after[i] = successors[from + i] as number;
+        const number = successors[from + i] as number;
+        after[i] = hasLazySets ? this.numbering.numberOfStored(number) : number;
         if (after[i] !== now[i]) isSame = false;
       }
       const action = successors[from + width] as number;
@@ -178,6 +192,7 @@ export class Visitor {
   #generatePlain(): { readonly error: unknown; readonly action: string } | null {
     const { step } = this;
     step.end = 0;
+    currentStep.action = "";
     try {
       this.#model.next?.(this.#stateOf(step.now), this.#model.blank(), (generated) => {
         this.#number(this.complete(generated));

@@ -98,7 +98,30 @@ const CASES: readonly CacheCase[] = [
   {
     name: "a state has a lazy set",
     step: String.raw`x' = [x EXCEPT ![1].a = SUBSET (0..y)] /\ ${Y}`,
+  },
+  {
+    name: "a lazy set repeats its elements until its state is complete",
+    step: String.raw`x' = UNION {0..z, 1..2} /\ \E n \in x' : y' = n`,
+  },
+  {
+    name: "a state has a lazy function",
+    step: String.raw`x' = [x EXCEPT ![1].a = Sums] /\ ${Y}`,
+    more: `Sums == LET f[n \\in Nat] == n + z IN <<f>>
+           Seen == <<y, z>>`,
+    settings: "VIEW Seen",
     needsPlain: true,
+  },
+  {
+    name: "a second equation gives the same set in another form",
+    step: String.raw`x' = {1, 2} /\ x' = 1..2 /\ y' \in UNION {x', {1}}`,
+    needsPlain: true,
+  },
+  {
+    name: "a LET has definitions that read the state and are not used",
+    step: String.raw`x' = x /\ y' = Following(y)`,
+    more: String.raw`Following(n) == LET f == [k \in 1..3 |-> k + z]
+                               g == [k \in 1..3 |-> f[k]]
+                           IN IF \A k \in 1..2 : LET h == {j \in Nat : j > z} IN k > n THEN 1 ELSE (n + 1) % 3`,
   },
   {
     name: "an assignment fails in a late state, before a guard that is false",

@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import { EnvironmentError } from "../../../src/support/environment-error.ts";
 import { BatchVisitor, type Helpers, type VisitedBatch } from "../../../src/tla/engine/batch.ts";
 import { type LoadedModel, loadModel } from "../../../src/tla/engine/load.ts";
+import type { Tuning } from "../../../src/tla/engine/visitor.ts";
 import { exploreCompiled } from "../../../src/tla/model-check/compiled/explore-model.ts";
 import { HelperThreads } from "../../../src/tla/model-check/compiled/helper-threads.ts";
 import { outcomeOf } from "./each-way.ts";
@@ -36,10 +37,14 @@ function counters(settings: string): Promise<LoadedModel> {
 }
 
 /** Helpers in this thread. They answer at once, and so know as few states as a helper can. */
-function eagerHelpers(model: LoadedModel, count: number): Helpers & { taken: number } {
+function eagerHelpers(
+  model: LoadedModel,
+  count: number,
+  tuning: Partial<Tuning>,
+): Helpers & { taken: number } {
   const visitors = Array.from(
     { length: count },
-    () => new BatchVisitor(loadModel(model.code), { valueBytes: 1 << 16 }),
+    () => new BatchVisitor(loadModel(model.code), tuning),
   );
   const answers = new Map<number, VisitedBatch | null>();
   return {
@@ -60,7 +65,7 @@ function eagerHelpers(model: LoadedModel, count: number): Helpers & { taken: num
 describe("a search with helpers", () => {
   test.each(SETTINGS)("gives the same counts and the same counterexample: %s", async (settings) => {
     const model = await counters(settings);
-    const helpers = eagerHelpers(model, 2);
+    const helpers = eagerHelpers(model, 2, { valueBytes: 1 << 18 });
     const tuning = { valueBytes: 1 << 16 };
     expect(outcomeOf(model, { helpers, tuning })).toEqual(outcomeOf(model, {}));
     expect(helpers.taken).toBeGreaterThan(0);
@@ -75,6 +80,19 @@ describe("a search with helpers", () => {
     } finally {
       helpers.close();
     }
+  });
+
+  test("sends values that are deeper than the stack", async () => {
+    const model = await smallModel({
+      text: String.raw`VARIABLE n
+        Init == x = <<>> /\ n = 0
+        Next == IF n < 12000 THEN x' = <<n, x>> /\ n' = n + 1
+                ELSE x' = x /\ n' \in (IF n = 12000 THEN 12001..14000 ELSE {})`,
+    });
+    const helpers = eagerHelpers(model, 1, {});
+    const tuning = { valueBytes: 1 << 16 };
+    expect(outcomeOf(model, { helpers, tuning })).toMatchObject({ distinctStates: 14_001 });
+    expect(helpers.taken).toBeGreaterThan(0);
   });
 
   test("goes on if the threads fail", async () => {
@@ -93,4 +111,14 @@ test("a search without enough memory has no verdict, and says how far it got", a
   const search = () => exploreCompiled(model, { megabytes: 1 });
   expect(search).toThrow(EnvironmentError);
   expect(search).toThrow(/no verdict.*may take 1 MB.*depth 1 with 1 distinct states/);
+});
+
+test("a search looks at its memory even if it explores few states", async () => {
+  const model = await smallModel({
+    text: "Init == x = 0\nNext == x' \\in {x + 1} \\cup 100..3000\nLow == x < 10",
+    settings: "CONSTRAINT Low",
+  });
+  let reports = 0;
+  outcomeOf(model, { onProgress: () => reports++ });
+  expect(reports).toBeGreaterThan(3);
 });

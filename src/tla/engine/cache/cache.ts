@@ -232,8 +232,9 @@ export class Cache {
   /** `variable' = value`: assigns the variable, or tests it if it has its next value. */
   assign(variable: number, value: Value): boolean {
     const before = this.assigned(variable);
-    if (before !== undefined) return equal(before, value);
-    const number = this.#numbering.numberOf(value);
+    const number = this.#numbering.numberOfAssigned(value);
+    if (before !== undefined)
+      return number === this.#after[variable] || agreeInOtherForm(before, value);
     this.#set(variable, number);
     this.#recording.add(operation(ASSIGN, variable), number);
     return true;
@@ -243,8 +244,9 @@ export class Cache {
   assignBySite(variable: number, site: Site, operands: never[]): boolean {
     if (this.skips(site)) return this.assign(variable, site.code(...operands) as Value);
     const query = this.#after[variable] === NONE ? this.queryOf(site, operands) : NONE;
-    if (query === NONE) return this.assign(variable, this.value(site, operands));
-    this.#set(variable, this.replay.valueOf(query));
+    const number = query === NONE ? NONE : this.replay.valueOf(query);
+    if (number === NONE) return this.assign(variable, this.value(site, operands));
+    this.#set(variable, number);
     this.#recording.add(operation(ASSIGN_BY_QUERY, variable), query);
     return true;
   }
@@ -263,8 +265,8 @@ export class Cache {
   changeBySite(variable: number, site: Site, operands: never[]): boolean {
     if (this.skips(site)) return this.change(variable, site.code(...operands) as Value);
     const query = this.#after[variable] === NONE ? this.queryOf(site, operands) : NONE;
-    if (query === NONE) return this.change(variable, this.value(site, operands));
-    const change = this.replay.valueOf(query);
+    const change = query === NONE ? NONE : this.replay.valueOf(query);
+    if (change === NONE) return this.change(variable, this.value(site, operands));
     this.#set(variable, this.replay.changes.applied(this.#now[variable] as number, change));
     this.#recording.add(operation(CHANGE_BY_QUERY, variable), query);
     return true;
@@ -280,9 +282,7 @@ export class Cache {
 
   #isKept(variable: number): boolean {
     if (this.isSame(variable)) return true;
-    const after = this.read(this.#after, variable);
-    const now = this.read(this.#now, variable);
-    return after === now || equal(after, now);
+    return agreeInOtherForm(this.read(this.#after, variable), this.read(this.#now, variable));
   }
 
   #set(variable: number, number: number): void {
@@ -309,4 +309,10 @@ export class Cache {
     if (mark === 0) this.#recording.unassignAll();
     this.replay.afterChanged();
   }
+}
+
+/** If a second equation gives the same value in another form, the plain code takes that form. */
+function agreeInOtherForm(before: Value, value: Value): false {
+  if (equal(before, value)) throw new NotCached();
+  return false;
 }

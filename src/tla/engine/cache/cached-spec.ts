@@ -61,7 +61,7 @@ export class CachedSpec {
 
   /** Sets the successors of the step's current state. Returns false if it has no answer. */
   generate(): boolean {
-    if (this.#replay.isFull) this.restart();
+    if (this.#replay.needsRestart) this.restart();
     this.#step.after.fill(NONE);
     this.#replay.nowChanged();
     try {

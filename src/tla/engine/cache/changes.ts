@@ -76,7 +76,7 @@ export class Changes {
     const numbering = this.#numbering;
     const parts = numbering.valueOf(change) as FunctionValue;
     if (parts.values[0] !== EXCEPT)
-      return numbering.numberOf(changed(numbering.valueOf(value), parts));
+      return numbering.numberOfAssigned(changed(numbering.valueOf(value), parts));
     let result = value;
     for (let i = 1; i < parts.domain.size; i++)
       result = this.#withClause(result, (parts.values[i] as FunctionValue).list(), 0);

@@ -37,6 +37,8 @@ export class Replay {
   action = 0;
   /** Whether a site has thrown. The code around it may have caught that, and recorded too little. */
   hasFailed = false;
+  /** Whether trees may ask for a site that has since had a value without a number. */
+  #hasStaleTrees = false;
   readonly #step: Step;
   readonly #numbering: Numbering;
   readonly #trees: Tree.Trees;
@@ -65,9 +67,13 @@ export class Replay {
     this.changes = new Changes(numbering);
   }
 
-  get isFull(): boolean {
+  /** Whether it is full, or has trees that would fail again and again. */
+  get needsRestart(): boolean {
     return (
-      this.queries.isFull || this.#trees.isFull || (this.#times[READS_AFTER] as number) > MAX_TIME
+      this.#hasStaleTrees ||
+      this.queries.isFull ||
+      this.#trees.isFull ||
+      (this.#times[READS_AFTER] as number) > MAX_TIME
     );
   }
 
@@ -78,6 +84,7 @@ export class Replay {
     this.changes.restart();
     this.#times.fill(1);
     this.hasFailed = false;
+    this.#hasStaleTrees = false;
   }
 
   /** Call it when the current state has changed. */
@@ -241,14 +248,16 @@ export class Replay {
     const { isOn: wasOn, end: from, testsFrom } = recording;
     recording.testsFrom = from;
     const isRecorded = site.pause === 0;
-    if (isRecorded) site.countMiss();
-    else site.pause--;
+    if (!isRecorded) site.pause--;
     recording.isOn = isRecorded;
     try {
       const result = site.code(...operands);
       const value = result === undefined ? NONE : this.#numbering.numberOf(result);
-      if (last === RESULT && value === NONE) site.isInline = true;
-      else if (isRecorded && !this.hasFailed) {
+      if (isRecorded) site.countMiss(recording.end - from);
+      if (last === RESULT && value === NONE) {
+        this.#hasStaleTrees ||= !site.isInline;
+        site.isInline = true;
+      } else if (isRecorded && !this.hasFailed) {
         recording.add(last, value);
         const root = this.#records[query + ROOT] as number;
         this.#records[query + ROOT] = this.#trees.add(root, recording.words, from, recording.end);

@@ -7,6 +7,9 @@ export type SiteCode = (...operands: never[]) => Value | undefined;
 /** A site is judged after so many misses. */
 const WINDOW = 2048;
 
+/** A recording of so many words costs as much as one more miss. */
+const WORDS_OF_MISS = 64;
+
 /** The longest pause, in calls. */
 const MAX_PAUSE = 1 << 28;
 
@@ -21,6 +24,7 @@ export class Site {
   pause = 0;
   hits = 0;
   #misses = 0;
+  #words = 0;
   #nextPause = 4 * WINDOW;
 
   constructor(number: number, code: SiteCode, isShared: boolean) {
@@ -30,13 +34,16 @@ export class Site {
   }
 
   /** Counts a miss. A cache that does not pay pauses, twice as long each time. */
-  countMiss(): void {
-    if (++this.#misses < WINDOW) return;
-    if (this.hits < WINDOW) {
+  countMiss(words: number): void {
+    this.#misses++;
+    this.#words += words;
+    if (this.#misses + this.#words / WORDS_OF_MISS < WINDOW) return;
+    if (this.hits < this.#misses) {
       this.pause = this.#nextPause;
       this.#nextPause = Math.min(2 * this.#nextPause, MAX_PAUSE);
     }
     this.hits = 0;
     this.#misses = 0;
+    this.#words = 0;
   }
 }

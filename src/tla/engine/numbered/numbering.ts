@@ -6,31 +6,28 @@
  * not stored as `{1, 2}`, because TLC counts states differently for the two (see ../values.ts).
  */
 import { domainOf } from "../domains.ts";
+import { EvaluationError, RefusedError } from "../errors.ts";
 import { Interval } from "../intervals.ts";
 import { ListedSet } from "../listed-set.ts";
+import { RuleSet } from "../rule-sets.ts";
 import { type Domain, FunctionValue, ModelValue, type Value } from "../values.ts";
+import {
+  BOOLEAN,
+  DOMAIN,
+  hasParts,
+  INTEGER,
+  INTERVAL,
+  LAZY_SET,
+  MODEL_VALUE,
+  OBJECT,
+  partsFirst,
+  SET,
+  STRING,
+} from "./kinds.ts";
 import { Rows } from "./rows.ts";
 
 /** In place of a number: a variable without a value, or a value that can have no number. */
 export const NONE = 0;
-
-// The first word of a row. That of a function is positive: it is the number of its domain.
-// These kinds are followed by the numbers of their parts.
-export const SET = -1;
-export const DOMAIN = -2;
-// These are followed by plain integers.
-export const INTERVAL = -3;
-const INTEGER = -4;
-const BOOLEAN = -5;
-const STRING = -6;
-const MODEL_VALUE = -7;
-/** A lazy set or function in a state. The row only says which object it is. */
-export const LAZY = -8;
-
-/** Whether the words that follow this first word are numbers of values. */
-export function hasParts(kind: number): boolean {
-  return kind >= DOMAIN;
-}
 
 export const FALSE = 1;
 export const TRUE = 2;
@@ -38,12 +35,17 @@ export const TRUE = 2;
 const ZERO = 3;
 const SMALL = 128;
 
+/** Which lazy values get a number: none, the sets that can be listed, or all. */
+type Takes = "none" | "sets" | "all";
+
 let lastSerial = 0;
 
 export class Numbering {
   rows = new Rows();
-  /** What the rows of the kind `LAZY` stand for. */
+  /** What the rows of the kind `OBJECT` stand for. */
   lazyValues: Value[] = [];
+  /** Whether any value of the kind `LAZY_SET` has been met. */
+  hasLazySets = false;
   /** A value's own field `number` counts only if its field `numbering` is this. */
   #serial = 0;
   /** By number, the values and domains that have been built from their rows. */
@@ -73,12 +75,23 @@ export class Numbering {
 
   /** The number of a value. It is `NONE` if a part is lazy, for that may read a state later. */
   numberOf(value: Value): number {
-    return this.#number(value, 0, false);
+    return this.#number(value, 0, "none");
+  }
+
+  /** The number of a variable's value. A lazy set is listed, as it must be for the fingerprint. */
+  numberOfAssigned(value: Value): number {
+    return this.#number(value, 0, "sets");
+  }
+
+  /** The number of a value as a complete state has it: see `stored` in ../rule-sets.ts. */
+  numberOfStored(number: number): number {
+    const isLazySet = this.rows.words[this.rows.starts[number] as number] === LAZY_SET;
+    return isLazySet ? this.numberOfAssigned((this.valueOf(number) as RuleSet).stored()) : number;
   }
 
   /** The number of a value whose lazy parts read no state that can still change. */
   numberOfSettled(value: Value): number {
-    return this.#number(value, 0, true);
+    return this.#number(value, 0, "all");
   }
 
   /** The number of the row that is in `row` up to `length`. */
@@ -99,11 +112,12 @@ export class Numbering {
   }
 
   /** @param top where the free part of the stack begins */
-  #number(value: Value, top: number, takesLazy: boolean): number {
+  #number(value: Value, top: number, takes: Takes): number {
     if (typeof value === "object") {
       if (value.numbering === this.#serial) return value.number;
-      const number = this.#numberOfObject(value, top, takesLazy);
-      if (number === NONE) return NONE;
+      const number = this.#numberOfObject(value, top, takes);
+      // A lazy set is rebuilt as a list. Elsewhere than in a state, its own rule must stay in use.
+      if (number === NONE || value instanceof RuleSet) return number;
       value.numbering = this.#serial;
       value.number = number;
       return number;
@@ -114,27 +128,33 @@ export class Numbering {
     return this.#strings.get(value) ?? this.#numberOfString(value);
   }
 
-  #numberOfObject(value: Value & object, top: number, takesLazy: boolean): number {
+  #numberOfObject(value: Value & object, top: number, takes: Takes): number {
     if (value instanceof FunctionValue) {
       const { domain } = value;
       const kind =
         domain.numbering === this.#serial
           ? domain.number
-          : this.#numberOfDomain(domain, top, takesLazy);
-      return kind === NONE ? NONE : this.#list(kind, value.values, domain.size, top, takesLazy);
+          : this.#numberOfDomain(domain, top, takes);
+      return kind === NONE ? NONE : this.#list(kind, value.values, domain.size, top, takes);
     }
     if (value instanceof ListedSet)
-      return this.#list(SET, value.elements, value.elements.length, top, takesLazy);
+      return this.#list(SET, value.elements, value.elements.length, top, takes);
     if (value instanceof Interval) return this.numberOfRow([INTERVAL, value.low, value.high], 3);
     if (value instanceof ModelValue) {
       this.#modelValues[value.index] = value;
       return this.#pair(MODEL_VALUE, value.index, top);
     }
-    return takesLazy ? this.#pair(LAZY, this.lazyValues.push(value) - 1, top) : NONE;
+    if (takes === "none") return NONE;
+    const elements = value instanceof RuleSet ? enumeratedOrNull(value) : null;
+    if (elements !== null) {
+      this.hasLazySets = true;
+      return this.#list(LAZY_SET, elements, elements.length, top, takes);
+    }
+    return takes === "all" ? this.#pair(OBJECT, this.lazyValues.push(value) - 1, top) : NONE;
   }
 
-  #numberOfDomain(domain: Domain, top: number, takesLazy: boolean): number {
-    const number = this.#list(DOMAIN, domain.keys(), domain.size, top, takesLazy);
+  #numberOfDomain(domain: Domain, top: number, takes: Takes): number {
+    const number = this.#list(DOMAIN, domain.keys(), domain.size, top, takes);
     if (number === NONE) return NONE;
     domain.numbering = this.#serial;
     domain.number = number;
@@ -157,18 +177,12 @@ export class Numbering {
     return this.rows.numberOf(this.#stack, top, top + 2);
   }
 
-  #list(
-    kind: number,
-    parts: readonly Value[],
-    size: number,
-    top: number,
-    takesLazy: boolean,
-  ): number {
+  #list(kind: number, parts: readonly Value[], size: number, top: number, takes: Takes): number {
     const stack = this.#stack;
     let end = top;
     stack[end++] = kind;
     for (let i = 0; i < size; i++) {
-      const part = this.#number(parts[i] as Value, end, takesLazy);
+      const part = this.#number(parts[i] as Value, end, takes);
       if (part === NONE) return NONE;
       stack[end++] = part;
     }
@@ -183,14 +197,21 @@ export class Numbering {
   }
 
   #build(number: number): Value | Domain {
+    partsFirst(this.rows, number, this.#isBuilt, this.#buildOne);
+    return this.#objects[number] as Value | Domain;
+  }
+
+  readonly #isBuilt = (number: number): boolean =>
+    number < this.#objects.length && this.#objects[number] !== undefined;
+
+  readonly #buildOne = (number: number): void => {
     const object = this.#fromRow(number);
     if (typeof object === "object") {
       object.numbering = this.#serial;
       object.number = number;
     }
     this.#keep(number, object);
-    return object;
-  }
+  };
 
   #fromRow(number: number): Value | Domain {
     const { words, starts } = this.rows;
@@ -203,6 +224,7 @@ export class Numbering {
       for (let i = 0; i < parts.length; i++)
         parts[i] = this.valueOf(words[start + 1 + i] as number);
       if (kind === SET) return new ListedSet(parts);
+      if (kind === LAZY_SET) return RuleSet.enumerating(parts);
       return kind === DOMAIN ? domainOf(parts) : new FunctionValue(this.domainOf(kind), parts);
     }
     const first = words[start + 1] as number;
@@ -220,5 +242,18 @@ export class Numbering {
       default:
         return this.lazyValues[first] as Value;
     }
+  }
+}
+
+/** An error is left to whatever needs the elements. Under a VIEW, nothing may. */
+function enumeratedOrNull(set: RuleSet): readonly Value[] | null {
+  if (!set.isFinite) return null;
+  try {
+    // Only a set whose elements can be sorted can be built again.
+    set.list();
+    return set.enumerated();
+  } catch (error) {
+    if (error instanceof EvaluationError || error instanceof RefusedError) return null;
+    throw error;
   }
 }

@@ -1,6 +1,7 @@
 /** Moves states from one numbering to another: to a new one, or to that of another thread. */
 import type { Value } from "../values.ts";
-import { hasParts, LAZY, type Numbering } from "./numbering.ts";
+import { hasParts, OBJECT, partsFirst } from "./kinds.ts";
+import type { Numbering } from "./numbering.ts";
 import type { RowList } from "./rows.ts";
 
 /** States with the rows of their values, which are numbered anew. A part comes before its whole. */
@@ -19,26 +20,25 @@ export function pack(
   const starts = [0, 0];
   const lazyValues: Value[] = [];
   const packed = new Map<number, number>();
-  const numberOf = (old: number): number => packed.get(old) ?? add(old);
-  const add = (old: number): number => {
+  const isPacked = (old: number): boolean => packed.has(old);
+  const add = (old: number): void => {
     const start = rows.starts[old] as number;
     const end = rows.starts[old + 1] as number;
     const kind = rows.words[start] as number;
-    if (hasParts(kind)) {
-      const row = [kind > 0 ? numberOf(kind) : kind];
-      for (let at = start + 1; at < end; at++) row.push(numberOf(rows.words[at] as number));
-      for (const word of row) words.push(word);
-    } else if (kind === LAZY) {
-      words.push(LAZY, lazyValues.push(allLazy[rows.words[start + 1] as number] as Value) - 1);
-    } else {
-      for (let at = start; at < end; at++) words.push(rows.words[at] as number);
+    words.push(kind > 0 ? (packed.get(kind) as number) : kind);
+    for (let at = start + 1; at < end; at++) {
+      const word = rows.words[at] as number;
+      if (kind === OBJECT) words.push(lazyValues.push(allLazy[word] as Value) - 1);
+      else words.push(hasParts(kind) ? (packed.get(word) as number) : word);
     }
-    const number = starts.push(words.length) - 2;
-    packed.set(old, number);
-    return number;
+    packed.set(old, starts.push(words.length) - 2);
   };
   const states = new Int32Array(vectors.length);
-  for (let i = 0; i < vectors.length; i++) states[i] = numberOf(vectors[i] as number);
+  for (let i = 0; i < vectors.length; i++) {
+    const old = vectors[i] as number;
+    if (!packed.has(old)) partsFirst(rows, old, isPacked, add);
+    states[i] = packed.get(old) as number;
+  }
   return { states, lazyValues, words: new Int32Array(words), starts: new Int32Array(starts) };
 }
 
@@ -59,7 +59,7 @@ export function unpack(
       row[i] = hasParts(kind) ? (numbers[word] as number) : word;
     }
     numbers[packed] =
-      kind === LAZY
+      kind === OBJECT
         ? numbering.numberOfSettled(lazyValues[row[1] as number] as Value)
         : numbering.numberOfRow(row, length);
   }

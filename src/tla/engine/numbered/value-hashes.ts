@@ -8,9 +8,12 @@
 import { hashLane, secondLane } from "../hash.ts";
 import { ListedSet } from "../listed-set.ts";
 import { forced, ModelValue, SetValue, type Value } from "../values.ts";
-import { hasParts, type Numbering, SET } from "./numbering.ts";
+import { DOMAIN, partsFirst, SET } from "./kinds.ts";
+import type { Numbering } from "./numbering.ts";
 import { grown, mix } from "./rows.ts";
 import type { Permutation } from "./symmetry.ts";
+
+const NO_LANES = -1;
 
 export class ValueHashes {
   /** For each hashed value: the first lanes for all permutations, and then the second lanes. */
@@ -46,13 +49,21 @@ export class ValueHashes {
   }
 
   #compute(number: number): number {
-    const { words, starts } = this.#numbering.rows;
-    const place = hasParts(words[starts[number] as number] as number)
-      ? this.#ofParts(number)
-      : this.#ofObject(this.#numbering.valueOf(number));
-    this.#places[number] = place;
-    return place;
+    partsFirst(this.#numbering.rows, number, this.#isHashed, this.#hash);
+    return this.#places[number] as number;
   }
+
+  readonly #isHashed = (number: number): boolean => this.#places[number] !== 0;
+
+  /** A domain needs no hashes of its own, but only those of its keys. */
+  readonly #hash = (number: number): void => {
+    const { words, starts } = this.#numbering.rows;
+    const kind = words[starts[number] as number] as number;
+    let place = NO_LANES;
+    if (kind > 0 || kind === SET) place = this.#ofParts(number);
+    else if (kind !== DOMAIN) place = this.#ofObject(this.#numbering.valueOf(number));
+    this.#places[number] = place;
+  };
 
   #allocate(): number {
     const place = this.size;

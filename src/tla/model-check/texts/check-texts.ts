@@ -67,7 +67,7 @@ export type { LoadedSpecs };
 
 /**
  * Visits all states of the model. It returns only at the end: to stop it, end its worker or throw
- * from `onProgress`, which is called every 256 states.
+ * from `onProgress`, which is called at least every 256 states.
  *
  * @param loaded give the same map to checks that differ only in constants, and they run faster
  */
