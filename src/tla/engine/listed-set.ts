@@ -31,9 +31,7 @@ export class ListedSet extends SetValue {
    * two versions in memory.
    */
   withInserted(candidate: Value, index: number): ListedSet {
-    const longer = this.elements.slice();
-    longer.splice(index, 0, candidate);
-    const grown = new ListedSet(longer);
+    const grown = new ListedSet(this.elements.toSpliced(index, 0, candidate));
     grown.grownFrom = this;
     grown.grownBy = candidate;
     this.grownFrom = null;

@@ -33,8 +33,8 @@ export const TUNING: Tuning = {
 /** A rough cost of a value beside its row: its object, and its slots in the tables. */
 const BYTES_A_VALUE = 160;
 
-/** With so many new values for each generated state, values count as seldom repeating. */
-const FRESH_VALUES = 2;
+/** With so many new values for each visited state, values count as seldom repeating. */
+const FRESH_VALUES = 0.9;
 
 /** The cached code is dropped if it has no answer so often, and for most states. */
 const MAX_UNANSWERED = 1000;
@@ -70,8 +70,8 @@ export class Visitor {
   #hasTriedCache = false;
   #visited = 0;
   #unanswered = 0;
-  /** The values that stayed at the last `tidy`, and how many states had been generated. */
-  #tidied = { bytes: 0, count: 0, generated: 0 };
+  /** The values that stayed at the last `tidy`, and how many states had been visited. */
+  #tidied = { bytes: 0, count: 0, visited: 0 };
 
   constructor(model: Model, tuning: Tuning, offer: Offer) {
     this.#model = model;
@@ -104,11 +104,11 @@ export class Visitor {
   /** Whether the values take too much memory. */
   get needsTidying(): boolean {
     // If values seldom repeat, old ones are of no use. A small table stays in the processor's cache.
-    const { bytes, count, generated } = this.#tidied;
-    const areFresh =
-      this.numbering.rows.count - count > FRESH_VALUES * (this.generated - generated);
+    const { bytes, count, visited } = this.#tidied;
+    const areFresh = this.numbering.rows.count - count > FRESH_VALUES * (this.#visited - visited);
     // The values that stayed raise the limit. Otherwise they could be copied for each state.
-    return this.#valueBytes >= 2 * bytes + this.#tuning.valueBytes / (areFresh ? 32 : 1);
+    const more = areFresh ? Math.max(7 * bytes, this.#tuning.valueBytes / 32) : Infinity;
+    return this.#valueBytes >= bytes + Math.min(more, bytes + this.#tuning.valueBytes);
   }
 
   /**
@@ -122,8 +122,8 @@ export class Visitor {
     this.#identity.restart();
     this.#cached?.restart();
     keep({ rows, lazyValues });
-    const { generated } = this;
-    this.#tidied = { bytes: this.#valueBytes, count: this.numbering.rows.count, generated };
+    const visited = this.#visited;
+    this.#tidied = { bytes: this.#valueBytes, count: this.numbering.rows.count, visited };
   }
 
   /** Judges an initial state, which the plain code has just generated. */
@@ -148,6 +148,7 @@ export class Visitor {
     const { step } = this;
     const { width, now, after } = step;
     for (let i = 0; i < width; i++) now[i] = vectors[at + i] as number;
+    this.#visited++;
     const failure = this.#generateCached() ? null : this.#generatePlain();
     const { successors, end } = step;
     const { hasLazySets } = this.numbering;
@@ -181,7 +182,6 @@ export class Visitor {
       this.#cached = build && new CachedSpec(build, this.step, this.numbering, this.#tuning);
     }
     if (this.#cached === null) return false;
-    this.#visited++;
     this.step.end = 0;
     if (this.#cached.generate()) return true;
     if (++this.#unanswered > Math.max(MAX_UNANSWERED, this.#visited / 2)) this.#cached = null;

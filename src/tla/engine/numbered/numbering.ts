@@ -31,9 +31,9 @@ export const NONE = 0;
 
 export const FALSE = 1;
 export const TRUE = 2;
-/** The integers from 0 up to `SMALL` are numbered in advance, from `ZERO` on. */
-const ZERO = 3;
-const SMALL = 128;
+
+/** The numbers of the integers below this are found without hashing. */
+const SMALL = 1 << 12;
 
 /** Which lazy values get a number: none, the sets that can be listed, or all. */
 type Takes = "none" | "sets" | "all";
@@ -50,6 +50,7 @@ export class Numbering {
   #serial = 0;
   /** By number, the values and domains that have been built from their rows. */
   #objects: (Value | Domain | undefined)[] = [];
+  readonly #small = new Int32Array(SMALL);
   readonly #strings = new Map<string, number>();
   /** By index. They are compared with `===`, so they are never built again. */
   readonly #modelValues: ModelValue[];
@@ -70,7 +71,7 @@ export class Numbering {
     this.#objects = [undefined];
     this.#strings.clear();
     for (const truth of [0, 1]) this.#pair(BOOLEAN, truth, 0);
-    for (let integer = 0; integer < SMALL; integer++) this.#pair(INTEGER, integer, 0);
+    this.#small.fill(NONE);
   }
 
   /** The number of a value. It is `NONE` if a part is lazy, for that may read a state later. */
@@ -122,8 +123,11 @@ export class Numbering {
       value.number = number;
       return number;
     }
-    if (typeof value === "number")
-      return value >= 0 && value < SMALL ? ZERO + value : this.#pair(INTEGER, value, top);
+    if (typeof value === "number") {
+      if (value < 0 || value >= SMALL) return this.#pair(INTEGER, value, top);
+      this.#small[value | 0] ||= this.#pair(INTEGER, value, top);
+      return this.#small[value | 0] as number;
+    }
     if (typeof value === "boolean") return value ? TRUE : FALSE;
     return this.#strings.get(value) ?? this.#numberOfString(value);
   }
