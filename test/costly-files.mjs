@@ -174,8 +174,14 @@ export const COSTLY = [
   },
   {
     kind: "models for the compiled engine",
-    stays: "tla/engine/models",
-    moved: ["tla/engine/explore", "tla/engine/verdicts", "tla/engine/watch"],
+    stays: "tla/engine/cache",
+    moved: [
+      "tla/engine/explore",
+      "tla/engine/helpers",
+      "tla/engine/models",
+      "tla/engine/verdicts",
+      "tla/engine/watch",
+    ],
   },
   {
     kind: "proofs of specs",

@@ -1,9 +1,10 @@
 import { readFile } from "node:fs/promises";
 import { expect } from "vitest";
 import { RefusedError } from "../../../src/tla/engine/errors.ts";
+import { explore } from "../../../src/tla/engine/search.ts";
 import { specFile, specFolders } from "../../../src/tla/setup/spec-folders.ts";
 import { sampled } from "../../nightly.ts";
-import { exploredByEngine } from "./explored.ts";
+import { compiled, exploredByEngine, summary } from "./explored.ts";
 
 interface Entry {
   readonly name: string;
@@ -18,8 +19,12 @@ interface Entry {
 }
 
 /** The limits on the states of a model. TLC's figures are in the manifest. */
-const MAX_STATES = 60_000;
+const MAX_STATES = 200_000;
 const MAX_DAILY_STATES = 300;
+/** Larger models that are explored daily too. */
+const DAILY = ["Smoke", "PlainThree", "Reduced3x2"];
+/** A larger model is explored only as the command does it, and not in each way. */
+const MAX_STATES_EACH_WAY = 20_000;
 
 const entries: readonly Entry[] = JSON.parse(
   await readFile(specFile("manifest.json"), "utf8"),
@@ -40,7 +45,8 @@ function modelOf(entry: Entry) {
 
 sampled(
   chosen,
-  ({ kind, distinctStates = 0 }) => kind === "liveness" || distinctStates <= MAX_DAILY_STATES,
+  ({ name, kind, distinctStates = 0 }) =>
+    kind === "liveness" || distinctStates <= MAX_DAILY_STATES || DAILY.includes(name),
 )(
   "$name: the engine finds what the manifest says TLC finds",
   {
@@ -58,7 +64,10 @@ sampled(
       await expect(exploredByEngine(modelOf(entry))).rejects.toThrow(/^ENABLED is not covered/);
       return;
     }
-    const explored = await exploredByEngine(modelOf(entry));
+    const explored =
+      (distinctStates ?? 0) <= MAX_STATES_EACH_WAY
+        ? await exploredByEngine(modelOf(entry))
+        : summary(explore(await compiled(modelOf(entry))));
     if (expected === "pass") {
       expect(explored).toEqual({ result: "pass", depth, distinctStates, generatedStates });
       return;
