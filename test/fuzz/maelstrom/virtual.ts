@@ -16,7 +16,7 @@ export type Json = any;
 
 export const TIMEOUT = 200;
 
-class VirtualClock implements Clock {
+export class VirtualClock implements Clock {
   readonly #queue = new EventQueue<{ call: (() => void) | null }>();
   readonly now = () => this.#queue.now;
 
