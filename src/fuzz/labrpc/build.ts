@@ -31,7 +31,9 @@ const NO_NETWORK = /dial tcp|module lookup disabled|toolchain not available|prox
  */
 export async function buildHost(folder: string, scratch: string, userEnv: Env): Promise<Host> {
   const layout = layoutOf(folder);
-  const env = { ...userEnv, ...layout.env };
+  // With -mod=mod, Go would rewrite the user's go.mod.
+  const GOFLAGS = userEnv.GOFLAGS?.replace(/-mod=mod\b/, "-mod=readonly");
+  const env = { ...userEnv, ...(GOFLAGS && { GOFLAGS }), ...layout.env };
   const go = (...args: string[]) => runGo(args, folder, env);
   const listed = await go(
     "list",

@@ -40,6 +40,8 @@ export class Contract {
   }
 
   applied(server: string, index: number, command: number): string | null {
+    // The placeholder with which a log begins counts as applied from the start.
+    if (this.#allowsRepeats && index === 0 && command < FIRST_COMMAND) return null;
     const next = this.reachedBy(server) + 1;
     if (index > next || index < (this.#allowsRepeats ? 1 : next))
       return `sent index ${index} on applyCh, but index ${next} was next`;

@@ -15,6 +15,8 @@ export type Order =
       /** After so many commands it calls `Snapshot`; 0 for never. */
       readonly snapshotEvery: number;
       readonly asksToInstall: boolean;
+      /** Whether `Make` may send on the channel of applied commands. */
+      readonly readsDuringMake: boolean;
     }
   | { readonly order: "crash" }
   | { readonly order: "start"; readonly command: number }

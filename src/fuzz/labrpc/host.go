@@ -27,6 +27,8 @@ const (
 	ticksUntilStuck = 50
 	// The longest time that the lab's network lets a call wait.
 	longestCall = 7 * time.Second
+	// It stands for a map or for bytes. If they are the entries, the messages then get no verdict.
+	opaque = "(not shown)"
 )
 
 type object = map[string]interface{}
@@ -34,7 +36,7 @@ type object = map[string]interface{}
 type order struct {
 	Order, Method                           string
 	ID, Me, Servers, Command, SnapshotEvery int
-	AsksToInstall                           bool
+	AsksToInstall, ReadsDuringMake          bool
 	Gob                                     []byte
 }
 
@@ -125,12 +127,30 @@ func makeRaft(settings order) *incarnation {
 	server.emit(object{"event": "ready", "commands": commands})
 	go server.watch()
 	go func() {
+		early := make(chan []reflect.Value, 1)
+		if settings.ReadsDuringMake {
+			go func() { early <- receiveUntil(server.made, applyCh) }()
+		} else {
+			early <- nil
+		}
 		result := invoke(constructor, peers.Interface(), settings.Me, server.persister.Interface(), applyCh.Interface())
 		server.rf = result[0].Interface()
 		close(server.made)
-		server.apply(applyCh, commands, settings)
+		server.apply(<-early, applyCh, commands, settings)
 	}()
 	return server
+}
+
+// What comes on a channel until another one is closed.
+func receiveUntil(end chan struct{}, channel reflect.Value) (messages []reflect.Value) {
+	cases := []reflect.SelectCase{{Dir: reflect.SelectRecv, Chan: reflect.ValueOf(end)}, {Dir: reflect.SelectRecv, Chan: channel}}
+	for {
+		_, message, isOpen := reflect.Select(cases)
+		if !isOpen {
+			return messages
+		}
+		messages = append(messages, message)
+	}
 }
 
 func (server *incarnation) crash() {
@@ -218,8 +238,10 @@ func encode(value reflect.Value) (encoded []byte, fields interface{}) {
 // calls it: only a command has the type interface{}.
 func view(value reflect.Value, item object) interface{} {
 	switch value.Kind() {
-	case reflect.Invalid, reflect.Map, reflect.Chan, reflect.Func:
+	case reflect.Invalid, reflect.Chan, reflect.Func:
 		return nil
+	case reflect.Map:
+		return opaque
 	case reflect.Ptr:
 		return view(value.Elem(), item)
 	case reflect.Interface:
@@ -231,7 +253,7 @@ func view(value reflect.Value, item object) interface{} {
 		return nil
 	case reflect.Slice, reflect.Array:
 		if value.Type().Elem().Kind() == reflect.Uint8 {
-			return nil
+			return opaque
 		}
 		list := make([]interface{}, value.Len())
 		for index := range list {
@@ -259,7 +281,7 @@ func view(value reflect.Value, item object) interface{} {
 }
 
 // Reads the channel of applied commands. Like the lab's tester, it calls Snapshot before it reads on.
-func (server *incarnation) apply(applyCh reflect.Value, commands []int, settings order) {
+func (server *incarnation) apply(early []reflect.Value, applyCh reflect.Value, commands []int, settings order) {
 	// In 2020, snapshots were not a part of the interface. Each author made up their own.
 	compactor, hasSnapshots := server.rf.(interface{ Snapshot(int, []byte) })
 	installer, canDecline := server.rf.(interface{ CondInstallSnapshot(int, int, []byte) bool })
@@ -268,8 +290,12 @@ func (server *incarnation) apply(applyCh reflect.Value, commands []int, settings
 		hasSnapshots = hasSnapshots && hasField
 	}
 	for {
-		message, isOpen := applyCh.Recv()
-		if !isOpen {
+		var message reflect.Value
+		if len(early) > 0 {
+			message, early = early[0], early[1:]
+		} else if next, isOpen := applyCh.Recv(); isOpen {
+			message = next
+		} else {
 			return
 		}
 		field := message.FieldByName

@@ -13,7 +13,7 @@ import { execute, NOT_LEADER } from "./store.ts";
 export interface Tester {
   /** Whether it calls `CondInstallSnapshot`, as in 2021 and 2022. */
   readonly asksToInstall: boolean;
-  /** Whether it ignores a command that was applied before, as until 2021. */
+  /** Whether it ignores a command that was applied before, as until 2021. It also reads during `Make`. */
   readonly allowsRepeats: boolean;
 }
 
@@ -175,6 +175,7 @@ export class LabService implements Service {
           servers: this.#names.length,
           snapshotEvery: this.#snapshotEvery,
           asksToInstall: this.#tester.asksToInstall,
+          readsDuringMake: this.#tester.allowsRepeats,
         },
         { ...events, onEvent: (event) => this.#take(incarnation, event) },
       );

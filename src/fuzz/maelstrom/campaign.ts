@@ -104,7 +104,9 @@ export async function runCampaign(options: CampaignOptions): Promise<readonly Ju
       let run = await runOnce(options, plan);
       // The command may start only in the current folder. So worker 0 tries again there, and each
       // other worker gives its run back and ends.
-      if (run.nodeFault?.kind === "endsAtStart" && !plan.sharesFolder && !signal.aborted) {
+      // A program that Lockstep has built never runs there, where it could change the user's files.
+      const mayShare = !plan.sharesFolder && options.prepare === undefined;
+      if (run.nodeFault?.kind === "endsAtStart" && mayShare && !signal.aborted) {
         sharesFolder = true;
         rmSync(run.folder, { recursive: true, force: true });
         if (worker > 0) {

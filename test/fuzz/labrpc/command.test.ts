@@ -129,6 +129,37 @@ describe.skipIf(spawnSync("go", ["version"]).status !== 0)(
       expect(stdout, stderr).toMatch(/^PASSED/m);
     });
 
+    nightly("until 2021, Make may apply the placeholder of its log", async () => {
+      const src = labWith(["go rf.tick()", "applyCh <- raftapi.ApplyMsg{CommandValid: true}\n$&"]);
+      const { stdout, stderr } = await fuzz(src, "--runs=1", "--for=1s");
+      expect(stdout, stderr).toMatch(/^progress +passed/m);
+      expect(stdout).not.toContain("FAILED");
+    });
+
+    nightly("entries that cannot be read accuse nobody", async () => {
+      const src = labWith(
+        [/(Entries +)\[\]Entry/, "$1map[int][]Entry"],
+        ["range args.Entries", "range args.Entries[0]"],
+        ["rf.commit, entries}", "rf.commit, map[int][]Entry{0: entries}}"],
+      );
+      const { exitCode, stdout, stderr } = await fuzz(src, "--runs=1", "--for=1s");
+      expect([exitCode, stdout + stderr]).toEqual([
+        2,
+        expect.stringContaining("cannot be entries"),
+      ]);
+    });
+
+    nightly("a Raft that ends at its start is not tried in the user's folder", async () => {
+      const opensLog =
+        'func init() { if _, err := os.Create("raft1/raft.go"); err != nil { panic(err) } }';
+      const src = labWith(['"sync"', '"os"\n"sync"'], ["type Entry struct", `${opensLog}\n$&`]);
+      const before = filesOf(src);
+      const args = ["fuzz", "--labrpc=.", "--runs=1", "--out", join(folder, "runs")];
+      const { exitCode, stderr } = await lockstepAgain(args, { cwd: src });
+      expect([exitCode, stderr]).toEqual([2, expect.stringContaining("raft1/raft.go")]);
+      expect(filesOf(src)).toEqual(before);
+    });
+
     nightly("a Raft that saves nothing is not restarted", async () => {
       const src = labWith(["rf.persister.Save(state.Bytes(), rf.snapshot)", ""]);
       const { stdout, exitCode } = await fuzz(src, "--runs=1");
