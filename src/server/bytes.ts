@@ -6,8 +6,7 @@ import {
   checkMachine,
   wrappedAnswer,
 } from "./machine/checks.ts";
-import { MARKS, noteWrapper } from "./machine/snapshot-marks.ts";
-import { noteSnapshotOfWrapper } from "./machine/wrapper-calls.ts";
+import { MARKS } from "./machine/snapshot-marks.ts";
 import type { Outcome } from "./running-server.ts";
 import type { AsyncStateMachine, CommandContext } from "./state-machine.ts";
 import { mapResult } from "./thenable.ts";
@@ -42,12 +41,12 @@ export interface BytesStateMachine {
 export class BytesMachine implements AsyncStateMachine {
   readonly #machine: BytesStateMachine;
   readonly snapshotIsCopy: boolean;
+  readonly snapshotWrappers: readonly ("SessionMachine" | "BytesMachine")[] = ["BytesMachine"];
   readonly timestamps: boolean;
 
   /** Throws a SettingError for a state machine that `startServer` would refuse. */
   constructor(machine: BytesStateMachine) {
     checkMachine(machine, "in the BytesMachine");
-    noteWrapper(this, "BytesMachine");
     this.#machine = machine;
     this.snapshotIsCopy = machine.snapshotIsCopy === true;
     this.timestamps = machine.timestamps === true;
@@ -68,7 +67,6 @@ export class BytesMachine implements AsyncStateMachine {
   }
 
   snapshot(): Iterable<string> | Promise<Iterable<string>> {
-    noteSnapshotOfWrapper("BytesMachine");
     return mapResult(this.#machine.snapshot(), (result) => textsOf(checkedPieces(result, BYTES)));
   }
 

@@ -1,13 +1,6 @@
 import type { Command, Index } from "../core/index.ts";
-import { checkMachine, TEXTS, wrappedAnswer } from "./machine/checks.ts";
-import {
-  MARKS,
-  markedSnapshot,
-  noteWrapper,
-  restoreInParts,
-  restoreWhole,
-} from "./machine/snapshot-marks.ts";
-import { noteSnapshotOfWrapper } from "./machine/wrapper-calls.ts";
+import { checkedPieces, checkMachine, TEXTS, wrappedAnswer } from "./machine/checks.ts";
+import { MARKS } from "./machine/snapshot-marks.ts";
 import {
   decodeSessionCommand,
   type SessionAnswer,
@@ -60,6 +53,7 @@ export class SessionMachine implements AnyStateMachine {
   readonly #answered = new AnsweredKeys<Remembered>(() => 0);
   readonly #limits: Readonly<Record<"keyed" | "numbered", AnswerLimit<Answered>>>;
   readonly snapshotIsCopy: boolean;
+  readonly snapshotWrappers: readonly ("SessionMachine" | "BytesMachine")[];
   readonly timestamps: boolean;
   readonly restoreParts?: (parts: AsyncIterable<string>) => Promise<void>;
 
@@ -70,7 +64,6 @@ export class SessionMachine implements AnyStateMachine {
   constructor(machine: AnyStateMachine, options: StoreOptions = {}) {
     checkSettings(SETTINGS, options);
     checkMachine(machine, "in the SessionMachine");
-    noteWrapper(this, "SessionMachine");
     this.#machine = machine;
     this.#sessions = new Sessions(options.maxSessions ?? DEFAULT_MAX_SESSIONS);
     this.#limits = {
@@ -78,9 +71,10 @@ export class SessionMachine implements AnyStateMachine {
       numbered: new AnswerLimit(answersOfSessions(this.#sessions), sizeOf),
     };
     this.snapshotIsCopy = machine.snapshotIsCopy === true;
+    this.snapshotWrappers = ["SessionMachine", ...(machine.snapshotWrappers ?? [])];
     this.timestamps = machine.timestamps === true;
     if (!machine.restoreParts) return;
-    this.restoreParts = (parts) => restoreInParts(machine, this.#restoreSessionsFrom(parts));
+    this.restoreParts = async (parts) => machine.restoreParts?.(this.#restoreSessionsFrom(parts));
   }
 
   apply(
@@ -124,13 +118,12 @@ export class SessionMachine implements AnyStateMachine {
       answered: this.#answered.list(),
     };
     const head = `${PREFIX}${JSON.stringify(state)}\n`;
-    // Before the inner call, whose text must not count as that of a wrapper.
-    noteSnapshotOfWrapper("SessionMachine");
-    return mapResult(markedSnapshot(this.#machine), (pieces) => withHead(head, pieces));
+    const pieces = this.#machine.snapshot();
+    return mapResult(pieces, (result) => withHead(head, checkedPieces(result, TEXTS)));
   }
 
   restore(snapshot: string): unknown {
-    return restoreWhole(this.#machine, this.#restoreSessions(snapshot));
+    return this.#machine.restore(this.#restoreSessions(snapshot));
   }
 
   /** Restores the sessions from the start of a snapshot, and returns the rest. */

@@ -50,6 +50,11 @@ export interface ReplicatedStateMachine {
    * it would copy nothing before the first piece is taken.
    */
   readonly snapshotIsCopy?: boolean;
+  /**
+   * For an object of your own around a wrapper, also in another thread or process: the wrappers in it.
+   * A server that lacks one of them then refuses this state machine's snapshots.
+   */
+  readonly snapshotWrappers?: readonly ("SessionMachine" | "BytesMachine")[];
   /** Replaces the state by that of a snapshot. */
   restore(snapshot: string): void;
   /**
@@ -74,6 +79,7 @@ export interface AsyncStateMachine {
   query(query: string): string;
   snapshot(): Iterable<string> | Promise<Iterable<string>>;
   readonly snapshotIsCopy?: boolean;
+  readonly snapshotWrappers?: readonly ("SessionMachine" | "BytesMachine")[];
   /** The server waits if it returns a promise. */
   restore(snapshot: string): unknown;
   restoreParts?(parts: AsyncIterable<string>): Promise<void>;

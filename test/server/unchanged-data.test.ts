@@ -18,7 +18,7 @@ import {
   saveBackup,
 } from "../../src/index.ts";
 import { bytesOfText, textOfBytes } from "../../src/server/backup/lossless-text.ts";
-import { MARKS } from "../../src/server/machine/snapshot-marks.ts";
+import { MARKS, WRAPPERS, withSeal } from "../../src/server/machine/snapshot-marks.ts";
 import { encodeSessionCommand } from "../../src/server/session-commands.ts";
 import { isLong } from "../nightly.ts";
 import { ChangingCluster } from "./changing-cluster.ts";
@@ -28,6 +28,8 @@ const SEED = 76;
 const COUNT = isLong ? 1000 : 40;
 
 const OF_A_SESSION = encodeSessionCommand({ type: "keyed", key: "k", command: "inside" });
+/** As in the backup of a cluster with these wrappers. */
+const SEALED_MARK = [...withSeal([MARKS.SessionMachine], WRAPPERS, 1)].join("");
 const OUR_MARKS = [
   "§time 5 ",
   "§time 55",
@@ -40,6 +42,7 @@ const OUR_MARKS = [
   "§sessions ",
   `${MARKS.SessionMachine}],"answered":[]}\n`,
   ...Object.values(MARKS),
+  SEALED_MARK,
 ];
 const AWKWARD = [
   "",
@@ -118,7 +121,7 @@ afterEach(() => cluster?.remove());
 
 test.each([
   ["text", Echo, plain, TEXTS, MARKS.SessionMachine],
-  ["text with timestamps", EchoInParts, plain, TEXTS, MARKS.escapedSessions],
+  ["text with timestamps", EchoInParts, plain, TEXTS, SEALED_MARK],
   ["text in sessions", EchoInParts, sessions, TEXTS, MARKS.BytesMachine],
   ["bytes", Echo, bytes, BYTES, Buffer.from([0xff])],
   ["bytes in sessions", Echo, sessionsOfBytes, BYTES, Buffer.from([0])],

@@ -1,13 +1,9 @@
 /** Calls the user's state machine, and checks that it keeps to its interface. */
 import type { Command, Index } from "../../core/index.ts";
 import { type SnapshotText, stringsOf, wholeText } from "../codec/index.ts";
-import { checkedAnswer, TEXTS, WrongResult } from "../machine/checks.ts";
-import {
-  MissingWrapper,
-  markedSnapshot,
-  restoreInParts,
-  restoreWhole,
-} from "../machine/snapshot-marks.ts";
+import { MissingWrapper, restoreInParts, restoreWhole } from "../machine/checked-restore.ts";
+import { checkedAnswer, checkedPieces, TEXTS, WrongResult } from "../machine/checks.ts";
+import { SealInState, withSeal } from "../machine/snapshot-marks.ts";
 import { quoteValue } from "../settings/settings.ts";
 import type { AnyStateMachine, CommandContext } from "../state-machine.ts";
 import { SnapshotDamage } from "../storage/snapshots.ts";
@@ -74,13 +70,15 @@ export function snapshotOf(machine: AnyStateMachine, index: Index): MaybePromise
   const where = () => `at index ${index}`;
   function* read(pieces: Iterable<string>): Generator<string> {
     try {
-      yield* pieces;
+      yield* withSeal(pieces, machine.snapshotWrappers ?? [], index);
     } catch (error) {
       throw faultOf("snapshot", where(), error);
     }
   }
   return mapResult(
-    withFaults("snapshot", where, () => markedSnapshot(machine)),
+    withFaults("snapshot", where, () =>
+      mapResult(machine.snapshot(), (result) => checkedPieces(result, TEXTS)),
+    ),
     (pieces) => (machine.snapshotIsCopy === true ? read(pieces) : [...read(pieces)]),
   );
 }
@@ -111,9 +109,9 @@ export async function restoreTo(
     }
   }
   const call = machine.restoreParts
-    ? () => restoreInParts(machine, parts())
+    ? () => restoreInParts(machine, parts(), index)
     : await wholeText(text).then(
-        (whole) => () => restoreWhole(machine, whole),
+        (whole) => () => restoreWhole(machine, whole, index),
         (error: unknown) => Promise.reject(asLogDamage(error)),
       );
   const where = () => `for the snapshot up to index ${index}`;
@@ -156,14 +154,16 @@ function faultOf(method: string, where: string, error: unknown): StateMachineFau
 function faultText(method: string, where: string, error: unknown): string {
   const subject = `the state machine's ${method}`;
   if (error instanceof WrongResult) return `${subject} ${error.what} ${where}: ${error.expected}`;
-  const verb = error instanceof MissingWrapper ? "was not called" : "threw";
+  if (error instanceof SealInState) return `${subject} was not stored ${where}: ${error.message}`;
+  const verb = error instanceof MissingWrapper ? error.verb : "threw";
   const message = error instanceof Error ? error.message : quoteValue(error);
   return `${subject} ${verb} ${where}: ${message}`;
 }
 
 /** Only an error of the user's own code is a cause. */
 function causeOf(error: unknown): unknown {
-  return error instanceof WrongResult || error instanceof MissingWrapper ? undefined : error;
+  const isOurs = [WrongResult, MissingWrapper, SealInState].some((kind) => error instanceof kind);
+  return isOurs ? undefined : error;
 }
 
 /** Answers are written to their clients when the turn ends, some 20 microseconds each. */

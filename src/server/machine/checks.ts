@@ -2,11 +2,13 @@
 import { quoteValue, SettingError } from "../settings/settings.ts";
 import type { CommandContext } from "../state-machine.ts";
 import { isThenable } from "../thenable.ts";
+import { WRAPPERS } from "./snapshot-marks.ts";
 
 const METHODS = ["apply", "query", "snapshot", "restore"] as const;
 
 type Unchecked = { readonly [Name in (typeof METHODS)[number] | "restoreParts"]?: unknown } & {
   readonly snapshotIsCopy?: unknown;
+  readonly snapshotWrappers?: unknown;
 };
 
 /**
@@ -22,6 +24,12 @@ export function checkMachine(machine: Unchecked | null | undefined, where: strin
   }
   if (machine?.restoreParts && typeof machine.restoreParts !== "function") {
     throw fault(`has ${quoteValue(machine.restoreParts)} as restoreParts: a method is expected`);
+  }
+  const wrappers = machine?.snapshotWrappers ?? [];
+  if (!Array.isArray(wrappers) || !wrappers.every((name) => WRAPPERS.includes(name))) {
+    throw fault(
+      `has ${quoteValue(wrappers)} as snapshotWrappers: a list of "SessionMachine" or "BytesMachine" is expected`,
+    );
   }
   const isGenerator =
     Object.prototype.toString.call(machine?.snapshot) === "[object GeneratorFunction]";

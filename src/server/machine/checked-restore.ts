@@ -1,0 +1,106 @@
+/**
+ * Restores a snapshot, and stops a state machine that lacks a wrapper which wrote it. These checks
+ * only decide between an error and no error. The text for `restore` never depends on them.
+ */
+import type { Index } from "../../core/index.ts";
+import type { AnyStateMachine } from "../state-machine.ts";
+import { checkedPieces, TEXTS } from "./checks.ts";
+import {
+  type Beginning,
+  isTooShort,
+  MARKS,
+  readBeginning,
+  type Wrapper,
+} from "./snapshot-marks.ts";
+
+/** A wrapper has written the snapshot, and the state machine that must restore it lacks that one. */
+export class MissingWrapper extends Error {
+  /** What happened to `restore`, for the server's message. */
+  readonly verb: string;
+
+  constructor(verb: string, finding: string, wrapper: Wrapper) {
+    super(
+      `${finding}. Wrap the state machine in a ${wrapper}, as on the server that wrote the snapshot. If your own object hides that wrapper, name it in the object's snapshotWrappers`,
+    );
+    this.verb = verb;
+  }
+}
+
+/** Calls `restore`. Rejects with a MissingWrapper if the text is not for this state machine. */
+export function restoreWhole(machine: AnyStateMachine, text: string, index: Index): Promise<void> {
+  return restoreChecked(machine, readBeginning(text, index), (own) => machine.restore(own));
+}
+
+/** The same for `restoreParts`. */
+export async function restoreInParts(
+  machine: AnyStateMachine,
+  parts: AsyncGenerator<string>,
+  index: Index,
+): Promise<void> {
+  try {
+    let first = "";
+    while (isTooShort(first, index)) {
+      const next = await parts.next();
+      if (next.done === true) break;
+      first += next.value;
+    }
+    await restoreChecked(machine, readBeginning(first, index), (own) =>
+      machine.restoreParts?.(joined(own, parts)),
+    );
+  } finally {
+    // Closes the snapshot's file, even if the state machine has read nothing.
+    await parts.return(undefined);
+  }
+}
+
+async function* joined(first: string, rest: AsyncIterable<string>): AsyncGenerator<string> {
+  yield first;
+  yield* rest;
+}
+
+async function restoreChecked(
+  machine: AnyStateMachine,
+  { text, sealed, marked }: Beginning,
+  restore: (text: string) => unknown,
+): Promise<void> {
+  const isUndeclared = (wrapper: Wrapper) => !machine.snapshotWrappers?.includes(wrapper);
+  for (const wrapper of sealed.filter(isUndeclared)) {
+    // A hidden wrapper shows in every snapshot. That of bytes may follow the line of the sessions.
+    const at = await findMark(machine, wrapper);
+    if (typeof at === "number" && (at === 0 || wrapper === "BytesMachine")) continue;
+    const finding = `it was written by a ${wrapper}, and this server shows none`;
+    throw new MissingWrapper("was not called", finding, wrapper);
+  }
+  await restore(text);
+  if (sealed.length > 0 || marked === undefined || !isUndeclared(marked)) return;
+  // A hidden wrapper wrote the mark, or it is a user's data. Either way the writer would keep it.
+  if ((await findMark(machine, marked)) !== "absent") return;
+  const finding = `the snapshot begins with the mark of a ${marked}, and the restored state lacks it`;
+  throw new MissingWrapper("lost data", finding, marked);
+}
+
+/**
+ * Where a wrapper's mark is in a snapshot of the present state. It is "unknown" if `snapshot` throws
+ * or gives no text: an object that keeps a snapshot ready may have none before its first command.
+ */
+async function findMark(
+  machine: AnyStateMachine,
+  wrapper: Wrapper,
+): Promise<number | "absent" | "unknown"> {
+  const mark = MARKS[wrapper];
+  let length = 0;
+  // The end of the previous pieces, in which the mark may have begun.
+  let carried = "";
+  try {
+    for (const piece of checkedPieces(await machine.snapshot(), TEXTS)) {
+      const text = carried + piece;
+      const at = text.indexOf(mark);
+      if (at >= 0) return length - carried.length + at;
+      length += piece.length;
+      carried = text.slice(-mark.length);
+    }
+  } catch {
+    return "unknown";
+  }
+  return length === 0 ? "unknown" : "absent";
+}
