@@ -6,6 +6,7 @@ import { packageFolder } from "../support/environment.ts";
 import { EnvironmentError } from "../support/environment-error.ts";
 import { statsOf } from "../support/folders.ts";
 import {
+  HOST_CALLS,
   HOST_CONTRACT,
   HOST_REQUIRES,
   TRUSTED,
@@ -242,6 +243,8 @@ export function codeReport(proof: CodeProof, flags: string, io: CommandIo): stri
     wrapped("  ", `THEOREM ${theoremAbout(proof.core)}`),
     "The contract of a host:",
     ...HOST_CONTRACT.map((rule, k) => wrapped(`  ${k + 1}. `, rule)),
+    "The calls of rule 2:",
+    wrapped("  ", Object.keys(HOST_CALLS).join(", ")),
     "The @requires of rule 2, with names from spec/proofs/Code.tla:",
     ...HOST_REQUIRES.map((each) => wrapped("  - ", each)),
     "The queries of rule 2, with their contracts in src/tla/code-proof/host-queries.ts:",
@@ -250,6 +253,8 @@ export function codeReport(proof: CodeProof, flags: string, io: CommandIo): stri
     ...TRUSTED.map((each) => wrapped("  - ", each)),
     "",
     styled(io, "green", "PROVED for every host that keeps this contract."),
+    "This guards against mistakes, not against code that is written to deceive the translation:",
+    "see docs/code-proof.md#what-is-trusted.",
     "",
   ].join("\n");
 }

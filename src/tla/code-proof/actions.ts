@@ -67,7 +67,7 @@ export function executeAction(
   assumeConstants(spec);
   // `runOnAnyArguments` gives its server the same name, and so the same unknowns. So `old` is that
   // server before the call. A restart has a server before it too: the one that has crashed.
-  const old = contracts.any(layout, "server");
+  const old = contracts.twin(layout, "server");
   const serverBefore = new Memory(program).view(layout, old, "server");
   if (action === INIT) {
     const network = new Map(state).set("messages", V.enumerated([]));

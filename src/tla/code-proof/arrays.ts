@@ -93,15 +93,9 @@ function passes(array: ArrayRef, test: Test): { range: Range; holds: Term } {
 
 /** The first position whose element passes the test, or the length; downwards the last, or -1. */
 function positionOf(array: ArrayRef, test: Test, direction: Direction): Term {
-  if (array.length.literal === 0) return direction === "up" ? reading(array).length : int(-1);
+  if (array.length.literal === 0) return direction === "up" ? ZERO : int(-1);
   const { range, holds } = passes(array, test);
   return search(range, holds, direction);
-}
-
-/** The first position whose element passes the test, or -1. */
-function indexOf(array: ArrayRef, test: Test): Term {
-  const position = positionOf(array, test, "up");
-  return ite(lt(position, array.length), position, int(-1));
 }
 
 /** `array.forEach(callback)`, which is understood like a loop that only pushes to other arrays. */
@@ -221,8 +215,6 @@ export const ARRAY: Methods<ArrayRef> = {
     },
   ],
   find: [1, (array, callback) => elementAt(array, positionOf(array, testOf(callback), "up"))],
-  findIndex: [1, (array, callback) => indexOf(array, testOf(callback))],
-  indexOf: [1, (array, value = UNDEFINED) => indexOf(array, (each) => isSame(each, value))],
   concat: [
     1,
     (array, more = refuse("a concat of nothing")) =>
@@ -233,7 +225,6 @@ export const ARRAY: Methods<ArrayRef> = {
       ),
   ],
   forEach: [1, forEach],
-  findLast: [1, (array, callback) => elementAt(array, positionOf(array, testOf(callback), "down"))],
   findLastIndex: [1, (array, callback) => positionOf(array, testOf(callback), "down")],
   some: [1, (array, callback) => someOrOpen(array, testOf(callback))],
   every: [

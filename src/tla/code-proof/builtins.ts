@@ -3,15 +3,13 @@ import { apply } from "../prover/terms.ts";
 import { NIL, NO_OP } from "../prover/values.ts";
 import { ARRAY, BAG, elementAt, knownElements, type Methods } from "./arrays.ts";
 import { COMMAND, lengthOfCommand, parse, STRING, stringify } from "./commands.ts";
-import { isTruthy } from "./equality.ts";
-import { newObject, newTable, reading, setField } from "./heap.ts";
+import { isRef, newObject, newTable, reading, setField } from "./heap.ts";
 import {
   eq,
   FALSE,
   int,
   max,
   min,
-  minus,
   ONE,
   or,
   serversWhere,
@@ -20,7 +18,7 @@ import {
   TRUE,
   ZERO,
 } from "./logic.ts";
-import { cases, fail, invoke, never, refuse, split, termOf } from "./machine.ts";
+import { cases, fail, invoke, never, refuse, split, termOf, unknown } from "./machine.ts";
 import { asList, firstOf, LIST, lengthOfList, MAP, SET } from "./tables.ts";
 import { lengthOf } from "./turns.ts";
 import {
@@ -43,6 +41,11 @@ export function property(base: Value, name: string): Value {
   });
 }
 
+/** What a read of a field gives. The host may set the `id` of a message at any time. */
+function seenIn({ fields }: ObjectRef, name: string, value: Value): Value {
+  return name === "id" && fields.has("from") ? unknown("Str") : value;
+}
+
 /**
  * `object[name]`: its own field, or a member of its class. A missing field is undefined only in an
  * object literal of this very execution, whose fields are all known. Any other object may have more
@@ -50,7 +53,7 @@ export function property(base: Value, name: string): Value {
  */
 function fieldOf(object: ObjectRef, name: string): Value {
   const own = reading(object).fields.get(name);
-  if (own !== undefined) return own;
+  if (own !== undefined) return seenIn(object, name, own);
   const member = object.of?.members.get(name);
   if (member !== undefined) return member.isGetter ? invoke(member.f, [], object) : member.f;
   if (object.isPartial) {
@@ -92,6 +95,9 @@ function builtIn(value: Value, name: string): Value {
   }
 }
 
+/** These methods only write, and a loop collects them as effects. Any other one counts as a read. */
+const WRITERS = ["push", "add", "set", "delete"];
+
 /**
  * A method from a table. It must be called on the value that it was taken from, and with no more
  * arguments than the table allows: JavaScript would give those a meaning that is not modelled.
@@ -102,11 +108,11 @@ function method<T extends Value>(methods: Methods<T>, value: T, name: string): V
   const advice =
     known === "" ? "" : `: use ${value.kind === "term" ? "" : "for … of, or "}${known}`;
   const [maxArguments, implementation] = found ?? refuse(`${name} of ${describe(value)}${advice}`);
-  return native((args, self) =>
-    self === value && args.length <= maxArguments
-      ? implementation(value, ...args)
-      : refuse(`this call of ${name}`),
-  );
+  return native((args, self) => {
+    if (self !== value || args.length > maxArguments) refuse(`this call of ${name}`);
+    if (isRef(value) && !WRITERS.includes(name)) reading(value);
+    return implementation(value, ...args);
+  });
 }
 
 /** `base[i]`. */
@@ -122,7 +128,9 @@ export function element(base: Value, i: Term): Value {
 export function ownFields(value: Value): (readonly [string, Value])[] {
   // A spread of one of these copies nothing.
   if (value === NULL || value === UNDEFINED || value === FALSE) return [];
-  if (value.kind === "object" && !value.of && !value.isPartial) return [...reading(value).fields];
+  if (value.kind === "object" && !value.of && !value.isPartial) {
+    return [...reading(value).fields].map(([name, part]) => [name, seenIn(value, name, part)]);
+  }
   return refuse(`a spread of ${describe(value)}`);
 }
 
@@ -153,12 +161,6 @@ export function divided(operator: "div" | "mod", a: Term, b: Term): Term {
  */
 function floor(value: Value): Term {
   return apply("div", "Int", ...fractionOf(value));
-}
-
-/** `Math.ceil(a / b)`, which is `-Math.floor(-a / b)`. */
-function ceil(value: Value): Term {
-  const [a, b] = fractionOf(value);
-  return minus(ZERO, apply("div", "Int", minus(ZERO, a), b));
 }
 
 /** A number or a quotient as its numerator and its denominator, which is positive. */
@@ -215,7 +217,6 @@ export function globals(): Record<string, Value> {
     undefined: UNDEFINED,
     Error: errorClass("Error"),
     RangeError: errorClass("RangeError"),
-    Boolean: ofOne(isTruthy),
     Number: namespace({
       MAX_SAFE_INTEGER: int(Number.MAX_SAFE_INTEGER),
       isInteger: ofOne((value) => {
@@ -228,8 +229,6 @@ export function globals(): Record<string, Value> {
       min: ofNumbers(min),
       max: ofNumbers(max),
       floor: ofOne(floor),
-      ceil: ofOne(ceil),
-      abs: ofOne((value) => max(termOf("Int", value), minus(ZERO, termOf("Int", value)))),
     }),
     JSON: namespace({ parse: ofOne(parse), stringify: ofOne(stringify) }),
     Object: namespace({

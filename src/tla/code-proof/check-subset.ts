@@ -3,6 +3,7 @@ import { ts } from "ts-morph";
 import { RefusedError } from "../engine/errors.ts";
 import { INDEX, notUnderstood, parseFile, placeOf, type Sources, syntaxErrorOf } from "./source.ts";
 import { ADVICE, LIBRARY, PLAIN, WITH_RULE } from "./subset.ts";
+import { checkComments } from "./subset-comments.ts";
 import type { Context, Rule } from "./subset-rules.ts";
 
 /** What TypeScript needs in order to check any program. The code may name none of it. */
@@ -73,6 +74,7 @@ export function checkSubset(core: Sources, container: Sources): void {
       const why = (WITH_RULE.get(node.kind) as Rule | undefined)?.(node, context);
       if (why !== undefined) throw notUnderstood(why, placeOf(node));
     });
+    checkComments(file);
   }
 }
 

@@ -23,6 +23,7 @@ import { newArray } from "./heap.ts";
 import { array, type Layout, Memory } from "./layout.ts";
 import {
   and,
+  bool,
   call,
   eq,
   FALSE,
@@ -40,7 +41,18 @@ import {
   variable,
   ZERO,
 } from "./logic.ts";
-import { assume, attempt, cases, demand, invoke, merge, refuse, run, termOf } from "./machine.ts";
+import {
+  assume,
+  attempt,
+  cases,
+  demand,
+  invoke,
+  merge,
+  refuse,
+  refuseUnless,
+  run,
+  termOf,
+} from "./machine.ts";
 import { type Contents, exportsOfPages, numberOf, PAGE, PageMemory } from "./page-memory.ts";
 import { load, type Program } from "./program.ts";
 import { placeOf, type Sources } from "./source.ts";
@@ -179,6 +191,35 @@ function publicMethodsOf({ members }: ts.ClassDeclaration): Method[] {
     .filter(({ name }) => !ts.isPrivateIdentifier(name));
 }
 
+/**
+ * Runs code of EntryArray, with which PackedEntries is then compared. That comparison speaks only of
+ * the present paths, under the present hypotheses. So the code must narrow neither, except by what
+ * the proof of the core demands at each call.
+ */
+function asReference(body: () => Value): Value {
+  const { given, obligations } = run;
+  run.obligations = [];
+  const result = body();
+  const { paths: returns, obligations: all } = run;
+  // A refusal stays: the same code may be understood for the arguments that the core gives it.
+  run.obligations = [...obligations, ...all.filter(({ isRefusal }) => isRefusal)];
+  run.paths = TRUE;
+  refuseUnless(bool(run.given === given), "an @invariant or @ensures in EntryArray: remove it");
+  // The proof of the core has these at each call, such as that `truncate` makes no holes. So here
+  // they become hypotheses. One with a free variable is about a turn of a loop, and is left out.
+  const ofCaller = all.filter(({ goal, isRefusal }) => !isRefusal && goal.free.length === 0);
+  // But a query may throw a RangeError. So nobody has proved that a method throws none.
+  for (const { name, goal } of ofCaller) {
+    if (name !== "never throws RangeError") assume(goal);
+    else demand("EntryArray never throws a RangeError: check the range in Log", goal);
+  }
+  demand("EntryArray returns", returns);
+  // A method of EntryArray counts as reached only if the core calls it.
+  run.called.clear();
+  run.taken = [];
+  return result;
+}
+
 /** The container, loaded beside a core. */
 export class Container {
   readonly program: Program;
@@ -231,7 +272,7 @@ export class Container {
    */
   #executeConstructor(): Execution {
     this.#begin("constructor");
-    const plain = construct(this.#subject.program, ENTRY_ARRAY);
+    const plain = asReference(() => construct(this.#subject.program, ENTRY_ARRAY));
     const packed = attempt(() => construct(this.program, PACKED));
     return this.#end(packed, plain, new Memory(this.program));
   }
@@ -252,7 +293,7 @@ export class Container {
       forall([...formula.free], formula),
     );
     assume(...before.assumed, ...invariant);
-    const plain = construct(this.#subject.program, ENTRY_ARRAY);
+    const plain = asReference(() => construct(this.#subject.program, ENTRY_ARRAY));
     if (plain.kind === "object") plain.fields.set("#entries", newArray(entriesOf(state)));
     const args = parametersOf(this.#subject.program, method).map((each) =>
       contracts.any(each.layout, `the-${each.name}`),
@@ -263,21 +304,8 @@ export class Container {
         return ts.isGetAccessor(method) ? member : invoke(member, args, self);
       });
 
-    const wanted = callOn(plain);
-    // The proof of the core has these at each call, such as that `truncate` makes no holes. So here
-    // they become hypotheses. One with a free variable is about a turn of a loop, and is left out.
-    const all = run.obligations.splice(0);
-    // A refusal stays: the same code may be understood for the arguments that the core gives it.
-    run.obligations.push(...all.filter(({ isRefusal }) => isRefusal));
-    const ofCaller = all.filter(({ goal, isRefusal }) => !isRefusal && goal.free.length === 0);
-    // But a query may throw a RangeError. So nobody has proved that a method throws none.
-    for (const { name, goal } of ofCaller) {
-      if (name !== "never throws RangeError") assume(goal);
-      else demand("EntryArray never throws a RangeError: check the range in Log", goal);
-    }
-    // A method of EntryArray counts as reached only if the core calls it.
-    run.called.clear();
-    run.taken = [];
+    // `#demandCount` fixes the text of countWithin, so it need not run.
+    const wanted = name === "countWithin" ? UNDEFINED : asReference(() => callOn(plain));
     const result = callOn(packed);
     run.place = place;
 

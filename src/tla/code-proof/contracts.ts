@@ -13,12 +13,13 @@ import { changingOnly, copyOf, partsOf } from "./heap.ts";
 import type { BeginLoop } from "./invariants.ts";
 import { type Layout, Memory, number } from "./layout.ts";
 import { FALSE, not, type Term } from "./logic.ts";
-import { assume, attempt, demand, refuse, refuseUnless, run } from "./machine.ts";
+import { assume, attempt, demand, type Hooks, refuse, refuseUnless, run } from "./machine.ts";
 import type { Program } from "./program.ts";
 import type { Scope } from "./scope.ts";
-import { parseFile, syntaxErrorOf, tagsOf } from "./source.ts";
+import { tagsOf } from "./source.ts";
 import type { Spec } from "./spec.ts";
 import { literal } from "./special-layouts.ts";
+import { parseContract } from "./subset-comments.ts";
 import { describe, native, UNDEFINED, type Value } from "./values.ts";
 
 /** The code and the spec. */
@@ -69,11 +70,41 @@ export interface Call {
   readonly self?: Value;
 }
 
+/** The names that a contract has besides those of the code. */
+type Extras = Readonly<Record<string, Value | undefined>>;
+
+function scopeOf({ node, args, self = UNDEFINED }: Call): Scope {
+  return scopeOfCall(node, scopeAround(node), args, self);
+}
+
+/**
+ * Evaluates a formula that Node never runs. So it must leave no trace in the execution but its
+ * obligations: it changes nothing, takes no step, reaches no code, and all its paths get to its end.
+ */
+function withoutEffects(hooks: Pick<Hooks, "hidesIdentity">, evaluate: () => Term): Term {
+  const before = { ...run };
+  const { observe: _, ...others } = run.hooks;
+  Object.assign(run, { called: new Set(), taken: [], trail: [] });
+  run.hooks = {
+    ...others,
+    ...hooks,
+    isContract: true,
+    call: (_node, _args, _self, body) => body(),
+  };
+  const value = attempt(() => changingOnly([], "a contract that changes something", evaluate));
+  const { paths, obligations, unknowns } = run;
+  Object.assign(run, before, { obligations, unknowns });
+  if (paths !== run.paths) refuseUnless(FALSE, "a contract that throws");
+  return value.kind === "term" ? value : FALSE;
+}
+
 /** Evaluates the contracts of one execution. */
 export class Contracts {
   readonly #subject: Subject;
   /** The layouts of the values that a contract may give to an operator. */
   readonly #layouts = new Map<Value, Layout>();
+  /** The names that `any` has given out. */
+  readonly #names = new Set<string>();
   /** The state of the spec, if the execution has one. */
   state: State | undefined;
   /** Set in the proof of a summarized function. So no `@ensures` can be proved from itself. */
@@ -93,8 +124,15 @@ export class Contracts {
     return value;
   }
 
-  /** Any value of a layout. The same name gives a new object with the same unknowns. */
+  /** Any value of a layout. No other value of the execution may have this name. */
   any(layout: Layout, name: string): Value {
+    if (this.#names.has(name)) refuse(`two values with the name ${name}`);
+    this.#names.add(name);
+    return this.twin(layout, name);
+  }
+
+  /** Another object with the unknowns that `any` gives for this name. */
+  twin(layout: Layout, name: string): Value {
     const memory = new Memory(this.#subject.program);
     const value = memory.make(layout, name);
     assume(...memory.assumed);
@@ -118,43 +156,22 @@ export class Contracts {
    * The value of a contract. `more` has `old` and `result`, where they exist. If the contract
    * cannot be evaluated, the value is FALSE. That is safe as a hypothesis too, because the present
    * paths must then be proved unreachable.
+   *
+   * @param outer a function is called as a part of the contract, and so has no effects either
    */
-  holds(text: string, outer: Scope, more: Readonly<Record<string, Value | undefined>> = {}): Term {
-    const { place, paths } = run;
-    const value = attempt(() => {
-      const file = parseFile("contract", `(${text})`);
-      const [statement, other] = file.statements;
-      if (syntaxErrorOf(file) || other || !statement || !ts.isExpressionStatement(statement)) {
-        refuse(`the contract ${text}`);
-      }
-      const scope = outer.inner();
+  holds(text: string, outer: Scope | (() => Scope), more: Extras = {}): Term {
+    const hidesIdentity = more.old !== undefined || more.result !== undefined;
+    return withoutEffects({ hidesIdentity }, () => {
+      const expression = parseContract(text);
+      if (typeof expression === "string") refuse(expression);
+      const scope = (typeof outer === "function" ? outer() : outer).inner();
       for (const [name, each] of Object.entries(more)) if (each) scope.declareConstant(name, each);
       // A call of a name with a capital letter is a call of an operator of Code.tla.
       for (const [name] of text.matchAll(/\b[A-Z]\w*(?=\()/g)) {
         scope.declareConstant(name, this.#operator(name));
       }
-      const { hooks, called, taken } = run;
-      // A contract does not count as a use of a function, and it takes no step.
-      run.called = new Set();
-      run.taken = [];
-      run.hooks = {
-        ...hooks,
-        call: (_node, _args, _self, inline) => inline(),
-        isContract: true,
-        hidesIdentity: more.old !== undefined || more.result !== undefined,
-      };
-      try {
-        return changingOnly([], "a contract that changes something", () =>
-          isTruthy(scope.evaluate(statement.expression)),
-        );
-      } finally {
-        Object.assign(run, { hooks, called, taken });
-      }
+      return isTruthy(scope.evaluate(expression));
     });
-    // Some paths were lost in the contract. As a hypothesis it would then hide those paths.
-    if (run.paths !== paths && run.paths !== FALSE) refuseUnless(FALSE, "a contract that throws");
-    run.place = place;
-    return value.kind === "term" ? value : FALSE;
   }
 
   /**
@@ -176,15 +193,9 @@ export class Contracts {
   }
 
   /** The contracts of a function with this tag, each with its text. */
-  of(
-    { node, args, self = UNDEFINED }: Call,
-    tag: "requires" | "ensures",
-    more: Readonly<Record<string, Value | undefined>> = {},
-  ): (readonly [string, Term])[] {
-    const texts = tagsOf(node, tag);
-    if (texts.length === 0 || run.paths === FALSE) return [];
-    const scope = scopeOfCall(node, scopeAround(node), args, self);
-    return texts.map((text) => [text, this.holds(text, scope, more)]);
+  of(call: Call, tag: "requires" | "ensures", more: Extras = {}): (readonly [string, Term])[] {
+    const texts = run.paths === FALSE ? [] : tagsOf(call.node, tag);
+    return texts.map((text) => [text, this.holds(text, () => scopeOf(call), more)]);
   }
 
   /** Demands what a function requires of its caller. */
@@ -210,12 +221,11 @@ export class Contracts {
   }
 
   /** Assumes the contracts of a function with this tag. */
-  assume(call: Call, tag: "requires" | "ensures", more: Parameters<Contracts["of"]>[2] = {}): void {
-    const texts = tagsOf(call.node, tag);
-    if (texts.length === 0 || run.paths === FALSE) return;
-    const scope = scopeOfCall(call.node, scopeAround(call.node), call.args, call.self ?? UNDEFINED);
+  assume(call: Call, tag: "requires" | "ensures", more: Extras = {}): void {
     // One may rely on those before it.
-    for (const text of texts) assume(this.holds(text, scope, more));
+    for (const text of run.paths === FALSE ? [] : tagsOf(call.node, tag)) {
+      assume(this.holds(text, () => scopeOf(call), more));
+    }
   }
 
   /** Demands what a function ensures, and that its result has its type. */

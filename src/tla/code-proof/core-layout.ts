@@ -213,12 +213,11 @@ export class Layouts {
     );
     if (yes === undefined || no === undefined) return undefined;
     return {
-      make: (memory, name, args) =>
-        merge(
-          call(`${name}.${flag}`, "Bool", args),
-          memory.make(yes, name, args),
-          memory.make(no, name, args),
-        ),
+      // Only one form is there at a time, so a field with one layout in both is one unknown.
+      make(memory, name, args) {
+        const isYes = memory.unknown(this, `${name}.${flag}`, "Bool", args);
+        return merge(isYes, memory.make(yes, name, args), memory.make(no, name, args));
+      },
       view(memory, value, path, guard) {
         const isYes = value.kind === "object" && value.fields.get(flag) === TRUE;
         return (isYes ? yes : no).view(memory, value, path, guard);

@@ -1,5 +1,5 @@
 import { conjunctsOf, not } from "./logic.ts";
-import { exit, run } from "./machine.ts";
+import { end, run } from "./machine.ts";
 
 /**
  * Which calls and loops one execution of a step function gets to. It follows `prefix` first. After
@@ -32,7 +32,7 @@ export class Decisions {
     // `assume` would add this only for the present paths, where it says nothing.
     run.given = [...run.given, isTaken ? run.paths : not(run.paths)];
     if (isTaken) for (const { text } of conditions) this.#sure.add(text);
-    else exit();
+    else end();
     return isTaken;
   }
 }

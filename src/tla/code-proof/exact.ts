@@ -4,7 +4,10 @@
  *
  * A **count** is a term, an index, a round or a length. The spec ties it to the steps that were taken,
  * so it grows slowly. Any other number is **large**. Where the code keeps a large one, the proof
- * checks that it has grown by at most a few counts. So no number doubles from call to call.
+ * checks that it has grown by at most a few counts. So no number doubles in a call or a turn.
+ *
+ * This finds mistakes, and proves no bound: nothing limits how many calls and turns add to a number.
+ * That all numbers stay below 2^53 is trusted.
  */
 import { type Term, times } from "./logic.ts";
 import { refuse } from "./machine.ts";
@@ -40,12 +43,13 @@ function boundOf(name: string): number {
 
 const magnitudes = new WeakMap<Term, number>();
 
+function ofConstant(size: number): number {
+  return size > SMALL_CONSTANT ? Math.max(size, LARGE) : size;
+}
+
 /** How large a number can be. */
 function magnitudeOf(term: Term): number {
-  if (typeof term.literal === "number") {
-    const size = Math.abs(term.literal);
-    return size > SMALL_CONSTANT ? Math.max(size, LARGE) : size;
-  }
+  if (typeof term.literal === "number") return ofConstant(Math.abs(term.literal));
   const known = term.magnitude ?? magnitudes.get(term) ?? computed(term.definition ?? term);
   magnitudes.set(term, known);
   return known;
@@ -57,8 +61,11 @@ function computed({ op, args, facts, search, selects }: Term): number {
   // Only an unknown has `facts`. Its arguments say nothing about its value.
   if (facts !== undefined) return boundOf(op);
   const [a = 0, b = 0] = args.filter(({ sort }) => sort === "Int").map(magnitudeOf);
-  if (op === "+" || op === "-") return a + b;
-  if (op === "*") return a * b;
+  if (op === "+" || op === "-" || op === "*") {
+    const size = op === "*" ? a * b : a + b;
+    // Small constants must not add up to a large one that passes for a count.
+    return Math.max(a, b) <= SMALL_CONSTANT ? ofConstant(size) : size;
+  }
   // `divided` has made sure that the divisor is a positive constant.
   if (op === "div") return a / Number(args[1]?.literal) + 1;
   if (op === "mod") return b;
@@ -81,13 +88,12 @@ export const TOO_LARGE =
 
 /**
  * Whether a number may be kept where it later stands as the unknown with this name. Nothing is asked
- * of a count: the spec fixes its value. An argument lasts for one call, so it may gain more.
+ * of a count: the spec fixes its value.
  */
 export function mayBeKept(number: Term, name: string): boolean {
   const bound = boundOf(name);
-  const isField = /^(server|container|turn)\./.test(name);
-  if (bound === COUNT || !(isField || /^(the-|result)/.test(name))) return true;
-  return magnitudeOf(number) <= bound + (isField ? 8 : 1024) * COUNT;
+  if (bound === COUNT || !/^((server|container|turn)\.|the-|result)/.test(name)) return true;
+  return magnitudeOf(number) <= bound + 8 * COUNT;
 }
 
 /** A sum, a difference or a product of the code. It is refused if it may be rounded. */

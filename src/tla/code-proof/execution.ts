@@ -9,6 +9,7 @@ import {
   begin,
   cases,
   demand,
+  demandConserved,
   invoke,
   type Mark,
   markOf,
@@ -41,8 +42,12 @@ export function demandAlwaysEnabled(notEnabled: Term): void {
   demand("never throws ActionNotEnabled", not(notEnabled));
 }
 
-/** The end of the execution that is under way. `returns` has the paths on which it returns. */
+/**
+ * The end of the execution that is under way. `returns` has the paths on which it returns. All
+ * others must have ended.
+ */
 export function finish(returns: Term): Execution {
+  demandConserved(TRUE, [returns]);
   const { obligations, given, called, taken, place, trail } = run;
   const neverReturns = {
     name: "never returns",

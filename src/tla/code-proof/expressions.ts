@@ -279,10 +279,6 @@ function binary(node: ts.BinaryExpression, scope: Scope): Value {
   if (operator === "??") {
     return split(left, (each) => branchAt(node.left, not(isNullish(each)), () => each, right));
   }
-  // `x == null` is the only loose comparison that converts nothing.
-  if (node.right.kind === K.NullKeyword && (operator === "==" || operator === "!=")) {
-    return operator === "==" ? isNullish(left) : not(isNullish(left));
-  }
   if (operator !== "&&" && operator !== "||") return strict(operator, left, right());
   return split(left, (each) => {
     // Where the right side is skipped, the result is the left one. A boolean is known there, and

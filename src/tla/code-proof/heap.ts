@@ -125,7 +125,8 @@ export function setField(object: Value, name: string, value: Value): void {
   object.fields.set(name, merge(run.paths, value, old));
 }
 
-function isRef(value: Value): value is Exclude<Ref, { kind: "variable" }> {
+/** Whether a value has an identity, and parts that may change. */
+export function isRef(value: Value): value is Exclude<Ref, { kind: "variable" }> {
   return ["object", "array", "table", "bag"].includes(value.kind);
 }
 

@@ -31,13 +31,13 @@ const listed = (names: readonly string[]) => names.map((name) => `\`${name}\``).
  */
 export const HOST_CONTRACT: readonly string[] = [
   "It creates a server once for each name, and later only restarts it. A restart from the empty state may be the first call. At most one runs at a time. At each start, all first voters get the same `servers`, and each other server `joins`. It gives no `rules`.",
-  `It changes a server only by the functions with \`@action\` or \`@step\` that index.ts exports, and by \`takeOutput\`, one at a time. It asks only \`hasOutput\` and the queries that are listed below. It calls no other export or method, such as \`setRole\`, \`writeLog\` or \`Log.append\`: these are proved only inside their callers. Each call meets all the function's \`@requires\`, which are listed below. For example, no client's command begins with \`§members \`. Otherwise it writes only ${listed(HOST_WRITES)} and the \`id\` of a message, and it may set ${listed(HOST_CLEARS)} to null.`,
+  `It changes a server only by the calls that are listed below, one at a time. It asks only the queries that are listed below. It calls no other export or method, such as \`setRole\`, \`writeLog\` or \`Log.append\`: these are proved only inside their callers. Each call meets all the function's \`@requires\`, which are listed below. For example, no client's command begins with \`§members \`. Otherwise it writes only ${listed(HOST_WRITES)} and the \`id\` of a message, and it may set ${listed(HOST_CLEARS)} to null.`,
   "It gives `receive` and each `handle…` function only messages that a server of this cluster has sent, unchanged except for the `data` of a snapshot. It may lose, repeat, delay and reorder them. A `handle…` function gets only messages of its type whose `to` is that server. A function that takes a read gets only an object from that server's present `reads`.",
   "It sends a message only when the step that made it is durable. A step is durable when the term, the vote, the snapshot and the log are stored as they were after that step, or after a later one with no restart between them.",
   "It gives `restart` the term, the vote, the snapshot and the log as they were after one and the same step of that server. That step is not before any that had to be durable for rule 4 or 6. The restart takes all later steps back: they never become durable, and no later restart gets their state. The host never calls the old server again, and discards all its output that is still pending: what it has not yet stored, sent, executed or answered.",
   "It executes the entries up to `lastApplied`, once and in order. If the server's own AdvanceCommitIndex has committed an entry, it first waits until that step is durable, or an earlier step of that term whose log has the new commit index and the latest configuration. After `restart`, and when an output says so, it gives its state machine the state after exactly the snapshot's index. The core only passes `data` on, so the host may keep that state elsewhere. It reports a command as executed only if `positionIn` gives its position for the executed entry. The receipt for that has the result of `propose`, the number of its commands, and the term at that call.",
   "It answers a query only with a read that it requested after the query arrived, and after the last restart. It waits until the core has put that very object into `answeredReads`. It takes the answer from a state of its state machine that has the entries up to the read's `index`.",
-  "Its arguments have their types: objects are plain and have no other fields, numbers are whole and not Infinity, and no array names a server twice. It does not change them later, nor anything that a query returns, except the array of `Log.slice`. A text that begins with `§members ` is one that `commandOf` has made. Its callbacks throw nothing. They change nothing of a server or of their arguments, except the `id` of a message. `makeEntries` gives a new `EntryArray` or `PackedEntries`, which only the server uses.",
+  "Its arguments have their types: objects are plain and have no other fields, numbers are whole and between -2^50 and 2^50, and no array names a server twice. It does not change them later, nor anything that a query returns, except the array of `Log.slice`. A text that begins with `§members ` is one that `commandOf` has made. Its callbacks throw nothing. They change nothing of a server or of their arguments, except the `id` of a message. `makeEntries` gives a new `EntryArray` or `PackedEntries`, which only the server uses.",
 ];
 
 /**
@@ -50,6 +50,7 @@ export const HOST_CALLS: Readonly<Record<string, readonly string[]>> = {
     "(server, members)",
     "@requires AreMembers(members)",
     "@ensures result === null ? EndOf(server) === EndOf(old) : result === EndOf(old) + 1",
+    "@ensures result === null || LeadsToMembers(server.log.entryAt(result ?? 0).command, members)",
   ],
   advanceCommitIndex: ["AdvanceCommitIndex"],
   apply: ["Apply"],
@@ -146,8 +147,9 @@ export const HOST_REQUIRES: readonly string[] = Object.entries(HOST_CALLS).flatM
 
 /** What the proof relies on, and does not prove. */
 export const TRUSTED: readonly string[] = [
-  "the translations of TypeScript and of TLA+, their parsers, z3 and Node",
-  "numbers stay below 2^53, memory and the depth of the stack suffice, and JSON.parse undoes JSON.stringify",
+  "the translations of TypeScript and of TLA+, which are tested and not verified, their parsers, z3 and Node",
+  "terms, indexes, rounds and lengths stay below 2^32, and no number grows to 2^53 over many calls or turns of a loop",
+  "memory and the depth of the stack suffice, and JSON.parse undoes JSON.stringify",
   "the layouts that no type gives, in special-layouts.ts, and the reasons in dead-branches.ts why no call takes a branch",
   "the five facts at the end of Code.tla, about sizes of sets and about Configurations",
   "that functions end: a call that never returns, or that overflows the stack, is not covered",

@@ -14,7 +14,7 @@ import {
   branch,
   cases,
   demand,
-  exit,
+  end,
   merge,
   refuse,
   run,
@@ -136,6 +136,7 @@ function withCounter(node: ts.ForStatement, outer: Scope): Scope {
 /** Runs a loop by its invariants. */
 export function byInvariant(node: ts.IterationStatement, outer: Scope, begin: BeginLoop): void {
   if (run.loop !== null) refuse("a loop in a loop without an @invariant");
+  if (run.hooks.isContract) refuse("a loop with an @invariant in a contract: it may not end");
   if (!(ts.isForStatement(node) || ts.isWhileStatement(node) || ts.isForOfStatement(node))) {
     refuse("an @invariant on this loop: use while, for, or for … of");
   }
@@ -187,7 +188,7 @@ export function byInvariant(node: ts.IterationStatement, outer: Scope, begin: Be
     for (const cell of variables) checkSize(cell);
     turns.end();
     check("a turn keeps the invariant", plus(count, ONE));
-    exit();
+    end();
     return UNDEFINED;
   };
   const condition = ts.isForStatement(node)

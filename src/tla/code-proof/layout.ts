@@ -29,8 +29,9 @@ import {
   variable,
   ZERO,
 } from "./logic.ts";
-import { cases, merge } from "./machine.ts";
+import { cases, merge, run } from "./machine.ts";
 import type { Program } from "./program.ts";
+import { notUnderstood } from "./source.ts";
 import { listOf } from "./tables.ts";
 import { describe, NULL, native, type Ref, UNDEFINED, type Value } from "./values.ts";
 
@@ -50,6 +51,7 @@ export class Memory {
   /** Conditions under which a value does not fit its layout. */
   readonly misfits: { readonly guard: Term; readonly what: string }[] = [];
   readonly #places = new Map<number, { path: string; guard: Term; mayChange: boolean }[]>();
+  readonly #owners = new Map<string, { readonly layout: Layout; readonly arity: number }>();
 
   constructor(program: Program) {
     this.program = program;
@@ -58,6 +60,23 @@ export class Memory {
   /** Any value of a layout. The same name gives the same unknowns. */
   make(layout: Layout, name: string, args: readonly Term[] = []): Value {
     return layout.make(this, name, args);
+  }
+
+  /**
+   * An unknown of a layout. z3 knows it only by its name, so a second layout with that name would
+   * get the value and the facts of the first.
+   *
+   * @throws RefusedError if another layout has the name
+   */
+  unknown(layout: Layout, ...symbol: Parameters<typeof call>): Term {
+    const [name, , { length: arity } = []] = symbol;
+    const owner = this.#owners.get(name) ?? { layout, arity };
+    if (owner.layout !== layout || owner.arity !== arity) {
+      const advice = "give it one simple type in both forms, or two names";
+      throw notUnderstood(`two types of ${name}: ${advice}`, run.place);
+    }
+    this.#owners.set(name, owner);
+    return call(...symbol);
   }
 
   /**
@@ -103,7 +122,9 @@ export class Memory {
 /** One term of this sort. `none` is the term for null, if null is allowed. */
 function simple(sort: Sort, none?: Term): Layout {
   return {
-    make: (_, name, args) => call(name, sort, args),
+    make(memory, name, args) {
+      return memory.unknown(this, name, sort, args);
+    },
     view(_, value) {
       if (value.kind === "term") return value.sort === sort ? value : undefined;
       return value === NULL ? none : undefined;
@@ -115,9 +136,10 @@ function simple(sort: Sort, none?: Term): Layout {
 function notNull(none: Term): Layout {
   const { sort } = none;
   return {
-    make(_, name, args) {
+    make(memory, name, args) {
       const vars = args.map((each) => variable(each.sort));
-      return call(name, sort, args, () => [forall(vars, not(eq(call(name, sort, vars), none)))]);
+      const isNeverNull = () => [forall(vars, not(eq(call(name, sort, vars), none)))];
+      return memory.unknown(this, name, sort, args, isNeverNull);
     },
     view(memory, value, path, guard) {
       if (value.kind !== "term" || value.sort !== sort) return undefined;
@@ -185,8 +207,9 @@ export function maybe(layout: Layout, nones: readonly Value[] = [NULL]): Layout 
   return {
     mayChange: layout.mayChange,
     make(memory, name, args) {
-      const none = nones.reduce((a, b) => merge(call(`${name}.isNull`, "Bool", args), a, b));
-      return merge(call(`${name}.isSet`, "Bool", args), memory.make(layout, name, args), none);
+      const flag = (part: string) => memory.unknown(this, `${name}.${part}`, "Bool", args);
+      const none = nones.reduce((a, b) => merge(flag("isNull"), a, b));
+      return merge(flag("isSet"), memory.make(layout, name, args), none);
     },
     view(memory, value, path, guard) {
       const isSet = !nones.includes(value);
@@ -206,7 +229,7 @@ export function optional(layout: Layout): Layout {
 
 /** An array of different servers. In TLA+ it is a set. */
 export const list: Layout = {
-  make: (_, name, args) => listOf(call(name, "Servers", args)),
+  make: (memory, name, args) => listOf(memory.unknown(list, name, "Servers", args)),
   view(memory, value, path, guard) {
     if (value.kind === "array") {
       memory.reach(value, path, guard, { mayChange: false });
@@ -221,9 +244,9 @@ export const list: Layout = {
 function table({ isMap }: { isMap: boolean }): Layout {
   return {
     mayChange: true,
-    make(_, name) {
-      const { has } = V.servers(call(`${name}.keys`, "Servers"));
-      return newTable(has, isMap ? (key) => call(name, "Int", [key]) : undefined);
+    make(memory, name) {
+      const { has } = V.servers(memory.unknown(this, `${name}.keys`, "Servers"));
+      return newTable(has, isMap ? (key) => memory.unknown(this, name, "Int", [key]) : undefined);
     },
     view(memory, value, path, guard) {
       if (value.kind !== "table" || isMap !== (value.get !== undefined)) return undefined;
@@ -255,7 +278,7 @@ export function array(of: Layout, { mayChange = false, base }: ArrayOptions = {}
   return {
     mayChange,
     make(memory, name, args) {
-      const length = call(`${name}.length`, "Int", args);
+      const length = memory.unknown(this, `${name}.length`, "Int", args);
       if (args.length === 0) memory.assumed.push(le(ZERO, length));
       const at = (i: Term): Value => {
         // The unknowns count from 1, as the spec's sequences do, so that z3 can match the two.
@@ -341,10 +364,10 @@ export function object(
  */
 export const outbox: Layout = {
   mayChange: true,
-  make: (_, name) => ({
+  make: (memory, name) => ({
     kind: "bag",
     ...allocate(),
-    length: call(`${name}.length`, "Int"),
+    length: memory.unknown(outbox, `${name}.length`, "Int"),
     added: [],
   }),
   view(memory, value, path, guard) {

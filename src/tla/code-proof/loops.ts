@@ -45,8 +45,10 @@ export function oneTurn(node: ts.IterationStatement, outer: Scope, element?: Val
   const { paths, exits } = run;
   const turn: Turn = { continues: [], breaks: [] };
   const scope = outer.within(outer.frame, turn);
-  if (element && ts.isForOfStatement(node))
+  if (element && ts.isForOfStatement(node)) {
+    reserve([variableOf(node)], scope);
     bind(variableOf(node), element, scope, { isConstant: true });
+  }
   noteTaken(node);
   scope.execute(node.statement);
   rejoin({ paths, exits }, turn.continues);
@@ -58,10 +60,7 @@ export function oneTurn(node: ts.IterationStatement, outer: Scope, element?: Val
  * so it is refused.
  */
 function withoutBreak(node: ts.IterationStatement, scope: Scope, element?: Value): Value {
-  const breaks = oneTurn(node, scope, element);
-  if (breaks.length === 0) return UNDEFINED;
-  // `attempt` ignores a refusal where no path is left, so the paths of the `break` come back first.
-  run.paths = or(run.paths, ...breaks);
+  if (oneTurn(node, scope, element).length === 0) return UNDEFINED;
   return refuse("a break from a loop without an @invariant: use find, or return from a function");
 }
 
@@ -102,12 +101,9 @@ export function forOf(node: ts.ForOfStatement, scope: Scope): void {
 function turnByTurn(node: ts.ForOfStatement, scope: Scope, array: ArrayRef): void {
   const { length, at } = reading(array);
   for (let index = 0; index < Number(length.literal); index++) {
-    const { paths } = run;
     withoutBreak(node, scope, at(int(index)));
     // A step may have changed an array of the server unseen.
     if (array.at === at && array.length === length && !array.isStale) continue;
-    // The turn may have ended all paths, and then `attempt` would ignore the refusal.
-    run.paths = paths;
     refuse("a loop that changes its array");
   }
 }
@@ -172,8 +168,8 @@ function overRange(
   if (range.high.literal === 0 && range.low.literal === 0) return;
   const frame: Frame = { returns: [], loop: "any" };
   const scope = outer.within(frame, undefined);
-  const loop = allNumbers(range, () => withoutBreak(node, scope, elementAt(range.i)));
   const { returns } = frame;
+  const loop = allNumbers(range, () => withoutBreak(node, scope, elementAt(range.i)), returns);
   if (loop.effects.length > 0) {
     // `applyPushes` appends for all turns, upwards. A `return` would skip the later ones.
     if (returns.length > 0 || direction === "down") refuse("this loop: give it an @invariant");

@@ -4,7 +4,6 @@
  * whole model.
  */
 import type { ts } from "ts-morph";
-import type { State } from "../prover/states.ts";
 import { NIL, NO_OP } from "../prover/values.ts";
 import {
   and,
@@ -19,124 +18,10 @@ import {
   type Term,
   TRUE,
 } from "./logic.ts";
-import {
-  DEAD,
-  describe,
-  describeSort,
-  type List,
-  type Loop,
-  NULL,
-  type Ref,
-  type Value,
-} from "./values.ts";
+import type { Hooks, Mark, Obligation, Run } from "./run.ts";
+import { DEAD, describe, describeSort, type List, NULL, type Value } from "./values.ts";
 
-/** That `goal` follows from `given`. */
-export interface Obligation {
-  /** What it claims: a name of `Code.tla`, or words. */
-  readonly name: string;
-  /** The file and the line. */
-  readonly place: string;
-  /** It claims that code which the proof does not understand is never reached. */
-  readonly isRefusal: boolean;
-  readonly given: readonly Term[];
-  readonly goal: Term;
-}
-
-/** The sets of servers in a configuration. */
-export type Members = Readonly<Record<"voters" | "newVoters" | "learners", Term>>;
-
-/** What the commands of configurations mean. `Code.tla` defines it. */
-export interface Commands {
-  hasMembers(command: Term): Term;
-  membersIn(command: Term): Members;
-  commandOf(members: Members): Term;
-}
-
-/** How a proof takes part in the execution. */
-export interface Hooks {
-  /** Absent where no code may use a command, as while the files are loaded. */
-  readonly commands?: Commands;
-  /** Runs a function of the source. `inline` runs its body. */
-  call?: (
-    node: ts.FunctionLikeDeclaration,
-    args: readonly Value[],
-    self: Value,
-    inline: () => Value,
-  ) => Value;
-  /** Is called before a change, and may refuse it. */
-  write?: ((ref: Ref) => void) | undefined;
-  /** Gets the arguments of each call of the server's observer. Only an action may call it. */
-  observe?: (args: readonly Value[]) => void;
-  /** What ReadRequest returns. No other function makes a read. */
-  newReads?: readonly Value[];
-  /** It is the execution of a `@step`. */
-  takesSteps?: boolean;
-  /** A contract is being evaluated. */
-  isContract?: boolean;
-  /** `old` and `result` are copies in one proof and not in another, so their identity means nothing. */
-  hidesIdentity?: boolean;
-  /** The class of the error with which the function may refuse. By default ActionNotEnabled. */
-  refusesWith?: string;
-}
-
-/** A point that an execution gets to. */
-export interface Mark {
-  /** A call of an action or a step function, a loop, the end of its turn, or an end of the function. */
-  readonly kind: "call" | "loop" | "turn" | "returns" | "refuses";
-  /** The name of the function that is called, or the place of the loop. */
-  readonly name?: string;
-  readonly paths: Term;
-  /** How many facts have been assumed before it. */
-  readonly given: number;
-  /** The arguments of the call, or else the server, as they are there. */
-  readonly args: readonly Value[];
-  readonly result?: Value;
-  /** The unknowns that stand for the server and for the spec's state afterwards. */
-  readonly after?: { readonly server: Value; readonly state: State };
-}
-
-/** On these paths, a condition of the source has this value. */
-export interface Taken {
-  readonly node: ts.Node;
-  readonly side: boolean;
-  readonly paths: Term;
-}
-
-export interface Run {
-  /** The path condition: on which paths the present statement is reached. */
-  paths: Term;
-  /** The file and the line of the present statement. */
-  place: string;
-  /**
-   * What has been assumed so far. An obligation may use only what was assumed before it. It keeps
-   * this very array, so replace the array and never push to it.
-   */
-  given: readonly Term[];
-  obligations: Obligation[];
-  /** The paths that throw ActionNotEnabled, or the error of `hooks.refusesWith`. */
-  notEnabled: Term;
-  /**
-   * How many calls of `exit` have taken paths away that `rejoin` has not put back. While it stays
-   * the same, `branch` and `rejoin` know that no path has left.
-   */
-  exits: number;
-  /**
-   * The loop, or the callback, that is running for all its turns at once. Null if there is none. A
-   * loop with an `@invariant` does not set it, and neither does one that is unrolled.
-   */
-  loop: Loop | null;
-  /** A counter that gives each unknown a new name. */
-  unknowns: number;
-  /** What has a smaller serial was made before the last step. */
-  serialOfStep: number;
-  /** Each time that a branch is taken: see branches.ts. */
-  taken: Taken[];
-  /** Only tests read it. They compare it with real runs. */
-  trail: Mark[];
-  /** The functions of the source whose bodies have run. */
-  called: Set<ts.Node>;
-  hooks: Hooks;
-}
+export type { Commands, Hooks, Mark, Members, Obligation, Run, Taken } from "./run.ts";
 
 function newRun(hooks: Hooks): Run {
   return {
@@ -145,6 +30,7 @@ function newRun(hooks: Hooks): Run {
     given: [],
     obligations: [],
     notEnabled: FALSE,
+    ended: FALSE,
     exits: 0,
     loop: null,
     unknowns: 0,
@@ -219,8 +105,34 @@ export function assume(...facts: readonly Term[]): void {
  */
 export function fail(what: string): Value {
   never(TRUE, what);
+  run.ended = named(or(run.ended, run.paths));
   run.paths = FALSE;
   return DEAD;
+}
+
+/** Takes the present paths out for good, and returns their condition. */
+export function end(): Term {
+  run.ended = named(or(run.ended, run.paths));
+  return exit();
+}
+
+/** One array, so that z3 gets the obligations of `demandConserved` together. */
+const NO_HYPOTHESES: readonly Term[] = [];
+
+/**
+ * Demands that each path of `entry` is among `ends`, or has ended. An obligation says nothing about
+ * a path that the translation has dropped, so this is demanded wherever paths are given up. It uses
+ * no hypothesis: a false one could hide the loss.
+ */
+export function demandConserved(
+  entry: Term,
+  ends: readonly Term[],
+  name = "code in which it loses paths",
+): void {
+  const all = [...ends, run.ended];
+  if (entry === FALSE || all.some(({ text }) => text === entry.text)) return;
+  const goal = implies(entry, or(...all));
+  run.obligations.push({ name, place: run.place, isRefusal: true, given: NO_HYPOTHESES, goal });
 }
 
 /**
@@ -257,10 +169,14 @@ export function attempt(body: () => Value): Value {
     return run.paths === FALSE ? DEAD : value;
   } catch (error) {
     if (!(error instanceof Refusal)) throw error;
-    // All paths had ended before, so nothing was left out.
-    if (run.paths === FALSE) return DEAD;
+    if (run.paths === FALSE) {
+      // Nothing was left out if all paths had ended. But some may only wait to be put back.
+      demandConserved(entry, [], error.message);
+      return DEAD;
+    }
     run.paths = entry;
     refuseUnless(FALSE, error.message);
+    run.ended = named(or(run.ended, entry));
     run.paths = FALSE;
     return DEAD;
   }

@@ -72,18 +72,27 @@ const TAGS = ["action", "step", "requires", "ensures", "invariant", "trusted", "
 export type Tag = (typeof TAGS)[number];
 
 /** A tag begins a line of a comment. Its text goes on in lines that are indented further. */
-const TAG = /^[ \t]*(?:\/\*\*|\*|\/\/) @(\w+)(.*(?:\n[ \t]*(?:\*|\/\/) {3}.*)*)/gm;
+const TAG = /^[ \t]*(?:\/\*\*|\*|\/\/) @(\w+)(.*(?:\r?\n[ \t]*(?:\*|\/\/) {3}.*)*)/gm;
 
-const tagsByNode = new WeakMap<ts.Node, (readonly [string, string])[]>();
+/** A tag in a comment, with its text on one line. */
+export interface PlacedTag {
+  readonly name: string;
+  readonly text: string;
+  /** Where its `@` stands in the file. */
+  readonly position: number;
+}
 
-/** The tags in the comments before a node, each with its text on one line. */
-function allTagsOf(node: ts.Node): (readonly [string, string])[] {
+const tagsByNode = new WeakMap<ts.Node, PlacedTag[]>();
+
+/** The tags in the comments before a node. */
+export function placedTagsOf(node: ts.Node): PlacedTag[] {
   const known = tagsByNode.get(node);
   if (known !== undefined) return known;
-  const comments = node.getSourceFile().text.slice(node.getFullStart(), node.getStart());
-  const tags = [...comments.replace(/\r/g, "").matchAll(TAG)].map(([, name = "", text = ""]) => {
-    const words = text.replace(/\*\/.*/s, "").replace(/\n[ \t]*(\*|\/\/) +/g, " ");
-    return [name, words.trim()] as const;
+  const start = node.getFullStart();
+  const comments = node.getSourceFile().text.slice(start, node.getStart());
+  const tags = [...comments.matchAll(TAG)].map(({ 0: all, 1: name = "", 2: text = "", index }) => {
+    const words = text.replace(/\*\/.*/s, "").replace(/\r?\n[ \t]*(\*|\/\/) +/g, " ");
+    return { name, text: words.trim(), position: start + index + all.indexOf("@") };
   });
   tagsByNode.set(node, tags);
   return tags;
@@ -91,7 +100,7 @@ function allTagsOf(node: ts.Node): (readonly [string, string])[] {
 
 /** The texts of a tag in the comments before a node. */
 export function tagsOf(node: ts.Node, tag: Tag): string[] {
-  return allTagsOf(node).flatMap(([name, text]) => (name === tag ? [text] : []));
+  return placedTagsOf(node).flatMap(({ name, text }) => (name === tag ? [text] : []));
 }
 
 /** The action of the spec that a function takes. `@proves` names Init or Stuttering in its place. */

@@ -3,7 +3,7 @@ import * as V from "../prover/values.ts";
 import { elementsOf } from "./arrays.ts";
 import { HOST_DATA } from "./commands.ts";
 import { asLarge } from "./exact.ts";
-import { isFrozen, newArray, partsOf } from "./heap.ts";
+import { isFrozen, newArray } from "./heap.ts";
 import { callback, exactly, type Layout, list, optional } from "./layout.ts";
 import { call, int, type Term } from "./logic.ts";
 import { cases, merge, refuse, run, termOf, unknown } from "./machine.ts";
@@ -54,7 +54,11 @@ export const voterSets: Layout = {
   make(memory, name) {
     const sets = ["first", "last"].map((each) => memory.make(list, `${name}.${each}`));
     const arrayOf = (some: Value[]) => ({ ...newArray(elementsOf(some)), isFrozen: true });
-    return merge(call(`${name}.areTwo`, "Bool"), arrayOf(sets), arrayOf(sets.slice(0, 1)));
+    return merge(
+      memory.unknown(voterSets, `${name}.areTwo`, "Bool"),
+      arrayOf(sets),
+      arrayOf(sets.slice(0, 1)),
+    );
   },
   view(memory, value, path, guard) {
     if (value.kind !== "array") return undefined;
@@ -114,18 +118,11 @@ export const CALLBACKS: Readonly<Record<string, Layout>> = {
   number: callback(ofPlainValues(() => asLarge(unknown("Int")))),
 };
 
-/** The observer may set the `id` of each message that the step has sent. */
+/** The observer of a server. It may set the `id` of a message: see `seenIn` in builtins.ts. */
 export const observer = callback(
   (_, args) => {
     const observe = run.hooks.observe ?? refuse("a call of the observer outside of an action");
     observe(args);
-    const sent = partsOf(args[0] ?? UNDEFINED).flatMap((part) =>
-      part.kind === "bag" ? part.added.flatMap(({ value }) => cases(value)) : [],
-    );
-    for (const [, message] of sent) {
-      if (message.kind === "object" && message.fields.has("id"))
-        message.fields.set("id", unknown("Str"));
-    }
     return anyResult();
   },
   { allowsIdle: true },

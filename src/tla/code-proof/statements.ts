@@ -9,6 +9,7 @@ import {
   attempt,
   branch,
   branchAt,
+  end,
   exit,
   fail,
   noteTaken,
@@ -99,7 +100,7 @@ function throwing(error: Value): Value {
   const name = (isError ? error.of?.name : undefined) ?? refuse("this throw: throw an Error");
   const { refusesWith = "ActionNotEnabled" } = run.hooks;
   if (name !== refusesWith || run.loop !== null) return fail(`throws ${name}`);
-  run.notEnabled = or(run.notEnabled, exit());
+  run.notEnabled = or(run.notEnabled, end());
   return UNDEFINED;
 }
 

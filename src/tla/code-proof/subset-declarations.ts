@@ -138,6 +138,17 @@ export const isPlainParameter: Rule<ts.ParameterDeclaration> = (node) => {
   );
 };
 
+/** A part of a pattern runs no code of its own, so the order of the parts does not matter. */
+export const isPlainPart: Rule<ts.BindingElement> = ({ name, initializer, parent }) => {
+  if (ts.isArrayBindingPattern(parent) && !ts.isIdentifier(name)) {
+    return "a pattern in the pattern of an array: give the element a name";
+  }
+  return unless(
+    !initializer || /^(null|true|false|\d+|\[\])$/.test(initializer.getText()),
+    "this default in a pattern: use ??, or write null, true, false, [] or a number",
+  );
+};
+
 /** A function is made where it is called or named. No statement stores or returns a new one. */
 export const staysLocal: Rule<ts.ArrowFunction> = (node) => {
   const { parent } = node;

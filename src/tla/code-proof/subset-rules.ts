@@ -56,6 +56,32 @@ export function testing<T extends ts.Node = ts.BinaryExpression>(
   };
 }
 
+/** The head of a `for` is empty, or it counts by one. So no call hides in its last part. */
+export const countsOrIsBare: Rule<ts.ForStatement> = (node) => {
+  const { initializer: list, condition, incrementor } = node;
+  if (!list && !condition && !incrementor) return undefined;
+  const [counter, other] = list && ts.isVariableDeclarationList(list) ? list.declarations : [];
+  const name = counter?.name.getText();
+  const steps = [
+    `${name}++`,
+    `${name}--`,
+    `++${name}`,
+    `--${name}`,
+    `${name} += 1`,
+    `${name} -= 1`,
+  ];
+  const compares = ["<", "<=", ">", ">="].some(
+    (operator) =>
+      condition &&
+      ts.isBinaryExpression(condition) &&
+      `${condition.left.getText()} ${condition.operatorToken.getText()}` === `${name} ${operator}`,
+  );
+  return unless(
+    counter && !other && compares && steps.includes(incrementor?.getText() ?? ""),
+    "the head of this loop: write for (let i = …; i < …; i++), or while with an @invariant",
+  );
+};
+
 export const declaresItsConstant: Rule<ts.ForOfStatement> = (
   { initializer, expression },
   context,
@@ -172,10 +198,6 @@ export const comparesValues: Rule<ts.BinaryExpression> = ({ left, right }, conte
     BY_IDENTITY,
   );
 
-/** This is the only loose comparison that converts nothing. */
-export const comparesWithNull: Rule<ts.BinaryExpression> = ({ right }) =>
-  unless(right.kind === K.NullKeyword, "a loose comparison: use === or !==");
-
 const NEW_FUNCTION = "a change of a variable or a field with a function: let only the host set it";
 
 function changes(node: ts.Node, target: ts.Expression, { checker }: Context): string | undefined {
@@ -214,7 +236,7 @@ export const callsByName: Rule<ts.CallExpression> = ({ expression, arguments: ar
   const [first, second] = args;
   const { text } = expression.name;
   if (text === "push") return unless(args.length === 1, "this push: push one element at a time");
-  if (first && (text === "includes" || text === "indexOf")) {
+  if (first && text === "includes") {
     return unless(isComparable(first, context), BY_IDENTITY);
   }
   if (!second || text !== "assign") return undefined;

@@ -20,17 +20,13 @@ interface ReadonlyArray<T> {
   slice(begin?: number, end?: number): T[];
   concat(more: readonly T[]): T[];
   includes(element: T): boolean;
-  indexOf(element: T): number;
   some(test: (element: T, position: number) => boolean): boolean;
   every(test: (element: T, position: number) => boolean): boolean;
   filter(test: (element: T, position: number) => boolean): T[];
   find(test: (element: T, position: number) => boolean): T | undefined;
-  findLast(test: (element: T, position: number) => boolean): T | undefined;
-  findIndex(test: (element: T, position: number) => boolean): number;
   findLastIndex(test: (element: T, position: number) => boolean): number;
   forEach(body: (element: T, position: number) => void): void;
   map<U>(change: (element: T) => U): U[];
-  toSorted(compare: (one: T, other: T) => number): T[];
   join(between: string): string;
 }
 interface Array<T> extends ReadonlyArray<T> {
@@ -74,14 +70,11 @@ declare const Set: new <T>(keys?: readonly T[]) => Set<T>;
 declare const Map: new <K, V>(pairs?: readonly (readonly [K, V])[]) => Map<K, V>;
 declare const Error: new (message?: string) => Error;
 declare const RangeError: new (message?: string) => Error;
-declare const Boolean: (value: unknown) => boolean;
 declare const Number: { readonly MAX_SAFE_INTEGER: number; isInteger(value: number): boolean };
 declare const Math: {
   min(first: number, ...others: number[]): number;
   max(first: number, ...others: number[]): number;
   floor(quotient: number): number;
-  ceil(quotient: number): number;
-  abs(value: number): number;
 };
 declare const JSON: { parse(text: string): unknown; stringify(value: object): string };
 declare const Object: { assign<T extends object>(target: T, source: Partial<T>): void };
@@ -108,8 +101,6 @@ const OPERATORS: Readonly<Record<string, R.Rule<ts.BinaryExpression>>> = {
   ">=": R.ofNumbers,
   "===": R.comparesValues,
   "!==": R.comparesValues,
-  "==": R.comparesWithNull,
-  "!=": R.comparesWithNull,
   "&&": R.testing((node) => node.left),
   "||": R.testing((node) => node.left),
   "??": R.always,
@@ -147,11 +138,12 @@ export const WITH_RULE: ReadonlyMap<ts.SyntaxKind, R.Rule<never>> = new Map<
   [K.GetAccessor, R.both(D.isInClass, D.isPlainFunction)],
   [K.ArrowFunction, R.both(D.staysLocal, D.isPlainFunction)],
   [K.Parameter, D.isPlainParameter],
+  [K.BindingElement, D.isPlainPart],
   [K.SuperKeyword, D.beginsConstructor],
   // Statements.
   [K.IfStatement, R.testing<ts.IfStatement>((node) => node.expression)],
   [K.WhileStatement, R.testing<ts.WhileStatement>((node) => node.expression)],
-  [K.ForStatement, R.testing<ts.ForStatement>((node) => node.condition)],
+  [K.ForStatement, R.countsOrIsBare],
   [K.ForOfStatement, R.declaresItsConstant],
   [K.CaseClause, R.hasLiteralLabel],
   [K.ThrowStatement, R.throwsNewError],
@@ -187,8 +179,6 @@ export const PLAIN: ReadonlySet<ts.SyntaxKind> = new Set([
   K.VariableDeclaration,
   K.ObjectBindingPattern,
   K.ArrayBindingPattern,
-  K.BindingElement,
-  K.OmittedExpression,
   K.DotDotDotToken,
   K.EqualsGreaterThanToken,
   // Statements.

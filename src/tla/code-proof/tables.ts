@@ -193,7 +193,6 @@ export const LIST: Methods<List> = {
   join: [1, () => opaque("a text")],
   slice: [0, (list) => ({ ...list, isCopy: true })],
   sort: [1, sort],
-  toSorted: [1, (list, compare) => sort({ ...list, isCopy: true }, compare)],
   every: [1, (list, callback) => forAll(list, passing(list, callback))],
   some: [
     1,

@@ -2,6 +2,7 @@
  * Loops whose turns do not depend on each other. The body runs once, for any turn. Its changes of
  * what is outside of it are collected as effects, and are then applied for all turns at once.
  */
+import { exact } from "./exact.ts";
 import { inTurn, reading, writing } from "./heap.ts";
 import {
   and,
@@ -24,7 +25,18 @@ import {
   variable,
   ZERO,
 } from "./logic.ts";
-import { attempt, here, invoke, merge, refuse, refuseUnless, run, termOf } from "./machine.ts";
+import {
+  attempt,
+  demandConserved,
+  here,
+  invoke,
+  merge,
+  refuse,
+  refuseUnless,
+  run,
+  termOf,
+} from "./machine.ts";
+import type { Frame } from "./scope.ts";
 import { selection } from "./searches.ts";
 import {
   type ArrayRef,
@@ -50,18 +62,20 @@ export function callBack(callback: Value | undefined, element: Value, position?:
 
 /**
  * Runs a body once, for any `turn` with `isInRange`. That stands for all turns only if no turn
- * reads what another changes, so such a loop is refused.
+ * reads what another changes, so such a loop is refused. All paths go on afterwards, and the caller
+ * takes out those that the body has added to `returns`.
  */
 export function allTurns(
   turn: Term,
   isInRange: Term,
   body: () => Value,
+  returns: Frame["returns"] = [],
 ): { loop: Loop; result: Value } {
   if (run.loop !== null)
     refuse(
       "a loop in a loop: write the outer one as for … of with an @invariant, or in a @step as some",
     );
-  const { paths } = run;
+  const { paths, ended } = run;
   const loop: Loop = {
     turn,
     before: paths,
@@ -72,8 +86,8 @@ export function allTurns(
   run.loop = loop;
   run.paths = loop.entry;
   const result = attempt(body);
-  run.loop = null;
-  run.paths = paths;
+  demandConserved(loop.entry, [run.paths, ...returns.map(({ guard }) => guard)]);
+  Object.assign(run, { loop: null, paths, ended });
   if (loop.effects.some(({ target }) => loop.reads.has(target))) {
     refuse("a loop that reads what it changes: give it an @invariant");
   }
@@ -130,7 +144,7 @@ export function forEachServer(
     const hits = () => sizeOf(serversWhere((key) => substitute(condition, server, key)));
     if (effect.kind === "count") {
       const count = termOf("Int", effect.target.value);
-      effect.target.value = here(plus(count, hits()), count);
+      effect.target.value = here(exact(plus, count, hits()), count);
     } else if (effect.kind === "put") {
       const { target, key, isPresent, value } = effect;
       // Two turns could write the same key, and then their order would decide.
@@ -208,9 +222,9 @@ function isInEachTurn(loop: Loop, { guard }: Effect): boolean {
 const ranges = new WeakMap<Term, Range>();
 
 /** Runs a body for each number of a range. */
-export function allNumbers(range: Range, body: () => Value): Loop {
+export function allNumbers(range: Range, body: () => Value, returns?: Frame["returns"]): Loop {
   ranges.set(range.i, range);
-  return allTurns(range.i, isWithin(range), body).loop;
+  return allTurns(range.i, isWithin(range), body, returns).loop;
 }
 
 /** The length of an array. A loop may read it after the push that each of its turns makes. */

@@ -31,11 +31,13 @@ export function contractPage(): string {
     "This page is generated from the rules that [the proof of the code](code-proof.md) assumes. A host is the program around `lockstep-raft/core`, with its disk, network and timers. You need these rules only to [write your own host](embedding.md#your-own-host).",
     "## What a host does",
     HOST_CONTRACT.map((rule, index) => `${index + 1}. ${rule}`).join("\n"),
+    "## What a host may call",
+    `${Object.keys(HOST_CALLS).map(code).join(", ")}.`,
     "## What each call requires",
     "[`Code.tla`](../spec/proofs/Code.tla) defines the names that begin with a capital letter.",
     requirements(),
     "## What a host may ask",
-    "These calls change nothing. Each is proved for all its arguments, on any server between two calls. [`CodeLemmas.tla`](../spec/proofs/CodeLemmas.tla) defines `AnswersItsCommand`.",
+    "These calls change nothing. Each is proved for all arguments that rule 8 allows, on any server between two calls. [`CodeLemmas.tla`](../spec/proofs/CodeLemmas.tla) defines `AnswersItsCommand`.",
     queries(),
   );
 }

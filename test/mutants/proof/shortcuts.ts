@@ -60,9 +60,9 @@ export const WRONG_SHORTCUTS: readonly WrongChange[] = [
     [
       "a-file-that-nothing-imports.ts",
       "",
-      "export const PATCHED = Object.assign(Math, { abs: Math.min });",
+      "export const PATCHED = Object.assign(Math, { max: Math.min });",
     ],
-    inTimeout("server.currentTerm += Math.abs(-1) + 1;"),
+    inTimeout("server.currentTerm += Math.max(-1, 1) + 1;"),
   ),
   wrong(
     "BoxOfNumbers",

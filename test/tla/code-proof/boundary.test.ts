@@ -8,11 +8,18 @@ import { WRONG_CHANGES, type WrongChange } from "../../mutants/proof/boundary.ts
 import { WRONG_DEFAULTS } from "../../mutants/proof/defaults.ts";
 import { WRONG_INSIDE } from "../../mutants/proof/inside.ts";
 import { WRONG_SHORTCUTS } from "../../mutants/proof/shortcuts.ts";
+import { WRONG_UNSEEN } from "../../mutants/proof/unseen.ts";
 import { sampled } from "../../nightly.ts";
 import { treeOf, Z3 } from "../prover/tools.ts";
 import { type Edit, edited } from "./translation/tools.ts";
 
-const CHANGES = [...WRONG_CHANGES, ...WRONG_DEFAULTS, ...WRONG_SHORTCUTS, ...WRONG_INSIDE];
+const CHANGES = [
+  ...WRONG_CHANGES,
+  ...WRONG_DEFAULTS,
+  ...WRONG_SHORTCUTS,
+  ...WRONG_INSIDE,
+  ...WRONG_UNSEEN,
+];
 
 const coreWith = ({ planted }: WrongChange) =>
   edited(...planted.map(({ file, find, by }): Edit => [basename(file), find, by]));

@@ -12,7 +12,7 @@ export type CallName = keyof typeof calls;
 
 type Test = (value: unknown) => boolean;
 
-const whole: Test = Number.isSafeInteger;
+const whole: Test = (value) => Number.isInteger(value) && Math.abs(value as number) <= 2 ** 50;
 const text: Test = (value) => typeof value === "string";
 const boolean: Test = (value) => typeof value === "boolean";
 const callback: Test = (value) => typeof value === "function";

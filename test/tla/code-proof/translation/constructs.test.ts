@@ -49,11 +49,12 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   pushes:
     "const c = [a]; if (x > 0) c.push(b); c.push(...c); if (a > 1) c.push(x); return [...c, 7, ...c];",
   searches:
-    "const f = (e: Entry) => e.term === a; return [list.find(f), list.findLast(f), list.findLastIndex(f), list.some(f), list.every(f)];",
+    "const f = (e: Entry) => e.term === a; return [list.find(f), list.findLastIndex(f), list.some(f), list.every(f)];",
   filters: "return list.filter((e) => e.term !== a).slice(b).filter((e) => e.command !== null);",
   knownArrays:
     "return [[a, b].map((k) => k + x), [a, b].includes(x), [a, b].some((k) => k > 1), [a, b, x].filter((k) => k > 1)];",
-  positions: "return [list.filter((e, k) => k !== a), list.findLast((e, k) => e.term > k + x)];",
+  positions:
+    "return [list.filter((e, k) => k !== a), list.findLastIndex((e, k) => e.term > k + x)];",
   findsServer: "return s.servers.find((q) => q !== p && s.heard.has(q));",
   capturedLater: "let n = a; const c = list.filter((e) => e.term > n); n = b; return [c, n];",
   loopsUp:
@@ -77,8 +78,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
     "const l = s.servers.filter((q) => q !== p); return [l, l.length, l.some((q) => s.heard.has(q)), l.every((q) => s.heard.has(q)), [...l, ...s.peers].includes(p)];",
   invariants:
     "let n = 0;\n// @invariant n >= 0 && n <= a\nwhile (n < a) { if (n === b) break; n++; } return n;",
-  copiesOfServers:
-    "return [s.peers.slice().sort(() => x), s.servers.toSorted(() => a), Boolean(list[x]), Number.isInteger(x)];",
+  copiesOfServers: "return [s.peers.slice().sort(() => x), Number.isInteger(x)];",
   countsTurns:
     "let n = 0;\n// @invariant n === 2 * i && i >= 0\nfor (let i = 0; i < a; i++) { n += 2; if (i === b) break; } return n;",
   throwsAnError: "if (x > 1) throw new RangeError(`no`); return (list[x] as Entry).term;",

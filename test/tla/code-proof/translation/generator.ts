@@ -57,8 +57,8 @@ export class Generator {
       () => `${number()} ${this.#word("+ -")} ${number()}`,
       () => `${this.#word("- 2*")}${number()}`,
       () => `Math.${this.#word("min max")}(${number()}, ${number()})`,
-      () => `Math.${this.#word("floor ceil")}(${number()} / ${this.#word("2 3")})`,
-      () => `Math.abs(${number()}) % 3`,
+      () => `Math.floor(${number()} / ${this.#word("2 3")})`,
+      () => `Math.max(${number()}, 0) % 3`,
       () => `(${this.#condition(depth - 1)} ? ${number()} : ${number()})`,
       () => `(c[${number()}] ?? ${number()})`,
       () => `(${this.#word("list copy")}.at(${number()})?.term ?? ${number()})`,
@@ -66,8 +66,8 @@ export class Generator {
     ];
     const searching: Choices = [
       () => `f(${this.#random.happens(300) ? "" : number()})`,
-      () => `c.indexOf(${number()})`,
-      () => `list.${this.#word("findIndex findLastIndex")}(${ofEntry()})`,
+      () => `(c.includes(${number()}) ? 1 : 0)`,
+      () => `list.findLastIndex(${ofEntry()})`,
       () => `copy.filter(${ofEntry()}).length`,
       () =>
         `s.peers.filter((z) => s.heard.has(z) || ${this.#pure("", () => this.#condition(0))}).length`,
@@ -81,8 +81,7 @@ export class Generator {
       () => `${number()} ${this.#word("< <= > >= === !==")} ${number()}`,
       () => `${number()} ${this.#word("< <= > >=")} ${number()} / 2`,
       () => this.#random.pick(["flag", "r === o", "r !== q", "s.heard.has(p)", "s.votedFor === p"]),
-      () =>
-        `${this.#word("s.votedFor list[a] list[a]?.command")} ${this.#word("== != === !==")} null`,
+      () => `${this.#word("s.votedFor list[a] list[a]?.command")} ${this.#word("=== !==")} null`,
       () => `s.role === "${this.#word("Leader Follower Candidate")}"`,
     ];
     if (depth <= 0) return this.#one(simple);
