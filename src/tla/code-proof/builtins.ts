@@ -3,7 +3,7 @@ import { apply } from "../prover/terms.ts";
 import { NIL, NO_OP } from "../prover/values.ts";
 import { ARRAY, BAG, elementAt, knownElements, type Methods } from "./arrays.ts";
 import { COMMAND, lengthOfCommand, parse, STRING, stringify } from "./commands.ts";
-import { isRef, newObject, newTable, reading, setField } from "./heap.ts";
+import { current, isRef, newObject, newTable, reading, setField } from "./heap.ts";
 import {
   eq,
   FALSE,
@@ -95,9 +95,6 @@ function builtIn(value: Value, name: string): Value {
   }
 }
 
-/** These methods only write, and a loop collects them as effects. Any other one counts as a read. */
-const WRITERS = ["push", "add", "set", "delete"];
-
 /**
  * A method from a table. It must be called on the value that it was taken from, and with no more
  * arguments than the table allows: JavaScript would give those a meaning that is not modelled.
@@ -110,7 +107,8 @@ function method<T extends Value>(methods: Methods<T>, value: T, name: string): V
   const [maxArguments, implementation] = found ?? refuse(`${name} of ${describe(value)}${advice}`);
   return native((args, self) => {
     if (self !== value || args.length > maxArguments) refuse(`this call of ${name}`);
-    if (isRef(value) && !WRITERS.includes(name)) reading(value);
+    // No method can forget these. A loop collects `push` as an effect, and reads a table by keys.
+    if (isRef(value)) (value.kind === "table" || name === "push" ? current : reading)(value);
     return implementation(value, ...args);
   });
 }

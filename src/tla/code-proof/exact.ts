@@ -88,12 +88,15 @@ export const TOO_LARGE =
 
 /**
  * Whether a number may be kept where it later stands as the unknown with this name. Nothing is asked
- * of a count: the spec fixes its value.
+ * of a count: the spec fixes its value. An argument lasts for one call, so it may gain more. But
+ * a `@step` may call itself, and so its arguments count as kept.
  */
 export function mayBeKept(number: Term, name: string): boolean {
   const bound = boundOf(name);
-  if (bound === COUNT || !/^((server|container|turn)\.|the-|result)/.test(name)) return true;
-  return magnitudeOf(number) <= bound + 8 * COUNT;
+  if (bound === COUNT) return true;
+  if (name.startsWith("the-")) return magnitudeOf(number) <= bound + 1024 * COUNT;
+  const isKept = /^((server|container|turn|step)\.|result)/.test(name);
+  return !isKept || magnitudeOf(number) <= bound + 8 * COUNT;
 }
 
 /** A sum, a difference or a product of the code. It is refused if it may be rounded. */

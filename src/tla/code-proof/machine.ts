@@ -116,9 +116,6 @@ export function end(): Term {
   return exit();
 }
 
-/** One array, so that z3 gets the obligations of `demandConserved` together. */
-const NO_HYPOTHESES: readonly Term[] = [];
-
 /**
  * Demands that each path of `entry` is among `ends`, or has ended. An obligation says nothing about
  * a path that the translation has dropped, so this is demanded wherever paths are given up. It uses
@@ -132,7 +129,7 @@ export function demandConserved(
   const all = [...ends, run.ended];
   if (entry === FALSE || all.some(({ text }) => text === entry.text)) return;
   const goal = implies(entry, or(...all));
-  run.obligations.push({ name, place: run.place, isRefusal: true, given: NO_HYPOTHESES, goal });
+  run.obligations.push({ name, place: run.place, isRefusal: true, given: [], goal });
 }
 
 /**

@@ -287,7 +287,7 @@ class StepExecution {
       const argument = call.args[index] ?? UNDEFINED;
       if (this.#layouts.messages.has(type))
         refuse("a message that is given to a @step: remove the tag");
-      this.#contracts.view(layout, this.#contracts.having(layout, argument), `the-${name}`);
+      this.#contracts.view(layout, this.#contracts.having(layout, argument), `step.${name}`);
     }
     this.#contracts.demandRequired(call);
     demandPassedOn({ node: this.#top, args: this.#args }, call);

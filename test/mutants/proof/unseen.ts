@@ -85,7 +85,7 @@ const IN_COMMENTS: readonly WrongChange[] = [
     '  completeStep(server, "StepDown", {});\n}',
     `endQuietly(server);\n}
 function report(server: Server): boolean {
-  server.observer?.(server, { action: "StepDown", received: null, sent: [], logChangedFrom: 0 });
+  server.observer?.(server, { action: "StepDown", received: null, sent: [], command: null, index: 0, round: 0, configuration: null, logChangedFrom: 0 });
   return true;
 }
 /** @requires report(server) */
@@ -128,7 +128,7 @@ const BEHIND_LOST_PATHS: readonly WrongChange[] = [
   wrong(
     "EntryArrayThatNeverEnds",
     /dropFirst/,
-    /EntryArray returns/,
+    /an @invariant or @ensures in EntryArray/,
     [
       "entries.ts",
       "this.#entries = this.#entries.slice(count);",
