@@ -92,7 +92,7 @@ function isListed(node: ts.Node): boolean {
   if (ts.isPrefixUnaryExpression(node)) {
     return node.operator === K.ExclamationToken || node.operator === K.MinusToken;
   }
-  if (ts.isArrowFunction(node)) return ts.isCallExpression(parent) && parent.expression !== node;
+  if (ts.isArrowFunction(node)) return ts.isCallExpression(parent);
   return ts.isParameter(node) ? !node.initializer : IN_CONTRACTS.has(node.kind);
 }
 
