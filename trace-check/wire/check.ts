@@ -47,7 +47,7 @@ export interface WireResult {
   readonly counts: Partial<CheckResult> & Pick<CheckResult, "allowed">;
   /** How the rules have read it. Its certificate reads it in the same way. */
   readonly reading: Pick<WireReader, "translations" | "uncounted">;
-  /** Why that reading may have missed something; null if there is no such doubt. */
+  /** Why that reading may be wrong, or may have missed something; null if there is no such doubt. */
   readonly doubt: string | null;
   /** Present if the trace fails, or if its events are needed. */
   readonly judged?: {
@@ -111,7 +111,8 @@ export async function judgeWire(
   const counts = { events: judge.events, coverage: judge.coverage, notes, allowed, basis };
   const name = executionName(first, header);
   const { lines, translations, uncounted } = reader;
-  const doubt = outcome.retry.names.isUnsure ? doubtLines(outcome.retry).join(" ") : null;
+  const { isUnsure, guessed } = outcome.retry.names;
+  const doubt = isUnsure || guessed.length > 0 ? doubtLines(outcome.retry).join(" ") : null;
   const result = { name, lines, counts, reading: { translations, uncounted }, doubt };
   if (finding === undefined) {
     if (!options.needsEvents) return result;

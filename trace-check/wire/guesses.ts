@@ -62,7 +62,7 @@ export class Guesses {
   /** The flag that may make a guessed request for a vote a pre-vote. */
   possiblePreVote(type: LearnedType): string | undefined {
     const isOpen = toldOf(this.#corrections, type, "preVote") === undefined;
-    const isGuess = type.kind === "RequestVoteRequest" && !this.#isKnown(type);
+    const isGuess = type.kind === "RequestVoteRequest" && !this.isKnown(type);
     return isOpen && isGuess ? type.unknownFlags[0] : undefined;
   }
 
@@ -71,16 +71,26 @@ export class Guesses {
    * transport may confirm each request, and ids may be counted for each type of request.
    */
   rivalOf(type: LearnedType): LearnedType | undefined {
-    if (this.#isKnown(type) || this.doubtsOf(type).length > 0) return undefined;
+    if (this.isKnown(type) || this.doubtsOf(type).length > 0) return undefined;
     const rivals = this.#survey.rivalsOf(type);
     return this.#alike(type).find(
       (other) =>
-        this.#isKnown(other) || (rivals.includes(other) && this.doubtsOf(other).length === 0),
+        this.isKnown(other) || (rivals.includes(other) && this.doubtsOf(other).length === 0),
     );
   }
 
-  /** Whether an unknown field may be one that no message of its kind shows. A pass has not seen it. */
-  mayHideField(type: LearnedType): boolean {
+  /** Whether a message or a field of Raft may be there, and is not read. A pass has not seen it. */
+  get mayHideSomething(): boolean {
+    const isLeftOut = (type: LearnedType) => this.#looksWhole(type) && !this.read.includes(type);
+    return (
+      this.unread.length > 0 ||
+      this.plausible.some(isLeftOut) ||
+      this.read.some((type) => this.#mayHideField(type))
+    );
+  }
+
+  /** Whether an unknown field may be one that no message of its kind shows. */
+  #mayHideField(type: LearnedType): boolean {
     const isShown = (field: Field) =>
       this.read.some(
         (other) =>
@@ -88,9 +98,10 @@ export class Guesses {
           (hasOwn(other, field) || other.sources.has(field)) &&
           this.doubtsOf(other).every((doubt) => doubt.field !== field),
       );
+    // A string or a list may hold a number of a request too, and gets no proposal.
     return this.doubtsOf(type).some(
       ({ field, proposal }) =>
-        (proposal !== undefined || type.sources.has(field)) && !isShown(field),
+        (type.isRequest || proposal !== undefined || type.sources.has(field)) && !isShown(field),
     );
   }
 
@@ -99,7 +110,7 @@ export class Guesses {
   }
 
   /** Whether the user or the format says what it is. */
-  #isKnown(type: LearnedType): boolean {
+  isKnown(type: LearnedType): boolean {
     const isOfFormat = ({ format }: Group) => familyOf(format) === familyOf(type.meaning);
     return this.#corrections.kinds.has(type.name) || this.#groupsOf(type).some(isOfFormat);
   }
@@ -108,10 +119,10 @@ export class Guesses {
   #isPlausible(type: LearnedType): boolean {
     if (this.#corrections.kinds.has(type.name)) return true;
     if (type.kind === null) return false;
-    if (this.#isKnown(type)) return true;
+    if (this.isKnown(type)) return true;
     if (type.isRequest) return this.#alike(type).length === 0 && !mayAskForSnapshot(type);
     if (
-      this.#survey.rivalsOf(type).some((other) => other.kind === type.kind && this.#isKnown(other))
+      this.#survey.rivalsOf(type).some((other) => other.kind === type.kind && this.isKnown(other))
     )
       return false;
     const own = this.#groupsOf(type);
@@ -138,7 +149,7 @@ export class Guesses {
 
   /** Whether a plausible type goes into the table. A guess needs all its fields, and its request. */
   #isRead(type: LearnedType): boolean {
-    if (this.#isKnown(type)) return true;
+    if (this.isKnown(type)) return true;
     if (this.doubtsOf(type).length > 0) return false;
     if (type.isRequest) return this.#looksWhole(type) && this.possiblePreVote(type) === undefined;
     return (

@@ -6,7 +6,7 @@ import { isNameOf } from "../handlers/read-message.ts";
 import type { Translation } from "../kernel/certificate.ts";
 import { sourceOf } from "../kernel/source.ts";
 import type { Corrections } from "../names/corrections.ts";
-import { type Field, type Kind, lastName, plain } from "../names/fields.ts";
+import { FIELDS_OF, type Field, type Kind, lastName, plain } from "../names/fields.ts";
 import { type LearnedType, PRE_VOTE, proposalsFor } from "../names/message-type.ts";
 import { familyOf, Guesses, hasOwn, toldOf } from "./guesses.ts";
 import type { WireReader } from "./read.ts";
@@ -20,6 +20,11 @@ export interface Recognition {
   readonly doubts: readonly string[];
   /** The values of `--read` that may end these doubts. */
   readonly proposals: readonly string[];
+  /**
+   * What the table says and the user has not, as values of `--read`. No message shows what a name
+   * means: `ok` may be a yes, or only a receipt. So a pass with a guess gets no certificate.
+   */
+  readonly guessed: readonly string[];
   /** Whether some messages seem to be Raft's, and are not read. A rule may be false only for that. */
   readonly lacksMessages: boolean;
   /** Whether the table may leave out something that the rules need. A pass then gets no certificate. */
@@ -36,6 +41,7 @@ export const NOTHING_RECOGNISED: Recognition = {
   notes: [],
   doubts: [],
   proposals: [],
+  guessed: [],
   lacksMessages: false,
   isUnsure: false,
   fieldNames: {},
@@ -78,12 +84,14 @@ class Table {
       this.#groups.map((group) => [group, read.includes(group.type) ? this.#rowOf(group) : null]),
     );
     const paths = read.flatMap(({ sources }) => [...sources]);
+    const misspelled = this.#misspelled();
     return {
       translations: this.#merged(rows),
       notes: [...this.#readingNote(rows), ...this.#unusedNote()],
       doubts: [
         ...new Set(plausible.flatMap((type) => this.#doubtText(type))),
         ...this.#entryDoubts(),
+        ...misspelled,
       ],
       proposals: [
         ...proposalsFor(plausible, (type) => guesses.doubtsOf(type)),
@@ -91,14 +99,53 @@ class Table {
           .flatMap((type) => guesses.possiblePreVote(type) ?? [])
           .map((it) => `preVote=${it}`),
       ],
+      guessed: [...new Set([...rows].flatMap(([group, row]) => this.#guessedIn(group, row)))],
       lacksMessages: unread.length > 0,
-      isUnsure: unread.length > 0 || read.some((type) => guesses.mayHideField(type)),
+      isUnsure: guesses.mayHideSomething || misspelled.length > 0,
       fieldNames: Object.fromEntries(
         paths.flatMap(([field, { text, path }]) =>
           text === path && path !== field ? [[field, path]] : [],
         ),
       ),
     };
+  }
+
+  /** The corrections that would state this row, and that the user has not given. */
+  #guessedIn({ type, format }: Group, row: Translation | null): readonly string[] {
+    if (row === null || type.kind === null) return [];
+    const { kind, name } = type;
+    const isKnown = this.#corrections.kinds.has(name) || familyOf(format) === familyOf(kind);
+    const fields = Object.entries(row.fields).flatMap(([field, text]) => {
+      const isOwn = !/[.!+]/.test(text) && isNameOf(kind, text, field);
+      if (isOwn || toldOf(this.#corrections, type, field) === text) return [];
+      return `${this.#isForAll(field, text) ? "" : `${name}:`}${field}=${text}`;
+    });
+    return [...(isKnown ? [] : [`${name}=${kind}`]), ...fields];
+  }
+
+  /** Whether a correction without a type would change the reading of no other type. */
+  #isForAll(field: string, text: string): boolean {
+    if (field.startsWith("entry.")) return true;
+    const having = this.#guesses.types.filter(
+      ({ kind }) => kind !== null && FIELDS_OF[kind].some((it) => it === field),
+    );
+    return having.length > 0 && having.every((it) => it.sources.get(field as Field)?.text === text);
+  }
+
+  /** The corrections that fit nothing, and would so make each reply a yes, or two entries equal. */
+  #misspelled(): readonly string[] {
+    const negated = this.#guesses.read.flatMap((type) =>
+      [...type.sources].flatMap(([field, { text, path }]) => {
+        const isAbsent = text.startsWith("!") && !type.paths.includes(path ?? "");
+        if (!isAbsent || type.unreadPaths.length === 0) return [];
+        const has = `but it has ${type.unreadPaths.join(", ")}`;
+        return `${type.name} never has ${path}, ${has}. Correct --read ${field}=${text}, or write ${field}=true.`;
+      }),
+    );
+    const absent = this.#commandPaths.filter((path) => !this.#isInEntries(path));
+    const isPartial = absent.length > 0 && absent.length < this.#commandPaths.length;
+    const ofEntries = `No entry has ${absent.join(" or ")}. Correct --read entry.command.`;
+    return [...negated, ...(isPartial ? [ofEntries] : [])];
   }
 
   #doubtText(type: LearnedType): readonly string[] {
@@ -114,7 +161,11 @@ class Table {
     }
     const unknown = type.unreadPaths.filter((path) => !isNameOf(type.kind as Kind, path));
     const has = unknown.length === 0 ? "" : `, and has the unknown ${unknown.join(", ")}`;
-    return [`${type.name} lacks ${lacking.join(", ")}${has}.`];
+    const open = this.#guesses.doubtsOf(type).filter(({ proposal }) => proposal === undefined);
+    const stated = open.map(({ field }) => `--read ${field}=${field}`).join(" ");
+    const needsWord = stated !== "" && type.isRequest && unknown.length > 0;
+    const remedy = needsWord ? ` If it only leaves out what is 0 or empty, add ${stated}.` : "";
+    return [`${type.name} lacks ${lacking.join(", ")}${has}.${remedy}`];
   }
 
   #entryDoubts(): readonly string[] {
@@ -154,8 +205,13 @@ class Table {
 
   #preVoteOf(type: LearnedType): Record<string, string> {
     if (!type.meaning.startsWith("RequestVote")) return {};
+    // Below a message in the format's own names, such a flag may be a setting of its sender.
+    const isOwn = this.#guesses.isKnown(type) && hasOwn(type, "term");
     const found = type.paths.find(
-      (path) => PRE_VOTE.test(lastName(path)) && plain(path) !== "prevote",
+      (path) =>
+        PRE_VOTE.test(lastName(path)) &&
+        plain(path) !== "prevote" &&
+        !(isOwn && path.includes(".")),
     );
     const preVote = toldOf(this.#corrections, type, "preVote") ?? found;
     return preVote === undefined || preVote === "false" ? {} : { preVote };

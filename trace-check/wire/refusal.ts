@@ -19,13 +19,13 @@ const quoted = (word: string) =>
 
 /** The doubts about names, and the command that may end them. Empty if there are none. */
 export function doubtLines({
-  names: { doubts, proposals },
+  names: { doubts, proposals, guessed },
   files,
   options,
 }: Retry): readonly string[] {
-  if (proposals.length === 0) return doubts;
+  if (proposals.length + guessed.length === 0) return doubts;
   const words = [
-    ...[...(options.read ?? []), ...proposals].flatMap((text) => ["--read", text]),
+    ...[...(options.read ?? []), ...guessed, ...proposals].flatMap((text) => ["--read", text]),
     ...(options.allow ?? []).flatMap((rule) => ["--allow", rule]),
     ...new Set(files),
   ];
@@ -45,7 +45,7 @@ export function withRemedies(
   // A field under another name needs no weaker check.
   const needsAllow = rules.length > 0 && proposals.length === 0 && !lacksMessages;
   const more = [
-    ...doubtLines(retry),
+    ...(proposals.length > 0 ? doubtLines(retry) : retry.names.doubts),
     ...(needsAllow ? [`If your design cannot show that, ${allow} gives a weaker verdict.`] : []),
   ];
   if (more.length === 0) return error;

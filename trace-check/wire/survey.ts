@@ -106,7 +106,12 @@ export class Survey {
     const value = (field: Field) => type.sources.get(field)?.read(logged);
     if ((learned.entries >= SAMPLE && !isNew) || listOf(value("entries")).length === 0) return;
     learned.entries++;
-    this.entries.learn(value("entries"), Number(value("prevLogTerm") ?? 0), Number(value("term")));
+    const terms = [Number(value("prevLogTerm") ?? 0), Number(value("term"))] as const;
+    this.entries.learn(value("entries"), ...terms);
+    if (!isNew) return;
+    // `learn` looks only at the last entries, and an earlier one may have more fields.
+    const forms = new Map(listOf(value("entries")).map((it) => [formOf(it), it]));
+    for (const entry of forms.values()) this.entries.learn([entry], ...terms);
   }
 
   #noteReply(exchange: Exchange, type: LearnedType): void {
@@ -160,9 +165,13 @@ function outlineOf(value: unknown, depth = 0): string {
   if (typeof value === "number") return "0";
   if (typeof value !== "object" || value === null) return String(value);
   if (depth > MAX_DEPTH) return "…";
-  if (Array.isArray(value))
-    return `[${[...new Set(value.slice(-8).map((it) => outlineOf(it, depth + 1)))]}]`;
+  if (Array.isArray(value)) return `[${[...new Set(value.map((it) => formOf(it, depth + 1)))]}]`;
   return `{${Object.entries(value).map(([key, it]) => `${key}:${outlineOf(it, depth + 1)}`)}}`;
+}
+
+/** The outline of an item of a list. It may be a tuple, whose length counts. */
+function formOf(item: unknown, depth = 0): string {
+  return `${Array.isArray(item) ? item.length : ""}${outlineOf(item, depth)}`;
 }
 
 function tagPathsOf(logged: Fields): readonly string[] {

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
 import type { Line } from "../damage/correct-runs.ts";
 import { filesOf, verdictOf } from "../handlers/lines.ts";
-import { type Rewrite, rewritten, verified } from "./rewrite.ts";
+import { confirmed, type Rewrite, rewritten, verified } from "./rewrite.ts";
 import { EMPTY, entry, Script } from "./script.ts";
 
 /** n1 commits two entries. In the unsafe twin, n2 refuses the second. */
@@ -97,20 +97,27 @@ test.each<[string, Rewrite, string[]?]>([
     renamed({ InstallSnapshotRequest: "Image", lastIncludedIndex: "upTo" }),
     ["Image=InstallSnapshotRequest", "lastIncludedIndex=upTo"],
   ],
-])("%s: the safe run is certified, and its twin fails", async (_, rewrite, read = []) => {
-  const lines = rewritten(run(true), rewrite);
-  const report = await checkTraces({ lines }, { read });
-  expect(report).toMatchObject({
-    malformed: [],
-    divergences: [],
-    uncertified: [],
-    certified: true,
-  });
-  expect(report.notes.join()).toContain("read with");
-  expect((await checkTraces(filesOf(lines), { read })).certified).toBe(true);
-  const twin = await checkTraces({ lines: rewritten(run(false), rewrite) }, { read });
-  expect(verdictOf(twin)).toBe("IsCommitted");
-});
+])(
+  "%s: the safe run is certified once its names are stated, and its twin fails",
+  async (_, rewrite, given = []) => {
+    const lines = rewritten(run(true), rewrite);
+    const guessing = await checkTraces({ lines }, { read: given });
+    expect([verdictOf(guessing), guessing.certified]).toEqual(["passes", given.length > 0]);
+    const read = await confirmed(lines, given);
+    const report = await checkTraces({ lines }, { read });
+    expect(report).toMatchObject({
+      malformed: [],
+      divergences: [],
+      uncertified: [],
+      certified: true,
+    });
+    expect(report.notes.join()).toContain("read with");
+    expect((await checkTraces(filesOf(lines), { read })).certified).toBe(true);
+    const twin = { lines: rewritten(run(false), rewrite) };
+    for (const each of [given, read])
+      expect(verdictOf(await checkTraces(twin, { read: each }))).toBe("IsCommitted");
+  },
+);
 
 test("a message that only sounds like one of Raft's accuses nobody", async () => {
   const script = new Script().elect(1, "2", 1).copy(1, "2", 1, EMPTY, [entry(1)]);
@@ -141,7 +148,9 @@ test("a type can be ignored, and a flag can mark a pre-vote", async () => {
   const lines = rewritten(script.lines, asPoll);
   expect(verdictOf(await checkTraces({ lines }))).toBe("VoteIsFree");
   for (const read of [["preVote=dry"], ["Poll=ignore", "Polled=ignore"]])
-    expect((await checkTraces({ lines }, { read })).certified).toBe(true);
+    expect((await checkTraces({ lines }, { read: await confirmed(lines, read) })).certified).toBe(
+      true,
+    );
 });
 
 test("only the header can give a name of the format another meaning in a certificate", async () => {

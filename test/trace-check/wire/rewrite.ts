@@ -1,4 +1,5 @@
 /** Changes the messages of a wire trace, or its certificate. */
+import { checkTraces } from "../../../src/check.ts";
 import { checkPaths, createCompiledEngine, verifyFiles } from "../../../trace-check/index.ts";
 import type { Line } from "../damage/correct-runs.ts";
 
@@ -8,6 +9,14 @@ export const rewritten = (lines: readonly Line[], rewrite: Rewrite): Line[] =>
   JSON.parse(JSON.stringify(lines), (key, it) =>
     /^(sent|received)$/.test(key) ? rewrite(it) : it,
   );
+
+/** These corrections, or those of the command that an uncertified pass proposes. */
+export async function confirmed(lines: readonly Line[], read: string[] = []): Promise<string[]> {
+  const { uncertified } = await checkTraces({ lines }, { read });
+  const command = uncertified[0]?.reason.split("run: lockstep check")[1];
+  if (command === undefined) return read;
+  return [...command.matchAll(/--read '?([^' ]+)/g)].map(([, text]) => text as string);
+}
 
 /** The kernel's verdict on other lines, with a changed copy of this trace's certificate. */
 export async function verified(
@@ -22,6 +31,7 @@ export async function verified(
   let certificate: Line[] = [];
   await checkPaths([sourceOf(lines)], {
     engine: createCompiledEngine(),
+    read: await confirmed(lines),
     onCertificate: (all) => {
       certificate = [...all].map((line) => JSON.parse(line));
     },

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
 import type { Line } from "../damage/correct-runs.ts";
 import { verdictOf } from "../handlers/lines.ts";
-import { type Rewrite, rewritten, verified } from "./rewrite.ts";
+import { confirmed, type Rewrite, rewritten, verified } from "./rewrite.ts";
 import { EMPTY, entry, Script } from "./script.ts";
 
 /** The broken rule, or else how the check ends. */
@@ -42,7 +42,8 @@ test("of two unknown replies to one request, the user must choose", async () => 
     );
   expect(await outcomeOf(lines(false))).toBe("uncertified");
   expect(await outcomeOf(lines(true))).toBe("refused");
-  expect(await outcomeOf(lines(false), ["Delivered=ignore"])).toBe("certified");
+  const read = await confirmed(lines(false), ["Delivered=ignore"]);
+  expect(await outcomeOf(lines(false), read)).toBe("certified");
   expect(await outcomeOf(lines(true), ["Delivered=ignore"])).toBe("IsCommitted");
 });
 
@@ -60,7 +61,8 @@ test("the reply to a request that is not read is not read either", async () => {
   const lines = rewritten(script.lines, ({ voteGranted, ...it }) =>
     voteGranted ? { ...it, type: "Nod", ok: true } : it,
   );
-  expect(await outcomeOf(lines)).toBe("certified");
+  expect(await outcomeOf(lines)).toBe("uncertified");
+  expect(await confirmed(lines)).not.toContainEqual(expect.stringContaining("VoteProbe"));
 });
 
 test("a nested field that is left out while it is 0 is read when it appears", async () => {
@@ -99,7 +101,8 @@ test("matchIndex and done are read beside the other nested fields", async () => 
   const chunk = elected().copy(1, "2", 1, EMPTY, [entry(1)]);
   const fields = { term: 1, lastIncludedIndex: 1, lastIncludedTerm: 1, done: false };
   chunk.accept(chunk.send(1, 3, { type: "InstallSnapshotRequest", ...fields })).ask(3, 2, 2);
-  expect(await outcomeOf(rewritten(chunk.lines, nested))).toBe("certified");
+  const lines = rewritten(chunk.lines, nested);
+  expect(await outcomeOf(lines, await confirmed(lines))).toBe("certified");
 });
 
 test("a follower that asks for a snapshot sends none", async () => {
@@ -142,6 +145,65 @@ test("nor does it get one if the messages have too many forms to recognise them"
   for (let count = 0; count <= 300; count++) script.send(1, 2, { type: "Ping", tag: `t${count}` });
   script.send(1, 2, { type: "AppendEntriesRequest", term: 1, LeaderCommitIndex: 1 });
   expect(await outcomeOf(script.lines)).toBe("uncertified");
+});
+
+/** n1 commits an entry that n2 has refused with these fields. */
+function refusedWith(fields: Line): readonly Line[] {
+  const script = elected();
+  script.receive(script.no(script.receive(script.append(1, 2, 1, EMPTY, [entry(1)]))));
+  return rewritten(script.commit(1, 1, [1, 1]).lines, ({ success, ...it }) =>
+    success === undefined ? it : { ...it, ...fields },
+  );
+}
+
+test.each([
+  { ok: true, error: "log too short" },
+  { ok: true, code: 409 },
+  { rejected: false, conflictIndex: 1 },
+  { rpc: { success: true }, result: { appended: false } },
+  { type: "Delivered", ok: true },
+])("no guess certifies a commit after the refusal %j", async (fields) => {
+  expect(await outcomeOf(refusedWith(fields))).toBe("uncertified");
+});
+
+test("a correction that fits nothing makes no reply a yes, and no two entries equal", async () => {
+  const lines = refusedWith({ type: "Done", failed: true });
+  expect(await outcomeOf(lines, [`Done=${ACK}`, "success=!faild"])).toBe("uncertified");
+  expect(await outcomeOf(lines, [`Done=${ACK}`, "success=!failed"])).toBe("IsCommitted");
+  const script = elected().copy(1, "2", 1, EMPTY, [{ term: 1, op: "set", value: 1 }]);
+  script.copy(1, "3", 1, EMPTY, [{ term: 1, op: "set", value: 2 }]);
+  expect(await outcomeOf(script.lines, ["entry.command=op,valeu"])).toBe("uncertified");
+});
+
+test("a longer tuple is compared, however many pairs follow it", async () => {
+  const entries = (value: string) => [[1, "set", value], ...Array(8).fill([1, "get"])];
+  const script = elected().copy(1, "2", 1, EMPTY, entries("a"));
+  expect(await outcomeOf(script.copy(1, "3", 1, EMPTY, entries("b")).lines)).toBe("LogMatching");
+});
+
+test("a setting inside a message of the format makes it no pre-vote", async () => {
+  const withSetting = (script: Script) =>
+    rewritten(script.lines, (it) => ({ ...it, options: { preVote: true } }));
+  expect(await outcomeOf(withSetting(elected().elect(3, "2", 1)))).toBe("VoteIsFree");
+  const script = elected().copy(1, "2", 1, EMPTY, [entry(1)]);
+  script.send(1, 2, { type: "Ping" });
+  expect(await outcomeOf(withSetting(script))).toBe("certified");
+});
+
+test.each([["1"], [[1, 1]]])("an unknown field with %j may be the commit", async (decided) => {
+  const script = elected();
+  script.append(1, 2, 1, EMPTY, [entry(1)], 1);
+  const lines = rewritten(script.lines, ({ leaderCommit, ...it }) =>
+    leaderCommit ? { ...it, decided } : it,
+  );
+  const { uncertified } = await checkTraces({ lines });
+  expect(uncertified[0]?.reason).toContain("--read leaderCommit=leaderCommit");
+});
+
+test("a reply that cannot be read may be a second vote", async () => {
+  const script = elected();
+  script.accept(script.ask(3, 2, 1), { type: "Nod", voteGranted: undefined, ok: 1 });
+  expect(await outcomeOf(rewritten(script.lines, (it) => it))).toBe("uncertified");
 });
 
 const ACK = "AppendEntriesResponse";
