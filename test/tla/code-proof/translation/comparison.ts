@@ -110,7 +110,8 @@ export class Comparison {
       );
       // Only a call has other arguments than the server that could have changed.
       const args = isStep || this.#args[0] === this.#server ? mark.args : [];
-      for (const [k, value] of args.slice(0, isStep ? undefined : 1).entries()) {
+      // The mark also has the defaults, which a real call leaves out.
+      for (const [k, value] of args.slice(0, isStep ? point.args.length : 1).entries()) {
         checks.push(...same(value, point.args[k], `${where}: argument ${k}`));
       }
       if (point.kind === "returns" && mark.result)
