@@ -217,7 +217,8 @@ describe("lockstep model", () => {
     [["model", "--size", "huge"], /--size huge is not known: use smoke or full or deep/],
     [["model", "--workers", "0"], /--workers 0: expected a whole number from 1 to/],
     [["model", "--engine", "tlx"], /--engine tlx is not known: use tlc or compiled/],
-    [["model", "Smoke", "--engine", "compiled", "--workers", "2"], /--workers needs TLC/],
+    [["model", "Smoke", "--engine", "compiled", "--distributed"], /--distributed needs TLC/],
+    [["model", "Smoke", "--memory", "100"], /--memory needs --engine compiled/],
     [
       ["model", "LivenessWithoutMajority", "--engine", "compiled"],
       /LivenessWithoutMajority is not run: a liveness property .*Use TLC: lockstep model LivenessWithoutMajority/,

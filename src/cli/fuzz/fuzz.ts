@@ -89,7 +89,7 @@ For an unchanged node of Maelstrom (docs/maelstrom.md); --allow, --require-certi
 --format and --report work here too:
 ${optionsHelp(MAELSTROM_OPTIONS)}
 
-For an unchanged solution of MIT's Raft lab (docs/labrpc.md); the options of --maelstrom work here too:
+For an unchanged solution of MIT's Raft lab (docs/labrpc.md); the options of --maelstrom work too:
 ${optionsHelp(LABRPC_OPTIONS)}
 
 Examples:
