@@ -42,6 +42,8 @@ describe("a log that grows", () => {
     await startCompacting();
     await executeMany(1500);
     await cluster.settle();
+    // A snapshot replaces its entries only after more have come. A slow server has just taken one.
+    await executeMany(200);
     for (const id of cluster.names) {
       await until(() => (isCompacted(id) ? true : null));
     }

@@ -7,6 +7,7 @@ import type { TraceToCheck } from "../reading/traces.ts";
 
 /**
  * How an event diverges from the spec.
+ *
  * - notEnabled: the spec does not allow the action
  * - mismatch: the spec allows the action, but gives it a different result
  * - violated: the step matches the spec, but violates a property

@@ -100,7 +100,8 @@ describe.skipIf(process.platform === "win32")("in a repository", () => {
   });
 
   test("a failed run of a node for Maelstrom is kept with the reports", async () => {
-    const maelstrom = `read line; echo '{"dest":"c0","body":{"type":"init_ok"}}'`;
+    const answer = '{"src":"\\1","dest":"c0","body":{"type":"init_ok","in_reply_to":1}}';
+    const maelstrom = String.raw`read line; echo "$line" | sed 's/.*"node_id":"\([^"]*\)".*/${answer}/'`;
     const job = new Job(repository, newRun());
     const result = await job.run({ ...fuzzes, with: { maelstrom } });
     expect(result.exitCode).toBe(1);
