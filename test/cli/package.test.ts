@@ -227,13 +227,13 @@ describe("the package, installed elsewhere", () => {
       expect(names).toContain(name);
     }
     for (const name of [".ci", ".github"]) expect(names).not.toContain(name);
-    // Linked pages and Java sources are at the same paths as in a clone.
+    // Linked pages, and sources in Java and Go, are at the same paths as in a clone.
     for (const name of ["test", "src"]) {
       // docs/findings.md links to the evidence against other libraries, which needs no Lockstep.
       const files = filesBelow(join(installed, name)).filter(
         (file) => !file.startsWith("peers/findings/"),
       );
-      expect(files.filter((file) => !/(README\.md|\.csv|\.java)$/.test(file))).toEqual([]);
+      expect(files.filter((file) => !/(README\.md|\.csv|\.java|host\.go)$/.test(file))).toEqual([]);
     }
   });
 
