@@ -25,6 +25,7 @@ export interface Tuning extends Capacity {
 
 export const TUNING: Tuning = {
   plainStates: 3000,
+  coarseMisses: 200,
   queries: 1 << 18,
   trees: 1 << 22,
   valueBytes: 1 << 27,

@@ -8,9 +8,11 @@ import type { Value } from "../../../src/tla/engine/values.ts";
 
 export const PLAIN: ExploreOptions = { tuning: { plainStates: Infinity } };
 export const CACHED: ExploreOptions = { tuning: { plainStates: 0 } };
+/** A small model would never leave the coarse trees otherwise. */
+export const FINE: ExploreOptions = { tuning: { plainStates: 0, coarseMisses: 0 } };
 /** The caches fill up again and again, and the values are numbered anew. */
 export const CRAMPED: ExploreOptions = {
-  tuning: { plainStates: 0, queries: 24, trees: 200, valueBytes: 0 },
+  tuning: { plainStates: 0, queries: 24, trees: 200, valueBytes: 0, coarseMisses: 2 },
 };
 
 /** All of a search's result, or its refusal, as plain data. */
@@ -45,6 +47,7 @@ export function unanswered(model: Model): { readonly plain: number; readonly exp
 export function exploreEachWay(model: Model): Exploration {
   const plain = outcomeOf(model, PLAIN);
   deepStrictEqual(outcomeOf(model, CACHED), plain);
+  deepStrictEqual(outcomeOf(model, FINE), plain);
   deepStrictEqual(outcomeOf(model, CRAMPED), plain);
   return explore(model, PLAIN);
 }

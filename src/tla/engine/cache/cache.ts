@@ -38,6 +38,7 @@ const NOTHING = -4;
 
 export class Cache {
   readonly replay: Replay;
+  readonly #coarseMisses: number;
   readonly #step: Step;
   readonly #now: Int32Array;
   readonly #after: Int32Array;
@@ -48,6 +49,7 @@ export class Cache {
   readonly #row: number[] = [];
 
   constructor(step: Step, numbering: Numbering, capacity: Capacity) {
+    this.#coarseMisses = capacity.coarseMisses;
     this.#step = step;
     this.#now = step.now;
     this.#after = step.after;
@@ -63,7 +65,7 @@ export class Cache {
   }
 
   site(code: SiteCode, isShared = false): Site {
-    const site = new Site(this.replay.sites.length, code, isShared);
+    const site = new Site(this.replay.sites.length, code, isShared, this.#coarseMisses);
     this.replay.sites.push(site);
     return site;
   }
@@ -98,7 +100,7 @@ export class Cache {
 
   /** Whether the caller is to run the site's code itself. */
   skips(site: Site): boolean {
-    if (site.isInline) return true;
+    if (site.isInline || (this.#recording.isCoarse && !site.isShared)) return true;
     // A caller that is being recorded needs the query: what the site reads would spoil its tree.
     if (site.pause === 0 || this.#recording.isOn || site.isShared) return false;
     site.pause--;
@@ -132,7 +134,8 @@ export class Cache {
 
   /** `variable[key]...[key]`. The rest of the variable does not count as read. */
   readPath(state: Int32Array, variable: number, keys: readonly Value[]): Value {
-    const query = this.#recording.isOn ? this.#pathQuery(state, variable, keys) : NONE;
+    const isFine = this.#recording.isOn && !this.#recording.isCoarse;
+    const query = isFine ? this.#pathQuery(state, variable, keys) : NONE;
     const number = query === NONE ? NONE : this.replay.valueOf(query);
     if (number !== NONE) {
       this.#recording.test(query, number);

@@ -10,6 +10,8 @@ const RECENT_TESTS = 24;
 export class Recording {
   /** Whether the innermost site is being recorded. If not, nothing is added. */
   isOn = false;
+  /** Whether it is being recorded as a coarse one: see site.ts. */
+  isCoarse = false;
   readonly words: number[] = [];
   /** How much of `words` is used. */
   end = 0;

@@ -18,11 +18,13 @@ const { LAST_DOMAIN, LAST_POSITION, LAST_WHOLE, READS, ROOT, SITE_NUMBER, TIME, 
 const { ASSIGN, ASSIGN_BY_QUERY, EMIT, END, KEEP, PART, RESULT, START, UNASSIGN, UNKNOWN } = Tree;
 const { CHANGE, CHANGE_BY_QUERY, branch, kindOf, variableOf } = Tree;
 
-/** How much a cache may hold before it starts again. */
+/** How much a cache may hold before it starts again, or changes its form. */
 export interface Capacity {
   readonly queries: number;
   /** In words of 32 bits. */
   readonly trees: number;
+  /** How many misses a site may have before it stops being coarse: see site.ts. */
+  readonly coarseMisses: number;
 }
 
 /** The clock has 31 bits, and is set back between two states after this time. */
@@ -245,11 +247,12 @@ export class Replay {
     const operands = new Array<never>(queries.operandCount(query));
     for (let i = 0; i < operands.length; i++)
       operands[i] = this.#operandOf(queries.operand(query, i)) as never;
-    const { isOn: wasOn, end: from, testsFrom } = recording;
+    const { isOn: wasOn, isCoarse: wasCoarse, end: from, testsFrom } = recording;
     recording.testsFrom = from;
     const isRecorded = site.pause === 0;
     if (!isRecorded) site.pause--;
     recording.isOn = isRecorded;
+    recording.isCoarse = isRecorded && site.isCoarse && last === RESULT;
     try {
       const result = site.code(...operands);
       const value = result === undefined ? NONE : this.#numbering.numberOf(result);
@@ -268,6 +271,7 @@ export class Replay {
       throw error;
     } finally {
       recording.isOn = wasOn;
+      recording.isCoarse = wasCoarse;
       recording.end = from;
       recording.testsFrom = testsFrom;
     }
