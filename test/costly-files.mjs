@@ -83,6 +83,7 @@ export const COSTLY = [
       "server/host/batches",
       "server/host/handover",
       "server/host/packed-entries",
+      "server/snapshot-marks",
       "server/host/turns",
       "server/hung-machine",
       "server/job-queue",
@@ -179,6 +180,7 @@ export const COSTLY = [
       "tla/engine/explore",
       "tla/engine/helpers",
       "tla/engine/models",
+      "tla/engine/refusals",
       "tla/engine/verdicts",
       "tla/engine/watch",
     ],
@@ -216,10 +218,10 @@ export const COSTLY = [
   },
   {
     kind: "traces by handler, and their forms",
-    stays: "trace-check/handlers/samples",
+    stays: "trace-check/handlers/mapping",
     moved: [
       "trace-check/handlers/allow",
-      "trace-check/handlers/mapping",
+      "trace-check/handlers/samples",
       "trace-check/layout/forms",
       "trace-check/layout/layout",
       "trace-check/layout/undecided",
@@ -237,6 +239,7 @@ export const COSTLY = [
     stays: "trace-check/merge",
     moved: [
       "trace-check/batch",
+      "trace-check/command",
       "trace-check/examples",
       "trace-check/many-headers",
       "trace-check/streaming",
