@@ -5,7 +5,7 @@ import { built } from "./test/built.ts";
 
 /** The files that take longest, which begin first: one that begins last is waited for alone. */
 const LONGEST = [
-  "tla/prover/on-record",
+  "prove/prover/on-record",
   "teach/explorer/page",
   "fuzz/cluster/processes",
   "trace-check/damage/left-out",

@@ -19,7 +19,7 @@
 (*             Empty.  A command with a serial number names its client.    *)
 (*   answered  a set of [id, index, isRefused]                             *)
 (*                                                                         *)
-(* trace-check/outcome checks the same line by line.  Where a real trace   *)
+(* trace-check/violations/invariants checks the same line by line.  Where a real trace   *)
 (* leaves a field out, it fails only if no value of that field fits.       *)
 (***************************************************************************)
 EXTENDS Naturals, Sequences, FiniteSets

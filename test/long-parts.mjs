@@ -31,15 +31,15 @@ function cut(name, file, patterns) {
 
 /** @type {readonly Part[]} */
 export const PARTS = [
-  ...cut("proofs", "tla/prover/proofs", [
+  ...cut("proofs", "prove/prover/proofs", [
     /(RaftComplete|SafeRaft) is proved/,
     /cvc5 confirms SafeRaft/,
     /cvc5 confirms/,
     /in WebAssembly/,
   ]),
-  { name: "prover-rules", paths: ["tla/prover/safe-raft-rules", "tla/prover/forgotten-rules"] },
-  { name: "prover", paths: ["tla/prover/"] },
-  { name: "code-proof", paths: ["tla/code-proof/"] },
+  { name: "prover-rules", paths: ["prove/prover/safe-raft-rules", "prove/prover/forgotten-rules"] },
+  { name: "prover", paths: ["prove/prover/"] },
+  { name: "code-proof", paths: ["prove/code-proof/"] },
   ...cut("random-models", "tla/compiler/random-models", [/from seed [5-9]\d{3}\b/]),
   { name: "model-check", paths: ["tla/model-check/", "spec/"] },
   { name: "engine", paths: ["tla/engine/"] },

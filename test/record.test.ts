@@ -10,7 +10,7 @@ const folder = mkdtempSync(join(tmpdir(), "lockstep-record-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const file = join(folder, "some.test.ts");
-const prover = relative(folder, join(import.meta.dirname, "../src/tla/prover/prove.ts"));
+const prover = relative(folder, join(import.meta.dirname, "../src/prove/prover/prove.ts"));
 writeFileSync(file, `import { prove } from "${prover.replaceAll("\\", "/")}";`);
 
 describe("a record", () => {

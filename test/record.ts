@@ -11,7 +11,7 @@ import { isLong } from "./nightly.ts";
 
 const ROOT = resolve(import.meta.dirname, "..");
 const IMPORT = /\b(?:from |import\()"(\.[^"]+\.ts)"/g;
-const OF_TLA = /^(src|test)[\\/]tla[\\/]/;
+const OF_TLA = /^(src|test)[\\/](tla|prove)[\\/]/;
 
 /** Digests by key. New ones are written after the tests of the file, to be committed. */
 export function fileOfDigests(file: string): Map<string, string> {
@@ -31,7 +31,7 @@ export function fileOfDigests(file: string): Map<string, string> {
  * its pass is recorded beside the file. The long run ignores the record.
  *
  * These inputs always count: the version of TLC, the file of the test, and all that it imports from
- * `src/tla` and `test/tla`. The test names the others, as values that JSON can hold.
+ * the folders `tla` and `prove`. The test names the others, as values that JSON can hold.
  */
 export function recordBeside(testFile: string): (...inputs: readonly unknown[]) => boolean {
   const digests = fileOfDigests(testFile.replace(/\.test\.ts$/, ".on-record.json"));
@@ -57,7 +57,7 @@ export function textsIn(folder: string, ending: string): readonly string[] {
   return names.sort().map((name) => textOf(join(ROOT, folder, name)));
 }
 
-/** The text of a test, and of all that it imports from the folders `tla`. */
+/** The text of a test, and of all that it imports from the folders `tla` and `prove`. */
 export function textsWithImports(testFile: string): readonly string[] {
   const texts = new Map([[testFile, textOf(testFile)]]);
   // An imported file joins the map, and the loop reaches it too.

@@ -4,24 +4,24 @@
  * modules that need Node.
  */
 
-export { type Explanation, explain } from "./explaining/explain.ts";
-export { MEANINGS, type Words } from "./explaining/meanings.ts";
-export { wrapped } from "./explaining/text.ts";
-export { HandlerJudge, type LineFailure } from "./handler-judge.ts";
-export type { Call } from "./handlers/call.ts";
-export { HarmJudge } from "./harm-judge.ts";
-export type { Divergence, Value } from "./judging/engine.ts";
-export { Events } from "./judging/events.ts";
-export { Names, NIL } from "./judging/names.ts";
-export { plainRows, plainValue } from "./judging/plain-values.ts";
-export { divergenceOf } from "./judging/verdict.ts";
-export { type Operators, TraceWalk } from "./judging/walk.ts";
+export { HandlerJudge, type LineFailure } from "./handler-checker.ts";
+export { HarmJudge } from "./harm-checker.ts";
+export { parseJson } from "./read/files/json.ts";
+export { hasTraceExtension, isTraceInFolder } from "./read/files/recognize.ts";
+export { incompleteGzipNotice, isGzip, refuseGzip, type Source } from "./read/files/source.ts";
+export { type MalformedTrace, malformedBy, type TraceToCheck } from "./read/files/traces.ts";
+export type { Call } from "./read/handlers/call.ts";
+export { Events } from "./read/steps/events.ts";
+export { Names, NIL } from "./read/steps/names.ts";
 export { loadReadableSteps } from "./readable-steps.ts";
-export { parseJson } from "./reading/json.ts";
-export { hasTraceExtension, isTraceInFolder } from "./reading/recognize.ts";
-export { incompleteGzipNotice, isGzip, refuseGzip, type Source } from "./reading/source.ts";
-export { type MalformedTrace, malformedBy, type TraceToCheck } from "./reading/traces.ts";
-export type { ShownEntry } from "./reporting/html-tables.ts";
-export { changeLog, type Recording } from "./reporting/recording.ts";
-export { reportSections } from "./reporting/sections.ts";
-export type { Difference } from "./safety/notes.ts";
+export { type Explanation, explain } from "./report/explain/explain.ts";
+export { MEANINGS, type Words } from "./report/explain/meanings.ts";
+export { wrapped } from "./report/explain/text.ts";
+export type { ShownEntry } from "./report/formats/html-tables.ts";
+export { changeLog, type Recording } from "./report/formats/recording.ts";
+export { reportSections } from "./report/formats/sections.ts";
+export type { Difference } from "./search/safe-raft/notes.ts";
+export type { Divergence, Value } from "./search/steps/engine.ts";
+export { plainRows, plainValue } from "./search/steps/plain-values.ts";
+export { divergenceOf } from "./search/steps/verdict.ts";
+export { type Operators, TraceWalk } from "./search/steps/walk.ts";

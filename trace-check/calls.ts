@@ -1,19 +1,19 @@
 /** Judges a trace by handler, or a trace of etcd's raft, while its lines are read. */
 import { requireHeap } from "../src/support/heap.ts";
-import { failsBySlip, goesBack, SLIP_REMEDY } from "./call-judge/initial-slip.ts";
-import { CallJudge, type JudgeOptions } from "./call-judge/judge.ts";
-import { notesAtEnd } from "./call-judge/summary.ts";
-import { decodeEtcd } from "./etcd-raft/read.ts";
-import { diagnosisOf } from "./explaining/calls/diagnosis.ts";
-import { type Call, type HandlerHeader, readHandlerHeader } from "./handlers/call.ts";
-import { executionName } from "./handlers/groups.ts";
-import type { Indexing } from "./handlers/indexing.ts";
-import { CallReader } from "./handlers/read-call.ts";
-import { mergeStreams } from "./reading/causal-order.ts";
-import { requireSame } from "./reading/merge.ts";
-import type { ParsedLine, Section } from "./reading/sections.ts";
-import { atLine, refuse } from "./reading/traces.ts";
-import { MAX_INITIAL_INDEX } from "./safety/start.ts";
+import { decodeEtcd } from "./read/etcd-raft/read.ts";
+import { mergeStreams } from "./read/files/causal-order.ts";
+import { requireSame } from "./read/files/merge.ts";
+import type { ParsedLine, Section } from "./read/files/sections.ts";
+import { atLine, refuse } from "./read/files/traces.ts";
+import { type Call, type HandlerHeader, readHandlerHeader } from "./read/handlers/call.ts";
+import { executionName } from "./read/handlers/groups.ts";
+import type { Indexing } from "./read/handlers/indexing.ts";
+import { CallReader } from "./read/handlers/read-call.ts";
+import { diagnosisOf } from "./report/explain/calls/diagnosis.ts";
+import { CallJudge, type JudgeOptions } from "./search/calls/checker.ts";
+import { failsBySlip, goesBack, SLIP_REMEDY } from "./search/calls/initial-slip.ts";
+import { notesAtEnd } from "./search/calls/summary.ts";
+import { MAX_INITIAL_INDEX } from "./search/safe-raft/start.ts";
 
 /** The headers of one execution must agree on these fields. */
 const SHARED_OPTIONS = [

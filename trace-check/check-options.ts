@@ -1,11 +1,12 @@
 /** What a caller gives to `checkPaths`, and what it is told about each trace. */
-import type { CallJudge } from "./call-judge/judge.ts";
+
 import type { CertifiedPart } from "./certifying.ts";
 import type { JudgingOptions } from "./executions.ts";
-import type { Explanation } from "./explaining/explain.ts";
-import type { Words } from "./explaining/meanings.ts";
-import type { Engine, Verdict } from "./judging/engine.ts";
-import type { LoadedTrace } from "./reading/traces.ts";
+import type { LoadedTrace } from "./read/files/traces.ts";
+import type { Explanation } from "./report/explain/explain.ts";
+import type { Words } from "./report/explain/meanings.ts";
+import type { CallJudge } from "./search/calls/checker.ts";
+import type { Engine, Verdict } from "./search/steps/engine.ts";
 
 export interface CheckOptions extends JudgingOptions {
   readonly engine: Engine;

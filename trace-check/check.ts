@@ -5,8 +5,6 @@
 import { EnvironmentError } from "../src/support/environment-error.ts";
 import { HeapFullError } from "../src/support/heap.ts";
 import { TraceFormatError } from "../src/trace/error.ts";
-import type { CallJudge } from "./call-judge/judge.ts";
-import { countsOf, runOf } from "./call-judge/summary.ts";
 import { judgeCalls } from "./calls.ts";
 import {
   type CertifiedPart,
@@ -17,28 +15,30 @@ import {
 import type { CheckOptions, Judged } from "./check-options.ts";
 import { judgeExactSteps } from "./exact-steps.ts";
 import { executionKey, formatOf, groupSectionsOf, validSteps } from "./executions.ts";
-import { asEvents } from "./explaining/calls/as-events.ts";
-import { diagnosisOf } from "./explaining/calls/diagnosis.ts";
-import { explainCall } from "./explaining/calls/explain-call.ts";
-import { explain } from "./explaining/explain.ts";
-import { rulesIn, type Words } from "./explaining/meanings.ts";
-import { readWords } from "./explaining/words.ts";
-import { groupOf } from "./handlers/groups.ts";
-import { emptyRuleCounts } from "./judging/coverage.ts";
-import { EngineError, type Verdict } from "./judging/engine.ts";
-import { decodeEvent } from "./judging/event-records.ts";
-import { Names } from "./judging/names.ts";
-import { judge } from "./judging/watch.ts";
-import { rereadable } from "./reading/bytes.ts";
-import { listTraces } from "./reading/list.ts";
-import type { Section } from "./reading/sections.ts";
-import type { Source } from "./reading/source.ts";
-import { malformedBy } from "./reading/traces.ts";
-import { type CheckResult, Tally } from "./reporting/result.ts";
+import { rereadable } from "./read/files/bytes.ts";
+import { listTraces } from "./read/files/list.ts";
+import type { Section } from "./read/files/sections.ts";
+import type { Source } from "./read/files/source.ts";
+import { malformedBy } from "./read/files/traces.ts";
+import { groupOf } from "./read/handlers/groups.ts";
+import { decodeEvent } from "./read/steps/event-records.ts";
+import { Names } from "./read/steps/names.ts";
+import { asEvents } from "./report/explain/calls/as-events.ts";
+import { diagnosisOf } from "./report/explain/calls/diagnosis.ts";
+import { explainCall } from "./report/explain/calls/explain-call.ts";
+import { explain } from "./report/explain/explain.ts";
+import { rulesIn, type Words } from "./report/explain/meanings.ts";
+import { readWords } from "./report/explain/words.ts";
+import { type CheckResult, Tally } from "./report/formats/result.ts";
+import type { CallJudge } from "./search/calls/checker.ts";
+import { countsOf, runOf } from "./search/calls/summary.ts";
+import { emptyRuleCounts } from "./search/steps/coverage.ts";
+import { EngineError, type Verdict } from "./search/steps/engine.ts";
+import { judge } from "./search/steps/watch.ts";
 import { stepCounter } from "./step-counter.ts";
 import { faultsOf, type LoadedSteps, loadSteps } from "./steps.ts";
 import { inThreads } from "./threads.ts";
-import { judgeIfStateless, judgeWire, type WireResult } from "./wire/check.ts";
+import { judgeIfStateless, judgeWire, type WireResult } from "./wire.ts";
 
 /**
  * What one trace adds to the result. `judged` is there if it diverges, or if its events are needed.

@@ -1,16 +1,16 @@
 /** The fast way for a trace of steps. It can only pass a trace: `steps.ts` gives any other verdict. */
 import { FormatError, TraceFormatError } from "../src/trace/error.ts";
-import { EngineError } from "./judging/engine.ts";
-import type { DecodedEvent } from "./judging/event-records.ts";
-import { Names } from "./judging/names.ts";
-import { Receipts } from "./judging/receipts.ts";
-import { Watch } from "./judging/watch.ts";
-import { mergeStreams } from "./reading/causal-order.ts";
-import { executionOf, isOfExecution } from "./reading/merge.ts";
-import type { Section } from "./reading/sections.ts";
-import type { Source } from "./reading/source.ts";
-import { HEADER_LINE, WHOLE_FILE } from "./reading/traces.ts";
-import { ExactFile, NotExact } from "./scanning/exact-file.ts";
+import { mergeStreams } from "./read/files/causal-order.ts";
+import { executionOf, isOfExecution } from "./read/files/merge.ts";
+import type { Section } from "./read/files/sections.ts";
+import type { Source } from "./read/files/source.ts";
+import { HEADER_LINE, WHOLE_FILE } from "./read/files/traces.ts";
+import { ExactFile, NotExact } from "./read/scanner/exact-file.ts";
+import type { DecodedEvent } from "./read/steps/event-records.ts";
+import { Names } from "./read/steps/names.ts";
+import { Receipts } from "./read/steps/receipts.ts";
+import { EngineError } from "./search/steps/engine.ts";
+import { Watch } from "./search/steps/watch.ts";
 import { stepCounter } from "./step-counter.ts";
 
 interface ExactOptions {

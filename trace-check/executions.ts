@@ -1,18 +1,18 @@
 /** The header of a section decides which decoder reads it, and which execution it belongs to. */
 
-import { countsOf } from "./call-judge/summary.ts";
 import { certifyMessages, judgeAndCertifyCalls } from "./certifying.ts";
 import { judgeExactExecution, judgeExactSteps } from "./exact-steps.ts";
-import { isHandlerHeader } from "./handlers/call.ts";
-import { groupOf, splitByGroup } from "./handlers/groups.ts";
-import { fieldNamed } from "./lenient-decoding/spelling.ts";
-import { fieldsOf } from "./reading/fields.ts";
-import { firstValueOf, type Section, sectionsOf } from "./reading/sections.ts";
-import type { Source } from "./reading/source.ts";
-import { refuse } from "./reading/traces.ts";
+import { fieldsOf } from "./read/files/fields.ts";
+import { firstValueOf, type Section, sectionsOf } from "./read/files/sections.ts";
+import type { Source } from "./read/files/source.ts";
+import { refuse } from "./read/files/traces.ts";
+import { isHandlerHeader } from "./read/handlers/call.ts";
+import { groupOf, splitByGroup } from "./read/handlers/groups.ts";
+import { fieldNamed } from "./read/lenient/spelling.ts";
+import { isWireHeader } from "./read/wire/format.ts";
+import { countsOf } from "./search/calls/summary.ts";
 import { judgeSteps } from "./steps.ts";
-import { judgeWire } from "./wire/check.ts";
-import { isWireHeader } from "./wire/format.ts";
+import { judgeWire } from "./wire.ts";
 
 /** How traces are read and judged. */
 export interface JudgingOptions {

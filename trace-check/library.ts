@@ -1,16 +1,16 @@
 /** `lockstep-raft/check`: the check of traces as a function, for tests that start no process. */
 
-import { requireAllowable } from "./call-judge/allowable.ts";
 import { checkPaths } from "./check.ts";
-import { readWords } from "./explaining/words.ts";
-import { createFileEngine } from "./judging/watch.ts";
-import { parseCorrections } from "./names/corrections.ts";
-import { parseJson } from "./reading/json.ts";
-import type { Source } from "./reading/source.ts";
-import { requireCertificate as withRequiredCertificate } from "./reporting/result.ts";
-import { type CheckReport, jsonReport } from "./reporting/text.ts";
-import { createTlcEngine } from "./tlc/engine.ts";
-import { locateTlcInstallation } from "./tlc/installation.ts";
+import { parseJson } from "./read/files/json.ts";
+import type { Source } from "./read/files/source.ts";
+import { parseCorrections } from "./read/names/corrections.ts";
+import { readWords } from "./report/explain/words.ts";
+import { requireCertificate as withRequiredCertificate } from "./report/formats/result.ts";
+import { type CheckReport, jsonReport } from "./report/formats/text.ts";
+import { requireAllowable } from "./search/calls/allowable.ts";
+import { createFileEngine } from "./search/steps/watch.ts";
+import { createTlcEngine } from "./search/tlc/engine.ts";
+import { locateTlcInstallation } from "./search/tlc/installation.ts";
 
 /** The check runs in the caller's thread, and starts no worker. */
 const THREADS = 1;

@@ -2,11 +2,16 @@
 import { TraceFormatError } from "../src/trace/error.ts";
 import type { TraceEvent } from "../src/trace/format.ts";
 import { executionKey, groupSectionsOf, hasCalls } from "./executions.ts";
-import { judge } from "./judging/watch.ts";
-import { isOfExecution, senderOf } from "./reading/merge.ts";
-import type { Section } from "./reading/sections.ts";
-import type { Source } from "./reading/source.ts";
-import { type MalformedTrace, malformedBy, refuse, type TraceToCheck } from "./reading/traces.ts";
+import { isOfExecution, senderOf } from "./read/files/merge.ts";
+import type { Section } from "./read/files/sections.ts";
+import type { Source } from "./read/files/source.ts";
+import {
+  type MalformedTrace,
+  malformedBy,
+  refuse,
+  type TraceToCheck,
+} from "./read/files/traces.ts";
+import { judge } from "./search/steps/watch.ts";
 import { faultsOf, loadSteps } from "./steps.ts";
 
 /** What could be read of some files. */

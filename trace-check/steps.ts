@@ -1,16 +1,16 @@
 /** Reads the events of a trace of steps, and judges them while they are read. */
 import type { TraceEvent } from "../src/trace/format.ts";
 import { isSeveralSteps } from "../src/trace/lint-steps.ts";
-import { Receipts } from "./judging/receipts.ts";
-import { judge, Watch } from "./judging/watch.ts";
-import { References } from "./lenient-decoding/references.ts";
-import { mistakeAt, splitSteps } from "./lenient-decoding/split-steps.ts";
-import { StepReader } from "./lenient-decoding/steps.ts";
-import type { UnreadValues } from "./lenient-decoding/unread-values.ts";
-import { mergeStreams } from "./reading/causal-order.ts";
-import { executionOf, isOfExecution, refuseEmpty, type StepLine } from "./reading/merge.ts";
-import type { Section } from "./reading/sections.ts";
-import type { FileLocation, LoadedTrace } from "./reading/traces.ts";
+import { mergeStreams } from "./read/files/causal-order.ts";
+import { executionOf, isOfExecution, refuseEmpty, type StepLine } from "./read/files/merge.ts";
+import type { Section } from "./read/files/sections.ts";
+import type { FileLocation, LoadedTrace } from "./read/files/traces.ts";
+import { References } from "./read/lenient/references.ts";
+import { mistakeAt, splitSteps } from "./read/lenient/split-steps.ts";
+import { StepReader } from "./read/lenient/steps.ts";
+import type { UnreadValues } from "./read/lenient/unread-values.ts";
+import { Receipts } from "./read/steps/receipts.ts";
+import { judge, Watch } from "./search/steps/watch.ts";
 import { stepCounter } from "./step-counter.ts";
 
 /** Decodes the headers of an execution. @throws TraceFormatError */

@@ -1,15 +1,15 @@
 /** Runs the kernel alone, on traces and a file of certificates. No rule and no search takes part. */
 import { errorText } from "../src/support/unknown.ts";
-import type { Engine } from "./judging/engine.ts";
 import type { Certificate } from "./kernel/certificate.ts";
 import { type Execution, executionsOf, type Section, sectionsOf } from "./kernel/files.ts";
 import type { Verdict } from "./kernel/verdict.ts";
 import { verify } from "./kernel/verify.ts";
-import { storedBytes } from "./reading/bytes.ts";
-import type { Source } from "./reading/source.ts";
-import { refuse, WHOLE_FILE } from "./reading/traces.ts";
+import { storedBytes } from "./read/files/bytes.ts";
+import type { Source } from "./read/files/source.ts";
+import { refuse, WHOLE_FILE } from "./read/files/traces.ts";
 import { readCertificates } from "./search/certificate-file.ts";
-import { KernelRun } from "./tlc/kernel-run.ts";
+import type { Engine } from "./search/steps/engine.ts";
+import { KernelRun } from "./search/tlc/kernel-run.ts";
 
 /** The kernel's verdict on one execution. */
 export type Verified = Verdict & { readonly trace: string };

@@ -2,21 +2,21 @@
 import { existsSync, readdirSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
-import { packageFolder } from "../support/environment.ts";
-import { EnvironmentError } from "../support/environment-error.ts";
-import { statsOf } from "../support/folders.ts";
 import {
   HOST_CALLS,
   HOST_CONTRACT,
   HOST_REQUIRES,
   TRUSTED,
   theoremAbout,
-} from "../tla/code-proof/host-contract.ts";
-import { HOST_QUERIES } from "../tla/code-proof/host-queries.ts";
-import type { CodeOptions, CodeResult, FunctionResult } from "../tla/code-proof/prove-code.ts";
-import type { Explanation } from "../tla/code-replay/counterexample.ts";
+} from "../prove/code-proof/host-contract.ts";
+import { HOST_QUERIES } from "../prove/code-proof/host-queries.ts";
+import type { CodeOptions, CodeResult, FunctionResult } from "../prove/code-proof/prove-code.ts";
+import type { Explanation } from "../prove/code-replay/counterexample.ts";
+import { readProof } from "../prove/prover/modules.ts";
+import { packageFolder } from "../support/environment.ts";
+import { EnvironmentError } from "../support/environment-error.ts";
+import { statsOf } from "../support/folders.ts";
 import type { ModelChecker } from "../tla/model-check/check-model.ts";
-import { readProof } from "../tla/prover/modules.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode } from "./command.ts";
 import { mark, styled } from "./io.ts";
 import { counted, duration, markedTable, progressReporter } from "./progress.ts";
@@ -83,9 +83,9 @@ export async function runCodeProof(
   // These modules are imported only now, because they need ts-morph, which only a clone has.
   const [tree, { proveCode }, records, { readSources }] = await Promise.all([
     readProof(join(packageFolder(), "spec", "proofs", "CodeLemmas.tla"), sany),
-    import("../tla/code-proof/prove-code.ts"),
-    import("../tla/code-proof/record.ts"),
-    import("../tla/code-proof/source.ts"),
+    import("../prove/code-proof/prove-code.ts"),
+    import("../prove/code-proof/record.ts"),
+    import("../prove/code-proof/source.ts"),
   ]);
   const sources = readSources(core);
   const inputs = record ? records.inputsOf(sources) : undefined;
@@ -105,7 +105,7 @@ export async function runCodeProof(
   const explanations: Record<string, Explanation> = {};
   const lost = result.functions.filter((each) => each.lost.length > 0);
   if (lost.length > 0) {
-    const { explainerOf } = await import("../tla/code-replay/counterexample.ts");
+    const { explainerOf } = await import("../prove/code-replay/counterexample.ts");
     const explain = explainerOf(sources, tree, run.seed ?? 0);
     for (const each of lost) {
       report(() => `${CODE}: a state for ${each.name}`);
@@ -194,7 +194,7 @@ export function codeFailures(
   );
   const dead = (proof.deadBranches ?? []).map(
     ({ name, what, place }) =>
-      `${styled(io, "red", "NOT PROVED")}  ${name}: no proof reaches the branch "${what}" (${place}). Remove it, or list it with its reason in src/tla/code-proof/dead-branches.ts.`,
+      `${styled(io, "red", "NOT PROVED")}  ${name}: no proof reaches the branch "${what}" (${place}). Remove it, or list it with its reason in src/prove/code-proof/dead-branches.ts.`,
   );
   return [...lines, ...missed, ...dead];
 }
@@ -247,7 +247,7 @@ export function codeReport(proof: CodeProof, flags: string, io: CommandIo): stri
     wrapped("  ", Object.keys(HOST_CALLS).join(", ")),
     "The @requires of rule 2, with names from spec/proofs/Code.tla:",
     ...HOST_REQUIRES.map((each) => wrapped("  - ", each)),
-    "The queries of rule 2, with their contracts in src/tla/code-proof/host-queries.ts:",
+    "The queries of rule 2, with their contracts in src/prove/code-proof/host-queries.ts:",
     wrapped("  ", Object.keys(HOST_QUERIES).join(", ")),
     "It trusts:",
     ...TRUSTED.map((each) => wrapped("  - ", each)),

@@ -1,5 +1,5 @@
 /** The state in which a function of the core is wrong, for the report of `lockstep prove Code`. */
-import type { Counterexample, Explanation } from "../tla/code-replay/counterexample.ts";
+import type { Counterexample, Explanation } from "../prove/code-replay/counterexample.ts";
 import { table } from "./progress.ts";
 
 const indented = (lines: readonly string[]) => lines.map((line) => `  ${line}`);

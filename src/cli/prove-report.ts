@@ -1,8 +1,8 @@
 /** What `lockstep prove` prints. */
-import { claimOf } from "../tla/prover/kinds.ts";
-import type { Source } from "../tla/prover/modules.ts";
-import type { ProofResult } from "../tla/prover/prove.ts";
-import type { Quotation, Statement } from "../tla/prover/statement.ts";
+import { claimOf } from "../prove/prover/kinds.ts";
+import type { Source } from "../prove/prover/modules.ts";
+import type { ProofResult } from "../prove/prover/prove.ts";
+import type { Quotation, Statement } from "../prove/prover/statement.ts";
 import type { CommandIo } from "./command.ts";
 import { mark, styled } from "./io.ts";
 import { counted, duration, markedTable, withCommas } from "./progress.ts";

@@ -1,7 +1,8 @@
 /** Chooses the z3 of a command: a native one, or else the one in WebAssembly. */
+
+import { locateZ3, type Z3Command } from "../prove/prover/solver.ts";
 import type { Environment } from "../support/environment.ts";
 import { EnvironmentError } from "../support/environment-error.ts";
-import { locateZ3, type Z3Command } from "../tla/prover/solver.ts";
 import { locateNativeZ3 } from "../tla/setup/z3.ts";
 
 /**

@@ -32,7 +32,7 @@ const PACKED = {
   "dist/src/tla/parser": /\.wasm\.gz$/,
   "src/fuzz/labrpc": /\.go$/,
   "src/tla/setup": /\.java$/,
-  "trace-check/tlc": /\.java$/,
+  "trace-check/search/tlc": /\.java$/,
   "dist/src/teach/explorer": /^page\.html$/,
   loggers: /./,
   adapters: /./,

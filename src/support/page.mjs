@@ -230,7 +230,7 @@ function modulesOfPage() {
       }));
       // The page shares the checker's decoder. Only the access to bytes differs.
       build.onResolve({ filter: /^node:(buffer|fs)$|\/heap\.ts$/ }, () => ({ path: WITHOUT_NODE }));
-      const bytesOfNode = join(ROOT, "trace-check", "reading", "bytes.ts");
+      const bytesOfNode = join(ROOT, "trace-check", "read", "files", "bytes.ts");
       build.onResolve({ filter: /\/bytes\.ts$/ }, ({ resolveDir, path }) =>
         join(resolveDir, path) === bytesOfNode ? { path: BYTES_IN_BROWSER } : null,
       );

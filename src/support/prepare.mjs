@@ -36,7 +36,7 @@ const OTHER_SOURCES = [
   "docs/book",
   "src/support",
   "src/tla/setup",
-  "trace-check/tlc",
+  "trace-check/search/tlc",
   "spec",
   "loggers",
   "adapters",

@@ -49,14 +49,16 @@ test("each folder of the trace checker has a layer, and a row in its README", ()
 
 test("only takeSteps runs the phases of a call, and no phase runs another", () => {
   const importers = filesUnder("trace-check").filter((file) =>
-    importedFiles(file).some((target) => target.startsWith("trace-check/safety/phases/")),
+    importedFiles(file).some((target) => target.startsWith("trace-check/search/safe-raft/phases/")),
   );
-  expect(importers).toEqual(["trace-check/safety/call-steps.ts"]);
+  expect(importers).toEqual(["trace-check/search/safe-raft/call-steps.ts"]);
 });
 
 test("the second judge imports nothing of the spec or of the mapping to it", () => {
-  const imported = filesUnder("trace-check/outcome").flatMap((file) => importedFiles(file));
-  expect(imported).toContain("trace-check/handlers/call.ts");
+  const imported = filesUnder("trace-check/violations/invariants").flatMap((file) =>
+    importedFiles(file),
+  );
+  expect(imported).toContain("trace-check/read/handlers/call.ts");
   const isReader = (file: string) => /^trace-check\/(outcome|handlers|reading)\//.test(file);
   expect(imported.filter((file) => !isReader(file))).toEqual([]);
 });

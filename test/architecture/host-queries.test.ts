@@ -3,8 +3,8 @@ import { join, relative } from "node:path";
 import { Project, ts } from "ts-morph";
 import { expect, test } from "vitest";
 import * as core from "../../src/core/index.ts";
-import { HOST_CALLS } from "../../src/tla/code-proof/host-contract.ts";
-import { HOST_QUERIES } from "../../src/tla/code-proof/host-queries.ts";
+import { HOST_CALLS } from "../../src/prove/code-proof/host-contract.ts";
+import { HOST_QUERIES } from "../../src/prove/code-proof/host-queries.ts";
 import { filesUnder, ROOT } from "./import-graph.ts";
 
 /** The simulator replaces rules to show what then breaks. That leaves the contract on purpose. */
@@ -100,7 +100,7 @@ export function bad(server: Server) {
 
 test("each use of the core has a contract, and each query is used", () => {
   const uses = usesIn(project, hosts);
-  const hint = "Add it to src/tla/code-proof/host-queries.ts, or do not use it.";
+  const hint = "Add it to src/prove/code-proof/host-queries.ts, or do not use it.";
   expect(
     uses.filter((use) => !hasContract(use)),
     hint,

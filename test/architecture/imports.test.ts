@@ -17,9 +17,9 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   "src/tla/compiler": ["src/tla/engine", "src/tla/setup"],
   "src/tla/parser": ["src/tla/setup", "src/tla/compiler", "src/tla/engine"],
   "src/tla/model-check": ["src/tla/setup", "src/tla/parser", "src/tla/compiler", "src/tla/engine"],
-  "src/tla/prover": ["src/tla/setup", "src/tla/compiler", "src/tla/engine"],
-  "src/tla/code-proof": ["src/tla/prover", "src/tla/setup", "src/tla/engine"],
-  "src/tla/code-replay": ["src/tla/code-proof", "src/tla/prover", "src/core", "src/fuzz/sim"],
+  "src/prove/prover": ["src/tla/setup", "src/tla/compiler", "src/tla/engine"],
+  "src/prove/code-proof": ["src/prove/prover", "src/tla/setup", "src/tla/engine"],
+  "src/prove/code-replay": ["src/prove/code-proof", "src/prove/prover", "src/core", "src/fuzz/sim"],
   "src/server/state-machine": ["src/core"],
   "src/server": ["src/core", "src/server/state-machine", "src/trace"],
   "trace-check": ["src/trace", "src/tla/engine", "src/tla/setup"],
@@ -27,7 +27,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   "src/fuzz/sim": ["src/core", "src/server/state-machine", "src/trace", "src/fuzz/history"],
   "src/fuzz/whole-servers": [
     "src/core",
-    "src/tla/code-proof",
+    "src/prove/code-proof",
     "src/server/state-machine",
     "src/server",
     "src/fuzz/sim",
@@ -141,7 +141,7 @@ describe("data flows one way", () => {
   );
 
   test("others use the trace checker by its doors alone: index.ts, and two more in a page", () => {
-    const doors = ["trace-check/index.ts", "trace-check/browser.ts", "trace-check/shown.ts"];
+    const doors = ["trace-check/index.ts", "trace-check/browser.ts", "trace-check/viewer.ts"];
     const faults = filesUnder("src").flatMap((file) =>
       importedFiles(file)
         .filter((target) => target.startsWith("trace-check/") && !doors.includes(target))

@@ -26,7 +26,7 @@ test("each path of a part has files, and a file that is cut shares no part", () 
 });
 
 test("a test that two patterns match belongs to the first", () => {
-  const file = "tla/prover/proofs.test.ts";
+  const file = "prove/prover/proofs.test.ts";
   expect(partsOf(file, "cvc5 confirms SafeRaft and its axioms")).toEqual(["proofs-2"]);
   expect(partsOf(file, "cvc5 confirms Raft and its axioms")).toEqual(["proofs-3"]);
 });

@@ -4,7 +4,7 @@ import { EXIT } from "../../src/cli/command.ts";
 import { exitCodeOfCode } from "../../src/cli/prove-code.ts";
 import { runLoop } from "../../src/cli/start/loop.ts";
 import { summaryText } from "../../src/cli/start/summary.ts";
-import { FALSE } from "../../src/tla/code-proof/logic.ts";
+import { FALSE } from "../../src/prove/code-proof/logic.ts";
 import { createCompiledEngine } from "../../trace-check/index.ts";
 import { TLC_MILLISECONDS, tlcForTests } from "../trace-check/tlc.ts";
 

@@ -7,7 +7,7 @@ import { verifyCommand } from "../../src/cli/verify.ts";
 import { executionsOf, sectionsOf } from "../../trace-check/kernel/files.ts";
 import { verify as runKernel } from "../../trace-check/kernel/verify.ts";
 import { readCertificates } from "../../trace-check/search/certificate-file.ts";
-import { KernelRun } from "../../trace-check/tlc/kernel-run.ts";
+import { KernelRun } from "../../trace-check/search/tlc/kernel-run.ts";
 import { nightly } from "../nightly.ts";
 import { committed, filesOf, HEADER } from "../trace-check/handlers/lines.ts";
 import { check } from "../trace-check/reports/run-check.ts";

@@ -28,7 +28,7 @@ export const PAGES: readonly string[] = [
   "spec/TRACE.md",
   "spec/CLAIMS.md",
   "spec/REDUCTION.md",
-  ...["core", "trace", "tla", "fuzz", "teach", "server", "cli", "support"].map(
+  ...["core", "trace", "tla", "prove", "fuzz", "teach", "server", "cli", "support"].map(
     (folder) => `src/${folder}/README.md`,
   ),
   "docs/scripts/README.md",
@@ -41,8 +41,8 @@ export const PAGES: readonly string[] = [
   "loggers/go.md",
   "loggers/java.md",
   ...["findings", "real-bugs", "canonical-raft"].map((name) => `test/peers/${name}/README.md`),
-  "src/tla/prover/README.md",
-  "src/tla/code-proof/README.md",
+  "src/prove/prover/README.md",
+  "src/prove/code-proof/README.md",
 ];
 
 /** A command that a document shows, with what it prints. */

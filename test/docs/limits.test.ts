@@ -68,7 +68,7 @@ describe("a figure within a sentence is that of the code", () => {
     [
       "docs/trace-fields.md",
       '`"lockstep-raft-handlers"`',
-      "trace-check/handlers/call.ts",
+      "trace-check/read/handlers/call.ts",
       'HANDLER_FORMAT = "lockstep-raft-handlers";',
     ],
   ])("%s: %s", (page, sentence, file, definition) => {

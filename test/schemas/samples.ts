@@ -1,8 +1,8 @@
 /** Lines with every field of their format, and the checker's reader for them. */
 import { FormatError } from "../../src/trace/error.ts";
-import { isHandlerHeader, readHandlerHeader } from "../../trace-check/handlers/call.ts";
-import { Indexing } from "../../trace-check/handlers/indexing.ts";
-import { CallReader } from "../../trace-check/handlers/read-call.ts";
+import { isHandlerHeader, readHandlerHeader } from "../../trace-check/read/handlers/call.ts";
+import { Indexing } from "../../trace-check/read/handlers/indexing.ts";
+import { CallReader } from "../../trace-check/read/handlers/read-call.ts";
 import type { Reading } from "./edits.ts";
 
 /** It has every server that an edit can name: a schema of one line cannot know the cluster. */

@@ -5,7 +5,7 @@ import { fuzzRaft } from "../../src/check.ts";
 import * as answers from "../../src/fuzz/adapter/answer.ts";
 import { OFFERS, readOffers } from "../../src/fuzz/adapter/offers.ts";
 import { AdapterError } from "../../src/fuzz/adapter/protocol.ts";
-import { MESSAGE_NAMES, MESSAGE_TYPES } from "../../trace-check/lenient-decoding/messages.ts";
+import { MESSAGE_NAMES, MESSAGE_TYPES } from "../../trace-check/read/lenient/messages.ts";
 import { alone } from "../fuzz/adapter/alone.mjs";
 import { type Request, smallRaft } from "../fuzz/adapter/small-raft.ts";
 import { disagreements, editsOf, isValid, type Reading, wordsOf } from "./edits.ts";
@@ -15,7 +15,7 @@ const TRACE = "handler-trace.schema.json";
 const ADAPTER = "adapter.schema.json";
 
 const WORDS = wordsOf(
-  ...["call", "read-call", "read-clients"].map((name) => `trace-check/handlers/${name}.ts`),
+  ...["call", "read-call", "read-clients"].map((name) => `trace-check/read/handlers/${name}.ts`),
   ...["answer", "offers", "protocol"].map((name) => `src/fuzz/adapter/${name}.ts`),
 );
 

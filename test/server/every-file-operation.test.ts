@@ -5,10 +5,10 @@
  */
 import { mkdirSync } from "node:fs";
 import { expect, test } from "vitest";
-import { Random } from "../../src/fuzz/sim/random.ts";
 import { MemoryFiles } from "../../src/fuzz/whole-servers/memory-files.ts";
 import type { NodeServer } from "../../src/server/node-server.ts";
 import { NoLeader } from "../../src/server/wait-for-leader.ts";
+import { Random } from "../../src/support/random.ts";
 import { isLong } from "../nightly.ts";
 import { LocalCluster, propose } from "./cluster.ts";
 

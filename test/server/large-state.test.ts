@@ -4,11 +4,11 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { Random } from "../../src/fuzz/sim/random.ts";
 import { MemoryFiles } from "../../src/fuzz/whole-servers/memory-files.ts";
 import { KeyValueMachine, type NodeServer } from "../../src/index.ts";
 import { startServer } from "../../src/server/start-server.ts";
 import { encodeCommand, encodeQuery } from "../../src/server/state-machine/index.ts";
+import { Random } from "../../src/support/random.ts";
 
 const KEYS = 24;
 const textOf = (key: number, round: number): string => `${round} `.padEnd(10_000 + key, "ä");

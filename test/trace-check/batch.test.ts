@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { batches, prepare } from "../../trace-check/tlc/prepare.ts";
-import { literalModules } from "../../trace-check/tlc/workspace.ts";
+import { batches, prepare } from "../../trace-check/search/tlc/prepare.ts";
+import { literalModules } from "../../trace-check/search/tlc/workspace.ts";
 import { record } from "./record.ts";
 import { TLC_MILLISECONDS, tlcForTests } from "./tlc.ts";
 

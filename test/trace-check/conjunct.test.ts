@@ -8,8 +8,8 @@ import type { TraceEvent } from "../../src/trace/format.ts";
 import { readTrace } from "../../src/trace/reader.ts";
 import { explain } from "../../trace-check/browser.ts";
 import { type Divergence, type Explanation, readWords } from "../../trace-check/index.ts";
-import { judge } from "../../trace-check/judging/watch.ts";
-import { explanationText } from "../../trace-check/reporting/text.ts";
+import { explanationText } from "../../trace-check/report/formats/text.ts";
+import { judge } from "../../trace-check/search/steps/watch.ts";
 
 const SPEC = join(packageFolder(), "spec");
 const words = readWords();

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { noActions, RAFT_ACTIONS, SNAPSHOT_ACTIONS } from "../../src/trace/format.ts";
 import { type CheckResult, coverageGaps, Tally } from "../../trace-check/index.ts";
-import { coverageOf } from "../../trace-check/judging/coverage.ts";
+import { coverageOf } from "../../trace-check/search/steps/coverage.ts";
 
 function result(
   coverage: Partial<CheckResult["coverage"]>,

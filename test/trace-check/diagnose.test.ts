@@ -8,7 +8,6 @@ import { expect, test } from "vitest";
 import { ActionNotEnabled, type Rules } from "../../src/core/index.ts";
 import { forgetRule } from "../../src/fuzz/sim/forgotten-rules.ts";
 import { packageFolder } from "../../src/support/environment.ts";
-import { rulesIn } from "../../trace-check/explaining/meanings.ts";
 import {
   createCompiledEngine,
   type Divergence,
@@ -16,8 +15,9 @@ import {
   readWords,
   type TraceToCheck,
 } from "../../trace-check/index.ts";
-import { emptyRuleCounts } from "../../trace-check/judging/coverage.ts";
-import { judge } from "../../trace-check/judging/watch.ts";
+import { rulesIn } from "../../trace-check/report/explain/meanings.ts";
+import { emptyRuleCounts } from "../../trace-check/search/steps/coverage.ts";
+import { judge } from "../../trace-check/search/steps/watch.ts";
 import { isLong, sampled } from "../nightly.ts";
 import { record, workloadOf } from "./record.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { TraceEvent, TraceMessage } from "../../src/trace/format.ts";
-import { summarizeEvent } from "../../trace-check/explaining/event-text.ts";
+import { summarizeEvent } from "../../trace-check/report/explain/event-text.ts";
 
 const entries = ["a", "b"].map((command) => ({ term: 1, command }));
 const received: TraceMessage = {

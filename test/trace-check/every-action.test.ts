@@ -12,13 +12,13 @@ import {
   LOGGED_VARIABLES,
 } from "../../src/trace/protocol/index.ts";
 import { explain } from "../../trace-check/browser.ts";
-import { directCauses } from "../../trace-check/explaining/causes.ts";
 import {
   createCompiledEngine,
   type Divergence,
   readWords,
   type TraceToCheck,
 } from "../../trace-check/index.ts";
+import { directCauses } from "../../trace-check/report/explain/causes.ts";
 import { record } from "./record.ts";
 
 const words = readWords();
@@ -61,9 +61,9 @@ describe.each(ACTIONS)("%s", (action) => {
     const divergence = { event: position, server, seq, action, findings, decisions: [] };
     const { did, instead, spec, state } = explained(trace, { ...divergence, kind: "notEnabled" });
     expect(did).toMatch(/^\S+ [a-z].*\.$/);
-    expect(did, "trace-check/explaining/event-text.ts").not.toContain("took the step");
+    expect(did, "trace-check/report/explain/event-text.ts").not.toContain("took the step");
     expect(instead).toMatch(/^It should .*\.$/);
-    expect(instead, "trace-check/explaining/expected-behavior.ts").not.toContain(
+    expect(instead, "trace-check/report/explain/expected-behavior.ts").not.toContain(
       "until the spec allows",
     );
     expect(spec).toBe(`spec/${ACTION[action].module}.tla:${ACTION[action].line}`);

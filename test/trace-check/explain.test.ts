@@ -7,9 +7,6 @@ import { ActionNotEnabled } from "../../src/core/index.ts";
 import { forgetRule } from "../../src/fuzz/sim/forgotten-rules.ts";
 import type { TraceEvent } from "../../src/trace/format.ts";
 import { explain } from "../../trace-check/browser.ts";
-import { causesOf } from "../../trace-check/explaining/causes.ts";
-import { expectedBehavior } from "../../trace-check/explaining/expected-behavior.ts";
-import { rulesIn } from "../../trace-check/explaining/meanings.ts";
 import {
   createCompiledEngine,
   type Explanation,
@@ -17,7 +14,10 @@ import {
   type TraceToCheck,
   type Value,
 } from "../../trace-check/index.ts";
-import { explanationText } from "../../trace-check/reporting/text.ts";
+import { causesOf } from "../../trace-check/report/explain/causes.ts";
+import { expectedBehavior } from "../../trace-check/report/explain/expected-behavior.ts";
+import { rulesIn } from "../../trace-check/report/explain/meanings.ts";
+import { explanationText } from "../../trace-check/report/formats/text.ts";
 import { record, workloadOf } from "./record.ts";
 
 const words = readWords();

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { TraceToCheck } from "../../trace-check/index.ts";
-import { judge } from "../../trace-check/judging/watch.ts";
+import { judge } from "../../trace-check/search/steps/watch.ts";
 import { isLong } from "../nightly.ts";
 import { recordBeside } from "../record.ts";
 import { record } from "./record.ts";

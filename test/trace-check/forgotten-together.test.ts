@@ -4,8 +4,8 @@ import { type Rules, raftRules } from "../../src/core/index.ts";
 import { forgetRule } from "../../src/fuzz/sim/forgotten-rules.ts";
 import { explain } from "../../trace-check/browser.ts";
 import { type Explanation, readWords, type TraceToCheck } from "../../trace-check/index.ts";
-import { judge } from "../../trace-check/judging/watch.ts";
-import { explanationText } from "../../trace-check/reporting/text.ts";
+import { explanationText } from "../../trace-check/report/formats/text.ts";
+import { judge } from "../../trace-check/search/steps/watch.ts";
 import { record } from "./record.ts";
 
 const words = readWords();

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { canonicalJson } from "../../trace-check/reading/json.ts";
+import { canonicalJson } from "../../trace-check/read/files/json.ts";
 
 test("a string or a number is written as JSON.stringify writes it", () => {
   const strings = [fc.string({ unit: "binary-ascii" }), fc.string({ unit: "binary" })];

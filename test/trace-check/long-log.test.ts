@@ -6,8 +6,8 @@ import { expect, test, vi } from "vitest";
 import { lineOfEvent, parseTrace, traceText, VARIABLES } from "../../src/trace/index.ts";
 import { explain, Names } from "../../trace-check/browser.ts";
 import { readWords, type TraceToCheck } from "../../trace-check/index.ts";
-import { judge } from "../../trace-check/judging/watch.ts";
-import { explanationText } from "../../trace-check/reporting/text.ts";
+import { explanationText } from "../../trace-check/report/formats/text.ts";
+import { judge } from "../../trace-check/search/steps/watch.ts";
 import { RecordedCluster } from "../trace/recorded-cluster.ts";
 
 const words = readWords();

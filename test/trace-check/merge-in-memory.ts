@@ -1,7 +1,7 @@
 /** Merges whole traces at once. Tests compare the streaming merge with it. */
 import { lineOfEvent, type Trace } from "../../src/trace/reader.ts";
-import { executionOf, refuseEmpty, type StepLine } from "../../trace-check/reading/merge.ts";
-import type { FileLocation, LoadedTrace } from "../../trace-check/reading/traces.ts";
+import { executionOf, refuseEmpty, type StepLine } from "../../trace-check/read/files/merge.ts";
+import type { FileLocation, LoadedTrace } from "../../trace-check/read/files/traces.ts";
 
 /** Joins traces that are in memory, one of each server. @throws TraceFormatError */
 export function merge(files: readonly Trace[]): LoadedTrace & { notes: readonly string[] } {

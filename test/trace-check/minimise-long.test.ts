@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { Effort, removeKinds, removeRuns } from "../../trace-check/explaining/shrink.ts";
+import { Effort, removeKinds, removeRuns } from "../../trace-check/report/explain/shrink.ts";
 import { acknowledge, append, committed, HEADER } from "./handlers/lines.ts";
 import { check } from "./reports/run-check.ts";
 

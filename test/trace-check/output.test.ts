@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { parseTlaValue, readOutput } from "../../trace-check/tlc/output.ts";
+import { parseTlaValue, readOutput } from "../../trace-check/search/tlc/output.ts";
 
 describe("a value that TLC prints", () => {
   test.each([

@@ -4,7 +4,7 @@ import { join, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
 import { MAX_LINE_BYTES } from "../../src/trace/format.ts";
 import { checkPaths, createCompiledEngine, loadReadableSteps } from "../../trace-check/index.ts";
-import { judge } from "../../trace-check/judging/watch.ts";
+import { judge } from "../../trace-check/search/steps/watch.ts";
 
 const EXAMPLES = resolve(import.meta.dirname, "../../spec/examples");
 const ELECTION = readFileSync(join(EXAMPLES, "election.ndjson"), "utf8");

@@ -7,9 +7,9 @@ import type { TraceChanges, TraceEvent } from "../../src/trace/format.ts";
 import { RULES } from "../../src/trace/protocol/index.ts";
 import { readTrace } from "../../src/trace/reader.ts";
 import { explain } from "../../trace-check/browser.ts";
-import { forbidsWhereTrue } from "../../trace-check/explaining/rules/index.ts";
 import { readWords } from "../../trace-check/index.ts";
-import { judge } from "../../trace-check/judging/watch.ts";
+import { forbidsWhereTrue } from "../../trace-check/report/explain/rules/index.ts";
+import { judge } from "../../trace-check/search/steps/watch.ts";
 
 const spec = (...names: readonly string[]) => join(packageFolder(), "spec", ...names);
 

@@ -4,9 +4,9 @@ import { expect, test } from "vitest";
 import { definitionsOf } from "../../src/teach/explorer/model/sources.ts";
 import { specFile } from "../../src/tla/setup/spec-folders.ts";
 import { ACTIONS } from "../../src/trace/protocol/index.ts";
-import { rulesAskedBy } from "../../trace-check/explaining/deviations.ts";
-import { rulesIn } from "../../trace-check/explaining/meanings.ts";
 import { readWords } from "../../trace-check/index.ts";
+import { rulesAskedBy } from "../../trace-check/report/explain/deviations.ts";
+import { rulesIn } from "../../trace-check/report/explain/meanings.ts";
 
 const rules = new Set(rulesIn(readWords()));
 const modules = [

@@ -15,7 +15,7 @@ import {
   sectionsOf,
   type TraceToCheck,
 } from "../../trace-check/index.ts";
-import type { Section } from "../../trace-check/reading/sections.ts";
+import type { Section } from "../../trace-check/read/files/sections.ts";
 import { isLong } from "../nightly.ts";
 import { mutate } from "../tla/engine/mutations.ts";
 import { merge } from "./merge-in-memory.ts";

@@ -5,7 +5,7 @@ import {
   locateTlcInstallation,
   type TlcInstallation,
 } from "../../trace-check/index.ts";
-import type { TlcEngineOptions } from "../../trace-check/tlc/engine.ts";
+import type { TlcEngineOptions } from "../../trace-check/search/tlc/engine.ts";
 import { textsIn } from "../record.ts";
 
 /** Long enough for a few starts of Java on a loaded machine. */
@@ -16,7 +16,11 @@ export function sourcesOfEngine(): readonly string[] {
   const modules = ["spec", "spec/traces", "spec/generated"].flatMap((folder) =>
     textsIn(folder, ".tla"),
   );
-  return [...modules, ...textsIn("trace-check/tlc", ""), ...textsIn("trace-check/judging", ".ts")];
+  return [
+    ...modules,
+    ...textsIn("trace-check/search/tlc", ""),
+    ...textsIn("trace-check/search/steps", ".ts"),
+  ];
 }
 
 /** An engine for the tests of a file; TLC is looked for once. */

@@ -12,15 +12,15 @@ import {
   traceText,
 } from "../../src/trace/index.ts";
 import { explain } from "../../trace-check/browser.ts";
-import { renameAction } from "../../trace-check/explaining/as-action.ts";
 import {
   type Divergence,
   type Explanation,
   readWords,
   type TraceToCheck,
 } from "../../trace-check/index.ts";
-import { judge } from "../../trace-check/judging/watch.ts";
-import { explanationText } from "../../trace-check/reporting/text.ts";
+import { renameAction } from "../../trace-check/report/explain/as-action.ts";
+import { explanationText } from "../../trace-check/report/formats/text.ts";
+import { judge } from "../../trace-check/search/steps/watch.ts";
 import { isLong } from "../nightly.ts";
 import { recordRandomExecution } from "../trace/recorded-cluster.ts";
 import { workedExamples } from "../trace/worked-examples.ts";

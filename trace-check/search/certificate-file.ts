@@ -4,10 +4,10 @@
  */
 import type { Certificate, Move } from "../kernel/certificate.ts";
 import type { ReadAs } from "../kernel/verdict.ts";
-import { fieldsOf } from "../reading/fields.ts";
-import { linesOf } from "../reading/lines.ts";
-import type { Source } from "../reading/source.ts";
-import { refuse, WHOLE_FILE } from "../reading/traces.ts";
+import { fieldsOf } from "../read/files/fields.ts";
+import { linesOf } from "../read/files/lines.ts";
+import type { Source } from "../read/files/source.ts";
+import { refuse, WHOLE_FILE } from "../read/files/traces.ts";
 
 const FORMAT = "lockstep-certificate";
 const VERSION = 1;

@@ -2,8 +2,6 @@
 
 import { requireHeap } from "../../src/support/heap.ts";
 import { errorText } from "../../src/support/unknown.ts";
-import type { CallJudge } from "../call-judge/judge.ts";
-import { groupOf } from "../handlers/groups.ts";
 import type { Certificate } from "../kernel/certificate.ts";
 import {
   type Execution,
@@ -13,9 +11,11 @@ import {
 } from "../kernel/files.ts";
 import type { NotCertified, Verdict } from "../kernel/verdict.ts";
 import { verify } from "../kernel/verify.ts";
-import { storedBytes } from "../reading/bytes.ts";
-import type { Section } from "../reading/sections.ts";
-import type { Source } from "../reading/source.ts";
+import { storedBytes } from "../read/files/bytes.ts";
+import type { Section } from "../read/files/sections.ts";
+import type { Source } from "../read/files/source.ts";
+import { groupOf } from "../read/handlers/groups.ts";
+import type { CallJudge } from "./calls/checker.ts";
 import { withNames } from "./certificate-file.ts";
 import { certificateOfCalls } from "./from-calls.ts";
 import { type Reading, searchWire } from "./wire/search.ts";

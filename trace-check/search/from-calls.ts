@@ -1,13 +1,13 @@
 /** Writes the steps that the calls of a handler trace were mapped to as a certificate. */
 import type { Value } from "../../src/tla/engine/values.ts";
-import type { CallJudge } from "../call-judge/judge.ts";
 import { ACTIONS } from "../kernel/actions.ts";
 import type { Certificate, Matches, Move, ReadAnswer, Runs, Start } from "../kernel/certificate.ts";
 import type { Execution } from "../kernel/files.ts";
 import { fieldOf, itemsOf, termOf } from "../kernel/spec.ts";
-import type { RecordedCall, RecordedStep } from "../safety/spec.ts";
-import type { Message } from "../safety/state.ts";
+import type { CallJudge } from "./calls/checker.ts";
 import { lenientNames } from "./names.ts";
+import type { RecordedCall, RecordedStep } from "./safe-raft/spec.ts";
+import type { Message } from "./safe-raft/state.ts";
 
 /** The certificate for a judge that has recorded its steps, and has passed all calls. */
 export function certificateOfCalls(judge: CallJudge, execution: Execution): Certificate {

@@ -1,10 +1,10 @@
 /** The table of names that a certificate brings: what the lenient decoders make of each name. */
 import type { Names } from "../kernel/certificate.ts";
 import { OWN_NAMES, type Place } from "../kernel/reader.ts";
-import { isPreVote, messageType, nameOfType } from "../lenient-decoding/messages.ts";
-import { normalizeName } from "../lenient-decoding/spelling.ts";
-import { roleOfCall } from "../lenient-decoding/values.ts";
-import { fieldsOf } from "../reading/fields.ts";
+import { fieldsOf } from "../read/files/fields.ts";
+import { isPreVote, messageType, nameOfType } from "../read/lenient/messages.ts";
+import { normalizeName } from "../read/lenient/spelling.ts";
+import { roleOfCall } from "../read/lenient/values.ts";
 
 const SENDER = "candidateid leaderid candidate leader sender source src";
 const COMMAND = "data value op cmd";

@@ -1,8 +1,8 @@
 import { cpSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { ADAPTER_SIZES, connectAdapter } from "../../fuzz/adapter/campaign.ts";
+import type { Judging } from "../../fuzz/adapter/checked-trace.ts";
 import { ChildAdapter } from "../../fuzz/adapter/child.ts";
-import type { Judging } from "../../fuzz/adapter/judged-trace.ts";
 import { adapterParameters, runSeed } from "../../fuzz/adapter/run.ts";
 import { packageFolder } from "../../support/environment.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";

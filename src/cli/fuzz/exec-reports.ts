@@ -11,9 +11,9 @@ import {
 } from "../../../trace-check/index.ts";
 import type { FuzzReport } from "../../fuzz/adapter/campaign.ts";
 import { NONE_TRIED } from "../../fuzz/adapter/certified-runs.ts";
+import type { Story } from "../../fuzz/adapter/counterexample.ts";
+import { storyPage } from "../../fuzz/adapter/counterexample-page.ts";
 import { reachLines } from "../../fuzz/adapter/reach.ts";
-import type { Story } from "../../fuzz/adapter/story.ts";
-import { storyPage } from "../../fuzz/adapter/story-page.ts";
 import { escapeXml } from "../../support/xml.ts";
 import { type CommandIo, exitCodeOf, messageOf } from "../command.ts";
 import { jsonText } from "../io.ts";

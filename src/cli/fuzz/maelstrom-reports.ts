@@ -45,7 +45,7 @@ const PASS_NOTE =
   "Messages show less than handlers: a pass covers only these runs, and no state that stayed inside a node.";
 
 /**
- * The section "or logged" of a failure, as trace-check/reporting lays it out. The user has written
+ * The section "or logged" of a failure, as trace-check/report/formats lays it out. The user has written
  * no logger, so `otherCauses` takes its place.
  */
 const HINT_FOR_LOGGERS = /^ {2}or logged .*(?:\n {13}.*)*/m;

@@ -6,10 +6,10 @@
 import type { Divergence, Engine } from "../../../trace-check/index.ts";
 import { type CampaignResult, type ExecutionTrace, runCampaign } from "../../fuzz/sim/campaign.ts";
 import { FAULT_KINDS, type FaultKind } from "../../fuzz/sim/faults.ts";
+import type { ProofResult } from "../../prove/prover/prove.ts";
 import { type Model, readManifest } from "../../tla/model-check/manifest.ts";
 import type { TlcProgress } from "../../tla/model-check/tlc-report.ts";
 import type { ModelVerdict } from "../../tla/model-check/verdict.ts";
-import type { ProofResult } from "../../tla/prover/prove.ts";
 import { ACTIONS, type TraceAction } from "../../trace/format.ts";
 import { type RunVerdict, runVerdict } from "../command.ts";
 import { counted, withCommas } from "../progress.ts";

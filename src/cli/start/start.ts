@@ -6,14 +6,14 @@ import {
   createTlcEngine,
   locateTlcInstallation,
 } from "../../../trace-check/index.ts";
+import { readProof } from "../../prove/prover/modules.ts";
+import { type ProveOptions, proofFile, prove } from "../../prove/prover/prove.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
 import { endingAtSignal } from "../../support/exit-on-signals.ts";
 import { checkModel, type ModelChecker } from "../../tla/model-check/check-model.ts";
 import { exploreModel } from "../../tla/model-check/compiled/explore-model.ts";
 import { ModelCompiler } from "../../tla/model-check/compiled/spec-of-model.ts";
 import { readManifest } from "../../tla/model-check/manifest.ts";
-import { readProof } from "../../tla/prover/modules.ts";
-import { type ProveOptions, proofFile, prove } from "../../tla/prover/prove.ts";
 import { type Command, type CommandIo, exitCodeOfVerdict } from "../command.ts";
 import { version } from "../dispatch.ts";
 import { jsonText } from "../io.ts";

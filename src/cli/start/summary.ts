@@ -1,7 +1,7 @@
 /** The table with which `npm start` ends. */
 
 import { FAULT_KINDS, type FaultKind } from "../../fuzz/sim/faults.ts";
-import { claimOf } from "../../tla/prover/kinds.ts";
+import { claimOf } from "../../prove/prover/kinds.ts";
 import { ACTIONS } from "../../trace/format.ts";
 import type { CommandIo } from "../command.ts";
 import { replayBySeed } from "../fuzz/options.ts";

@@ -7,9 +7,10 @@ import type { Schedule } from "../sim/schedule.ts";
 import { Corpus } from "../sim/search/corpus.ts";
 import { readAnswer } from "./answer.ts";
 import { joinCertificates, NONE_TRIED, type RunCertificates } from "./certified-runs.ts";
+import type { Judging } from "./checked-trace.ts";
+import { type Story, storyOf } from "./counterexample.ts";
 import { findOf } from "./find.ts";
 import { replayToHarm } from "./harm.ts";
-import type { Judging } from "./judged-trace.ts";
 import { readOffers } from "./offers.ts";
 import { type Adapter, AdapterError, withContext } from "./protocol.ts";
 import { type Reach, ReachCounter } from "./reach.ts";
@@ -23,7 +24,6 @@ import {
   type RunnerOptions,
   type RunSummary,
 } from "./runner.ts";
-import { type Story, storyOf } from "./story.ts";
 import type { Subject } from "./world.ts";
 
 /** Many Rafts do not support one or two servers, so those must be asked for. */

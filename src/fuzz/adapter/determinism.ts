@@ -1,6 +1,7 @@
 /** Checks that an adapter gives the same answers to the same calls. */
+
+import { describeMove } from "./counterexample-moves.ts";
 import { replay, scheduleOf } from "./replay.ts";
-import { describeMove } from "./story-moves.ts";
 import type { AdapterWorld, MoveRecord, Subject } from "./world.ts";
 
 const BE_DETERMINISTIC =

@@ -1,7 +1,8 @@
 /** Runs an adapter's cluster without faults: every message arrives, and every clock is right. */
+
+import { Random } from "../../support/random.ts";
 import { serverIndexOf } from "../sim/cluster.ts";
 import type { Move } from "../sim/moves.ts";
-import { Random } from "../sim/random.ts";
 import type { AdapterHost } from "./host.ts";
 import { electionTicksOf } from "./offers.ts";
 import type { AdapterWorld, Packet } from "./world.ts";

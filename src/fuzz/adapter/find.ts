@@ -2,13 +2,13 @@
 import { explain, type Find } from "../sim/driver/campaign.ts";
 import type { Schedule } from "../sim/schedule.ts";
 import { parseSchedule } from "../sim/schedule-file.ts";
+import { type Story, storyOf } from "./counterexample.ts";
 import { DID_NOT_REPEAT, differenceOnRepeat } from "./determinism.ts";
 import { failureOf } from "./failure.ts";
 import { shrinkableHang } from "./hang.ts";
 import { type Origin, replayToHarm, searchForHarm, seekingHarm } from "./harm.ts";
 import { AdapterError } from "./protocol.ts";
 import { replay, scheduleOf } from "./replay.ts";
-import { type Story, storyOf } from "./story.ts";
 import type { AdapterWorld, Subject } from "./world.ts";
 
 type Repeated = ReturnType<Find<Story>["repeat"]>;

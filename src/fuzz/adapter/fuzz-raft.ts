@@ -10,11 +10,11 @@ import {
   replayReport,
   runAdapterCampaign,
 } from "./campaign.ts";
+import { storyText } from "./counterexample.ts";
 import { HARM_MOVES } from "./harm.ts";
 import { defaultRunsFor, MAX_DEFAULT_RUNS } from "./offers.ts";
 import { type Adapter, type AdapterAnswer, AdapterError, type AdapterRequest } from "./protocol.ts";
 import { adapterParameters } from "./run.ts";
-import { storyText } from "./story.ts";
 
 /** The options of `fuzzRaft`. */
 export interface FuzzRaftOptions {

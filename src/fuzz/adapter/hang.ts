@@ -2,9 +2,9 @@
 import type { Find } from "../sim/driver/campaign.ts";
 import type { Schedule } from "../sim/schedule.ts";
 import { parseSchedule } from "../sim/schedule-file.ts";
+import { type Story, storyOf } from "./counterexample.ts";
 import { failureOf } from "./failure.ts";
 import { replay, scheduleOf } from "./replay.ts";
-import { type Story, storyOf } from "./story.ts";
 import type { AdapterWorld, Subject } from "./world.ts";
 
 /** The limits for an answer that are tried, in seconds. */

@@ -3,7 +3,7 @@
  * This search goes on from a broken rule until there is harm.
  */
 
-import { Random, scatter } from "../sim/random.ts";
+import { Random, scatter } from "../../support/random.ts";
 import type { Schedule } from "../sim/schedule.ts";
 import { replay } from "./replay.ts";
 import { emptySchedule, runPlan } from "./run.ts";

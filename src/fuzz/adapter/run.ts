@@ -3,10 +3,10 @@
  * without faults.
  */
 
+import { Random, scatter } from "../../support/random.ts";
 import type { FaultCounts } from "../sim/faults.ts";
 import type { Move } from "../sim/moves.ts";
 import { faultFreeParameters, type SimulationParameters } from "../sim/parameters.ts";
-import { Random, scatter } from "../sim/random.ts";
 import type { Schedule } from "../sim/schedule.ts";
 import { Scheduler } from "../sim/search/scheduler.ts";
 import type { Plan, SearchedRun } from "../sim/search/search.ts";

@@ -1,8 +1,9 @@
 /** One attempt at harm: the moves of a failure, with a continuation around them and some chance. */
+
+import type { Random } from "../../support/random.ts";
 import { anchoredMovesOf, Player } from "../sim/driver/anchored-moves.ts";
 import type { Stage } from "../sim/driver/script.ts";
 import type { Move } from "../sim/moves.ts";
-import type { Random } from "../sim/random.ts";
 import {
   type Action,
   ALL_CONTINUATIONS,

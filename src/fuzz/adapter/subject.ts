@@ -1,5 +1,5 @@
-import type { ExtraJudge } from "./extra-judge.ts";
-import type { Judging } from "./judged-trace.ts";
+import type { Judging } from "./checked-trace.ts";
+import type { ExtraJudge } from "./extra-checker.ts";
 import type { Adapter, AdapterOffers } from "./protocol.ts";
 
 /** A Raft under test. */

@@ -3,7 +3,7 @@ import { randomInt } from "node:crypto";
 import { mkdirSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { Corrections } from "../../../trace-check/index.ts";
-import { judgeAnswers, judgeMessages, type WireJudgement } from "./judges.ts";
+import { judgeAnswers, judgeMessages, type WireJudgement } from "./checkers.ts";
 import type { Fault } from "./network.ts";
 import { startProcess } from "./node-process.ts";
 import type { NodeFault, StartNode } from "./nodes.ts";

@@ -1,8 +1,8 @@
 /** The clients of Maelstrom's workload `lin-kv`, and the history of what they saw. */
 import type { Body } from "../../../trace-check/index.ts";
+import type { Random } from "../../support/random.ts";
 import { excerpt } from "../adapter/protocol.ts";
 import type { HistoryOperation } from "../history/linearizability.ts";
-import type { Random } from "../sim/random.ts";
 import { answerOf, extraFields, malformation, type OperationType } from "./answers.ts";
 import type { Envelope } from "./nodes.ts";
 

@@ -1,5 +1,5 @@
 /** The network between the nodes. It loses, repeats, delays and holds their messages. */
-import type { Random } from "../sim/random.ts";
+import type { Random } from "../../support/random.ts";
 import type { Envelope, Nodes } from "./nodes.ts";
 import type { Gist } from "./reading/dialect.ts";
 import type { Timers } from "./timers.ts";

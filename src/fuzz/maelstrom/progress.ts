@@ -1,7 +1,7 @@
 /** The third judge: a cluster without faults must serve a write. */
 import { excerpt } from "../adapter/protocol.ts";
 import type { Clients } from "./clients.ts";
-import type { Stage } from "./plots.ts";
+import type { Stage } from "./fault-scenarios.ts";
 
 /** What one judge says about one run. */
 export interface Judgement {

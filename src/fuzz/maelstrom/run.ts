@@ -1,12 +1,13 @@
 /** One run of a cluster of Maelstrom's nodes: a calm start, faults, and a calm end. */
+
+import { Random } from "../../support/random.ts";
 import type { HistoryOperation } from "../history/linearizability.ts";
-import { Random } from "../sim/random.ts";
 import { Clients } from "./clients.ts";
 import { MEASURING_SECONDS, TimeoutMeter } from "./election-timeout.ts";
+import { Plots, type Stage } from "./fault-scenarios.ts";
 import { type Fault, Network, type Packet } from "./network.ts";
 import { type Envelope, type NodeFault, Nodes, type StartNode } from "./nodes.ts";
 import { type HardCase, Observer } from "./observer.ts";
-import { Plots, type Stage } from "./plots.ts";
 import { awaitProgress, type Judgement } from "./progress.ts";
 import type { Dialect } from "./reading/dialect.ts";
 import type { LoggedLine } from "./reading/wire-trace.ts";

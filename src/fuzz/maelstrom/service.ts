@@ -1,5 +1,5 @@
 /** How a Raft that does not speak Maelstrom's protocol takes part in a run. */
-import type { Random } from "../sim/random.ts";
+import type { Random } from "../../support/random.ts";
 import type { Fault } from "./network.ts";
 import type { Envelope, NodeFault, StartNode } from "./nodes.ts";
 import type { Timers } from "./timers.ts";

@@ -1,3 +1,4 @@
+import { scatter } from "../../support/random.ts";
 import {
   ACTIONS,
   noActions,
@@ -12,7 +13,6 @@ import { NEVER_RETURNS } from "./endless.ts";
 import { executionHeader } from "./execution-header.ts";
 import { addFaults, type FaultCounts, noFaults } from "./faults.ts";
 import { parametersArbitrary, parametersOfRun, type SimulationParameters } from "./parameters.ts";
-import { scatter } from "./random.ts";
 import type { RunResult } from "./run.ts";
 import type { JudgedDivergence, Watch } from "./watch.ts";
 

@@ -3,9 +3,9 @@ import {
   type Operation,
   type StoreAnswer,
 } from "../../server/state-machine/index.ts";
+import { scatter } from "../../support/random.ts";
 import type { HistoryOperation } from "../history/linearizability.ts";
 import type { SimulationParameters } from "./parameters.ts";
-import { scatter } from "./random.ts";
 
 /** One of these is drawn for each operation. */
 const OPERATION_MIX = [

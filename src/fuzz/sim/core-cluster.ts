@@ -1,10 +1,10 @@
 /** Our own core under the scheduler of the search. */
 import type { Message, Server } from "../../core/index.ts";
+import { Random } from "../../support/random.ts";
 import type { FaultCounts } from "./faults.ts";
 import type { Host } from "./host.ts";
 import type { Move } from "./moves.ts";
 import type { SimulationParameters } from "./parameters.ts";
-import { Random } from "./random.ts";
 import type { ScheduledCluster, ServerView } from "./search/cluster.ts";
 import type { Reached } from "./search/features.ts";
 import { Scheduler } from "./search/scheduler.ts";

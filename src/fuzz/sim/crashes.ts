@@ -1,8 +1,8 @@
+import type { Random } from "../../support/random.ts";
 import type { EventQueue } from "./event-queue.ts";
 import type { FaultCounts } from "./faults.ts";
 import type { Move } from "./moves.ts";
 import type { SimulationParameters } from "./parameters.ts";
-import type { Random } from "./random.ts";
 import type { ScheduledEvent } from "./scheduled-event.ts";
 import type { World } from "./world.ts";
 

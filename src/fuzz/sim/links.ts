@@ -1,5 +1,5 @@
+import type { Random } from "../../support/random.ts";
 import type { FaultKind } from "./faults.ts";
-import type { Random } from "./random.ts";
 
 /** The kinds of partitions. */
 type PartitionKind = Extract<FaultKind, "partition" | "oneWayPartition" | "partialPartition">;

@@ -1,4 +1,5 @@
 import type { Message, Rules } from "../../core/index.ts";
+import { Random } from "../../support/random.ts";
 import type { TraceEvent } from "../../trace/format.ts";
 import { ClientBehaviour } from "./client-behaviour.ts";
 import { serverIndexOf } from "./cluster.ts";
@@ -9,7 +10,6 @@ import { EventQueue } from "./event-queue.ts";
 import { type FaultCounts, noFaults } from "./faults.ts";
 import type { Move } from "./moves.ts";
 import type { SimulationParameters } from "./parameters.ts";
-import { Random } from "./random.ts";
 import type { ScheduledEvent } from "./scheduled-event.ts";
 import { emptySteadyStateCounts, type SteadyStateCounts } from "./steady-state-counts.ts";
 import { roundTripOf, Timers } from "./timers.ts";

@@ -1,10 +1,10 @@
 import type { Message } from "../../core/index.ts";
+import type { Random } from "../../support/random.ts";
 import { serverIndexOf } from "./cluster.ts";
 import type { EventQueue } from "./event-queue.ts";
 import type { FaultCounts } from "./faults.ts";
 import { Links } from "./links.ts";
 import type { SimulationParameters } from "./parameters.ts";
-import type { Random } from "./random.ts";
 import type { ScheduledEvent } from "./scheduled-event.ts";
 
 /** The value of the parameter `brokenLink` for a link that is cut in one direction. */

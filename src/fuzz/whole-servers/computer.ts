@@ -6,7 +6,7 @@ import { type AnyStateMachine, KeyValueMachine } from "../../server/state-machin
 import type { Files } from "../../server/storage/files.ts";
 import { Process } from "./clock.ts";
 import type { Cluster } from "./contract/cluster.ts";
-import type { Life } from "./contract/life.ts";
+import type { Life } from "./contract/incarnation.ts";
 import { Disk } from "./disk.ts";
 import { MemoryFiles } from "./memory-files.ts";
 import { messageOf, type World } from "./world.ts";

@@ -1,5 +1,5 @@
 /** Damage to a server's files, by a bad disk or a careless operator. */
-import type { Random } from "../sim/random.ts";
+import type { Random } from "../../support/random.ts";
 import type { Computer } from "./computer.ts";
 import { isFlushMark, isLogFile } from "./disk.ts";
 import type { MemoryFiles } from "./memory-files.ts";

@@ -1,6 +1,6 @@
 /** A file system in memory. A simulated power loss may erase or tear unflushed data. */
 import { type Files, type OpenFile, systemError } from "../../server/storage/files.ts";
-import type { Random } from "../sim/random.ts";
+import type { Random } from "../../support/random.ts";
 
 const SECTOR_BYTES = 512;
 

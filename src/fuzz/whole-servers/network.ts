@@ -2,7 +2,7 @@
 import { EventEmitter } from "node:events";
 import { systemError } from "../../server/storage/files.ts";
 import type { Address } from "../../server/transport/address.ts";
-import type { Random } from "../sim/random.ts";
+import type { Random } from "../../support/random.ts";
 import type { Clock, Process } from "./clock.ts";
 
 /** Connections keep their order. A partition holds their bytes back, as TCP's retries do. */

@@ -11,7 +11,7 @@ import hooks from "node:perf_hooks";
 import timers from "node:timers/promises";
 import { nodeFiles, system } from "../../server/storage/node-files.ts";
 import type { Address } from "../../server/transport/address.ts";
-import type { Random } from "../sim/random.ts";
+import type { Random } from "../../support/random.ts";
 import type { Clock, ScheduledEvent } from "./clock.ts";
 import type { Kernel } from "./kernel.ts";
 import { Listener, type Network } from "./network.ts";

@@ -1,5 +1,5 @@
 import { isLoopback } from "../../server/transport/address.ts";
-import { Random } from "../sim/random.ts";
+import { Random } from "../../support/random.ts";
 import { Clock } from "./clock.ts";
 import { Monitor } from "./contract/monitor.ts";
 import { Kernel } from "./kernel.ts";

@@ -18,7 +18,7 @@ const MAX_SPARE_BYTES = 32 * 1024 * 1024;
  * them. As objects they would be most of the live heap of a busy leader.
  *
  * `lockstep prove Code` proves that each method does what that of `EntryArray` does. The comments
- * of the fields are its invariant: see `src/tla/code-proof/container.ts`.
+ * of the fields are its invariant: see `src/prove/code-proof/container.ts`.
  */
 export class PackedEntries implements Entries {
   /** The oldest entries, PAGE_ENTRIES in each page. */

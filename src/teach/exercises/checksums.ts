@@ -1,4 +1,4 @@
-/** Of the files of docs/book/specs; see unchanged.ts. test/teach/exercises/judge.test.ts writes it. */
+/** Of the files of docs/book/specs; see unchanged.ts. test/teach/exercises/check.test.ts writes it. */
 export const CHECKSUMS: Readonly<Record<string, number>> = {
   "Acks.tla": 3687964803,
   "Commits.tla": 164313100,

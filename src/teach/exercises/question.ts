@@ -5,8 +5,9 @@
  * Every name that they define must end in `_`. The judge hides such variables from the reader, and
  * removes the `_` from the names of actions. So the reader sees `ClientWrites_` as `ClientWrites`.
  */
-import type { Fault } from "./judgement.ts";
+
 import type { Knowledge } from "./knowledge.ts";
+import type { Fault } from "./verdict.ts";
 
 /** One thing that must hold, in each of some small models. */
 export type Criterion = {

@@ -6,7 +6,7 @@ import { tokensOf } from "../../tla/parser/tokens.ts";
 import { tokensOfAnswer } from "./answer-form.ts";
 import { CHECKSUMS } from "./checksums.ts";
 import { type ExerciseParts, splitExercise } from "./exercises.ts";
-import { type Judgement, wrong } from "./judgement.ts";
+import { type Judgement, wrong } from "./verdict.ts";
 
 /** An exercise's answer does not count, and neither do comments or the ends of lines. */
 export function checksumOf(file: string, text: string): number {

@@ -1,5 +1,5 @@
 /** The clients of the stage key-value. Each sends one request at a time, and retries it. */
-import type { ExtraClients } from "../../fuzz/adapter/extra-judge.ts";
+import type { ExtraClients } from "../../fuzz/adapter/extra-checker.ts";
 import type { AdapterHost } from "../../fuzz/adapter/host.ts";
 import type { MoveRecord } from "../../fuzz/adapter/move-record.ts";
 import type { ClientRequest } from "../../fuzz/adapter/requests.ts";

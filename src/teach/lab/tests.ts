@@ -1,11 +1,11 @@
 /** The tests of a stage: its scenarios, and then its random runs. */
 import { ADAPTER_SIZES, replayReport, runAdapterCampaign } from "../../fuzz/adapter/campaign.ts";
+import { type Story, storyOf } from "../../fuzz/adapter/counterexample.ts";
 import { explainFailure } from "../../fuzz/adapter/find.ts";
 import { adapterParameters } from "../../fuzz/adapter/run.ts";
-import { type Story, storyOf } from "../../fuzz/adapter/story.ts";
 import type { AdapterWorld, Subject } from "../../fuzz/adapter/world.ts";
 import type { Schedule } from "../../fuzz/sim/schedule.ts";
-import { LabJudge } from "./judges/lab-judge.ts";
+import { LabJudge } from "./checks/lab-checker.ts";
 import { NewProcesses, type Process } from "./new-processes.ts";
 import { type Scenario, Script } from "./script.ts";
 import { EDITION, STAGES, type Stage } from "./stages.ts";

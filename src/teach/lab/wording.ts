@@ -1,5 +1,5 @@
 /** Fits the words of a failure to one student. */
-import type { Story } from "../../fuzz/adapter/story.ts";
+import type { Story } from "../../fuzz/adapter/counterexample.ts";
 import type { Language } from "./languages.ts";
 
 /**

@@ -9,7 +9,7 @@
  * - `uncertain`: TLC may fail or not. A search turns it into a refusal.
  * - `RefusedError`: TLC may have a value, but the engine does not know which.
  *
- * Other code recognises errors by their text, such as src/teach/exercises/judge-definition.ts.
+ * Other code recognises errors by their text, such as src/teach/exercises/check-definition.ts.
  * Search for a message before you change it.
  */
 

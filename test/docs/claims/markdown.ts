@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
-import { HOST_CALLS } from "../../../src/tla/code-proof/host-contract.ts";
-import { HOST_QUERIES } from "../../../src/tla/code-proof/host-queries.ts";
+import { HOST_CALLS } from "../../../src/prove/code-proof/host-contract.ts";
+import { HOST_QUERIES } from "../../../src/prove/code-proof/host-queries.ts";
 import type { Row } from "./rows.ts";
 import type { Tagged } from "./tags.ts";
 

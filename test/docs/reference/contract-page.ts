@@ -1,6 +1,6 @@
 /** The page that is made from what the proof of the code assumes of a host. */
-import { HOST_CALLS, HOST_CONTRACT } from "../../../src/tla/code-proof/host-contract.ts";
-import { HOST_QUERIES } from "../../../src/tla/code-proof/host-queries.ts";
+import { HOST_CALLS, HOST_CONTRACT } from "../../../src/prove/code-proof/host-contract.ts";
+import { HOST_QUERIES } from "../../../src/prove/code-proof/host-queries.ts";
 import { code, page, table } from "./markdown.ts";
 
 const REQUIRES = "@requires ";

@@ -1,8 +1,8 @@
 /** The page that is made from the sentences of the checker's reports. */
-import { EXPLAINED_RULES } from "../../../trace-check/explaining/rules/index.ts";
-import { CLIENT_RULES, SAFE_RULES } from "../../../trace-check/explaining/rules/safe-rules.ts";
-import { OUTCOME_PROPERTIES } from "../../../trace-check/outcome/violation.ts";
-import { HARMS, WIRE_RULES } from "../../../trace-check/wire/rules.ts";
+import { EXPLAINED_RULES } from "../../../trace-check/report/explain/rules/index.ts";
+import { CLIENT_RULES, SAFE_RULES } from "../../../trace-check/report/explain/rules/safe-rules.ts";
+import { OUTCOME_PROPERTIES } from "../../../trace-check/violations/invariants/violation.ts";
+import { HARMS, WIRE_RULES } from "../../../trace-check/violations/wire/rules.ts";
 import { code, codeList, page, table } from "./markdown.ts";
 
 function sentences(rules: Readonly<Record<string, { readonly sentence: string }>>): string {

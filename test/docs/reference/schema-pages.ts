@@ -4,7 +4,7 @@ import {
   MESSAGE_NAMES,
   MESSAGE_TYPES,
   TYPE_BY_FIELD,
-} from "../../../trace-check/lenient-decoding/messages.ts";
+} from "../../../trace-check/read/lenient/messages.ts";
 import { readDocument } from "../documents.ts";
 import { code, codeList, page, table } from "./markdown.ts";
 

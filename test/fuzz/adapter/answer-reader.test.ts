@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { readAnswer } from "../../../src/fuzz/adapter/answer.ts";
 import { AnswerReader } from "../../../src/fuzz/adapter/answer-reader.ts";
-import { Random } from "../../../src/fuzz/sim/random.ts";
+import { Random } from "../../../src/support/random.ts";
 
 const LINES = [
   '{"state":{"term":1,"log":[{"term":1,"command":"a,b"}]},"sent":[],"disk":"}\\",\\\\"}',

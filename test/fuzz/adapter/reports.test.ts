@@ -1,8 +1,8 @@
 /** A report hides no move silently, says nothing false, and explains a wrong answer. */
 import { expect, test } from "vitest";
 import { type AdapterAnswer, type FuzzReport, fuzzRaft } from "../../../src/check.ts";
-import type { Story } from "../../../src/fuzz/adapter/story.ts";
-import { storyPage } from "../../../src/fuzz/adapter/story-page.ts";
+import type { Story } from "../../../src/fuzz/adapter/counterexample.ts";
+import { storyPage } from "../../../src/fuzz/adapter/counterexample-page.ts";
 import { nightly } from "../../nightly.ts";
 import { withNoise } from "./noise.ts";
 import { type Flaw, type Request, smallRaft } from "./small-raft.ts";

@@ -1,13 +1,13 @@
 import { describe, expect, test } from "vitest";
 import { type AdapterAnswer, fuzzRaft } from "../../../src/check.ts";
 import { connectAdapter } from "../../../src/fuzz/adapter/campaign.ts";
+import { storyOf, storyText } from "../../../src/fuzz/adapter/counterexample.ts";
+import { repeatsIn } from "../../../src/fuzz/adapter/counterexample-loops.ts";
 import { defaultRunsFor } from "../../../src/fuzz/adapter/offers.ts";
 import { judgeProgress, judgeProgressAsLeft } from "../../../src/fuzz/adapter/progress.ts";
 import { ReachCounter, reachLines } from "../../../src/fuzz/adapter/reach.ts";
 import { replay, scheduleOf } from "../../../src/fuzz/adapter/replay.ts";
 import { adapterParameters, runSeed } from "../../../src/fuzz/adapter/run.ts";
-import { storyOf, storyText } from "../../../src/fuzz/adapter/story.ts";
-import { repeatsIn } from "../../../src/fuzz/adapter/story-loops.ts";
 import type { AdapterWorld, Subject } from "../../../src/fuzz/adapter/world.ts";
 import { formatSchedule, parseSchedule } from "../../../src/fuzz/sim/schedule-file.ts";
 import { sampled } from "../../nightly.ts";

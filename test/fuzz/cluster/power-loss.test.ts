@@ -6,9 +6,9 @@ import { failingDisk } from "../../../src/fuzz/cluster/disk/failing-disk.ts";
 import { losePower } from "../../../src/fuzz/cluster/disk/lose-power.ts";
 import { RecordedFiles, UNDO_LOG } from "../../../src/fuzz/cluster/disk/recorded-files.ts";
 import { readUndoLog } from "../../../src/fuzz/cluster/disk/undo.ts";
-import { Random } from "../../../src/fuzz/sim/random.ts";
 import { nodeFiles } from "../../../src/server/storage/node-files.ts";
 import { writeDurably } from "../../../src/server/storage/whole-files.ts";
+import { Random } from "../../../src/support/random.ts";
 
 let folder: string;
 let disk: string;

@@ -5,7 +5,7 @@ import { MARK } from "../../../src/fuzz/labrpc/events.ts";
 import { LabService } from "../../../src/fuzz/labrpc/lab-service.ts";
 import type { Envelope, NodeEvents } from "../../../src/fuzz/maelstrom/nodes.ts";
 import { Timers } from "../../../src/fuzz/maelstrom/timers.ts";
-import { Random } from "../../../src/fuzz/sim/random.ts";
+import { Random } from "../../../src/support/random.ts";
 
 const NAMES = ["n0", "n1", "n2"];
 

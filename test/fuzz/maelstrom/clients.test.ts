@@ -1,10 +1,10 @@
 /** What the answers of Maelstrom's `lin-kv` mean for linearizability. */
 import { expect, test } from "vitest";
 import type { OperationType } from "../../../src/fuzz/maelstrom/answers.ts";
+import { judgeAnswers } from "../../../src/fuzz/maelstrom/checkers.ts";
 import { Clients } from "../../../src/fuzz/maelstrom/clients.ts";
-import { judgeAnswers } from "../../../src/fuzz/maelstrom/judges.ts";
 import type { Envelope } from "../../../src/fuzz/maelstrom/nodes.ts";
-import { Random } from "../../../src/fuzz/sim/random.ts";
+import { Random } from "../../../src/support/random.ts";
 
 const error = (code: number) => ({ type: "error", code });
 const read = (value: unknown) => ["read", { type: "read_ok", value }] as const;

@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { judgeMessages } from "../../../src/fuzz/maelstrom/judges.ts";
+import { judgeMessages } from "../../../src/fuzz/maelstrom/checkers.ts";
 import { LinesFile, packIfLarge } from "../../../src/fuzz/maelstrom/run-folder.ts";
 import { forgetRule } from "../../../src/fuzz/sim/forgotten-rules.ts";
 import { isLong, nightly } from "../../nightly.ts";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { readingLines } from "../../../src/cli/fuzz/maelstrom-reading.ts";
-import { judgeMessages } from "../../../src/fuzz/maelstrom/judges.ts";
+import { judgeMessages } from "../../../src/fuzz/maelstrom/checkers.ts";
 import { type LoggedLine, writeWireTrace } from "../../../src/fuzz/maelstrom/reading/wire-trace.ts";
 import { LinesFile } from "../../../src/fuzz/maelstrom/run-folder.ts";
 import { parseCorrections } from "../../../trace-check/index.ts";

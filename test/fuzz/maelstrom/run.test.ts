@@ -1,6 +1,6 @@
 /** The network, the faults and the clients of `fuzz --maelstrom`, in virtual time. */
 import { expect, test } from "vitest";
-import { judgeAnswers } from "../../../src/fuzz/maelstrom/judges.ts";
+import { judgeAnswers } from "../../../src/fuzz/maelstrom/checkers.ts";
 import type { StartNode } from "../../../src/fuzz/maelstrom/nodes.ts";
 import { nightly } from "../../nightly.ts";
 import { type Json, type MockOptions, TIMEOUT, virtualRun } from "./virtual.ts";

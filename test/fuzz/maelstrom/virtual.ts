@@ -8,7 +8,7 @@ import { type LoggedLine, writeWireTrace } from "../../../src/fuzz/maelstrom/rea
 import { type RunOptions, runNodes } from "../../../src/fuzz/maelstrom/run.ts";
 import type { Clock } from "../../../src/fuzz/maelstrom/timers.ts";
 import { EventQueue } from "../../../src/fuzz/sim/event-queue.ts";
-import { Random } from "../../../src/fuzz/sim/random.ts";
+import { Random } from "../../../src/support/random.ts";
 import { parseCorrections } from "../../../trace-check/index.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: a mock takes any JSON

@@ -7,10 +7,10 @@ import {
   faultFreeParameters,
   type SimulationParameters,
 } from "../../../src/fuzz/sim/parameters.ts";
-import { Random } from "../../../src/fuzz/sim/random.ts";
 import { runExecution } from "../../../src/fuzz/sim/run.ts";
 import { recordSchedule, replaySchedule } from "../../../src/fuzz/sim/schedule.ts";
 import { formatSchedule, parseSchedule } from "../../../src/fuzz/sim/schedule-file.ts";
+import { Random } from "../../../src/support/random.ts";
 import type { TraceEvent } from "../../../src/trace/format.ts";
 import { traceText } from "../../../src/trace/writer.ts";
 import { isLong } from "../../nightly.ts";

@@ -11,11 +11,11 @@ import { firstFailure } from "../../../src/fuzz/sim/driver/campaign.ts";
 import type { Failure } from "../../../src/fuzz/sim/driver/failure.ts";
 import { shortestFailure } from "../../../src/fuzz/sim/driver/shrink.ts";
 import { faultFreeParameters } from "../../../src/fuzz/sim/parameters.ts";
-import { Random } from "../../../src/fuzz/sim/random.ts";
 import { replaySchedule, type Schedule } from "../../../src/fuzz/sim/schedule.ts";
 import { formatSchedule, parseSchedule } from "../../../src/fuzz/sim/schedule-file.ts";
 import { Corpus } from "../../../src/fuzz/sim/search/corpus.ts";
 import { type Plan, type Runner, search } from "../../../src/fuzz/sim/search/search.ts";
+import { Random } from "../../../src/support/random.ts";
 
 type Run = CoreRun<JudgedDivergence>;
 const runner: Runner<Run> = coreRunner({

@@ -14,9 +14,9 @@ import {
 } from "../../../src/core/index.ts";
 import { textOf } from "../../../src/fuzz/whole-servers/contract/arguments.ts";
 import { Cluster } from "../../../src/fuzz/whole-servers/contract/cluster.ts";
-import { Life, type Place } from "../../../src/fuzz/whole-servers/contract/life.ts";
+import { Life, type Place } from "../../../src/fuzz/whole-servers/contract/incarnation.ts";
 import type { Report } from "../../../src/fuzz/whole-servers/contract/report.ts";
-import { HOST_CONTRACT } from "../../../src/tla/code-proof/host-contract.ts";
+import { HOST_CONTRACT } from "../../../src/prove/code-proof/host-contract.ts";
 
 const servers = ["a", "b", "c"];
 const EMPTY: PersistentState = { currentTerm: 0, votedFor: null, snapshot: null, log: [] };

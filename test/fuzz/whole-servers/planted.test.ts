@@ -12,7 +12,7 @@ import { nightly } from "../../nightly.ts";
 import { BROKEN_HOSTS } from "./broken-hosts.ts";
 import { DEFECTS } from "./defects.ts";
 
-const FOLDERS = ["core", "fuzz", "server", "support", "trace", "tla/code-proof"];
+const FOLDERS = ["core", "fuzz", "server", "support", "trace", "prove/code-proof"];
 
 /** More than a third of the runs are only about disks, and cannot find a defect of another part. */
 const RUNS = 320;

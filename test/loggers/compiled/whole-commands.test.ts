@@ -11,7 +11,7 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { canonicalJson, parseJson } from "../../../trace-check/reading/json.ts";
+import { canonicalJson, parseJson } from "../../../trace-check/read/files/json.ts";
 import { lockstepAgain } from "../../cli/program.ts";
 
 const LOGGERS = resolve(import.meta.dirname, "../../../loggers");

@@ -1,7 +1,7 @@
 /** `npm run test:code-proof`: measures what the proof of the code says of changed cores. */
 import { parseArgs } from "node:util";
 import { tuneV8 } from "../../../src/cli/tune-v8.ts";
-import { DEFAULT_CODE_ATTEMPTS } from "../../../src/tla/code-proof/prove-code.ts";
+import { DEFAULT_CODE_ATTEMPTS } from "../../../src/prove/code-proof/prove-code.ts";
 import { DEFECTS } from "../defects/index.ts";
 import { observe } from "../observe.ts";
 import { nameOf, parseMutationArguments } from "../random/arguments.ts";

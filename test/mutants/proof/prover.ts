@@ -1,17 +1,17 @@
 /** Proves many changed cores in one process. Only what a change touches is proved again. */
 import { join } from "node:path";
 import { chooseZ3 } from "../../../src/cli/z3.ts";
-import { packageFolder } from "../../../src/support/environment.ts";
 import {
   type CodeOptions,
   type CodeResult,
   proveCode,
-} from "../../../src/tla/code-proof/prove-code.ts";
-import { readSources } from "../../../src/tla/code-proof/source.ts";
+} from "../../../src/prove/code-proof/prove-code.ts";
+import { readSources } from "../../../src/prove/code-proof/source.ts";
+import { readProof } from "../../../src/prove/prover/modules.ts";
+import { Solver } from "../../../src/prove/prover/solver.ts";
+import { packageFolder } from "../../../src/support/environment.ts";
 import { RefusedError } from "../../../src/tla/engine/errors.ts";
 import { locateModelChecker } from "../../../src/tla/model-check/check-model.ts";
-import { readProof } from "../../../src/tla/prover/modules.ts";
-import { Solver } from "../../../src/tla/prover/solver.ts";
 import type { Defect } from "../defect.ts";
 import { plant } from "../plant.ts";
 import { readSource } from "../workshop.ts";

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { integerOption } from "../../../src/cli/options.ts";
-import { Random } from "../../../src/fuzz/sim/random.ts";
+import { Random } from "../../../src/support/random.ts";
 import { readSource } from "../workshop.ts";
 import { type Mutation, mutationsOf } from "./mutations.ts";
 

@@ -2,8 +2,8 @@
 import { compilerErrors } from "../compile.ts";
 import { nameOf, parseMutationArguments } from "./arguments.ts";
 import { whyNobodyFinds } from "./explained.ts";
-import { Judge } from "./judge.ts";
 import type { Mutation } from "./mutations.ts";
+import { Judge } from "./verdict.ts";
 
 const USAGE = `Usage: npm run test:mutations -- [--count N|all] [--seed N] [--in PATH] [--quick] [--jobs N]
                                  [--survivors FILE] [--tests FILE] [--skip N]

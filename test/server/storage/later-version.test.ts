@@ -1,11 +1,11 @@
 /** A program must not guess at a format that it does not know, from a later version of lockstep. */
 import { crc32 } from "node:zlib";
 import { expect, test } from "vitest";
-import { Random } from "../../../src/fuzz/sim/random.ts";
 import { MemoryFiles } from "../../../src/fuzz/whole-servers/memory-files.ts";
 import { claimFolder, isClaimed } from "../../../src/server/storage/identity.ts";
 import { SnapshotStore } from "../../../src/server/storage/snapshot-store.ts";
 import { recoverLog } from "../../../src/server/storage/wal/recover.ts";
+import { Random } from "../../../src/support/random.ts";
 import { FOLDER, writeLog } from "./wal/history.ts";
 
 /** The files again, each changed. */

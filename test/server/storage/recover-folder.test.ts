@@ -3,7 +3,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { commandOf, configurationIn } from "../../../src/core/index.ts";
-import { Random } from "../../../src/fuzz/sim/random.ts";
 import { MemoryFiles } from "../../../src/fuzz/whole-servers/memory-files.ts";
 import { openDisk } from "../../../src/server/storage/disk-storage.ts";
 import { systemError } from "../../../src/server/storage/files.ts";
@@ -11,6 +10,7 @@ import { claimFolder, isClaimed } from "../../../src/server/storage/identity.ts"
 import { planRecovery, recoverFolder } from "../../../src/server/storage/recover-folder.ts";
 import { SnapshotStore } from "../../../src/server/storage/snapshot-store.ts";
 import { Unfinished } from "../../../src/server/storage/unfinished.ts";
+import { Random } from "../../../src/support/random.ts";
 
 const LATER = {
   voters: ["s2", "s3", "s4"],

@@ -1,10 +1,10 @@
 import { describe, expect, test, vi } from "vitest";
-import { Random } from "../../../src/fuzz/sim/random.ts";
 import { MemoryFiles } from "../../../src/fuzz/whole-servers/memory-files.ts";
 import { wholeText } from "../../../src/server/codec/index.ts";
 import { SnapshotStore } from "../../../src/server/storage/snapshot-store.ts";
 import type { SnapshotInfo } from "../../../src/server/storage/snapshots.ts";
 import { type LogBase, LogDamage } from "../../../src/server/storage/storage.ts";
+import { Random } from "../../../src/support/random.ts";
 
 const SNAPSHOT = { lastIncludedIndex: 7, lastIncludedTerm: 2, data: "state ☃ ".repeat(20) };
 const INFO = { lastIncludedIndex: 7, lastIncludedTerm: 2 };

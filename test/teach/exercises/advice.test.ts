@@ -1,7 +1,7 @@
 /** A slip is shown where it is, with advice that the reader can follow inside the answer. */
 import { expect, test } from "vitest";
+import { judgeExercise } from "../../../src/teach/exercises/check.ts";
 import { splitExercise } from "../../../src/teach/exercises/exercises.ts";
-import { judgeExercise } from "../../../src/teach/exercises/judge.ts";
 import { parserInNode } from "../../../src/tla/parser/in-node.ts";
 import { FILES } from "../../docs/book/book.ts";
 

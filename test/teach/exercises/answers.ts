@@ -1,5 +1,5 @@
 /** Answers to the exercises besides the book's. Those in TLA+ are the text after the given `==`. */
-import type { Fault } from "../../../src/teach/exercises/judge.ts";
+import type { Fault } from "../../../src/teach/exercises/check.ts";
 
 export interface Answers {
   readonly right: readonly string[];

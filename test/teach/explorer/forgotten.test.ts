@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Random } from "../../../src/fuzz/sim/random.ts";
+import { Random } from "../../../src/support/random.ts";
 import { addedServer } from "../../../src/teach/explorer/lessons/members.ts";
 import { choicesAt, optionOf } from "../../../src/teach/explorer/model/choices.ts";
 import { whySpecKeeps } from "../../../src/teach/explorer/model/frame.ts";

@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import { NEW_SERVER } from "../../../src/fuzz/adapter/answer.ts";
 import { AdapterHost } from "../../../src/fuzz/adapter/host.ts";
 import { newRecord, type Packet } from "../../../src/fuzz/adapter/move-record.ts";
-import { judgeLuck } from "../../../src/teach/lab/judges/luck.ts";
-import { NOTES } from "../../../trace-check/safety/notes.ts";
+import { judgeLuck } from "../../../src/teach/lab/checks/luck.ts";
+import { NOTES } from "../../../trace-check/search/safe-raft/notes.ts";
 
 const packetOf = (content: Packet["content"]): Packet => ({
   type: "",

@@ -4,9 +4,9 @@ import { mkdirSync, readdirSync, readFileSync, utimesSync, writeFileSync } from 
 import { join } from "node:path";
 import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { chooseZ3 } from "../../../src/cli/z3.ts";
+import { locateZ3, Solver } from "../../../src/prove/prover/solver.ts";
 import { makeScratchFolder } from "../../../src/support/scratch.ts";
 import { zipOf } from "../../../src/support/zip.ts";
-import { locateZ3, Solver } from "../../../src/tla/prover/solver.ts";
 import { findNativeZ3, locateNativeZ3 } from "../../../src/tla/setup/z3.ts";
 import { Z3_BUILDS, Z3_VERSION } from "../../../src/tla/setup/z3-wheel.ts";
 import { lockstepAgain } from "../../cli/program.ts";

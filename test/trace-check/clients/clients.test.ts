@@ -1,7 +1,7 @@
 /** Reads and answers in traces by handler. */
 import { describe, expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
-import { fieldsOf } from "../../../trace-check/reading/fields.ts";
+import { fieldsOf } from "../../../trace-check/read/files/fields.ts";
 import { nightly } from "../../nightly.ts";
 import { committed, filesOf, HEADER, standingOf, verdictOf } from "../handlers/lines.ts";
 import { oldReply, SAFE, UNSAFE, written } from "./cases.ts";

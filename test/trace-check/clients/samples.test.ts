@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
-import { fieldsOf } from "../../../trace-check/reading/fields.ts";
+import { fieldsOf } from "../../../trace-check/read/files/fields.ts";
 import { filesOf, linesOf, reportOn, verdictOf } from "../handlers/lines.ts";
 import { oldReply } from "./cases.ts";
 import { withoutIds } from "./scripted-run.ts";

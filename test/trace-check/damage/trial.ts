@@ -2,7 +2,7 @@
 import { deepEqual, equal } from "node:assert/strict";
 import { checkTraces, HandlerJudge } from "../../../src/check.ts";
 import { TraceFormatError } from "../../../src/trace/error.ts";
-import { allowableRules } from "../../../trace-check/call-judge/allowable.ts";
+import { allowableRules } from "../../../trace-check/search/calls/allowable.ts";
 import { filesOf } from "../handlers/lines.ts";
 import { correctRun, type Line, randomFrom } from "./correct-runs.ts";
 import { damaged } from "./damage.ts";

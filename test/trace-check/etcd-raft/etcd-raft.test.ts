@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
-import { configurationAfter } from "../../../trace-check/etcd-raft/configuration.ts";
+import { configurationAfter } from "../../../trace-check/read/etcd-raft/configuration.ts";
 import { verdictOf } from "../handlers/lines.ts";
 import { check } from "../reports/run-check.ts";
 

@@ -1,6 +1,6 @@
 import { configurationIn } from "../../../src/core/configuration.ts";
 import type { TraceEntry, TraceEvent, TraceMessage } from "../../../src/trace/format.ts";
-import type { TraceToCheck } from "../../../trace-check/reading/traces.ts";
+import type { TraceToCheck } from "../../../trace-check/read/files/traces.ts";
 
 /** The actions that begin a call. Every other action follows automatically. */
 const BEGINNINGS = /^(Handle|Timeout$|Restart$|ClientRequest$)/;

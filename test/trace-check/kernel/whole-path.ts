@@ -1,9 +1,9 @@
 /** The way from a file to its verdict, in the real source or in a changed copy. */
 import * as calls from "../../../trace-check/calls.ts";
 import * as executions from "../../../trace-check/executions.ts";
-import type { Section } from "../../../trace-check/reading/sections.ts";
+import type { Section } from "../../../trace-check/read/files/sections.ts";
 import * as certify from "../../../trace-check/search/certify.ts";
-import * as wire from "../../../trace-check/wire/check.ts";
+import * as wire from "../../../trace-check/wire.ts";
 import { changedCopy, type Edit, withChanges, withEdits } from "./changed-copy.ts";
 import { type Trace, traceOf } from "./traces.ts";
 

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
-import { MAX_CLOSED } from "../../../trace-check/outcome/recent.ts";
+import { MAX_CLOSED } from "../../../trace-check/violations/invariants/recent.ts";
 import { written } from "../clients/cases.ts";
 import type { ScriptedRun } from "../clients/scripted-run.ts";
 import { filesOf, standingOf, verdictOf } from "../handlers/lines.ts";

@@ -6,7 +6,7 @@ import type {
   TraceMessage,
   TraceVariable,
 } from "../../../src/trace/index.ts";
-import { fieldsOf } from "../../../trace-check/reading/fields.ts";
+import { fieldsOf } from "../../../trace-check/read/files/fields.ts";
 import type { Mutation } from "./mutate.ts";
 import { canonical, contentOf } from "./replay.ts";
 

@@ -1,5 +1,5 @@
 import { ACTIONS, type TraceEvent, type TraceHeader } from "../../../src/trace/index.ts";
-import { fieldsOf } from "../../../trace-check/reading/fields.ts";
+import { fieldsOf } from "../../../trace-check/read/files/fields.ts";
 
 /** A trace with one thing changed. */
 export interface Mutation {

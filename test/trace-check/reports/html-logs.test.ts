@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { logsHtml } from "../../../trace-check/reporting/html-tables.ts";
+import { logsHtml } from "../../../trace-check/report/formats/html-tables.ts";
 import { lockstepAgain } from "../../cli/program.ts";
 
 const LONG = Array.from({ length: 100 }, () => ({ term: 1, command: "a" }));

@@ -6,9 +6,9 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { packageFolder } from "../../../src/support/environment.ts";
 import type { TraceEvent } from "../../../src/trace/format.ts";
-import { STYLE } from "../../../trace-check/reporting/html-style.ts";
-import type { Timeline } from "../../../trace-check/reporting/timeline.ts";
-import { timelineSvg } from "../../../trace-check/reporting/timeline-svg.ts";
+import { STYLE } from "../../../trace-check/report/formats/html-style.ts";
+import type { Timeline } from "../../../trace-check/report/formats/timeline.ts";
+import { timelineSvg } from "../../../trace-check/report/formats/timeline-svg.ts";
 import {
   accessibilityFaults,
   CHROMIUM,

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { fieldsOf } from "../../../trace-check/reading/fields.ts";
-import { REPORT_VERSION } from "../../../trace-check/reporting/text.ts";
+import { fieldsOf } from "../../../trace-check/read/files/fields.ts";
+import { REPORT_VERSION } from "../../../trace-check/report/formats/text.ts";
 import { check, divergingTrace, valid, write } from "./run-check.ts";
 
 const schema = JSON.parse(

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import type { TraceHeader } from "../../../src/trace/format.ts";
-import { timelineOf } from "../../../trace-check/reporting/timeline.ts";
+import { timelineOf } from "../../../trace-check/report/formats/timeline.ts";
 import { append, committed, HEADER, leading } from "../handlers/lines.ts";
 import { check } from "./run-check.ts";
 

@@ -1,6 +1,6 @@
 /** Unsafe wire traces. The file of the same name in samples/safe is a correct run that differs in a few lines. */
 import { join } from "node:path";
-import type { WireRuleName } from "../../../trace-check/wire/rules.ts";
+import type { WireRuleName } from "../../../trace-check/violations/wire/rules.ts";
 
 /** The name, the broken rule, the line that breaks it, and the lines that the report must cite. */
 const TABLE: readonly (readonly [string, WireRuleName, number, readonly number[]])[] = [

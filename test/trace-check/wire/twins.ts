@@ -1,5 +1,5 @@
 /** Pairs of short runs. One is safe. Its twin differs in one thing, and breaks a rule. */
-import type { WireRuleName } from "../../../trace-check/wire/rules.ts";
+import type { WireRuleName } from "../../../trace-check/violations/wire/rules.ts";
 import { change, EMPTY, entry, names, Script } from "./script.ts";
 
 export type Twins = readonly [rule: WireRuleName, safe: string, run: (isSafe: boolean) => Script];

@@ -1,5 +1,5 @@
 import { setTimeout as wait } from "node:timers/promises";
-import { Random } from "../../sim/random.ts";
+import { Random } from "../../../support/random.ts";
 import { losePower } from "../disk/lose-power.ts";
 import type { LocalCluster } from "../local-cluster.ts";
 import type { Condition } from "../network/network.ts";

@@ -6,7 +6,7 @@ import {
   type MemberChange,
   MembersError,
 } from "../../../server/members/types.ts";
-import { Random } from "../../sim/random.ts";
+import { Random } from "../../../support/random.ts";
 import type { LocalCluster } from "../local-cluster.ts";
 import type { ChaosEvent } from "./injector.ts";
 

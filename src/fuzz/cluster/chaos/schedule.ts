@@ -1,4 +1,4 @@
-import { Random } from "../../sim/random.ts";
+import { Random } from "../../../support/random.ts";
 
 /** The target of a fault: the current leader, or a server by its index. */
 export type Target = "leader" | number;

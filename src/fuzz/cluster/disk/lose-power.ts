@@ -11,7 +11,7 @@ import {
   writeSync,
 } from "node:fs";
 import { join } from "node:path";
-import type { Random } from "../../sim/random.ts";
+import type { Random } from "../../../support/random.ts";
 import { linkOf, UNDO_LOG } from "./recorded-files.ts";
 import { readUndoLog, type TrackedFile, type UnflushedChange } from "./undo.ts";
 

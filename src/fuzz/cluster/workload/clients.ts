@@ -1,7 +1,7 @@
 import { setTimeout as wait } from "node:timers/promises";
 import { ClientError } from "../../../server/client/index.ts";
 import type { Operation, StoreAnswer } from "../../../server/state-machine/index.ts";
-import { Random } from "../../sim/random.ts";
+import { Random } from "../../../support/random.ts";
 import type { History } from "./history.ts";
 
 /** One of these is drawn for each operation. */

@@ -1,6 +1,7 @@
 /** Looks for the fewest moves that show a failure. */
+
+import { Random, scatter } from "../../../support/random.ts";
 import { type Move, serversOf } from "../moves.ts";
-import { Random, scatter } from "../random.ts";
 import type { Schedule } from "../schedule.ts";
 import type { Plan } from "../search/search.ts";
 import {

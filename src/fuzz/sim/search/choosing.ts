@@ -1,7 +1,7 @@
 /** Chooses the next decision by the weights of the run's style. */
 import { act, endOneFault } from "./decisions.ts";
+import { DECISIONS, type Decision } from "./fault-profile.ts";
 import type { RunState } from "./run-state.ts";
-import { DECISIONS, type Decision } from "./style.ts";
 
 /**
  * More than the length of a log, so that a server with a link comes before each one that is cut

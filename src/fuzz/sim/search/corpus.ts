@@ -1,5 +1,5 @@
 /** The schedules that reached something new. Later runs begin with a part of one. */
-import type { Random } from "../random.ts";
+import type { Random } from "../../../support/random.ts";
 import type { Schedule } from "../schedule.ts";
 import { type Reached, SLOTS } from "./features.ts";
 

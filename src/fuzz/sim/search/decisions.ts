@@ -1,6 +1,7 @@
 /** Turns a decision into moves and faults. */
+
+import type { Decision } from "./fault-profile.ts";
 import type { RunState, ServerMove } from "./run-state.ts";
-import type { Decision } from "./style.ts";
 
 const READERS = 3;
 /** In thousandths: the changes that promote a learner. The others remove it. */

@@ -1,8 +1,9 @@
 /** The scheduler's network. It has no time: a message is in flight, or it is kept for later. */
+
+import type { Random } from "../../../support/random.ts";
 import { serverIndexOf } from "../cluster.ts";
 import type { FaultCounts } from "../faults.ts";
 import type { Envelope } from "../network.ts";
-import type { Random } from "../random.ts";
 import { combine, hashOf } from "./hash.ts";
 
 /** A message with what the scheduler knows of it. */

@@ -2,9 +2,9 @@
 
 import type { ServerView } from "./cluster.ts";
 import { act } from "./decisions.ts";
+import type { Decision } from "./fault-profile.ts";
 import { releaseEarlierTerms } from "./late-messages.ts";
 import type { RunState } from "./run-state.ts";
-import type { Decision } from "./style.ts";
 
 type Change = "elected" | "deposed" | "rewritten" | "failedWrite";
 

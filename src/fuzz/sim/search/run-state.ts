@@ -1,15 +1,15 @@
 /** What the parts of the scheduler share during one run. */
 
+import { Random } from "../../../support/random.ts";
 import { type FaultCounts, noFaults } from "../faults.ts";
 import { Links } from "../links.ts";
 import type { Move } from "../moves.ts";
 import type { Envelope } from "../network.ts";
-import { Random } from "../random.ts";
 import type { ScheduledCluster, ServerView } from "./cluster.ts";
+import type { SchedulerParameters } from "./fault-profile.ts";
+import { drawStyle, type Style } from "./fault-profile.ts";
 import { Features } from "./features.ts";
 import { Mail, type TrackedMessage } from "./mail.ts";
-import type { SchedulerParameters } from "./style.ts";
-import { drawStyle, type Style } from "./style.ts";
 
 export type ServerMove = Extract<Move, { readonly server: number }>;
 

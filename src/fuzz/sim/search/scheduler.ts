@@ -5,14 +5,14 @@ import type { Envelope } from "../network.ts";
 import { actAtRandom, workingLeader } from "./choosing.ts";
 import type { MadeMove, Minority, ScheduledCluster } from "./cluster.ts";
 import { act, ask, endPartition } from "./decisions.ts";
+import type { SchedulerParameters } from "./fault-profile.ts";
+import { drawPlot } from "./fault-scenarios.ts";
 import type { Reached } from "./features.ts";
 import { flow } from "./flow.ts";
 import { hashOf } from "./hash.ts";
 import { releaseLate } from "./late-messages.ts";
-import { drawPlot } from "./plots.ts";
 import { Reactions } from "./reactions.ts";
 import { RunState } from "./run-state.ts";
-import type { SchedulerParameters } from "./style.ts";
 
 /** A cluster in which no move is possible must not keep a run from ending. */
 const MAX_ROUNDS_PER_MOVE = 10;

@@ -1,6 +1,7 @@
 /** Plans runs, hands them out, and learns from their results. */
+
+import { Random, scatter } from "../../../support/random.ts";
 import type { SimulationParameters } from "../parameters.ts";
-import { Random, scatter } from "../random.ts";
 import type { Schedule } from "../schedule.ts";
 import type { Corpus } from "./corpus.ts";
 import type { Reached } from "./features.ts";

@@ -1,6 +1,6 @@
 /** Notices writes to a server that do not come from the core. */
 import type { Entries, Server } from "../../../core/index.ts";
-import { HOST_CLEARS, HOST_WRITES } from "../../../tla/code-proof/host-contract.ts";
+import { HOST_CLEARS, HOST_WRITES } from "../../../prove/code-proof/host-contract.ts";
 
 const FREE = new Set(HOST_WRITES);
 const FREE_IN_OUTPUT = new Set(HOST_WRITES.map((path) => path.split(".")[1]));

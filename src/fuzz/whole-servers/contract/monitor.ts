@@ -11,7 +11,7 @@ import type { Clock, Process } from "../clock.ts";
 import type { MemoryFiles } from "../memory-files.ts";
 import type { CallName } from "./arguments.ts";
 import type { GivenStates } from "./executions.ts";
-import { Life, type Place } from "./life.ts";
+import { Life, type Place } from "./incarnation.ts";
 import type { Report } from "./report.ts";
 import type { Folder } from "./starts.ts";
 

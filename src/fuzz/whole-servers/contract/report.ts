@@ -1,4 +1,4 @@
-/** The numbers of the rules of HOST_CONTRACT, in src/tla/code-proof/host-contract.ts. */
+/** The numbers of the rules of HOST_CONTRACT, in src/prove/code-proof/host-contract.ts. */
 export const RULE = {
   oneServer: 1,
   onlyCalls: 2,

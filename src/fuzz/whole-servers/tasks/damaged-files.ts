@@ -1,6 +1,6 @@
 /** The files of a minority are damaged, when the cluster depends on them most. */
 import { FLUSH_MARK } from "../../../server/storage/wal/flush-mark.ts";
-import type { Random } from "../../sim/random.ts";
+import type { Random } from "../../../support/random.ts";
 import { asksToBeReplaced, startAsAdvised } from "../advice.ts";
 import type { Computer } from "../computer.ts";
 import { type Damage, damage, type OlderCopy, type PreferredTarget } from "../damage.ts";

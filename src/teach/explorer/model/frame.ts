@@ -5,7 +5,7 @@
 
 import type { Divergence, TraceToCheck } from "../../../../trace-check/browser.ts";
 import type { Message, ServerId } from "../../../core/index.ts";
-import { Random } from "../../../fuzz/sim/random.ts";
+import { Random } from "../../../support/random.ts";
 import { EvaluationError } from "../../../tla/engine/errors.ts";
 import type { State } from "../../../tla/engine/spec.ts";
 import type { TraceEvent, TraceMessage } from "../../../trace/format.ts";

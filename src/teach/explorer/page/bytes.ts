@@ -1,4 +1,4 @@
-/** `trace-check/reading/bytes.ts` for a browser. The build puts this module in its place. */
+/** `trace-check/read/files/bytes.ts` for a browser. The build puts this module in its place. */
 import {
   incompleteGzipNotice,
   isGzip,

@@ -3,7 +3,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { Option } from "../model/choices.ts";
 import { MessageFaults, ServerFaults } from "./faults.tsx";
-import { Why } from "./refusal.tsx";
+import { Why } from "./not-enabled.tsx";
 import { type Moment, optionsAt, type Picked, store } from "./store.ts";
 import { choiceWords } from "./words.ts";
 

@@ -1,5 +1,5 @@
 /** Entries are appended, committed and applied. */
-import { MOST_REPEATED } from "../judges/repeats.ts";
+import { MOST_REPEATED } from "../checks/repeats.ts";
 import type { Scenario, Script } from "../script.ts";
 
 /** s1 leads, and has committed commands with s2. s3 has heard nothing. */

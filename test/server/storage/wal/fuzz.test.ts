@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { Random } from "../../../../src/fuzz/sim/random.ts";
 import { MemoryFiles } from "../../../../src/fuzz/whole-servers/memory-files.ts";
 import { LogDamage } from "../../../../src/server/storage/storage.ts";
 import { recoverLog } from "../../../../src/server/storage/wal/recover.ts";
+import { Random } from "../../../../src/support/random.ts";
 import { isLong } from "../../../nightly.ts";
 import { EMPTY, FOLDER, open, randomBatch, stateAfter, writeLog } from "./history.ts";
 import { type Contents, mutate, recordsOf, type Written } from "./mutate.ts";

@@ -1,10 +1,10 @@
 /** A log that is written at random, and the states that it went through. */
 import type { Entry } from "../../../../src/core/index.ts";
-import type { Random } from "../../../../src/fuzz/sim/random.ts";
 import type { MemoryFiles } from "../../../../src/fuzz/whole-servers/memory-files.ts";
 import type { Batch } from "../../../../src/server/storage/storage.ts";
 import type { DurableState } from "../../../../src/server/storage/wal/replay.ts";
 import { openLog, type WriteAheadLog } from "../../../../src/server/storage/wal/write-ahead-log.ts";
+import type { Random } from "../../../../src/support/random.ts";
 
 export const FOLDER = "wal";
 export const SEGMENT_BYTES = 4096;

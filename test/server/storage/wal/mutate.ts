@@ -1,11 +1,11 @@
 /** Damages the files of a log at random. */
 import { crc32 } from "node:zlib";
-import type { Random } from "../../../../src/fuzz/sim/random.ts";
 import { RECORD_HEADER_BYTES, readRecord } from "../../../../src/server/storage/wal/record.ts";
 import {
   decodeSegmentHeader,
   SEGMENT_HEADER_BYTES,
 } from "../../../../src/server/storage/wal/segment.ts";
+import type { Random } from "../../../../src/support/random.ts";
 
 export type Contents = Map<string, Buffer>;
 

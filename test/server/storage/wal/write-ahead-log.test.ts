@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { Random } from "../../../../src/fuzz/sim/random.ts";
 import { MemoryFiles } from "../../../../src/fuzz/whole-servers/memory-files.ts";
 import { LogDamage } from "../../../../src/server/storage/storage.ts";
+import { Random } from "../../../../src/support/random.ts";
 import { isLong } from "../../../nightly.ts";
 import {
   EMPTY,

@@ -2,7 +2,7 @@
  * The corpus of a search: prefixes of walks in which the forgotten rule made a difference.
  * Later walks continue from them.
  */
-import type { Random } from "../../../../fuzz/sim/random.ts";
+import type { Random } from "../../../../support/random.ts";
 import type { TrialStep, Walk } from "./walk.ts";
 
 type Prefix = readonly TrialStep[];

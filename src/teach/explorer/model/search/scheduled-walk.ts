@@ -11,10 +11,10 @@ import {
 } from "../../../../core/index.ts";
 import { serverIndexOf } from "../../../../fuzz/sim/cluster.ts";
 import type { Move } from "../../../../fuzz/sim/moves.ts";
-import type { Random } from "../../../../fuzz/sim/random.ts";
 import type { ScheduledCluster, ServerView } from "../../../../fuzz/sim/search/cluster.ts";
 import { Scheduler } from "../../../../fuzz/sim/search/scheduler.ts";
 import { storedSwitches } from "../../../../fuzz/sim/search/switches.ts";
+import type { Random } from "../../../../support/random.ts";
 import type { TraceMessage } from "../../../../trace/format.ts";
 import { ACTION, RULE, type RuleName } from "../../../../trace/protocol/index.ts";
 import { type Choice, choice } from "../move.ts";

@@ -7,7 +7,7 @@
  * certain, but finding nothing proves nothing.
  */
 
-import { Random, scatter } from "../../../../fuzz/sim/random.ts";
+import { Random, scatter } from "../../../../support/random.ts";
 import type { Move } from "../move.ts";
 import { replaySteps } from "../replay.ts";
 import { makeMove, newSession, type Session } from "../session.ts";

@@ -3,7 +3,7 @@ import wasm from "lockstep:parser";
 import { errorText } from "../../../../support/unknown.ts";
 import type { Progress } from "../../../../tla/engine/search.ts";
 import { checkTexts, loadParser } from "../../../../tla/model-check/texts/check-texts.ts";
-import { judgeExercise } from "../../../exercises/judge.ts";
+import { judgeExercise } from "../../../exercises/check.ts";
 import type { Job, JobOutcome, Report } from "../book/work/job.ts";
 import { unpack } from "./unpack.ts";
 

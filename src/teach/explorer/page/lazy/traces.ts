@@ -1,6 +1,6 @@
 /** The worker that judges dropped traces with the code of `lockstep check`. */
 import type { MalformedTrace, Source } from "../../../../../trace-check/browser.ts";
-import { judgeForViewer, notesOf, recordingOfJudged } from "../../../../../trace-check/shown.ts";
+import { judgeForViewer, notesOf, recordingOfJudged } from "../../../../../trace-check/viewer.ts";
 import { type Embedded, embeddedSteps } from "../../model/embedded.ts";
 
 export interface JudgedDrop {

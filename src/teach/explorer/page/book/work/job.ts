@@ -1,7 +1,7 @@
 /** What the page and the checker's worker say to each other. */
 import type { Progress } from "../../../../../tla/engine/search.ts";
 import type { ModelTexts, TextResult } from "../../../../../tla/model-check/texts/check-texts.ts";
-import type { judgeExercise } from "../../../../exercises/judge.ts";
+import type { judgeExercise } from "../../../../exercises/check.ts";
 
 export type Job =
   | { readonly model: ModelTexts }

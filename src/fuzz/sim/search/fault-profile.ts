@@ -1,0 +1,213 @@
+/**
+ * How one run chooses its moves. Each run leaves out some kinds of decisions and favours others, which
+ * finds more than one even mix does (Groce et al., "Swarm Testing", 2012).
+ */
+
+import type { Random } from "../../../support/random.ts";
+import type { SimulationParameters } from "../parameters.ts";
+import { type StoredSwitches, switchesIn } from "./switches.ts";
+
+/** What can happen to one server, besides the messages and the work that flow by themselves. */
+const USUAL_WEIGHTS = {
+  timeout: 2,
+  heartbeat: 5,
+  /** Much of an election timeout passes. */
+  wait: 1,
+  ask: 8,
+  read: 4,
+  readAgain: 2,
+  compact: 2,
+  crash: 1,
+  /** It crashes, and starts again at once. */
+  restart: 1.5,
+  isolate: 1.5,
+  /**
+   * A leader is cut off, and appends commands that no other server gets. That makes logs conflict.
+   */
+  depose: 4,
+  partition: 1,
+  /** An old message arrives, for the first time or again. */
+  late: 3,
+  stallWrites: 1.5,
+  stallApplies: 1.5,
+  /** A leader is asked to hand over to it. */
+  handover: 2.5,
+  /** A leader is asked to add or remove it. */
+  toggle: 2.5,
+  /** A leader is asked for any other members. */
+  change: 1.5,
+  /** Its next write or load fails. */
+  failStorage: 1.5,
+};
+
+export type Decision = keyof typeof USUAL_WEIGHTS;
+export const DECISIONS = Object.keys(USUAL_WEIGHTS) as readonly Decision[];
+
+/** Without these a run would stand still. */
+const ALWAYS: readonly Decision[] = ["timeout", "heartbeat", "ask"];
+
+/** These often end a leader's term. */
+const DISRUPTIVE: readonly Decision[] = [
+  "timeout",
+  "depose",
+  "crash",
+  "restart",
+  "partition",
+  "wait",
+];
+
+/** In some runs an operator is busy, so that these meet each other. A transfer that fails ends by `wait`. */
+const BY_OPERATOR: readonly Decision[] = ["handover", "toggle", "change", "wait"];
+
+/** These leave a server behind. */
+const HANDICAPS: readonly Decision[] = ["isolate", "stallWrites", "stallApplies"];
+
+/** Rates are in thousandths. */
+export interface Style {
+  readonly weights: Readonly<Record<Decision, number>>;
+  /** Whether the cluster and its parameters allow a decision, whatever its weight. */
+  allows(decision: Decision): boolean;
+  /** How often a decision comes while messages or work still wait. */
+  readonly interruptRate: number;
+  /** Whether it consists of plots. It then begins without the faults of the style before. */
+  readonly isPlotted: boolean;
+  /** How often a plot begins in place of a decision. */
+  readonly plotRate: number;
+  /** How often a message, a write or an apply waits for the next round. */
+  readonly lagRate: number;
+  /** How often a message is held back. It may never arrive. */
+  readonly holdRate: number;
+  /** How often a message arrives twice in a row. */
+  readonly repeatRate: number;
+  /** How often the first message of a kind is held back. The later ones are held less and less. */
+  readonly rareHoldRate: number;
+  /** How often an old message reaches a server that has just entered a new state. */
+  readonly lateRate: number;
+  /** How often a leader gets a command in a round, besides those of the decisions. */
+  readonly loadRate: number;
+  /** How many commands may come at once. Few bugs need long logs, and those cost time. */
+  readonly spareCommands: number;
+  /** How often a decision is repeated at once, which fills queues and reaches limits. */
+  readonly burstRate: number;
+  /** How often another decision on the same server follows soon after one. */
+  readonly chainRate: number;
+  /** After so many decisions without a working leader, each further one ends a kind of fault. */
+  readonly longestOutage: number;
+  /** How often the faults end early, just after a server has entered a new state. */
+  readonly endingRate: number;
+  /** The most decisions for which a fault lasts. */
+  readonly faultLength: number;
+  /** How often a decision goes to the server in focus. */
+  readonly focusRate: number;
+  /** A fault with which that server begins, and which lasts long. */
+  readonly handicap: Decision | null;
+  /** How often a change makes a learner of a server that is not to vote. */
+  readonly learnerRate: number;
+  /** How often the storage fails just before the first message of a kind. Later ones get less. */
+  readonly storageFaultRate: number;
+}
+
+/** In thousandths: the styles in which storage fails, if it can. */
+const STORAGE_FAULTS_RATE = 200;
+/** In thousandths: the styles that consist of plots. Other faults would mostly spoil those. */
+const PLOTTED_RATE = 250;
+/** Changes of members make more plots possible. */
+const PLOTTED_RATE_WITH_CHANGES = 650;
+const PLOTS_ONLY = {
+  isPlotted: true,
+  plotRate: 1000,
+  interruptRate: 30,
+  holdRate: 0,
+  rareHoldRate: 0,
+  lateRate: 0,
+  loadRate: 0,
+  chainRate: 0,
+  longestOutage: 0,
+  handicap: null,
+} satisfies Partial<Style>;
+
+/** What the scheduler reads of a run's parameters. Its `compactEvery` counts entries, not time. */
+export type SchedulerParameters = Pick<
+  SimulationParameters,
+  "servers" | "clients" | "compactEvery"
+> &
+  StoredSwitches;
+
+/** What a cluster can do, besides what its parameters say. */
+interface Abilities {
+  readonly hasReads: boolean;
+  readonly hasLateWrites: boolean;
+  readonly hasLateApplies: boolean;
+  readonly hasStorageFaults?: boolean;
+}
+
+/**
+ * Draws a style. A kind of fault that is switched off does not occur. Each list of numbers is a
+ * choice, and a number that is listed twice is twice as likely.
+ */
+export function drawStyle(
+  random: Random,
+  parameters: SchedulerParameters,
+  abilities: Abilities,
+): Style {
+  const hasPeers = parameters.servers > 1;
+  const { hasCrashes, hasPartitions, hasTransfers, hasMemberChanges } = switchesIn(parameters);
+  // A decision that is not listed here is always allowed.
+  const isAllowed: Partial<Record<Decision, boolean>> = {
+    ask: parameters.clients > 0,
+    read: parameters.clients > 0 && abilities.hasReads,
+    readAgain: parameters.clients > 0 && abilities.hasReads,
+    compact: parameters.compactEvery > 0,
+    crash: hasCrashes,
+    restart: hasCrashes,
+    isolate: hasPartitions && hasPeers,
+    depose: hasPartitions && hasPeers,
+    partition: hasPartitions && hasPeers,
+    stallWrites: abilities.hasLateWrites,
+    stallApplies: abilities.hasLateApplies,
+    handover: hasTransfers && hasPeers,
+    toggle: hasMemberChanges,
+    change: hasMemberChanges,
+    failStorage: hasCrashes && abilities.hasStorageFaults === true,
+  };
+  const weights = { ...USUAL_WEIGHTS };
+  // In a quiet run a leader lasts, and logs grow.
+  const disruption = random.pick([0.15, 0.5, 1, 2]);
+  const isOperated = random.happens(400);
+  const handicap = random.happens(600) ? random.pick(HANDICAPS) : null;
+  // A server with a failing storage is slow to simulate, so most styles have none.
+  const failsStorage = isAllowed.failStorage === true && random.happens(STORAGE_FAULTS_RATE);
+  weights.failStorage *= failsStorage ? random.pick([1, 4]) : 0;
+  for (const decision of DECISIONS.filter((each) => each !== "failStorage")) {
+    if (DISRUPTIVE.includes(decision)) weights[decision] *= disruption;
+    // The factor 0 leaves a decision out of this style. It is drawn even where it is not used.
+    const factor = random.pick(ALWAYS.includes(decision) ? [0.5, 1, 1, 3] : [0, 0, 1, 1, 1, 4]);
+    weights[decision] *= isOperated && BY_OPERATOR.includes(decision) ? 5 : factor;
+    if (isAllowed[decision] === false) weights[decision] = 0;
+  }
+  const style: Style = {
+    weights,
+    allows: (decision) => isAllowed[decision] !== false,
+    interruptRate: random.pick([50, 150, 300, 600]),
+    isPlotted: false,
+    plotRate: random.pick([0, 0, 200]),
+    lagRate: random.pick([0, 0, 100, 400]),
+    holdRate: random.pick([0, 0, 50, 200]),
+    repeatRate: random.pick([0, 0, 0, 150]),
+    rareHoldRate: random.pick([0, 0, 400, 800]),
+    lateRate: random.pick([0, 0, 200, 800]),
+    loadRate: parameters.clients > 0 ? random.pick([0, 0, 100, 400]) : 0,
+    spareCommands: random.pick([2, 4, 4, 8, 8, 30]),
+    burstRate: random.pick([0, 100, 300]),
+    chainRate: random.pick([0, 300, 600]),
+    longestOutage: random.pick([1, 2, 2, 6]),
+    endingRate: random.pick([0, 0, 30]),
+    faultLength: random.pick([4, 10, 10, 25]),
+    focusRate: random.pick([0, 500, 800]),
+    handicap: handicap !== null && isAllowed[handicap] !== false ? handicap : null,
+    learnerRate: random.pick([0, 400, 900]),
+    storageFaultRate: failsStorage ? random.pick([0, 300]) : 0,
+  };
+  const plottedRate = hasMemberChanges ? PLOTTED_RATE_WITH_CHANGES : PLOTTED_RATE;
+  return random.happens(plottedRate) ? { ...style, ...PLOTS_ONLY } : style;
+}

@@ -1,0 +1,107 @@
+/** z3, in a process of its own. */
+import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { createRequire } from "node:module";
+import { join } from "node:path";
+import { packageFolder } from "../../support/environment.ts";
+import { EnvironmentError } from "../../support/environment-error.ts";
+
+export type Z3Command = readonly [program: string, ...args: string[]];
+
+/** How to start z3: the named program, or the package. @throws EnvironmentError without either */
+export function locateZ3(native?: string): Z3Command {
+  if (native) return [native, "-in"];
+  const require = createRequire(join(packageFolder(), "package.json"));
+  try {
+    require.resolve("z3-solver");
+  } catch {
+    const version = require("./package.json").peerDependencies["z3-solver"];
+    throw new EnvironmentError(
+      `Proofs need z3, which is not installed. Run npm install z3-solver@${version} (35 MB) where ` +
+        "lockstep-raft is installed, or set LOCKSTEP_Z3 to a z3 program.",
+    );
+  }
+  return [
+    process.execPath,
+    join(packageFolder(), "dist", "src", "prove", "prover", "z3-process.js"),
+  ];
+}
+
+export interface Attempt {
+  readonly seed: number;
+  /** From 0. Three ways to search take turns, and the limit doubles after each round. */
+  readonly number: number;
+}
+
+const SEARCHES = [
+  ["smt.case_split 3", "smt.qi.eager_threshold 3"],
+  ["smt.case_split 1", "smt.qi.eager_threshold 3"],
+  ["smt.case_split 3", "smt.qi.eager_threshold 1"],
+];
+
+/** In z3's steps, so the load of the machine cannot change a verdict. */
+const FIRST_LIMIT = 500_000;
+
+const ANSWER = /^\(:rlimit (\d+)\)\s+(unsat|sat|unknown)\s+\(:rlimit (\d+)\)\s+END\s+$/;
+
+/** One z3, which answers one question at a time. */
+export class Solver {
+  readonly #child: ChildProcessWithoutNullStreams;
+  readonly #ended: Promise<void>;
+  #output = "";
+  #errors = "";
+  #onAnswer = (): void => {};
+
+  constructor([program, ...args]: Z3Command) {
+    const child = spawn(program, args);
+    this.#child = child;
+    this.#ended = new Promise((resolve) => child.on("close", () => resolve()));
+    const recordError = (text: unknown) => {
+      this.#errors = `${this.#errors}${text}\n`.slice(-500);
+    };
+    child.on("error", recordError);
+    child.stdin.on("error", recordError);
+    child.stderr.on("data", recordError);
+    child.stdout.on("data", (data) => {
+      this.#output += data;
+      if (/END"?\)?\r?\n/.test(this.#output)) this.#onAnswer();
+    });
+  }
+
+  /** Tries to show that a script is unsatisfiable. @throws EnvironmentError for any other output */
+  async refute(
+    script: string,
+    { seed, number }: Attempt,
+  ): Promise<{ isRefuted: boolean; steps: number }> {
+    const settings = [
+      "auto_config false",
+      "smt.arith.solver 2",
+      ...(SEARCHES[number % SEARCHES.length] ?? []),
+      `smt.random_seed ${seed * 100 + number}`,
+    ];
+    const limit = FIRST_LIMIT * 2 ** Math.floor(number / SEARCHES.length);
+    this.#output = "";
+    const answered = new Promise<void>((resolve) => {
+      this.#onAnswer = resolve;
+    });
+    this.#child.stdin.write(
+      `${settings.map((each) => `(set-option :${each})`).join("")}\n${script}\n` +
+        `(get-info :rlimit)(set-option :rlimit ${limit})(check-sat-using smt)` +
+        '(set-option :rlimit 0)(get-info :rlimit)(echo "END")\n(reset)\n',
+    );
+    await Promise.race([answered, this.#ended]);
+    const [, before, verdict, after] = ANSWER.exec(this.#output) ?? [];
+    if (verdict !== undefined) {
+      return { isRefuted: verdict === "unsat", steps: Number(after) - Number(before) };
+    }
+    const output = `${this.#output.slice(0, 500)}${this.#errors}`.trim() || "no output";
+    throw new EnvironmentError(
+      `z3 gave no verdict (${output}). Check that ${this.#child.spawnargs.join(" ")} starts z3.`,
+    );
+  }
+
+  /** Ends the process. */
+  async close(): Promise<void> {
+    if (this.#child.pid !== undefined) this.#child.kill("SIGKILL");
+    await this.#ended;
+  }
+}

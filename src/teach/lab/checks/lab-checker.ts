@@ -1,0 +1,91 @@
+/** What the lab judges besides the specification, from what the skeleton has observed. */
+import type { Fields, Summary } from "../../../fuzz/adapter/answer.ts";
+import type { AdvisedViolation, ExtraJudge } from "../../../fuzz/adapter/extra-checker.ts";
+import type { MoveRecord } from "../../../fuzz/adapter/move-record.ts";
+import { ServiceClients } from "../clients.ts";
+import { judgeApplied } from "./applied.ts";
+import { causeOfException } from "./exception-causes.ts";
+import { judgeLuck } from "./luck.ts";
+import { causeOfWrongRead } from "./read-causes.ts";
+import { RepeatsJudge } from "./repeats.ts";
+import { judgeSaving } from "./saving.ts";
+import { ServiceJudge } from "./service.ts";
+import { judgeTimer } from "./timers.ts";
+
+/** The judge of one run. An adapter of one's own is judged only by the fields that it gives. */
+export class LabJudge implements ExtraJudge {
+  readonly clients: ServiceClients | undefined;
+  readonly causeOf: ExtraJudge["causeOf"] = (property, moves) =>
+    causeOfException(property, moves, { hasService: this.#service !== undefined }) ??
+    causeOfWrongRead(property, moves);
+  readonly #service: ServiceJudge | undefined;
+  /**
+   * By server and index: the commands that its log has or had, also those in its snapshot.
+   * Undefined for an empty entry, and for one that the server has only got within a snapshot.
+   */
+  readonly #commands: (string | undefined)[][] = [];
+  /** By server and index: the terms of the entries that its log has or had. */
+  readonly #terms: number[][] = [];
+  readonly #repeats = new RepeatsJudge();
+  readonly #edition: number;
+
+  constructor({ hasService, edition }: { hasService: boolean; edition: number }) {
+    this.#edition = edition;
+    this.clients = hasService ? new ServiceClients() : undefined;
+    this.#service = this.clients && new ServiceJudge(this.clients);
+  }
+
+  /**
+   * The first fault of a move. Several judges remember earlier moves, so each move must come here
+   * once, in order.
+   *
+   * @param before the state of the server before the move
+   * @param answer what the adapter has answered. Without `applied`, `timerReset` or
+   * `sentBeforeSave`, the judge of that field is skipped.
+   */
+  judge(
+    record: MoveRecord,
+    before: Summary,
+    answer: Fields,
+    noted: readonly { readonly kind: string }[],
+  ): AdvisedViolation | null {
+    const { applied, timerReset: isReset, service, sentBeforeSave } = answer;
+    const commands = this.#followLog(record);
+    const terms = this.#followTerms(record);
+    const seen = { applied: Array.isArray(applied) ? applied : [], commands };
+    return (
+      (applied === undefined ? null : judgeApplied(record, before, seen)) ??
+      (typeof isReset === "boolean" ? judgeTimer(record, before, isReset) : null) ??
+      // A folder of an earlier edition keeps its verdicts, so it does not get the newer judges.
+      (this.#edition >= 2 ? this.#judgeSent(record, sentBeforeSave) : null) ??
+      (this.#edition >= 3 ? judgeLuck(record, before, noted, terms) : null) ??
+      this.#service?.judge(record, service, commands) ??
+      null
+    );
+  }
+
+  #judgeSent(record: MoveRecord, sentBeforeSave: unknown): AdvisedViolation | null {
+    const unsaved = Array.isArray(sentBeforeSave) ? judgeSaving(record, sentBeforeSave) : null;
+    return unsaved ?? this.#repeats.judge(record);
+  }
+
+  /** Adds the entries that the move shows to the server's commands, and returns all of them. */
+  #followLog({ host, log }: MoveRecord): readonly (string | undefined)[] {
+    const commands = this.#commands[host.serverIndex] ?? [];
+    this.#commands[host.serverIndex] = commands;
+    log?.entries.forEach(({ command }, at) => {
+      // The checker gives a command as JSON. The lab's commands need no escapes.
+      commands[log.from + at] = command?.startsWith('"') ? command.slice(1, -1) : undefined;
+    });
+    return commands;
+  }
+
+  #followTerms({ host, log }: MoveRecord): readonly number[] {
+    const terms = this.#terms[host.serverIndex] ?? [];
+    this.#terms[host.serverIndex] = terms;
+    log?.entries.forEach(({ term }, at) => {
+      terms[log.from + at] = term ?? 0;
+    });
+    return terms;
+  }
+}

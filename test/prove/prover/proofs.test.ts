@@ -1,0 +1,217 @@
+/** The proofs of spec/proofs hold, say what the manual claims, and are not vacuous. */
+import { readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { branchesOf } from "../../../src/prove/prover/branches.ts";
+import { discharge } from "../../../src/prove/prover/discharge.ts";
+import { obligationsOf } from "../../../src/prove/prover/obligations.ts";
+import { outlineOf } from "../../../src/prove/prover/outline.ts";
+import { proofNames, prove } from "../../../src/prove/prover/prove.ts";
+import { locateZ3 } from "../../../src/prove/prover/solver.ts";
+import { statementOf } from "../../../src/prove/prover/statement.ts";
+import { Syntax } from "../../../src/prove/prover/syntax.ts";
+import { FALSE, or, type Term } from "../../../src/prove/prover/terms.ts";
+import { Translator } from "../../../src/prove/prover/translator.ts";
+import { readManifest } from "../../../src/tla/model-check/manifest.ts";
+import { specFile } from "../../../src/tla/setup/spec-folders.ts";
+import { readClaims } from "../../docs/claims/claims.ts";
+import { isLong, nightly, sampled } from "../../nightly.ts";
+import { recordBeside } from "../../record.ts";
+import { inputsOf } from "./proof-record.ts";
+import { CVC5, outputOfTlc, treeOf, Z3 } from "./tools.ts";
+
+const isOnRecord = recordBeside(import.meta.filename);
+
+const AN_HOUR = { timeout: 3_600_000 };
+
+// `npm test` proves all of each proof that has changed: on-record.test.ts.
+nightly("two majorities of Raft.tla meet, so a term has one leader", async () => {
+  const only = /^(WinnerIsFirst|ElectionSafety|ElectorsAreMajority):/;
+  const result = await prove(await treeOf("Raft"), { ...Z3, only });
+  expect(result.notProved).toEqual([]);
+  expect(result.provedByZ3).toBeGreaterThan(2);
+  expect(result.axioms).toEqual(["LargeSetsMeet", "LargerSetHasMore"]);
+});
+
+const OF_RAFT = [
+  "IsFiniteSet(Server) /\\ Server # {}",
+  "Nil \\notin Server",
+  "NoOp \\notin Command",
+];
+
+const OF_AVAILABILITY = [
+  ...OF_RAFT,
+  "Working \\subseteq Server /\\ IsTrueMajority(Working)",
+  "Bound \\in Nat /\\ Index \\in Nat",
+];
+
+const OF_SAFE_RAFT = [
+  "IsFiniteSet(Server)",
+  "Nil \\notin Server",
+  "Dialect \\in Dialects /\\ IsDialect(Dialect)",
+  "Start \\in Starts /\\ IsStart(Dialect, Start)",
+];
+
+/** The manual says "for any number of servers". A new ASSUME could make that false. */
+const ASSUMPTIONS: Readonly<Record<string, readonly string[]>> = {
+  Availability: OF_AVAILABILITY,
+  Raft: OF_RAFT,
+  RaftComplete: [
+    ...OF_RAFT,
+    "InitialVoters \\in SUBSET Server \\ {{}}",
+    "Configurations \\subseteq Command",
+    "MembersChange \\in BOOLEAN",
+    "MembersChange \\/ InitialVoters = Server",
+  ],
+  Refinement: OF_RAFT,
+  Replacements: [
+    "IsFiniteSet(Server) /\\ Nil \\notin Server",
+    "AnyTerms \\in [Server -> Nat] /\\ AnyLogs \\in [Server -> Seq(Entry)]",
+    "Lowest \\in Seq([term : Nat, entry : Entry]) /\\ First \\in Seq([term : Nat, entry : Entry])",
+    "OneLog \\in Seq(Entry) /\\ OtherLog \\in Seq(Entry)",
+    "Earlier \\subseteq Nat /\\ Sent \\subseteq Nat",
+  ],
+  SafeRaft: OF_SAFE_RAFT,
+  ServerAvailability: OF_AVAILABILITY,
+};
+
+// Reading a proof takes seconds. `npm test` reads those that the claims of the paper name.
+sampled(proofNames(), (name) => !/^Re(finement|placements)$/.test(name))(
+  "%s states theorems, and assumes only what is listed here",
+  async (name) => {
+    if (isOnRecord(inputsOf(name))) return;
+    const { theorems, assumptions } = statementOf(await treeOf(name));
+    expect(theorems).not.toEqual([]);
+    expect(assumptions.map(({ text }) => text).sort()).toEqual(
+      [...(ASSUMPTIONS[name] ?? [])].sort(),
+    );
+  },
+);
+
+for (const name of proofNames()) {
+  nightly.each([0, 1, 2])(`${name} is proved with the seed %i`, AN_HOUR, async (seed) => {
+    const { notProved } = await prove(await treeOf(name), { ...Z3, seed, stopsEarly: true });
+    expect(notProved).toEqual([]);
+  });
+}
+
+// The fallback is another version of z3, and searches differently. z3.test.ts has a small proof.
+nightly.each(proofNames())("z3 in WebAssembly proves %s", AN_HOUR, async (name) => {
+  const options = { ...Z3, z3: locateZ3(), stopsEarly: true };
+  expect((await prove(await treeOf(name), options)).notProved).toEqual([]);
+});
+
+/** cvc5 gets no hints that are tuned for it. Version 1.0.3 leaves so many obligations unconfirmed. */
+const UNCONFIRMED: Readonly<Record<string, number>> = { RaftComplete: 1, SafeRaft: 4 };
+
+nightly.each(proofNames())("cvc5 confirms %s and its axioms", AN_HOUR, async (name) => {
+  const { recheck, axioms, provedByZ3 } = await prove(await treeOf(name), { ...Z3, cvc5: CVC5 });
+  expect(recheck?.axioms).toEqual(axioms);
+  expect(recheck?.obligations).toBeGreaterThanOrEqual(provedByZ3 - (UNCONFIRMED[name] ?? 0));
+});
+
+test("each claim of the paper names theorems of a proof, a model, or why it has neither", async () => {
+  const models = readManifest().map(({ name }) => name);
+  const ofTheCode = readFileSync(specFile("CodeLemmas.tla"), "utf8");
+  if (isOnRecord(proofNames().map(inputsOf), readClaims(), models, ofTheCode)) return;
+  for (const {
+    name,
+    proof,
+    theorems = [],
+    ofCode = [],
+    model,
+    onlyTested,
+    outside,
+  } of readClaims()) {
+    expect(theorems[0] ?? ofCode[0] ?? model ?? onlyTested ?? outside, name).toBeDefined();
+    for (const claim of ofCode) expect(ofTheCode).toMatch(new RegExp(`^${claim}\\b.* ==`, "m"));
+    if (model !== undefined) expect(models).toContain(model);
+    for (const theorem of theorems) {
+      const tree = await treeOf(proof ?? "");
+      const { types, lemmas, consequences, steps } = outlineOf(new Syntax(tree));
+      const stated = tree.theorems.map((each) => each.name);
+      expect([...stated, ...types, ...lemmas, ...consequences, ...steps]).toContain(theorem);
+    }
+  }
+});
+
+sampled(proofNames(), (name) => name === "Raft")(
+  "the hypotheses of %s do not prove FALSE",
+  AN_HOUR,
+  async (name) => {
+    if (isOnRecord(inputsOf(name))) return;
+    const translator = new Translator(new Syntax(await treeOf(name)));
+    const outline = outlineOf(translator.syntax);
+    const guards = new Map<string, Term>();
+    for (const { action, guard } of branchesOf(translator, "ProofNext")) {
+      guards.set(action, or(guards.get(action) ?? FALSE, guard));
+    }
+    const hypotheses = new Set<Term>();
+    // The stages hold only in the end, when most actions are over: see availability.test.ts.
+    for (const { given } of obligationsOf(translator, { ...outline, premise: undefined })) {
+      for (const f of given) if (f.free.length === 0) hypotheses.add(f);
+    }
+    // Together with the guard of an action, they would make all its obligations trivial.
+    const contradictions = [...guards]
+      .filter(([action]) => isLong || action === "AdvanceCommitIndex")
+      .map(([action, guard]) => ({
+        lemma: "FALSE",
+        action,
+        arms: [],
+        given: [...hypotheses, guard],
+        goals: [FALSE],
+      }));
+    const outcomes = await discharge(contradictions.values(), { ...Z3, attempts: 1 });
+    expect(outcomes).not.toEqual([]);
+    expect(outcomes.filter(({ provedBy }) => provedBy !== null)).toEqual([]);
+  },
+);
+
+// `npm test` has TLC evaluate the axioms and the lemmas for three servers: against-tlc.test.ts.
+nightly("TLC finds the axioms true for up to four servers", async () => {
+  const output = await outputOfTlc(
+    `EXTENDS Naturals
+VARIABLE n
+Of(size) == INSTANCE Counting WITH Server <- 1 .. size
+Init == n \\in 0 .. 4
+Next == UNCHANGED n
+AxiomsHold == LET all == Of(n)!Axioms IN \\A k \\in DOMAIN all : all[k]`,
+    "INIT Init NEXT Next INVARIANT AxiomsHold",
+  );
+  expect(output).toContain("5 distinct states");
+});
+
+nightly(
+  "TLC finds the invariant of Raft true in every state of a small model",
+  AN_HOUR,
+  async () => {
+    const { types, lemmas, consequences } = outlineOf(new Syntax(await treeOf("Raft")));
+    const output = await outputOfTlc(
+      `EXTENDS RaftProof
+Small == 0 .. 2
+FewMessages == Cardinality(messages) <= 6
+ofLead   == <<leaderOf, electors, lostIn>>
+ofCommit == <<commitOf, holders>>
+NotedInit == Init /\\ NoteInit
+NotedNext ==
+  \\E s \\in Server :
+    \\/ /\\ \\/ currentTerm[s] < 2 /\\ Timeout(s)
+          \\/ \\E m \\in messages : HandleRequestVoteRequest(s, m)
+       /\\ NoteTimeout(s) /\\ UNCHANGED <<termLog, acked, ofLead, ofCommit>>
+    \\/ BecomeLeader(s) /\\ NoteLead(s) /\\ UNCHANGED <<voteOf, ofCommit>>
+    \\/ /\\ LastIndex(s) < 2 /\\ (AppendNoOp(s) \\/ \\E c \\in Command : ClientRequest(s, c))
+       /\\ NoteAppendEntry(s, NoOp) /\\ UNCHANGED <<voteOf, ofLead, ofCommit>>
+    \\/ \\E m \\in messages :
+         /\\ HandleAppendEntriesRequest(s, m) /\\ NoteHandleAppendEntriesRequest(s, m)
+         /\\ UNCHANGED <<voteOf, termLog, ofLead, ofCommit>>
+    \\/ \\E i \\in 1 .. LastIndex(s) :
+         AdvanceCommitIndex(s, i) /\\ NoteCommit(s, i) /\\ UNCHANGED <<voteOf, termLog, acked, ofLead>>
+    \\/ /\\ \\/ \\E m \\in messages : HandleRequestVoteResponse(s, m) \\/ HandleAppendEntriesResponse(s, m)
+          \\/ SendSomeEntries(s) \\/ Restart(s) \\/ \\E i \\in 1 .. LastIndex(s) : Apply(s, i)
+       /\\ UNCHANGED <<voteOf, termLog, acked, ofLead, ofCommit>>`,
+      `INIT NotedInit NEXT NotedNext CONSTRAINT FewMessages
+CONSTANTS Server = {s1, s2} Command = {} NoOp = NoOp Nil = Nil Terms <- Small Indexes <- Small
+INVARIANTS ${[...types, ...lemmas, ...consequences].join(" ")}`,
+    );
+    expect(output).toContain("4111 distinct states");
+  },
+);

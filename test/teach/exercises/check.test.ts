@@ -1,0 +1,200 @@
+/**
+ * Each exercise gets the book's answer, other right answers, and wrong ones. An exercise is judged
+ * again only if the judge, its files or its answers have changed. At night all are.
+ */
+import { createHash } from "node:crypto";
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { judgeExercise } from "../../../src/teach/exercises/check.ts";
+import { CHECKSUMS } from "../../../src/teach/exercises/checksums.ts";
+import { EXERCISES, type Exercise, splitExercise } from "../../../src/teach/exercises/exercises.ts";
+import { alike, logs } from "../../../src/teach/exercises/question.ts";
+import { ACKS, allSteps, READS } from "../../../src/teach/exercises/runs.ts";
+import { checksumOf, originalModules } from "../../../src/teach/exercises/unchanged.ts";
+import { checkTexts } from "../../../src/tla/model-check/texts/check-texts.ts";
+import { parserInNode } from "../../../src/tla/parser/in-node.ts";
+import { ANSWERS, CHAPTER_FILES, FILES } from "../../docs/book/book.ts";
+import { isLong, nightly } from "../../nightly.ts";
+import { recordOfDigests } from "../../spec/on-record.ts";
+import { OTHER_ANSWERS } from "./answers.ts";
+
+const SOURCE = join(import.meta.dirname, "../../../src/teach/exercises");
+
+const files: Readonly<Record<string, string>> = Object.fromEntries(
+  Object.entries(FILES)
+    .filter(([path]) => /^specs\/(?!AnySize).+\.(tla|ndjson)$/.test(path))
+    .map(([path, text]) => [path.replace("specs/", ""), text]),
+);
+
+const parser = await parserInNode();
+
+const judge = (id: string, answer: string, changed: Readonly<Record<string, string>> = {}) =>
+  judgeExercise(parser, { id, answer, files: { ...files, ...changed } });
+
+const givenIn = (exercise: Exercise): string | undefined =>
+  exercise.kind === "definition"
+    ? splitExercise(files[`${exercise.module}.tla`] ?? "")?.answer
+    : undefined;
+
+test("checksums.ts has the book's files; `vitest --update` writes it", async () => {
+  const lines = Object.entries(files).map(
+    ([file, text]) => `  "${file}": ${checksumOf(file, text)},\n`,
+  );
+  await expect(
+    `/** Of the files of docs/book/specs; see unchanged.ts. test/teach/exercises/check.test.ts writes it. */
+export const CHECKSUMS: Readonly<Record<string, number>> = {\n${lines.join("")}};\n`,
+  ).toMatchFileSnapshot(join(SOURCE, "checksums.ts"));
+});
+
+test("the list has the exercises of the chapters, and each has answers", () => {
+  const inChapters = CHAPTER_FILES.flatMap((chapter) =>
+    [...(FILES[chapter] ?? "").matchAll(/\*\*Exercise (\w+)\.\*\*/g)].map(([, id]) => [
+      id,
+      chapter,
+    ]),
+  );
+  expect(EXERCISES.map(({ id, chapter }) => [id, chapter])).toEqual(inChapters);
+  const ids = EXERCISES.map(({ id }) => id);
+  expect(ANSWERS.map(({ exercise }) => exercise)).toEqual(ids);
+  expect(Object.keys(OTHER_ANSWERS).sort()).toEqual(ids.sort());
+});
+
+const record = recordOfDigests(join(import.meta.dirname, "judge.on-record.json"), ["8", "12"]);
+const sources = readdirSync(SOURCE)
+  .sort()
+  .map((name) => readFileSync(join(SOURCE, name), "utf8"));
+
+test.each(EXERCISES)("exercise $id: right answers pass, and wrong ones fail", async (exercise) => {
+  const { id } = exercise;
+  const given = givenIn(exercise);
+  const ofBook = ANSWERS.find((each) => each.exercise === id)?.answer ?? "";
+  const { right = [], wrong = [] } = OTHER_ANSWERS[id] ?? {};
+  const whole = (text: string) => (given ? `${given.split("==")[0]}== ${text}` : text);
+  const all = JSON.stringify([sources, CHECKSUMS, given, ofBook, right, wrong]);
+  await record(id, isLong ? null : createHash("sha256").update(all).digest("hex"), async () => {
+    for (const answer of [ofBook, ...right.map(whole)])
+      expect(judge(id, answer), answer).toMatchObject({ result: "right" });
+    if (given) expect(judge(id, given)).toMatchObject({ result: "wrong" });
+    for (const [answer, kind, says = ""] of wrong) {
+      const judgement = judge(id, whole(answer));
+      expect(judgement, answer).toMatchObject({ result: "wrong", kind });
+      if (judgement.result !== "wrong") continue;
+      expect([judgement.message, ...judgement.details].join("\n"), answer).toContain(says);
+      const hasState = given ? kind !== "forbidden" : id === "12" || /more/.test(judgement.message);
+      if (hasState) expect(judgement.trace, answer).not.toEqual([]);
+      expect(structuredClone(judgement)).toEqual(judgement);
+    }
+  });
+});
+
+nightly.each([
+  ["Acks", ACKS, "AcksNext", logs(3, 4, 2)],
+  ["Acks", ACKS, "AcksNext", logs(5, 3, 1)],
+  ["Reads", READS, "Writes", logs(4, 2, 2)],
+])("the judge's steps reach as many states as those of %s", (root, design, next, constants) => {
+  const statesWith = (definitions: string, steps: string) => {
+    const result = checkTexts(parser, {
+      root: "Judge",
+      modules: {
+        ...originalModules(files, root),
+        Judge: `---- MODULE Judge ----\nEXTENDS ${root}\n${definitions}\n====`,
+      },
+      configuration: `CONSTANTS ${constants} INIT ${design.init} NEXT ${steps} VIEW Alike_ CHECK_DEADLOCK FALSE`,
+    });
+    if (result.result !== "holds") throw new Error(JSON.stringify(result));
+    return result.distinctStates;
+  };
+  const view = alike(`term[s_], role[s_], log[s_], ${design.lastDigit}`, design.shared);
+  expect(statesWith(allSteps(design), "Steps_")).toBe(statesWith(view, next));
+});
+
+nightly("a log that is too long to draw is described in words", () => {
+  const answer =
+    "Refuses(v, c) == 1000 * LastTerm(v) + Len(log[v]) > 1000 * LastTerm(c) + Len(log[c])";
+  const message = expect.stringContaining("the last index 1003");
+  expect(judge("5", answer)).toMatchObject({ result: "wrong", message, trace: [] });
+});
+
+test.each([
+  ["1b", "\\A s \\in Server : copy[s] = None", 5, 'Begin with "MayAccept =="'],
+  ["1b", "MayAccept = Init", 5, 'Write "MayAccept ==".'],
+  ["1b", "MayAccept(s) == Init", 5, 'Keep "MayAccept =="'],
+  ["1b", "MayAccept == copy[s] = None", 5, "bind it with \\E s"],
+  ["1b", "MayAccept == copy = None", 5, "Write f[x]"],
+  ["1b", "MayAccept == IF Init THEN 1 ELSE 0", 5, "TRUE or FALSE"],
+  ["2", "Enough(voters) == voters >= 3", 6, "Write Cardinality(S)"],
+  ["2", "Enough(voters) == Cardinality(voters) > 2.5", 6, "2 * x > 5"],
+  ["5", "Refuses(v, c) == log[v][Len(log[v])] > 0", 5, "test for <<>> first"],
+  ["5", "Refuses(v, c) == Len(log[v]) => Len(log[c])", 5, '=> means "implies"'],
+  ["6b", 'NextAfterRefusal(l, f, n) == "banana"', 5, "must give a number"],
+  ["7c", 'IndexToAcknowledge(f, i) == "all"', 5, "must give a number"],
+  ["7", "Restart(s) == UNCHANGED <<role, term, committed>>", 5, "UNCHANGED log"],
+  ["8", "", 6, 'Begin with "IsNew(r) =="'],
+])("in exercise %s, %j is a mistake at the answer's line", (id, answer, line, advice) => {
+  expect(judge(id, answer)).toMatchObject({
+    kind: expect.stringMatching(/mistake|evaluation/),
+    message: expect.not.stringMatching(/Judge|TLC|It is met|Successor/),
+    place: { module: expect.stringContaining("Exercise"), line },
+    advice: expect.stringContaining(advice),
+  });
+});
+
+describe("around the answer", () => {
+  const RIGHT = "IsNew(r) == r > last";
+  const edited = (file: string, from: string | RegExp, to: string) => ({
+    [file]: (files[file] ?? "").replace(from, to),
+  });
+
+  test.each([
+    ["the property", edited("Retries.tla", /ExactlyOnce == .*/, "ExactlyOnce == TRUE")],
+    ["the steps", edited("Exercise8.tla", " \\/ ApplyByNumber", "")],
+    ["the column of a bullet", edited("Exercise8.tla", "  /\\ HasWork", " /\\ HasWork")],
+    ["a mark", edited("Exercise8.tla", "\\* End of your answer.", "")],
+  ])("a change of %s is refused", (_, changed) => {
+    expect(judge("8", RIGHT, changed)).toMatchObject({ result: "wrong", kind: "edited" });
+  });
+
+  test("a configuration without its invariant changes nothing", () => {
+    const changed = { "Exercise8.cfg": "CONSTANTS MaxLen = 4 INIT ExerciseInit NEXT ExerciseNext" };
+    expect(judge("8", "IsNew(r) == r # last", changed)).toMatchObject({ kind: "unsafe" });
+  });
+
+  test.each([
+    "IsNew(r) == TRUE\nExerciseInit == Init /\\ last = 0\nExerciseNext == FALSE\n====",
+    `${RIGHT}\nVARIABLE more`,
+    `${RIGHT}\nASSUME FALSE`,
+  ])("an answer may not change the model: %j", (answer) => {
+    expect(judge("8", answer)).toMatchObject({ result: "wrong", kind: "edited" });
+  });
+
+  test("comments, the line ends of Windows and definitions of one's own do no harm", () => {
+    const changed = {
+      ...edited("Retries.tla", "HasWork ==", "\\* my note\nHasWork =="),
+      ...edited("Exercise8.tla", /\n/g, "\r\n"),
+    };
+    const answer = "Cases == last\r\nn == Cases + 1\r\nIsNew(r) == r >= n \\* VARIABLE";
+    expect(judge("8", answer, changed)).toMatchObject({ result: "right" });
+  });
+
+  test.each([
+    "Seen == done\nIsNew(r) == r \\notin Seen",
+    "IsNew(r) == LET f[k \\in 0..1] == IF k = 0 THEN balance ELSE f[k - 1] IN r > f[1]",
+    "Ask(P(_), r) == P(r)\nIsNew(r) == Ask(LAMBDA k : k > balance, r)",
+  ])("a forbidden variable is found behind definitions: %j", (answer) => {
+    expect(judge("8", answer)).toMatchObject({ kind: "forbidden" });
+  });
+
+  test.each([
+    ["8", "IsNew(r) == r != last", { module: "Exercise8", line: 6 }],
+    ["8", "IsNew(r) == <<1>>[last] = r", { module: "Exercise8" }],
+    ["8", "", { module: "Exercise8" }],
+    ["1a", "eight", null],
+    ["3", "TRUE", null],
+    ["13", "", null],
+  ])("exercise %s with %j is an error", (id, answer, place) => {
+    const judgement = judge(id, answer);
+    expect(judgement).toMatchObject({ result: "error", place });
+    expect(judgement.message).not.toContain("Judge");
+  });
+});

@@ -1,0 +1,139 @@
+/** Judges a trace by handler line by line, while it is recorded. It does not need Node. */
+
+import type { Basis } from "./read/basis.ts";
+import { atLine, HEADER_LINE } from "./read/files/traces.ts";
+import { type Call, readHandlerHeader } from "./read/handlers/call.ts";
+import { CallReader } from "./read/handlers/read-call.ts";
+import { asEvents } from "./report/explain/calls/as-events.ts";
+import { diagnosisOf } from "./report/explain/calls/diagnosis.ts";
+import { explainCall } from "./report/explain/calls/explain-call.ts";
+import type { Explanation } from "./report/explain/explain.ts";
+import { MEANINGS, type Words } from "./report/explain/meanings.ts";
+import { requireAllowable } from "./search/calls/allowable.ts";
+import { CallJudge } from "./search/calls/checker.ts";
+import { basisOf, notesAtEnd } from "./search/calls/summary.ts";
+import type { AllowedRule } from "./search/safe-raft/allowed.ts";
+import type { Difference } from "./search/safe-raft/notes.ts";
+
+/** The first line that fails. */
+export interface LineFailure {
+  /** From 2: the header is line 1. */
+  readonly line: number;
+  readonly rule: string;
+  readonly message: string;
+}
+
+/** The judge of one execution whose lines come in the order of time. */
+export class HandlerJudge {
+  /** The last line, with the format's own names and with indexes from 1. */
+  call: Call | null = null;
+  failure: LineFailure | null = null;
+  readonly #judge: CallJudge;
+  readonly #reader: CallReader;
+  /** The lines that were read and not judged. */
+  readonly #waiting: Call[] = [];
+  #line = HEADER_LINE;
+
+  /** @param header the first line, parsed @throws TraceFormatError */
+  constructor(
+    header: unknown,
+    {
+      name = "trace",
+      strict = false,
+      allow = [],
+    }: { name?: string; strict?: boolean; allow?: readonly string[] } = {},
+  ) {
+    requireAllowable(allow);
+    this.#judge = atLine(
+      name,
+      HEADER_LINE,
+      () =>
+        new CallJudge(readHandlerHeader(header), { name, strict, allow, diagnose: diagnosisOf }),
+    );
+    this.#reader = new CallReader(name, this.#judge.cluster.header, this.#judge.indexing);
+  }
+
+  /** Judges the next line, parsed. Lines after a failure are not read. @throws TraceFormatError */
+  take(value: unknown): LineFailure | null {
+    this.read(value);
+    return this.catchUp();
+  }
+
+  /**
+   * Reads the next line, and leaves its verdict to `catchUp`. Many lines in a row are judged faster
+   * than lines between which other code runs.
+   *
+   * @throws TraceFormatError
+   */
+  read(value: unknown): void {
+    if (this.failure !== null) return;
+    const { name, indexing } = this.#judge;
+    const line = ++this.#line;
+    const call = atLine(name, line, () => this.#reader.read(value, line));
+    this.#waiting.push(call);
+    this.call = call.isInitial ? call : indexing.fromOne(call);
+  }
+
+  /** Judges the lines that `read` has read, up to the first that fails. @throws TraceFormatError */
+  catchUp(): LineFailure | null {
+    const judge = this.#judge;
+    for (const call of this.#waiting.splice(0)) {
+      if (judge.admit(call) && !judge.take(call)) return this.#noteFailure(call.line);
+    }
+    return this.failure;
+  }
+
+  /** Keeps the judge's failure, if it has one, as that of this line. */
+  #noteFailure(line: number): LineFailure | null {
+    const judge = this.#judge;
+    if (judge.failure === null) return null;
+    const [rule, message] = diagnosisOf(judge, judge.failure);
+    this.failure ??= { line, rule, message };
+    return this.failure;
+  }
+
+  /**
+   * Says that no line follows. An earlier line fails now if it lacks a command that no later one
+   * has.
+   */
+  finish(): LineFailure | null {
+    this.catchUp();
+    this.#judge.end();
+    return this.#noteFailure(this.#judge.failure?.call.line ?? 0);
+  }
+
+  /** The allowed rules. The proof covers the verdict only if each has a count of 0. */
+  get allowed(): readonly AllowedRule[] {
+    return this.#judge.cluster.allowed.all;
+  }
+
+  /** The safe differences from the paper so far, one for each kind. */
+  get notes(): readonly Difference[] {
+    return [...this.#judge.cluster.notes.all];
+  }
+
+  /** What the lines so far have shown, and what they have not. */
+  get basis(): Basis {
+    return basisOf(this.#judge);
+  }
+
+  /**
+   * The full explanation of the failure.
+   *
+   * @param words with them, it has the sentence of the rule
+   */
+  explain(words: Words = new Map(MEANINGS)): Explanation | null {
+    const judge = this.#judge;
+    return judge.failure && explainCall(judge, judge.failure, asEvents(judge), words);
+  }
+
+  /**
+   * Calls `finish`, and gives the notes on how the lines were logged.
+   *
+   * @throws TraceFormatError if nothing could be compared
+   */
+  end(): readonly string[] {
+    this.finish();
+    return notesAtEnd(this.#judge.name, this.#judge, this.#reader.notices);
+  }
+}

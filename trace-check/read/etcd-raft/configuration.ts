@@ -1,0 +1,23 @@
+/** The voters after a change, by the rules of etcd's raft. */
+import type { TraceConfiguration } from "../../../src/trace/format.ts";
+import type { EtcdEvent } from "./event.ts";
+
+/**
+ * The configuration of an entry with these changes. Several voters change by a joint configuration.
+ * For one voter, the trace does not say whether the change is joint. It is read as a simple one: a
+ * joint quorum is also a quorum of each of its sets.
+ */
+export function configurationAfter(
+  voters: readonly string[],
+  changes: EtcdEvent["changes"],
+): TraceConfiguration {
+  const next = new Set(voters);
+  for (const { server, action } of changes) {
+    if (action === "AddNewServer") next.add(server);
+    else next.delete(server);
+  }
+  const changed = [...voters, ...next].filter((name) => voters.includes(name) !== next.has(name));
+  return changed.length <= 1
+    ? { voters: [...next], newVoters: [], learners: [] }
+    : { voters, newVoters: [...next], learners: [] };
+}

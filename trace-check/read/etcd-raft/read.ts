@@ -1,0 +1,48 @@
+/** The decoder for files that etcd-io/raft writes. */
+import { counted } from "../../../src/support/counted.ts";
+import type { ParsedLine, Section } from "../files/sections.ts";
+import { atLine, refuse, WHOLE_FILE } from "../files/traces.ts";
+import type { Call, HandlerHeader } from "../handlers/call.ts";
+import { EtcdCalls } from "./calls.ts";
+import { type EtcdEvent, readEtcdEvent } from "./event.ts";
+import { Survey } from "./survey.ts";
+
+/**
+ * Decodes the events of a file, in batches. The file has no header: its first line is read like the
+ * others.
+ */
+async function* eventsOf(sections: readonly Section[]): AsyncGenerator<readonly EtcdEvent[]> {
+  for (const { file, header, read } of sections) {
+    const decode = ({ value, line }: ParsedLine) =>
+      atLine(file, line, () => readEtcdEvent(value, line)) ?? [];
+    yield [header].flatMap(decode);
+    for await (const lines of read()) yield lines.flatMap(decode);
+  }
+}
+
+/** The cluster of one file, and its calls. @throws TraceFormatError for what raft does not write */
+export async function decodeEtcd(sections: readonly Section[]) {
+  const { file, notices } = sections[0] as Section;
+  // The file is read twice. The header and the decoder need facts that only later lines show.
+  const survey = new Survey();
+  for await (const events of eventsOf(sections)) for (const event of events) survey.take(event);
+  if (survey.servers.size === 0) {
+    const remedy = "Build etcd-io/raft with -tags with_tla, and give it a TraceLogger";
+    refuse({ file, line: WHOLE_FILE }, "", "it has no event of etcd's raft", remedy);
+  }
+  async function* calls(): AsyncGenerator<readonly Call[]> {
+    const decoder = new EtcdCalls(file, survey);
+    for await (const events of eventsOf(sections)) {
+      yield events.flatMap((event) => atLine(file, event.line, () => decoder.take(event)) ?? []);
+    }
+    const lost = `${counted(decoder.lostLines, "line")} not checked: a crash came before the steps were stored or sent`;
+    if (decoder.lostLines > 0) notices.add(`${file}: ${lost}`);
+  }
+  const header: HandlerHeader = {
+    servers: [...survey.names],
+    voters: survey.voters,
+    goesByApplied: true,
+    commitQuorum: null,
+  };
+  return { header, calls: calls() };
+}

@@ -1,0 +1,107 @@
+/**
+ * Reads the lines of a file. It may be compressed, in UTF-16, unfinished, or have any line ends.
+ */
+import { requireHeap } from "../../../src/support/heap.ts";
+import { FormatError, TraceFormatError } from "../../../src/trace/error.ts";
+import { LineSplitter } from "../../../src/trace/lines.ts";
+import { bytesOf } from "./bytes.ts";
+import type { Source } from "./source.ts";
+
+/** A line that is not blank. */
+export interface TextLine {
+  readonly text: string;
+  /** From 1. */
+  readonly line: number;
+  readonly hasEnd: boolean;
+}
+
+/**
+ * Lines are split from this many bytes at a time, so that the young-generation collector frees
+ * them.
+ */
+const PIECE_BYTES = 32 * 1024;
+const NEWLINE = 0x0a;
+const RETURN = 0x0d;
+const BRACE = 0x7b;
+/** What a decoder makes of every invalid character. */
+const REPLACEMENT = "\ufffd";
+
+/**
+ * Reads lines in batches.
+ *
+ * @param notices collects notices about the file
+ * @throws TraceFormatError
+ */
+export async function* linesOf(source: Source, notices?: Set<string>): AsyncGenerator<TextLine[]> {
+  const { endLine = Infinity } = source;
+  const lines: TextLine[] = [];
+  let line = 0;
+  const noteLoss = (what: string) =>
+    notices?.add(
+      `${source.file}: ${what} are not compared. Write binary commands as hex or base64`,
+    );
+  const splitter = new LineSplitter((whole, hasEnd) => {
+    line++;
+    // A power loss can leave zeros at the end of a file. `trim` also removes a byte-order mark.
+    const text = (whole.includes("\0") ? whole.replaceAll("\0", "") : whole).trim();
+    // If only the ends were removed, the text is still a part of the line.
+    const hadZeroInside = text.length < whole.length && !whole.includes(text);
+    if (hadZeroInside) noteLoss("zero bytes inside a line");
+    if (text !== "" && line < endLine) lines.push({ text, line, hasEnd });
+  });
+  let decode: ReturnType<typeof decoderFor> | undefined;
+  try {
+    for await (const bytes of bytesOf(source, notices)) {
+      decode ??= decoderFor(bytes, noteLoss);
+      if (line > 0) requireHeap();
+      const chunk = decode(bytes);
+      for (let start = 0; start < chunk.length; start += PIECE_BYTES) {
+        splitter.push(chunk.subarray(start, start + PIECE_BYTES));
+        if (lines.length > 0) yield lines.splice(0);
+        if (line >= endLine) return;
+      }
+    }
+  } catch (error) {
+    if (!(error instanceof FormatError)) throw error;
+    // An error in a line that is not wanted does not matter.
+    if (line + 1 < endLine) throw new TraceFormatError(source.file, line + 1, error);
+    yield lines;
+    return;
+  }
+  try {
+    splitter.end();
+  } catch {
+    // The file ends in the middle of a character. A lone brace makes that a line that is cut off.
+    lines.push({ text: "{", line: line + 1, hasEnd: false });
+  }
+  if (lines.length > 0) yield lines;
+}
+
+/**
+ * The encoding of a JSON file. UTF-16 shows in a byte-order mark, or in a zero beside the first
+ * brace.
+ */
+export function encodingOf(first: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" {
+  const beginsWith = (one: number, two: number) => first[0] === one && first[1] === two;
+  if (beginsWith(0xff, 0xfe) || beginsWith(BRACE, 0x00)) return "utf-16le";
+  return beginsWith(0xfe, 0xff) || beginsWith(0x00, BRACE) ? "utf-16be" : "utf-8";
+}
+
+/** Chooses by the first bytes of a file how to convert it to UTF-8 with newlines. */
+function decoderFor(
+  first: Uint8Array,
+  noteLoss: (what: string) => void,
+): (bytes: Uint8Array) => Uint8Array {
+  const encoding = encodingOf(first);
+  const utf16 = encoding === "utf-8" ? null : new TextDecoder(encoding);
+  // Whether a lone return ends each line. Undefined until the first chunk has decided it.
+  let endsWithReturns: boolean | undefined;
+  return (bytes) => {
+    const text = utf16?.decode(bytes, { stream: true });
+    if (text?.includes(REPLACEMENT)) noteLoss("characters that are not valid UTF-16");
+    const chunk = text === undefined ? bytes : Buffer.from(text);
+    // The last byte does not count: a return there may have its newline in the next chunk.
+    endsWithReturns ??= !chunk.includes(NEWLINE) && chunk.subarray(0, -1).includes(RETURN);
+    return endsWithReturns ? chunk.map((byte) => (byte === RETURN ? NEWLINE : byte)) : chunk;
+  };
+}

@@ -1,0 +1,283 @@
+/** Splits the JSON values of a file into sections. Each header begins a section. */
+import { counted } from "../../../src/support/counted.ts";
+import { TraceFormatError } from "../../../src/trace/error.ts";
+import { emptyFile, parseLine } from "../../../src/trace/parser.ts";
+import { rereadable } from "./bytes.ts";
+import { fieldsOf } from "./fields.ts";
+import { canonicalJson, parseJson } from "./json.ts";
+import { linesOf, type TextLine } from "./lines.ts";
+import type { Source } from "./source.ts";
+import { atLine, HEADER_LINE } from "./traces.ts";
+
+/** A JSON value, and its line from 1. */
+export interface ParsedLine {
+  readonly value: unknown;
+  readonly line: number;
+}
+
+/** Gets the error of a malformed line. Reading then continues with the next line. */
+export type OnLineError = (error: TraceFormatError) => void;
+
+/** The lines of one execution in one file. */
+export interface Section {
+  readonly file: string;
+  /** Where its bytes come from. All sections of a file have the same object. */
+  readonly source: Source;
+  /** The file, with the header's line if other sections come before it. */
+  readonly name: string;
+  readonly header: ParsedLine;
+  /** The lines that may be initial states. A judge needs them before the first call. */
+  readonly initial: ParsedLine[];
+  /** Whether a line of the file may have the field `group`. */
+  readonly mayHaveGroups: boolean;
+  /** Whether a line of the file may have a read of a client. */
+  readonly mayHaveReads: boolean;
+  /** Notices about how the file was saved. Reading adds more. */
+  readonly notices: Set<string>;
+  /** The lines after the header, in batches. @throws TraceFormatError */
+  lines(): AsyncGenerator<readonly TextLine[]>;
+  /** Their values. @throws TraceFormatError unless `onError` is given */
+  read(onError?: OnLineError): AsyncGenerator<readonly ParsedLine[]>;
+}
+
+/** Finds the keys `format`, `initial` and `group`, also in capitals. Most lines have none. */
+const RARE_KEYS = /(?:rmat|tial|roup)"/i;
+
+const GROUP_KEY = /group"/i;
+
+const READ_KEY = /read"/i;
+
+/** A key may have such an escape for a letter, and is then found only by parsing. */
+const ESCAPED_LETTER = /\\u00[4-7]/;
+
+/**
+ * A cheap test, so that most lines need not be parsed to find headers and initial states. It sees
+ * only lines that RARE_KEYS matches, so a new key must be added there too.
+ */
+const mayBeHeaderOrInitial = (text: string) =>
+  text.includes('format"') || /initial"\s*:\s*true/i.test(text);
+
+/** A program may write at most this many lines of text before the header. */
+const MAX_BANNER_LINES = 1000;
+
+/** A file with fewer batches stays in memory, because it is read again at once. */
+const FEW_BATCHES = 16;
+
+/** At most this many readers of one file are kept for later sections. */
+const MAX_IDLE_READERS = 32;
+
+/** The first JSON value of a file, which is the header of a trace; undefined if there is none. */
+export async function firstValueOf(source: Source): Promise<unknown> {
+  try {
+    for await (const lines of linesOf(source)) {
+      for (const { text, line } of lines) {
+        const value = objectIn(text);
+        if (value !== undefined || line > MAX_BANNER_LINES) return value;
+      }
+    }
+  } catch {
+    // The reader of the whole file reports what is wrong with it.
+  }
+  return undefined;
+}
+
+/** The executions that the headers of a file name. */
+export async function executionsOf(source: Source): Promise<readonly string[]> {
+  try {
+    const all = (await sectionsOf(source)).map(({ header }) => fieldsOf(header.value).execution);
+    return all.filter((execution) => execution !== undefined).map(String);
+  } catch (error) {
+    // The check of the file reports what is wrong with it, and needs the other files of its run.
+    if (!(error instanceof TraceFormatError)) throw error;
+    const { execution } = fieldsOf(await firstValueOf(source));
+    return execution === undefined ? [] : [String(execution)];
+  }
+}
+
+/**
+ * Finds the sections of a file. It parses only lines that may be headers.
+ *
+ * @throws TraceFormatError
+ */
+export async function sectionsOf(input: Source): Promise<readonly Section[]> {
+  const { file } = input;
+  const source = await rereadable(input);
+  const notices = new Set<string>();
+  const finder = new HeaderFinder(file);
+  // Null unless the file is small enough to stay in memory.
+  let kept: TextLine[][] | null = [];
+  for await (const lines of linesOf(source, notices)) {
+    kept?.push(lines);
+    if (kept?.length === FEW_BATCHES) kept = null;
+    for (const each of lines) finder.take(each);
+  }
+  const { begun, first, banner, mayHaveGroups, mayHaveReads } = finder;
+  if (first === undefined) throw new TraceFormatError(file, HEADER_LINE, emptyFile());
+  if (begun.length === 0) refuseText(file, first);
+  if (banner > 0) notices.add(`${file}: ${counted(banner, "line")} before the header left out`);
+  // The files of an execution are read only after all other files. They must not fill the memory.
+  if (begun.some(({ header }) => "execution" in fieldsOf(header.value))) kept = null;
+  const between = readerOf(() => kept?.values() ?? linesOf(source));
+  const kind = { file, isLog: !first.text.startsWith("{") };
+  return begun.map(({ header, initial }, position) => {
+    const own = position === 0 ? notices : new Set<string>();
+    const name = position === 0 ? file : `${file}:${header.line}`;
+    const lines = () => between(header.line, begun[position + 1]?.header.line);
+    const read = (onError?: OnLineError) => valuesIn(lines(), kind, own, onError);
+    const found = { header, initial, mayHaveGroups, mayHaveReads };
+    return { file, source, name, ...found, notices: own, lines, read };
+  });
+}
+
+/**
+ * The first pass over a file. It finds the headers and the initial states, and parses few other
+ * lines.
+ */
+class HeaderFinder {
+  readonly begun: Pick<Section, "header" | "initial">[] = [];
+  first: TextLine | undefined;
+  /** How many lines of plain text come before the first header. */
+  banner = 0;
+  mayHaveGroups = false;
+  mayHaveReads = false;
+  readonly #file: string;
+
+  constructor(file: string) {
+    this.#file = file;
+  }
+
+  /** Tests a line by its text, and parses it only if it may matter. @throws TraceFormatError */
+  take(each: TextLine): void {
+    const { text } = each;
+    this.first ??= each;
+    const mayHaveAnyKey = text.includes("\\u") && ESCAPED_LETTER.test(text);
+    // Until the first header is found, any line may be it.
+    const mustParse = mayHaveAnyKey || this.begun.length === 0;
+    this.mayHaveReads ||= mayHaveAnyKey || READ_KEY.test(text);
+    if (!mustParse && !RARE_KEYS.test(text)) return;
+    this.mayHaveGroups ||= mayHaveAnyKey || GROUP_KEY.test(text);
+    if (mustParse || mayBeHeaderOrInitial(text)) this.#parse(each);
+  }
+
+  /**
+   * The first JSON value of a file is a header, whatever it has. A later header begins a section.
+   */
+  #parse(each: TextLine): void {
+    const { text, line } = each;
+    const last = this.begun.at(-1);
+    const value = atLine(this.#file, line, () => objectIn(text));
+    const { execution } = fieldsOf(value);
+    // A server that restarts may write its header again: its execution continues.
+    const isRepeated =
+      execution !== undefined && isHeader(value) && isSameJson(value, last?.header.value);
+    // Plain text before the first header is a banner. A line that begins with "{" is broken JSON.
+    // After that header, `valuesIn` reports the lines that are not JSON.
+    if (last === undefined) {
+      if (value !== undefined) this.begun.push({ header: { value, line }, initial: [] });
+      else if (text.startsWith("{")) refuseText(this.#file, each);
+      else if (++this.banner > MAX_BANNER_LINES) refuseText(this.#file, this.first ?? each);
+    } else if (isInitial(value)) last.initial.push({ value, line });
+    else if (isHeader(value) && !isRepeated)
+      this.begun.push({ header: { value, line }, initial: [] });
+  }
+}
+
+type Batches = Iterator<TextLine[]> | AsyncIterator<TextLine[]>;
+
+/**
+ * Returns a function that reads the lines between two line numbers. It reuses the reader of an
+ * earlier section, so reading all sections takes linear time.
+ */
+function readerOf(open: () => Batches) {
+  const idle: { lines: readonly TextLine[]; readonly rest: Batches }[] = [];
+  const lineOf = ({ lines }: (typeof idle)[number]) => lines[0]?.line ?? 0;
+  return async function* (after: number, end = Number.POSITIVE_INFINITY) {
+    idle.sort((a, b) => lineOf(a) - lineOf(b));
+    // A reader cannot go back. So take the one that is furthest on, and not yet past `after`.
+    const nearest = idle.findLastIndex((each) => lineOf(each) <= after);
+    const reused = nearest < 0 ? undefined : idle.splice(nearest, 1)[0];
+    const reader = reused ?? { lines: [], rest: open() };
+    // False while the reader is at its end or has failed. Otherwise a later section may use it.
+    let mayContinue = false;
+    try {
+      for (;;) {
+        // The caller may stop at this `yield`. `finally` then runs, and keeps the reader with its
+        // batch.
+        mayContinue = true;
+        yield reader.lines.filter(({ line }) => after < line && line < end);
+        if ((reader.lines.at(-1)?.line ?? 0) >= end) return;
+        mayContinue = false;
+        const next = await reader.rest.next();
+        if (next.done) return;
+        reader.lines = next.value;
+      }
+    } finally {
+      if (mayContinue && idle.length < MAX_IDLE_READERS) idle.push(reader);
+    }
+  };
+}
+
+/**
+ * Parses the lines of a section, and leaves out repeated headers.
+ *
+ * @param kind `isLog` is true if the file is a program's log, where lines of plain text are
+ * expected
+ */
+async function* valuesIn(
+  batches: AsyncIterable<readonly TextLine[]>,
+  kind: { readonly file: string; isLog: boolean },
+  notices: Set<string>,
+  onError?: OnLineError,
+): AsyncGenerator<readonly ParsedLine[]> {
+  const { file } = kind;
+  let skipped = 0;
+  for await (const lines of batches) {
+    const values: ParsedLine[] = [];
+    for (const each of lines) {
+      const { text, line } = each;
+      try {
+        const value = atLine(file, line, () => objectIn(text));
+        if (value !== undefined) {
+          // A prefix before the JSON shows that the file is a log. All its sections share `kind`.
+          kind.isLog ||= !text.startsWith("{");
+          if (!isHeader(value)) values.push({ value, line });
+        } else if (!each.hasEnd) {
+          const why = "it is still being written, or its writer was stopped";
+          notices.add(`${file}:${line}: the last line is cut off, so it was left out: ${why}`);
+        } else if (kind.isLog && !text.includes("{")) skipped++;
+        // Even in a log, a line with "{" may be a broken line of the trace. It must not be skipped.
+        else refuseText(file, each);
+      } catch (error) {
+        if (onError === undefined || !(error instanceof TraceFormatError)) throw error;
+        onError(error);
+      }
+    }
+    yield values;
+  }
+  if (skipped > 0) notices.add(`${file}: ${counted(skipped, "line")} without JSON left out`);
+}
+
+/** The JSON of a line. It may follow a logger's prefix. */
+function objectIn(text: string): unknown {
+  if (text.startsWith("{")) return parseJson(text);
+  const start = text.search(/\{\s*"/);
+  return (start > 0 ? parseJson(text.slice(start)) : undefined) ?? parseJson(text);
+}
+
+function isSameJson(one: unknown, other: unknown): boolean {
+  return canonicalJson(one) === canonicalJson(other);
+}
+
+function isInitial(value: unknown): boolean {
+  const fields = Object.entries(fieldsOf(value));
+  return fields.some(([key, each]) => each === true && key.toLowerCase() === "initial");
+}
+
+function isHeader(value: unknown): boolean {
+  return typeof fieldsOf(value).format === "string";
+}
+
+/** Reports why a line is not JSON. @throws TraceFormatError */
+function refuseText(file: string, { text, line, hasEnd }: TextLine): void {
+  atLine(file, line, () => parseLine(text, hasEnd));
+}

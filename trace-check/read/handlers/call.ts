@@ -1,0 +1,278 @@
+/**
+ * A trace by handler: a header, and then one line for each call of a handler of a Raft, with what
+ * came in, what was sent, and the server's state afterwards. `docs/handler-traces.md` documents it.
+ */
+
+import { FormatError } from "../../../src/trace/error.ts";
+import type { TraceConfiguration } from "../../../src/trace/format.ts";
+import { callsWithoutHeader } from "../../../src/trace/header.ts";
+import type { Role } from "../../../src/trace/protocol/index.ts";
+import { asObject, boolean, describeValue } from "../../../src/trace/shape.ts";
+import { fieldsOf } from "../files/fields.ts";
+import type { MessageType } from "../lenient/messages.ts";
+import { Spelling } from "../lenient/spelling.ts";
+import { inField, integer, listOf, member, readOptional, serverName } from "../lenient/values.ts";
+
+export const HANDLER_FORMAT = "lockstep-raft-handlers";
+export const HANDLER_VERSION = 1;
+
+/**
+ * The most entries that a call may append without showing them. Each is a step.
+ * @limit traces
+ */
+export const MAX_UNSHOWN_ENTRIES = 100_000;
+
+/** Makes every field optional: a line may leave it out. */
+export type Logged<Fields> = { [Name in keyof Fields]?: Fields[Name] | undefined };
+
+/** An entry as it was logged. Values are canonical JSON. */
+export type LoggedEntry = Logged<{
+  term: number;
+  /** Undefined if the entry has no such field. A logged null is the text "null". */
+  command: string;
+  /** Its other fields, by normalized name. A field `index` is among them, but is not content. */
+  fields: ReadonlyMap<string, string>;
+  /** The names in the line that reading has changed: by their spelling, or into `command`. */
+  names: string;
+  /** The types that JSON does not show: see entry-types.ts. */
+  types: ReadonlyMap<string, string>;
+  /** The members from here on, in an entry that changes them. */
+  configuration: TraceConfiguration;
+}>;
+
+/**
+ * Where a line shows an entry. Two logs must show the same fields, but a message may have others.
+ */
+export type EntryPlace = "log" | "message";
+
+/** What a call gave to the state machine: a command, or an entry. */
+export interface AppliedValue {
+  readonly json: string;
+  /** The same value read as an entry, if it is an object. */
+  readonly entry: LoggedEntry | undefined;
+}
+
+/** The terms and indexes that a message may have besides its own term. */
+export type MessageInteger =
+  | `${"lastLog" | "prevLog" | "lastIncluded"}${"Index" | "Term"}`
+  | ("leaderCommit" | "matchIndex" | "commit" | "commitTerm");
+
+/** A message, as far as it was logged. */
+export interface LoggedMessage extends Logged<Record<MessageInteger, number>> {
+  /** Any reply to entries, a heartbeat or a snapshot is an AppendEntriesResponse. */
+  readonly type: MessageType | "PreVote";
+  readonly from: string;
+  readonly to: string;
+  readonly term: number;
+  voteGranted?: boolean | undefined;
+  success?: boolean | undefined;
+  /** False in a part of a snapshot that is not the last. */
+  done?: boolean | undefined;
+  entries?: readonly LoggedEntry[] | undefined;
+  /** The logger's own name of the message. */
+  id?: string | undefined;
+}
+
+/**
+ * A message of an unknown type. It may carry the evidence for a read, and name a committed entry.
+ */
+export interface OtherMessage extends Logged<Record<"commit" | "commitTerm", number>> {
+  readonly isOther: true;
+  /** As the line names it. */
+  readonly type: string;
+  readonly from: string | undefined;
+  readonly to: string | undefined;
+  readonly id: string | undefined;
+  /** Undefined in a pre-vote, whose term nobody should adopt. */
+  readonly term: number | undefined;
+}
+
+/** The log after a call: the entries from an index on. Nothing before that index changed. */
+export interface LoggedLog {
+  readonly from: number;
+  readonly entries: readonly LoggedEntry[];
+  /**
+   * Whether the line has the whole log. Then `from` is not logged, and follows from the snapshot.
+   */
+  readonly isWhole?: boolean;
+}
+
+/** A server's state after a call, as far as it was logged. */
+export type LoggedState = Logged<{
+  currentTerm: number;
+  /** Null if the server has not voted. Undefined says nothing about its vote. */
+  votedFor: string | null;
+  role: Role;
+  log: LoggedLog;
+  lastLogIndex: number;
+  lastLogTerm: number;
+  commitIndex: number;
+  lastApplied: number;
+  snapshotIndex: number;
+  snapshotTerm: number;
+  votesGranted: readonly string[];
+  nextIndex: ReadonlyMap<string, number>;
+  matchIndex: ReadonlyMap<string, number>;
+}>;
+
+/** A client's request that a call accepted. A repeated id is a retry. */
+export interface Asked {
+  readonly id: string;
+  /** The command as canonical JSON; null for a read. */
+  readonly command: string | null;
+  /** Whether a read was logged with a command too. It is judged as a read. */
+  readonly hasIgnoredCommand?: boolean | undefined;
+  /** The client and the serial number that the command names. An equal command is then a retry. */
+  readonly serial?: string | undefined;
+  /** If the command is an object: the `flatNameOf` an entry that has its fields. */
+  readonly flatName?: string | undefined;
+}
+
+/** A call's answer to a client. */
+export interface Answered {
+  readonly id: string;
+  /**
+   * Where the command is committed, or how much the state machine had applied when it served the
+   * read. Null for a refusal: the command will never run.
+   */
+  readonly index: number | null;
+}
+
+/** One call of a handler, and where it is written. */
+export interface Call {
+  readonly file: string;
+  readonly line: number;
+  readonly server: string;
+  /** Whether this is the first call after a restart. */
+  readonly isRestart: boolean;
+  /** Whether this line is the server's state before its first call. */
+  readonly isInitial: boolean;
+  /** Null if the call received nothing, or only `otherReceived`. */
+  readonly received: LoggedMessage | null;
+  readonly sent: readonly LoggedMessage[];
+  readonly otherReceived?: OtherMessage | undefined;
+  /** Undefined if there are none. It is never an empty list. */
+  readonly otherSent?: readonly OtherMessage[] | undefined;
+  readonly state: LoggedState;
+  /** An empty list says that the call applied nothing. Undefined says nothing about that. */
+  readonly applied?: readonly AppliedValue[] | undefined;
+  readonly asked?: readonly Asked[] | undefined;
+  readonly answered?: readonly Answered[] | undefined;
+}
+
+/**
+ * The last index of the log in a line, without regard to a snapshot. Undefined if the line has
+ * neither `log` nor lastLogIndex.
+ */
+export function loggedEnd({ log, lastLogIndex }: LoggedState): number | undefined {
+  return log === undefined ? lastLogIndex : log.from + log.entries.length - 1;
+}
+
+/** The term of the last entry in a line. Undefined if the line does not show it. */
+export function loggedLastTerm({ log, lastLogTerm }: LoggedState): number | undefined {
+  return log?.entries.at(-1)?.term ?? lastLogTerm;
+}
+
+/** Whether a call sends a message of any type, known or not. */
+export function sendsAnything({ sent, otherSent }: Call): boolean {
+  return sent.length > 0 || otherSent !== undefined;
+}
+
+export interface HandlerHeader {
+  readonly servers: readonly string[];
+  /** Who votes until an entry changes the members. */
+  readonly voters: readonly string[];
+  /** The servers that store entries without their commands, if there are any. */
+  readonly witnesses?: readonly string[] | undefined;
+  /**
+   * Whether a change of the members takes effect when it is applied, and not when it is appended.
+   */
+  readonly goesByApplied: boolean;
+  /** How many servers commit an entry; null for a majority. */
+  readonly commitQuorum: number | null;
+  /** "lease" if reads rest on clocks. By default a read needs a quorum. */
+  readonly reads?: "quorum" | "lease";
+  /** Rules that may be false. They are counted, and the proof does not cover the verdict. */
+  readonly allow?: readonly string[];
+  /** The server whose file this is; null if the lines name it. */
+  readonly server?: string | null;
+  /** The name that the files of one execution share. Null if this file is the whole execution. */
+  readonly execution?: string | null;
+  /** The command that records the trace again. */
+  readonly replay?: string | null;
+  /** Its fields that the check does not know. */
+  readonly ignored?: readonly string[];
+}
+
+/** Whether a first line belongs to a trace by handler, even if the header is missing. */
+export function isHandlerHeader(value: unknown): boolean {
+  const { format, state, action } = fieldsOf(value);
+  if (format === undefined) return state !== undefined && action === undefined;
+  return format === HANDLER_FORMAT;
+}
+
+/** The options, however they are spelled. */
+const OPTIONS = new Spelling("the header", "", {
+  voters: "voters",
+  witnesses: "witnesses",
+  goesByApplied: "goesByApplied",
+  commitQuorum: "commitQuorum",
+  reads: "reads",
+  allow: "allow",
+});
+const MIN_QUORUM = 1;
+
+/** Further fields of a header that get no notice. */
+const OTHER_FIELDS =
+  /^(format|version|servers?|execution|groups?|replay|seed|implementation|note)$/;
+
+/** Reads the first line. Throws a FormatError. */
+export function readHandlerHeader(value: unknown): HandlerHeader {
+  const { fields, unknown } = OPTIONS.read(value);
+  const header = { ...asObject(value, "the header"), ...fields };
+  if (header.format === undefined) throw callsWithoutHeader();
+  if (header.version !== HANDLER_VERSION && header.version !== String(HANDLER_VERSION)) {
+    const problem = `version ${describeValue(header.version)} is not known, this reads version ${HANDLER_VERSION}`;
+    throw new FormatError("version", problem, `Write "version":${HANDLER_VERSION}`);
+  }
+  const field = <Value>(name: string, read: (value: unknown) => Value) =>
+    readOptional(header[name], name, read) ?? null;
+  const servers = inField("servers", () => serverList(header.servers, serverName));
+  const known = (name: unknown) => member(name, new Set(servers));
+  const voters = field("voters", (list) => serverList(list, known)) ?? servers;
+  const witnesses = field("witnesses", (list) => listOf(list, "the witnesses", known)) ?? [];
+  const commitQuorum = field("commitQuorum", (size) => integer(size, "", MIN_QUORUM));
+  const voterCount = voters.length;
+  if ((commitQuorum ?? 0) > voterCount)
+    throw new FormatError(
+      "commitQuorum",
+      `there are only ${voterCount} voters`,
+      `Write at most ${voterCount}`,
+    );
+  return {
+    servers,
+    voters,
+    ...(witnesses.length > 0 && { witnesses }),
+    goesByApplied: field("goesByApplied", boolean) ?? false,
+    commitQuorum,
+    reads: field("reads", kindOfReads) ?? "quorum",
+    allow: field("allow", (rules) => listOf(rules, "the rules", String)) ?? [],
+    server: field("server", known),
+    execution: field("execution", String),
+    replay: field("replay", String),
+    ignored: unknown.filter((name) => !OTHER_FIELDS.test(name)),
+  };
+}
+
+function kindOfReads(value: unknown): "quorum" | "lease" {
+  if (value === "quorum" || value === "lease") return value;
+  const remedy = 'Write "lease" if reads rest on clocks, and otherwise "quorum"';
+  throw new FormatError("", `${describeValue(value)} is not a kind of reads`, remedy);
+}
+
+function serverList(value: unknown, read: (name: unknown) => string): readonly string[] {
+  const servers = listOf(value, "the servers", read);
+  if (servers.length === 0) throw new FormatError("", "the list is empty", "List all servers");
+  if (new Set(servers).size === servers.length) return servers;
+  throw new FormatError("", "a server is listed twice", "List each once");
+}

@@ -1,0 +1,105 @@
+/** One process may run many Rafts. The field `group` keeps their lines apart. */
+
+import { fieldsOf } from "../files/fields.ts";
+import { canonicalJson } from "../files/json.ts";
+import type { ParsedLine, Section } from "../files/sections.ts";
+import { fieldNamed } from "../lenient/spelling.ts";
+import type { HandlerHeader } from "./call.ts";
+
+/** Small groups share one pass over the file, which keeps at most this many lines in memory. */
+const MAX_LINES_PER_PASS = 100_000;
+
+/** The group that a line or a header names. A number equals its digits as a string. */
+export function groupOf(value: unknown): string | undefined {
+  const group = fieldNamed(fieldsOf(value), "group");
+  if (group === undefined || group === null) return undefined;
+  return typeof group === "string" ? group : canonicalJson(group);
+}
+
+/** What reports call an execution. */
+export function executionName(first: Section, { execution }: HandlerHeader): string {
+  if (execution == null) return first.name;
+  const group = groupOf(first.header.value);
+  return `execution ${execution}${group === undefined ? "" : `, group ${group}`}`;
+}
+
+/**
+ * One section for each group, in the order of their first lines. A line without a group has that of
+ * the header.
+ *
+ * @throws TraceFormatError
+ */
+export async function splitByGroup(section: Section): Promise<readonly Section[]> {
+  if (!section.mayHaveGroups) return [section];
+  const sizes = new Map<Group, number>();
+  for await (const lines of section.read()) {
+    for (const line of lines) {
+      const group = groupIn(section, line);
+      sizes.set(group, (sizes.get(group) ?? 0) + 1);
+    }
+  }
+  if ([...sizes.keys()].every((group) => group === undefined)) return [section];
+  return passesOver(sizes).flatMap((groups) => {
+    const read = sharedReader(section, groups);
+    return groups.map((group) => ({
+      ...section,
+      name: group === undefined ? section.name : `${section.name}, group ${group}`,
+      header: { ...section.header, value: headerOf(section, group) },
+      initial: section.initial.filter((line) => groupIn(section, line) === group),
+      notices: new Set(section.notices),
+      read: () => read(group),
+    }));
+  });
+}
+
+type Group = string | undefined;
+
+function groupIn(section: Section, line: ParsedLine): Group {
+  return groupOf(line.value) ?? groupOf(section.header.value);
+}
+
+/** The header, with the fields that its `groups` has for this group. */
+function headerOf({ header }: Section, group: Group): unknown {
+  const { groups, ...shared } = fieldsOf(header.value);
+  if (group === undefined) return shared;
+  return { ...shared, ...fieldsOf(fieldsOf(groups)[group]), group };
+}
+
+/** Which groups are read together. A large group is alone. */
+function passesOver(sizes: ReadonlyMap<Group, number>): Group[][] {
+  const passes: Group[][] = [];
+  let lines = Number.POSITIVE_INFINITY;
+  for (const [group, size] of sizes) {
+    lines += size;
+    if (lines > MAX_LINES_PER_PASS) {
+      passes.push([]);
+      lines = size;
+    }
+    passes.at(-1)?.push(group);
+  }
+  return passes;
+}
+
+/**
+ * Returns a function that reads the lines of one of these groups. Reading the first group buffers
+ * the lines of the others. Each buffer is freed when its group is read.
+ */
+function sharedReader(section: Section, groups: readonly Group[]) {
+  let kept: Map<Group, ParsedLine[]> | undefined;
+  return async function* (group: Group): AsyncGenerator<readonly ParsedLine[]> {
+    if (kept === undefined && groups.length > 1) {
+      kept = new Map(groups.map((each) => [each, []]));
+      for await (const lines of section.read())
+        for (const line of lines) kept.get(groupIn(section, line))?.push(line);
+    }
+    const own = kept?.get(group);
+    if (own !== undefined) {
+      kept?.delete(group);
+      yield own;
+      return;
+    }
+    // The group is alone in its pass, or is read a second time.
+    for await (const lines of section.read())
+      yield lines.filter((line) => groupIn(section, line) === group);
+  };
+}

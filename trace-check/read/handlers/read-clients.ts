@@ -1,0 +1,92 @@
+/** Reads the requests of clients in a call, and the call's answers. */
+import { FormatError } from "../../../src/trace/error.ts";
+import { boolean, describeValue } from "../../../src/trace/shape.ts";
+import type { Fields } from "../files/fields.ts";
+import { canonicalJson, largeInteger } from "../files/json.ts";
+import { normalizeName, Spelling } from "../lenient/spelling.ts";
+import { readOptional } from "../lenient/values.ts";
+import type { Answered, Asked } from "./call.ts";
+import { flatNameOf, isEmptyCommand } from "./entries.ts";
+import { readApplied } from "./read-entry.ts";
+
+export const ASKED = new Spelling("a client's request", "id command read");
+export const ANSWERED = new Spelling("an answer to a client", "id index refused");
+
+/** Reads a client's request: a read, or a command. @throws FormatError */
+export function readAsked(fields: Fields): Asked {
+  const id = readId(fields.id);
+  const { command } = fields;
+  if (readOptional(fields.read, "read", boolean) === true) {
+    // A struct logs an empty command together with "read":true.
+    const hasCommand = !isEmptyCommand(canonicalJson(command));
+    return hasCommand ? { id, command: null, hasIgnoredCommand: true } : { id, command: null };
+  }
+  if (command !== undefined) {
+    const flatName = flatNameOfCommand(command);
+    return { id, command: canonicalJson(command), serial: serialOf(command), flatName };
+  }
+  throw new FormatError(
+    "",
+    "the request is neither a command nor a read",
+    'Write its "command", or "read":true',
+  );
+}
+
+/**
+ * The name of the entry that has the fields of this command beside its term. Undefined unless the
+ * command is an object.
+ */
+function flatNameOfCommand(command: unknown): string | undefined {
+  if (typeof command !== "object" || command === null || Array.isArray(command)) return undefined;
+  const entry = readApplied([command])[0]?.entry;
+  return entry && flatNameOf(entry);
+}
+
+const CLIENT = /^(client|clerk|session)(id)?$/;
+const SERIAL =
+  /^((seq|sequence|serial)(id|no|num|number)?|(request|req|command)(id|no|num|number))$/;
+
+/**
+ * Section 8 of the paper: a client numbers its commands, so that a server knows a retry. Returns
+ * the client and the number as one text, or undefined if the command lacks one of them.
+ */
+export function serialOf(command: unknown): string | undefined {
+  if (typeof command !== "object" || command === null) return undefined;
+  const fields = Object.entries(command).filter(([, value]) => value !== null && value !== "");
+  const [client, serial] = [CLIENT, SERIAL].map(
+    (pattern) => fields.find(([name]) => pattern.test(normalizeName(name)))?.[1],
+  );
+  // A struct whose fields were never set has 0 in both.
+  const isSet = client !== undefined && serial !== undefined && (client !== 0 || serial !== 0);
+  return isSet ? `${canonicalJson(client)} ${canonicalJson(serial)}` : undefined;
+}
+
+/**
+ * Reads an answer to a client: a refusal, or an index.
+ *
+ * @param readIndex reads an index as the program counts it
+ * @throws FormatError
+ */
+export function readAnswered(
+  fields: Fields,
+  readIndex: (value: unknown) => number | undefined,
+): Answered {
+  const id = readId(fields.id);
+  if (readOptional(fields.refused, "refused", boolean) === true) return { id, index: null };
+  const index = readIndex(fields.index);
+  if (index !== undefined) return { id, index };
+  throw new FormatError(
+    "index",
+    "the field is missing",
+    'Write the index of the command, or how much the state machine had applied for the read, or "refused":true',
+  );
+}
+
+/** A number and its digits as a string are the same id. */
+function readId(value: unknown): string {
+  if (typeof value === "string") return largeInteger(value) ?? value;
+  if (typeof value === "number" || typeof value === "bigint") return String(value);
+  const problem =
+    value === undefined ? "the field is missing" : `${describeValue(value)} is not an id`;
+  throw new FormatError("id", problem, "Name each request with a string or a number of its own");
+}

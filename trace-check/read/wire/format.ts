@@ -1,0 +1,103 @@
+/**
+ * A wire trace: a header, and then one line for each message that a server sends or receives.
+ * `docs/wire.md` documents it.
+ */
+import { boolean } from "../../../src/trace/shape.ts";
+import type { FileLocation } from "../files/traces.ts";
+import {
+  type AppliedValue,
+  type HandlerHeader,
+  type LoggedMessage,
+  type OtherMessage,
+  readHandlerHeader,
+} from "../handlers/call.ts";
+import { Spelling } from "../lenient/spelling.ts";
+import { integer, listOf, readOptional } from "../lenient/values.ts";
+
+export const WIRE_FORMAT = "lockstep-raft-wire";
+
+/** Below every index. A program may give its first entry the index 0. */
+export const NO_INDEX = -1;
+
+export interface WireHeader extends HandlerHeader {
+  /** The index of the last entry that all servers begin with; null if the header names none. */
+  readonly startIndex: number | null;
+  /** Whether a leader may have changed the voters, even if no message has a configuration. */
+  readonly votersChange: boolean;
+  /** Corrections of how messages are read, as `--read` takes them. */
+  readonly read: readonly string[];
+  /** Whether the lines are calls of handlers that show no state. */
+  readonly isByHandler: boolean;
+}
+
+/** The number of an event in the order of reading. It orders only the events of one server. */
+export type At = number;
+
+interface EventPlace extends FileLocation {
+  readonly at: At;
+  readonly server: string;
+}
+
+export interface MessageEvent extends EventPlace {
+  readonly kind: "sent" | "received";
+  readonly message: LoggedMessage;
+}
+
+/** A pre-vote, or a message that Raft does not have. It claims nothing. */
+export interface OtherEvent extends EventPlace {
+  readonly kind: "other";
+  readonly isSent: boolean;
+  readonly message: OtherMessage;
+  /** Whether it has more than its type, its term and its two ends. */
+  readonly hasContent: boolean;
+}
+
+export interface AppliedEvent extends EventPlace {
+  readonly kind: "applied";
+  /** In the log. */
+  readonly index: number;
+  /** As the line has it. It is lower if the program does not count empty entries. */
+  readonly number: number;
+  readonly command: AppliedValue | undefined;
+}
+
+/** One thing that a line logs. */
+export type WireEvent =
+  | MessageEvent
+  | OtherEvent
+  | AppliedEvent
+  | (EventPlace & { readonly kind: "restarted" });
+
+/** Whether a first line belongs to a wire trace. */
+export function isWireHeader(value: unknown): boolean {
+  return (value as { format?: unknown } | null | undefined)?.format === WIRE_FORMAT;
+}
+
+const OWN_OPTIONS = new Spelling("the header", "", {
+  startIndex: "startIndex",
+  votersChange: "votersChange",
+  read: "read",
+});
+
+/** Reads the first line of a wire trace, or of a trace by handler. @throws FormatError */
+export function readWireHeader(value: unknown): WireHeader {
+  const header = readHandlerHeader(value);
+  if (!isWireHeader(value))
+    return { ...header, startIndex: null, votersChange: false, read: [], isByHandler: true };
+  const { fields, unknown } = OWN_OPTIONS.read(value);
+  const startIndex = readOptional(fields.startIndex, "startIndex", (it) =>
+    integer(it, "", NO_INDEX),
+  );
+  const votersChange = readOptional(fields.votersChange, "votersChange", boolean) ?? false;
+  const read =
+    readOptional(fields.read, "read", (all) => listOf(all, "the corrections", String)) ?? [];
+  const ignored = header.ignored?.filter((name) => unknown.includes(name)) ?? [];
+  return {
+    ...header,
+    ignored,
+    startIndex: startIndex ?? null,
+    votersChange,
+    read,
+    isByHandler: false,
+  };
+}

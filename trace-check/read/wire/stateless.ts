@@ -1,0 +1,27 @@
+/** A trace by handler that shows no state is a wire trace in another form. */
+
+import type { Section } from "../files/sections.ts";
+import { normalizeName } from "../lenient/spelling.ts";
+
+const STATE_FIELDS = ["state", "initial", "applied", "asked", "answered"];
+
+/** Whether a line has more than messages and restarts. @throws TraceFormatError */
+export async function showsState(sections: readonly Section[]): Promise<boolean> {
+  for (const section of sections) {
+    if (section.initial.length > 0) return true;
+    for await (const lines of section.read(() => {}))
+      if (lines.some(({ value }) => hasState(value))) return true;
+  }
+  return false;
+}
+
+/** Whether a line has a field of STATE_FIELDS that is not empty. */
+function hasState(line: unknown): boolean {
+  return Object.entries(line ?? {}).some(
+    ([key, value]) => STATE_FIELDS.includes(normalizeName(key)) && !isEmpty(value),
+  );
+}
+
+function isEmpty(value: unknown): boolean {
+  return typeof value === "object" ? Object.keys(value ?? {}).length === 0 : value === false;
+}

@@ -1,0 +1,32 @@
+/** What a user must know before allowing a rule. */
+
+import type { CallJudge, Failure } from "../../../search/calls/checker.ts";
+import { isRule } from "../../../search/safe-raft/allowed.ts";
+import { EXPLAINED_RULES } from "../rules/index.ts";
+
+/** The names of the rules that safe designs are known to break. */
+export const RULES_OF_SAFE_DESIGNS: readonly string[] = [...EXPLAINED_RULES]
+  .filter(([, { safeDesign }]) => safeDesign !== undefined)
+  .map(([name]) => name);
+
+/**
+ * Explains how the check can continue after this failure. Null if there is no advice.
+ *
+ * @param rule the name in the report
+ */
+export function allowHint({ cluster }: CallJudge, { fault }: Failure, rule: string): string | null {
+  const { allowed } = cluster;
+  const isGuard = fault.kind === "notEnabled" && isRule(fault.guard.name);
+  // A rule may be allowed by its name in the report, or by that of the guard. The call has failed
+  // all the same, so the hint says why.
+  if (allowed.has(rule) || (isGuard && allowed.has(fault.guard.name))) {
+    const why = isGuard
+      ? "the spec has no result for this step"
+      : "the logged values contradict each other";
+    return `${rule} is allowed, but the check cannot go on here: ${why}.`;
+  }
+  const safeDesign = isGuard ? EXPLAINED_RULES.get(rule)?.safeDesign : undefined;
+  if (safeDesign === undefined) return null;
+  const [design, condition] = safeDesign;
+  return `A Raft that ${design} can be safe and still fail here. --allow ${rule} counts this rule and goes on, but the proof then does not cover the verdict. Use it only if you know that ${condition}.`;
+}

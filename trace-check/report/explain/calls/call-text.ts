@@ -1,0 +1,155 @@
+/** What a call did, in words. It says only what the lines show. */
+import { counted } from "../../../../src/support/counted.ts";
+import { joined } from "../../../../src/support/text.ts";
+import { describeValue } from "../../../../src/trace/shape.ts";
+import type { Answered, Call, LoggedMessage, OtherMessage } from "../../../read/handlers/call.ts";
+import type { JudgedCall } from "../../../search/calls/history.ts";
+import { shownEnd } from "../../../search/safe-raft/logs.ts";
+import { entriesText } from "../event-text.ts";
+
+/** A message in words, with its term. */
+export function messageText(message: LoggedMessage): string {
+  const { term, prevLogIndex, entries = [], matchIndex, lastIncludedIndex } = message;
+  const inTerm = `(term ${term})`;
+  switch (message.type) {
+    case "PreVote":
+      return "a pre-vote message";
+    case "RequestVoteRequest":
+      return `a request for a vote ${inTerm}`;
+    case "RequestVoteResponse":
+      if (message.voteGranted === undefined) return `a reply ${inTerm}`;
+      return `${message.voteGranted ? "a vote" : "a refusal of a vote"} ${inTerm}`;
+    case "AppendEntriesRequest": {
+      const after = prevLogIndex ?? 0;
+      if (entries.length > 0) return `${entriesText(after + 1, after + entries.length)} ${inTerm}`;
+      return `a heartbeat${prevLogIndex === undefined ? "" : ` after index ${after}`} ${inTerm}`;
+    }
+    case "AppendEntriesResponse":
+      if (matchIndex !== undefined) return `an acknowledgement of index ${matchIndex} ${inTerm}`;
+      if (message.success === undefined) return `a reply ${inTerm}`;
+      return `${message.success ? "an acknowledgement" : "a refusal"} ${inTerm}`;
+    case "InstallSnapshotRequest":
+      return `${message.done === false ? "a part of " : ""}a snapshot${lastIncludedIndex === undefined ? "" : ` up to index ${lastIncludedIndex}`} ${inTerm}`;
+  }
+}
+
+function otherText({ type }: OtherMessage): string {
+  return type === "PreVote" ? "a pre-vote message" : `a message of the type ${describeValue(type)}`;
+}
+
+const MAX_LISTED_REQUESTS = 3;
+
+/** Lists a few requests of clients. A large batch is only counted. */
+function listOrCount(parts: readonly string[], verb: string): readonly string[] {
+  return parts.length > MAX_LISTED_REQUESTS
+    ? [`${verb} ${counted(parts.length, "request")}`]
+    : parts;
+}
+
+/** One sentence without its full stop. Its parts are in the order in which a call does them. */
+export function callText(judged: JudgedCall): string {
+  const { call } = judged;
+  const parts = [
+    ...restartParts(judged),
+    ...receivedParts(call),
+    ...electionParts(judged),
+    ...logParts(judged),
+    ...sentParts(call),
+  ];
+  return `${call.server} ${joined(parts) || "logged its state"}`;
+}
+
+/** An older term, and the vote in it, can only come from the disk. */
+function hasTermFromDisk({ call, shown }: JudgedCall): boolean {
+  const { currentTerm } = call.state;
+  return call.isRestart && currentTerm !== undefined && currentTerm < (shown.currentTerm ?? 0);
+}
+
+function voteText({ server, state }: Call): string {
+  return state.votedFor === server ? "itself" : `${state.votedFor}`;
+}
+
+/** The restart, and an older term that the server found on its disk. */
+function restartParts(judged: JudgedCall): readonly string[] {
+  const { call } = judged;
+  if (!hasTermFromDisk(judged)) return call.isRestart ? ["restarted"] : [];
+  const vote = call.state.votedFor ? ` with a vote for ${voteText(call)}` : "";
+  return [`restarted in term ${call.state.currentTerm}${vote}`];
+}
+
+/** The message and the requests of clients that a call received. */
+function receivedParts({ received, otherReceived: other, asked = [] }: Call): readonly string[] {
+  const parts: string[] = [];
+  if (received !== null) parts.push(`received ${messageText(received)} from ${received.from}`);
+  if (other !== undefined)
+    parts.push(
+      `received ${otherText(other)}${other.from === undefined ? "" : ` from ${other.from}`}`,
+    );
+  const requests = asked.map(
+    ({ id, command }) => `took the ${command === null ? "read" : "command"} ${describeValue(id)}`,
+  );
+  return [...parts, ...listOrCount(requests, "took")];
+}
+
+/**
+ * The changes of the term, the vote and the role. `restartParts` has those that come from the disk.
+ */
+function electionParts(judged: JudgedCall): readonly string[] {
+  const { call, shown } = judged;
+  const { currentTerm, votedFor, role } = call.state;
+  const isFromDisk = hasTermFromDisk(judged);
+  const parts: string[] = [];
+  const isNewTerm = currentTerm !== undefined && currentTerm !== (shown.currentTerm ?? 0);
+  if (isNewTerm && !isFromDisk) parts.push(`moved to term ${currentTerm}`);
+  // A vote is null if the server has not voted, and undefined if the lines do not show it.
+  // A new term begins without a vote, so even a vote for the same server is new there.
+  const voteBefore = isNewTerm ? null : (shown.votedFor ?? null);
+  const isNewVote = !isFromDisk && votedFor !== voteBefore;
+  // In a new term, a leader that shows its old vote has probably not voted again.
+  const keepsVoteAsLeader = votedFor === shown.votedFor && role === "Leader";
+  if (votedFor !== undefined && isNewVote) {
+    if (votedFor === null) parts.push("forgot its vote");
+    else parts.push(keepsVoteAsLeader ? "kept its vote" : `voted for ${voteText(call)}`);
+  }
+  if (role !== undefined && role !== (shown.role ?? "Follower"))
+    parts.push(`became ${role.toLowerCase()}`);
+  else if (role === "Leader" && (isNewTerm || call.isRestart)) parts.push("stayed leader");
+  return parts;
+}
+
+/** The changes of the log and of the indexes, and what was applied. */
+function logParts({ call, shown, lastIndex, kept }: JudgedCall): readonly string[] {
+  const { state, applied = [] } = call;
+  const parts: string[] = [];
+  // `lastIndex` is the end of the log before the call. The first `kept` entries are unchanged.
+  const end = shownEnd(state) ?? lastIndex;
+  if (kept < lastIndex) parts.push(`erased ${entriesText(kept + 1, lastIndex)}`);
+  // Entries that came in a snapshot are not reported as written.
+  const first = Math.max(kept, state.snapshotIndex ?? 0) + 1;
+  if (first <= end) parts.push(`wrote ${entriesText(first, end)}`);
+  for (const [peer, index] of state.role === "Leader" ? (state.matchIndex ?? []) : []) {
+    const isNew = peer !== call.server && index !== (shown.matchIndex?.get(peer) ?? 0);
+    if (isNew) parts.push(`set matchIndex of ${peer} to ${index}`);
+  }
+  for (const name of ["commitIndex", "lastApplied", "snapshotIndex"] as const) {
+    const index = state[name];
+    if (index !== undefined && index !== (shown[name] ?? 0)) parts.push(`set ${name} to ${index}`);
+  }
+  if (applied.length > 0) parts.push(`applied ${counted(applied.length, "command")}`);
+  return parts;
+}
+
+/** The sent messages and the answers to clients. Messages with the same text share one part. */
+function sentParts({ sent, otherSent = [], answered = [] }: Call): readonly string[] {
+  const receivers = new Map<string, Set<string>>();
+  for (const message of [...sent, ...otherSent]) {
+    const text = "isOther" in message ? otherText(message) : messageText(message);
+    receivers.set(text, (receivers.get(text) ?? new Set<string>()).add(message.to ?? "all"));
+  }
+  const parts = [...receivers].map(([text, all]) => `sent ${text} to ${[...all].join(", ")}`);
+  const answerText = ({ id, index }: Answered) =>
+    index === null
+      ? `refused ${describeValue(id)}`
+      : `answered ${describeValue(id)} at index ${index}`;
+  return [...parts, ...listOrCount(answered.map(answerText), "answered")];
+}

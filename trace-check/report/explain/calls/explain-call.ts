@@ -1,0 +1,101 @@
+/** The explanation of a failed call, in the same form as that of a step. */
+
+import type { Conjunct } from "../../../../src/tla/engine/spec.ts";
+import type { TraceEvent, TraceMessage } from "../../../../src/trace/format.ts";
+import type { LoadedTrace } from "../../../read/files/traces.ts";
+import type { CallJudge, Failure } from "../../../search/calls/checker.ts";
+import type { ServerState } from "../../../search/steps/plain-values.ts";
+import { type ExplainedConjunct, locateConjunct } from "../diagnose.ts";
+import { describeEvent } from "../event-text.ts";
+import { baseExplanation, type Explanation } from "../explain.ts";
+import type { Words } from "../meanings.ts";
+import { EXPLAINED_RULES } from "../rules/index.ts";
+import { allowHint } from "./allow-advice.ts";
+import { messageData } from "./call-json.ts";
+import { diagnosisOf } from "./diagnosis.ts";
+import { hintsOf } from "./logging.ts";
+
+/**
+ * Puts the diagnosis of a failed call together with its causes and hints.
+ *
+ * @param loaded the judge's calls as events
+ */
+export function explainCall(
+  judge: CallJudge,
+  failure: Failure,
+  loaded: LoadedTrace,
+  words: Words,
+): Explanation {
+  const { fault, call } = failure;
+  // `asEvents` puts the failed call last.
+  const position = loaded.trace.events.length - 1;
+  const event = loaded.trace.events[position] as TraceEvent;
+  const [rule, facts, instead] = diagnosisOf(judge, failure);
+  const meaning = words.get(rule);
+  const { expected = null, actual = null } = comparedValues(fault) ?? {};
+  const name = fault.kind === "notSent" ? "received" : rule;
+  const findings = [{ name, expected, actual, meaning }];
+  // Reports know only the kinds of steps. A strict note and a wrong list count as a mismatch.
+  const kind = fault.kind === "note" || rule === "applied" ? "mismatch" : fault.kind;
+  const divergence = { ...event, event: position, kind, findings, decisions: [] };
+  const conjunct = fault.kind === "notEnabled" ? conjunctOf(fault.guard) : null;
+  // A name without a meaning is that of a variable.
+  const { form = meaning ? "requires" : "value", isAmbiguous } = EXPLAINED_RULES.get(rule) ?? {};
+  // Only a required guard is known to be false. With null, the report names no value for the rule.
+  const holds = conjunct !== null && form === "requires" ? false : null;
+  // "Looks like" says that the rule is missing. That is not said of a safe difference, or of a rule
+  // whose failure other mistakes cause too.
+  const sentence = fault.kind === "note" || isAmbiguous ? undefined : meaning?.forgotten;
+  const { received } = call;
+  return {
+    ...baseExplanation(loaded, divergence, stateBefore(judge, failure), () => meaning),
+    findings,
+    because: [{ name: rule, holds, meaning, facts }],
+    instead,
+    hints: hintsOf(judge, failure, rule),
+    allow: allowHint(judge, failure, rule),
+    // The id that `asEvents` gave the message is not in the user's trace, so it is not shown.
+    event: describeEvent(event, received && `${received.type} from ${received.from}`),
+    received: received && (messageData(received) as unknown as TraceMessage),
+    spec: conjunct?.place ?? null,
+    conjunct,
+    looksLike: sentence === undefined ? [] : [{ rule, sentence }],
+    replay: judge.cluster.header.replay ?? null,
+  };
+}
+
+/** The part of a fault that has an expected and an actual value. Null if it has none. */
+function comparedValues(fault: Failure["fault"]) {
+  if (fault.kind === "violated") return fault.violation;
+  return fault.kind === "mismatch" ? fault : null;
+}
+
+/** The place and the text of a false guard in the spec. */
+function conjunctOf(conjunct: Conjunct): ExplainedConjunct {
+  const { place, text } = locateConjunct(conjunct);
+  // The text goes on to the end of its line, which may have further guards.
+  const [guard = text] = text.split(" /\\ ");
+  return { place, text: guard, values: null };
+}
+
+/** The server before the call, as the lines showed it. The spec fills in the missing values. */
+function stateBefore({ cluster }: CallJudge, { server: { shown }, before }: Failure): ServerState {
+  return {
+    currentTerm: before.term,
+    votedFor: cluster.nameOf(before.vote),
+    role: shown.role ?? before.role,
+    logTerms: Array.from(
+      { length: before.lastIndex },
+      (_, position) => before.termAt(position + 1) ?? 0,
+    ),
+    commitIndex: shown.commitIndex ?? before.commitIndex,
+    lastApplied: shown.lastApplied ?? before.lastApplied,
+    snapshotIndex: shown.snapshotIndex ?? 0,
+    votesGranted: before.votes.flatMap((id) => cluster.nameOf(id) ?? []),
+    nextIndex: Object.fromEntries(shown.nextIndex ?? []),
+    matchIndex: Object.fromEntries(shown.matchIndex ?? []),
+    // Only traces of steps have rounds of reads.
+    round: 0,
+    confirmedRound: {},
+  };
+}

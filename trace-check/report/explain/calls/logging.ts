@@ -1,0 +1,178 @@
+/** Mistakes of a logger that make a correct server look wrong. */
+
+import type { LoggingMistake } from "../../../read/files/traces.ts";
+import type { Call, LoggedMessage } from "../../../read/handlers/call.ts";
+import type { CallJudge, Failure } from "../../../search/calls/checker.ts";
+import { shownEnd } from "../../../search/safe-raft/logs.ts";
+import { routeOf } from "../../../search/safe-raft/matching.ts";
+import { EXPLAINED_RULES } from "../rules/index.ts";
+import { hasSameFields, shortened } from "../text.ts";
+import { messageData } from "./call-json.ts";
+
+const SENDERS = {
+  PreVote: "the handlers of pre-votes",
+  RequestVoteRequest: "the election timer's handler",
+  RequestVoteResponse: "the handler of RequestVoteRequest",
+  AppendEntriesRequest: "the handlers of the heartbeat timer and of clients' requests",
+  AppendEntriesResponse: "the handler of AppendEntriesRequest",
+  InstallSnapshotRequest: "the handler that sends snapshots",
+} as const;
+
+const LOG_UNCHANGED =
+  "Log each message as it was sent, and as it came: before the handler changes it.";
+
+/**
+ * Explains why no line sends the message that a call received, and what should have been logged.
+ */
+export function neverSent(judge: CallJudge, call: Call): LoggingMistake {
+  const received = call.received as LoggedMessage;
+  const { from, to, type } = received;
+  // The sender's calls that were read, and are not judged yet.
+  const later = judge.waiting(from);
+  if (later.length === 0 && judge.cluster.server(from).calls === 0) {
+    const remedy = `Log the calls of every server. If each server writes a file of its own, give all files of a run the same "execution" in their headers, and check them together.`;
+    return [`There is no call of ${from}.`, remedy];
+  }
+  const receivedData = messageData(received);
+  const differing = (sent: typeof receivedData) =>
+    Object.keys(receivedData).filter(
+      (it) => it in sent && JSON.stringify(sent[it]) !== JSON.stringify(receivedData[it]),
+    );
+  // Of the messages of the same type, term and servers, the one that differs in the fewest fields.
+  const [nearest] = [...judge.history.map((each) => each.call).reverse(), ...later]
+    .flatMap((sender) => sender.sent.map((each) => ({ sender, sent: messageData(each) })))
+    .filter(({ sent }) => hasSameFields(["type", "from", "to", "term"], sent, received))
+    .sort((a, b) => differing(a.sent).length - differing(b.sent).length);
+  // The history has only the last calls. The route shows whether any call has sent such a message.
+  if (nearest === undefined && routeOf(judge.cluster, received).isEmpty) {
+    const remedy = `Log ${SENDERS[type]} of ${from} too, with the messages that it sends.`;
+    return [`No call of ${from} sends it.`, remedy];
+  }
+  const fields = differing(nearest?.sent ?? {});
+  // No line can be named: none is kept, or a judged one differs in no field that both lines have.
+  if (nearest === undefined || (fields.length === 0 && !later.includes(nearest.sender)))
+    return [`${from} sent no message with these fields.`, LOG_UNCHANGED];
+  const { sender, sent } = nearest;
+  const where = sender.file === call.file ? `line ${sender.line}` : `${sender.file}:${sender.line}`;
+  // The message is in a line that still waits, so the order of the lines is at fault.
+  if (fields.length === 0) {
+    const remedy = "Log each call before its messages leave, and do not lose the end of a file.";
+    return [`${from} sends it on ${where}, which needs calls that come after this one.`, remedy];
+  }
+  const valuesOf = (of: typeof sent) =>
+    fields.map((name) => `${name} ${shortened(JSON.stringify(of[name]))}`).join(" and ");
+  const facts = `${from} sent no such message. The nearest one, on ${where}, has ${valuesOf(sent)}. The one that ${to} received has ${valuesOf(receivedData)}.`;
+  return [facts, LOG_UNCHANGED];
+}
+
+/** Hints at possible mistakes in the logger or the header. */
+export function hintsOf(judge: CallJudge, failure: Failure, rule: string): readonly string[] {
+  return [
+    ...restartHints(judge, failure, rule),
+    ...missingFieldHints(judge, failure, rule),
+    tooEarlyHint(judge, failure),
+    ...headerHints(judge, failure),
+    ...(EXPLAINED_RULES.get(rule)?.hints ?? []),
+  ].filter((hint) => typeof hint === "string");
+}
+
+/** The text of a hint. False and undefined both mean that the hint does not apply. */
+type PossibleHint = string | false | undefined;
+
+/** A server that restarts empty may be another run, or another server. */
+function restartHints(
+  { cluster, order }: CallJudge,
+  { call }: Failure,
+  rule: string,
+): PossibleHint[] {
+  const { server: who, state, isRestart } = call;
+  // Term 1 counts as empty too, because the line may show the first election of a new run.
+  const isEmpty = (shownEnd(state) ?? 0) === 0 && (state.currentTerm ?? 0) <= 1;
+  if (!isRestart || !isEmpty || EXPLAINED_RULES.get(rule)?.recovers === undefined) return [];
+  // A new run would restart every server. So one that goes on without a restart rules that out.
+  const othersContinue = cluster.servers.some(({ name }) => {
+    const later = order.waiting(name);
+    return name !== who && later.length > 0 && !later.some((each) => each.isRestart);
+  });
+  return [
+    !othersContinue &&
+      'Does another run of the tests begin here? Empty the folder of the traces before each run, or give each run another "execution".',
+    `Was ${who} removed from the voters, and its disk wiped? Then it is a new server: log it under a new name from here on.`,
+  ];
+}
+
+/** What the lines leave out may make the mapping guess wrongly. */
+function missingFieldHints(
+  { cluster, initial }: CallJudge,
+  { call, server, before, fault }: Failure,
+  rule: string,
+): PossibleHint[] {
+  const { server: who, state, received } = call;
+  const { currentTerm } = state;
+  const end = shownEnd(state) ?? 0;
+  const hasInitial = initial.some((each) => each.server === who);
+  // The log of a first call has more entries than its message can have brought.
+  const beginsWithLog = server.calls === 1 && end > (received?.entries?.length ?? 0);
+  // The log has grown by a request that counts as a heartbeat, because it has no `entries`.
+  const grewWithoutEntries =
+    received?.type === "AppendEntriesRequest" &&
+    cluster.showsEntries &&
+    received.entries === undefined &&
+    end > before.lastIndex;
+  return [
+    rule === "VoteIsRecorded" &&
+      "If the logger cannot see the vote, leave votedFor out. In Go and Rust, call LeaveOut or leave_out.",
+    rule === "LastAppliedGrows" &&
+      `Did ${who} restart here? Then log "restarted":true in this line.`,
+    beginsWithLog &&
+      !hasInitial &&
+      `This is the first call of ${who}. If it began with a term, a log or a snapshot, log that before: a line with "initial":true (docs/handler-traces.md).`,
+    !server.showsLog &&
+      fault.kind !== "notSent" &&
+      `No line shows the log of ${who}, so only the entries in messages are known. Log it, or its lastLogIndex.`,
+    (currentTerm ?? server.shown.currentTerm) === undefined &&
+      `No line shows the term of ${who}, so it was taken from messages. That can be wrong: log currentTerm.`,
+    received?.type.startsWith("AppendEntries") &&
+      !cluster.showsEntries &&
+      "No request shows its entries, so they were taken from the leader's log. That can be wrong: log them.",
+    grewWithoutEntries &&
+      "Does every request show its entries? Once one does, a request without that field has none.",
+    rule === "TermIsStale" &&
+      call.sent.some((reply) => reply.success === true && reply.matchIndex === undefined) &&
+      "If success does not mean that the entries were accepted, as in etcd's raft, log the reply's matchIndex.",
+  ];
+}
+
+/** A line without a message shows a commit that only the server's next message explains. */
+function tooEarlyHint({ order }: CallJudge, { call, before }: Failure): PossibleHint {
+  const { commitIndex = 0 } = call.state;
+  const isUnprompted = call.received === null && call.sent.length === 0 && !call.isRestart;
+  const [next] = order.waiting(call.server);
+  const indexInNext = next?.received?.leaderCommit ?? next?.received?.matchIndex ?? 0;
+  const isExplainedLater = commitIndex > before.commitIndex && indexInNext >= commitIndex;
+  return (
+    isUnprompted &&
+    isExplainedLater &&
+    `Was this line logged too early? The message on line ${next?.line} has that index.`
+  );
+}
+
+/** The failure fits a design that the header can declare. */
+function headerHints({ cluster }: CallJudge, { call, server, fault }: Failure): PossibleHint[] {
+  const { server: who, state } = call;
+  const { voters, commitQuorum } = cluster.header;
+  const isCommit = fault.kind === "notEnabled" && fault.guard.name === "MayCommit";
+  // Any failure other than a refused commit has 0 holders, and so gets no hint about the quorum.
+  const index = isCommit ? Number(fault.step.args[0]) : 0;
+  const holders = index > 0 ? server.matches.filter((match) => match >= index).length : 0;
+  return [
+    // A log that differs and has no commands may be that of a witness.
+    fault.kind === "mismatch" &&
+      fault.name === "log" &&
+      state.log?.entries.every((entry) => entry.command === undefined) &&
+      `If ${who} stores no commands by design, write "witnesses":["${who}"] in the header.`,
+    2 * holders === voters.length &&
+      commitQuorum === null &&
+      `If half of the voters commit by design, write "commitQuorum":${holders} in the header.`,
+  ];
+}

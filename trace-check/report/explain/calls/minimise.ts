@@ -1,0 +1,135 @@
+/** Shrinks a trace by handler to a few calls that still fail in the same way. */
+import { TraceFormatError } from "../../../../src/trace/error.ts";
+import type { Call } from "../../../read/handlers/call.ts";
+import { CallJudge, type Failure } from "../../../search/calls/checker.ts";
+import { failsBySlip } from "../../../search/calls/initial-slip.ts";
+import { Effort, removeKinds, removeRuns, type Search } from "../shrink.ts";
+import { callsText } from "./call-json.ts";
+import { diagnosisOf } from "./diagnosis.ts";
+import { statesBefore } from "./later-start.ts";
+
+/**
+ * If a failure seems to need more calls than these, the trace begins later, with initial states.
+ */
+const MANY_CALLS = 100;
+/** With at most this many calls, the search first tries to keep the trace's real start. */
+const MAX_CALLS_FROM_START = 400;
+/** A later start is abandoned if more than this many calls depend on earlier ones. */
+const MAX_ORPHANS = 30;
+
+/** The effort is counted in calls. This many of each cost about as much as judging one call. */
+const PER_CALL = { steps: 8, copiedCalls: 64, entries: 4, entriesInSnapshot: 1024 };
+
+/**
+ * Finds a short trace that fails with the same diagnosis, and returns its text. The judge must have
+ * kept all calls.
+ */
+export async function minimiseCalls(judge: CallJudge, failure: Failure) {
+  const history = judge.history.map(({ call }) => call);
+  let initial: readonly Call[] = judge.initial.map((call) => judge.indexing.fromOne(call));
+  let search = searcher(judge, failure, new Effort())(initial);
+  let calls = await removeKinds(history, search);
+  const searchesFromStart = calls.length <= MAX_CALLS_FROM_START;
+  if (searchesFromStart) calls = await removeRuns(calls, search);
+  const later = calls.length > MANY_CALLS ? await laterStart(judge, failure, calls.length) : null;
+  if (later !== null) ({ initial, search, calls } = later);
+  if (later !== null || !searchesFromStart) calls = await removeRuns(calls, search);
+  return {
+    text: callsText(judge.cluster, [...initial, ...calls, failure.call]),
+    events: calls.length + 1,
+    gaveUp: search.effort.gaveUp,
+  };
+}
+
+/**
+ * Finds initial states and fewer than `limit` calls that fail in the same way. Null if there are
+ * none.
+ */
+async function laterStart(judge: CallJudge, failure: Failure, limit: number) {
+  const effort = new Effort();
+  const searchFrom = searcher(judge, failure, effort);
+  const history = judge.history.map(({ call }) => call);
+  // Keeps the last `count` calls, and about half as many again in each round.
+  for (let count = 0; count < limit && effort.mayContinue(); count += 1 + Math.floor(count / 2)) {
+    const start = history.length - count;
+    for (const initial of statesBefore(judge, start)) {
+      const search = searchFrom(initial);
+      const calls = await withoutOrphans(history.slice(start), search);
+      if (calls !== null) return { initial, search, calls };
+    }
+  }
+  return null;
+}
+
+/** Returns a function that builds the search for the calls after given initial states. */
+function searcher(judge: CallJudge, failure: Failure, effort: Effort) {
+  const { name, cluster } = judge;
+  const header = { ...cluster.header, servers: cluster.servers.map((server) => server.name) };
+  const options = { name, strict: failure.fault.kind === "note", diagnose: diagnosisOf };
+  // The diagnosis must stay the same. Otherwise a removed call could be the cause of the failure.
+  const wanted = diagnosisOf(judge, failure).join();
+  return (initial: readonly Call[]): Search<Call> => ({
+    effort,
+    kindOf,
+    attempt: async (calls) => {
+      const again = new CallJudge(header, options);
+      try {
+        for (const call of initial) {
+          again.admit(call);
+          await effort.spend(weightOf(call));
+        }
+        for (const call of [...calls, failure.call]) {
+          const before = again.cluster.spec.now.time;
+          if (!again.take(call)) break;
+          // A call may append many entries, and each is a step.
+          await effort.spend(
+            1 + Math.floor((again.cluster.spec.now.time - before) / PER_CALL.steps),
+          );
+        }
+        again.end();
+      } catch (error) {
+        // Without some calls the trace may be malformed. That is only an attempt that has failed.
+        if (!(error instanceof TraceFormatError)) throw error;
+      }
+      await effort.spend(1 + Math.floor(calls.length / PER_CALL.copiedCalls));
+      const found = again.failure;
+      if (found?.call !== failure.call)
+        return { left: null, obstacle: calls.find((call) => call === found?.call) };
+      // Directly behind its initial state, the call could look like a slip of logging.
+      const { server } = failure.call;
+      const own = calls.some((call) => call.server === server)
+        ? undefined
+        : initial.find((call) => call.server === server);
+      const diagnosis = diagnosisOf(again, found);
+      const isSlip = own !== undefined && failsBySlip(again, own, failure.call, diagnosis[0]);
+      if (diagnosis.join() === wanted && !isSlip) return { left: calls };
+      return { left: null, obstacle: undefined };
+    },
+  });
+}
+
+/** The cost of judging an initial state, as an approximate number of calls. */
+function weightOf({ state: { log, snapshotIndex = 0 } }: Call): number {
+  const shown = Math.floor((log?.entries.length ?? 0) / PER_CALL.entries);
+  return 1 + shown + Math.floor(snapshotIndex / PER_CALL.entriesInSnapshot);
+}
+
+/** Equal for calls of one server with the same kinds of messages: see `Search.kindOf`. */
+function kindOf({ server, isRestart, received, sent, state }: Call): string {
+  const messages = [received, ...sent].map((it) => it && [it.type, it.to, !it.entries?.length]);
+  return JSON.stringify([server, isRestart, messages, !state.log?.entries.length]);
+}
+
+/**
+ * Removes the calls that now fail, such as receipts of removed messages. Null if the original
+ * failure disappears.
+ */
+async function withoutOrphans(calls: readonly Call[], { attempt, effort }: Search<Call>) {
+  let kept = calls;
+  while (calls.length - kept.length <= MAX_ORPHANS && effort.mayContinue()) {
+    const result = await attempt(kept);
+    if (result.left !== null || result.obstacle === undefined) return result.left;
+    kept = kept.filter((call) => call !== result.obstacle);
+  }
+  return null;
+}

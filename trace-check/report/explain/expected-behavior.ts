@@ -1,0 +1,136 @@
+/** Describes what the server should have done. */
+
+import { counted, withArticle } from "../../../src/support/counted.ts";
+import { joined, truncate } from "../../../src/support/text.ts";
+import type { TraceAction } from "../../../src/trace/format.ts";
+import { ACTION, ACTION_WORDS } from "../../../src/trace/protocol/index.ts";
+import { fieldsOf } from "../../read/files/fields.ts";
+import type { Divergence, Finding, Value } from "../../search/steps/engine.ts";
+import { list, recordOf, type ServerState } from "../../search/steps/plain-values.ts";
+import { EXPLAINED_RULES } from "./rules/index.ts";
+import {
+  differingFields,
+  entryText,
+  firstDifference,
+  hasSameFields,
+  isByPeer,
+  quoteValue,
+  without,
+} from "./text.ts";
+
+/** At most this many characters of a message's fields are shown, and this many messages. */
+const MAX_FIELDS_LENGTH = 120;
+const MAX_MESSAGES = 4;
+const MAX_VALUE_LENGTH = 80;
+
+/** Advice for an action that handles no message and was not enabled. */
+const WHAT_TO_WAIT_FOR: Readonly<Partial<Record<TraceAction, string>>> = {
+  Timeout:
+    "It should not begin an election: a leader continues to lead until it sees a larger term.",
+  BecomeLeader:
+    "It should remain a candidate until a majority of the voters has voted for it in its term.",
+  ClientRequest: "It should redirect the client to the leader: only a leader appends commands.",
+  AppendNoOp:
+    "It should append the empty entry only as leader, and once, at the start of its term.",
+  SendAppendEntries:
+    "It should send only as leader, only entries that its log holds, and from an index that it may still have to send.",
+  AdvanceCommitIndex:
+    "It should leave its commit index until an entry of its own term is on a majority of the voters.",
+  Apply: "It should apply only entries that are committed, in the order of its log.",
+  Restart: "It should restart with what it had persisted.",
+  CompactLog: "It should compact only what it has applied, beyond its last snapshot.",
+  SendInstallSnapshot: "It should send its snapshot only as leader, and once it has one.",
+  ReadRequest: "It should take reads only as leader, once it has committed an entry of its term.",
+  ConfirmLeadership: "It should ask only as leader, in a new round.",
+  AnswerRead:
+    "It should answer once a majority has confirmed that it leads, and it has applied up to the read's index.",
+  ChangeConfiguration:
+    "It should begin one change at a time, with both sets of voters together where more than one voter comes or goes.",
+  SendTimeoutNow: "It should hand over only as leader, to another server.",
+  StepDown: "It should step down only as leader.",
+};
+
+/** What the server should have done, in a sentence or two. */
+export function expectedBehavior(
+  { kind, action, findings }: Divergence,
+  state: ServerState | null,
+): string {
+  if (kind === "violated")
+    return "The step is one of Raft's by itself: what led there went wrong before, where the trace shows too little to tell.";
+  if (kind === "notSent")
+    return "It can only receive what a server sent before, under the id that the message was sent with.";
+  if (kind === "mismatch")
+    return `It should ${joined(findings.flatMap((it) => instead(it, state)))}.`;
+  // The action was not enabled. The advice is about the first guard that is false.
+  const { name = "", expected, actual } = findings[0] ?? {};
+  if (name === "NextIndexChoices")
+    return `It should have a nextIndex of ${[...new Set(list(expected))].join(" to ")} for that server, and not of ${JSON.stringify(actual)}.`;
+  const { receives } = ACTION[action];
+  const general = receives
+    ? `It should handle only ${withArticle(receives)} that was sent to it.`
+    : `It should wait until the spec allows this step. ${ACTION_WORDS[action].sentence}`;
+  return EXPLAINED_RULES.get(name)?.instead ?? WHAT_TO_WAIT_FOR[action] ?? general;
+}
+
+/** What the server should do about one differing variable, as the words after "It should". */
+function instead(
+  { name, expected, actual }: Finding,
+  state: ServerState | null,
+): string | string[] {
+  if (name === "sent") return expectedMessages(list(expected), list(actual));
+  if (name === "log") return expectedLog(list(expected), list(actual));
+  const peers = isByPeer(name) ? differingFields(expected, actual) : [];
+  // Peers with the same expected value share one phrase.
+  const having = (index: Value) =>
+    joined(peers.flatMap(([peer, own]) => (own === index ? peer : [])));
+  if (peers.length > 0)
+    return [
+      ...new Set(peers.map(([, index]) => `have a ${name} of ${index} for ${having(index)}`)),
+    ];
+  const value =
+    name === "votedFor"
+      ? quoteValue(expected)
+      : truncate(JSON.stringify(expected), MAX_VALUE_LENGTH);
+  return expected === fieldsOf(state)[name]
+    ? `leave ${name} at ${value}`
+    : `set ${name} to ${value}`;
+}
+
+/**
+ * For a single message, names the fields that differ. Otherwise lists the missing and the extra
+ * messages.
+ */
+function expectedMessages(expected: readonly Value[], actual: readonly Value[]): string {
+  const one = expected[0] ?? null;
+  const other = actual[0] ?? null;
+  if (expected.length === 1 && actual.length === 1 && hasSameFields(["type", "to"], one, other))
+    return `send its ${recordOf(one).type} with ${joined(fieldTexts(differingFields(one, other)))}`;
+  const sending = (verb: string) => (message: Value) => {
+    const { type, from: _, to, ...fields } = recordOf(message);
+    return `${verb} ${to} ${withArticle(String(type))} (${fieldTexts(Object.entries(fields)).join(", ")})`;
+  };
+  const missing = without(expected, actual).map(sending("send"));
+  const extra = without(actual, expected).map(sending("not send"));
+  const all = [...missing, ...extra];
+  const more = all.length - MAX_MESSAGES;
+  if (more <= 0) return joined(all);
+  return `${all.slice(0, MAX_MESSAGES).join(", ")}, and so on for ${counted(more, "more message")}`;
+}
+
+/** As many whole fields as fit in MAX_FIELDS_LENGTH. The first field is always included. */
+function fieldTexts(fields: readonly (readonly [string, ...unknown[]])[]): readonly string[] {
+  const texts = fields.map(([name, value]) => `${name} ${JSON.stringify(value)}`);
+  const fits = texts.filter(
+    (_, at) => at === 0 || texts.slice(0, at + 1).join(", ").length <= MAX_FIELDS_LENGTH,
+  );
+  return fits.length < texts.length ? [...fits, "…"] : texts;
+}
+
+/** Names the first entry that differs, or else the length. */
+function expectedLog(expected: readonly Value[], actual: readonly Value[]): string {
+  const position = firstDifference(expected, actual);
+  if (position < 0)
+    return `have a log of ${counted(expected.length, "entry", "entries")} and not of ${actual.length}`;
+  const there = actual[position] ? entryText(actual[position]) : "end before it";
+  return `have at index ${position + 1} of its log ${entryText(expected[position] ?? null)}, and not ${there}`;
+}

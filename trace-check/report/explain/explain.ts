@@ -1,0 +1,146 @@
+/** Explains why a trace diverges. The verdict comes from an engine, never from here. */
+import type { TraceEvent, TraceMessage } from "../../../src/trace/format.ts";
+import type { FileLocation, LoadedTrace } from "../../read/files/traces.ts";
+import type { Divergence, Finding } from "../../search/steps/engine.ts";
+import type { ServerState } from "../../search/steps/plain-values.ts";
+import { causesOf } from "./causes.ts";
+import { contextAt } from "./context.ts";
+import { deviationsAt } from "./deviations.ts";
+import { diagnose, type ExplainedConjunct } from "./diagnose.ts";
+import { describeEvent, receivedBy, summaryAt } from "./event-text.ts";
+import { expectedBehavior } from "./expected-behavior.ts";
+import { describeState } from "./facts.ts";
+import { idOfBroadcast, loggingHints } from "./logging-advice.ts";
+import { type Meaning, rulesIn, type Words } from "./meanings.ts";
+import { type Reasons, reasonOf, reasonsFor } from "./reasons.ts";
+import { specialCaseOf } from "./special-cases.ts";
+
+/** What a name means; undefined for a variable, which needs no explaining. */
+export type WithMeaning = { readonly meaning: Meaning | undefined };
+
+/** The explanation of the first divergence of a trace. */
+export interface Explanation
+  extends Reasons,
+    Pick<Divergence, "server" | "seq" | "action" | "kind">,
+    Pick<Finding, "expected" | "actual"> {
+  readonly trace: string;
+  /** The Raft group, if the trace names one. */
+  readonly group?: string;
+  /** True if the verdict rests on messages alone. `seq` is then the number of the line. */
+  readonly byMessages?: true;
+  readonly file: string;
+  readonly line: number;
+  /** The first finding's name: the rule or guard, the variable, the property; null for none. */
+  readonly property: string | null;
+  readonly findings: readonly (Finding & WithMeaning)[];
+  readonly decisions: readonly (Divergence["decisions"][number] & WithMeaning)[];
+  /** What the server did, and what it should have done, each in a sentence. */
+  readonly did: string;
+  readonly instead: string;
+  /** What may be wrong with the logging and not with the server. */
+  readonly hints: readonly string[];
+  /** For a rule that safe designs are known to break: how to allow it, and when that is safe. */
+  readonly allow?: string | null;
+  /** The server's state in the spec before the event. `stateText` has the same in one line. */
+  readonly state: ServerState | null;
+  readonly stateText: string | null;
+  /** The diverging event as one line of text. */
+  readonly event: string;
+  /** The whole message that the event received. Null if it received none, or nobody sent it. */
+  readonly received: TraceMessage | null;
+  /** The location in the spec of the false guard, or else of the action. */
+  readonly spec: string | null;
+  readonly conjunct: ExplainedConjunct | null;
+  /** The causes: the events that sent the received message, or changed the server's state. */
+  readonly before: readonly (FileLocation & { readonly text: string })[];
+  /** The file with a minimal diverging trace. Null if none was written. */
+  readonly minimal: {
+    readonly file: string;
+    readonly events: number;
+    /** Whether the search stopped at its limit. Fewer events may then diverge too. */
+    readonly gaveUp?: boolean;
+  } | null;
+  /** The command that records the trace again. Null if the trace names none. */
+  readonly replay: string | null;
+}
+
+/** An explanation lists at most this many earlier events. */
+const MAX_CAUSES = 10;
+
+/** Explains a divergence in a trace of steps. @param words the meanings of its names */
+export function explain(loaded: LoadedTrace, divergence: Divergence, words: Words): Explanation {
+  const { trace } = loaded;
+  const { kind, action, event } = divergence;
+  const context = contextAt(trace, event);
+  const state = context?.state ?? null;
+  const base = baseExplanation(loaded, divergence, state, (name) => words.get(name));
+  // If the event looks like a known mistake of loggers, that is named, and no rule is blamed.
+  const [mistake, remedy = ""] = loaded.mistake ?? idOfBroadcast(divergence, trace) ?? [];
+  if (mistake) return { ...base, because: [reasonOf("the logging", mistake)], instead: remedy };
+  const { looksLike, conjunct } = diagnose(trace, divergence, rulesIn(words), context);
+  // For a violated property or a message that was never sent, a comparison with the action does not
+  // help.
+  const deviations =
+    kind === "mismatch" || kind === "notEnabled" ? context && deviationsAt(context) : null;
+  const specialCase = context && specialCaseOf(divergence, context);
+  return {
+    ...base,
+    ...reasonsFor(divergence, { looksLike, words, context, deviations, specialCase }),
+    instead: specialCase?.instead ?? expectedBehavior(divergence, state),
+    hints: loggingHints(divergence, trace, state),
+    spec: conjunct?.place ?? words.get(action)?.place ?? null,
+    conjunct,
+  };
+}
+
+/**
+ * The part of an explanation that says what happened, for a step or a call. The caller adds the
+ * reasons.
+ */
+export function baseExplanation(
+  { trace, locationOf }: LoadedTrace,
+  { event: position, server, seq: own, action, kind, findings, decisions }: Divergence,
+  state: ServerState | null,
+  meaningOf: (name: string) => Meaning | undefined,
+): Explanation {
+  // The number in the user's file, if the location has one, and otherwise that of the judged event.
+  const { file, line, seq = own } = locationOf(position);
+  const { name: property = null, expected = null, actual = null } = findings[0] ?? {};
+  const causes =
+    trace.causes ?? causesOf(trace.events, position, MAX_CAUSES, trace.header.variables);
+  const meaningOfFinding = (name: string) => (kind === "mismatch" ? undefined : meaningOf(name));
+  return {
+    trace: trace.name,
+    file,
+    line,
+    server,
+    seq,
+    action,
+    kind,
+    property,
+    expected,
+    actual,
+    findings: findings.map((finding) => ({ ...finding, meaning: meaningOfFinding(finding.name) })),
+    decisions: decisions.map((decision) => ({ ...decision, meaning: meaningOf(decision.rule) })),
+    did: `${summaryAt(trace, position)}.`,
+    because: [],
+    instead: "",
+    hints: [],
+    state,
+    stateText: state && describeState(server, state),
+    event: describeEvent(trace.events[position] as TraceEvent),
+    received: receivedBy(trace.events, position) ?? null,
+    spec: null,
+    conjunct: null,
+    looksLike: [],
+    becauseIsAll: true,
+    comesNearest: [],
+    nearActions: [],
+    before: causes.map((cause) => {
+      const { file, line } = locationOf(cause);
+      return { file, line, text: summaryAt(trace, cause) };
+    }),
+    minimal: null,
+    replay: trace.header.replay ?? null,
+  };
+}

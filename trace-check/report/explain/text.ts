@@ -1,0 +1,78 @@
+/** Helpers that compare the values of an engine, and format values and sentences. */
+import { truncate } from "../../../src/support/text.ts";
+import { VARIABLE, type VariableName } from "../../../src/trace/protocol/index.ts";
+import { fieldsOf } from "../../read/files/fields.ts";
+import type { Value } from "../../search/steps/engine.ts";
+import { recordOf } from "../../search/steps/plain-values.ts";
+
+const MAX_COMMAND_LENGTH = 40;
+const MAX_VALUE_LENGTH = 120;
+const MAX_LOGGED_LENGTH = 200;
+
+const isSame = (one: unknown, other: unknown) => JSON.stringify(one) === JSON.stringify(other);
+
+/**
+ * The first position at which `some` differs from `others`. -1 if `some` is a prefix of `others`.
+ */
+export function firstDifference(some: readonly Value[], others: readonly Value[]): number {
+  return some.findIndex((each, position) => !isSame(each, others[position]));
+}
+
+/** The fields of `one` that have a different value in `other`, each with both values. */
+export function differingFields(one: Value, other: Value): (readonly [string, Value, Value])[] {
+  return Object.entries(recordOf(one))
+    .map(([name, own]) => [name, own, recordOf(other)[name] ?? null] as const)
+    .filter(([, own, other]) => !isSame(own, other));
+}
+
+/** Whether two records have the same values in these fields. */
+export function hasSameFields(fields: readonly string[], one: unknown, other: unknown): boolean {
+  return fields.every((name) => fieldsOf(one)[name] === fieldsOf(other)[name]);
+}
+
+/** The values of `some` that are not in `others`. */
+export function without(some: readonly Value[], others: readonly Value[]): Value[] {
+  return some.filter((each) => !others.some((other) => isSame(each, other)));
+}
+
+/** An entry in words. The spec fills a gap in a logged change with entries of term 0. */
+export function entryText(entry: Value): string {
+  const { term, command } = recordOf(entry);
+  if (term === 0) return "a gap";
+  return `${command === null ? "the empty entry" : `the command ${oneLine(command, MAX_VALUE_LENGTH)}`} of term ${term}`;
+}
+
+/** Wraps a paragraph at `width` characters. A longer word gets a line of its own. */
+export function wrapped(text: string, width: number): readonly string[] {
+  const lines = [""];
+  for (const word of text.split(" ")) {
+    const line = lines.pop();
+    if (line && line.length + 1 + word.length > width) lines.push(line, word);
+    else lines.push(line ? `${line} ${word}` : word);
+  }
+  return lines;
+}
+
+/**
+ * A value as text: a string without quotes, "nobody" for null, otherwise JSON. Long values are
+ * truncated.
+ */
+export function quoteValue(value: Value): string {
+  if (value === null) return "nobody";
+  return truncate(typeof value === "string" ? value : JSON.stringify(value), MAX_VALUE_LENGTH);
+}
+
+/** A command on one line. It adds no quotes, because most commands have their own. */
+export function oneLine(command: unknown, maxLength = MAX_COMMAND_LENGTH): string {
+  return truncate(String(command).replaceAll(/\s+/g, " "), maxLength);
+}
+
+/** A value of the program, cut so that a sentence about a call stays readable. */
+export function shortened(value: string): string {
+  return truncate(value, MAX_LOGGED_LENGTH);
+}
+
+/** Whether a variable has a value for each other server. */
+export function isByPeer(name: string): boolean {
+  return name in VARIABLE && VARIABLE[name as VariableName].isByPeer;
+}

@@ -1,0 +1,103 @@
+/** What a result says about certificates, and the sentences about it that all reports share. */
+import { counted, withCommas } from "../../../src/support/counted.ts";
+import type { ReadAs, Unread } from "../../kernel/verdict.ts";
+import type { FileLocation } from "../../read/files/traces.ts";
+
+/** A trace that breaks no rule, and has no certificate. It accuses nobody. */
+export interface UncertifiedTrace {
+  /** The name of the trace: its file, or its execution. */
+  readonly trace: string;
+  readonly file: string;
+  /** The line that no step was found for, from 1. It is 0 for the whole file. */
+  readonly line: number;
+  readonly reason: string;
+}
+
+/** The last four fields are about the certified traces only. */
+export interface CertificateCounts {
+  /** How many traces have a certificate that was accepted. */
+  readonly certifiedTraces: number;
+  readonly uncertified: readonly UncertifiedTrace[];
+  /** How many values the traces have, with the unread ones. */
+  readonly values: number;
+  /** The values that were not compared, with the most frequent kind first. */
+  readonly unread: readonly Unread[];
+  /** The names that were read as the format's own. */
+  readonly readAs: readonly ReadAs[];
+  /** How many entries the certificates need that no line shows. */
+  readonly hiddenEntries: number;
+}
+
+/** Adds up the counts of traces. A trace that brings none is not certified. */
+export class CertificateTally {
+  #certifiedTraces = 0;
+  #values = 0;
+  #hiddenEntries = 0;
+  readonly #uncertified: UncertifiedTrace[] = [];
+  readonly #unread = new Map<string, number>();
+  readonly #readAs = new Map<string, ReadAs>();
+
+  add(part: Partial<CertificateCounts>): void {
+    this.#certifiedTraces += part.certifiedTraces ?? 0;
+    this.#values += part.values ?? 0;
+    this.#hiddenEntries += part.hiddenEntries ?? 0;
+    for (const each of part.uncertified ?? []) this.#uncertified.push(each);
+    for (const { kind, count } of part.unread ?? [])
+      this.#unread.set(kind, (this.#unread.get(kind) ?? 0) + count);
+    for (const each of part.readAs ?? [])
+      this.#readAs.set(JSON.stringify([each.place, each.logged, each.name]), each);
+  }
+
+  get counts(): CertificateCounts {
+    const unread = Array.from(this.#unread, ([kind, count]) => ({ kind, count }));
+    return {
+      certifiedTraces: this.#certifiedTraces,
+      uncertified: this.#uncertified,
+      values: this.#values,
+      unread: unread.sort((a, b) => b.count - a.count || (a.kind < b.kind ? -1 : 1)),
+      readAs: [...this.#readAs.values()],
+      hiddenEntries: this.#hiddenEntries,
+    };
+  }
+}
+
+/** `file:line`, or only the file if there is no line. */
+export function locationText({ file, line }: FileLocation): string {
+  return line > 0 ? `${file}:${line}` : file;
+}
+
+/** Where the certificate ends, and why. */
+export function uncertifiedText(trace: UncertifiedTrace): string {
+  return `${locationText(trace)}: ${trace.reason}`;
+}
+
+/** What the verdict UNCERTIFIED says, wherever it is reported. */
+export const UNCERTIFIED_MEANS =
+  "nothing failed, but no certificate was found, so the Raft is neither accused nor cleared";
+
+/** The kinds of unread values get about this many characters in a short report. */
+const MAX_KINDS_LENGTH = 60;
+
+/**
+ * How many values were not compared, and their kinds.
+ *
+ * @param isShort whether to name only the kinds that fit into one line
+ */
+export function unreadText(
+  { values, unread }: Pick<CertificateCounts, "values" | "unread">,
+  isShort: boolean,
+): string {
+  const total = unread.reduce((sum, { count }) => sum + count, 0);
+  if (total === 0) return `none of ${counted(values, "value")}`;
+  const all = unread
+    .toSorted((a, b) => b.count - a.count)
+    .map(({ kind, count }) => `${kind} (${withCommas(count)})`);
+  let length = 0;
+  const shown = all.filter((text, position) => {
+    length += text.length;
+    return !isShort || position === 0 || length <= MAX_KINDS_LENGTH;
+  });
+  const left = all.length - shown.length;
+  const more = left > 0 ? [`and ${counted(left, "more kind")}`] : [];
+  return `${withCommas(total)} of ${counted(values, "value")}: ${[...shown, ...more].join(", ")}`;
+}

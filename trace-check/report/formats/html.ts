@@ -1,0 +1,256 @@
+/**
+ * Writes the result as one self-contained HTML file without scripts. It shows each divergence, its
+ * causes as a diagram and a table, and the coverage of the traces.
+ */
+import { counted, withCommas } from "../../../src/support/counted.ts";
+import { escapeXml as text } from "../../../src/support/xml.ts";
+import { coverageGaps, coverageOf } from "../../search/steps/coverage.ts";
+import type { Value } from "../../search/steps/engine.ts";
+import type { Explanation } from "../explain/explain.ts";
+import type { Reason } from "../explain/reasons.ts";
+import { isCoveredByProof } from "./allowed.ts";
+import { uncertifiedText } from "./certification.ts";
+import { STYLE } from "./html-style.ts";
+import { logsHtml, type ShownEntry, table } from "./html-tables.ts";
+import { type CheckResult, hasOther, notesOf, printable, verdictWordOf } from "./result.ts";
+import { reportSections } from "./sections.ts";
+import { basisLines } from "./summary.ts";
+import { factsOf, headlineOf } from "./text.ts";
+import type { Timeline } from "./timeline.ts";
+import { legendHtml, timelineSvg } from "./timeline-svg.ts";
+
+/** A divergence with the diagram of its causes. */
+export interface PicturedDivergence {
+  readonly divergence: Explanation;
+  readonly timeline: Timeline;
+  /**
+   * For a trace by handler: the result of `lastLogsHtml`, which may be empty. If it is absent, the
+   * logs come from the findings.
+   */
+  readonly logs?: string;
+}
+
+const code = (content: string) => `<code>${text(content)}</code>`;
+const row = (name: string, html: string) => `<dt>${name}</dt><dd>${html}</dd>`;
+
+const MARKS = {
+  PASSED: ["good", "✓"],
+  UNCERTIFIED: ["open", "?"],
+  FAILED: ["bad", "✗"],
+  "NO VERDICT": ["bad", "✗"],
+} as const;
+
+/** @param pictured the divergences of the result, or only the first ones if there are many */
+export function htmlReport(result: CheckResult, pictured: readonly PicturedDivergence[]): string {
+  const { traces, valid, invalid, malformed, events, otherFailures = [] } = result;
+  const [mark, sign] = hasOther(result, "certificate")
+    ? MARKS.FAILED
+    : MARKS[verdictWordOf(result)];
+  const headline = titleOf(result);
+  const counts = {
+    Traces: traces,
+    Valid: valid,
+    Certified: result.certifiedTraces,
+    Diverging: invalid,
+    Malformed: malformed.length,
+  };
+  const cells = Object.entries({ ...counts, "Events checked": events }).map(([name, value]) =>
+    row(name, withCommas(value)),
+  );
+  const notes = [...basisLines(result), ...notesOf(result).map((note) => `note: ${note}`)];
+  const links = pictured.map(
+    ({ divergence: { did, file, line } }, position) =>
+      `<li><a href="#divergence-${position + 1}">${text(did)}</a> <span class="soft">${code(`${file}:${line}`)}</span></li>`,
+  );
+  const more = counted(invalid - pictured.length, "more divergence is", "more divergences are");
+  return [
+    '<!doctype html>\n<html lang="en">',
+    '<head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">',
+    `<title>lockstep check: ${headline}</title>`,
+    `<style>${STYLE}</style></head>\n<body><main>`,
+    `<h1><span class="${mark}" aria-hidden="true">${sign}</span> ${headline}</h1>`,
+    `<dl class="counts"><div>${[...cells, row("Judged by", text(result.engine))].join("</div><div>")}</div></dl>`,
+    uncertifiedHtml(result),
+    ...notes.map((line) => `<p class="soft" style="overflow-wrap:anywhere">${text(line)}</p>`),
+    links.length < 2 ? "" : `<nav aria-label="The divergences"><ol>${links.join("")}</ol></nav>`,
+    ...malformed.map(
+      ({ message }, position) =>
+        `<section aria-label="Malformed trace ${position + 1}"><h2>Not a trace, or not all of one</h2><p>${code(message)}</p></section>`,
+    ),
+    ...otherFailures
+      .filter(({ kind }) => kind !== "certificate")
+      .map(
+        ({ message, details }) =>
+          `<section aria-label="${text(message)}"><h2>Failed: ${text(message)}</h2><p>${details.map(code).join("<br>")}</p></section>`,
+      ),
+    ...pictured.map(divergenceHtml),
+    invalid > pictured.length
+      ? `<p>${more} left out here; the text and JSON reports have them all.</p>`
+      : "",
+    ...(traces === 0 ? [] : coverageHtml(result)),
+    "</main></body></html>\n",
+  ].join("\n");
+}
+
+/** The verdict in one line of HTML. The most serious problem decides. */
+function titleOf(result: CheckResult): string {
+  const { traces, invalid, malformed, otherFailures = [] } = result;
+  const { byMessages = 0 } = result.basis;
+  if (invalid > 0 && byMessages === traces) return "No correct Raft sends these messages";
+  if (invalid > 0) return "Not every step is a step of Raft";
+  if (hasOther(result, "certificate")) return "Uncertified, and a certificate is required";
+  if (otherFailures[0]) return `Failed: ${text(otherFailures[0].message)}`;
+  if (traces === 0) return "No trace could be checked";
+  if (malformed.length > 0) return "Not every trace could be checked";
+  if (!isCoveredByProof(result.allowed))
+    return "Uncertified: the proof does not cover a verdict with allowed rules";
+  if (verdictWordOf(result) !== "PASSED")
+    return "Uncertified: nothing failed, but no certificate was found";
+  return byMessages > 0
+    ? "Certified: a safe Raft can send these messages"
+    : "Certified: every step is a step of Raft";
+}
+
+/** The list of the traces without a certificate. Empty if there are none. */
+function uncertifiedHtml({ uncertified }: CheckResult): string {
+  if (uncertified.length === 0) return "";
+  const items = uncertified.map((each) => `<li>${code(printable(uncertifiedText(each)))}</li>`);
+  return `<h2>No certificate</h2><p>These traces do not fail. Each has no certificate because of this line:</p><ul>${items.join("")}</ul>`;
+}
+
+/** The section of one divergence: its reasons, its picture, and its facts. */
+function divergenceHtml(
+  { divergence, timeline, logs }: PicturedDivergence,
+  position: number,
+): string {
+  const { server, seq, action, file, line, kind, findings } = divergence;
+  const id = `divergence-${position + 1}`;
+  const named = `${server} #${seq} ${action} in ${file}`;
+  const picture = `How ${named} came about: ${counted(timeline.dots.length, "event")} of ${counted(timeline.servers.length, "server")}. The table below says the same.`;
+  const events = timeline.dots.map(({ position, event, term, role, text: what }) => [
+    position + 1,
+    `${text(event.server)} #${event.seq}`,
+    String(term ?? ""),
+    role,
+    event.action,
+    text(what),
+  ]);
+  const heads = ["Event", "Server", "Term", "Role", "Action", "What happened"];
+  const sides = findings.map((it) => [
+    text(it.name),
+    code(JSON.stringify(it.expected)),
+    code(JSON.stringify(it.actual)),
+  ]);
+
+  return [
+    `<section aria-label="${text(named)}">`,
+    `<h2 id="${id}">${text(divergence.did)}</h2>`,
+    `<p class="place">${code(`${file}:${line}`)} · ${text(headlineOf(divergence))}</p>`,
+    sectionsHtml(divergence),
+    logs ?? differingLogsHtml(divergence),
+    "<h3>How it came about</h3>",
+    legendHtml(),
+    `<div class="picture" tabindex="0" role="region" aria-label="Picture of ${text(named)}">${timelineSvg(timeline, id, picture)}</div>`,
+    `<details><summary>The same as a table</summary>${table(`The events that led to ${named}`, heads, events)}</details>`,
+    "<h3>What it rests on</h3>",
+    kind === "mismatch"
+      ? table(
+          "After the step",
+          ["", "By the spec", "In the trace"],
+          sides,
+          `What differs in ${named}`,
+        )
+      : "",
+    factsHtml(divergence),
+    "</section>",
+  ].join("\n");
+}
+
+const LABELS = {
+  "why not": "Why not",
+  instead: "Instead",
+  nearest: "Nearest",
+  "or logged": "Or logged so",
+  "by design": "If this is by design",
+};
+
+/**
+ * Renders the sections of `reportSections`. "looks like" gets a box of its own, with the rule in
+ * bold.
+ */
+function sectionsHtml(divergence: Explanation): string {
+  const rows: string[] = [];
+  let looks = "";
+  for (const { label, sentences } of reportSections(divergence)) {
+    const spec = label === "why not" ? divergence.spec : null;
+    const all = sentences.map((each) =>
+      each.reason ? reasonHtml(each.reason, spec) : text(each.text),
+    );
+    // Each sentence of that section begins with the name of a rule. `$&` stands for that name.
+    const marked = divergence.looksLike.length > 0 ? "<strong>$&</strong>" : "$&";
+    if (label === "looks like")
+      looks = `<p class="looks">This looks like ${all.map((it) => it.replace(/^\w+/, marked)).join(" Or like ")}</p>`;
+    else
+      rows.push(...all.map((html, position) => row(position === 0 ? LABELS[label] : "and", html)));
+  }
+  return `<dl class="told">${rows.join("")}</dl>${looks}`;
+}
+
+/**
+ * A rule with its sentence and its facts, or a variable with its values.
+ *
+ * @param spec the location in the spec, or null to leave it out
+ */
+function reasonHtml({ name, holds, meaning, facts }: Reason, spec: string | null): string {
+  const rule = `<span class="rule">${text(name)}</span>${holds === null ? "" : ` is ${holds}`}`;
+  if (meaning === undefined) return `<p>${rule}${facts === null ? "." : `: ${text(facts)}`}</p>`;
+  const where = [meaning.section && `the paper, section ${meaning.section}`, spec].filter(Boolean);
+  const source = where.length === 0 ? "" : ` <span class="soft">(${text(where.join("; "))})</span>`;
+  return `<p>${rule}: ${text(meaning.sentence)}${source}</p>${facts ? `<p>${text(facts)}</p>` : ""}`;
+}
+
+/** The facts of a divergence as a list. A row without a value is left out. */
+function factsHtml(divergence: Explanation): string {
+  const facts = factsOf(divergence);
+  const items = Object.entries({
+    "Before it": facts.before,
+    "The event": [divergence.event],
+    "It received": facts.received,
+    "The rules": facts.rules,
+    "The spec": facts.spec,
+    Minimal: facts.minimal,
+    Replay: facts.replay,
+  }).map(([name, all]) => (all.length === 0 ? "" : row(name, code(all.join("; ")))));
+  return `<dl class="facts">${items.join("")}</dl>`;
+}
+
+/** The section with the counts of actions and rules, and with what no trace has tried. */
+function coverageHtml(result: CheckResult): readonly string[] {
+  const { actions, rules } = coverageOf(result);
+  const answers = rules.map(([rule, { granted, refused }]) => [rule, granted, refused]);
+  const tables = [table("Actions", ["Action", "Taken"], actions)];
+  if (result.rules !== null) tables.push(table("Rules", ["Rule", "Granted", "Refused"], answers));
+  const gaps = coverageGaps(result).map((gap) => `<li>${text(gap)}</li>`);
+  return [
+    '<section aria-label="Coverage"><h2>What the traces tried</h2>',
+    ...(gaps.length
+      ? [`<p>What they did not try proves nothing:</p><ul>${gaps.join("")}</ul>`]
+      : []),
+    `<div class="columns">${tables.join("\n")}</div>\n</section>`,
+  ];
+}
+
+/**
+ * For a trace of steps: the log by the spec beside that in the trace. Empty if the log does not
+ * differ.
+ */
+function differingLogsHtml({ findings }: Explanation): string {
+  const { expected, actual } = findings.find(({ name }) => name === "log") ?? {};
+  const entriesIn = (log: Value | undefined): readonly ShownEntry[] =>
+    Array.isArray(log) ? log : [];
+  const logs = Object.entries({
+    "By the spec": entriesIn(expected),
+    "In the trace": entriesIn(actual),
+  });
+  return logsHtml(logs, { mayLag: false }) ?? "";
+}

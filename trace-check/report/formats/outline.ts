@@ -1,0 +1,122 @@
+/** A verdict and its failures, for CI. The JUnit, GitHub and Markdown reports are built from it. */
+import { counted } from "../../../src/support/counted.ts";
+import type { FileLocation } from "../../read/files/traces.ts";
+import type { Explanation } from "../explain/explain.ts";
+import { proofWarning } from "./allowed.ts";
+import { locationText, UNCERTIFIED_MEANS, type UncertifiedTrace } from "./certification.ts";
+import { type CheckResult, hasOther, notesOf, type OtherFailure, printable } from "./result.ts";
+import { basisLines, verdictLine } from "./summary.ts";
+import { explanationText, ruleOf, summary } from "./text.ts";
+
+/** One reason why a command fails. Its file is empty if it has none; line 0 is the whole file. */
+export interface ReportedFailure extends FileLocation {
+  /** Failures with the same kind probably have the same cause. */
+  readonly kind: string;
+  /** One line, with the rule if one is broken. */
+  readonly title: string;
+  /** For JUnit, where programs may read it. By default the title. */
+  readonly brief?: string;
+  readonly text: string;
+}
+
+export interface Outline {
+  /** Such as `lockstep check`. */
+  readonly command: string;
+  /** One line that begins with the word of the verdict. */
+  readonly verdict: string;
+  /** Empty exactly if the exit code is 0. */
+  readonly failures: readonly ReportedFailure[];
+  /** The traces without a certificate. If one is required, they are among the failures instead. */
+  readonly uncertified?: readonly ReportedFailure[];
+  /** What has passed, such as "3 valid traces"; null if nothing has. */
+  readonly passed: string | null;
+  /** A warning, if the proof does not cover the verdict. */
+  readonly warning: string | null;
+  /** What the verdict rests on, and what was not looked at. */
+  readonly notes: readonly string[];
+  /** The end of the text report, with the verdict. */
+  readonly summary: string;
+}
+
+/** The outline of a check of traces. */
+export function outlineOf(result: CheckResult, isVerbose = false): Outline {
+  const uncertified = result.uncertified.map(uncertifiedReport);
+  // The traces stand for a missing certificate, because they have its line and its reason.
+  const isRequired = hasOther(result, "certificate") && uncertified.length > 0;
+  const passed = result.valid - uncertified.length;
+  return {
+    command: "lockstep check",
+    verdict: verdictLine(result),
+    failures: [
+      ...result.divergences.map(failureOf),
+      ...result.malformed.map(({ file, line, message }) => {
+        return {
+          file,
+          line,
+          kind: "malformed",
+          title: "malformed trace",
+          brief: "malformed",
+          text: message,
+        };
+      }),
+      ...(isRequired ? uncertified : (result.otherFailures ?? []).map(otherReport)),
+    ],
+    uncertified: isRequired ? [] : uncertified,
+    passed: passed === 0 ? null : counted(passed, "valid trace"),
+    warning: proofWarning(result.allowed),
+    notes: [...basisLines(result), ...notesOf(result)],
+    summary: summary(result, { isVerbose }),
+  };
+}
+
+function otherReport({ kind, file, message, details }: OtherFailure): ReportedFailure {
+  return { file, line: 0, kind, title: message, text: [message, ...details].join("\n") };
+}
+
+/** A trace without a certificate, for CI. */
+export function uncertifiedReport({ file, line, reason }: UncertifiedTrace): ReportedFailure {
+  const text = printable(`UNCERTIFIED  ${locationText({ file, line })}  ${reason}`);
+  return {
+    file,
+    line,
+    kind: "uncertified",
+    title: "no certificate",
+    brief: printable(`uncertified: ${reason}`),
+    text: `${text}\nThis means that ${UNCERTIFIED_MEANS}.`,
+  };
+}
+
+/** A divergence for CI. Its kind joins divergences of the same action and rule. */
+function failureOf(divergence: Explanation): ReportedFailure {
+  const { file, line, kind, action, property, server, seq, group } = divergence;
+  const who = divergence.byMessages ? server : `${server} #${seq}`;
+  const where = `${who}${group === undefined ? "" : ` in group ${group}`}`;
+  return {
+    file,
+    line,
+    kind: [kind, action, property].join(),
+    title: printable(`${action} of ${where} diverges from the spec: ${ruleOf(divergence)}`),
+    brief: `${kind}: ${action} of ${where}`,
+    text: explanationText(divergence),
+  };
+}
+
+/** One bug often fails many traces. So the first failure of each kind comes before all others. */
+export function distinctKindsFirst(
+  failures: readonly ReportedFailure[],
+): readonly ReportedFailure[] {
+  const first = new Map<string, ReportedFailure>();
+  for (const each of failures) if (!first.has(each.kind)) first.set(each.kind, each);
+  // A Set keeps each failure at its first place.
+  return [...new Set([...first.values(), ...failures])];
+}
+
+/**
+ * The text up to the last line that fits, and then `…`. It cuts inside a line if it would otherwise
+ * keep less than half of `maxLength`.
+ */
+export function cutAtLine(text: string, maxLength: number): string {
+  if (text.length <= maxLength) return text;
+  const shown = text.slice(0, maxLength - 2);
+  return `${shown.slice(0, Math.max(shown.lastIndexOf("\n"), maxLength / 2))}\n…`;
+}

@@ -1,0 +1,214 @@
+/** The result of a check, and its verdict. */
+import { counted } from "../../../src/support/counted.ts";
+import { noActions, type TraceAction } from "../../../src/trace/format.ts";
+import { type Basis, CORE_VARIABLES, emptyBasis, joinBases } from "../../read/basis.ts";
+import type { MalformedTrace } from "../../read/files/traces.ts";
+import type { AllowedRule } from "../../search/safe-raft/allowed.ts";
+import { type Difference, NOTES } from "../../search/safe-raft/notes.ts";
+import { type CoverageCounts, coverageGaps, type RuleCounts } from "../../search/steps/coverage.ts";
+import type { Explanation } from "../explain/explain.ts";
+import { joinAllowed } from "./allowed.ts";
+import { type CertificateCounts, CertificateTally } from "./certification.ts";
+
+/** The result of checking traces. */
+export interface CheckResult extends CoverageCounts, CertificateCounts {
+  readonly engine: string;
+  readonly traces: number;
+  /**
+   * How many events were judged, up to a divergence. A call counts once for each of its actions.
+   */
+  readonly events: number;
+  readonly valid: number;
+  readonly invalid: number;
+  /** Over the whole check, including reading. It is 0 if nothing was judged. */
+  readonly eventsPerSecond: number;
+  /** The first divergence of each trace that has one. */
+  readonly divergences: readonly Explanation[];
+  readonly malformed: readonly MalformedTrace[];
+  /** Remarks that are not failures. */
+  readonly notes: readonly string[];
+  /** Safe differences from the paper, one for each kind. */
+  readonly differences: readonly Difference[];
+  /** The rules that were allowed to be false, by the option or by a header. */
+  readonly allowed: readonly AllowedRule[];
+  readonly basis: Basis;
+  readonly otherFailures?: readonly OtherFailure[];
+}
+
+/** Why a check fails, although no single trace is at fault. */
+export interface OtherFailure {
+  /** The required coverage or a required certificate is missing, or an error has stopped the check. */
+  readonly kind: "coverage" | "certificate" | "stopped";
+  /** The first path that was named, for reports that need a file. */
+  readonly file: string;
+  /** One line. */
+  readonly message: string;
+  readonly details: readonly string[];
+}
+
+/**
+ * What the exit code says. The order of the tests matters: a divergence counts even if other traces
+ * could not be checked.
+ */
+export function verdictOf(result: CheckResult): "holds" | "violated" | "badInput" | "environment" {
+  const word = verdictWordOf(result);
+  if (word === "FAILED") return "violated";
+  if (word !== "NO VERDICT") return hasOther(result, "certificate") ? "violated" : "holds";
+  const isInternal = result.malformed.some((fault) => fault.isInternal);
+  return isInternal || hasOther(result, "stopped") ? "environment" : "badInput";
+}
+
+/** The word that every report for people begins its verdict with. */
+export function verdictWordOf(
+  result: CheckResult,
+): "PASSED" | "UNCERTIFIED" | "FAILED" | "NO VERDICT" {
+  const { traces, invalid, malformed, certifiedTraces, uncertified } = result;
+  if (invalid > 0 || hasOther(result, "coverage")) return "FAILED";
+  if (malformed.length > 0 || traces === 0 || hasOther(result, "stopped")) return "NO VERDICT";
+  return certifiedTraces === traces && uncertified.length === 0 ? "PASSED" : "UNCERTIFIED";
+}
+
+/** Whether the result has another failure of this kind. */
+export function hasOther({ otherFailures = [] }: CheckResult, kind: OtherFailure["kind"]): boolean {
+  return otherFailures.some((each) => each.kind === kind);
+}
+
+/** Whether the exit code is 0. A result without a certificate passes, unless one is required. */
+export function hasPassed(result: CheckResult): boolean {
+  return verdictOf(result) === "holds";
+}
+
+/** Whether nothing has failed, and each trace was counted as certified. */
+export function isCertified(result: CheckResult): boolean {
+  return verdictWordOf(result) === "PASSED";
+}
+
+/**
+ * The result of `--require-certificate`: UNCERTIFIED fails it. Any other verdict stays as it is.
+ *
+ * @param file the first path that was named
+ */
+export function requireCertificate(result: CheckResult, file: string): CheckResult {
+  if (verdictWordOf(result) !== "UNCERTIFIED") return result;
+  const message = "a certificate is required";
+  return { ...result, otherFailures: [{ kind: "certificate", file, message, details: [] }] };
+}
+
+/** The result of `--require-coverage`: a gap fails it. @param file the first path that was named */
+export function requireCoverage(result: CheckResult, file: string): CheckResult {
+  const details = result.traces === 0 ? [] : coverageGaps(result);
+  if (details.length === 0) return result;
+  const message = `the required coverage has ${counted(details.length, "gap")}`;
+  return { ...result, otherFailures: [{ kind: "coverage", file, message, details }] };
+}
+
+/** The result of a check that an error has stopped. @param file the first path that was named */
+export function stoppedResult(engine: string, file: string, error: string): CheckResult {
+  const message = "the check did not reach its end";
+  const details = error.split("\n").map(printable);
+  const otherFailures = [{ kind: "stopped", file, message, details } as const];
+  return { ...new Tally(engine).result(), otherFailures };
+}
+
+/** Adds up traces, or the results of several checks. */
+export class Tally {
+  traces = 0;
+  events = 0;
+  readonly #engine: string;
+  readonly #coverageCounts: CoverageCounts;
+  readonly #divergences: Explanation[] = [];
+  readonly #malformed: MalformedTrace[] = [];
+  readonly #notes = new Set<string>();
+  readonly #differences = new Map<string, Difference>();
+  #allowed: readonly AllowedRule[] = [];
+  readonly #certificates = new CertificateTally();
+  #basis = emptyBasis();
+
+  /** @param rules the counts to which the results of rules are added, or null to count none */
+  constructor(engine: string, rules: RuleCounts | null = null) {
+    this.#engine = engine;
+    this.#coverageCounts = { coverage: noActions(), rules };
+  }
+
+  /**
+   * Adds the counts and the findings of one trace, or of a whole check. A missing field adds
+   * nothing.
+   */
+  add(part: Partial<CheckResult>): void {
+    this.traces += part.traces ?? 0;
+    this.events += part.events ?? 0;
+    for (const [action, count] of Object.entries(part.coverage ?? {}))
+      this.#coverageCounts.coverage[action as TraceAction] += count;
+    for (const [rule, sum] of Object.entries(this.#coverageCounts.rules ?? {})) {
+      sum.granted += part.rules?.[rule]?.granted ?? 0;
+      sum.refused += part.rules?.[rule]?.refused ?? 0;
+    }
+    this.#divergences.push(...(part.divergences ?? []));
+    for (const each of part.malformed ?? [])
+      this.#malformed.push({ ...each, message: printable(each.message) });
+    for (const note of part.notes ?? []) this.#notes.add(note);
+    // A kind keeps the place where it was first seen. Only its count grows.
+    for (const each of part.differences ?? []) {
+      const first = this.#differences.get(each.kind) ?? { ...each, count: 0 };
+      this.#differences.set(each.kind, { ...first, count: first.count + each.count });
+    }
+    if (part.allowed?.length) this.#allowed = joinAllowed(this.#allowed, part.allowed);
+    if (part.basis !== undefined) this.#basis = joinBases(this.#basis, part.basis);
+    this.#certificates.add(part);
+  }
+
+  /** The sums so far. @param seconds how long the events took. Without it, the speed is 0. */
+  result(seconds = 0): CheckResult {
+    const { traces, events } = this;
+    const invalid = this.#divergences.length;
+    const { counts } = this.#certificates;
+    // A part that is itself a result has brought its kinds too. They are put in order again.
+    const unlogged = CORE_VARIABLES.filter((name) => this.#basis.notCompared.includes(name));
+    const notCompared = [...unlogged, ...counts.unread.map(({ kind }) => kind)];
+    return {
+      engine: this.#engine,
+      traces,
+      events,
+      valid: traces - invalid,
+      invalid,
+      ...this.#coverageCounts,
+      eventsPerSecond: seconds === 0 ? 0 : Math.round(events / seconds),
+      divergences: this.#divergences,
+      malformed: this.#malformed,
+      notes: [...this.#notes],
+      differences: [...this.#differences.values()],
+      allowed: this.#allowed,
+      basis: { ...this.#basis, notCompared },
+      ...counts,
+    };
+  }
+}
+
+/** A safe difference as a note. */
+export function differenceText({ kind, file, line, server, count }: Difference): string {
+  const [section, what] = NOTES[kind];
+  return `${file}:${line}: ${kind}, ${counted(count, "time")}: ${server} ${what} (Raft, section ${section})`;
+}
+
+/** All notes, a line each. */
+export function notesOf({ notes, differences }: CheckResult): readonly string[] {
+  return [...notes, ...differences.map(differenceText)].map(printable);
+}
+
+/** The warning for a pass that shows little, because the traces lack an election or a commit. */
+export function littleSeen({ coverage, traces, valid }: CheckResult): readonly string[] {
+  if (traces === 0 || valid < traces) return [];
+  const missing = [
+    ...(coverage.BecomeLeader === 0 ? ["no election"] : []),
+    ...(coverage.AdvanceCommitIndex === 0 ? ["no commit"] : []),
+  ];
+  if (missing.length === 0) return [];
+  return [`little was seen: ${missing.join(" and ")}, so this verdict says little about the Raft`];
+}
+
+/** Text from a trace must not start a line of its own, or control a terminal. */
+export function printable(text: string): string {
+  const escaped = (character: string) =>
+    `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  return text.replace(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu, escaped);
+}

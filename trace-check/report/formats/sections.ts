@@ -1,0 +1,66 @@
+/** The labelled sections of an explanation. All reports for people share them. */
+import { byNumber, counted } from "../../../src/support/counted.ts";
+import { joined } from "../../../src/support/text.ts";
+import type { Explanation } from "../explain/explain.ts";
+import type { Reason } from "../explain/reasons.ts";
+
+/** A sentence, the facts that support it, and the reason that it describes. */
+interface Sentence {
+  readonly text: string;
+  readonly facts: readonly string[];
+  readonly reason?: Reason;
+}
+
+interface ReportSection {
+  readonly label: "why not" | "instead" | "looks like" | "nearest" | "or logged" | "by design";
+  readonly sentences: readonly Sentence[];
+}
+
+const MAY_BE_INCOMPLETE =
+  "There may be more differences: the spec has no result for this action while that guard is false.";
+
+/** The sections for a divergence, in order. Empty sections are left out. */
+export function reportSections(divergence: Explanation): readonly ReportSection[] {
+  const { because, becauseIsAll, kind, instead, looksLike, comesNearest, hints } = divergence;
+  const section = (label: ReportSection["label"], all: readonly (string | Reason)[]) =>
+    all.length === 0 ? [] : [{ label, sentences: all.map(sentenceOf) }];
+  // `looksLike` has single rules. They get the form of `comesNearest`, with no difference left.
+  const alone = looksLike.map(({ rule, sentence }) => ({ rules: [rule], sentence, left: [] }));
+  const forgotten = [...alone, ...comesNearest].map(({ rules, sentence, left }) => {
+    const missing = `${joined(rules)} ${byNumber(rules.length, "is", "are")} missing: ${sentence}`;
+    return left.length === 0 ? missing : `${missing} That does not explain ${joined(left)}.`;
+  });
+  const near = divergence.nearActions.flatMap(({ action, because: left }) => {
+    const result = left.length
+      ? `have ${counted(left.length, "difference")}:`
+      : "be a step of the spec.";
+    return [`Logged as ${action}, it would ${result}`, ...left];
+  });
+  return [
+    ...section(
+      "why not",
+      becauseIsAll || kind !== "notEnabled" ? because : [...because, MAY_BE_INCOMPLETE],
+    ),
+    ...section("instead", [instead]),
+    ...section("looks like", forgotten),
+    ...section("nearest", near),
+    ...section("or logged", hints),
+    ...section("by design", divergence.allow ? [divergence.allow] : []),
+  ];
+}
+
+/** The same as paragraphs. */
+export function paragraphsOf({ sentences }: ReportSection): readonly string[] {
+  return sentences.flatMap(({ text, facts }) => [text, ...facts]);
+}
+
+/** Describes a reason by the sentence of its rule. For a variable, it gives both values. */
+function sentenceOf(reason: string | Reason): Sentence {
+  if (typeof reason === "string") return { text: reason, facts: [] };
+  const { name, holds, meaning, facts } = reason;
+  const says = holds === null ? name : `${name} is ${holds}`;
+  if (!meaning)
+    return { text: facts === null ? `${says}.` : `${says}: ${facts}`, facts: [], reason };
+  const section = meaning.section === "" ? "" : ` (Raft, section ${meaning.section})`;
+  return { text: `${says}: ${meaning.sentence}${section}`, facts: facts ? [facts] : [], reason };
+}

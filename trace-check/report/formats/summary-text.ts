@@ -1,0 +1,147 @@
+/** The end of the text report. If nothing has failed, it is the whole report. */
+import { counted, withCommas } from "../../../src/support/counted.ts";
+import { coverageOf } from "../../search/steps/coverage.ts";
+import { allowedLines, isCoveredByProof } from "./allowed.ts";
+import { type CheckResult, littleSeen, notesOf, printable } from "./result.ts";
+import {
+  hiddenLines,
+  meaningLines,
+  PLAIN,
+  type Style,
+  seenLine,
+  testedLines,
+  uncertifiedLines,
+  unreadLines,
+  verdictLine,
+} from "./summary.ts";
+
+export interface TextOptions {
+  readonly style?: Style;
+  /** Whether to show the tables, and every note. */
+  readonly isVerbose?: boolean;
+}
+
+/** A certified pass has at most this many lines, unless tables are asked for. */
+const MAX_LINES = 6;
+/** A short report names at most this many traces without a certificate. */
+const MAX_UNCERTIFIED = 3;
+
+/** The report of PASSED and of UNCERTIFIED. The verdict comes first. */
+export function passText(result: CheckResult, options: TextOptions): string {
+  const { style = PLAIN, isVerbose = false } = options;
+  const allowed = allowedLines(result.allowed).map(printable);
+  // A rule that was false is the reason for the verdict. One that never was is only a note.
+  const wasAllowed = !isCoveredByProof(result.allowed);
+  const essential = [
+    verdictLine(result, style),
+    ...meaningLines(result),
+    ...someUncertified(result, isVerbose),
+    ...(wasAllowed ? allowed : []),
+    seenLine(result),
+    ...testedLines(result),
+    ...unreadLines(result, true),
+  ];
+  const remarks = [
+    ...littleSeen(result),
+    ...notesOf(result).map((note) => `note  ${note}`),
+    ...(wasAllowed ? [] : allowed),
+  ];
+  const room = isVerbose ? remarks.length : Math.max(2, MAX_LINES - essential.length);
+  const lines = [...essential, ...fitted(remarks, room)];
+  return `${[lines, ...detailsOf(result, isVerbose)].map((part) => part.join("\n")).join("\n\n")}\n`;
+}
+
+/**
+ * What follows the failures and the errors. The verdict comes last, where a terminal still shows it.
+ *
+ * @param rules the rule of each divergence
+ */
+export function failureSummary(
+  result: CheckResult,
+  rules: readonly string[],
+  { style = PLAIN, isVerbose = false }: TextOptions,
+): string {
+  if (result.traces === 0) return `${verdictLine(result, style)}\n`;
+  const lines = [
+    ...listed("failed by", countedNames(rules)),
+    ...someUncertified(result, isVerbose),
+    seenLine(result),
+    ...allowedLines(result.allowed).map(printable),
+    ...littleSeen(result),
+    verdictLine(result, style),
+  ];
+  return `${[...detailsOf(result, isVerbose), lines].map((part) => part.join("\n")).join("\n\n")}\n`;
+}
+
+/** The lines that fit. If some do not, the last line counts them. */
+function fitted(lines: readonly string[], room: number): readonly string[] {
+  if (lines.length <= room) return lines;
+  const shown = lines.slice(0, room - 1);
+  return [...shown, `${counted(lines.length - shown.length, "more note")}: add --verbose`];
+}
+
+function someUncertified(result: CheckResult, isVerbose: boolean): readonly string[] {
+  const all = uncertifiedLines(result);
+  if (isVerbose || all.length <= MAX_UNCERTIFIED) return all;
+  const left = counted(all.length - MAX_UNCERTIFIED, "more trace");
+  return [...all.slice(0, MAX_UNCERTIFIED), `no certificate: ${left}; --verbose names them`];
+}
+
+/** The paragraphs of `--verbose`. `--coverage` asks for those about actions and rules. */
+function detailsOf(result: CheckResult, isVerbose: boolean): readonly (readonly string[])[] {
+  const paragraphs = [
+    ...(isVerbose ? [unreadTable(result), namesTable(result), hiddenLines(result)] : []),
+    ...(isVerbose || result.rules !== null ? coverageTables(result) : []),
+  ];
+  return paragraphs.filter((lines) => lines.length > 0);
+}
+
+function unreadTable({ unread }: CheckResult): readonly string[] {
+  if (unread.length === 0) return [];
+  const rows = unread.map(({ kind, count }) => [withCommas(count), kind] as const);
+  return [["unread", "kind"] as const, ...rows].map(([count, kind]) =>
+    printable(`${count.padStart(COUNT_WIDTH)}  ${kind}`),
+  );
+}
+
+function namesTable({ readAs }: CheckResult): readonly string[] {
+  if (readAs.length === 0) return [];
+  const rows = [{ logged: "your name", name: "read as", place: "place" }, ...readAs];
+  return rows.map(({ logged, name, place }) =>
+    printable(`  ${`${logged} `.padEnd(NAME_WIDTH)}${`${name} `.padEnd(NAME_WIDTH)}${place}`),
+  );
+}
+
+function coverageTables(result: CheckResult): readonly (readonly string[])[] {
+  const { actions, rules, neverTaken, neverGranting, neverRefusing } = coverageOf(result);
+  const answers = rules.map(([rule, { granted, refused }]) =>
+    row(rule, withCommas(granted), withCommas(refused)),
+  );
+  return [
+    actions.map(([action, count]) => row(action, withCommas(count))),
+    result.rules === null ? [] : [row("rule", "granted", "refused"), ...answers],
+    [
+      ...listed("not seen in these traces", neverTaken),
+      ...listed("rules that never allowed a step", neverGranting),
+      ...listed("rules that never refused one", neverRefusing),
+    ],
+  ];
+}
+
+function listed(label: string, names: readonly string[]): readonly string[] {
+  return names.length === 0 ? [] : [`${label}: ${names.join(", ")}`];
+}
+
+const NAME_WIDTH = 32;
+const COUNT_WIDTH = 10;
+
+function row(name: string, ...cells: readonly string[]): string {
+  return `  ${name.padEnd(NAME_WIDTH)}${cells.map((cell) => cell.padStart(COUNT_WIDTH)).join("")}`;
+}
+
+/** One bug fails many runs. The counts show how many bugs there may be. */
+function countedNames(rules: readonly string[]): readonly string[] {
+  const counts = new Map<string, number>();
+  for (const name of rules.length < 2 ? [] : rules) counts.set(name, (counts.get(name) ?? 0) + 1);
+  return [...counts].sort(([, a], [, b]) => b - a).map(([name, count]) => `${name} (${count})`);
+}

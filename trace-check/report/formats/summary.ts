@@ -1,0 +1,144 @@
+/** The verdict of a check, and the lines that say what it rests on. All reports share them. */
+import { byNumber, counted, withCommas } from "../../../src/support/counted.ts";
+import { truncate } from "../../../src/support/text.ts";
+import { CORE_VARIABLES } from "../../read/basis.ts";
+import { allowedLines } from "./allowed.ts";
+import { UNCERTIFIED_MEANS, uncertifiedText, unreadText } from "./certification.ts";
+import { type CheckResult, littleSeen, printable, verdictWordOf } from "./result.ts";
+
+/** How to mark words in text: colours for a terminal, or nothing. */
+export type Style = Readonly<Record<"bad" | "good" | "open" | "strong", (text: string) => string>>;
+
+const unchanged = (text: string) => text;
+export const PLAIN: Style = { bad: unchanged, good: unchanged, open: unchanged, strong: unchanged };
+
+const STYLE_OF = {
+  PASSED: "good",
+  UNCERTIFIED: "open",
+  FAILED: "bad",
+  "NO VERDICT": "bad",
+} as const;
+
+/** The verdict and the counts. Two equal runs have the same line, so it has no speed. */
+export function verdictLine(result: CheckResult, style: Style = PLAIN): string {
+  const { traces, events, engine, otherFailures = [] } = result;
+  const word = verdictWordOf(result);
+  const parts = [
+    ...otherFailures.map(({ message }) => message),
+    ...countsOf(result),
+    ...(traces === 0 ? [] : [`${counted(events, "event")} by ${engine}`]),
+  ];
+  return `${style[STYLE_OF[word]](word)}: ${parts.join("; ")}`;
+}
+
+function countsOf(result: CheckResult): readonly string[] {
+  const { traces, valid, invalid, malformed, certifiedTraces, otherFailures = [] } = result;
+  const all = counted(traces, "trace");
+  switch (verdictWordOf(result)) {
+    case "PASSED":
+      return [`${all}, certified`];
+    case "UNCERTIFIED":
+      return [`${withCommas(traces - certifiedTraces)} of ${all}`];
+    case "FAILED":
+      return [
+        `${all}, ${withCommas(valid)} valid, ${withCommas(invalid)} invalid, ${withCommas(malformed.length)} malformed`,
+      ];
+    case "NO VERDICT":
+      if (malformed.length === 0) return otherFailures.length > 0 ? [] : ["there is no trace"];
+      return [
+        `${counted(malformed.length, "input")} cannot be checked`,
+        ...(traces === 0
+          ? []
+          : [`${counted(traces, "other trace")} ${byNumber(traces, "breaks", "break")} no rule`]),
+      ];
+  }
+}
+
+const PASSED_MEANS =
+  "a behavior of the specification, which is proved safe, explains every line; other runs may differ";
+
+/** What PASSED or UNCERTIFIED establishes. Empty for any other verdict. */
+export function meaningLines(result: CheckResult): readonly string[] {
+  const word = verdictWordOf(result);
+  if (word === "UNCERTIFIED") return [`means: ${UNCERTIFIED_MEANS}`];
+  return word === "PASSED" ? [`means: ${PASSED_MEANS}`] : [];
+}
+
+/** A line for each trace without a certificate. */
+export function uncertifiedLines({ uncertified }: CheckResult): readonly string[] {
+  return uncertified.map((each) => printable(`no certificate: ${uncertifiedText(each)}`));
+}
+
+const MAX_SERVERS_LENGTH = 60;
+
+/** What happened in the runs. */
+export function seenLine({ basis, traces }: CheckResult): string {
+  const servers = printable(truncate(basis.servers.join(", "), MAX_SERVERS_LENGTH));
+  const seen = [
+    `${counted(basis.servers.length, "server")} (${servers})`,
+    `terms up to ${basis.highestTerm}`,
+    counted(basis.leaders, "leader"),
+    counted(basis.committed, "committed entry", "committed entries"),
+    counted(basis.restarts, "restart"),
+  ];
+  // A pass cannot show a fault in what was never logged, although no value is unread.
+  const { byMessages = 0, notCompared } = basis;
+  const some = byMessages < traces ? ` in ${counted(byMessages, "trace")}` : "";
+  const missing = CORE_VARIABLES.filter((name) => notCompared.includes(name));
+  const limits = [
+    ...(byMessages > 0 ? [`by messages alone${some}`] : []),
+    ...(missing.length > 0 ? [`not always logged: ${missing.join(", ")}`] : []),
+  ];
+  return `seen: ${[seen.join(", "), ...limits].join("; ")}`;
+}
+
+/** Which rules for messages had something to judge. It lists the shorter of the two sets. */
+export function testedLines({ basis: { tested = {} } }: CheckResult): readonly string[] {
+  const all = Object.keys(tested);
+  if (all.length === 0) return [];
+  const some = all.filter((rule) => tested[rule] !== 0);
+  const others = all.filter((rule) => tested[rule] === 0);
+  const count = `tested: ${some.length} of ${all.length} rules`;
+  if (some.length === 0 || others.length === 0) return [count];
+  return [
+    some.length < others.length
+      ? `${count}: ${some.join(", ")}`
+      : `${count}, all but ${others.join(", ")}`,
+  ];
+}
+
+/** How much was not compared. Empty if no trace is certified, because only those are counted. */
+export function unreadLines(result: CheckResult, isShort: boolean): readonly string[] {
+  const { certifiedTraces, traces } = result;
+  if (certifiedTraces === 0) return [];
+  const where =
+    certifiedTraces < traces ? ` in ${counted(certifiedTraces, "certified trace")}` : "";
+  return [printable(`unread${where}: ${unreadText(result, isShort)}`)];
+}
+
+/** The entries that the certificates had to assume, if there are any. */
+export function hiddenLines({ hiddenEntries }: CheckResult): readonly string[] {
+  if (hiddenEntries === 0) return [];
+  return [`assumed: ${counted(hiddenEntries, "entry", "entries")} that no line shows`];
+}
+
+/**
+ * All that the verdict rests on, for a report that has room for it. The traces without a
+ * certificate are not among these lines, because each report marks them in its own way.
+ */
+export function basisLines(result: CheckResult): readonly string[] {
+  return [...meaningLines(result), ...runLines(result)];
+}
+
+/** The same, without the line about the verdict. */
+export function runLines(result: CheckResult): readonly string[] {
+  if (result.traces === 0) return [];
+  return [
+    seenLine(result),
+    ...testedLines(result),
+    ...unreadLines(result, false),
+    ...hiddenLines(result),
+    ...allowedLines(result.allowed).map(printable),
+    ...littleSeen(result),
+  ];
+}

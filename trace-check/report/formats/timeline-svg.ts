@@ -1,0 +1,187 @@
+/**
+ * Draws a timeline. Each server is a column, and each event is a labelled row. Terms are bands, and
+ * messages are arrows.
+ */
+
+import { truncate } from "../../../src/support/text.ts";
+import { escapeXml } from "../../../src/support/xml.ts";
+import { wrapped } from "../explain/text.ts";
+import type { Dot, Timeline } from "./timeline.ts";
+
+/** The sizes are in pixels: the width of a server's column, and the least height of a row. */
+const COLUMN = 108;
+const ROW = 38;
+const TOP = 52;
+const LEFT = 8;
+const RADIUS = 7;
+/** The line height of a label. */
+const LINE = 15;
+/** With five servers, longer labels would make the diagram wider than the report. */
+const MAX_LETTERS = 48;
+/** An upper bound for the average width of a letter. */
+const LETTER = 7.9;
+
+/** A longer name of a server loses its beginning, because names usually differ at their ends. */
+const MAX_NAME_LETTERS = 13;
+/** html-style.ts has this many colours for the bands of terms. */
+const TINTS = 4;
+
+/** Where the parts of a picture are, in pixels. */
+interface Layout {
+  /** The left edge of the labels. */
+  readonly gutter: number;
+  /** By row, the lines of its label. */
+  readonly labels: readonly (readonly string[])[];
+  /** By row, its upper edge. One more item is the lower edge of the last row. */
+  readonly tops: readonly number[];
+  readonly width: number;
+  readonly height: number;
+}
+
+const xOf = ({ column }: Pick<Dot, "column">) => LEFT + COLUMN * column + COLUMN / 2;
+const yOf = ({ row }: Dot, { tops }: Layout) => (tops[row] ?? 0) + ROW / 2;
+
+/**
+ * The picture of a timeline. Its last event is the one that diverges.
+ *
+ * @param id unique in its document
+ * @param title what a screen reader says of the picture
+ */
+export function timelineSvg(timeline: Timeline, id: string, title: string): string {
+  const { servers, dots, arrows } = timeline;
+  const layout = layoutOf(timeline);
+  const { gutter, width, height } = layout;
+  const head = (name: string) =>
+    `<marker id="${id}-${name}" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="8" markerHeight="8" markerUnits="userSpaceOnUse" orient="auto"><path d="M0 0 L8 4 L0 8 z" class="${name}"/></marker>`;
+  const guide = (dot: Dot) =>
+    lineSvg([xOf(dot) + RADIUS, yOf(dot, layout)], [gutter + 6, yOf(dot, layout)], "guide");
+  return [
+    `<svg viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" aria-labelledby="${id}-title">`,
+    `<title id="${id}-title">${escapeXml(title)}</title>`,
+    `<defs>${head("head")}${head("wrong-head")}</defs>`,
+    ...servers.flatMap((server, column) => [
+      ...bandsSvg(timeline, column, layout),
+      ...serverSvg(server, column, layout),
+    ]),
+    ...dots.map(guide),
+    ...arrows.map((arrow) => arrowSvg(arrow, id, layout)),
+    ...dots.map((dot) => dotSvg(dot, layout)),
+    "</svg>",
+  ].join("\n");
+}
+
+/** A row has room for two lines, and grows with a longer label. */
+function layoutOf({ servers, dots }: Timeline): Layout {
+  const gutter = LEFT + COLUMN * servers.length;
+  const labels = dots.map(({ text }) =>
+    wrapped(text, MAX_LETTERS).map((it) => truncate(it, MAX_LETTERS)),
+  );
+  const tops = [TOP];
+  for (const { length } of labels)
+    tops.push((tops.at(-1) ?? 0) + ROW + LINE * Math.max(0, length - 2));
+  const width = Math.ceil(gutter + 24 + LETTER * Math.max(...labels.flat().map((it) => it.length)));
+  return { gutter, labels, tops, width, height: (tops.at(-1) ?? 0) + 16 };
+}
+
+function isLast({ row }: Dot, { labels }: Layout): boolean {
+  return row === labels.length - 1;
+}
+
+/** A band for each stretch of a server's events in one term. */
+function bandsSvg({ dots, arrows }: Timeline, column: number, layout: Layout): readonly string[] {
+  const { tops, height } = layout;
+  const own = dots.filter((dot) => dot.column === column);
+  const begins = own.filter(
+    ({ term }, position) => term !== null && term !== own[position - 1]?.term,
+  );
+  const left = xOf({ column }) - COLUMN / 2 + 4;
+  return begins.flatMap((dot, position) => {
+    const nextBand = begins[position + 1];
+    const top = tops[dot.row] ?? 0;
+    const bottom = (nextBand && tops[nextBand.row]) ?? height - 8;
+    // The term is written on the side of the dot where no arrow arrives.
+    const isFromRight = arrows.some(({ from, to }) => to.row === dot.row && from.column > column);
+    const [at, anchor] = isFromRight ? [left + 6, "start"] : [left + COLUMN - 14, "end"];
+    return [
+      `<rect x="${left}" y="${top}" width="${COLUMN - 8}" height="${bottom - top}" rx="6" class="band band-${Number(dot.term) % TINTS}"/>`,
+      `<text x="${at}" y="${yOf(dot, layout) - 3}" text-anchor="${anchor}" class="term">term ${dot.term}</text>`,
+    ];
+  });
+}
+
+/** The line of a server, with its name above it. */
+function serverSvg(server: string, column: number, { height }: Layout): readonly string[] {
+  const middle = xOf({ column });
+  const name =
+    server.length <= MAX_NAME_LETTERS ? server : `…${server.slice(1 - MAX_NAME_LETTERS)}`;
+  return [
+    lineSvg([middle, TOP - 10], [middle, height - 8], "life"),
+    `<text x="${middle}" y="${TOP - 20}" text-anchor="middle" class="server">${escapeXml(name)}</text>`,
+  ];
+}
+
+/**
+ * A message. The one that the diverging event receives stands out.
+ *
+ * @param id that of the picture
+ */
+function arrowSvg(
+  { from, to, type }: Timeline["arrows"][number],
+  id: string,
+  layout: Layout,
+): string {
+  const side = Math.sign(to.column - from.column);
+  const usual = type.startsWith("RequestVote") ? "message vote" : "message";
+  const [style, head] = isLast(to, layout) ? ["message of-last", "wrong-head"] : [usual, "head"];
+  const start = [xOf(from) + side * RADIUS, yOf(from, layout)];
+  const end = [xOf(to) - side * (RADIUS + 3), yOf(to, layout)];
+  return lineSvg(start, end, style, ` marker-end="url(#${id}-${head})"`);
+}
+
+/** A dot, or a cross for the diverging event. Its label is in the gutter. */
+function dotSvg(dot: Dot, layout: Layout): string {
+  const lines = layout.labels[dot.row] ?? [];
+  const top = yOf(dot, layout) + 4.5 - (lines.length > 1 ? LINE / 2 : 0);
+  const spans = lines.map(
+    (it, at) => `<tspan x="${layout.gutter + 12}" y="${top + LINE * at}">${escapeXml(it)}</tspan>`,
+  );
+  const [mark, label] = isLast(dot, layout) ? ["wrong", "label wrong-label"] : [dot.role, "label"];
+  return `${markSvg([xOf(dot), yOf(dot, layout)], mark)}<text class="${label}">${spans.join(" ")}</text>`;
+}
+
+function lineSvg([x1, y1]: number[], [x2, y2]: number[], name: string, more = ""): string {
+  return `<line x1="${x1}" y1="${y1}" x2="${x2}" y2="${y2}" class="${name}"${more}/>`;
+}
+
+/**
+ * The shape shows the role: a full dot is a leader, a half dot a candidate, and a ring a follower.
+ *
+ * @param mark a role, or `wrong` for the cross of the diverging event
+ */
+function markSvg([cx, cy]: readonly [number, number], mark: string): string {
+  const disc = (name: string, size = RADIUS) =>
+    `<circle cx="${cx}" cy="${cy}" r="${size}" class="${name}"/>`;
+  const cross = `M${cx - RADIUS} ${cy - RADIUS} L${cx + RADIUS} ${cy + RADIUS} M${cx + RADIUS} ${cy - RADIUS} L${cx - RADIUS} ${cy + RADIUS}`;
+  if (mark === "wrong")
+    return `${disc("wrong-disc", RADIUS + 4)}<path d="${cross}" class="wrong"/>`;
+  if (mark !== "Candidate") return disc(mark === "Leader" ? "dot full" : "dot");
+  return `${disc("dot")}<path d="M${cx} ${cy - RADIUS} A${RADIUS} ${RADIUS} 0 0 0 ${cx} ${cy + RADIUS} z" class="half"/>`;
+}
+
+/** What the marks mean, each beside its word. */
+export function legendHtml(): string {
+  const center = [10, 10] as const;
+  const mark = (name: string, word: string) =>
+    `<li><svg width="20" height="20" viewBox="0 0 20 20" aria-hidden="true">${markSvg(center, name)}</svg>${word}</li>`;
+  const line = (kind: string, word: string) =>
+    `<li><svg width="30" height="20" viewBox="0 0 30 20" aria-hidden="true"><line x1="1" y1="10" x2="29" y2="10" class="message${kind}"/></svg>${word}</li>`;
+  return `<ul class="legend">${[
+    mark("Leader", "leader"),
+    mark("Candidate", "candidate"),
+    mark("Follower", "follower"),
+    mark("wrong", "the event that diverges"),
+    line(" vote", "about a vote"),
+    line("", "about entries"),
+    line(" of-last", "what the diverging event received"),
+  ].join("")}</ul>`;
+}

@@ -1,0 +1,54 @@
+/** The names that `--allow` takes. */
+
+import { suggestion } from "../../../src/support/suggest.ts";
+import { RULES } from "../../../src/trace/protocol/index.ts";
+import { OUTCOME_PROPERTIES } from "../../violations/invariants/violation.ts";
+import { specFor as clientSpecFor } from "../safe-clients/spec.ts";
+import { rulesOf } from "../safe-raft/allowed.ts";
+import { specFor } from "../safe-raft/spec.ts";
+
+/**
+ * A report names a refused step by a rule of the paper's spec where one fits, or by one of these.
+ */
+const PROPERTIES = [
+  "LeaderVotedForItself",
+  "FollowersIssueNoRequests",
+  "LeaderAppendOnly",
+  "LogMatching",
+  "MayGoOn",
+  "MayGoBack",
+  "BeginsJointPhase",
+  "EndsJointPhase",
+];
+
+let names: readonly string[] | undefined;
+
+/** The rules of SafeRaft and SafeClients, and the other names that reports give them. */
+export function allowableRules(): readonly string[] {
+  // The rules are the same in a cluster of any size.
+  const size = 1;
+  const guards = () => [specFor(size), clientSpecFor(size)].flatMap(rulesOf);
+  names ??= [...new Set([...guards(), ...RULES, ...PROPERTIES])].sort();
+  return names;
+}
+
+/** What is wrong with a list of rules to allow, and what to do; null if nothing is. */
+export function faultInAllowed(rules: readonly string[]): readonly [string, string] | null {
+  const known = rules.length === 0 ? [] : allowableRules();
+  const rule = rules.find((each) => !known.includes(each));
+  if (rule === undefined) return null;
+  if (rule === "applied" || Object.hasOwn(OUTCOME_PROPERTIES, rule)) {
+    const problem = `${rule} is a property of the outcome, and cannot be allowed`;
+    return [problem, "Correct the program or its logging"];
+  }
+  const remedy = "Use the name of a rule that a report calls false";
+  return [`${JSON.stringify(rule)} is not a rule${suggestion(rule, known)}`, remedy];
+}
+
+/** For the option `allow` of a library function. @throws TypeError */
+export function requireAllowable(rules: readonly string[]): void {
+  const fault = Array.isArray(rules)
+    ? faultInAllowed(rules)
+    : ["it is not a list", "Give a list of rules"];
+  if (fault !== null) throw new TypeError(`allow: ${fault.join(". ")}.`);
+}

@@ -1,0 +1,369 @@
+/**
+ * Judges the calls of one execution, one after the other. It conducts three judges: `search/safe-raft/` for
+ * the rules of SafeRaft, `search/safe-clients/` for those of SafeClients, and `violations/invariants/` for harm that the
+ * logged values show. A call passes only if all three pass it.
+ */
+
+import { FormatError } from "../../../src/trace/error.ts";
+import { noActions, type TraceAction } from "../../../src/trace/format.ts";
+import { CausalOrder, type Wait } from "../../read/files/causal-order.ts";
+import { atLine, HEADER_LINE, refuse } from "../../read/files/traces.ts";
+import type { Call, HandlerHeader, LoggedMessage } from "../../read/handlers/call.ts";
+import type { Indexing } from "../../read/handlers/indexing.ts";
+import { isSameMessage } from "../../read/handlers/same-message.ts";
+import { Undecided } from "../../read/handlers/undecided.ts";
+import { OutcomeJudge } from "../../violations/invariants/checker.ts";
+import type { Violation } from "../../violations/invariants/violation.ts";
+import { type ClientOptions, Clients } from "../safe-clients/clients.ts";
+import { takeSteps } from "../safe-raft/call-steps.ts";
+import { Cluster, type Server } from "../safe-raft/cluster.ts";
+import { actionsOf, answersOf } from "../safe-raft/coverage.ts";
+import { noteDifferences, type TakenCall } from "../safe-raft/differences.ts";
+import { type Fault, LineFails, type Refused } from "../safe-raft/faults.ts";
+import { noteGuesses, refuseIfGuessed } from "../safe-raft/guesses.ts";
+import { isIdle } from "../safe-raft/idle-lines.ts";
+import type { Sent } from "../safe-raft/inbox.ts";
+import { sentAs } from "../safe-raft/matching.ts";
+import { waitOf } from "../safe-raft/order.ts";
+import { continueLeadership } from "../safe-raft/start-leader.ts";
+import type { ServerView } from "../safe-raft/state.ts";
+import { addAnswers, emptyRuleCounts, type RuleCounts } from "../steps/coverage.ts";
+import { faultInAllowed } from "./allowable.ts";
+import { History, type JudgedCall } from "./history.ts";
+
+export interface JudgeOptions extends ClientOptions {
+  /** What reports call the execution. */
+  readonly name: string;
+  /** Whether a safe difference from the paper fails. */
+  readonly strict?: boolean | undefined;
+  /** Rules that may be false, besides those of the header. */
+  readonly allow?: readonly string[] | undefined;
+  /**
+   * The first string of its result is the rule that a report names. `--allow` takes that name too,
+   * so the verdict depends on it. It is passed in because `report/explain/` imports this folder.
+   */
+  readonly diagnose?: (judge: CallJudge, failure: Failure) => readonly string[];
+  /** Whether to keep the steps, for TLC. */
+  readonly recordsSteps?: boolean;
+  /** Whether to keep all calls, and not only the last ones. */
+  readonly keepsCalls?: boolean;
+  /** The rules whose results are counted. */
+  readonly rules?: readonly string[] | null;
+}
+
+/** The first call that fails. The cluster keeps its state from just before the failing step. */
+export interface Failure {
+  readonly fault: Fault;
+  readonly call: Call;
+  readonly server: Server;
+  readonly before: ServerView;
+}
+
+export class CallJudge {
+  readonly name: string;
+  readonly rules: RuleCounts | null;
+  readonly cluster: Cluster;
+  readonly clients: Clients;
+  /** The second judge. */
+  readonly outcome: OutcomeJudge;
+  readonly undecided = new Undecided();
+  readonly indexing: Indexing;
+  readonly order: CausalOrder<Call>;
+  readonly coverage = noActions();
+  readonly initial: Call[] = [];
+  failure: Failure | null = null;
+  calls = 0;
+  /** The actions of Raft that the calls stand for. A call that stands for none counts as one. */
+  events = 0;
+  /** How many messages the calls had. */
+  messages = 0;
+  readonly #options: JudgeOptions;
+  readonly #history: History;
+  /** By server, how many of its calls had a message or a client. Only separate files count them. */
+  readonly #busyCalls = new Map<string, number>();
+  readonly #firstCalls = new Map<string, Call>();
+  /** The calls that fail at the end, unless a later one clears them. */
+  readonly #pendingFailures = new WeakMap<Violation, Failure & { readonly judged: JudgedCall }>();
+  /** The call that is being judged. */
+  #current: Omit<Failure, "fault"> | null = null;
+  #initialCallsTaken = 0;
+  /** Whether the lines so far may be in the order of time. Once false, it stays false. */
+  #isInOrder: boolean;
+  /** A cache: the call that `#waitOf` saw last, and the message that it found for that call. */
+  #lookedUpCall: Call | null = null;
+  #found: Sent | undefined;
+
+  constructor(header: HandlerHeader, options: JudgeOptions) {
+    this.name = options.name;
+    this.rules = options.rules ? emptyRuleCounts(options.rules) : null;
+    this.#options = options;
+    this.#history = new History({ keepsAll: options.keepsCalls === true });
+    this.#isInOrder = options.isMerged !== true;
+    const allow = [...(header.allow ?? []), ...(options.allow ?? [])];
+    const fault = faultInAllowed(allow);
+    if (fault !== null) throw new FormatError("allow", ...fault);
+    this.cluster = new Cluster({ ...header, allow }, options.recordsSteps === true);
+    this.cluster.allowed.reportedName = this.#reportedName.bind(this);
+    this.clients = new Clients(this.cluster, this.undecided, options);
+    this.indexing = this.cluster.indexing;
+    this.outcome = new OutcomeJudge(header, this.indexing, this.undecided);
+    this.order = new CausalOrder({
+      rankOf: options.isMerged === true ? (call) => this.#rankOf(call) : ({ line }) => line,
+      waitOf: (call) => atLine(call.file, call.line, () => this.#waitOf(call)),
+    });
+  }
+
+  /** The calls that are kept for a report, in their order. */
+  get history(): readonly JudgedCall[] {
+    return this.#history.calls;
+  }
+
+  /** The lines of a server that were read and not judged, with indexes from 1. */
+  waiting(server: string): readonly Call[] {
+    return this.order.waiting(server).map((call) => this.indexing.fromOne(call));
+  }
+
+  /**
+   * Registers a line as soon as it is read, which may be long before its turn. Each server must
+   * have one file, and its initial state must come first.
+   *
+   * @returns false for an initial state, which is not a call
+   * @throws TraceFormatError
+   */
+  admit(call: Call): boolean {
+    const { server, file, line } = call;
+    const known = this.#firstCalls.get(server);
+    if (known === undefined) this.#firstCalls.set(server, call);
+    else if (known.file !== file) {
+      const problem = `${server} has calls in ${known.file} too, and both files are of execution ${this.cluster.header.execution}`;
+      const remedy = 'If these are two runs, give each another "execution". If not, write one file';
+      refuse({ file, line: HEADER_LINE }, "execution", problem, remedy);
+    } else if (call.isInitial || line < known.line) {
+      const remedy = 'Write "restarted":true where a server comes back in the middle of a trace';
+      refuse(line < known.line ? known : call, "initial", `${server} has begun already`, remedy);
+    }
+    this.clients.admit(call);
+    if (call.isInitial) this.initial.push(call);
+    return !call.isInitial;
+  }
+
+  /** Gives the spec the initial states that were read. @throws TraceFormatError */
+  begin(): void {
+    if (this.#initialCallsTaken === this.initial.length) return;
+    const calls = this.initial
+      .slice(this.#initialCallsTaken)
+      .map((call) => this.indexing.fromOne(call));
+    const { file, line } = calls.at(-1) as Call;
+    this.#initialCallsTaken = this.initial.length;
+    atLine(file, line, () => {
+      this.cluster.beginWith(calls);
+      continueLeadership(this.cluster);
+    });
+    for (const call of calls) {
+      const facts = this.outcome.takeInitial(call)?.message.replace(/\.$/, "");
+      if (facts) refuse(call, "initial", facts, "Log the states of all servers at one moment");
+    }
+  }
+
+  /** Judges the next call. False if it fails. @throws TraceFormatError */
+  take(read: Call): boolean {
+    this.begin();
+    const found = this.#lookedUpCall === read ? this.#found : undefined;
+    this.#lookedUpCall = null;
+    return atLine(read.file, read.line, () => this.#take(this.indexing.fromOne(read), found));
+  }
+
+  /**
+   * Ends the execution. A call whose violation no later line has cleared fails now, and the judge
+   * goes back to that call for the report.
+   */
+  end(): void {
+    const isWaived = this.cluster.allowed.all.some(({ count }) => count > 0);
+    this.undecided.line = null;
+    this.clients.end(isWaived);
+    const violation = this.failure === null ? this.outcome.end({ isWaived }) : null;
+    const pending = violation && this.#pendingFailures.get(violation);
+    if (!pending) return;
+    const { judged, ...failure } = pending;
+    this.failure = failure;
+    this.calls = judged.number;
+    failure.server.calls = judged.seq;
+    failure.server.shown = judged.shown;
+    this.#history.cutAt(judged);
+  }
+
+  /** The rule by which a report would name a refused step of the current call. */
+  #reportedName(fault: Refused): string {
+    const failure = { ...(this.#current as Failure), fault };
+    return this.#options.diagnose?.(this, failure)[0] ?? fault.guard.name;
+  }
+
+  /**
+   * Of the calls that do not wait, the one with the lowest rank is judged first. Of separate files,
+   * the one goes first that has had the fewest lines with messages or clients. So idle lines, and
+   * the names of the files, do not change the order of the other lines.
+   */
+  #rankOf({ server }: Call): number {
+    const { servers } = this.cluster.header;
+    const position = servers.indexOf(server) + 1;
+    return (this.#busyCalls.get(server) ?? 0) * (servers.length + 1) + position;
+  }
+
+  /**
+   * What a call must wait for; null if it can be judged now. If a message comes before its send,
+   * the lines are not in the order of time.
+   */
+  #waitOf(read: Call): Wait | null {
+    this.begin();
+    const call = this.indexing.fromOne(read);
+    this.#lookedUpCall = read;
+    this.#found = call.received === null ? undefined : sentAs(this.cluster, call.received);
+    const wait = waitOf(this.cluster, call, this.#found, this.#isInOrder);
+    if (wait !== null && this.#found === undefined) this.#isInOrder = false;
+    if (wait !== null) return wait;
+    const other = this.clients.waitOf(call);
+    // A message may come from a client, or from a server that has no file.
+    return other !== null && this.#firstCalls.has(other.server as string) ? other : null;
+  }
+
+  /** Gives a call to the three judges. Returns false if it fails. */
+  #take(call: Call, found: Sent | undefined): boolean {
+    const server = this.cluster.server(call.server);
+    const before = server.frozen();
+    this.#beginCall(server, call);
+    // The second judge goes first, because the mapping needs to know how far the lists of applied
+    // commands reach. Its violation is thrown later: a false rule explains the harm better.
+    const violation = this.outcome.take(call, this.#isInOrder);
+    // With 0, the mapping applies no entry for a list in a call that has a violation.
+    if (call.applied !== undefined)
+      server.listedUpTo = violation ? 0 : this.outcome.listedUpTo(server.name);
+    this.#current = { call, server, before };
+    try {
+      this.cluster.spec.beginCall(call);
+      this.clients.beginCall(server, call);
+      const request = takeSteps(server, call, found);
+      noteGuesses(server, call);
+      this.clients.endCall(server, call, before);
+      if (violation !== null) throw new LineFails({ kind: "violated", violation });
+      this.cluster.spec.endCall();
+      const kept = keptEntries(before, server);
+      this.#pass({ cluster: this.cluster, call, server, before, request, kept });
+      return true;
+    } catch (error) {
+      if (!(error instanceof LineFails)) throw error;
+      this.#fail({ fault: error.fault, call, server, before }, violation);
+      return false;
+    } finally {
+      this.cluster.allowed.endLine(call);
+    }
+  }
+
+  /** Counts a call, whatever its verdict will be. */
+  #beginCall(server: Server, call: Call): void {
+    this.undecided.line = call;
+    server.calls++;
+    this.calls++;
+    // `#count` adds the other actions of the call, if it passes.
+    this.events++;
+    // `#rankOf` reads this count to choose the file that goes next.
+    if (this.#options.isMerged === true && !isIdle(call))
+      this.#busyCalls.set(server.name, (this.#busyCalls.get(server.name) ?? 0) + 1);
+    if (!this.#isInOrder) this.clients.leaveOrder();
+    server.showsLog ||= call.state.log !== undefined || call.state.lastLogIndex !== undefined;
+  }
+
+  /**
+   * Records a call that all judges allow.
+   *
+   * @throws LineFails if it differs from the paper in a strict check
+   */
+  #pass(taken: TakenCall): void {
+    const { call, server, before } = taken;
+    noteDifferences(taken);
+    const name = this.cluster.notes.endLine(call);
+    if (name !== undefined && this.#options.strict) throw new LineFails({ kind: "note", name });
+    const judged = this.#history.add(taken, this.calls, this.#count(taken));
+    server.noteShown(call.state);
+    for (const violation of this.outcome.pendingViolations) {
+      const fault = { kind: "violated", violation } as const;
+      this.#pendingFailures.set(violation, { fault, call, server, before, judged });
+    }
+  }
+
+  /**
+   * Records the failure, unless the trace is at fault and not the program.
+   *
+   * @param violation the harm that the second judge found in this call. It rests on no guess.
+   * @throws TraceFormatError if the failure may come from what the trace leaves out
+   */
+  #fail(failure: Failure, violation: Violation | null): void {
+    const { fault, call } = failure;
+    if (fault.kind === "notEnabled" && fault.guard.name === "ContinuesStart")
+      this.#refuseLaterStart(call);
+    const blamed = fault.kind === "notSent" ? this.#firstUnsent(failure) : failure;
+    this.failure = blamed;
+    if (violation === null)
+      atLine(blamed.call.file, blamed.call.line, () => refuseIfGuessed(blamed));
+  }
+
+  /**
+   * Refuses the trace if an initial state is written after the election that it contradicts. A
+   * state from later in the run, such as a backup, is not an initial state.
+   */
+  #refuseLaterStart({ file, line }: Call): void {
+    const later = this.initial.find((each) => each.file === file && each.line > line);
+    if (later === undefined) return;
+    const problem = `this state does not fit before the election on line ${line}`;
+    const remedy =
+      "If the server was given a copy of another one's state, log that as a snapshot which it received";
+    refuse(later, "initial", problem, remedy);
+  }
+
+  /**
+   * Finds the receipt to blame for a message that nobody has sent. Its sender may only be stuck at
+   * an earlier receipt. So this follows the waiting servers to a receipt that no later line sends.
+   */
+  #firstUnsent(failure: Failure): Failure {
+    const first = failure.call;
+    let call = first;
+    // The servers may wait for each other in a circle, so this takes at most one turn for each.
+    for (const _ of this.cluster.servers) {
+      const received = call.received as LoggedMessage;
+      const later = [
+        ...(received.from === first.server ? [first] : []),
+        ...this.waiting(received.from),
+      ];
+      if (!later.some(({ sent }) => sent.some((each) => isSameMessage(each, received)))) {
+        const server = this.cluster.server(call.server);
+        // The report numbers the failing call by `server.calls`, and this call was never begun.
+        if (call !== first) server.calls++;
+        return { fault: { kind: "notSent" }, call, server, before: server.frozen() };
+      }
+      call = later[0] as Call;
+      if (call.received === null || sentAs(this.cluster, call.received) !== undefined) break;
+    }
+    return failure;
+  }
+
+  /** Adds a call to the coverage. Returns its first action. */
+  #count(taken: TakenCall): TraceAction | undefined {
+    const { received, sent } = taken.call;
+    const { rules } = this;
+    this.messages += sent.length + Number(received !== null);
+    const actions = actionsOf(taken);
+    // `#beginCall` has counted one event already.
+    this.events += Math.max(0, actions.length - 1);
+    for (const action of actions) {
+      this.coverage[action]++;
+      if (rules) addAnswers(rules, Object.entries(answersOf(action, taken)));
+    }
+    return actions[0];
+  }
+}
+
+/** How many entries of its log a server has left as they were. Equal terms mean equal prefixes. */
+function keptEntries(before: ServerView, after: ServerView): number {
+  let kept = Math.min(before.lastIndex, after.lastIndex);
+  while (kept > 0 && before.termAt(kept) !== after.termAt(kept)) kept--;
+  return kept;
+}

@@ -1,0 +1,79 @@
+/** The calls that a judge has passed. A report shows them as the causes of a failure. */
+import type { State } from "../../../src/tla/engine/spec.ts";
+import type { TraceAction } from "../../../src/trace/format.ts";
+import type { Call, LoggedState } from "../../read/handlers/call.ts";
+import type { Server } from "../safe-raft/cluster.ts";
+import type { TakenCall } from "../safe-raft/differences.ts";
+
+/** A call that was judged. */
+export interface JudgedCall {
+  /** Its log has only the entries that changed. */
+  readonly call: Call;
+  /** Its number among all calls, from 1. `seq` is its number among the calls of its server. */
+  readonly number: number;
+  readonly seq: number;
+  readonly action: TraceAction | undefined;
+  /** What the lines before it showed of its server. */
+  readonly shown: LoggedState;
+  /** The last index of the log before the call. `kept` is how many of those entries it kept. */
+  readonly lastIndex: number;
+  readonly kept: number;
+  readonly after: State;
+}
+
+/** An explanation looks at this many calls before the failure. */
+const RECENT_CALLS = 200;
+
+/** Keeps the recent calls, and of the older ones each server's last change of its term or vote. */
+export class History {
+  readonly #keepsAll: boolean;
+  #recent: JudgedCall[] = [];
+  readonly #lastVoteChanges = new Map<Server, JudgedCall>();
+
+  constructor({ keepsAll }: { keepsAll: boolean }) {
+    this.#keepsAll = keepsAll;
+  }
+
+  /** The calls that are kept, in their order. */
+  get calls(): readonly JudgedCall[] {
+    const all = new Set([...this.#lastVoteChanges.values(), ...this.#recent]);
+    return [...all].sort((a, b) => a.number - b.number);
+  }
+
+  /** Adds a call that has passed. Call it before `server.shown` gets the values of that call. */
+  add(taken: TakenCall, number: number, action: TraceAction | undefined): JudgedCall {
+    const { cluster, call, server, before, kept } = taken;
+    const judged: JudgedCall = {
+      call: withoutKeptEntries(call, kept),
+      number,
+      seq: server.calls,
+      action,
+      shown: server.shown,
+      lastIndex: before.lastIndex,
+      kept,
+      after: cluster.spec.state,
+    };
+    if (server.term !== before.term || server.vote !== before.vote)
+      this.#lastVoteChanges.set(server, judged);
+    this.#recent.push(judged);
+    if (this.#recent.length > 2 * RECENT_CALLS && !this.#keepsAll)
+      this.#recent = this.#recent.slice(RECENT_CALLS);
+    return judged;
+  }
+
+  /** Forgets this call and all later ones. The end of the trace has shown that it fails. */
+  cutAt(failed: JudgedCall): void {
+    this.#recent = this.calls.filter(({ number }) => number < failed.number);
+    this.#lastVoteChanges.clear();
+  }
+}
+
+/**
+ * A line may repeat the whole log. To save memory, only the entries after the first `kept` stay.
+ */
+function withoutKeptEntries(call: Call, kept: number): Call {
+  const { log } = call.state;
+  if (log === undefined || log.from > kept) return call;
+  const changed = { from: kept + 1, entries: log.entries.slice(kept + 1 - log.from) };
+  return { ...call, state: { ...call.state, log: changed } };
+}

@@ -1,0 +1,129 @@
+/** What a judge has seen at the end of an execution. */
+
+import { Len, record, recordShape, tuple } from "../../../src/tla/engine/runtime.ts";
+import type { Value } from "../../../src/tla/engine/values.ts";
+import { type Basis, CORE_VARIABLES } from "../../read/basis.ts";
+import { refuse, WHOLE_FILE } from "../../read/files/traces.ts";
+import type { Server } from "../safe-raft/cluster.ts";
+import type { Message } from "../safe-raft/state.ts";
+import type { SafeRun } from "../steps/engine.ts";
+import type { CallJudge } from "./checker.ts";
+
+/** Whether the lines of a server have let the check compare a variable. */
+function shows(server: Server, name: (typeof CORE_VARIABLES)[number]): boolean {
+  // A vote is compared only where its term is known.
+  if (name === "votedFor" && server.shown.currentTerm === undefined) return false;
+  return name === "log" ? server.showsLog : server.shown[name] !== undefined;
+}
+
+/** What the trace adds to a result. */
+export function countsOf(judge: CallJudge) {
+  const { events, coverage, rules, cluster } = judge;
+  const differences = cluster.notes.all;
+  const allowed = cluster.allowed.all;
+  return { events, coverage, rules, basis: basisOf(judge), differences, allowed };
+}
+
+/** What the verdict rests on: what the trace has shown, and for a pass what it has not. */
+export function basisOf(judge: CallJudge): Basis {
+  const { cluster, outcome, undecided, coverage, failure } = judge;
+  const active = cluster.servers.filter(({ calls }) => calls > 0);
+  const { undecidedEntries } = outcome;
+  const unlogged = CORE_VARIABLES.filter((name) => !active.every((server) => shows(server, name)));
+  return {
+    servers: active.map(({ name }) => name),
+    highestTerm: Math.max(0, ...active.map(({ term }) => term)),
+    leaders: cluster.leaders,
+    committed: Len(cluster.spec.state.committed as Value),
+    restarts: coverage.Restart,
+    // These three fields say what a pass leaves open, so a failure has none of them.
+    notCompared: failure === null ? unlogged : [],
+    ...(failure === null && undecided.count > 0 && { undecided: undecided.count }),
+    ...(failure === null && undecidedEntries > 0 && { undecidedEntries }),
+  };
+}
+
+/**
+ * Ends an execution, and returns the notices of its readers together with the judge's notes.
+ *
+ * @throws TraceFormatError if the execution shows nothing to compare
+ */
+export function notesAtEnd(file: string, judge: CallJudge, notices: readonly string[]): string[] {
+  // This may still set `failure`, so it comes before that is read.
+  judge.end();
+  const { name, cluster, indexing, failure } = judge;
+  if (failure === null) requireEvidence(file, judge, notices);
+  const { servers, header } = cluster;
+  const about = (some: readonly Server[], text: string) =>
+    some.length > 0 && `${text}: ${some.map((server) => server.name).join(", ")}`;
+  const silent = servers.filter(
+    (server) => server.calls === 0 && header.voters.includes(server.name),
+  );
+  // `Cluster` adds the header's servers first, and any other when a line names it.
+  const unlisted = servers.slice(header.servers.length);
+  const own = [
+    indexing.shift > 0 && "its indexes count from 0: they are one more in this report",
+    indexing.shift < 0 && "its entry of term 0 is left out: indexes are one less in this report",
+    failure === null && about(silent, "not checked, because they logged no call"),
+    about(unlisted, "not listed in the header, so they count only once a configuration names them"),
+  ];
+  return [...notices, ...own.flatMap((note) => (note ? `${name}: ${note}` : []))];
+}
+
+/**
+ * Refuses a trace without calls, or without any variable or message of Raft. An execution must not
+ * pass because nothing could be compared.
+ *
+ * @throws TraceFormatError
+ */
+function requireEvidence(file: string, judge: CallJudge, notices: readonly string[]): void {
+  judge.begin();
+  const lacks = (problem: string, remedy: string) =>
+    refuse({ file, line: WHOLE_FILE }, "", problem, [...notices.slice(0, 1), remedy].join(". "));
+  if (judge.calls === 0) lacks("it has no calls", "Log at least one call");
+  // A term alone is too little if the rest was logged under names that the check does not know.
+  const names = CORE_VARIABLES.filter((name) => name !== "currentTerm" || notices.length === 0);
+  const showsState = judge.cluster.servers.some((server) =>
+    names.some((name) => shows(server, name)),
+  );
+  if (showsState || judge.messages > 0) return;
+  const nothing = "it has no vote, role, log, commit index or message of Raft";
+  lacks(`nothing in it can be compared: ${nothing}`, "Use the names of docs/trace-fields.md");
+}
+
+const HEADER = recordShape(["dialect", "start"]);
+
+/** The steps that were taken, and the one that was refused, for spec/traces/TraceSafeRaft.tla. */
+export function runOf({ name, cluster: { spec, servers }, failure }: CallJudge): SafeRun {
+  const taken = spec.behavior.filter((each) => "action" in each);
+  const refused =
+    failure?.fault.kind === "notEnabled"
+      ? [{ ...failure.fault.step, waived: failure.fault.waived ?? [], sent: null }]
+      : [];
+  const all = [...taken, ...refused];
+  // A step names its message by the number of the step that sent it. TLC drops it after its last use.
+  const sentAt = new Map<Message | null, number>(
+    all.map(({ sent }, position) => [sent, position + 1]),
+  );
+  const lastUse = new Map(all.map(({ message }, position) => [message, position]));
+  // Null stands for no message. Without it, such a step gets 0 and false below.
+  sentAt.delete(null);
+  lastUse.delete(null);
+  return {
+    name,
+    servers: servers.length,
+    header: record(HEADER, [spec.dialect, spec.start]),
+    allowed: taken.length,
+    waived: [...new Set(all.flatMap(({ waived = [] }) => waived))],
+    // In the order of STEP_FIELDS.
+    steps: all.map(({ action, server, args, message, sent, waived = [] }, position) => [
+      action,
+      server,
+      tuple(args),
+      sentAt.get(message) ?? 0,
+      lastUse.get(message) === position,
+      lastUse.has(sent),
+      tuple(waived),
+    ]),
+  };
+}

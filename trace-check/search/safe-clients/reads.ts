@@ -1,0 +1,149 @@
+/** The answer to a read: the mapping proposes evidence, and the spec judges it. */
+import { setOf } from "../../../src/tla/engine/runtime.ts";
+import { hasNoContent, mayHideCommand } from "../../read/handlers/entries.ts";
+import type { Server } from "../safe-raft/cluster.ts";
+import { numberAt } from "./entries.ts";
+import { configurationIn, type Read, type Status, statusesOf } from "./evidence.ts";
+import type { ClientSpec, ClientStep } from "./spec.ts";
+
+/** A read, and the status of the leader that its answer rests on. */
+export interface ReadBasis {
+  readonly read: Read;
+  readonly leader: Status;
+  readonly statuses: readonly Status[];
+}
+
+/**
+ * Builds a step, or a query of a rule, about a read.
+ *
+ * @param rest the parameters after the leader
+ */
+export function readStep(
+  action: string,
+  server: Server,
+  basis: ReadBasis,
+  ...rest: number[]
+): ClientStep {
+  const { read, leader, statuses } = basis;
+  return {
+    action,
+    server: server.id,
+    operands: [read.value, leader.value, ...rest],
+    args: [read.start.server, read.start.time, leader.server, leader.time, ...rest],
+    evidence: statuses.map((status) => [status.server, status.time]),
+    members: { statuses: setOf(statuses.map(({ value }) => value)) },
+  };
+}
+
+/** Each status of a leader that has heard of one of these reads. */
+function basesOf(reads: readonly Read[]): readonly ReadBasis[] {
+  return reads.flatMap((read) => {
+    const statuses = statusesOf(read);
+    return statuses.filter(({ leads }) => leads).map((leader) => ({ read, leader, statuses }));
+  });
+}
+
+/**
+ * Takes the step that answers a read, if any evidence allows it.
+ *
+ * @claim AnyReadIsFresh
+ * @returns the index of the step, which may be higher by empty entries; null if there is no step
+ */
+export function tryAnswer(spec: ClientSpec, server: Server, reads: readonly Read[], index: number) {
+  const bases = basesOf(reads);
+  const tryAction = (action: string, at: number) =>
+    bases.some((basis) => spec.tryStep(readStep(action, server, basis, at)));
+  const tryAt = (at: number) => tryAction("AnswerRead", at) || tryAction("AnswerReadByEntry", at);
+  if (tryAt(index)) return index;
+  const same = lastOfSameState(server, index);
+  return same > index && tryAt(same) ? same : null;
+}
+
+/**
+ * A cache: by server, the last run of committed entries that were found to have no command, and the
+ * last of them for which that is a guess.
+ */
+const emptyRuns = new WeakMap<Server, EmptyRun>();
+
+/** The entries in (after, last] have no command. `doubtful` is 0 if that is certain for all. */
+interface EmptyRun {
+  readonly after: number;
+  readonly last: number;
+  readonly doubtful: number;
+}
+
+const NO_RUN: EmptyRun = { after: 0, last: 0, doubtful: 0 };
+
+/**
+ * Whether `lastOfSameState` passes an entry that may be a command.
+ *
+ * @param asked the numbers of entries that clients have asked for
+ */
+export function lacksDoubtfulEntry(
+  server: Server,
+  index: number,
+  asked: ReadonlySet<number>,
+): boolean {
+  const last = lastOfSameState(server, index);
+  if ((emptyRuns.get(server) ?? NO_RUN).doubtful > index) return true;
+  for (let at = last; asked.size > 0 && at > index; at--)
+    if (asked.has(numberAt(server, at))) return true;
+  return false;
+}
+
+/**
+ * The last committed index at which a state machine has the same state as at `index`. Entries
+ * without a command leave it as it is, and many never reach it.
+ */
+export function lastOfSameState(server: Server, index: number): number {
+  const { commands } = server.cluster;
+  const run = emptyRuns.get(server) ?? NO_RUN;
+  // A restart may have lowered the commit index below the end of the cached run.
+  const isInRun = run.after <= index && index <= run.last && run.last <= server.commitIndex;
+  let last = isInRun ? run.last : index;
+  let doubtful = isInRun ? run.doubtful : 0;
+  for (; last < server.commitIndex; last++) {
+    const entry = server.entryAt(last + 1);
+    // `maySkip` also accepts an entry that no line has shown. That may be a command, so the run
+    // ends.
+    const isShown = !hasNoContent(commands.logged(entry));
+    if (!isShown || !commands.maySkip(entry)) break;
+    if (mayHideCommand(commands.logged(entry))) doubtful = last + 1;
+  }
+  // This is more than a cache: `lacksDoubtfulEntry` reads `doubtful` from it after this call.
+  emptyRuns.set(server, { after: isInRun ? run.after : index, last, doubtful });
+  return last;
+}
+
+/**
+ * Whether these servers are a quorum of the latest or of the previous configuration in a status.
+ */
+export function hasQuorum(
+  spec: ClientSpec,
+  server: Server,
+  leader: Status,
+  servers: readonly number[],
+) {
+  const size = server.cluster.header.commitQuorum ?? 0;
+  return (["latest", "previous"] as const).some((which) =>
+    spec.isQuorum(setOf([...servers]), configurationIn(leader, which), size),
+  );
+}
+
+/**
+ * If no evidence is enough, chooses the best of it, so that the report can name what is missing.
+ */
+export function nearestBasis(spec: ClientSpec, server: Server, reads: readonly Read[]): ReadBasis {
+  const holds = (rule: string) => (basis: ReadBasis) => spec.holds(readStep(rule, server, basis));
+  const heard = basesOf(reads).filter(holds("ReadHasLeader"));
+  const latestTerm = Math.max(...heard.map(({ leader }) => leader.term));
+  const read = reads.find(({ start }) => start.server === server.id) ?? (reads[0] as Read);
+  return (
+    heard.find(holds("LeaderIsConfirmed")) ??
+    heard.find(({ leader }) => leader.term === latestTerm) ?? {
+      read,
+      leader: read.start,
+      statuses: statusesOf(read),
+    }
+  );
+}

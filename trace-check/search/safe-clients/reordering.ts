@@ -1,0 +1,103 @@
+/**
+ * A read in separate files lacks its evidence. If messages have no ids, another order of the lines
+ * may give it some. The read fails only if no order can.
+ */
+import type { Call } from "../../read/handlers/call.ts";
+import type { Undecided } from "../../read/handlers/undecided.ts";
+import type { Server } from "../safe-raft/cluster.ts";
+import { type CausalMoment, type Deliveries, precedes } from "./deliveries.ts";
+import { type Read, statusesOf } from "./evidence.ts";
+import { hasQuorum, lastOfSameState } from "./reads.ts";
+import type { Request } from "./requests.ts";
+import type { ClientSpec } from "./spec.ts";
+import { Suspects } from "./suspects.ts";
+
+export class Reordering {
+  /** A clue is the moment at which a replier hears from a further server. */
+  readonly suspects: Suspects<CausalMoment>;
+  readonly #spec: ClientSpec;
+  readonly #undecided: Undecided;
+  /** By the key of their suspects: whether a server's receipt from these senders may be a relay. */
+  readonly #relays = new Map<string, (server: Server, senders: readonly number[]) => boolean>();
+
+  constructor(spec: ClientSpec, undecided: Undecided, convicted: ReadonlySet<string>) {
+    this.#spec = spec;
+    this.#undecided = undecided;
+    this.suspects = new Suspects(convicted, undecided);
+  }
+
+  /**
+   * Whether another order of the files may give a read the evidence that it lacks. If so, the read
+   * counts as undecided, or as a suspect that a later line must clear.
+   */
+  excuses(
+    deliveries: Deliveries,
+    server: Server,
+    call: Call,
+    request: Request,
+    index: number,
+  ): boolean {
+    const { reads, id } = request;
+    const read = reads[0] as Read;
+    if (index > server.commitIndex) return false;
+    const mayKnowMore = ({ moment }: Read) =>
+      moment === null || deliveries.mayKnowMore(server, moment);
+    if (!reads.some(mayKnowMore)) return false;
+    // Only a read that this one server has taken is examined further. Any other stays undecided.
+    if (reads.length === 1 && read.start.server === server.id && read.moment !== null) {
+      const began = read.moment;
+      // The read lacks a command that its own server had committed. No evidence can excuse that.
+      if (lastOfSameState(server, index) < read.start.commitIndex) return false;
+      const repliers = deliveries.sendersSince(server.id, began);
+      if (repliers.length === 0) return false;
+      const group = [server.id, ...repliers];
+      const isOutside = (other: number) => !group.includes(other);
+      const hasRelay = repliers.some((it) => deliveries.sendersSince(it, began).some(isOutside));
+      if (!hasRelay && this.#needsMoreServers(server, read, group)) {
+        const answered = deliveries.momentOf(server, call);
+        const key = this.#awaitRelay(server.term, group, repliers);
+        return this.suspects.add(call, id, key, (receipt) => !precedes(answered, receipt));
+      }
+    }
+    this.#undecided.add(id);
+    return true;
+  }
+
+  /**
+   * A replier may have heard from a server outside the group, and passed that on in its reply. This
+   * waits for a line that shows such a receipt, and returns the key of the suspects that it clears.
+   */
+  #awaitRelay(term: number, group: readonly number[], repliers: readonly number[]): string {
+    const key = `${term} ${group}`;
+    this.#relays.set(
+      key,
+      (receiver, senders) =>
+        repliers.includes(receiver.id) &&
+        receiver.term <= term &&
+        senders.some((id) => !group.includes(id)),
+    );
+    return key;
+  }
+
+  /**
+   * Clears the suspects that this receipt may give their evidence. Is called for each line that
+   * receives a message.
+   */
+  receive(deliveries: Deliveries, server: Server, call: Call): void {
+    if (this.suspects.isEmpty) return;
+    const moment = deliveries.momentOf(server, call);
+    const senders = deliveries.sendersSince(server.id, { ...moment, line: call.line - 1 });
+    for (const [key, isRelay] of this.#relays)
+      if (isRelay(server, senders)) this.suspects.clear(key, moment);
+  }
+
+  /** Whether a leader's own read has no evidence, even if all these servers have confirmed it. */
+  #needsMoreServers(server: Server, read: Read, servers: readonly number[]): boolean {
+    const { start } = read;
+    // In these cases other evidence may do: another leader's status, or AnswerReadByEntry.
+    if (!start.leads || server.term !== start.term || server.commitIndex > start.lastIndex)
+      return false;
+    const own = statusesOf(read).filter((status) => status.server === server.id && status.leads);
+    return !own.some((status) => hasQuorum(this.#spec, server, status, servers));
+  }
+}

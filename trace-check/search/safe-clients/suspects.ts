@@ -1,0 +1,65 @@
+/**
+ * Separate files are judged in one of many possible orders. A line that fails in this order may be
+ * right in the true one, because of a line that is not read yet. Such a line is a suspect. If no
+ * later line clears it, the trace is judged again, and the line then fails.
+ */
+import type { Call } from "../../read/handlers/call.ts";
+import type { Undecided } from "../../read/handlers/undecided.ts";
+
+interface Suspect<Clue> {
+  readonly place: string;
+  readonly id: string;
+  readonly isClearedBy: (clue: Clue) => boolean;
+}
+
+/** Names a request in a line. */
+function placeOf({ server, line }: Call, id: string): string {
+  return `${line} ${JSON.stringify([server, id])}`;
+}
+
+/** The suspects of one kind. A clue is a later line, and a key says which suspects it may clear. */
+export class Suspects<Clue> {
+  readonly #byKey = new Map<string, Suspect<Clue>[]>();
+  readonly #convicted: ReadonlySet<string>;
+  readonly #undecided: Undecided;
+
+  /** @param convicted the places that an earlier judging of the same trace has left uncleared */
+  constructor(convicted: ReadonlySet<string>, undecided: Undecided) {
+    this.#convicted = convicted;
+    this.#undecided = undecided;
+  }
+
+  get isEmpty(): boolean {
+    return this.#byKey.size === 0;
+  }
+
+  get places(): readonly string[] {
+    return [...this.#byKey.values()].flat().map(({ place }) => place);
+  }
+
+  /** Returns false if the line is known to fail. */
+  add(call: Call, id: string, key: string, isClearedBy: (clue: Clue) => boolean): boolean {
+    const place = placeOf(call, id);
+    if (this.#convicted.has(place)) return false;
+    const all = this.#byKey.get(key) ?? [];
+    all.push({ place, id, isClearedBy });
+    this.#byKey.set(key, all);
+    return true;
+  }
+
+  /**
+   * Removes the suspects of a key that this clue clears. The request of a suspect that is cleared
+   * counts as undecided.
+   */
+  clear(key: string, clue: Clue): void {
+    const all = this.#byKey.get(key);
+    if (all === undefined) return;
+    const left = all.filter(({ id, isClearedBy }) => {
+      const isCleared = isClearedBy(clue);
+      if (isCleared) this.#undecided.add(id);
+      return !isCleared;
+    });
+    if (left.length > 0) this.#byKey.set(key, left);
+    else this.#byKey.delete(key);
+  }
+}

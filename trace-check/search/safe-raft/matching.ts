@@ -1,0 +1,176 @@
+/**
+ * Matches logged messages with the messages of the spec, for their senders and for their receivers.
+ */
+import type { LoggedMessage, OtherMessage } from "../../read/handlers/call.ts";
+import { entryJson } from "../../read/handlers/entries.ts";
+import type { Cluster, Server } from "./cluster.ts";
+import { type Mismatch, mismatch } from "./faults.ts";
+import type { Route, Sent } from "./inbox.ts";
+import type { Message } from "./state.ts";
+
+type FieldMismatch = Pick<Mismatch, "part" | "expected" | "actual">;
+
+const POSITION_FIELDS = {
+  Ask: ["lastLogIndex", "lastLogTerm"],
+  Commit: ["lastIncludedIndex", "lastIncludedTerm"],
+  Entries: ["prevLogIndex", "prevLogTerm"],
+} as const;
+
+/** The first field in which a logged message differs from the spec's. Null if there is none. */
+export function firstMismatch(cluster: Cluster, logged: LoggedMessage, message: Message) {
+  const { commands } = cluster;
+  const { index, indexTerm, type } = message;
+  if (type === "Vote" || type === "Log") return null;
+  if (type === "Ack") return differs("matchIndex", index, logged.matchIndex);
+  const [indexName, termName] = POSITION_FIELDS[type];
+  const wrongPosition =
+    differs(indexName, index, logged[indexName]) ?? differs(termName, indexTerm, logged[termName]);
+  if (wrongPosition !== null || type !== "Entries") return wrongPosition;
+  const { entries: shown = [], leaderCommit } = logged;
+  // A line may show a lower leaderCommit and fewer entries than the spec's message has, but not more.
+  const tooMuch =
+    differs("leaderCommit", Math.min(message.leaderCommit, leaderCommit ?? 0), leaderCommit) ??
+    differs("the number of entries", Math.min(message.count, shown.length), shown.length);
+  if (tooMuch !== null) return tooMuch;
+  const own = (position: number) => message.entryAt(index + 1 + position);
+  const receiver = cluster.server(logged.to);
+  // `isShownAs` also records what the line is the first to show. So it runs last, when all other
+  // fields match. It is asked of the receiver, because for a witness only the terms count.
+  const wrong = shown.findIndex(
+    (entry, position) => !receiver.isShownAs(own(position), entry, "message"),
+  );
+  if (wrong < 0) return null;
+  const expected = entryJson(commands.logged(own(wrong)));
+  return { part: `entry ${index + 1 + wrong}`, expected, actual: entryJson(shown[wrong] ?? {}) };
+}
+
+/** The mismatch of a logged field. Null if it is as expected, or if the line leaves it out. */
+export function differs(
+  part: string,
+  expected: FieldMismatch["expected"],
+  actual?: string | number,
+) {
+  return actual === undefined || actual === expected ? null : { part, expected, actual };
+}
+
+/** Fails the line if a field of a sent message differs. @throws LineFails */
+export function requireNoMismatch(
+  message: LoggedMessage | OtherMessage,
+  difference: FieldMismatch | null,
+): void {
+  if (difference !== null) mismatch({ name: "sent", message, ...difference });
+}
+
+/**
+ * Returns the server, and fails the line unless it is in the term of the message.
+ *
+ * @throws LineFails
+ */
+export function inTerm(server: Server, logged: LoggedMessage): Server {
+  requireNoMismatch(logged, differs("term", server.term, logged.term));
+  return server;
+}
+
+/**
+ * The index that a server has accepted from another in a term, and has not acknowledged yet.
+ *
+ * @param otherwise the index to assume if it owes no reply in its present term
+ * @returns undefined if the term is another one, and no reply is known to be owed from it
+ */
+export function owedBy(
+  server: Server,
+  term: number,
+  to: number,
+  otherwise: number,
+): number | undefined {
+  if (term !== server.term) return server.past.get(term)?.owed?.get(to);
+  return Math.min(server.heard.owed.get(to) ?? otherwise, server.confirmed);
+}
+
+/** It is below every index, so a server that owes it cannot acknowledge anything. */
+const NO_INDEX = -1;
+
+/** A message on which no step can rest. It counts as sent. */
+const NO_CLAIM: Sent = { message: null, commit: null };
+
+export function routeOf(cluster: Cluster, { type, from, to, term }: LoggedMessage): Route {
+  return cluster.server(to).inbox.route(type, cluster.idOf(from), term);
+}
+
+export function isRefusal({ success, voteGranted }: LoggedMessage): boolean {
+  return success === false || voteGranted === false;
+}
+
+/** A reply that may acknowledge entries, and does not say which. */
+export function isBareAck({ type, success, matchIndex }: LoggedMessage): boolean {
+  return type === "AppendEntriesResponse" && success !== false && matchIndex === undefined;
+}
+
+/**
+ * The sent message that matches a received one. The two must agree in the fields that both lines
+ * log.
+ *
+ * @returns undefined if no line has sent it so far. The call then waits, or `sendUnlogged` decides.
+ * A result whose `message` is null is a match: that message enables no step of the spec.
+ */
+export function sentAs(cluster: Cluster, logged: LoggedMessage): Sent | undefined {
+  // The spec lets nobody rely on a refusal, so it needs no sender. But its receiver may rely on a
+  // committed entry that it names.
+  if (isRefusal(logged) && logged.commit === undefined) return NO_CLAIM;
+  const route = routeOf(cluster, logged);
+  // The last case is a message that does not say yes or no. Its sender's line decides what it is.
+  const mayClaimNothing =
+    isRefusal(logged) ||
+    logged.type === "PreVote" ||
+    (logged.success ?? logged.voteGranted) === undefined;
+  const matches = ({ message }: Sent) =>
+    message === null
+      ? mayClaimNothing
+      : !isRefusal(logged) && !firstMismatch(cluster, logged, message);
+  const exact = route.findExact(logged);
+  // `send` has compared the same fields with the spec's message. Only the entries can still differ,
+  // because a route knows only their number.
+  if (exact !== undefined && (logged.entries === undefined || matches(exact))) return exact;
+  const bare = sentWithoutIndex(route, logged);
+  return [...route.findCompatible(logged), ...bare].find(matches);
+}
+
+/**
+ * The acknowledgement of this matchIndex, if its sender logged it without an index. Such replies
+ * all look the same, so `findCompatible` finds only the highest of them.
+ */
+function sentWithoutIndex(route: Route, { commit, matchIndex }: LoggedMessage): readonly Sent[] {
+  // `bareAcks` does not keep the committed entry that a reply named, so it cannot confirm one.
+  if (commit !== undefined || matchIndex === undefined) return [];
+  const message = route.bareAcks?.get(matchIndex);
+  return message ? [{ message, commit: null }] : [];
+}
+
+/**
+ * Whether this is a vote, or a request for one, that its sender could send and did not log. Call it
+ * only if `sentAs` has found nothing.
+ */
+export function isUnloggedBallot(cluster: Cluster, logged: LoggedMessage): boolean {
+  const { type, term, commit } = logged;
+  // Only the sender's own line sends a committed entry. This also keeps out each refusal, because
+  // `sentAs` accepts one that names no such entry.
+  if (commit !== undefined) return false;
+  // The sender does log such messages to this receiver in this term, and none of them matches.
+  if (!routeOf(cluster, logged).isEmpty) return false;
+  const past = cluster.server(logged.from).past.get(term);
+  if (type === "RequestVoteRequest") return past?.asCandidate !== undefined;
+  return type === "RequestVoteResponse" && past?.asVoter?.has(cluster.idOf(logged.to)) === true;
+}
+
+/**
+ * The index that a reply acknowledges, if its sender could send it and did not log it. Otherwise
+ * null.
+ */
+export function unloggedAck(cluster: Cluster, logged: LoggedMessage): number | null {
+  if (logged.type !== "AppendEntriesResponse" || isRefusal(logged)) return null;
+  const sender = cluster.server(logged.from);
+  const owed = owedBy(sender, logged.term, cluster.idOf(logged.to), NO_INDEX) ?? NO_INDEX;
+  // A sender that owes no reply has NO_INDEX, and fails even for index 0. A reply without
+  // matchIndex acknowledges all that is owed.
+  return owed >= (logged.matchIndex ?? 0) ? (logged.matchIndex ?? owed) : null;
+}

@@ -1,0 +1,139 @@
+/**
+ * Phase 5: what the server decides itself. It votes, becomes leader, appends entries and commits. A
+ * step Claim… changes nothing: it lets the spec check a logged value.
+ */
+import type { Call, LoggedEntry, LoggedMessage, LoggedState } from "../../../read/handlers/call.ts";
+import type { Server } from "../cluster.ts";
+import { commitThrough, commitUpTo, reachCommit } from "../commits.ts";
+import { isIdle } from "../idle-lines.ts";
+import { propose } from "../logs.ts";
+import { notePossibleVote } from "../past-terms.ts";
+import { type Message, NOBODY } from "../state.ts";
+import { campaign, lead, recordVote, voteInMessages } from "../terms.ts";
+
+/**
+ * Takes the steps of this phase. Each step needs the one before: a candidate has voted, a leader
+ * has campaigned, and it commits only entries that it has appended and counted.
+ *
+ * @param ownEntries the entries of the line that no message brought
+ * @throws LineFails
+ */
+export function decide(
+  server: Server,
+  call: Call,
+  request: Message | null,
+  ownEntries: readonly LoggedEntry[],
+): void {
+  vote(server, call, request);
+  if (asksForVotes(server, call)) campaign(server);
+  if (leads(server, call, ownEntries)) lead(server);
+  claimVotes(server, call.state);
+  if (server.role === "Leader") claimMatches(server, call.state);
+  for (const entry of ownEntries) propose(server, entry, call);
+  claimCommit(server, call);
+}
+
+/**
+ * Records the vote of the line. A line without votedFor may hide a vote that a later line sends.
+ */
+function vote(server: Server, call: Call, request: Message | null): void {
+  recordVote(server, voteOf(server, call));
+  if (call.state.votedFor !== undefined || call.received === null) return;
+  if (request?.type === "Ask" && request.term === server.term)
+    notePossibleVote(server, server.cluster.idOf(call.received.from), request);
+}
+
+function asksForVotes(server: Server, { sent }: Call): boolean {
+  return sent.some(({ type, term }) => type === "RequestVoteRequest" && term === server.term);
+}
+
+/** A candidate must have received each vote that it counts. */
+function claimVotes(server: Server, { role, votesGranted }: LoggedState): void {
+  if (role !== "Candidate" || server.role !== "Candidate") return;
+  for (const voter of votesGranted ?? []) server.take("ClaimVote", server.cluster.idOf(voter));
+}
+
+/** A leader must have received an acknowledgement for each matchIndex that the line shows. */
+function claimMatches(server: Server, { role = "Leader", matchIndex }: LoggedState): void {
+  const shown = role === "Leader" ? matchIndex : undefined;
+  countBareAcks(server, shown);
+  shown?.forEach((index, name) => {
+    const { id } = server.cluster.server(name);
+    const isRepeated = index === server.shown.matchIndex?.get(name) && index <= server.matchOf(id);
+    if (id !== server.id && index > 0 && !isRepeated) server.take("ClaimMatch", id, index);
+  });
+}
+
+/**
+ * Counts the replies without an index. The logged matchIndex shows which acknowledgement each was.
+ */
+function countBareAcks(server: Server, shown: LoggedState["matchIndex"]): void {
+  server.heard.bareAcks.forEach((highest, peer) => {
+    const index = shown?.get(server.cluster.nameOf(peer) ?? "") ?? highest.index;
+    if (index <= server.matchOf(peer)) return;
+    const { bareAcks } = server.inbox.route("AppendEntriesResponse", peer, server.term);
+    // Use the reply that has exactly the logged index, so that the leader is credited with no more.
+    // If the index is above `highest`, that one is counted, and ClaimMatch then refuses the line.
+    const exact = index < highest.index && bareAcks !== undefined ? bareAcks.get(index) : highest;
+    if (exact === undefined) server.cluster.notes.add("MatchIndexOfNoReply");
+    server.use("CountAck", exact ?? highest);
+  });
+}
+
+/**
+ * The spec must know as committed all that the line calls committed: by commitIndex, or by a
+ * snapshot. Without commitIndex, a leader commits only if a message of the line needs that.
+ */
+function claimCommit(server: Server, call: Call): void {
+  const { state, sent } = call;
+  const { commitIndex, snapshotIndex = 0 } = state;
+  // An idle line without commitIndex does not undo what the lines before it have shown.
+  const isOnlyLeftOut = isIdle(call) && server.shown.commitIndex !== undefined && !call.isRestart;
+  if (commitIndex !== undefined || !isOnlyLeftOut)
+    server.hidesCommitIndex = commitIndex === undefined;
+  // Three cases follow. A hidden index rises only for a message that hides it too. A higher index
+  // than the spec's needs steps. Any other is only checked, unless the last line showed the same.
+  if (commitIndex === undefined) {
+    if (sent.some(hidesCommit)) commitUpTo(server, server.lastIndex);
+  } else if (commitIndex > server.commitIndex) reachCommit(server, commitIndex);
+  else if (commitIndex !== server.shown.commitIndex) server.take("ClaimCommit", commitIndex);
+  if (snapshotIndex <= server.commitIndex) return;
+  // A leader may have committed its snapshot without showing that. If it cannot, ClaimCommit fails.
+  commitThrough(server, snapshotIndex);
+  server.take("ClaimCommit", snapshotIndex);
+}
+
+/** Whether the receiver is credited with all that the sender may have committed. */
+function hidesCommit({ type, leaderCommit, lastIncludedIndex }: LoggedMessage): boolean {
+  if (type === "InstallSnapshotRequest") return lastIncludedIndex === undefined;
+  return type === "AppendEntriesRequest" && leaderCommit === undefined;
+}
+
+/**
+ * The id of the server that has the vote after this call. Without votedFor, the messages or the
+ * role show it.
+ */
+function voteOf(server: Server, call: Call): number {
+  const { votedFor, role = "Follower", currentTerm } = call.state;
+  if (votedFor !== undefined) return votedFor === null ? NOBODY : server.cluster.idOf(votedFor);
+  // Without currentTerm, a candidate may be in a later term than the spec's. Its role then shows no
+  // vote in this one.
+  const isForItself = role === "Leader" || (role === "Candidate" && currentTerm !== undefined);
+  const inMessages = voteInMessages(server, call);
+  return inMessages === NOBODY && isForItself ? server.id : inMessages;
+}
+
+/**
+ * Whether the server must lead after this call. Without a role in the line, a candidate or a former
+ * leader leads once it does what only leaders do. False does not make a leader step down.
+ */
+function leads(server: Server, { state, sent }: Call, ownEntries: readonly LoggedEntry[]): boolean {
+  if (state.role !== undefined) return state.role === "Leader";
+  // It has led this term and still has that log. That is guessed only if no line has shown a role.
+  const mayResume = server.shown.role === undefined && server.hasLed && server.holds("HasWholeLog");
+  if (server.role !== "Candidate" && !mayResume) return false;
+  const replicates = sent.some(
+    (it) => it.type === "AppendEntriesRequest" && it.term === server.term,
+  );
+  return ownEntries.length > 0 || replicates;
+}

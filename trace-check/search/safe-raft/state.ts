@@ -1,0 +1,173 @@
+/** Reads the states and messages of SafeRaft. Servers are numbers from 1, and 0 is nobody. */
+import { field, fieldName } from "../../../src/tla/engine/runtime.ts";
+import type { State } from "../../../src/tla/engine/spec.ts";
+import type { FunctionValue, SetValue, Value } from "../../../src/tla/engine/values.ts";
+import type { Role } from "../../../src/trace/protocol/index.ts";
+
+export const NOBODY = 0;
+
+function reader<Result = number>(name: string): (record: Value) => Result {
+  const known = fieldName(name);
+  return (record) => field(record, known) as Result;
+}
+
+export const termOf = reader("term");
+export const commandOf = reader("command");
+export const configurationOf = reader<Value>("configuration");
+export const indexOf = reader("index");
+const votersOf = reader<SetValue>("voters");
+const newVotersOf = reader<SetValue>("newVoters");
+export const voteOf = reader("vote");
+const typeOf = reader<keyof typeof POSITION_READERS>("type");
+const entriesOf = reader<FunctionValue>("entries");
+const leaderCommitOf = reader("leaderCommit");
+
+/** For each type of message, how to read the log index that it names and the term at that index. */
+const POSITION_READERS = {
+  Ask: { index: reader("lastLogIndex"), term: reader("lastLogTerm") },
+  Vote: { index: () => 0, term: () => 0 },
+  Entries: { index: reader("prevLogIndex"), term: reader("prevLogTerm") },
+  Ack: { index: reader("matchIndex"), term: () => 0 },
+  Commit: { index: reader("commit"), term: reader("commitTerm") },
+  Log: { index: () => 0, term: () => 0 },
+};
+
+/** A message that a step of the spec has sent. */
+export class Message {
+  readonly value: Value;
+  readonly type: keyof typeof POSITION_READERS;
+  /** Its lastLogIndex, prevLogIndex, matchIndex or committed index. */
+  readonly index: number;
+  /** The highest index that it is about. */
+  readonly last: number;
+  /** In a certificate, the number of the step that sent it. 0 until that is known. */
+  step = 0;
+
+  constructor(value: Value) {
+    this.value = value;
+    this.type = typeOf(value);
+    this.index = POSITION_READERS[this.type].index(value);
+    this.last = this.type === "Entries" ? this.index + this.count : this.index;
+  }
+
+  get term(): number {
+    return termOf(this.value);
+  }
+  /** The term of the entry at `index`. */
+  get indexTerm(): number {
+    return POSITION_READERS[this.type].term(this.value);
+  }
+  /** How many entries it carries. Only for the types Entries and Commit. */
+  get count(): number {
+    return entriesOf(this.value).domain.size;
+  }
+  get leaderCommit(): number {
+    return leaderCommitOf(this.value);
+  }
+  /** Only for the types Entries and Commit. A snapshot has all entries from the first. */
+  entryAt(index: number): Value {
+    const before = this.type === "Entries" ? this.index : 0;
+    return entriesOf(this.value).values[index - before - 1] as Value;
+  }
+  termAt(index: number): number {
+    return index === this.index ? this.indexTerm : termOf(this.entryAt(index));
+  }
+}
+
+/** The voters of a configuration, and the new voters of a joint one. */
+export function voterSets(configuration: Value): readonly [readonly number[], readonly number[]] {
+  return [
+    votersOf(configuration).list() as number[],
+    newVotersOf(configuration).list() as number[],
+  ];
+}
+
+/** The variables of one server in a state. */
+export class ServerView {
+  readonly id: number;
+  readonly #holder: { readonly state: State };
+
+  constructor(holder: { readonly state: State }, id: number) {
+    this.#holder = holder;
+    this.id = id;
+  }
+
+  #valueIn<Result = number>(variable: Value | undefined): Result {
+    return (variable as FunctionValue).values[this.id - 1] as Result;
+  }
+
+  get term(): number {
+    return this.#valueIn(this.#holder.state.currentTerm);
+  }
+  get vote(): number {
+    return this.#valueIn(this.#holder.state.votedFor);
+  }
+  /** The last term in which it was a candidate. */
+  get campaigned(): number {
+    return this.#valueIn(this.#holder.state.campaigned);
+  }
+  /** The last term that a message or an election has shown. No restart goes back before it. */
+  get shownTerm(): number {
+    return termOf(this.#valueIn<Value>(this.#holder.state.shown));
+  }
+  /**
+   * Whether a message or an election has shown its vote in this term. No restart takes such a vote
+   * back.
+   */
+  get isVoteShown(): boolean {
+    return (
+      this.shownTerm === this.term &&
+      voteOf(this.#valueIn<Value>(this.#holder.state.shown)) !== NOBODY
+    );
+  }
+  /** Whether it has led its present term, has stepped down, and has not resumed. */
+  get hasLed(): boolean {
+    return this.term > 0 && termOf(this.#valueIn<Value>(this.#holder.state.lastLed)) === this.term;
+  }
+  get role(): Role {
+    return this.#valueIn(this.#holder.state.role);
+  }
+  get commitIndex(): number {
+    return this.#valueIn(this.#holder.state.commitIndex);
+  }
+  get lastApplied(): number {
+    return this.#valueIn(this.#holder.state.lastApplied);
+  }
+  /** The index up to which requests of its present term have shown that it has the leader's log. */
+  get agreed(): number {
+    return this.#valueIn(this.#holder.state.agreed);
+  }
+  /** The index up to which it must keep its log, because it has acknowledged those entries. */
+  get promised(): number {
+    return this.#valueIn(this.#holder.state.promised);
+  }
+  /** The index up to which its log is known to match the leader's. */
+  get confirmed(): number {
+    return Math.max(this.agreed, this.commitIndex);
+  }
+  get votes(): readonly number[] {
+    return this.#valueIn<SetValue>(this.#holder.state.votesGranted).list() as number[];
+  }
+  /** Its matchIndex for each peer. Peer 1 is at position 0. */
+  get matches(): readonly number[] {
+    return this.#valueIn<FunctionValue>(this.#holder.state.matchIndex).values as number[];
+  }
+  matchOf(peer: number): number {
+    return this.matches[peer - 1] ?? 0;
+  }
+  get lastIndex(): number {
+    return this.#valueIn<FunctionValue>(this.#holder.state.log).domain.size;
+  }
+  entryAt(index: number): Value {
+    return this.#valueIn<FunctionValue>(this.#holder.state.log).values[index - 1] as Value;
+  }
+  /** Undefined past the end of the log. */
+  termAt(index: number): number | undefined {
+    if (index > this.lastIndex) return undefined;
+    return index === 0 ? 0 : termOf(this.entryAt(index));
+  }
+  /** A view of the server's present state, which later steps do not change. */
+  frozen(): ServerView {
+    return new ServerView({ state: this.#holder.state }, this.id);
+  }
+}

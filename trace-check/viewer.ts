@@ -1,0 +1,57 @@
+/**
+ * Chooses the trace that a viewer shows. A page runs this in a worker, so it imports nothing of
+ * TLC.
+ */
+import { checkPaths } from "./check.ts";
+import type { Judged } from "./check-options.ts";
+import type { Source } from "./read/files/source.ts";
+import { readWords } from "./report/explain/words.ts";
+import { uncertifiedText, unreadText } from "./report/formats/certification.ts";
+import { type Recording, recordingOf, recordingOfMessages } from "./report/formats/recording.ts";
+import { createCompiledEngine } from "./search/steps/watch.ts";
+
+export { notesOf } from "./report/formats/result.ts";
+
+/**
+ * Reads as `lockstep check` does. Keeps the first trace that fails. Without one, it keeps the first
+ * that has no certificate, or else the first of all.
+ */
+export async function judgeForViewer(
+  paths: readonly (string | Source)[],
+  from: "etcd-raft" | undefined,
+) {
+  const kept: { first?: Judged; uncertified?: Judged; failed?: Judged } = {};
+  const result = await checkPaths(paths, {
+    engine: createCompiledEngine(),
+    words: readWords(),
+    needsEvents: true,
+    ...(from && { from }),
+    onVerdict: (judged) => {
+      kept.first ??= judged;
+      if (judged.certificates?.certifiedTraces !== 1) kept.uncertified ??= judged;
+      if (judged.explanation !== null) kept.failed ??= judged;
+    },
+  });
+  return { judged: kept.failed ?? kept.uncertified ?? kept.first, result };
+}
+
+/**
+ * The calls or the messages of a trace. Null for a trace of steps, which a viewer replays itself.
+ */
+export function recordingOfJudged(judged: Judged): Recording | null {
+  const { loaded, verdict, calls, explanation } = judged;
+  const recording = loaded.trace.isWire
+    ? recordingOfMessages(loaded, verdict.divergence?.event, explanation)
+    : calls && recordingOf(loaded, calls, explanation);
+  if (recording === undefined) return null;
+  return explanation === null ? { ...recording, verdict: verdictSentence(judged) } : recording;
+}
+
+/** PASSED or UNCERTIFIED, for one trace that breaks no rule. */
+function verdictSentence({ certificates = {} }: Judged): string {
+  const { certifiedTraces, uncertified: [first] = [], values = 0, unread = [] } = certificates;
+  if (certifiedTraces === 1)
+    return `PASSED, certified. Unread: ${unreadText({ values, unread }, true)}.`;
+  const where = first === undefined ? "" : ` ${uncertifiedText(first)}.`;
+  return `UNCERTIFIED: nothing failed, but no certificate was found.${where}`;
+}

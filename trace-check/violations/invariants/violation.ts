@@ -1,0 +1,63 @@
+/** What the second judge reports. The properties are those of spec/Outcome.tla. */
+import type { Call } from "../../read/handlers/call.ts";
+
+/** By property: the section of the paper, and what must hold. */
+export const OUTCOME_PROPERTIES = {
+  OneLeaderPerTerm: ["5.2", "No two servers are shown as the leader of the same term."],
+  OneEntryPerIndex: ["5.4.3", "All lines that show an index as committed show the same entry."],
+  AppliedInOrder: ["5.3", "A state machine gets the committed commands in order, each once."],
+  AcknowledgedIsCommitted: ["8", "A command that a client was told is committed is at its index."],
+  AcknowledgedIsKept: [
+    "8",
+    "Some server still has the last command that a client was told is committed.",
+  ],
+  RefusedNeverRuns: ["8", "A command that a client was told will never run is not committed."],
+  ReadsAreFresh: ["8", "A read sees every write and read that was answered before it began."],
+  ReadsAreApplied: ["8", "A read is served from a state machine that has applied its index."],
+} as const;
+
+export type OutcomeProperty = keyof typeof OUTCOME_PROPERTIES;
+
+/** Where a value was logged. It is kept instead of the call, which is much larger. */
+export type Origin = Pick<Call, "file" | "line" | "server">;
+
+/** Logged values that contradict each other. */
+export class Violation extends Error {
+  readonly property: OutcomeProperty;
+  /** The line that completes the contradiction. */
+  readonly call: Call;
+  /** What the other lines require, and what this one has. Values of a program are JSON. */
+  readonly expected: string | number | null;
+  readonly actual: string | number | null;
+
+  /** @param facts whole sentences */
+  constructor(
+    property: OutcomeProperty,
+    call: Call,
+    facts: string,
+    [expected, actual]: readonly [Violation["expected"], Violation["actual"]],
+  ) {
+    super(facts);
+    this.property = property;
+    this.call = call;
+    this.expected = expected;
+    this.actual = actual;
+  }
+}
+
+export function originOf({ file, line, server }: Origin): Origin {
+  return { file, line, server };
+}
+
+/** Refers to another line in the report on `call`. The file is named only if it differs. */
+export function lineText({ file, line }: Origin, call: Call): string {
+  return file === call.file ? `line ${line}` : `${file}:${line}`;
+}
+
+const MAX_VALUE_TEXT = 200;
+
+/** A value of the program, short enough for a sentence. */
+export function valueText(json: string | null): string {
+  if (json === null) return "nothing";
+  return json.length > MAX_VALUE_TEXT ? `${json.slice(0, MAX_VALUE_TEXT)}…` : json;
+}

@@ -1,0 +1,48 @@
+/** Checks AppliedInOrder: the order in which one server gives entries to its state machine. */
+
+import type { AppliedEvent } from "../../read/wire/format.ts";
+import type { Findings } from "./findings.ts";
+
+/** A state machine from one start of its server to the next. */
+export class ApplyOrder {
+  /** The first line with a command, and the last. */
+  #first: AppliedEvent | undefined;
+  #last: AppliedEvent | undefined;
+  /** The lowest index of that last line and of the lines after it. */
+  #reached = Number.NEGATIVE_INFINITY;
+  /** How many snapshots the server has received, less the times that it has gone back. */
+  #snapshots = 0;
+  #lowestSnapshot = Number.POSITIVE_INFINITY;
+
+  /** A server may install an old snapshot, and then apply the entries behind it again. */
+  sawSnapshot(index: number): void {
+    this.#snapshots++;
+    this.#lowestSnapshot = Math.min(this.#lowestSnapshot, index);
+  }
+
+  /**
+   * The indexes must rise. A gap is no fault, because a logger may leave out entries.
+   *
+   * @param term orders the finding among the others
+   */
+  apply(event: AppliedEvent, term: number, findings: Findings): void {
+    const { server, index, at, command } = event;
+    const last = this.#last;
+    // A line without a command may be a restored snapshot, or come from another thread.
+    if (command === undefined) {
+      this.#reached = Math.min(this.#reached, index);
+      return;
+    }
+    const goesBack = index <= this.#reached;
+    this.#first ??= event;
+    this.#last = event;
+    this.#reached = index;
+    if (last === undefined || !goesBack) return;
+    // A snapshot may be a list of commands, which the server replays.
+    const fitsSnapshot = this.#lowestSnapshot < index || index <= this.#first.index;
+    if (this.#snapshots-- > 0 && fitsSnapshot) return;
+    const when = index === last.index ? "twice" : `after index ${last.index}`;
+    const text = `${server} applies index ${index} ${when}, with no restart or snapshot to take it back`;
+    findings.add({ rule: "AppliedInOrder", term, at, evidence: [last.at], text });
+  }
+}

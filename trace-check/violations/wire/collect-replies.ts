@@ -1,0 +1,231 @@
+/**
+ * Adds a yes to the facts: a granted vote, or a successful reply to entries. A refusal claims
+ * nothing. A yes counts in the term of its request, because a thread may read the term of the reply
+ * at any time.
+ *
+ * A reply may fit several requests. Its sender is then held only to what all of them demand, and
+ * its receiver may rely on any.
+ */
+import { FormatError } from "../../../src/trace/error.ts";
+import type { LoggedMessage } from "../../read/handlers/call.ts";
+import type { At, MessageEvent } from "../../read/wire/format.ts";
+import { NO_INDEX } from "../../read/wire/format.ts";
+import { noteReceivedYes, noteSentYes } from "./both-ends.ts";
+import { type Claim, type Facts, heartbeatKey, type WireServer } from "./facts.ts";
+import type { Gaps } from "./gaps.ts";
+import { endOf, isBetter, isJudged, type WireRequest } from "./requests.ts";
+
+/** A yes, and the requests that it may answer. */
+interface Yes {
+  readonly message: LoggedMessage;
+  readonly at: At;
+  /** Without an id, these are only the first and the best request of the reply's term. */
+  readonly requests: readonly WireRequest[];
+  /** Undefined if the requests are of different terms, or if the yes may answer a pre-vote. */
+  readonly term: number | undefined;
+}
+
+/** Go and protobuf leave out a field that is false. */
+export function isYes({ type, voteGranted, success }: LoggedMessage): boolean {
+  return (type === "RequestVoteResponse" ? voteGranted : success) === true;
+}
+
+/**
+ * A sent yes binds its sender. A received one counts for the candidate or the leader.
+ *
+ * @throws FormatError
+ */
+export function collectYes(
+  facts: Facts,
+  gaps: Gaps,
+  server: WireServer,
+  event: MessageEvent,
+): void {
+  const yes = pair(server, event);
+  if (yes === undefined) return;
+  gaps.sawYes(event, yes.requests.length > 0);
+  const isSent = event.kind === "sent";
+  if (isSent) noteSentYes(server, event, yes.requests);
+  else if (yes.term === yes.message.term) noteReceivedYes(server, event, yes.requests);
+  if (yes.message.type === "RequestVoteResponse") {
+    recordVote(facts, yes);
+    if (isSent) grant(facts, server, yes);
+    else countVote(server, yes);
+  } else if (isSent) acknowledge(facts, server, yes);
+  else countAcknowledgement(server, yes);
+}
+
+/** Of the messages that a server sends to itself, only a vote binds it. */
+export function collectOwnVote(
+  facts: Facts,
+  server: WireServer,
+  { message, at }: MessageEvent,
+): void {
+  const yes = { message, at, requests: [], term: message.term };
+  recordVote(facts, yes);
+  grant(facts, server, yes);
+}
+
+/**
+ * Finds the requests that a yes may answer: by its id, or else by its term. Undefined for the reply
+ * to a pre-vote.
+ *
+ * @throws FormatError
+ */
+function pair(server: WireServer, { kind, message, at }: MessageEvent): Yes | undefined {
+  const isSent = kind === "sent";
+  const peer = isSent ? message.to : message.from;
+  // A sent reply answers a received request, and a received reply a sent one.
+  const route = server.route(!isSent, peer);
+  const isVote = message.type === "RequestVoteResponse";
+  if (message.id === undefined) {
+    const all = route.ofTerm(isVote, message.term);
+    return { message, at, requests: all ? [all.first, all.best] : [], term: message.term };
+  }
+  const named = route.named(message.id);
+  const requests = named.filter((it) => isJudged(it) && (it.kind === "vote") === isVote);
+  const [first] = requests;
+  if (first === undefined) {
+    // The id names no request of the reply's kind. That is an error, unless it names a pre-vote or
+    // a message that Raft does not have.
+    if (!named.every(isJudged)) return undefined;
+    const how = isSent ? `received no request from ${peer}` : `sent no request to ${peer}`;
+    const problem = `${server.name} has ${how} with the id ${message.id}`;
+    const remedy =
+      "Give a reply the id of its request. Log a request before it leaves, and before the Raft gets it";
+    throw new FormatError("id", problem, remedy);
+  }
+  // Without a certain term, the yes does not bind its sender. Its receiver may still count it.
+  const mayBePreVote = isVote && named.some((it) => it.kind === "preVote");
+  const isSure = !mayBePreVote && requests.every((it) => it.term === first.term);
+  const term = isSure ? first.term : undefined;
+  return { message, at, requests, term };
+}
+
+/** Checks VoteIsFree. The lines of the voter and those of the candidate both show a vote. */
+function recordVote(facts: Facts, { message: { from, to }, at, term }: Yes): void {
+  if (term === undefined) return;
+  const tenure = facts.server(from).tenure(term);
+  tenure.vote ??= { to, at };
+  if (tenure.vote.to === to) return;
+  const text = `${from} votes for ${tenure.vote.to} and for ${to} in term ${term}`;
+  facts.findings.add({ rule: "VoteIsFree", term, at, evidence: [tenure.vote.at], text });
+}
+
+/**
+ * Records a sent vote. `judgePromises` later compares the voter's log with the best log that the
+ * vote may be for.
+ */
+function grant(facts: Facts, server: WireServer, yes: Yes): void {
+  const { message, at, requests, term } = yes;
+  if (term === undefined) return;
+  checkAndShowTerm(facts, server, yes, term);
+  if (requests.length === 0) return;
+  const request = requests.reduce((best, each) => (isBetter(each, best) ? each : best));
+  server.tenure(term).ballots.push({ request, at, candidate: message.to });
+}
+
+/** A candidate has received a vote. It counts in the term of each request that it may answer. */
+function countVote(server: WireServer, { message, at, requests }: Yes): void {
+  for (const { term } of message.id === undefined ? [message] : requests) {
+    const { voters } = server.tenure(term);
+    if (!voters.has(message.from)) voters.set(message.from, at);
+  }
+}
+
+/**
+ * Checks KeepsShownTerm: a server that had shown a later term when the request came must refuse it.
+ * Then records that the yes shows this term.
+ */
+function checkAndShowTerm(
+  facts: Facts,
+  server: WireServer,
+  { at, requests }: Yes,
+  term: number,
+): void {
+  const [request] = requests;
+  const shown = request?.shownBefore;
+  // The yes may answer any of the requests. So it is wrong only if each came after a later term.
+  if (request && shown && requests.every((it) => (it.shownBefore?.term ?? 0) > term)) {
+    const text = `${server.name} showed term ${shown.term}, and then received and accepted a request of term ${term}`;
+    const evidence = [shown.at, request.at];
+    facts.findings.add({ rule: "KeepsShownTerm", term: shown.term, at, evidence, text });
+  }
+  if (term > (server.shown?.term ?? 0)) server.shown = { term, at };
+}
+
+/**
+ * Records what a sent acknowledgement promises. The rules in followers.ts judge that at the end.
+ */
+function acknowledge(facts: Facts, server: WireServer, yes: Yes): void {
+  const { message, at, requests, term } = yes;
+  const { id, matchIndex, to } = message;
+  // Some Rafts say yes to a heartbeat without a look at their log. So only entries are promised.
+  const hasEntries = id !== undefined && requests.every((it) => it.count > 0);
+  if (id !== undefined && !hasEntries && matchIndex === undefined) {
+    // `#isValidCredit` in leaders.ts withdraws the leader's credit if the server lacked the entry.
+    server.heartbeats.set(heartbeatKey(to, id), { at, requests });
+  }
+  if (term === undefined || (!hasEntries && matchIndex === undefined)) return;
+  // A snapshot has only committed entries, so a server may install it in any later term.
+  if (id !== undefined && requests.some((it) => it.kind === "snapshot")) return;
+  // Without matchIndex, the server is held only to the shortest request that it may answer.
+  const index = matchIndex ?? requests.reduce((low, it) => Math.min(low, endOf(it)), Infinity);
+  // As in SafeRaft, an acknowledgement of 0 does not bind its sender to the term.
+  if (index > 0) checkAndShowTerm(facts, server, yes, term);
+  // A matchIndex below the entry that a request names does not claim to have that entry.
+  if (hasEntries && requests.every((it) => index >= it.index))
+    server.acceptances.push({ at, requests });
+  recordPromise(server, term, {
+    index,
+    at,
+    request: id === undefined ? undefined : requests[0]?.at,
+  });
+}
+
+/**
+ * Keeps the highest acknowledgement of a term, and the highest that goes beyond what any request
+ * has shown.
+ */
+function recordPromise(server: WireServer, term: number, claim: Claim): void {
+  const tenure = server.tenure(term);
+  if (claim.index > (tenure.promise?.index ?? NO_INDEX)) tenure.promise = claim;
+  const explained = Math.max(
+    tenure.compared,
+    server.highestNamed,
+    tenure.uncompared?.index ?? NO_INDEX,
+  );
+  if (claim.index > explained) tenure.uncompared = claim;
+}
+
+/**
+ * Gives a leader credit for a received acknowledgement, for each request that it may answer. Credit
+ * for a heartbeat may be withdrawn at the end.
+ */
+function countAcknowledgement(server: WireServer, { message, at, requests }: Yes): void {
+  const { id, matchIndex, from } = message;
+  const isBare = id === undefined && matchIndex === undefined;
+  const credit = (term: number, index: number, request?: At, heartbeat?: string) => {
+    const tenure = server.tenure(term);
+    server.acknowledged = Math.max(server.acknowledged, index);
+    // Only the count of a leader is judged. A design may also send acknowledgements to followers.
+    if (tenure.led === undefined) server.told = Math.max(server.told, index);
+    const credited = isBare ? tenure.creditedBare : tenure.credited;
+    const highest = credited.get(from) ?? NO_INDEX;
+    // A bare credit may count for more than an equal one before it: see `reachOf`.
+    if (index < highest || (index === highest && !isBare)) return;
+    tenure.credits.push({ from, index, at, request, heartbeat, isBare });
+    // A credit that may be withdrawn must not hide a later one for the same or a lower index.
+    if (heartbeat === undefined) credited.set(from, index);
+  };
+  // Such a reply counts even if no request of its term is logged.
+  if (id === undefined && matchIndex !== undefined) credit(message.term, matchIndex);
+  for (const request of requests) {
+    const isHeartbeat = request.kind === "entries" && request.count === 0;
+    // Some Rafts say yes to a heartbeat without a look at their log. Only an id can find the
+    // sender's line, so a reply without one keeps its credit.
+    const isDoubtful = isHeartbeat && matchIndex === undefined;
+    const named = id === undefined ? undefined : request.at;
+    credit(request.term, matchIndex ?? endOf(request), named, isDoubtful ? id : undefined);
+  }
+}

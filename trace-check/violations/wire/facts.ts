@@ -1,0 +1,200 @@
+/** What the lines of a wire trace have shown. The rules read this when the trace has ended. */
+import type { AppliedValue } from "../../read/handlers/call.ts";
+import type { At, WireHeader } from "../../read/wire/format.ts";
+import { NO_INDEX } from "../../read/wire/format.ts";
+import { ApplyOrder } from "./applying.ts";
+import { obtain } from "./collections.ts";
+import { type Claim, Exchange, LineOrder, UnknownMessages } from "./exchange.ts";
+import { Findings } from "./findings.ts";
+import { type LogPoint, Logs } from "./logs.ts";
+import { Numbering } from "./numbering.ts";
+import { RequestRoute, type Shown, type WireRequest } from "./requests.ts";
+
+export type { Claim };
+
+/** The events that show a claim. */
+export const eventsOf = ({ at, request }: Claim) => (request === undefined ? [at] : [request, at]);
+
+/** An acknowledgement that a leader has received. */
+export interface Credit extends Claim {
+  readonly from: string;
+  /**
+   * If it answers a heartbeat: its id. It then counts only if its sender may have had the entry.
+   */
+  readonly heartbeat?: string | undefined;
+  /** Whether the reply has no id and no matchIndex. It then counts only as far as its sender got. */
+  readonly isBare?: boolean;
+}
+
+/** The follower's lines set this key, and the judge of the leader looks it up. */
+export const heartbeatKey = (leader: string, id: string) => `${leader} ${id}`;
+
+/** A request for votes that a server has sent, or granted. */
+export interface Ballot {
+  readonly request: WireRequest;
+  /** The request itself, or the vote. */
+  readonly at: At;
+  readonly candidate: string;
+}
+
+/** What one server has done in one term. */
+export class Tenure {
+  /** Its first request with entries, or heartbeat. */
+  led: At | undefined;
+  /** The votes that it has received, each with its first receipt. */
+  readonly voters = new Map<string, At>();
+  /** In the order of its lines. A credit that says nothing new is left out. */
+  readonly credits: Credit[] = [];
+  /** By follower: the highest of the credits that always count. */
+  readonly credited = new Map<string, number>();
+  /** By follower: the highest of the credits that are bare. */
+  readonly creditedBare = new Map<string, number>();
+  /** What it has applied by its own count, while this was the last term that it had led. */
+  counted: Applied[] = [];
+  /**
+   * What it has called committed, in rising order. An index comes twice if a snapshot repeats a
+   * leaderCommit.
+   */
+  readonly commits: (Claim & { readonly isSnapshot: boolean })[] = [];
+  /** The highest leaderCommit and the highest snapshot that others have received from it. */
+  heardCommit: Claim | undefined;
+  heardSnapshot: Claim | undefined;
+  /** Whom it has voted for, first. */
+  vote: { readonly to: string; readonly at: At } | undefined;
+  readonly ballots: Ballot[] = [];
+  /** The highest index that it has acknowledged. */
+  promise: Claim | undefined;
+  /** The highest index that requests of this term have shown to it. */
+  compared = NO_INDEX;
+  /** The highest index that it has acknowledged beyond that. */
+  uncompared: Claim | undefined;
+  /** The first request of this term that could change its log. */
+  heard: At | undefined;
+  /** By peer. */
+  readonly exchanges = new Map<string, Exchange>();
+
+  exchange(peer: string): Exchange {
+    return obtain(this.exchanges, peer, () => new Exchange());
+  }
+}
+
+/** A received request with entries. */
+export interface Receipt {
+  readonly request: WireRequest;
+  /** Its last entry of each term. */
+  readonly runs: readonly LogPoint[];
+}
+
+/** A yes that a server has sent, with the requests that it may answer. */
+export interface Acceptance {
+  readonly at: At;
+  readonly requests: readonly WireRequest[];
+}
+
+export class WireServer {
+  readonly name: string;
+  /** Its first event and its last. */
+  firstAt: At = Number.POSITIVE_INFINITY;
+  lastAt: At = Number.NEGATIVE_INFINITY;
+  /** The receipt that directly follows its last line, if that line is the send. */
+  answeredAt: At | undefined;
+  readonly tenures = new Map<number, Tenure>();
+  readonly restarts: At[] = [];
+  /** The highest index that a message has told it to be committed. */
+  told = NO_INDEX;
+  readonly unknown = new UnknownMessages();
+  /** The highest index that any server has acknowledged to it. */
+  acknowledged = NO_INDEX;
+  /** The highest term in which it has sent entries or a heartbeat. */
+  lastLed: number | undefined;
+  applyOrder = new ApplyOrder();
+  readonly sent = new Map<string, RequestRoute>();
+  readonly received = new Map<string, RequestRoute>();
+  /** The highest term that it has shown to others. Undefined until it shows one. */
+  shown: Shown | undefined;
+  /** Its last restart, and what it had shown before that. Undefined if it had shown no term. */
+  restart: { readonly at: At; readonly shown: Shown } | undefined;
+  readonly receipts: Receipt[] = [];
+  /** The snapshots that it has received. */
+  readonly snapshots: WireRequest[] = [];
+  /**
+   * The highest committed entry that a message to it has named with its term, besides a snapshot.
+   */
+  highestNamed = NO_INDEX;
+  /** Each yes that says that it has the entry before new ones. */
+  readonly acceptances: Acceptance[] = [];
+  /** By `heartbeatKey`: its last yes to that heartbeat. If any yes is founded, the last is. */
+  readonly heartbeats = new Map<string, Acceptance>();
+  /** The types of the replies that it has logged as sent. */
+  readonly replyTypes = new Set<string>();
+  /** The refusals that it has sent, by type, term and receiver. */
+  readonly refusals = new Map<string, At[]>();
+
+  constructor(name: string) {
+    this.name = name;
+  }
+
+  get hasLines(): boolean {
+    return this.firstAt <= this.lastAt;
+  }
+
+  tenure(term: number): Tenure {
+    return obtain(this.tenures, term, () => new Tenure());
+  }
+
+  /** The requests that it has sent to a peer, or else those that it has received from that peer. */
+  route(isSent: boolean, peer: string): RequestRoute {
+    return obtain(isSent ? this.sent : this.received, peer, () => new RequestRoute());
+  }
+}
+
+export interface Applied {
+  readonly server: string;
+  readonly index: number;
+  readonly at: At;
+  /** Undefined if the line has no command, or if the server is a witness. */
+  readonly command: AppliedValue | undefined;
+  /**
+   * Whether no earlier line of the server lets it know that the index is committed. The judge of a
+   * leader clears this if the leader's own count does.
+   */
+  isEarly: boolean;
+  /** For a leader whose count is too low: what it had counted. */
+  count?: { readonly term: number; readonly text: string; readonly evidence: readonly At[] };
+  /** The highest term that the server had shown. */
+  readonly term: number;
+}
+
+export class Facts {
+  readonly header: WireHeader;
+  readonly findings = new Findings();
+  readonly logs = new Logs(this.findings);
+  readonly lineOrder = new LineOrder();
+  readonly numbering = new Numbering();
+  readonly servers = new Map<string, WireServer>();
+  /** By term: who sends entries, and where first. */
+  readonly leaders = new Map<number, { readonly server: WireServer; readonly at: At }>();
+  /**
+   * By index: who applied it. A server has one record for each different command, up to a limit.
+   */
+  readonly applied = new Map<number, Applied[]>();
+  /** By term: the highest lastLogIndex of a request for votes, with an entry of an earlier term. */
+  readonly longestCandidate = new Map<number, number>();
+  /**
+   * By the entry's term: the highest entry that a message has named as committed, besides a
+   * snapshot.
+   */
+  readonly named = new Map<number, number>();
+  /** The lowest and the highest term of a request. */
+  firstTerm = Number.POSITIVE_INFINITY;
+  lastTerm = 0;
+
+  constructor(header: WireHeader) {
+    this.header = header;
+    for (const name of header.servers) this.server(name);
+  }
+
+  server(name: string): WireServer {
+    return obtain(this.servers, name, () => new WireServer(name));
+  }
+}

@@ -1,0 +1,66 @@
+/** The rules that a wire trace breaks. */
+import type { At } from "../../read/wire/format.ts";
+import { WIRE_RULES, type WireRuleName } from "./rules.ts";
+
+/** A few events that no correct Raft logs together. */
+export interface WireFinding {
+  readonly rule: WireRuleName;
+  /**
+   * The term in which the rule is broken. Terms order events of different servers; lines do not.
+   */
+  readonly term: number;
+  /** The event that breaks the rule. */
+  readonly at: At;
+  /** The other events. */
+  readonly evidence: readonly At[];
+  /** What they show, in one sentence without its full stop. */
+  readonly text: string;
+  /** Whether the fault is that a leader has decided without a majority. */
+  readonly lacksMajority?: boolean;
+}
+
+type Place = Pick<WireFinding, "rule" | "term" | "at">;
+
+const ORDER = Object.keys(WIRE_RULES);
+
+/** The earlier term comes first, and then the rule that may have caused the other. */
+function compare(one: Place, other: Place): number {
+  return (
+    one.term - other.term ||
+    ORDER.indexOf(one.rule) - ORDER.indexOf(other.rule) ||
+    one.at - other.at
+  );
+}
+
+/** Keeps the first finding of each rule, and counts the others. */
+export class Findings {
+  readonly #byRule = new Map<string, { first: WireFinding; count: number }>();
+
+  /** Counts a finding, and keeps it if it is the earliest of its rule. */
+  add(finding: WireFinding): void {
+    const known = this.#byRule.get(finding.rule) ?? { first: finding, count: 0 };
+    if (compare(finding, known.first) < 0) known.first = finding;
+    known.count++;
+    this.#byRule.set(finding.rule, known);
+  }
+
+  /** Whether a finding there would be the first of its rule. Only that one is worth a search for evidence. */
+  wouldBeFirst(place: Place): boolean {
+    const known = this.#byRule.get(place.rule);
+    return known === undefined || compare(place, known.first) < 0;
+  }
+
+  /** The first finding of each rule, the earliest first. Later ones may be its consequences. */
+  get firsts(): readonly WireFinding[] {
+    return [...this.#byRule.values()].map(({ first }) => first).sort(compare);
+  }
+
+  /** Whether the messages contradict each other about a log. What the logs show is then no evidence. */
+  get hasBrokenLog(): boolean {
+    return this.#byRule.has("LogMatching") || this.#byRule.has("LeaderAppendOnly");
+  }
+
+  countOf(rule: string): number {
+    return this.#byRule.get(rule)?.count ?? 0;
+  }
+}

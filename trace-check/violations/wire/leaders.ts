@@ -1,0 +1,344 @@
+/**
+ * The rules for what a leader decides: its election, its commits, and its changes of the voters.
+ */
+import { joined } from "../../../src/support/text.ts";
+import type { At } from "../../read/wire/format.ts";
+import { NO_INDEX } from "../../read/wire/format.ts";
+import { reachOf } from "./both-ends.ts";
+import {
+  type Applied,
+  type Claim,
+  type Credit,
+  eventsOf,
+  type Facts,
+  heartbeatKey,
+  type Tenure,
+  type WireServer,
+} from "./facts.ts";
+import type { WireFinding } from "./findings.ts";
+import type { Holdings } from "./holdings.ts";
+import { nameOf } from "./logs.ts";
+import { isJoint, isSameSet, type Members, type Phase, votersText } from "./members.ts";
+import { namedBy, type WireRequest } from "./requests.ts";
+
+/** What all rules read when the trace has ended. */
+export interface Ended {
+  readonly facts: Facts;
+  readonly members: Members;
+  /** The index of the last entry that all servers begin with. */
+  readonly start: number;
+  readonly holdingsOf: (server: string) => Holdings;
+}
+
+/** A decision that needs an index to be committed. */
+interface Need extends Claim {
+  readonly check: () => void;
+}
+
+/** Judges the leader of one term, in the order of its own lines. */
+export class Leadership {
+  readonly #ended: Ended;
+  readonly #term: number;
+  readonly #server: WireServer;
+  readonly #tenure: Tenure;
+  /** How much may have been committed before this term. */
+  readonly #inherited: number;
+  /** The last index at which the leader is known to have an entry of an earlier term. */
+  readonly #lastOld: number;
+  /** By follower: the best acknowledgement so far. */
+  readonly #acknowledged = new Map<string, Credit>();
+
+  /** @param committed how much the leaders of earlier terms may have committed */
+  constructor(ended: Ended, term: number, server: WireServer, committed: number) {
+    this.#ended = ended;
+    this.#term = term;
+    this.#server = server;
+    this.#tenure = server.tenure(term);
+    const old = ended.facts.logs.lastUpTo(term, term - 1);
+    this.#lastOld = Math.max(old?.index ?? ended.start, ended.start);
+    this.#inherited = Math.max(committed, ended.members.aloneUpTo(old));
+  }
+
+  /**
+   * Checks the election, and then each commit, change and applied entry against the acknowledgements that the
+   * leader had received before it.
+   *
+   * @returns how much may be committed when this term ends
+   */
+  judge(): number {
+    this.#judgeElection();
+    const needs = [...this.#commitChecks(), ...this.#changeChecks(), ...this.#applyChecks()];
+    needs.sort((a, b) => a.at - b.at);
+    const credits = this.#tenure.credits
+      .filter((it) => this.#isValidCredit(it))
+      .map((it) => this.#bounded(it));
+    let taken = 0;
+    const takeCreditsBefore = (at: At) => {
+      for (; taken < credits.length && (credits[taken] as Credit).at < at; taken++) {
+        const credit = credits[taken] as Credit;
+        if (credit.index > (this.#acknowledged.get(credit.from)?.index ?? NO_INDEX))
+          this.#acknowledged.set(credit.from, credit);
+      }
+    };
+    for (const { at, check } of needs) {
+      takeCreditsBefore(at);
+      check();
+    }
+    takeCreditsBefore(Number.POSITIVE_INFINITY);
+    const claimed = highestClaim(this.#ended, this.#tenure)?.index ?? NO_INDEX;
+    return Math.max(this.#inherited, this.#highestCommittable(), claimed);
+  }
+
+  #accuse(finding: Omit<WireFinding, "term">): void {
+    this.#ended.facts.findings.add({ ...finding, term: this.#term });
+  }
+
+  /**
+   * Checks IsMajority: before its first request, the leader had received the votes of a quorum. Its
+   * own counts unless it voted for another.
+   */
+  #judgeElection(): void {
+    const { led, voters, vote } = this.#tenure;
+    // Only receivers have logged its requests. Without its own line, nothing orders the votes.
+    if (led === undefined) return;
+    const { name } = this.#server;
+    const received = [...voters].filter(([, at]) => at < led);
+    // Its vote for another server, if there is one.
+    const given = vote?.to === name ? undefined : vote;
+    const names = [...(given === undefined ? [name] : []), ...received.map(([voter]) => voter)];
+    const { members } = this.#ended;
+    if (members.canElect(names, this.#term)) return;
+    const votes = names.length === 0 ? "no vote" : `the votes of ${joined(names)} only`;
+    const own = given === undefined ? "" : `, and it voted for ${given.to} itself`;
+    const text = `${name} leads term ${this.#term} with ${votes}${own}${votersOf(members.atElection(this.#term))}`;
+    const evidence = [...received.map(([, at]) => at), ...(given ? [given.at] : [])];
+    this.#accuse({ rule: "IsMajority", at: led, evidence, text, lacksMajority: true });
+  }
+
+  /** A yes to a heartbeat does not count if its sender cannot have had the entry. */
+  #isValidCredit({ from, index, heartbeat }: Credit): boolean {
+    const { facts, members, start } = this.#ended;
+    if (heartbeat === undefined || index <= start) return true;
+    const reply = facts.server(from).heartbeats.get(heartbeatKey(this.#server.name, heartbeat));
+    // The sender's lines may be cut.
+    if (reply === undefined) return true;
+    const holdings = this.#ended.holdingsOf(from);
+    const isFounded = (it: WireRequest) =>
+      it.kind === "snapshot" || holdings.mayHaveHad(namedBy(it), reply.at);
+    if (reply.requests.some(isFounded)) return true;
+    const entryTerm = facts.logs.pointAt(this.#term, index)?.term ?? 0;
+    return members.mayHaveWritten(from, entryTerm);
+  }
+
+  /** A yes without an id counts only for a request that its sender had received. */
+  #bounded(credit: Credit): Credit {
+    if (!credit.isBare) return credit;
+    const reach = reachOf(this.#ended.facts, credit, this.#server, this.#term);
+    return reach < credit.index ? { ...credit, index: reach } : credit;
+  }
+
+  #followersWith(index: number): string[] {
+    return [...this.#acknowledged.values()].filter((it) => it.index >= index).map((it) => it.from);
+  }
+
+  /** The leader and the followers that have acknowledged an index. */
+  #holders(index: number): string[] {
+    return [this.#server.name, ...this.#followersWith(index)];
+  }
+
+  /** The first entry of this term that would commit an index. */
+  #ownFrom(index: number): number {
+    return Math.max(index, this.#lastOld + 1);
+  }
+
+  #hasQuorum(index: number): boolean {
+    return this.#ended.members.canCommit(this.#holders(index), this.#term, index);
+  }
+
+  /** Whether the leader can know by now that an index is committed. */
+  #isCommitted(index: number): boolean {
+    if (index <= this.#inherited || this.#hasQuorum(this.#ownFrom(index))) return true;
+    // An entry of any term is committed if all servers have it (section 5.4.2).
+    return this.#holders(index).length === this.#ended.facts.servers.size;
+  }
+
+  /** The highest acknowledged index that the leader could commit. */
+  #highestCommittable(): number {
+    const { facts, members } = this.#ended;
+    const shown = facts.logs.endOf(this.#term)?.index ?? NO_INDEX;
+    const indexes = [...this.#acknowledged.values()].map(({ index }) => Math.min(index, shown));
+    const highestBelow = (limit: number) =>
+      Math.max(NO_INDEX, ...indexes.filter((it) => it < limit));
+    const isOnAll = indexes.length > 0 && indexes.length === facts.servers.size - 1;
+    const onAll = isOnAll ? Math.min(...indexes) : NO_INDEX;
+    let index = highestBelow(Number.POSITIVE_INFINITY);
+    // The answer changes only where the holders or the voters do.
+    while (index > this.#lastOld && !this.#hasQuorum(index)) {
+      const change = members.inLog(this.#term, index - 1)?.index ?? NO_INDEX;
+      index = Math.max(highestBelow(index), Math.min(change, index - 1));
+    }
+    return Math.max(onAll, index > this.#lastOld ? index : NO_INDEX);
+  }
+
+  get #evidence(): At[] {
+    return [...this.#acknowledged.values()].flatMap(eventsOf);
+  }
+
+  /** One check for each index that the leader has called committed. */
+  #commitChecks(): Need[] {
+    const { commitShift } = this.#ended.facts.numbering;
+    return this.#tenure.commits.map(({ index: logged, at, isSnapshot }) => {
+      const index = logged + (isSnapshot ? 0 : commitShift);
+      return { index, at, check: () => this.#judgeCommit(index, at) };
+    });
+  }
+
+  /** One check for each entry that the leader has applied by its own count. */
+  #applyChecks(): Need[] {
+    return this.#tenure.counted.map((it) => ({
+      index: it.index,
+      at: it.at,
+      check: () => this.#judgeApplied(it),
+    }));
+  }
+
+  /** Records whether the leader can know that the index is committed. `Commits` reports it if not. */
+  #judgeApplied(applied: Applied): void {
+    const { index } = applied;
+    applied.isEarly = !this.#isCommitted(index);
+    if (!applied.isEarly) return;
+    const term = this.#term;
+    const followers = this.#followersWith(index);
+    const who = followers.length === 0 ? "no follower has" : `only ${joined(followers)}`;
+    const text =
+      index <= this.#lastOld && this.#hasQuorum(index)
+        ? `no majority has acknowledged an entry of term ${term} (Figure 8 of the paper)`
+        : `${who} acknowledged it in term ${term}`;
+    applied.count = { term, text, evidence: this.#evidence };
+  }
+
+  /** The leader calls an index committed. It must be able to know that. */
+  #judgeCommit(index: number, at: At): void {
+    if (index <= this.#inherited) return;
+    if (this.#isCommitted(index)) this.#noteCommit(index, at);
+    else this.#accuseOfCommit(index, at);
+  }
+
+  /** A leader that has counted itself must keep the entry, as a follower must. */
+  #noteCommit(index: number, at: At): void {
+    const { members } = this.#ended;
+    const term = this.#term;
+    const tenure = this.#tenure;
+    const own = this.#ownFrom(index);
+    const needsItself = !members.canCommit(this.#followersWith(own), term, own);
+    if (needsItself && index > (tenure.promise?.index ?? NO_INDEX)) tenure.promise = { index, at };
+  }
+
+  /** Reports a commit without a quorum, or without an entry of the leader's own term. */
+  #accuseOfCommit(index: number, at: At): void {
+    const { facts, members } = this.#ended;
+    const term = this.#term;
+    const tenure = this.#tenure;
+    // Only the first finding of a rule is shown, and a search among the credits takes long.
+    const isFirst = facts.findings.countOf("IsCommitted") === 0;
+    const point = facts.logs.pointAt(term, index);
+    const says = `${this.#server.name} calls ${point ? nameOf(point) : `entry ${index}`} committed in term ${term}`;
+    const evidence = this.#evidence;
+    // A quorum has the entry, but it is of an earlier term.
+    if (index <= this.#lastOld && this.#hasQuorum(index)) {
+      const text = `${says}, but no majority has acknowledged an entry of term ${term} (Figure 8 of the paper)`;
+      this.#accuse({ rule: "EntryIsOfThisTerm", at, evidence, text, lacksMajority: true });
+      return;
+    }
+    const followers = this.#followersWith(index);
+    const who = followers.length === 0 ? "no follower has" : `only ${joined(followers)}`;
+    // A credit that is high enough and did not count is one that was withdrawn or bounded.
+    const ignored = (isFirst ? tenure.credits : []).find(
+      (it) => it.at < at && it.index >= index && !followers.includes(it.from),
+    );
+    const reply = ignored?.isBare ? "without an id" : "to a heartbeat";
+    const why = ignored
+      ? `; ${ignored.from} said yes ${reply}, but had not received that entry`
+      : "";
+    const voters = members.mayChange ? votersOf(members.inLog(term, index - 1)) : "";
+    const behind = [...this.#acknowledged.values()]
+      .filter((it) => it.index < index)
+      .map((it) => `${it.from} up to index ${it.index}`);
+    const others = behind.length === 0 ? "" : ` (${behind.join(", ")})`;
+    const text = `${says}, but ${who} acknowledged it${others}${why}${voters}`;
+    this.#accuse({
+      rule: "IsCommitted",
+      at,
+      evidence: [...evidence, ...(ignored ? eventsOf(ignored) : [])],
+      text,
+      lacksMajority: true,
+    });
+  }
+
+  /** One check for each change of the voters that the leader has sent. */
+  #changeChecks(): Need[] {
+    return this.#ended.members.changesOf(this.#term).flatMap((phase) => {
+      const at = phase.shown?.firstSent;
+      if (at === undefined) return [];
+      return [{ index: phase.index, at, check: () => this.#judgeChange(phase, at) }];
+    });
+  }
+
+  /** Checks a change of the voters by the rules of section 6, at the line that first sends it. */
+  #judgeChange({ index, members: next, previous }: Phase, at: At): void {
+    const now = previous?.members;
+    // Null stands for voters that no message shows. Such a change cannot be judged.
+    if (!previous || !now || !next) return;
+    const term = this.#term;
+    const change = `${this.#server.name} changes the voters from ${votersText(now)} to ${votersText(next)} in ${nameOf({ index, term })}`;
+    const before = previous.shown ? [previous.shown.at] : [];
+    const accuse = (rule: WireFinding["rule"], evidence: readonly At[], why = "") =>
+      this.#accuse({ rule, at, evidence, text: change + why });
+    if (!this.#isCommitted(previous.index)) {
+      const why = `, but the change in entry ${previous.index} is not committed`;
+      accuse("LatestChangeIsCommitted", [...before, ...this.#evidence], why);
+    }
+    // A joint phase ends with its new voters, or goes back to the old ones. It begins with the
+    // present voters as its old ones. Any other change may add or remove one voter.
+    if (isJoint(now)) {
+      if (!isSameSet(next.voters, now.newVoters) && !isSameSet(next.voters, now.voters))
+        accuse("EndsJointPhase", before);
+    } else if (isJoint(next)) {
+      if (!isSameSet(next.voters, now.voters)) accuse("BeginsJointPhase", before);
+    } else {
+      const all = new Set([...now.voters, ...next.voters]);
+      // The number of voters that are in only one of the two sets.
+      const addedOrRemoved = 2 * all.size - now.voters.length - next.voters.length;
+      if (addedOrRemoved > 1) accuse("IsOneVoterApart", before);
+      const { facts, start } = this.#ended;
+      // The entries of the start count as committed, and one of them may be of this term.
+      const beganWithOwn = (facts.logs.stretches.get(term)?.low ?? index) <= start;
+      // As in `MayFollow` of SafeRaft, the rule is not for a single voter or for changes by apply.
+      const needsOwnTerm = !facts.header.goesByApplied && now.voters.length > 1 && !beganWithOwn;
+      const firstOwn = this.#lastOld + 1;
+      // If the change is the first entry of the term, no entry of the term is committed before it.
+      if (needsOwnTerm && (index === firstOwn || !this.#hasQuorum(firstOwn)))
+        accuse("OwnTermIsCommitted", this.#evidence, ", before it has committed in its term");
+    }
+  }
+}
+
+const votersOf = (phase: Phase | undefined) =>
+  phase?.members ? `; the voters are ${votersText(phase.members)}` : "";
+
+/**
+ * The highest index that a server has called committed in a term, in its own lines or in others'.
+ */
+export function highestClaim({ facts }: Ended, tenure: Tenure): Claim | undefined {
+  const shifted = (claim: Claim | undefined) =>
+    claim && { index: claim.index + facts.numbering.commitShift, at: claim.at };
+  const highestSent = tenure.commits.at(-1);
+  // A leaderCommit may be a length, so it is shifted. The index of a snapshot is exact.
+  const all = [
+    highestSent?.isSnapshot ? highestSent : shifted(highestSent),
+    shifted(tenure.heardCommit),
+  ];
+  return [...all, tenure.heardSnapshot].reduce((best, each) =>
+    each && (best === undefined || each.index > best.index) ? each : best,
+  );
+}

@@ -1,0 +1,93 @@
+/**
+ * Judges a wire trace under the names and the numbering that it uses. Most traces need one pass.
+ * Only a missing field, an unknown type or a failure is a reason to look for other names.
+ */
+import { TraceFormatError } from "../src/trace/error.ts";
+import type { Section } from "./read/files/sections.ts";
+import { refuse, WHOLE_FILE } from "./read/files/traces.ts";
+import { parseCorrections } from "./read/names/corrections.ts";
+import type { WireEvent } from "./read/wire/format.ts";
+import { NOTHING_RECOGNISED, recognise } from "./read/wire/other-names.ts";
+import type { WireReader } from "./read/wire/read.ts";
+import { doubtLines, type Retry, withRemedies } from "./read/wire/remedies.ts";
+import { faultInAllowed } from "./search/calls/allowable.ts";
+import { WireJudge } from "./violations/wire/checker.ts";
+import { uncountedEntries } from "./violations/wire/uncounted.ts";
+
+const UNCOUNTED =
+  "the applied commands are numbered without the empty entries, and were read in that way";
+
+/**
+ * Judges all events, and leaves the reader with the reading that it has used.
+ *
+ * @throws TraceFormatError if the trace cannot be judged
+ */
+export async function judgeBestReading(
+  sections: readonly Section[],
+  reader: WireReader,
+  options: Retry["options"] & { readonly needsEvents?: boolean | undefined },
+) {
+  const attempt = () =>
+    judgeEvents(sections, reader, options.needsEvents === true).catch((error: unknown) => {
+      if (error instanceof TraceFormatError) return error;
+      throw error;
+    });
+  const { isByHandler } = reader.header;
+  const told = isByHandler ? [] : [...reader.corrections, ...(options.read ?? [])];
+  const corrections = parseCorrections(told);
+  if (typeof corrections === "string") {
+    const { file, header } = sections[0] as Section;
+    refuse({ file, line: header.line }, "read", corrections, "Correct it");
+  }
+  let judged = told.length === 0 ? await attempt() : undefined;
+  const isClear = judged !== undefined && "judge" in judged && judged.judge.isClear;
+  const names = isByHandler || isClear ? NOTHING_RECOGNISED : await recognise(reader, corrections);
+  reader.translations = names.translations;
+  if (judged === undefined || names.translations.length > 0) judged = await attempt();
+  if ("judge" in judged && !isByHandler && judged.judge.facts.findings.countOf("MayApply") > 0) {
+    reader.uncounted = uncountedEntries(judged.ended, judged.commits);
+    if (reader.uncounted.length > 0) judged = await attempt();
+  }
+  const retry = { names, options, files: sections.map(({ file }) => file) };
+  if (judged instanceof TraceFormatError) throw withRemedies(judged, retry);
+  const notes = [
+    ...(names.proposals.length > 0 || names.isUnsure ? [doubtLines(retry).join(" ")] : []),
+    ...names.notes,
+    ...(reader.uncounted.length > 0 ? [UNCOUNTED] : []),
+    ...judged.notes,
+  ];
+  return { ...judged, notes, retry };
+}
+
+/**
+ * Gives all events to a judge, and lets it apply its rules.
+ *
+ * @throws TraceFormatError if the trace cannot be judged
+ */
+async function judgeEvents(sections: readonly Section[], reader: WireReader, keepsEvents: boolean) {
+  const { file, header } = sections[0] as Section;
+  const atHeader = { file, line: header.line };
+  const fault = faultInAllowed(reader.allow);
+  if (fault !== null) refuse(atHeader, "allow", ...fault);
+  const judge = new WireJudge(reader.header);
+  const all: WireEvent[] = [];
+  await reader.read((event) => {
+    judge.take(event);
+    if (keepsEvents) all.push(event);
+  });
+  const notes = sections.flatMap(({ notices }) => [...notices]);
+  if (judge.messages === 0) {
+    const remedy = [
+      ...notes.slice(0, 1),
+      "Use the names of docs/wire.md, or add --read TYPE=KIND",
+    ].join(". ");
+    refuse({ file, line: WHOLE_FILE }, "", "it has no message about votes or logs", remedy);
+  }
+  const ending = judge.end();
+  const { commitQuorum, votersChange } = reader.header;
+  if (commitQuorum !== null && (votersChange || judge.coverage.ChangeConfiguration > 0)) {
+    const problem = "changes of the voters cannot be judged with other quorums than majorities";
+    refuse(atHeader, "commitQuorum", problem, "Leave it out, or keep the voters as they are");
+  }
+  return { judge, ...ending, notes, all };
+}

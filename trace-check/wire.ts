@@ -1,0 +1,236 @@
+/** Reads and judges the wire trace of one execution. */
+import { TraceFormatError } from "../src/trace/error.ts";
+import type { Section } from "./read/files/sections.ts";
+import { type LoadedTrace, refuse } from "./read/files/traces.ts";
+import { executionName, groupOf } from "./read/handlers/groups.ts";
+import type { At, WireEvent, WireHeader } from "./read/wire/format.ts";
+import type { FieldNames } from "./read/wire/other-names.ts";
+import { WireReader } from "./read/wire/read.ts";
+import { doubtLines, withRemedies } from "./read/wire/remedies.ts";
+import { showsState } from "./read/wire/stateless.ts";
+import type { Explanation } from "./report/explain/explain.ts";
+import {
+  eventsAt,
+  explainFinding,
+  type Picture,
+  pictureOf,
+  snapshotsBefore,
+  withOtherEnds,
+} from "./report/explain/wire-evidence.ts";
+import type { CheckResult } from "./report/formats/result.ts";
+import type { AllowedRule } from "./search/safe-raft/allowed.ts";
+import type { Verdict } from "./search/steps/engine.ts";
+import { WireJudge } from "./violations/wire/checker.ts";
+import type { Findings, WireFinding } from "./violations/wire/findings.ts";
+import { appointmentIn, restsOnMessages } from "./violations/wire/gaps.ts";
+import type { Ended } from "./violations/wire/leaders.ts";
+import { HARMS, UNSENT_CHANGE } from "./violations/wire/rules.ts";
+import { judgeBestReading } from "./wire-reading.ts";
+
+export interface WireOptions {
+  readonly from?: string | undefined;
+  readonly strict?: boolean | undefined;
+  readonly allow?: readonly string[] | undefined;
+  /** Corrections of how messages are read, as `--read` takes them. */
+  readonly read?: readonly string[] | undefined;
+  /** The program's names of fields, if the trace has the format's in their place. */
+  readonly fieldNames?: FieldNames | undefined;
+  /** Whether a report needs all events, also of a valid trace. */
+  readonly needsEvents?: boolean | undefined;
+}
+
+export interface WireResult {
+  /** How many lines were judged. A certificate must explain as many. */
+  readonly lines: number;
+  /** What reports call the execution. */
+  readonly name: string;
+  readonly counts: Partial<CheckResult> & Pick<CheckResult, "allowed">;
+  /** How the rules have read it. Its certificate reads it in the same way. */
+  readonly reading: Pick<WireReader, "translations" | "uncounted">;
+  /** Why that reading may be wrong, or may have missed something; null if there is no such doubt. */
+  readonly doubt: string | null;
+  /** Present if the trace fails, or if its events are needed. */
+  readonly judged?: {
+    readonly loaded: LoadedTrace;
+    readonly verdict: Verdict;
+    readonly explanation: Explanation | null;
+  };
+}
+
+/**
+ * Judges a trace by handler whose replay has failed, if it shows no state. The replay takes a line
+ * for a whole call, and that accuses a Raft with threads.
+ *
+ * @param fault what the replay has found
+ * @returns null if the verdict of the replay stands
+ */
+export async function judgeIfStateless(
+  sections: readonly Section[],
+  options: WireOptions,
+  fault: string,
+): Promise<WireResult | null> {
+  if (options.from !== undefined || options.strict) return null;
+  try {
+    if (await showsState(sections)) return null;
+    const outcome = await judgeWire(sections, options);
+    if (outcome.judged?.explanation) return outcome;
+    const note = `${fault} The trace has no state, so threads may explain that, and only its messages are judged. If each line is a whole call, add --strict`;
+    const notes = [...(outcome.counts.notes ?? []), note];
+    return { ...outcome, counts: { ...outcome.counts, notes } };
+  } catch (error) {
+    if (error instanceof TraceFormatError) return null;
+    throw error;
+  }
+}
+
+/**
+ * Reads and judges the files of one execution. The first rule that is broken and not allowed fails
+ * it.
+ *
+ * @throws TraceFormatError
+ */
+export async function judgeWire(
+  sections: readonly Section[],
+  options: WireOptions,
+): Promise<WireResult> {
+  const first = sections[0] as Section;
+  const reader = new WireReader(sections);
+  const { header } = reader;
+  const outcome = await judgeBestReading(sections, reader, options);
+  const { judge, ended, basis, notes, all } = outcome;
+
+  const { findings } = judge.facts;
+  const allow = [...new Set([...reader.allow, ...(options.allow ?? [])])];
+  // A rule in HARMS fails the trace even if it is allowed.
+  const finding = findings.firsts.find(({ rule }) => !allow.includes(rule) || HARMS.includes(rule));
+  // `eventAt` finds only these events. Add here any other that the code below needs.
+  const wanted = [...findings.firsts.map(({ at }) => at), ...(finding?.evidence ?? [])];
+  const events = wanted.length === 0 ? [] : await eventsAt(reader, wanted);
+  const eventAt = (at: At) => events.find((it) => it.at === at) as WireEvent;
+  const allowed = allow.map((rule) => allowedRule(rule, findings, eventAt));
+  const counts = { events: judge.events, coverage: judge.coverage, notes, allowed, basis };
+  const name = executionName(first, header);
+  const { lines, translations, uncounted } = reader;
+  const { isUnsure, guessed } = outcome.retry.names;
+  const doubt = isUnsure || guessed.length > 0 ? doubtLines(outcome.retry).join(" ") : null;
+  const result = { name, lines, counts, reading: { translations, uncounted }, doubt };
+  if (finding === undefined) {
+    if (!options.needsEvents) return result;
+    const { loaded } = pictureOf(name, header, all);
+    const verdict = { trace: name, eventsChecked: loaded.trace.events.length, divergence: null };
+    return { ...result, judged: { loaded, verdict, explanation: null } };
+  }
+
+  refuseIfDoubtful(outcome, finding, allow, eventAt);
+  const failing = eventAt(finding.at);
+  const snapshots = snapshotsBefore(judge.facts, failing, finding.evidence.map(eventAt));
+  if (snapshots.length > 0) events.push(...(await eventsAt(reader, snapshots)));
+  const whole = { ...finding, evidence: [...finding.evidence, ...snapshots] };
+  const drawn = await withOtherEnds(reader, [failing, ...whole.evidence.map(eventAt)], finding);
+  const picture = pictureOf(name, header, options.needsEvents ? all : drawn);
+  const appointment = finding.rule === "IsMajority" && appointmentIn(judge.facts, finding.term);
+  const hints = [
+    ...(appointment ? [`${appointment}. If that is your design, add --allow IsMajority.`] : []),
+    ...((await mayBeUnsentChange(reader, ended, finding)) ? [UNSENT_CHANGE] : []),
+  ];
+  const fieldNames = { ...outcome.retry.names.fieldNames, ...options.fieldNames };
+  return {
+    ...result,
+    judged: explained(whole, picture, drawn, { first, header, hints, fieldNames }),
+  };
+}
+
+/**
+ * Whether a leader lacks a majority that it would have with `votersChange` in the header. That needs
+ * an even number of voters: only then does a removal make the majority smaller. The option excuses
+ * other faults too, but they are no reason to recommend it.
+ */
+async function mayBeUnsentChange(reader: WireReader, { members }: Ended, finding: WireFinding) {
+  if (!finding.lacksMajority) return false;
+  const { header } = reader;
+  const takesOption = !header.isByHandler && header.commitQuorum === null;
+  if (!takesOption || members.mayChange || header.voters.length % 2 === 1) return false;
+  const judge = new WireJudge({ ...header, votersChange: true });
+  await reader.read((event) => judge.take(event));
+  judge.end();
+  return judge.facts.findings.countOf(finding.rule) === 0;
+}
+
+/**
+ * Refuses the trace if its finding may come only from what it leaves out.
+ *
+ * @throws TraceFormatError
+ */
+function refuseIfDoubtful(
+  { judge: { gaps, facts }, ended, retry }: Awaited<ReturnType<typeof judgeBestReading>>,
+  finding: WireFinding,
+  allow: readonly string[],
+  eventAt: (at: At) => WireEvent,
+): void {
+  const refusalOf = (each: WireFinding) => {
+    try {
+      gaps.refuseIfDoubtful(ended, each, eventAt(each.at));
+      if (retry.names.lacksMessages && restsOnMessages(each.rule)) {
+        const problem = `${each.rule} cannot be judged: some messages of Raft may not have been read`;
+        refuse(eventAt(each.at), "", problem, "Say with --read what they are");
+      }
+      return null;
+    } catch (error) {
+      if (error instanceof TraceFormatError) return error;
+      throw error;
+    }
+  };
+  const refusal = refusalOf(finding);
+  if (refusal === null) return;
+  const doubtful = facts.findings.firsts.filter(refusalOf).map(({ rule }) => rule);
+  const rules = [...new Set([...gaps.rulesWithoutLogEnd, ...doubtful])];
+  const canBeAllowed = !rules.some((rule) => HARMS.includes(rule));
+  throw withRemedies(refusal, retry, canBeAllowed ? rules.filter((it) => !allow.includes(it)) : []);
+}
+
+/** How often an allowed rule was broken, and where first. */
+function allowedRule(
+  rule: string,
+  findings: Findings,
+  eventAt: (at: At) => WireEvent,
+): AllowedRule {
+  const finding = findings.firsts.find((it) => it.rule === rule);
+  if (finding === undefined) return { rule, count: 0, first: null };
+  const { file, line, server } = eventAt(finding.at);
+  return { rule, count: findings.countOf(rule), first: { file, line, server } };
+}
+
+/**
+ * The verdict for a finding, and its explanation.
+ *
+ * @param drawn the events that its timeline shows
+ */
+function explained(
+  finding: WireFinding,
+  picture: Picture,
+  drawn: readonly WireEvent[],
+  {
+    first,
+    header,
+    hints,
+    fieldNames,
+  }: { first: Section; header: WireHeader; hints: readonly string[]; fieldNames: FieldNames },
+): NonNullable<WireResult["judged"]> {
+  const { loaded, divergence, explanation } = explainFinding(
+    finding,
+    picture,
+    new Set(drawn.map(({ at }) => at)),
+    fieldNames,
+  );
+  const group = groupOf(first.header.value);
+  return {
+    loaded,
+    verdict: { trace: loaded.trace.name, eventsChecked: picture.events.length, divergence },
+    explanation: {
+      ...explanation,
+      hints: [...hints, ...explanation.hints],
+      ...(group !== undefined && { group }),
+      replay: header.replay ?? null,
+    },
+  };
+}
