@@ -4,8 +4,8 @@
  * modules that need Node.
  */
 
-export { HandlerJudge, type LineFailure } from "./handler-checker.ts";
-export { HarmJudge } from "./harm-checker.ts";
+export { HandlerChecker, type LineFailure } from "./handler-checker.ts";
+export { HarmChecker } from "./harm-checker.ts";
 export { parseJson } from "./read/files/json.ts";
 export { hasTraceExtension, isTraceInFolder } from "./read/files/recognize.ts";
 export { incompleteGzipNotice, isGzip, refuseGzip, type Source } from "./read/files/source.ts";

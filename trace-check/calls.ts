@@ -10,7 +10,7 @@ import { executionName } from "./read/handlers/groups.ts";
 import type { Indexing } from "./read/handlers/indexing.ts";
 import { CallReader } from "./read/handlers/read-call.ts";
 import { diagnosisOf } from "./report/explain/calls/diagnosis.ts";
-import { CallJudge, type JudgeOptions } from "./search/calls/checker.ts";
+import { type AnswerCheckOptions, CallChecker } from "./search/calls/checker.ts";
 import { failsBySlip, goesBack, SLIP_REMEDY } from "./search/calls/initial-slip.ts";
 import { notesAtEnd } from "./search/calls/summary.ts";
 import { MAX_INITIAL_INDEX } from "./search/safe-raft/start.ts";
@@ -47,10 +47,10 @@ export async function* handlerCalls(section: Section, indexing: Indexing): Async
  *
  * @throws TraceFormatError
  */
-export async function judgeCalls(
+export async function checkCalls(
   sections: readonly Section[],
-  options: Omit<JudgeOptions, "name"> & { readonly from?: "etcd-raft" | undefined },
-): Promise<{ readonly judge: CallJudge; readonly notes: string[] }> {
+  options: Omit<AnswerCheckOptions, "name"> & { readonly from?: "etcd-raft" | undefined },
+): Promise<{ readonly checker: CallChecker; readonly notes: string[] }> {
   const first = sections[0] as Section;
   // A file of etcd's raft has no header. `decodeEtcd` makes one, and also decodes the calls.
   const etcd = options.from && (await decodeEtcd(sections));
@@ -58,7 +58,7 @@ export async function judgeCalls(
   requireSame(headers, SHARED_OPTIONS);
   const header = (etcd || headers[0])?.header as HandlerHeader;
   const files = [...new Set(sections.map(({ file }) => file))];
-  const judgeOptions = {
+  const checkerOptions = {
     ...options,
     name: executionName(first, header),
     allow: [...headers.flatMap((each) => each.header.allow ?? []), ...(options.allow ?? [])],
@@ -66,34 +66,38 @@ export async function judgeCalls(
     mayHaveReads: sections.some((it) => it.mayHaveReads),
     diagnose: diagnosisOf,
   };
-  const judge = atLine(first.file, first.header.line, () => new CallJudge(header, judgeOptions));
-  const memory = new MemoryCheck(judge);
+  const checker = atLine(
+    first.file,
+    first.header.line,
+    () => new CallChecker(header, checkerOptions),
+  );
+  const memory = new MemoryCheck(checker);
   const callsOf = async function* (file: string) {
     for (const section of sections.filter((each) => each.file === file)) {
-      const batches = etcd?.calls ?? handlerCalls(section, judge.indexing);
+      const batches = etcd?.calls ?? handlerCalls(section, checker.indexing);
       for await (const calls of batches) {
         memory.beforeAdmitting(calls);
         // `admit` registers every line, and returns false for an initial state.
-        yield calls.filter((call) => judge.admit(call));
+        yield calls.filter((call) => checker.admit(call));
       }
     }
   };
   const firstCalls = new Map<string, Call>();
-  await mergeStreams(files.map(callsOf), judge.order, (call) => {
+  await mergeStreams(files.map(callsOf), checker.order, (call) => {
     memory.beforeCall();
     if (!firstCalls.has(call.server)) firstCalls.set(call.server, call);
-    return judge.take(call);
+    return checker.take(call);
   });
-  const { suspects } = judge.clients;
+  const { suspects } = checker.clients;
   // A report needs the state at the failing line, and that is gone when the line is known to fail.
-  if (judge.failure === null && suspects.length > 0) {
+  if (checker.failure === null && suspects.length > 0) {
     // A convicted line fails at once, and is never a suspect again. So the recursion ends.
     const convicted = new Set([...(options.convicted ?? []), ...suspects]);
-    return await judgeCalls(sections, { ...options, convicted });
+    return await checkCalls(sections, { ...options, convicted });
   }
   const notices = sections.flatMap((section) => [...section.notices]);
-  const slips = etcd ? [] : slipsIn(judge, firstCalls);
-  return { judge, notes: [...slips, ...notesAtEnd(first.file, judge, notices)] };
+  const slips = etcd ? [] : slipsIn(checker, firstCalls);
+  return { checker, notes: [...slips, ...notesAtEnd(first.file, checker, notices)] };
 }
 
 /**
@@ -101,16 +105,16 @@ export async function judgeCalls(
  *
  * @throws TraceFormatError if that call fails because of it
  */
-function slipsIn(judge: CallJudge, firstCalls: ReadonlyMap<string, Call>): readonly string[] {
-  const { failure } = judge;
-  return judge.initial.flatMap((initial) => {
+function slipsIn(checker: CallChecker, firstCalls: ReadonlyMap<string, Call>): readonly string[] {
+  const { failure } = checker;
+  return checker.initial.flatMap((initial) => {
     const next = firstCalls.get(initial.server);
     if (next === undefined) return [];
     const problem = `it is ${initial.state.lastApplied} in the initial state of ${initial.server}, and line ${next.line} contradicts that`;
     const isCause =
       failure?.call.line === next.line &&
       failure.call.file === next.file &&
-      failsBySlip(judge, initial, next, diagnosisOf(judge, failure)[0]);
+      failsBySlip(checker, initial, next, diagnosisOf(checker, failure)[0]);
     if (isCause) refuse(initial, "state.lastApplied", problem, SLIP_REMEDY);
     return goesBack(initial, next)
       ? `${initial.file}:${initial.line}: lastApplied: ${problem}. ${SLIP_REMEDY}`
@@ -128,12 +132,12 @@ const STEPS_BETWEEN_CHECKS = 10_000;
  * entries, not bytes read.
  */
 class MemoryCheck {
-  readonly #judge: CallJudge;
+  readonly #checker: CallChecker;
   #checkedAt = 0;
   #hidden = 0;
 
-  constructor(judge: CallJudge) {
-    this.#judge = judge;
+  constructor(checker: CallChecker) {
+    this.#checker = checker;
   }
 
   /**
@@ -151,7 +155,7 @@ class MemoryCheck {
 
   /** Assumes that the next interval has as many steps as the last one. @throws HeapFullError */
   beforeCall(): void {
-    const steps = this.#judge.cluster.spec.now.time - this.#checkedAt;
+    const steps = this.#checker.cluster.spec.now.time - this.#checkedAt;
     if (steps < STEPS_BETWEEN_CHECKS) return;
     this.#checkedAt += steps;
     requireHeap(BYTES_PER_STEP * steps);

@@ -1,26 +1,26 @@
 /** What a caller gives to `checkPaths`, and what it is told about each trace. */
 
 import type { CertifiedPart } from "./certifying.ts";
-import type { JudgingOptions } from "./executions.ts";
+import type { ConformanceOptions } from "./executions.ts";
 import type { LoadedTrace } from "./read/files/traces.ts";
 import type { Explanation } from "./report/explain/explain.ts";
 import type { Words } from "./report/explain/meanings.ts";
-import type { CallJudge } from "./search/calls/checker.ts";
+import type { CallChecker } from "./search/calls/checker.ts";
 import type { Engine, Verdict } from "./search/steps/engine.ts";
 
-export interface CheckOptions extends JudgingOptions {
+export interface CheckOptions extends ConformanceOptions {
   readonly engine: Engine;
   /** By default those of the package, which are read only if a trace needs them. */
   readonly words?: Words;
   /** Whether to count how often each rule allowed and refused a step. */
   readonly countRules?: boolean;
   /** Is called for each trace that diverges. With `needsEvents`, also for each valid trace. */
-  readonly onVerdict?: (judged: Judged) => void;
+  readonly onVerdict?: (checked: CheckedTrace) => void;
   readonly needsEvents?: boolean;
   /** For a wire trace that Lockstep has written: by each field, the name that the program gives it. */
   readonly fieldNames?: Readonly<Record<string, string>>;
   /** Writes a minimal diverging trace to a file. Returns the file and its number of events. */
-  readonly minimise?: (judged: Judged) => Promise<Explanation["minimal"]>;
+  readonly minimise?: (checked: CheckedTrace) => Promise<Explanation["minimal"]>;
   /** Whether to judge calls and messages without a certificate. They then count as not certified. */
   readonly skipsCertificates?: boolean;
   /** Gets the lines of each certificate that the kernel has accepted. A trace of steps needs none. */
@@ -30,12 +30,12 @@ export interface CheckOptions extends JudgingOptions {
 }
 
 /** One trace, its verdict, and the explanation of its divergence. */
-export interface Judged {
+export interface CheckedTrace {
   readonly loaded: LoadedTrace;
   readonly verdict: Verdict;
   readonly explanation: Explanation | null;
   /** The judge of a trace by handler. Its events then stand for the calls that the judge kept. */
-  readonly calls?: CallJudge;
+  readonly calls?: CallChecker;
   /** Whether it is certified, and what was unread. */
   readonly certificates?: CertifiedPart["counts"];
 }

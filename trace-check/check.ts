@@ -5,15 +5,15 @@
 import { EnvironmentError } from "../src/support/environment-error.ts";
 import { HeapFullError } from "../src/support/heap.ts";
 import { TraceFormatError } from "../src/trace/error.ts";
-import { judgeCalls } from "./calls.ts";
+import { checkCalls } from "./calls.ts";
 import {
   type CertifiedPart,
   certifyMessages,
-  judgeAndCertifyCalls,
+  checkAndCertifyCalls,
   NOT_SOUGHT,
 } from "./certifying.ts";
-import type { CheckOptions, Judged } from "./check-options.ts";
-import { judgeExactSteps } from "./exact-steps.ts";
+import type { CheckedTrace, CheckOptions } from "./check-options.ts";
+import { checkExactSteps } from "./exact-steps.ts";
 import { executionKey, formatOf, groupSectionsOf, validSteps } from "./executions.ts";
 import { rereadable } from "./read/files/bytes.ts";
 import { listTraces } from "./read/files/list.ts";
@@ -30,28 +30,28 @@ import { explain } from "./report/explain/explain.ts";
 import { rulesIn, type Words } from "./report/explain/meanings.ts";
 import { readWords } from "./report/explain/words.ts";
 import { type CheckResult, Tally } from "./report/formats/result.ts";
-import type { CallJudge } from "./search/calls/checker.ts";
+import type { CallChecker } from "./search/calls/checker.ts";
 import { countsOf, runOf } from "./search/calls/summary.ts";
 import { emptyRuleCounts } from "./search/steps/coverage.ts";
 import { EngineError, type Verdict } from "./search/steps/engine.ts";
-import { judge } from "./search/steps/watch.ts";
+import { checkLoadedTrace } from "./search/steps/watch.ts";
 import { stepCounter } from "./step-counter.ts";
 import { faultsOf, type LoadedSteps, loadSteps } from "./steps.ts";
 import { inThreads } from "./threads.ts";
-import { judgeIfStateless, judgeWire, type WireResult } from "./wire.ts";
+import { checkIfStateless, checkWire, type WireResult } from "./wire.ts";
 
 /**
  * What one trace adds to the result. `judged` is there if it diverges, or if its events are needed.
  */
 type TraceResult = readonly [
   counts: Partial<CheckResult>,
-  judged?: Judged | undefined,
+  checked?: CheckedTrace | undefined,
   part?: CertifiedPart,
 ];
 
-interface JudgedCalls {
+interface CheckedCalls {
   readonly name: string;
-  readonly judge: CallJudge;
+  readonly checker: CallChecker;
   readonly group: string | undefined;
   readonly part: CertifiedPart;
 }
@@ -124,7 +124,7 @@ class Check {
   readonly #workers: number;
   /** The current batch: traces of steps to judge, and judged calls for the engine to confirm. */
   readonly #steps: (LoadedSteps & { readonly name: string })[] = [];
-  readonly #calls: JudgedCalls[] = [];
+  readonly #calls: CheckedCalls[] = [];
   #eventsWaiting = 0;
   #engineFaults = 0;
   #readWords: Words | undefined;
@@ -179,7 +179,7 @@ class Check {
   async open(input: Source): Promise<readonly Section[]> {
     const source = await rereadable(input);
     const mayBeSteps = this.#workers > 0 && this.#options.from === undefined;
-    const counts = mayBeSteps ? await judgeExactSteps([source], { rules: this.#rules }) : null;
+    const counts = mayBeSteps ? await checkExactSteps([source], { rules: this.#rules }) : null;
     if (counts === null) return await groupSectionsOf(source, this.#options);
     this.#noteUnusedOptions("steps");
     await this.#report(counts);
@@ -198,7 +198,7 @@ class Check {
     this.#noteUnusedOptions(format);
     try {
       if (format === "wire")
-        await this.#reportWire(sections, await judgeWire(sections, this.#options));
+        await this.#reportWire(sections, await checkWire(sections, this.#options));
       else if (format === "calls") await this.#addCalls(sections);
       else await this.#addSteps(sections);
     } catch (error) {
@@ -232,33 +232,33 @@ class Check {
     const { engine, needsEvents, minimise } = options;
     const keeps = { recordsSteps: !!engine.confirm, keepsCalls: needsEvents || !!minimise };
     const settings = { ...options, ...keeps, rules: this.#rules };
-    let replayed: Awaited<ReturnType<typeof judgeAndCertifyCalls>>;
+    let replayed: Awaited<ReturnType<typeof checkAndCertifyCalls>>;
     try {
       replayed = options.skipsCertificates
-        ? { ...(await judgeCalls(sections, settings)), part: NOT_SOUGHT }
-        : await judgeAndCertifyCalls(sections, settings);
+        ? { ...(await checkCalls(sections, settings)), part: NOT_SOUGHT }
+        : await checkAndCertifyCalls(sections, settings);
     } catch (error) {
       if (!(error instanceof TraceFormatError)) throw error;
       // The replay has refused the trace. If it shows no state, its messages may still be enough
       // for a verdict. Null means that the refusal stands.
-      const byMessages = await judgeIfStateless(sections, options, error.message);
+      const byMessages = await checkIfStateless(sections, options, error.message);
       if (byMessages === null) throw error;
       return await this.#reportWire(sections, byMessages);
     }
-    const { judge, notes, part } = replayed;
+    const { checker, notes, part } = replayed;
     // Threads in the program may explain a failure, but not a message that nobody sent.
-    if (judge.failure !== null && judge.failure.fault.kind !== "notSent") {
-      const { file, line } = judge.failure.call;
-      const [rule] = diagnosisOf(judge, judge.failure);
+    if (checker.failure !== null && checker.failure.fault.kind !== "notSent") {
+      const { file, line } = checker.failure.call;
+      const [rule] = diagnosisOf(checker, checker.failure);
       const fault = `${file}:${line}: as a call, this line breaks ${rule}.`;
-      const byMessages = await judgeIfStateless(sections, options, fault);
+      const byMessages = await checkIfStateless(sections, options, fault);
       if (byMessages !== null) return await this.#reportWire(sections, byMessages);
     }
     this.tally.add({ notes });
-    const calls = { name: judge.name, judge, group: groupOf(sections[0]?.header.value), part };
+    const calls = { name: checker.name, checker, group: groupOf(sections[0]?.header.value), part };
     // The verdict is known, but `endBatch` reports it only after the engine has confirmed it.
     this.#calls.push(calls);
-    this.#eventsWaiting += judge.cluster.spec.steps?.length ?? 0;
+    this.#eventsWaiting += checker.cluster.spec.steps?.length ?? 0;
   }
 
   async #reportWire(sections: readonly Section[], wire: WireResult): Promise<void> {
@@ -266,7 +266,7 @@ class Check {
     const part = this.#options.skipsCertificates
       ? NOT_SOUGHT
       : await certifyMessages(sections, wire);
-    await this.#report(wire.counts, wire.judged, part);
+    await this.#report(wire.counts, wire.checked, part);
   }
 
   /**
@@ -284,7 +284,7 @@ class Check {
     await this.#ask(
       this.#calls.splice(0),
       async (some) =>
-        (await engine.confirm?.(some.map(({ judge }) => runOf(judge)))) ?? some.map(() => true),
+        (await engine.confirm?.(some.map(({ checker }) => runOf(checker)))) ?? some.map(() => true),
       (calls, isConfirmed) => {
         if (!isConfirmed) throw new Error("TLC and the compiled spec do not allow the same steps");
         return this.#resultOfCalls(calls);
@@ -323,7 +323,7 @@ class Check {
     const { trace } = loaded;
     const { eventsChecked, divergence } = verdict;
     const { counts, count, certified } = stepCounter(trace.header, this.#rules);
-    if (counts.rules !== null) judge(trace, counts);
+    if (counts.rules !== null) checkLoadedTrace(trace, counts);
     const names = new Names(trace.header.servers);
     for (const event of trace.events.slice(0, eventsChecked)) count(decodeEvent(names, event));
     const explanation = divergence && explain(loaded, divergence, this.#words);
@@ -334,7 +334,7 @@ class Check {
   /**
    * Takes the verdict from the judge, and explains a failure. The failing call is the last event.
    */
-  #resultOfCalls({ judge: calls, group, part }: JudgedCalls): TraceResult {
+  #resultOfCalls({ checker: calls, group, part }: CheckedCalls): TraceResult {
     const { needsEvents } = this.#options;
     if (calls.failure === null && !needsEvents) return [countsOf(calls), undefined, part];
     const loaded = asEvents(calls);
@@ -348,14 +348,14 @@ class Check {
   }
 
   /** Adds one trace to the result, and tells the caller of `checkPaths`. */
-  async #report(...[counts, judged, part = NOT_SOUGHT]: TraceResult): Promise<void> {
+  async #report(...[counts, checked, part = NOT_SOUGHT]: TraceResult): Promise<void> {
     const { minimise, onVerdict, onCertificate, onProgress } = this.#options;
-    const minimal = (judged?.explanation && (await minimise?.(judged))) ?? null;
-    const explanation = judged?.explanation ? { ...judged.explanation, minimal } : null;
+    const minimal = (checked?.explanation && (await minimise?.(checked))) ?? null;
+    const explanation = checked?.explanation ? { ...checked.explanation, minimal } : null;
     const divergences = explanation ? [explanation] : [];
     this.tally.add({ ...counts, ...part.counts, traces: 1, divergences });
     if (part.lines !== undefined) onCertificate?.(part.lines());
-    if (judged !== undefined) onVerdict?.({ ...judged, explanation, certificates: part.counts });
+    if (checked !== undefined) onVerdict?.({ ...checked, explanation, certificates: part.counts });
     onProgress?.(this.tally.traces, this.tally.events);
   }
 

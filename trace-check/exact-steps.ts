@@ -26,9 +26,9 @@ interface ExactOptions {
  * Judges a trace while each of its files is read once, and returns its counts. Null unless the files
  * are exact and the trace is valid.
  */
-export async function judgeExactSteps(sources: readonly Source[], options: ExactOptions) {
+export async function checkExactSteps(sources: readonly Source[], options: ExactOptions) {
   try {
-    return await judgeOrThrow(sources, options);
+    return await checkOrThrow(sources, options);
   } catch (error) {
     const reportedLater = [NotExact, FormatError, TraceFormatError, EngineError];
     if (reportedLater.some((kind) => error instanceof kind)) return null;
@@ -37,14 +37,14 @@ export async function judgeExactSteps(sources: readonly Source[], options: Exact
 }
 
 /** The same for the sections of an execution. Null unless each of them is a whole file. */
-export async function judgeExactExecution(
+export async function checkExactExecution(
   sections: readonly Section[],
   rules: ExactOptions["rules"],
 ) {
   // A second header in a file is not an event, so that file is not exact.
   if (sections.some(({ header }) => header.line !== HEADER_LINE)) return null;
   const sources = sections.map(({ source }) => source);
-  return await judgeExactSteps(sources, { rules, isExecution: true });
+  return await checkExactSteps(sources, { rules, isExecution: true });
 }
 
 /** Decodes an exact file and judges nothing, for a benchmark. @throws if the file is not exact */
@@ -54,7 +54,7 @@ export async function decodeExactSteps(source: Source): Promise<void> {
   for await (const _ of exact.events(new Names(exact.header.servers), new Receipts()));
 }
 
-async function judgeOrThrow(sources: readonly Source[], options: ExactOptions) {
+async function checkOrThrow(sources: readonly Source[], options: ExactOptions) {
   const { rules, isExecution = false, lookAheadBytes } = options;
   const files = [];
   for (const source of sources) {

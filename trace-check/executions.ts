@@ -1,7 +1,7 @@
 /** The header of a section decides which decoder reads it, and which execution it belongs to. */
 
-import { certifyMessages, judgeAndCertifyCalls } from "./certifying.ts";
-import { judgeExactExecution, judgeExactSteps } from "./exact-steps.ts";
+import { certifyMessages, checkAndCertifyCalls } from "./certifying.ts";
+import { checkExactExecution, checkExactSteps } from "./exact-steps.ts";
 import { fieldsOf } from "./read/files/fields.ts";
 import { firstValueOf, type Section, sectionsOf } from "./read/files/sections.ts";
 import type { Source } from "./read/files/source.ts";
@@ -11,11 +11,11 @@ import { groupOf, splitByGroup } from "./read/handlers/groups.ts";
 import { fieldNamed } from "./read/lenient/spelling.ts";
 import { isWireHeader } from "./read/wire/format.ts";
 import { countsOf } from "./search/calls/summary.ts";
-import { judgeSteps } from "./steps.ts";
-import { judgeWire } from "./wire.ts";
+import { checkSteps } from "./steps.ts";
+import { checkWire } from "./wire.ts";
 
 /** How traces are read and judged. */
-export interface JudgingOptions {
+export interface ConformanceOptions {
   /** Reads another program's own format. By default, files are traces of steps or by handler. */
   readonly from?: "etcd-raft" | undefined;
   /** Whether a safe difference from the paper fails. */
@@ -27,7 +27,7 @@ export interface JudgingOptions {
 }
 
 /** The files of one trace, for a worker thread. */
-export interface Task extends JudgingOptions {
+export interface Task extends ConformanceOptions {
   readonly files: readonly string[];
   readonly execution: string | null;
   /** The rules whose results are counted. */
@@ -37,7 +37,7 @@ export interface Task extends JudgingOptions {
 /** Which judge gets an execution. The header of its first section decides. */
 export function formatOf(
   [first]: readonly Section[],
-  { from }: JudgingOptions,
+  { from }: ConformanceOptions,
 ): "steps" | "calls" | "wire" {
   const header = first?.header.value;
   if (from !== undefined || isHandlerHeader(header)) return "calls";
@@ -45,14 +45,14 @@ export function formatOf(
 }
 
 /** Whether an execution is a trace by handler, or a trace of etcd's raft. */
-export function hasCalls(sections: readonly Section[], options: JudgingOptions): boolean {
+export function hasCalls(sections: readonly Section[], options: ConformanceOptions): boolean {
   return formatOf(sections, options) === "calls";
 }
 
 /** The sections of a file, split so that each has one Raft group. @throws TraceFormatError */
 export async function groupSectionsOf(
   source: Source,
-  { from }: JudgingOptions,
+  { from }: ConformanceOptions,
 ): Promise<readonly Section[]> {
   const sections: (readonly Section[])[] = [];
   for (const section of await sectionsOf(source)) {
@@ -73,7 +73,7 @@ function isEtcdTrace(firstLine: unknown): boolean {
 }
 
 /** The key that the sections of one execution share; null for a trace of one section. */
-export function executionKey(header: unknown, { from }: JudgingOptions): string | null {
+export function executionKey(header: unknown, { from }: ConformanceOptions): string | null {
   const hasGroups = isWireHeader(header) || isHandlerHeader(header);
   const fields = fieldsOf(header);
   const name = hasGroups ? fields.execution : fieldNamed(fields, "execution");
@@ -89,8 +89,8 @@ export function executionKey(header: unknown, { from }: JudgingOptions): string 
 export async function validSteps(sections: readonly Section[], rules: readonly string[] | null) {
   // A file that is a whole trace had the fast way before its sections were sought.
   const isExecution = executionKey(sections[0]?.header.value, {}) !== null;
-  const counts = isExecution ? await judgeExactExecution(sections, rules) : null;
-  return counts ?? (await judgeSteps(sections, rules));
+  const counts = isExecution ? await checkExactExecution(sections, rules) : null;
+  return counts ?? (await checkSteps(sections, rules));
 }
 
 /**
@@ -105,7 +105,7 @@ export async function validCounts(task: Task) {
   const takesSteps = task.from === undefined && !task.allow?.length && !task.read?.length;
   const sources = task.files.map((file) => ({ file }));
   const isAlone = takesSteps && task.execution === null;
-  const counts = isAlone ? await judgeExactSteps(sources, { rules: task.rules }) : null;
+  const counts = isAlone ? await checkExactSteps(sources, { rules: task.rules }) : null;
   if (counts !== null) return counts;
   const sections: Section[] = [];
   for (const file of task.files) {
@@ -119,10 +119,10 @@ export async function validCounts(task: Task) {
   const format = formatOf(sections, task);
   if (format === "steps") return takesSteps ? await validSteps(sections, task.rules) : null;
   if (format === "wire") {
-    const wire = await judgeWire(sections, task);
-    if (wire.judged) return null;
+    const wire = await checkWire(sections, task);
+    if (wire.checked) return null;
     return { ...wire.counts, ...(await certifyMessages(sections, wire)).counts };
   }
-  const { judge, notes, part } = await judgeAndCertifyCalls(sections, task);
-  return judge.failure === null ? { ...countsOf(judge), notes, ...part.counts } : null;
+  const { checker, notes, part } = await checkAndCertifyCalls(sections, task);
+  return checker.failure === null ? { ...countsOf(checker), notes, ...part.counts } : null;
 }

@@ -10,7 +10,7 @@ import { explainCall } from "./report/explain/calls/explain-call.ts";
 import type { Explanation } from "./report/explain/explain.ts";
 import { MEANINGS, type Words } from "./report/explain/meanings.ts";
 import { requireAllowable } from "./search/calls/allowable.ts";
-import { CallJudge } from "./search/calls/checker.ts";
+import { CallChecker } from "./search/calls/checker.ts";
 import { basisOf, notesAtEnd } from "./search/calls/summary.ts";
 import type { AllowedRule } from "./search/safe-raft/allowed.ts";
 import type { Difference } from "./search/safe-raft/notes.ts";
@@ -24,11 +24,11 @@ export interface LineFailure {
 }
 
 /** The judge of one execution whose lines come in the order of time. */
-export class HandlerJudge {
+export class HandlerChecker {
   /** The last line, with the format's own names and with indexes from 1. */
   call: Call | null = null;
   failure: LineFailure | null = null;
-  readonly #judge: CallJudge;
+  readonly #checker: CallChecker;
   readonly #reader: CallReader;
   /** The lines that were read and not judged. */
   readonly #waiting: Call[] = [];
@@ -44,13 +44,13 @@ export class HandlerJudge {
     }: { name?: string; strict?: boolean; allow?: readonly string[] } = {},
   ) {
     requireAllowable(allow);
-    this.#judge = atLine(
+    this.#checker = atLine(
       name,
       HEADER_LINE,
       () =>
-        new CallJudge(readHandlerHeader(header), { name, strict, allow, diagnose: diagnosisOf }),
+        new CallChecker(readHandlerHeader(header), { name, strict, allow, diagnose: diagnosisOf }),
     );
-    this.#reader = new CallReader(name, this.#judge.cluster.header, this.#judge.indexing);
+    this.#reader = new CallReader(name, this.#checker.cluster.header, this.#checker.indexing);
   }
 
   /** Judges the next line, parsed. Lines after a failure are not read. @throws TraceFormatError */
@@ -67,7 +67,7 @@ export class HandlerJudge {
    */
   read(value: unknown): void {
     if (this.failure !== null) return;
-    const { name, indexing } = this.#judge;
+    const { name, indexing } = this.#checker;
     const line = ++this.#line;
     const call = atLine(name, line, () => this.#reader.read(value, line));
     this.#waiting.push(call);
@@ -76,18 +76,18 @@ export class HandlerJudge {
 
   /** Judges the lines that `read` has read, up to the first that fails. @throws TraceFormatError */
   catchUp(): LineFailure | null {
-    const judge = this.#judge;
+    const checker = this.#checker;
     for (const call of this.#waiting.splice(0)) {
-      if (judge.admit(call) && !judge.take(call)) return this.#noteFailure(call.line);
+      if (checker.admit(call) && !checker.take(call)) return this.#noteFailure(call.line);
     }
     return this.failure;
   }
 
   /** Keeps the judge's failure, if it has one, as that of this line. */
   #noteFailure(line: number): LineFailure | null {
-    const judge = this.#judge;
-    if (judge.failure === null) return null;
-    const [rule, message] = diagnosisOf(judge, judge.failure);
+    const checker = this.#checker;
+    if (checker.failure === null) return null;
+    const [rule, message] = diagnosisOf(checker, checker.failure);
     this.failure ??= { line, rule, message };
     return this.failure;
   }
@@ -98,23 +98,23 @@ export class HandlerJudge {
    */
   finish(): LineFailure | null {
     this.catchUp();
-    this.#judge.end();
-    return this.#noteFailure(this.#judge.failure?.call.line ?? 0);
+    this.#checker.end();
+    return this.#noteFailure(this.#checker.failure?.call.line ?? 0);
   }
 
   /** The allowed rules. The proof covers the verdict only if each has a count of 0. */
   get allowed(): readonly AllowedRule[] {
-    return this.#judge.cluster.allowed.all;
+    return this.#checker.cluster.allowed.all;
   }
 
   /** The safe differences from the paper so far, one for each kind. */
   get notes(): readonly Difference[] {
-    return [...this.#judge.cluster.notes.all];
+    return [...this.#checker.cluster.notes.all];
   }
 
   /** What the lines so far have shown, and what they have not. */
   get basis(): Basis {
-    return basisOf(this.#judge);
+    return basisOf(this.#checker);
   }
 
   /**
@@ -123,8 +123,8 @@ export class HandlerJudge {
    * @param words with them, it has the sentence of the rule
    */
   explain(words: Words = new Map(MEANINGS)): Explanation | null {
-    const judge = this.#judge;
-    return judge.failure && explainCall(judge, judge.failure, asEvents(judge), words);
+    const checker = this.#checker;
+    return checker.failure && explainCall(checker, checker.failure, asEvents(checker), words);
   }
 
   /**
@@ -134,6 +134,6 @@ export class HandlerJudge {
    */
   end(): readonly string[] {
     this.finish();
-    return notesAtEnd(this.#judge.name, this.#judge, this.#reader.notices);
+    return notesAtEnd(this.#checker.name, this.#checker, this.#reader.notices);
   }
 }

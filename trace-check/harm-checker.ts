@@ -7,18 +7,18 @@ import { atLine, HEADER_LINE } from "./read/files/traces.ts";
 import { type Call, readHandlerHeader } from "./read/handlers/call.ts";
 import { Indexing } from "./read/handlers/indexing.ts";
 import { CallReader } from "./read/handlers/read-call.ts";
-import { OutcomeJudge } from "./violations/invariants/checker.ts";
+import { InvariantChecker } from "./violations/invariants/checker.ts";
 import type { Violation } from "./violations/invariants/violation.ts";
 
 /** Finds harm in one execution whose lines come in the order of time. */
-export class HarmJudge {
+export class HarmChecker {
   /** The last line, with the format's own names and with indexes from 1. */
   call: Call | null = null;
   failure: LineFailure | null = null;
   readonly #name: string;
   readonly #indexing = new Indexing();
   readonly #reader: CallReader;
-  readonly #outcome: OutcomeJudge;
+  readonly #outcome: InvariantChecker;
   #line = HEADER_LINE;
 
   /** @param header the first line, parsed @throws TraceFormatError */
@@ -26,7 +26,7 @@ export class HarmJudge {
     const read = atLine(name, HEADER_LINE, () => readHandlerHeader(header));
     this.#name = name;
     this.#reader = new CallReader(name, read, this.#indexing);
-    this.#outcome = new OutcomeJudge(read, this.#indexing);
+    this.#outcome = new InvariantChecker(read, this.#indexing);
   }
 
   /** Judges the next line, parsed. Lines after a failure are not read. @throws TraceFormatError */

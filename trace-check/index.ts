@@ -8,8 +8,8 @@
 
 export * from "./browser.ts";
 export { checkPaths } from "./check.ts";
-export type { CheckOptions, Judged } from "./check-options.ts";
-export { decodeExactSteps, judgeExactSteps } from "./exact-steps.ts";
+export type { CheckedTrace, CheckOptions } from "./check-options.ts";
+export { checkExactSteps, decodeExactSteps } from "./exact-steps.ts";
 export { executionKey, hasCalls } from "./executions.ts";
 export { type Source as FieldSource, sourceOf } from "./kernel/source.ts";
 export { type CheckTracesOptions, checkTraces, type TraceLines } from "./library.ts";
@@ -87,8 +87,8 @@ export {
 export { createCompiledEngine, createFileEngine, Watch } from "./search/steps/watch.ts";
 export { createTlcEngine } from "./search/tlc/engine.ts";
 export { locateTlcInstallation, type TlcInstallation } from "./search/tlc/installation.ts";
-export { judgeSteps, loadSteps, openSteps } from "./steps.ts";
+export { checkSteps, loadSteps, openSteps } from "./steps.ts";
 /** @internal Its module names types of Node, which users of the package may not have. */
 export { serveIfWorker } from "./threads.ts";
 export { type Verified, verifyFiles } from "./verify-files.ts";
-export { judgeForViewer, recordingOfJudged } from "./viewer.ts";
+export { checkForViewer, recordingOfChecked } from "./viewer.ts";

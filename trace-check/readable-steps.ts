@@ -11,7 +11,7 @@ import {
   refuse,
   type TraceToCheck,
 } from "./read/files/traces.ts";
-import { judge } from "./search/steps/watch.ts";
+import { checkLoadedTrace } from "./search/steps/watch.ts";
 import { faultsOf, loadSteps } from "./steps.ts";
 
 /** What could be read of some files. */
@@ -76,7 +76,7 @@ async function load(
 
 function firstDiverging(traces: readonly TraceToCheck[]): TraceToCheck | null {
   if (traces.length <= 1) return traces[0] ?? null;
-  return traces.find((trace) => judge(trace).divergence !== null) ?? traces[0] ?? null;
+  return traces.find((trace) => checkLoadedTrace(trace).divergence !== null) ?? traces[0] ?? null;
 }
 
 /**

@@ -10,7 +10,7 @@ import { mistakeAt, splitSteps } from "./read/lenient/split-steps.ts";
 import { StepReader } from "./read/lenient/steps.ts";
 import type { UnreadValues } from "./read/lenient/unread-values.ts";
 import { Receipts } from "./read/steps/receipts.ts";
-import { judge, Watch } from "./search/steps/watch.ts";
+import { checkLoadedTrace, Watch } from "./search/steps/watch.ts";
 import { stepCounter } from "./step-counter.ts";
 
 /** Decodes the headers of an execution. @throws TraceFormatError */
@@ -82,7 +82,7 @@ export async function faultsOf(sections: readonly Section[]): Promise<readonly u
  *
  * @throws TraceFormatError
  */
-export async function judgeSteps(sections: readonly Section[], rules: readonly string[] | null) {
+export async function checkSteps(sections: readonly Section[], rules: readonly string[] | null) {
   const { trace, readers, read, references } = openSteps(sections);
   const { counts, count, certified } = stepCounter(trace.header, rules);
   const options = { ...trace, rules: counts.rules, receipts: await Receipts.in(sections) };
@@ -126,14 +126,14 @@ export async function loadSteps(sections: readonly Section[]): Promise<LoadedSte
     values: readers.map((it) => it.values),
   };
   // This run only decides whether to split. The caller's engine gives the verdict.
-  const divergence = events.some(isSeveralSteps) ? judge(loaded.trace).divergence : null;
+  const divergence = events.some(isSeveralSteps) ? checkLoadedTrace(loaded.trace).divergence : null;
   if (divergence === null || !isSeveralSteps(events[divergence.event] as TraceEvent)) return loaded;
   // There are now two traces. `loaded.trace` has the logged events, and `trace` has their steps.
   // `origins` maps each position in `trace` to one in `loaded.trace`.
   const { origins, ...split } = splitSteps(loaded.trace);
   const trace = { ...head, ...split };
   // The split trace may pass, or diverge at another event. So it is judged again.
-  const divergingStep = judge(trace).divergence?.event;
+  const divergingStep = checkLoadedTrace(trace).divergence?.event;
   const origin = divergingStep === undefined ? undefined : origins[divergingStep];
   const mistake = origin === undefined ? null : mistakeAt(loaded, origin);
   notes.push(

@@ -3,7 +3,7 @@
  * TLC.
  */
 import { checkPaths } from "./check.ts";
-import type { Judged } from "./check-options.ts";
+import type { CheckedTrace } from "./check-options.ts";
 import type { Source } from "./read/files/source.ts";
 import { readWords } from "./report/explain/words.ts";
 import { uncertifiedText, unreadText } from "./report/formats/certification.ts";
@@ -16,39 +16,39 @@ export { notesOf } from "./report/formats/result.ts";
  * Reads as `lockstep check` does. Keeps the first trace that fails. Without one, it keeps the first
  * that has no certificate, or else the first of all.
  */
-export async function judgeForViewer(
+export async function checkForViewer(
   paths: readonly (string | Source)[],
   from: "etcd-raft" | undefined,
 ) {
-  const kept: { first?: Judged; uncertified?: Judged; failed?: Judged } = {};
+  const kept: { first?: CheckedTrace; uncertified?: CheckedTrace; failed?: CheckedTrace } = {};
   const result = await checkPaths(paths, {
     engine: createCompiledEngine(),
     words: readWords(),
     needsEvents: true,
     ...(from && { from }),
-    onVerdict: (judged) => {
-      kept.first ??= judged;
-      if (judged.certificates?.certifiedTraces !== 1) kept.uncertified ??= judged;
-      if (judged.explanation !== null) kept.failed ??= judged;
+    onVerdict: (checked) => {
+      kept.first ??= checked;
+      if (checked.certificates?.certifiedTraces !== 1) kept.uncertified ??= checked;
+      if (checked.explanation !== null) kept.failed ??= checked;
     },
   });
-  return { judged: kept.failed ?? kept.uncertified ?? kept.first, result };
+  return { checked: kept.failed ?? kept.uncertified ?? kept.first, result };
 }
 
 /**
  * The calls or the messages of a trace. Null for a trace of steps, which a viewer replays itself.
  */
-export function recordingOfJudged(judged: Judged): Recording | null {
-  const { loaded, verdict, calls, explanation } = judged;
+export function recordingOfChecked(checked: CheckedTrace): Recording | null {
+  const { loaded, verdict, calls, explanation } = checked;
   const recording = loaded.trace.isWire
     ? recordingOfMessages(loaded, verdict.divergence?.event, explanation)
     : calls && recordingOf(loaded, calls, explanation);
   if (recording === undefined) return null;
-  return explanation === null ? { ...recording, verdict: verdictSentence(judged) } : recording;
+  return explanation === null ? { ...recording, verdict: verdictSentence(checked) } : recording;
 }
 
 /** PASSED or UNCERTIFIED, for one trace that breaks no rule. */
-function verdictSentence({ certificates = {} }: Judged): string {
+function verdictSentence({ certificates = {} }: CheckedTrace): string {
   const { certifiedTraces, uncertified: [first] = [], values = 0, unread = [] } = certificates;
   if (certifiedTraces === 1)
     return `PASSED, certified. Unread: ${unreadText({ values, unread }, true)}.`;

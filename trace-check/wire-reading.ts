@@ -11,7 +11,7 @@ import { NOTHING_RECOGNISED, recognise } from "./read/wire/other-names.ts";
 import type { WireReader } from "./read/wire/read.ts";
 import { doubtLines, type Retry, withRemedies } from "./read/wire/remedies.ts";
 import { faultInAllowed } from "./search/calls/allowable.ts";
-import { WireJudge } from "./violations/wire/checker.ts";
+import { WireChecker } from "./violations/wire/checker.ts";
 import { uncountedEntries } from "./violations/wire/uncounted.ts";
 
 const UNCOUNTED =
@@ -22,13 +22,13 @@ const UNCOUNTED =
  *
  * @throws TraceFormatError if the trace cannot be judged
  */
-export async function judgeBestReading(
+export async function checkBestReading(
   sections: readonly Section[],
   reader: WireReader,
   options: Retry["options"] & { readonly needsEvents?: boolean | undefined },
 ) {
   const attempt = () =>
-    judgeEvents(sections, reader, options.needsEvents === true).catch((error: unknown) => {
+    checkEvents(sections, reader, options.needsEvents === true).catch((error: unknown) => {
       if (error instanceof TraceFormatError) return error;
       throw error;
     });
@@ -39,24 +39,28 @@ export async function judgeBestReading(
     const { file, header } = sections[0] as Section;
     refuse({ file, line: header.line }, "read", corrections, "Correct it");
   }
-  let judged = told.length === 0 ? await attempt() : undefined;
-  const isClear = judged !== undefined && "judge" in judged && judged.judge.isClear;
+  let checked = told.length === 0 ? await attempt() : undefined;
+  const isClear = checked !== undefined && "checker" in checked && checked.checker.isClear;
   const names = isByHandler || isClear ? NOTHING_RECOGNISED : await recognise(reader, corrections);
   reader.translations = names.translations;
-  if (judged === undefined || names.translations.length > 0) judged = await attempt();
-  if ("judge" in judged && !isByHandler && judged.judge.facts.findings.countOf("MayApply") > 0) {
-    reader.uncounted = uncountedEntries(judged.ended, judged.commits);
-    if (reader.uncounted.length > 0) judged = await attempt();
+  if (checked === undefined || names.translations.length > 0) checked = await attempt();
+  if (
+    "checker" in checked &&
+    !isByHandler &&
+    checked.checker.facts.findings.countOf("MayApply") > 0
+  ) {
+    reader.uncounted = uncountedEntries(checked.ended, checked.commits);
+    if (reader.uncounted.length > 0) checked = await attempt();
   }
   const retry = { names, options, files: sections.map(({ file }) => file) };
-  if (judged instanceof TraceFormatError) throw withRemedies(judged, retry);
+  if (checked instanceof TraceFormatError) throw withRemedies(checked, retry);
   const notes = [
     ...(names.proposals.length > 0 || names.isUnsure ? [doubtLines(retry).join(" ")] : []),
     ...names.notes,
     ...(reader.uncounted.length > 0 ? [UNCOUNTED] : []),
-    ...judged.notes,
+    ...checked.notes,
   ];
-  return { ...judged, notes, retry };
+  return { ...checked, notes, retry };
 }
 
 /**
@@ -64,30 +68,30 @@ export async function judgeBestReading(
  *
  * @throws TraceFormatError if the trace cannot be judged
  */
-async function judgeEvents(sections: readonly Section[], reader: WireReader, keepsEvents: boolean) {
+async function checkEvents(sections: readonly Section[], reader: WireReader, keepsEvents: boolean) {
   const { file, header } = sections[0] as Section;
   const atHeader = { file, line: header.line };
   const fault = faultInAllowed(reader.allow);
   if (fault !== null) refuse(atHeader, "allow", ...fault);
-  const judge = new WireJudge(reader.header);
+  const checker = new WireChecker(reader.header);
   const all: WireEvent[] = [];
   await reader.read((event) => {
-    judge.take(event);
+    checker.take(event);
     if (keepsEvents) all.push(event);
   });
   const notes = sections.flatMap(({ notices }) => [...notices]);
-  if (judge.messages === 0) {
+  if (checker.messages === 0) {
     const remedy = [
       ...notes.slice(0, 1),
       "Use the names of docs/wire.md, or add --read TYPE=KIND",
     ].join(". ");
     refuse({ file, line: WHOLE_FILE }, "", "it has no message about votes or logs", remedy);
   }
-  const ending = judge.end();
+  const ending = checker.end();
   const { commitQuorum, votersChange } = reader.header;
-  if (commitQuorum !== null && (votersChange || judge.coverage.ChangeConfiguration > 0)) {
+  if (commitQuorum !== null && (votersChange || checker.coverage.ChangeConfiguration > 0)) {
     const problem = "changes of the voters cannot be judged with other quorums than majorities";
     refuse(atHeader, "commitQuorum", problem, "Leave it out, or keep the voters as they are");
   }
-  return { judge, ...ending, notes, all };
+  return { checker, ...ending, notes, all };
 }

@@ -20,12 +20,12 @@ import {
 import type { CheckResult } from "./report/formats/result.ts";
 import type { AllowedRule } from "./search/safe-raft/allowed.ts";
 import type { Verdict } from "./search/steps/engine.ts";
-import { WireJudge } from "./violations/wire/checker.ts";
+import { WireChecker } from "./violations/wire/checker.ts";
 import type { Findings, WireFinding } from "./violations/wire/findings.ts";
 import { appointmentIn, restsOnMessages } from "./violations/wire/gaps.ts";
 import type { Ended } from "./violations/wire/leaders.ts";
 import { HARMS, UNSENT_CHANGE } from "./violations/wire/rules.ts";
-import { judgeBestReading } from "./wire-reading.ts";
+import { checkBestReading } from "./wire-reading.ts";
 
 export interface WireOptions {
   readonly from?: string | undefined;
@@ -50,7 +50,7 @@ export interface WireResult {
   /** Why that reading may be wrong, or may have missed something; null if there is no such doubt. */
   readonly doubt: string | null;
   /** Present if the trace fails, or if its events are needed. */
-  readonly judged?: {
+  readonly checked?: {
     readonly loaded: LoadedTrace;
     readonly verdict: Verdict;
     readonly explanation: Explanation | null;
@@ -64,7 +64,7 @@ export interface WireResult {
  * @param fault what the replay has found
  * @returns null if the verdict of the replay stands
  */
-export async function judgeIfStateless(
+export async function checkIfStateless(
   sections: readonly Section[],
   options: WireOptions,
   fault: string,
@@ -72,8 +72,8 @@ export async function judgeIfStateless(
   if (options.from !== undefined || options.strict) return null;
   try {
     if (await showsState(sections)) return null;
-    const outcome = await judgeWire(sections, options);
-    if (outcome.judged?.explanation) return outcome;
+    const outcome = await checkWire(sections, options);
+    if (outcome.checked?.explanation) return outcome;
     const note = `${fault} The trace has no state, so threads may explain that, and only its messages are judged. If each line is a whole call, add --strict`;
     const notes = [...(outcome.counts.notes ?? []), note];
     return { ...outcome, counts: { ...outcome.counts, notes } };
@@ -89,17 +89,17 @@ export async function judgeIfStateless(
  *
  * @throws TraceFormatError
  */
-export async function judgeWire(
+export async function checkWire(
   sections: readonly Section[],
   options: WireOptions,
 ): Promise<WireResult> {
   const first = sections[0] as Section;
   const reader = new WireReader(sections);
   const { header } = reader;
-  const outcome = await judgeBestReading(sections, reader, options);
-  const { judge, ended, basis, notes, all } = outcome;
+  const outcome = await checkBestReading(sections, reader, options);
+  const { checker, ended, basis, notes, all } = outcome;
 
-  const { findings } = judge.facts;
+  const { findings } = checker.facts;
   const allow = [...new Set([...reader.allow, ...(options.allow ?? [])])];
   // A rule in HARMS fails the trace even if it is allowed.
   const finding = findings.firsts.find(({ rule }) => !allow.includes(rule) || HARMS.includes(rule));
@@ -108,7 +108,7 @@ export async function judgeWire(
   const events = wanted.length === 0 ? [] : await eventsAt(reader, wanted);
   const eventAt = (at: At) => events.find((it) => it.at === at) as WireEvent;
   const allowed = allow.map((rule) => allowedRule(rule, findings, eventAt));
-  const counts = { events: judge.events, coverage: judge.coverage, notes, allowed, basis };
+  const counts = { events: checker.events, coverage: checker.coverage, notes, allowed, basis };
   const name = executionName(first, header);
   const { lines, translations, uncounted } = reader;
   const { isUnsure, guessed } = outcome.retry.names;
@@ -118,17 +118,17 @@ export async function judgeWire(
     if (!options.needsEvents) return result;
     const { loaded } = pictureOf(name, header, all);
     const verdict = { trace: name, eventsChecked: loaded.trace.events.length, divergence: null };
-    return { ...result, judged: { loaded, verdict, explanation: null } };
+    return { ...result, checked: { loaded, verdict, explanation: null } };
   }
 
   refuseIfDoubtful(outcome, finding, allow, eventAt);
   const failing = eventAt(finding.at);
-  const snapshots = snapshotsBefore(judge.facts, failing, finding.evidence.map(eventAt));
+  const snapshots = snapshotsBefore(checker.facts, failing, finding.evidence.map(eventAt));
   if (snapshots.length > 0) events.push(...(await eventsAt(reader, snapshots)));
   const whole = { ...finding, evidence: [...finding.evidence, ...snapshots] };
   const drawn = await withOtherEnds(reader, [failing, ...whole.evidence.map(eventAt)], finding);
   const picture = pictureOf(name, header, options.needsEvents ? all : drawn);
-  const appointment = finding.rule === "IsMajority" && appointmentIn(judge.facts, finding.term);
+  const appointment = finding.rule === "IsMajority" && appointmentIn(checker.facts, finding.term);
   const hints = [
     ...(appointment ? [`${appointment}. If that is your design, add --allow IsMajority.`] : []),
     ...((await mayBeUnsentChange(reader, ended, finding)) ? [UNSENT_CHANGE] : []),
@@ -136,7 +136,7 @@ export async function judgeWire(
   const fieldNames = { ...outcome.retry.names.fieldNames, ...options.fieldNames };
   return {
     ...result,
-    judged: explained(whole, picture, drawn, { first, header, hints, fieldNames }),
+    checked: explained(whole, picture, drawn, { first, header, hints, fieldNames }),
   };
 }
 
@@ -150,10 +150,10 @@ async function mayBeUnsentChange(reader: WireReader, { members }: Ended, finding
   const { header } = reader;
   const takesOption = !header.isByHandler && header.commitQuorum === null;
   if (!takesOption || members.mayChange || header.voters.length % 2 === 1) return false;
-  const judge = new WireJudge({ ...header, votersChange: true });
-  await reader.read((event) => judge.take(event));
-  judge.end();
-  return judge.facts.findings.countOf(finding.rule) === 0;
+  const checker = new WireChecker({ ...header, votersChange: true });
+  await reader.read((event) => checker.take(event));
+  checker.end();
+  return checker.facts.findings.countOf(finding.rule) === 0;
 }
 
 /**
@@ -162,7 +162,7 @@ async function mayBeUnsentChange(reader: WireReader, { members }: Ended, finding
  * @throws TraceFormatError
  */
 function refuseIfDoubtful(
-  { judge: { gaps, facts }, ended, retry }: Awaited<ReturnType<typeof judgeBestReading>>,
+  { checker: { gaps, facts }, ended, retry }: Awaited<ReturnType<typeof checkBestReading>>,
   finding: WireFinding,
   allow: readonly string[],
   eventAt: (at: At) => WireEvent,
@@ -215,7 +215,7 @@ function explained(
     hints,
     fieldNames,
   }: { first: Section; header: WireHeader; hints: readonly string[]; fieldNames: FieldNames },
-): NonNullable<WireResult["judged"]> {
+): NonNullable<WireResult["checked"]> {
   const { loaded, divergence, explanation } = explainFinding(
     finding,
     picture,

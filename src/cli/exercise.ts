@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { packageFolder, readPackageFile } from "../support/environment.ts";
 import { endingAtSignal } from "../support/exit-on-signals.ts";
-import { type Judgement, judgeExercise } from "../teach/exercises/check.ts";
+import { type AnswerVerdict, checkExercise } from "../teach/exercises/check.ts";
 import { CHECKSUMS } from "../teach/exercises/checksums.ts";
 import { EXERCISES, type Exercise, splitExercise } from "../teach/exercises/exercises.ts";
 import { showValue } from "../tla/engine/printed-value.ts";
@@ -52,15 +52,15 @@ export const exerciseCommand: Command = {
     const files = Object.fromEntries(Object.keys(CHECKSUMS).map((file) => [file, textOf(file)]));
     const attempt = { id: exercise.id, answer: answerTo(exercise, words), files };
     const parser = await parserInNode();
-    const judgement = await endingAtSignal(() => judgeExercise(parser, attempt));
-    if (judgement.result === "error") throw badInput(errorText(judgement));
-    const trace = judgement.trace.map(({ action, state }) => ({ action, state: shown(state) }));
+    const verdict = await endingAtSignal(() => checkExercise(parser, attempt));
+    if (verdict.result === "error") throw badInput(errorText(verdict));
+    const trace = verdict.trace.map(({ action, state }) => ({ action, state: shown(state) }));
     io.stdout(
       values.json
-        ? jsonText({ exercise: id, kind: null, ...judgement, trace })
-        : report(exercise, judgement, io),
+        ? jsonText({ exercise: id, kind: null, ...verdict, trace })
+        : report(exercise, verdict, io),
     );
-    return judgement.result === "right" ? EXIT.holds : EXIT.violated;
+    return verdict.result === "right" ? EXIT.holds : EXIT.violated;
   },
 };
 
@@ -89,11 +89,15 @@ function answerTo(exercise: Exercise, words: readonly string[]): string {
 const shown = (state: ShownStep["state"]): Record<string, string> =>
   Object.fromEntries([...state].map(([name, value]) => [name, showValue(value)]));
 
-function report({ id }: Exercise, judgement: Exclude<Judgement, TextError>, io: CommandIo): string {
-  const mark = judgement.result === "right" ? styled(io, "green", "✓") : styled(io, "red", "✗");
-  const details = judgement.details.map((line) => `  ${line}`);
-  const first = `${mark} Exercise ${id}: ${judgement.message}`;
-  return `${[first, ...details, ...traceLines(judgement.trace)].join("\n")}\n`;
+function report(
+  { id }: Exercise,
+  verdict: Exclude<AnswerVerdict, TextError>,
+  io: CommandIo,
+): string {
+  const mark = verdict.result === "right" ? styled(io, "green", "✓") : styled(io, "red", "✗");
+  const details = verdict.details.map((line) => `  ${line}`);
+  const first = `${mark} Exercise ${id}: ${verdict.message}`;
+  return `${[first, ...details, ...traceLines(verdict.trace)].join("\n")}\n`;
 }
 
 function traceLines(trace: readonly ShownStep[]): readonly string[] {

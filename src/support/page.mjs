@@ -243,7 +243,7 @@ function checkerWithoutFiles() {
   return {
     name: "checker-without-files",
     setup(build) {
-      const filter = /\/(reading\/list|threads|support\/environment)\.ts$/;
+      const filter = /\/(files\/list|threads|support\/environment)\.ts$/;
       build.onResolve({ filter }, () => ({ path: WITHOUT_FILES }));
     },
   };

@@ -3,22 +3,22 @@
 import { describe, expect, test } from "vitest";
 import { parseClusterArguments } from "../../src/cli/cluster/arguments.ts";
 import {
+  type CheckedRun,
   documentOf,
   exitCodeOf,
-  type JudgedRun,
   summaryText,
   verdictOf,
 } from "../../src/cli/cluster/summary.ts";
 import type { CommandIo } from "../../src/cli/command.ts";
 import { noChaos } from "../../src/fuzz/cluster/chaos/injector.ts";
-import { History, type HistoryJudgement } from "../../src/fuzz/cluster/workload/history.ts";
+import { type HicounterexampleVerdict, History } from "../../src/fuzz/cluster/workload/history.ts";
 import { ACTIONS } from "../../src/trace/format.ts";
 import { emptyBasis, Tally } from "../../trace-check/index.ts";
 
 const io: CommandIo = { stdout: () => {}, stderr: () => {}, env: {}, color: false };
 
 /** A run in which everything but the history is correct. */
-function runWith(history: HistoryJudgement): JudgedRun {
+function runWith(history: HicounterexampleVerdict): CheckedRun {
   return {
     options: parseClusterArguments(["--seed", "1", "--out", "nowhere-that-exists"]),
     seconds: 1,
@@ -44,7 +44,7 @@ function runWith(history: HistoryJudgement): JudgedRun {
       invalid: 0,
       coverage: Object.fromEntries(
         ACTIONS.map((action) => [action, 1]),
-      ) as JudgedRun["check"]["coverage"],
+      ) as CheckedRun["check"]["coverage"],
       rules: null,
       eventsPerSecond: 1,
       divergences: [],
@@ -58,7 +58,7 @@ function runWith(history: HistoryJudgement): JudgedRun {
 }
 
 /** The history of a client that reads a key which nobody has written. */
-function historyOfRead(value: string | null): HistoryJudgement {
+function historyOfRead(value: string | null): HicounterexampleVerdict {
   const history = new History(() => {});
   history.answer(history.invoke(1, { type: "get", key: "k" }), { status: "done", value });
   return history.finish();
@@ -97,7 +97,7 @@ describe("what lockstep cluster says of a run", () => {
     expect(text).toMatch(/^\? linearizable .*; too large to check: k,/m);
     expect(text).toContain("Again: lockstep cluster");
     expect(JSON.parse(documentOf(run))).toMatchObject({ holds: false, verdict: "undecided" });
-    const violated: JudgedRun = { ...run, result: { ...run.result, failures: ["s1 ended"] } };
+    const violated: CheckedRun = { ...run, result: { ...run.result, failures: ["s1 ended"] } };
     expect(exitCodeOf(violated)).toBe(1);
   });
 });

@@ -13,12 +13,12 @@ const tlc = tlcForTests();
 test("each engine checks its share of the executions to their end", {
   timeout: TLC_MILLISECONDS,
 }, async () => {
-  const judges = [
+  const checkers = [
     { engine: tlc(), oneIn: 4 },
     { engine: createCompiledEngine(), oneIn: 1 },
   ];
   const options = { runs: 5, seed: 1, sizes: [3], modelEngine: null, onStage: () => {} };
-  const { engines, campaign } = await runLoop({ ...options, judges });
+  const { engines, campaign } = await runLoop({ ...options, checkers });
   expect(engines).toMatchObject([
     { engine: "tlc", traces: 2, invalid: 0, isComplete: true },
     { engine: "compiled", traces: 5, invalid: 0, isComplete: true, events: campaign.events },
@@ -63,7 +63,7 @@ test.each([
   const counts = { obligations: 9, provedByZ3: 1, cached: 0, steps: 1, seconds: 1 };
   const prover = async () => ({ ...counts, theorems: [], axioms: [], notProved });
   const sizes = [3, 5];
-  const quiet = { modelEngine: null, judges: [], onStage: () => {} };
+  const quiet = { modelEngine: null, checkers: [], onStage: () => {} };
   const result = await runLoop({ ...quiet, runs: 20, seed: 1, sizes, prover });
   expect(result.verdict).toBe(verdict);
   const io = { stdout: () => {}, stderr: () => {}, env: {}, color: false };
@@ -91,7 +91,7 @@ test.each([
     functions: [{ name: "apply", kind: "action" as const, place, ...proof }],
   });
   const sizes = [3, 5];
-  const quiet = { modelEngine: null, judges: [], onStage: () => {} };
+  const quiet = { modelEngine: null, checkers: [], onStage: () => {} };
   const result = await runLoop({ ...quiet, runs: 20, seed: 1, sizes, codeProver });
   expect(result.verdict).toBe(verdict);
   const io = { stdout: () => {}, stderr: () => {}, env: {}, color: false };

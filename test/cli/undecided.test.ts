@@ -76,7 +76,7 @@ test("a violation takes precedence over an undecided history", async () => {
 
 test("lockstep start does not say that everything holds", async () => {
   const sizes = [3, 5];
-  const quiet = { modelEngine: null, judges: [], onStage: () => {} };
+  const quiet = { modelEngine: null, checkers: [], onStage: () => {} };
   const result = await runLoop({ runs: 20, seed: 1, sizes, ...quiet });
   expect(result.verdict).toBe("undecided");
   const text = summaryText({ result, sizes, leftOut: [], seconds: 1 }, io);

@@ -13,7 +13,7 @@ import type { TrialResult } from "./trial.ts";
 import { readSource, Workshop } from "./workshop.ts";
 
 /** Every safety defect falls to the trace check within so many events. */
-const JUDGED_EVENTS = 100_000;
+const CHECKED_EVENTS = 100_000;
 /** The other observers cost less. */
 const SEEN_EVENTS = 300_000;
 /** How long the implementation without a defect is looked at when all is measured. */
@@ -47,12 +47,12 @@ afterAll(() => {
 
 async function observeAll(
   defect: Pick<Defect, "name" | "planted">,
-  judged: number,
+  checked: number,
   seen: number,
 ): Promise<Observed> {
   return {
     name: defect.name,
-    traceCheck: await observe(workshop, { defect, observer: "trace check", events: judged }),
+    traceCheck: await observe(workshop, { defect, observer: "trace check", events: checked }),
     invariants: await observe(workshop, { defect, observer: "invariants", events: seen }),
     oracles: await observe(workshop, { defect, observer: "oracles", events: seen }),
   };
@@ -70,7 +70,7 @@ if (MEASURE !== "")
     const measureDefect = async (defect: Defect) => {
       const before = known.defects.find(({ name }) => name === defect.name);
       if (before !== undefined && !isWanted(defect.name)) return before;
-      return await observeAll(defect, JUDGED_EVENTS, SEEN_EVENTS);
+      return await observeAll(defect, CHECKED_EVENTS, SEEN_EVENTS);
     };
     const [unplanted, defects] = await Promise.all([
       measureUnplanted(),
@@ -193,7 +193,7 @@ describe("what falls early is seen again", () => {
     if (seenBy === null) return [];
     const isEarly = eventsUntilSeen(result, seenBy) <= EARLY;
     const isDaily = isEarly && (seenBy !== "trace check" || position % ONE_IN === 0);
-    const events = seenBy === "trace check" ? JUDGED_EVENTS : SEEN_EVENTS;
+    const events = seenBy === "trace check" ? CHECKED_EVENTS : SEEN_EVENTS;
     return [{ name, defect, observer: seenBy, events, isDaily }];
   });
   const chosen = trials.filter(({ isDaily }) => isLong || isDaily);

@@ -18,8 +18,8 @@ const { failure } = await runCampaign({
   runs,
   sizes: [1, 2, 3, 4, 5, 6, 7],
   forgotten: null,
-  judge: null,
-  judgeEvery: 1,
+  checker: null,
+  checkEvery: 1,
   runUnlessEndless,
   watch: (/** @type {string} */ name, /** @type {unknown} */ header) => new Watch(name, header),
 });

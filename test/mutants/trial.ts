@@ -88,18 +88,18 @@ async function runTrial({ folder, observer, events, rules }: TrialRequest): Prom
   let before = 0;
   for (let seed = 1; ; seed++) {
     const parameters = parametersOf(seed);
-    const isJudged = observer === "trace check";
+    const isChecked = observer === "trace check";
     let run: Run = { trace: [], events: 0, property: null };
     await runUnlessEndless(() => {
       const trace: TraceEvent[] = [];
       // A busy machine may end it sooner than an idle one: what there is of it is judged all the same.
       run = { trace, events: MOST_EVENTS, property: "EndsInTime" };
-      const note = isJudged ? (event: TraceEvent) => trace.push(event) : () => {};
+      const note = isChecked ? (event: TraceEvent) => trace.push(event) : () => {};
       run = { trace, ...runToItsEnd(note, (trace) => runExecution({ parameters, seed, trace })) };
     }, MOST_CPU_MICROSECONDS);
     const header = executionHeader(parameters, { seed, forgotten: null });
-    const found = isJudged
-      ? await judge({ name: `seed ${seed}`, header, events: run.trace }, rules)
+    const found = isChecked
+      ? await check({ name: `seed ${seed}`, header, events: run.trace }, rules)
       : seenInSimulation(run, observer);
     if (found !== null) return { seen: found.seen, runs: seed, events: before + found.event };
     before += run.events;
@@ -153,7 +153,7 @@ function seenAs(finding: string): Seen {
 }
 
 /** Holds a trace against the spec: the first step that is wrong. */
-async function judge(trace: TraceToCheck, rules: readonly string[]): Promise<Found | null> {
+async function check(trace: TraceToCheck, rules: readonly string[]): Promise<Found | null> {
   if (trace.events.length === 0) return null;
   const [verdict] = await createCompiledEngine().check([trace]);
   const divergence = verdict?.divergence ?? null;

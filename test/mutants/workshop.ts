@@ -17,7 +17,7 @@ const COPIED = [
 ];
 
 /** What judges: the same for all, and without any defect. */
-const JUDGING = [...COPIED, "src/cli/fuzz", "src/tla/engine", "src/tla/setup", "trace-check"];
+const CHECK_MODES = [...COPIED, "src/cli/fuzz", "src/tla/engine", "src/tla/setup", "trace-check"];
 
 /**
  * A folder with copies of the source, as JavaScript that Node runs: one without a defect, and
@@ -31,7 +31,7 @@ export class Workshop {
     mkdirSync(parent, { recursive: true });
     this.#folder = mkdtempSync(join(parent, "mutants-"));
     // As `npm test` has built them.
-    for (const folder of JUDGING)
+    for (const folder of CHECK_MODES)
       copyModules(join(ROOT, "dist", folder), join(this.unplanted, folder));
     this.#write(this.unplanted, "test/mutants/trial.ts", readSource("test/mutants/trial.ts"));
   }

@@ -142,9 +142,9 @@ test("repeated crashes lose nothing either", async () => {
   const one = async (seed: number): Promise<void> => {
     const random = new Random(seed);
     const server = new CrashingServer();
-    for (let life = 1; life <= 12; life++) {
+    for (let incarnation = 1; incarnation <= 12; incarnation++) {
       await server.live(COMMANDS, random.below(50));
-      await startAgain(server, random.happens(500) ? random : null, { seed, life });
+      await startAgain(server, random.happens(500) ? random : null, { seed, incarnation });
     }
     await server.remove();
   };

@@ -17,7 +17,7 @@ import type { ModelChecker } from "../../src/tla/model-check/check-model.ts";
 import { folderOf, type Model, readManifest } from "../../src/tla/model-check/manifest.ts";
 import { runTlc } from "../../src/tla/model-check/run-tlc.ts";
 import type { PrintedState } from "../../src/tla/model-check/tlc-report.ts";
-import { judge, type ModelVerdict } from "../../src/tla/model-check/verdict.ts";
+import { type ModelVerdict, verdictOnModel } from "../../src/tla/model-check/verdict.ts";
 import { TlcPool } from "../../src/tla/setup/tlc-pool.ts";
 import { atMost, findChecker, TLC_MILLISECONDS } from "./checker.ts";
 import { counterexampleText } from "./counterexample-text.ts";
@@ -134,7 +134,12 @@ async function check(model: Model): Promise<Checked> {
     });
     const seconds = (performance.now() - begin) / 1000;
     const expected = isMeasuring ? uncounted(model) : model;
-    const verdict = judge(expected, { report, seconds, workers: 1, folder: folderOf(model) });
+    const verdict = verdictOnModel(expected, {
+      report,
+      seconds,
+      workers: 1,
+      folder: folderOf(model),
+    });
     return { verdict, printed: report.counterexample };
   });
 }

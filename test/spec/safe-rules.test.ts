@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { folderOf, type Model, readManifest } from "../../src/tla/model-check/manifest.ts";
 import { runTlc } from "../../src/tla/model-check/run-tlc.ts";
-import { judge } from "../../src/tla/model-check/verdict.ts";
+import { verdictOnModel } from "../../src/tla/model-check/verdict.ts";
 import { TlcPool } from "../../src/tla/setup/tlc-pool.ts";
 import { findChecker, TLC_MILLISECONDS } from "./checker.ts";
 import { isMeasuring, type Measurement, writeMeasurements } from "./measurements.ts";
@@ -26,7 +26,7 @@ async function verdictOn(model: Model) {
   if (typeof checker === "string") throw new Error(checker);
   const options = { folder: folderOf(model), workers: 1 };
   const report = await runTlc({ ...checker, ...options, pool, model, coverage: false });
-  return judge(model, { ...options, report, seconds: model.seconds ?? 0 });
+  return verdictOnModel(model, { ...options, report, seconds: model.seconds ?? 0 });
 }
 
 describe.skipIf(typeof checker === "string")("SafeRaft", () => {

@@ -9,7 +9,7 @@ import { readTrace } from "../../src/trace/reader.ts";
 import { explain } from "../../trace-check/browser.ts";
 import { type Divergence, type Explanation, readWords } from "../../trace-check/index.ts";
 import { explanationText } from "../../trace-check/report/formats/text.ts";
-import { judge } from "../../trace-check/search/steps/watch.ts";
+import { checkLoadedTrace } from "../../trace-check/search/steps/watch.ts";
 
 const SPEC = join(packageFolder(), "spec");
 const words = readWords();
@@ -25,7 +25,7 @@ function explained(
   if (event === undefined) throw new Error(`the example has no ${action}`);
   const events = example.events.with(position, change(event));
   const trace = { name: "changed", header: example.header, events };
-  const divergence: Divergence | null = judge(trace).divergence;
+  const divergence: Divergence | null = checkLoadedTrace(trace).divergence;
   if (divergence === null) throw new Error("nothing diverges");
   expect(divergence.event).toBe(position);
   const loaded = { trace, locationOf: (at: number) => ({ file: "changed", line: at + 2 }) };
@@ -117,7 +117,7 @@ function explainedWithout(left: TraceEvent["action"], action: TraceEvent["action
     };
   });
   const trace = { name: "left out", header: example.header, events: renumbered };
-  const { divergence } = judge(trace);
+  const { divergence } = checkLoadedTrace(trace);
   if (divergence === null) throw new Error("nothing diverges");
   const loaded = { trace, locationOf: (at: number) => ({ file: "left out", line: at + 2 }) };
   return explain(loaded, divergence, words);

@@ -17,7 +17,7 @@ import {
 } from "../../trace-check/index.ts";
 import { rulesIn } from "../../trace-check/report/explain/meanings.ts";
 import { emptyRuleCounts } from "../../trace-check/search/steps/coverage.ts";
-import { judge } from "../../trace-check/search/steps/watch.ts";
+import { checkLoadedTrace } from "../../trace-check/search/steps/watch.ts";
 import { isLong, sampled } from "../nightly.ts";
 import { record, workloadOf } from "./record.ts";
 
@@ -84,7 +84,7 @@ function locationInSpec(guard: string): string {
 test("each result of a rule is counted as often as the rule was evaluated", () => {
   const trace = record({ seed: 1, events: 300, timeouts: 60 });
   const counts = emptyRuleCounts(rules);
-  judge(trace, { rules: counts });
+  checkLoadedTrace(trace, { rules: counts });
   const requests = trace.events.filter(({ action }) => action === "HandleRequestVoteRequest");
   const granting = requests.filter(({ sent }) => {
     return sent?.some((message) => "voteGranted" in message && message.voteGranted);

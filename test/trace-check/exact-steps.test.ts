@@ -3,12 +3,12 @@ import { gzipSync } from "node:zlib";
 import { expect, test, vi } from "vitest";
 import { RULES } from "../../src/trace/protocol/index.ts";
 import { traceText } from "../../src/trace/writer.ts";
-import { judgeExactExecution } from "../../trace-check/exact-steps.ts";
+import { checkExactExecution } from "../../trace-check/exact-steps.ts";
 import {
+  checkExactSteps,
   checkPaths,
+  checkSteps,
   createFileEngine,
-  judgeExactSteps,
-  judgeSteps,
   sectionsOf,
   type TraceToCheck,
 } from "../../trace-check/index.ts";
@@ -24,9 +24,9 @@ const sourceOf = (content: string | Buffer, file = "trace") => ({
   file,
   content: Buffer.from(content),
 });
-const fast = (content: string | Buffer) => judgeExactSteps([sourceOf(content)], { rules: RULES });
+const fast = (content: string | Buffer) => checkExactSteps([sourceOf(content)], { rules: RULES });
 const lenient = async (content: string | Buffer) =>
-  judgeSteps(await sectionsOf(sourceOf(content)), RULES);
+  checkSteps(await sectionsOf(sourceOf(content)), RULES);
 
 /** The trace with every third line changed. */
 const mixed = (change: (line: string) => string) =>
@@ -77,7 +77,7 @@ test.each(
 
 test("a receipt beyond the look-ahead is left to the lenient way", async () => {
   const within = (lookAheadBytes: number, content: string) =>
-    judgeExactSteps([sourceOf(content)], { rules: RULES, lookAheadBytes });
+    checkExactSteps([sourceOf(content)], { rules: RULES, lookAheadBytes });
   const padded = (note: string) => mixed((line) => line.replace(/\}$/, `,"note":"${note}"}`));
   const long = padded("x".repeat(1000));
   expect(await within(0, long)).toBeNull();
@@ -101,9 +101,9 @@ test("both ways agree on changed traces, in one file and in a file for each serv
     const counts = await fast(whole);
     if (counts !== null || trace === base) expect(counts).toEqual(await lenient(whole));
     const sections = await sectionsByServer(trace);
-    const joined = await judgeExactExecution(sections, RULES);
+    const joined = await checkExactExecution(sections, RULES);
     if (joined !== null || trace === base)
-      expect(joined).toEqual(await judgeSteps(sections, RULES));
+      expect(joined).toEqual(await checkSteps(sections, RULES));
     verdicts.add(counts !== null && joined !== null);
   }
   expect(verdicts).toEqual(new Set([true, false]));

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { TraceToCheck } from "../../trace-check/index.ts";
-import { judge } from "../../trace-check/search/steps/watch.ts";
+import { checkLoadedTrace } from "../../trace-check/search/steps/watch.ts";
 import { isLong } from "../nightly.ts";
 import { recordBeside } from "../record.ts";
 import { record } from "./record.ts";
@@ -86,7 +86,7 @@ test("traces read by Java and traces as literals of TLA+ get the same verdicts",
   if (
     isOnRecord(
       traces,
-      traces.map((trace) => judge(trace)),
+      traces.map((trace) => checkLoadedTrace(trace)),
       sourcesOfEngine(),
     )
   )
@@ -98,6 +98,6 @@ test("traces read by Java and traces as literals of TLA+ get the same verdicts",
   const right = valid.length + five.length + 2;
   expect(byFile.slice(0, right).every((verdict) => verdict.divergence === null)).toBe(true);
   expect(byFile[right]?.divergence?.findings).toEqual(
-    judge(begun[1] as TraceToCheck).divergence?.findings,
+    checkLoadedTrace(begun[1] as TraceToCheck).divergence?.findings,
   );
 });

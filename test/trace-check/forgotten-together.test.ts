@@ -5,13 +5,13 @@ import { forgetRule } from "../../src/fuzz/sim/forgotten-rules.ts";
 import { explain } from "../../trace-check/browser.ts";
 import { type Explanation, readWords, type TraceToCheck } from "../../trace-check/index.ts";
 import { explanationText } from "../../trace-check/report/formats/text.ts";
-import { judge } from "../../trace-check/search/steps/watch.ts";
+import { checkLoadedTrace } from "../../trace-check/search/steps/watch.ts";
 import { record } from "./record.ts";
 
 const words = readWords();
 
 function explained(trace: TraceToCheck): Explanation | null {
-  const { divergence } = judge(trace);
+  const { divergence } = checkLoadedTrace(trace);
   const locationOf = (event: number) => ({ file: "trace.ndjson", line: event + 2 });
   return divergence === null ? null : explain({ trace, locationOf }, divergence, words);
 }

@@ -7,7 +7,7 @@ import { lineOfEvent, parseTrace, traceText, VARIABLES } from "../../src/trace/i
 import { explain, Names } from "../../trace-check/browser.ts";
 import { readWords, type TraceToCheck } from "../../trace-check/index.ts";
 import { explanationText } from "../../trace-check/report/formats/text.ts";
-import { judge } from "../../trace-check/search/steps/watch.ts";
+import { checkLoadedTrace } from "../../trace-check/search/steps/watch.ts";
 import { RecordedCluster } from "../trace/recorded-cluster.ts";
 
 const words = readWords();
@@ -44,7 +44,7 @@ function damagedTrace(): TraceToCheck {
 
 test("two logs with a common prefix are shown from their first difference", () => {
   const trace = damagedTrace();
-  const { divergence } = judge(trace);
+  const { divergence } = checkLoadedTrace(trace);
   if (divergence === null) throw new Error("the trace does not diverge");
   const locationOf = (event: number) => ({ file: "long.ndjson", line: lineOfEvent(event) });
   const text = explanationText(explain({ trace, locationOf }, divergence, words));
@@ -57,7 +57,7 @@ test("two logs with a common prefix are shown from their first difference", () =
 
 test("its entries are described once, and not for each set of rules", () => {
   const trace = damagedTrace();
-  const { divergence } = judge(trace);
+  const { divergence } = checkLoadedTrace(trace);
   if (divergence === null) throw new Error("the trace does not diverge");
   const reported = vi.spyOn(Names.prototype, "commandNumbered");
   const numbered = vi.spyOn(Names.prototype, "command");

@@ -4,7 +4,7 @@ import { join, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
 import { MAX_LINE_BYTES } from "../../src/trace/format.ts";
 import { checkPaths, createCompiledEngine, loadReadableSteps } from "../../trace-check/index.ts";
-import { judge } from "../../trace-check/search/steps/watch.ts";
+import { checkLoadedTrace } from "../../trace-check/search/steps/watch.ts";
 
 const EXAMPLES = resolve(import.meta.dirname, "../../spec/examples");
 const ELECTION = readFileSync(join(EXAMPLES, "election.ndjson"), "utf8");
@@ -63,7 +63,7 @@ describe("the files of one execution", () => {
       expect(malformed).toMatchObject([{ file: id, line: lines + 1, field: "server" }]);
       if (trace === null) throw new Error("nothing was read");
       expect(trace.events.length).toBeLessThan(all);
-      expect(judge(trace).divergence).toBeNull();
+      expect(checkLoadedTrace(trace).divergence).toBeNull();
     }
   });
 });

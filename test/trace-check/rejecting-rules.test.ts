@@ -9,7 +9,7 @@ import { readTrace } from "../../src/trace/reader.ts";
 import { explain } from "../../trace-check/browser.ts";
 import { readWords } from "../../trace-check/index.ts";
 import { forbidsWhereTrue } from "../../trace-check/report/explain/rules/index.ts";
-import { judge } from "../../trace-check/search/steps/watch.ts";
+import { checkLoadedTrace } from "../../trace-check/search/steps/watch.ts";
 
 const spec = (...names: readonly string[]) => join(packageFolder(), "spec", ...names);
 
@@ -32,7 +32,7 @@ describe("a rule in the section why not", () => {
       vote("s2", 2, "s3:2:2", { votedFor: "s3" }),
     ];
     const reported = { name: "two votes", header: trace.header, events };
-    const { divergence } = judge(reported);
+    const { divergence } = checkLoadedTrace(reported);
     if (divergence === null) throw new Error("no divergence");
     const locationOf = (position: number) => ({ file: "trace.ndjson", line: position + 2 });
     const words = readWords();

@@ -7,7 +7,7 @@ import type { State } from "../../src/tla/engine/spec.ts";
 import type { TraceEvent } from "../../src/trace/format.ts";
 import { traceText } from "../../src/trace/writer.ts";
 import { Events, Names, TraceWalk } from "../../trace-check/browser.ts";
-import { judgeSteps, sectionsOf, type TraceToCheck } from "../../trace-check/index.ts";
+import { checkSteps, sectionsOf, type TraceToCheck } from "../../trace-check/index.ts";
 import { mutate } from "../tla/engine/mutations.ts";
 import { record } from "./record.ts";
 
@@ -90,7 +90,7 @@ test("files that are checked together get the same results as alone", async () =
       await writeFile(files[each] ?? "", traceText(header, events));
     }
     const checkFile = async (file: string) =>
-      await judgeSteps(await sectionsOf({ file }), null).catch(String);
+      await checkSteps(await sectionsOf({ file }), null).catch(String);
     const alone = [];
     for (const file of files) alone.push(await checkFile(file));
     const atOnce = await Promise.all(files.map((file) => checkFile(file)));

@@ -7,9 +7,9 @@ import type { Trace } from "../../src/trace/reader.ts";
 import { traceText } from "../../src/trace/writer.ts";
 import {
   checkPaths,
+  checkSteps,
   createCompiledEngine,
   createFileEngine,
-  judgeSteps,
   openSteps,
   readWords,
   sectionsOf,
@@ -131,6 +131,6 @@ test("the files of an execution may be joined into one, in any order", async () 
   const texts = filesOf(base).map(({ header, events }) => traceText(header, events));
   for (const all of [texts, texts.toReversed()]) {
     const sections = await sectionsOf({ file: "all", content: Buffer.from(all.join("")) });
-    expect(await judgeSteps(sections, null)).toMatchObject({ events: base.events.length });
+    expect(await checkSteps(sections, null)).toMatchObject({ events: base.events.length });
   }
 });

@@ -6,9 +6,9 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { traceText } from "../../src/trace/writer.ts";
 import {
   checkPaths,
+  checkSteps,
   createCompiledEngine,
   createFileEngine,
-  judgeSteps,
   Receipts,
   readWords,
   sectionsOf,
@@ -69,7 +69,7 @@ test.each(
     ),
   }),
 )("a trace %s is judged while it is read", async (_, content) => {
-  expect(await judgeSteps(await sectionsIn(content), null)).toMatchObject({ events: 2500 });
+  expect(await checkSteps(await sectionsIn(content), null)).toMatchObject({ events: 2500 });
 });
 
 test("receipts are counted in the lines as in the events", async () => {
@@ -86,7 +86,7 @@ test("receipts are counted in the lines as in the events", async () => {
 
 test("a receipt that the count misses does not change the verdict", async () => {
   const content = Buffer.from(text.replaceAll('"received":"n', '"received":"\\u006e'));
-  expect(await judgeSteps(await sectionsIn(content), null)).toBeNull();
+  expect(await checkSteps(await sectionsIn(content), null)).toBeNull();
   const options = { engine: createFileEngine(1), words: new Map() };
   expect(await checkPaths([{ file: "trace", content }], options)).toMatchObject({ valid: 1 });
 });

@@ -20,7 +20,7 @@ import {
 } from "../../trace-check/index.ts";
 import { renameAction } from "../../trace-check/report/explain/as-action.ts";
 import { explanationText } from "../../trace-check/report/formats/text.ts";
-import { judge } from "../../trace-check/search/steps/watch.ts";
+import { checkLoadedTrace } from "../../trace-check/search/steps/watch.ts";
 import { isLong } from "../nightly.ts";
 import { recordRandomExecution } from "../trace/recorded-cluster.ts";
 import { workedExamples } from "../trace/worked-examples.ts";
@@ -78,7 +78,7 @@ interface Told {
 }
 
 function toldOf(trace: TraceToCheck): readonly Told[] {
-  const { divergence } = judge(trace);
+  const { divergence } = checkLoadedTrace(trace);
   const event = divergence === null ? undefined : trace.events[divergence.event];
   if (divergence === null || event === undefined) return [];
   const locationOf = (position: number) => ({ file: trace.name, line: lineOfEvent(position) });
@@ -117,7 +117,7 @@ describe("damage to an event", () => {
     const held = reported.filter(({ divergence, explanation, trace }) => {
       const { comesNearest } = explanation;
       for (const { rules, left } of comesNearest) {
-        const verdict = judge(trace, { forgotten: rules }).divergence;
+        const verdict = checkLoadedTrace(trace, { forgotten: rules }).divergence;
         const isThere = verdict?.event === divergence.event && verdict.kind !== "violated";
         const found = isThere ? verdict.findings.map(({ name }) => name) : [];
         // The operator that names the guards may still use a removed rule in its original form.
@@ -141,7 +141,7 @@ describe("damage to an event", () => {
         .map(({ action }) => {
           const other = renameAction(event, action, explanation.received ?? undefined);
           const events = trace.events.with(divergence.event, other?.event ?? event);
-          const found = judge({ ...trace, events }).divergence;
+          const found = checkLoadedTrace({ ...trace, events }).divergence;
           return { is: found?.kind, isLater: (found?.event ?? Infinity) > divergence.event };
         }),
     );

@@ -15,7 +15,7 @@ import { storedBytes } from "../read/files/bytes.ts";
 import type { Section } from "../read/files/sections.ts";
 import type { Source } from "../read/files/source.ts";
 import { groupOf } from "../read/handlers/groups.ts";
-import type { CallJudge } from "./calls/checker.ts";
+import type { CallChecker } from "./calls/checker.ts";
 import { withNames } from "./certificate-file.ts";
 import { certificateOfCalls } from "./from-calls.ts";
 import { type Reading, searchWire } from "./wire/search.ts";
@@ -37,15 +37,15 @@ const HEAP_PER_CHARACTER = 6;
 /** Certifies a handler trace, or one of etcd's raft. The judge must have recorded its steps. */
 export async function certifyCalls(
   sections: readonly Section[],
-  judge: CallJudge,
+  checker: CallChecker,
 ): Promise<Certification> {
-  const { allowed, spec } = judge.cluster;
+  const { allowed, spec } = checker.cluster;
   const waived = allowed.all.find(({ first }) => first !== null);
   if (waived?.first)
     return withoutCertificate(waived.first, `the allowed rule ${waived.rule} is false`);
   if (spec.steps === null)
     return withoutCertificate(headerOf(sections), "its steps do not fit into memory");
-  return await certify(sections, (execution) => certificateOfCalls(judge, execution));
+  return await certify(sections, (execution) => certificateOfCalls(checker, execution));
 }
 
 /** Certifies a wire trace, or a handler trace that has only messages. */

@@ -4,14 +4,14 @@ import { ACTIONS } from "../kernel/actions.ts";
 import type { Certificate, Matches, Move, ReadAnswer, Runs, Start } from "../kernel/certificate.ts";
 import type { Execution } from "../kernel/files.ts";
 import { fieldOf, itemsOf, termOf } from "../kernel/spec.ts";
-import type { CallJudge } from "./calls/checker.ts";
+import type { CallChecker } from "./calls/checker.ts";
 import { lenientNames } from "./names.ts";
 import type { RecordedCall, RecordedStep } from "./safe-raft/spec.ts";
 import type { Message } from "./safe-raft/state.ts";
 
 /** The certificate for a judge that has recorded its steps, and has passed all calls. */
-export function certificateOfCalls(judge: CallJudge, execution: Execution): Certificate {
-  const { cluster, indexing } = judge;
+export function certificateOfCalls(checker: CallChecker, execution: Execution): Certificate {
+  const { cluster, indexing } = checker;
   const isEtcd = execution[0]?.header.format === undefined;
   const names = cluster.servers.map(({ name }) => name);
   return {
@@ -21,15 +21,15 @@ export function certificateOfCalls(judge: CallJudge, execution: Execution): Cert
     numbering: indexing.shifts,
     names: lenientNames,
     start: startOf(cluster.spec.start),
-    moves: movesOf(judge, execution, isEtcd),
+    moves: movesOf(checker, execution, isEtcd),
   };
 }
 
-function movesOf(judge: CallJudge, execution: Execution, isEtcd: boolean): readonly Move[] {
-  const { behavior } = judge.cluster.spec;
+function movesOf(checker: CallChecker, execution: Execution, isEtcd: boolean): readonly Move[] {
+  const { behavior } = checker.cluster.spec;
   const positionOf = positionsIn(execution);
-  const initial = judge.initial.map(positionOf);
-  const skipped = isEtcd ? linesLeftOut(judge, execution, positionOf) : [];
+  const initial = checker.initial.map(positionOf);
+  const skipped = isEtcd ? linesLeftOut(checker, execution, positionOf) : [];
   const moves: Move[] = [];
   let stepCount = 0;
   let hasBegun = false;
@@ -107,9 +107,13 @@ function positionsIn(execution: Execution): PositionOf {
 }
 
 /** The lines of etcd's raft that have become no call, the last one first. */
-function linesLeftOut(judge: CallJudge, execution: Execution, positionOf: PositionOf): number[] {
-  const calls = judge.cluster.spec.behavior.flatMap((each) => ("mark" in each ? each.call : []));
-  const taken = new Set([...judge.initial, ...calls].map(positionOf));
+function linesLeftOut(
+  checker: CallChecker,
+  execution: Execution,
+  positionOf: PositionOf,
+): number[] {
+  const calls = checker.cluster.spec.behavior.flatMap((each) => ("mark" in each ? each.call : []));
+  const taken = new Set([...checker.initial, ...calls].map(positionOf));
   const all = execution.flatMap(({ lines }) => lines).map((_, position) => position);
   return all.filter((position) => !taken.has(position)).reverse();
 }

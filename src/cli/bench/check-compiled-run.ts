@@ -7,7 +7,7 @@
  */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { decodeExactSteps, judgeExactSteps } from "../../../trace-check/index.ts";
+import { checkExactSteps, decodeExactSteps } from "../../../trace-check/index.ts";
 import { secondsOfParsing, startCpuClock } from "./measuring.ts";
 
 /** The CPU seconds of each run. */
@@ -25,7 +25,7 @@ export interface CheckTimings {
 
 async function checkAll(files: readonly string[]): Promise<void> {
   for (const file of files) {
-    const counts = await judgeExactSteps([{ file }], { rules: null });
+    const counts = await checkExactSteps([{ file }], { rules: null });
     if (counts === null) throw new Error(`${file} is not valid: nothing was measured`);
   }
 }

@@ -1,7 +1,7 @@
 import { cpSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { ADAPTER_SIZES, connectAdapter } from "../../fuzz/adapter/campaign.ts";
-import type { Judging } from "../../fuzz/adapter/checked-trace.ts";
+import type { CheckMode } from "../../fuzz/adapter/checked-trace.ts";
 import { ChildAdapter } from "../../fuzz/adapter/child.ts";
 import { adapterParameters, runSeed } from "../../fuzz/adapter/run.ts";
 import { packageFolder } from "../../support/environment.ts";
@@ -38,11 +38,11 @@ export const execBenchmark: Benchmark = {
       throw new EnvironmentError(`This benchmark needs Python. ${message}`);
     });
     const parametersOf = adapterParameters(ADAPTER_SIZES, subject.offers);
-    const speed = async (judging: Judging) => {
+    const speed = async (checkMode: CheckMode) => {
       let moves = 0;
       const seconds = await secondsOf(async () => {
         for (let seed = 1; seed <= SEEDS; seed++) {
-          const { world } = await runSeed({ ...subject, judging }, parametersOf(seed), seed);
+          const { world } = await runSeed({ ...subject, checkMode }, parametersOf(seed), seed);
           const { records, violation } = world;
           if (violation !== null) throw new Error(`seed ${seed}: ${violation.explanation}`);
           moves += records.length;
@@ -51,7 +51,7 @@ export const execBenchmark: Benchmark = {
       return moves / seconds;
     };
     await speed("safety"); // so that no run pays for the compiler
-    const { checked = [], unchecked = [] } = await alternating<Judging, number>(
+    const { checked = [], unchecked = [] } = await alternating<CheckMode, number>(
       bench,
       "Python",
       { checked: "safety", unchecked: "off" },

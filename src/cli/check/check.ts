@@ -36,7 +36,7 @@ import {
 } from "./arguments.ts";
 import { certificateWriter } from "./certificate.ts";
 import { engineNamed, styleOf } from "./engine.ts";
-import { HISTORY_OPTION, judgeHistoryFile, namesHistory } from "./history.ts";
+import { checkHicounterexampleFile, HISTORY_OPTION, namesHistory } from "./history.ts";
 import { minimalWriter } from "./minimal.ts";
 import { explorerReport, openAddress, temporaryReportPath } from "./open.ts";
 import { refuseOverwriting } from "./overwriting.ts";
@@ -89,7 +89,7 @@ export const checkCommand: Command = {
   options: OPTIONS,
   choices: () => ({ options: { ...reportChoices(FORMATS), allow: allowableRules() } }),
   run: async (args, io) => {
-    if (namesHistory(args)) return await judgeHistoryFile(args, io);
+    if (namesHistory(args)) return await checkHicounterexampleFile(args, io);
     const options = parseCheckArguments(args);
     if (options.lint) return await lint(options, io);
     await refuseOverwriting(options);
@@ -126,7 +126,7 @@ async function checkAndReport(
   const explored = explorerReport();
   // --open shows the HTML report that is written anyway, or else one of its own and the explorer.
   let page = fileReports.find((each) => each.format === "html")?.file;
-  let judged: ResumedResult;
+  let checked: ResumedResult;
   try {
     for (const report of fileReports) add(report);
     if (options.open && page === undefined) {
@@ -134,7 +134,7 @@ async function checkAndReport(
       add({ format: "html", file: page });
       reports.push(explored);
     }
-    judged = await judge(options, reports, io, files);
+    checked = await checkFiles(options, reports, io, files);
   } catch (error) {
     const stopped = stoppedResult(options.engine, firstPath, messageOf(error));
     // `dispatch` prints the error as text, and as the document of --json.
@@ -143,10 +143,10 @@ async function checkAndReport(
     for (const report of reports.slice(isPrintedByDispatch ? 1 : 0)) report.finish?.(stopped, []);
     throw error;
   }
-  let { result } = judged;
+  let { result } = checked;
   if (options.requireCoverage) result = requireCoverage(result, firstPath);
   if (options.requireCertificate) result = requireCertificate(result, firstPath);
-  for (const report of reports) report.finish?.(result, judged.pictured);
+  for (const report of reports) report.finish?.(result, checked.pictured);
   for (const line of stderrLines(options, result)) io.stderr(`${line}\n`);
   if (options.open && page !== undefined) await show(page, explored.write(), io);
   return EXIT[verdictOf(result)];
@@ -171,7 +171,7 @@ function stderrLines(
   return lines;
 }
 
-async function judge(
+async function checkFiles(
   options: CheckArguments,
   reports: readonly Report[],
   io: CommandIo,
@@ -196,8 +196,8 @@ async function judge(
       ...check,
       ...(certificates && { onCertificate: certificates.write }),
       needsEvents: reports.some(({ needsEvents }) => needsEvents),
-      onVerdict: (judged) => {
-        for (const report of reports) report.take?.(judged);
+      onVerdict: (checked) => {
+        for (const report of reports) report.take?.(checked);
       },
       onProgress: (traces, events) =>
         reportProgress(
@@ -209,7 +209,7 @@ async function judge(
     return { result: { ...result, notes }, pictured: [] };
   }
 
-  const judgedBy = {
+  const checkedBy = {
     version: version(),
     // These options change verdicts, so a journal that was written with others must be refused.
     spec:
@@ -222,7 +222,7 @@ async function judge(
   };
   return await checkResumably(options.paths, {
     journal: options.journal,
-    judgedBy,
+    checkedBy,
     check,
     onUnwritten: (error) => reportFiles.fail(`the journal ${options.journal}`, error),
     onProgress: (done, all) =>

@@ -26,7 +26,10 @@ export function namesHistory(args: readonly string[]): boolean {
 }
 
 /** Checks whether the history is linearizable. */
-export async function judgeHistoryFile(args: readonly string[], io: CommandIo): Promise<ExitCode> {
+export async function checkHicounterexampleFile(
+  args: readonly string[],
+  io: CommandIo,
+): Promise<ExitCode> {
   const values = parseFlags(args, { ...HISTORY_OPTION, ...JSON_OPTION });
   const file = values.history ?? "";
   refuseEmpty("--history", file);

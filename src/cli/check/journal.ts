@@ -14,7 +14,7 @@ import { writeOut } from "../out-folder.ts";
 const JOURNAL_VERSION = 1;
 
 /** What judged the parts of a journal. Results of another judge are not reused. */
-export interface JudgedBy {
+export interface CheckedBy {
   /** The version of Lockstep. */
   readonly version: string;
   /** The digest of the spec, followed by the options that change verdicts: strict and allow. */
@@ -36,8 +36,8 @@ export interface Part {
  *
  * @throws CommandError if it is not a journal of this judge
  */
-export function openJournal(file: string, judgedBy: JudgedBy): readonly Part[] {
-  const header = { journal: JOURNAL_VERSION, ...judgedBy };
+export function openJournal(file: string, checkedBy: CheckedBy): readonly Part[] {
+  const header = { journal: JOURNAL_VERSION, ...checkedBy };
   const text = existsSync(file) ? textOf(file) : "";
   const lines = text.split("\n").slice(0, -1);
   const [first, ...parts] = lines.map((line, index) => parseLine(file, index + 1, line));

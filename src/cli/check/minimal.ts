@@ -2,9 +2,9 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import {
+  type CheckedTrace,
   type Divergence,
   type Explanation,
-  type Judged,
   minimise,
   minimiseCalls,
   type TraceToCheck,
@@ -22,7 +22,7 @@ import { cannotWrite } from "../out-folder.ts";
 export function minimalWriter(
   folder: string,
   io: CommandIo,
-): (judged: Judged) => Promise<Explanation["minimal"]> {
+): (checked: CheckedTrace) => Promise<Explanation["minimal"]> {
   const written = new Set<string>();
   return async ({ loaded, verdict, calls }) => {
     // The report on a wire trace already has only the few messages that break the rule.

@@ -1,11 +1,11 @@
 /** The reports of `lockstep check`: each takes the verdicts as they come, and the result at the end. */
 
 import {
+  type CheckedTrace,
   type CheckResult,
   githubReport,
   htmlReport,
   itfText,
-  type Judged,
   jsonReport,
   junitReport,
   lastLogsHtml,
@@ -27,7 +27,7 @@ export interface Report {
   /** Whether it also needs the events of valid traces. */
   readonly needsEvents?: boolean;
   /** Called for each trace when it is judged. */
-  take?(judged: Judged): void;
+  take?(checked: CheckedTrace): void;
   /**
    * Called at the end, also if an error has stopped the check.
    *
@@ -63,7 +63,12 @@ export function reportTo(write: Write, format: Format, context: ReportContext): 
 }
 
 /** The divergence of a trace with its picture. Empty for a valid trace. */
-export function picturesOf({ loaded, verdict, explanation, calls }: Judged): PicturedDivergence[] {
+export function picturesOf({
+  loaded,
+  verdict,
+  explanation,
+  calls,
+}: CheckedTrace): PicturedDivergence[] {
   if (verdict.divergence === null || explanation === null) return [];
   const timeline = timelineOf(loaded.trace, verdict.divergence.event);
   return [
@@ -78,8 +83,8 @@ export function picturesOf({ loaded, verdict, explanation, calls }: Judged): Pic
 function htmlTo(write: Write): Report {
   const pictured: PicturedDivergence[] = [];
   return {
-    take: (judged) => {
-      if (pictured.length < MAX_PICTURES) pictured.push(...picturesOf(judged));
+    take: (checked) => {
+      if (pictured.length < MAX_PICTURES) pictured.push(...picturesOf(checked));
     },
     finish: (result, remembered) =>
       write(htmlReport(result, [...pictured, ...remembered].slice(0, MAX_PICTURES))),
@@ -98,21 +103,21 @@ function shivizTo(write: Write): Report {
 /** A document in this format holds one behaviour, and no more. */
 function itfTo(write: Write): Report {
   // The trace that `finish` writes. Null if there is nothing to write.
-  let only: Judged | null = null;
+  let only: CheckedTrace | null = null;
   return {
     needsEvents: true,
-    take: (judged) => {
+    take: (checked) => {
       if (only !== null) {
         const first = only.loaded.trace.name;
         // `checkAndReport` calls `finish` after an error too. It must not write the first trace.
         only = null;
         throw badInput(
           "a report in the itf format holds one trace, but there are more: " +
-            `${first} and ${judged.loaded.trace.name}. ` +
+            `${first} and ${checked.loaded.trace.name}. ` +
             "Name one file, or the files of one execution.",
         );
       }
-      only = judged;
+      only = checked;
     },
     finish: () => {
       if (only === null) return;

@@ -19,7 +19,7 @@ import {
 } from "../../../trace-check/index.ts";
 import { SINGLE_FILE } from "../../support/single-file.ts";
 import { specModules } from "../../tla/setup/spec-folders.ts";
-import { addPart, digestOf, type JudgedBy, openJournal, type Part } from "./journal.ts";
+import { addPart, type CheckedBy, digestOf, openJournal, type Part } from "./journal.ts";
 import { picturesOf } from "./reports.ts";
 
 /** The limits of one part, which bound the work that an interruption loses. */
@@ -28,7 +28,7 @@ const MAX_BYTES = 64 * 1024 * 1024;
 
 export interface ResumableOptions {
   readonly journal: string;
-  readonly judgedBy: JudgedBy;
+  readonly checkedBy: CheckedBy;
   readonly check: CheckOptions;
   /** Called once if the journal can no longer be written. The check continues without it. */
   readonly onUnwritten?: (error: unknown) => void;
@@ -46,7 +46,7 @@ export async function checkResumably(
   paths: readonly string[],
   options: ResumableOptions,
 ): Promise<ResumedResult> {
-  const known = openJournal(options.journal, options.judgedBy);
+  const known = openJournal(options.journal, options.checkedBy);
   const { files, malformed, notes } = await filesOf(paths);
   const digests = new Map<string, string>();
   // An unreadable file gets a fixed digest, so it is checked again once it can be read.
@@ -59,7 +59,7 @@ export async function checkResumably(
   const doneFiles = new Set(done.flatMap((part) => Object.keys(part.files)));
   options.onProgress?.(doneFiles.size, files.length);
   const parts = [...done];
-  let judged = doneFiles.size;
+  let checked = doneFiles.size;
   let canWriteJournal = true;
   for (const group of groupsOf(units.filter((unit) => !unit.some((file) => doneFiles.has(file))))) {
     const part = await checkPart(group, digests, options.check);
@@ -70,13 +70,13 @@ export async function checkResumably(
       options.onUnwritten?.(error);
     }
     parts.push(part);
-    judged += group.length;
-    options.onProgress?.(judged, files.length);
+    checked += group.length;
+    options.onProgress?.(checked, files.length);
   }
   // Reused parts come before new ones, so the results are sorted back into the order of the files.
   const indexOfFile = new Map(files.map((file, number) => [file, number]));
   return {
-    result: combinedResult(parts, { malformed, notes }, options.judgedBy, indexOfFile),
+    result: combinedResult(parts, { malformed, notes }, options.checkedBy, indexOfFile),
     pictured: inOrder(
       parts.flatMap(({ pictured }) => pictured),
       ({ divergence }) => indexOfFile.get(divergence.file),
@@ -177,7 +177,7 @@ async function checkPart(
   const pictured: PicturedDivergence[] = [];
   const result = await checkPaths(files, {
     ...check,
-    onVerdict: (judged) => pictured.push(...picturesOf(judged)),
+    onVerdict: (checked) => pictured.push(...picturesOf(checked)),
   });
   return {
     files: Object.fromEntries(files.map((file) => [file, digests.get(file) ?? ""])),
@@ -190,7 +190,7 @@ async function checkPart(
 function combinedResult(
   parts: readonly Part[],
   { malformed, notes }: Pick<CheckResult, "malformed" | "notes">,
-  { engine, countRules }: JudgedBy,
+  { engine, countRules }: CheckedBy,
   indexOfFile: ReadonlyMap<string, number>,
 ): CheckResult {
   const results = parts.map(({ result }) => result);

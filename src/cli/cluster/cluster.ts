@@ -10,7 +10,7 @@ import { outFolder } from "../out-folder.ts";
 import { counted } from "../progress.ts";
 import { interruption } from "../signals.ts";
 import { parseClusterArguments, RUN_OPTIONS } from "./arguments.ts";
-import { documentOf, exitCodeOf, type JudgedRun, summaryText } from "./summary.ts";
+import { type CheckedRun, documentOf, exitCodeOf, summaryText } from "./summary.ts";
 
 const HELP = `Runs a cluster on this machine, each server a process with its own folder, and clients that use it.
 With --chaos it adds faults: kill -9, power loss (data that was not fsynced is gone), SIGSTOP,
@@ -70,7 +70,7 @@ export const clusterCommand: Command = {
       engine: engineNamed(engine, 1, io),
       words: readWords(),
     });
-    const run: JudgedRun = { options, result, check, seconds: (performance.now() - begin) / 1000 };
+    const run: CheckedRun = { options, result, check, seconds: (performance.now() - begin) / 1000 };
     process.removeListener("exit", announceFolder);
     writeFileSync(join(folder, "result.json"), documentOf(run));
     io.stdout(json ? documentOf(run) : summaryText(run, io));

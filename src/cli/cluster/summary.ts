@@ -15,7 +15,7 @@ import { byNumber, counted, duration, markedTable, table, withCommas } from "../
 import type { ClusterArguments } from "./arguments.ts";
 
 /** The options of a run, and its results. */
-export interface JudgedRun {
+export interface CheckedRun {
   readonly options: ClusterArguments;
   readonly result: ClusterResult;
   readonly check: CheckResult;
@@ -27,7 +27,7 @@ function isEveryEventValid({ traces, invalid, malformed }: CheckResult): boolean
   return traces > 0 && invalid === 0 && malformed.length === 0;
 }
 
-export function verdictOf({ result, check }: JudgedRun): RunVerdict {
+export function verdictOf({ result, check }: CheckedRun): RunVerdict {
   const isFaultless =
     isEveryEventValid(check) &&
     result.history.fault === null &&
@@ -36,7 +36,7 @@ export function verdictOf({ result, check }: JudgedRun): RunVerdict {
   return runVerdict(isFaultless, result.history.undecided);
 }
 
-export function exitCodeOf(run: JudgedRun): ExitCode {
+export function exitCodeOf(run: CheckedRun): ExitCode {
   return exitCodeOfVerdict(verdictOf(run));
 }
 
@@ -50,7 +50,7 @@ export function repeatCommand(options: ClusterArguments): string {
 }
 
 /** The summary as text, for a reader who is new to Lockstep. */
-export function summaryText(run: JudgedRun, io: CommandIo): string {
+export function summaryText(run: CheckedRun, io: CommandIo): string {
   const { options, result, check, seconds } = run;
   const verdict = verdictOf(run);
   return [
@@ -58,7 +58,7 @@ export function summaryText(run: JudgedRun, io: CommandIo): string {
     "",
     `${counted(options.servers, "server")}, ${counted(options.clients, "client")}, ${timeText(run)}, seed ${options.seed}`,
     "",
-    judgementTable(run, io),
+    verdictTable(run, io),
     "",
     ...(options.chaos ? ["Faults during the run", faultTable(result), ""] : []),
     ...clientLines(result),
@@ -73,13 +73,13 @@ export function summaryText(run: JudgedRun, io: CommandIo): string {
   ].join("\n");
 }
 
-function timeText({ options, result }: JudgedRun): string {
+function timeText({ options, result }: CheckedRun): string {
   const { interruptedAfter } = result;
   if (interruptedAfter === null) return `${options.seconds} s`;
   return `interrupted after ${duration(interruptedAfter)} of ${options.seconds} s`;
 }
 
-function judgementTable({ options, result, check }: JudgedRun, io: CommandIo): string {
+function verdictTable({ options, result, check }: CheckedRun, io: CommandIo): string {
   const { history, lost, acknowledged, difference, failures } = result;
   const { answered, keys, unknown, undecided, fault } = history;
   const isValid = isEveryEventValid(check);
@@ -115,7 +115,7 @@ function judgementTable({ options, result, check }: JudgedRun, io: CommandIo): s
   ]);
 }
 
-function problemLines({ result, check }: JudgedRun, io: CommandIo): readonly string[] {
+function problemLines({ result, check }: CheckedRun, io: CommandIo): readonly string[] {
   const { history, lost, failures } = result;
   const isInvalid = check.invalid > 0 || check.malformed.length > 0;
   const found = styled(io, "red", "FAILED");
@@ -170,7 +170,7 @@ function clientLines({ clientFailures }: ClusterResult): readonly string[] {
 }
 
 /** The run as the one document of `--json`. */
-export function documentOf(run: JudgedRun): string {
+export function documentOf(run: CheckedRun): string {
   const { options, result, check, seconds } = run;
   const { servers, clients, seed, chaos, folder } = options;
   const document = {

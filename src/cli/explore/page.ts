@@ -1,12 +1,12 @@
 /** Makes the page or the picture for the traces or the model that the user has named. */
 
 import {
-  judgeForViewer,
+  checkForViewer,
   listTraces,
   loadReadableSteps,
   type MalformedTrace,
   notesOf,
-  recordingOfJudged,
+  recordingOfChecked,
   timelineOf,
 } from "../../../trace-check/index.ts";
 import { statsOf } from "../../support/folders.ts";
@@ -43,15 +43,15 @@ export async function readPage(
     const { header, events } = parseTrace(text, found.name);
     return { page: withTrace(page, { ...found, header, events }), malformed: [] };
   }
-  const { judged, result } = await judgeForViewer(traceFiles, from);
+  const { checked, result } = await checkForViewer(traceFiles, from);
   const { malformed, traces } = result;
   // No trace could be judged, but the beginning of a malformed one may still be shown.
-  if (judged === undefined) return await pageUpToErrors(page, traceFiles, malformed);
-  const { name } = judged.loaded.trace;
+  if (checked === undefined) return await pageUpToErrors(page, traceFiles, malformed);
+  const { name } = checked.loaded.trace;
   for (const note of notesOf(result)) io.stderr(`note  ${note}\n`);
   if (traces > 1) io.stderr(`lockstep explore: of ${traces} traces, the page shows ${name}\n`);
-  // `recordingOfJudged` is null for a trace of steps, which the page replays itself.
-  const shown = recordingOfJudged(judged) ?? embeddedSteps(judged.loaded.trace);
+  // `recordingOfChecked` is null for a trace of steps, which the page replays itself.
+  const shown = recordingOfChecked(checked) ?? embeddedSteps(checked.loaded.trace);
   return { page: withTrace(page, shown), malformed };
 }
 
@@ -92,10 +92,10 @@ export async function readPicture(
   const needs =
     "An SVG file shows a divergence: name a trace that fails, a model, or --out FILE.html.";
   if (traceFiles.length === 0) throw badInput(needs);
-  const { judged, result } = await judgeForViewer(traceFiles, from);
-  if (judged?.explanation == null || judged.verdict.divergence === null) {
+  const { checked, result } = await checkForViewer(traceFiles, from);
+  if (checked?.explanation == null || checked.verdict.divergence === null) {
     throw badInput(result.malformed[0]?.message ?? `No trace diverges. ${needs}`);
   }
-  const timeline = timelineOf(judged.loaded.trace, judged.verdict.divergence.event);
-  return { page: divergenceSvg(timeline, judged.explanation), malformed: result.malformed };
+  const timeline = timelineOf(checked.loaded.trace, checked.verdict.divergence.event);
+  return { page: divergenceSvg(timeline, checked.explanation), malformed: result.malformed };
 }

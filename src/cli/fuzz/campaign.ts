@@ -18,14 +18,14 @@ import type { Job } from "./worker.ts";
 import { WorkerProcess } from "./worker-process.ts";
 
 /** What the command needs of a Raft, besides its target. */
-export interface Setup<Run extends SearchedRun, Found, Story> {
+export interface Setup<Run extends SearchedRun, Found, Counterexample> {
   readonly target: Target<Run, Found>;
   /** Tells another process how to make the same runs. */
   readonly job: Job;
   /** Whether a schedule of the corpus is for this kind of Raft. */
   fits(schedule: Schedule): boolean;
   onRun?(run: Run, plan: Plan): void;
-  findOf(found: Found): Find<Story> & Unshrunk;
+  findOf(found: Found): Find<Counterexample> & Unshrunk;
   /** The command that repeats a failure, from this file or else by its seed. */
   replayOf(scheduleFile: string | null, found: Found): string;
 }
@@ -35,19 +35,19 @@ const PROGRESS_EVERY_RUNS = 100;
 const CHECKPOINT_MILLISECONDS = 30_000;
 
 /** Searches until a run fails. The failure is saved at once, and again when it is shrunk. */
-export async function runSavedCampaign<Run extends SearchedRun, Found, Story extends Evidence>(
-  setup: Setup<Run, Found, Story>,
-  options: FuzzOptions,
-  io: CommandIo,
-) {
+export async function runSavedCampaign<
+  Run extends SearchedRun,
+  Found,
+  Counterexample extends Evidence,
+>(setup: Setup<Run, Found, Counterexample>, options: FuzzOptions, io: CommandIo) {
   const { found, ...searched } = await searchWith(setup, options, io);
   if (found === null) return { ...searched, failure: null };
   const output = failureOutput(options, io, (file) => setup.replayOf(file, found));
   const find = setup.findOf(found);
   saveUnshrunk(output, find);
-  const story = await explain(find, setup.target.clusterOf);
-  const files = saveFailure(output, `failure-seed-${story.seed}`, story);
-  return { ...searched, failure: { story, files } };
+  const counterexample = await explain(find, setup.target.clusterOf);
+  const files = saveFailure(output, `failure-seed-${counterexample.seed}`, counterexample);
+  return { ...searched, failure: { counterexample, files } };
 }
 
 async function searchWith<Run extends SearchedRun, Found>(

@@ -11,8 +11,8 @@ import {
 } from "../../../trace-check/index.ts";
 import type { FuzzReport } from "../../fuzz/adapter/campaign.ts";
 import { NONE_TRIED } from "../../fuzz/adapter/certified-runs.ts";
-import type { Story } from "../../fuzz/adapter/counterexample.ts";
-import { storyPage } from "../../fuzz/adapter/counterexample-page.ts";
+import type { Counterexample } from "../../fuzz/adapter/counterexample.ts";
+import { counterexamplePage } from "../../fuzz/adapter/counterexample-page.ts";
 import { reachLines } from "../../fuzz/adapter/reach.ts";
 import { escapeXml } from "../../support/xml.ts";
 import { type CommandIo, exitCodeOf, messageOf } from "../command.ts";
@@ -30,7 +30,7 @@ import type { ExecFormat, FuzzOptions } from "./options.ts";
 import { reportText, wrap } from "./report.ts";
 
 /** A failure whose files are written. */
-export interface SavedStory {
+export interface SavedCounterexample {
   /** For people, without the word FAILED. */
   readonly text: string;
   readonly json: { readonly traceFile: string | null };
@@ -39,7 +39,7 @@ export interface SavedStory {
 /** The runs and their failure. Without a failure, `saved` is undefined. */
 interface EndedRuns {
   readonly report: FuzzReport;
-  readonly saved: SavedStory | undefined;
+  readonly saved: SavedCounterexample | undefined;
   readonly requiresCertificate: boolean;
 }
 
@@ -117,8 +117,8 @@ function textOf(result: ExecResult, io: CommandIo): string {
 }
 
 function pageOf(result: ExecResult, io: CommandIo): string {
-  const [story] = "error" in result ? [] : result.report.failures;
-  if (story !== undefined) return storyPage(story);
+  const [counterexample] = "error" in result ? [] : result.report.failures;
+  if (counterexample !== undefined) return counterexamplePage(counterexample);
   return textPage(outlineOf(result).verdict, textOf(result, { ...io, color: false }));
 }
 
@@ -138,16 +138,19 @@ function outlineOf(result: ExecResult): Outline {
     return fuzzOutline({ verdict, failures }, null, [], []);
   }
   const { report, saved } = result;
-  const [story] = report.failures;
+  const [counterexample] = report.failures;
   const runs = counted(report.runs, "run");
   const passed = passedRuns(result);
-  const judged = `${runs}, judged by compiled`;
+  const checked = `${runs}, judged by compiled`;
   const outcome =
-    story && saved
-      ? { verdict: `FAILED: ${story.property}, in ${judged}`, failures: [failureOf(story, saved)] }
-      : passOutline(passed, judged);
-  const notes = [...coverageLines(report), ...(story ? [] : certificateLines(passed))];
-  return fuzzOutline(outcome, story === undefined ? runs : null, notes, report.allowed);
+    counterexample && saved
+      ? {
+          verdict: `FAILED: ${counterexample.property}, in ${checked}`,
+          failures: [failureOf(counterexample, saved)],
+        }
+      : passOutline(passed, checked);
+  const notes = [...coverageLines(report), ...(counterexample ? [] : certificateLines(passed))];
+  return fuzzOutline(outcome, counterexample === undefined ? runs : null, notes, report.allowed);
 }
 
 /** The outline of any kind of fuzzing. @param passed what has passed, such as "3 runs"; or null */
@@ -168,8 +171,11 @@ export function fuzzOutline(
 }
 
 /** It points to the line of the saved trace that the judge refused, or else to the last line. */
-function failureOf(story: Story, { text, json }: SavedStory): ReportedFailure {
-  const { property, explanation, firstWrongStep, trace } = story;
+function failureOf(
+  counterexample: Counterexample,
+  { text, json }: SavedCounterexample,
+): ReportedFailure {
+  const { property, explanation, firstWrongStep, trace } = counterexample;
   return {
     file: json.traceFile ?? "",
     line: firstWrongStep?.line ?? trace.trimEnd().split("\n").length,

@@ -48,13 +48,13 @@ export interface ReportedFailure extends ReplayedFailure {
 }
 
 /** A run that may have failed, before its trace is checked. */
-export interface CoreStory extends Omit<Evidence, "seed"> {
+export interface CoreCounterexample extends Omit<Evidence, "seed"> {
   readonly servers: number;
   readonly run: Omit<ReplayResult, "records" | "steps">;
 }
 
 /** Replays a schedule. */
-export function coreStoryOf(schedule: Schedule): CoreStory {
+export function coreCounterexampleOf(schedule: Schedule): CoreCounterexample {
   const run = replaySchedule(schedule, { isTraced: true }, longAttempt);
   const { servers } = schedule.parameters;
   return { servers, run, schedule: formatSchedule(schedule), trace: traceTextOf(schedule, run) };
@@ -71,7 +71,7 @@ export function coreStoryOf(schedule: Schedule): CoreStory {
 export function coreFindOf(
   found: FailedRun<Divergence>,
   forgotten: string | null,
-): Unshrunk & Find<CoreStory & Pick<ReportedFailure, "seed" | "movesBefore">> {
+): Unshrunk & Find<CoreCounterexample & Pick<ReportedFailure, "seed" | "movesBefore">> {
   const { seed, parameters, schedules, violation, divergence } = found;
   const failure = coreFailureOf(found, forgotten, {
     watch: (each, header) => new Watch(each, header),
@@ -80,17 +80,22 @@ export function coreFindOf(
   });
   const whole = failure?.found.schedule ?? schedules[0];
   const origin = { seed, movesBefore: whole?.moves.length ?? 0 };
-  const storyOf = async (short: Schedule) => ({ ...origin, ...coreStoryOf(short) });
+  const counterexampleOf = async (short: Schedule) => ({
+    ...origin,
+    ...coreCounterexampleOf(short),
+  });
   return {
     seed,
     property: violation?.property ?? `a wrong step of ${divergence?.action}`,
     schedule: whole === undefined ? null : formatSchedule(whole),
     repeat: async () => {
-      if (failure !== null) return { failure, tell: storyOf };
-      if (whole !== undefined) return { story: await storyOf(whole) };
+      if (failure !== null) return { failure, tell: counterexampleOf };
+      if (whole !== undefined) return { counterexample: await counterexampleOf(whole) };
       const run = { violation, undecided: [], applied: [], events: eventsOf(found, forgotten) };
       const trace = traceTextOf({ parameters, forgotten }, run, seed);
-      return { story: { ...origin, servers: parameters.servers, run, schedule: null, trace } };
+      return {
+        counterexample: { ...origin, servers: parameters.servers, run, schedule: null, trace },
+      };
     },
   };
 }
@@ -115,7 +120,7 @@ function traceTextOf(
 
 /** Checks the saved trace of a run, which explains its first wrong step. */
 export async function described(
-  { servers, run: { violation, undecided, applied, events } }: CoreStory,
+  { servers, run: { violation, undecided, applied, events } }: CoreCounterexample,
   files: FailureFiles,
   engine: Engine,
 ): Promise<ReplayedFailure> {

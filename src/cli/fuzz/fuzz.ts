@@ -15,9 +15,9 @@ import {
 } from "../../../trace-check/index.ts";
 import {
   type CampaignOptions,
+  type Checker,
   coreTarget,
   type ExecutionTrace,
-  type Judge,
   settingsOf,
 } from "../../fuzz/sim/campaign.ts";
 import { parseSchedule, ScheduleFormatError } from "../../fuzz/sim/schedule-file.ts";
@@ -44,7 +44,7 @@ import { LOCKSTEP, quoted } from "../quoted.ts";
 import { tuneV8 } from "../tune-v8.ts";
 import { runSavedCampaign } from "./campaign.ts";
 import { fuzzAdapter } from "./exec.ts";
-import { coreFindOf, coreStoryOf, described, type ReplayedFailure } from "./failure.ts";
+import { coreCounterexampleOf, coreFindOf, described, type ReplayedFailure } from "./failure.ts";
 import { failureOutput, saveFailure } from "./failure-files.ts";
 import { fuzzMaelstrom } from "./maelstrom.ts";
 import { LABRPC_OPTIONS, MAELSTROM_OPTIONS } from "./maelstrom-options.ts";
@@ -145,11 +145,11 @@ async function replay(options: FuzzOptions, file: string, io: CommandIo): Promis
     throw badInput(`${file} is a schedule of another Raft: add --exec with its command.`);
   }
   const engine = await findEngine(options, io);
-  const story = coreStoryOf(schedule);
+  const counterexample = coreCounterexampleOf(schedule);
   const output = failureOutput(options, io, () => replayCommand(file));
   // Only the trace is saved, also if the run passes. The schedule is in `file` already.
-  const files = saveFailure(output, "replayed", { ...story, schedule: null });
-  const failure = await described(story, { ...files, scheduleFile: file }, engine);
+  const files = saveFailure(output, "replayed", { ...counterexample, schedule: null });
+  const failure = await described(counterexample, { ...files, scheduleFile: file }, engine);
   // A run fails if it violates a property, or if the engine rejects one of its steps.
   const fails = failure.property !== null || (failure.check?.invalid ?? 0) > 0;
   const verdict = runVerdict(!fails, failure.undecided);
@@ -213,24 +213,24 @@ async function readScheduleText(file: string): Promise<string> {
 async function fuzz(options: FuzzOptions, io: CommandIo): Promise<ExitCode> {
   tuneV8();
   const engine = await findEngine(options, io);
-  let judgingMilliseconds = 0;
-  const judge = async (traces: readonly ExecutionTrace[]) => {
-    const judgingStarted = performance.now();
+  let checkingMilliseconds = 0;
+  const checker = async (traces: readonly ExecutionTrace[]) => {
+    const checkingStarted = performance.now();
     const verdicts = await engine.check(traces);
-    judgingMilliseconds += performance.now() - judgingStarted;
+    checkingMilliseconds += performance.now() - checkingStarted;
     return verdicts;
   };
   if (options.out !== null) outFolder(options.out);
   const traces = traceWriter(options, io);
-  const { total, failure: saved, milliseconds } = await runAll(options, judge, traces.write, io);
+  const { total, failure: saved, milliseconds } = await runAll(options, checker, traces.write, io);
   // The reported speed is the simulator's, so the engine's time is left out.
-  const searching = Math.max(1, milliseconds - judgingMilliseconds);
+  const searching = Math.max(1, milliseconds - checkingMilliseconds);
   const eventsPerSecond = Math.round((1000 * total.events) / searching);
   const verdict = runVerdict(saved === null, total.undecided);
   const failure = saved && {
-    seed: saved.story.seed,
-    movesBefore: saved.story.movesBefore,
-    ...(await described(saved.story, saved.files, engine)),
+    seed: saved.counterexample.seed,
+    movesBefore: saved.counterexample.movesBefore,
+    ...(await described(saved.counterexample, saved.files, engine)),
   };
   if (options.isJson) io.stdout(jsonText(campaignJson(options, total, failure, eventsPerSecond)));
   else {
@@ -253,7 +253,7 @@ function watch(name: string, header: TraceHeader): Watch {
  */
 async function runAll(
   options: FuzzOptions,
-  judge: Judge<Divergence>,
+  checker: Checker<Divergence>,
   onTrace: (trace: ExecutionTrace) => Promise<void>,
   io: CommandIo,
 ) {
@@ -263,9 +263,9 @@ async function runAll(
     sizes: options.sizes,
     forgotten: options.forgotten,
     // The compiled spec watches each step during the run. Only TLC needs whole traces afterwards.
-    judge: options.engine === "compiled" ? null : judge,
+    checker: options.engine === "compiled" ? null : checker,
     ...(options.engine === "compiled" ? { watch } : {}),
-    judgeEvery: options.checkEvery,
+    checkEvery: options.checkEvery,
     ...(options.out === null ? {} : { onTrace }),
     isGuiding: true,
     betweenRuns: yieldToEventLoop,
@@ -275,7 +275,7 @@ async function runAll(
   if (options.forgotten === null || options.duration !== null)
     return await searchCore(campaign, options, io);
   const { onTrace: _, watch: __, ...untraced } = campaign;
-  const firstPass = await searchCore({ ...untraced, judge: null }, options, io);
+  const firstPass = await searchCore({ ...untraced, checker: null }, options, io);
   return firstPass.failure === null ? await searchCore(campaign, options, io) : firstPass;
 }
 

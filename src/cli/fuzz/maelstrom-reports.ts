@@ -2,7 +2,7 @@
 import { allowedLines, type Outline, type ReportedFailure } from "../../../trace-check/index.ts";
 import type { RunCertificates } from "../../fuzz/adapter/certified-runs.ts";
 import { OPERATIONS } from "../../fuzz/maelstrom/answers.ts";
-import type { JudgedRun } from "../../fuzz/maelstrom/campaign.ts";
+import type { CheckedRun } from "../../fuzz/maelstrom/campaign.ts";
 import { HARD_CASES } from "../../fuzz/maelstrom/observer.ts";
 import { allowText } from "../check/allow.ts";
 import type { CommandIo, RunVerdict } from "../command.ts";
@@ -21,7 +21,7 @@ import { readingLines } from "./maelstrom-reading.ts";
 import type { ExecFormat } from "./options.ts";
 
 export interface MaelstromResult {
-  readonly runs: readonly JudgedRun[];
+  readonly runs: readonly CheckedRun[];
   /** Null unless the nodes are a solution of MIT's lab. */
   readonly lab: { readonly findsRaces: boolean } | null;
   readonly allow: readonly string[];
@@ -34,7 +34,7 @@ export interface MaelstromResult {
   readonly requiresCertificate: boolean;
 }
 
-const JUDGES = ["messages", "answers", "progress"] as const;
+const CHECKERS = ["messages", "answers", "progress"] as const;
 const WORDS = { holds: "passed", violated: "FAILED", undecided: "undecided" } as const;
 const NO_RESTARTS = {
   maelstrom: "No node was restarted. If yours stores its state, add --restarts.",
@@ -63,8 +63,10 @@ export function maelstromReport(
   return OUTLINE_REPORTS[format](outline);
 }
 
-export function verdictOfRun(run: JudgedRun): RunVerdict {
-  return run.nodeFault === null ? worst(JUDGES.map((judge) => run[judge].verdict)) : "violated";
+export function verdictOfRun(run: CheckedRun): RunVerdict {
+  return run.nodeFault === null
+    ? worst(CHECKERS.map((checker) => run[checker].verdict))
+    : "violated";
 }
 
 export function verdictOf({ runs, isInterrupted }: MaelstromResult): RunVerdict {
@@ -82,23 +84,23 @@ function worst(verdicts: readonly RunVerdict[]): RunVerdict {
 }
 
 /** One line for a run that has ended. */
-export function runLine(run: JudgedRun): string {
-  const verdicts = JUDGES.map((judge) => `${judge} ${WORDS[run[judge].verdict]}`);
+export function runLine(run: CheckedRun): string {
+  const verdicts = CHECKERS.map((checker) => `${checker} ${WORDS[run[checker].verdict]}`);
   const fault = run.nodeFault === null ? "" : `, ${run.nodeFault.kind} FAILED`;
   return `${run.folder}: ${run.servers} servers, ${verdicts.join(", ")}${fault}`;
 }
 
 /** What a node did, with the end of its standard error. */
-export function nodeFaultText(fault: NonNullable<JudgedRun["nodeFault"]>): string {
+export function nodeFaultText(fault: NonNullable<CheckedRun["nodeFault"]>): string {
   const { kind, message, server, stderr, stderrFile } = fault;
   if (kind === "KeepsInterface") return `${message}.`;
   if (stderr === "") return `${message}.\n${server} wrote nothing to standard error.`;
   return `${message}.\n${kind === "NeverRaces" ? "From" : "The end of"} ${stderrFile}:\n${stderr.replace(/^/gm, "  ")}`;
 }
 
-function countsOf(runs: readonly JudgedRun[], judge: (typeof JUDGES)[number]) {
+function countsOf(runs: readonly CheckedRun[], checker: (typeof CHECKERS)[number]) {
   const count = (verdict: RunVerdict) =>
-    runs.filter((run) => run[judge].verdict === verdict).length;
+    runs.filter((run) => run[checker].verdict === verdict).length;
   return { holds: count("holds"), violated: count("violated"), undecided: count("undecided") };
 }
 
@@ -109,7 +111,7 @@ function totals(counts: readonly Readonly<Record<string, number>>[]): Record<str
   return sums;
 }
 
-function checkCommands({ traceFile, historyFile }: JudgedRun, allow: readonly string[]) {
+function checkCommands({ traceFile, historyFile }: CheckedRun, allow: readonly string[]) {
   return {
     messages: `${LOCKSTEP} check${allowText(allow)} ${quoted(traceFile)}`,
     answers: `${LOCKSTEP} check --history ${quoted(historyFile)}`,
@@ -121,7 +123,7 @@ function documentOf(result: MaelstromResult): object {
   return {
     verdict: verdictOf(result),
     ...(verdictOf(result) === "holds" && { certificates: certificatesJson(passedRuns(result)) }),
-    judges: Object.fromEntries(JUDGES.map((judge) => [judge, countsOf(runs, judge)])),
+    judges: Object.fromEntries(CHECKERS.map((checker) => [checker, countsOf(runs, checker)])),
     faults: totals(runs.map(({ faults }) => faults)),
     hardCases: totals(runs.map(({ hardCases }) => hardCases)),
     runs: runs.map((run) => ({
@@ -168,17 +170,17 @@ function failuresOf({
       const text = `${folder} made no progress:\n${run.progress.explanation}.`;
       add("Progress", "the cluster made no progress", traceFile, text);
     }
-    for (const judge of JUDGES) {
-      const { verdict, explanation } = run[judge];
-      const isUnread = judge === "messages" && messages.isUnread;
+    for (const checker of CHECKERS) {
+      const { verdict, explanation } = run[checker];
+      const isUnread = checker === "messages" && messages.isUnread;
       // A node's fault ends the run early, which explains an undecided verdict. It does not explain
       // messages that were sent and cannot be read.
       const isByEarlyEnd = nodeFault !== null && !(isUnread && run.sent > 0);
       if (verdict !== "undecided" || isByEarlyEnd) continue;
-      const title = isUnread ? "the messages cannot be read" : `no verdict on the ${judge}`;
+      const title = isUnread ? "the messages cannot be read" : `no verdict on the ${checker}`;
       const retry = isUnread ? retryLines(run, args) : [];
       const text = [`In ${folder}, ${title}:`, explanation, ...retry].join("\n");
-      add(`undecided ${judge}`, title, traceFile, text);
+      add(`undecided ${checker}`, title, traceFile, text);
     }
   }
   if (isInterrupted && first.size === 0) {
@@ -189,14 +191,14 @@ function failuresOf({
 }
 
 /** The command with a `--read` for each field that was not found. Empty if nothing fits. */
-function retryLines({ reading: { proposals } }: JudgedRun, args: readonly string[]): string[] {
+function retryLines({ reading: { proposals } }: CheckedRun, args: readonly string[]): string[] {
   if (proposals.length === 0) return [];
   const words = [...args, ...proposals.flatMap((text) => ["--read", text])];
   return [`If these guesses are right, run: ${LOCKSTEP} fuzz ${quotedAll(words)}`];
 }
 
 /** How a correct node can look as if it broke a rule. */
-function otherCauses({ faults, messages }: JudgedRun, isLab: boolean): string {
+function otherCauses({ faults, messages }: CheckedRun, isLab: boolean): string {
   const misread = 'Lockstep may have misread a field. Compare the lines "read" with your code.';
   const noDisk = "A node that does not store its state must not run with --restarts.";
   const promise = "If a reply promises more than its request shows, add --read matchIndex=PATH.";
@@ -210,7 +212,8 @@ function otherCauses({ faults, messages }: JudgedRun, isLab: boolean): string {
 
 function coverageLines(result: MaelstromResult): readonly string[] {
   const { runs } = result;
-  const sum = (count: (run: JudgedRun) => number) => runs.reduce((all, run) => all + count(run), 0);
+  const sum = (count: (run: CheckedRun) => number) =>
+    runs.reduce((all, run) => all + count(run), 0);
   const timeout = runs.find(({ electionTimeout }) => electionTimeout !== null)?.electionTimeout;
   const counts = [
     counted(runs.length, "run"),
@@ -251,7 +254,7 @@ function coverageLines(result: MaelstromResult): readonly string[] {
 }
 
 /** The operations that were never served, and the answers that Maelstrom would not count. */
-function clientNotes(runs: readonly JudgedRun[]): readonly string[] {
+function clientNotes(runs: readonly CheckedRun[]): readonly string[] {
   const unserved = OPERATIONS.flatMap((type) => {
     const { asked = 0, served = 0 } = totals(
       runs.map(({ operations }) => ({ ...operations[type] })),
@@ -262,7 +265,7 @@ function clientNotes(runs: readonly JudgedRun[]): readonly string[] {
   return [...unserved, ...(runs.find((run) => run.clientNotes.length > 0)?.clientNotes ?? [])];
 }
 
-function allowedIn(runs: readonly JudgedRun[]) {
+function allowedIn(runs: readonly CheckedRun[]) {
   const all = runs.flatMap(({ messages }) => messages.allowed);
   return [...new Set(all.map(({ rule }) => rule))].map((rule) => {
     const ofRule = all.filter((allowed) => allowed.rule === rule);
@@ -271,13 +274,13 @@ function allowedIn(runs: readonly JudgedRun[]) {
   });
 }
 
-function judgeLines(runs: readonly JudgedRun[]): readonly string[] {
-  return JUDGES.map((judge) => {
-    const counts = countsOf(runs, judge);
+function checkLines(runs: readonly CheckedRun[]): readonly string[] {
+  return CHECKERS.map((checker) => {
+    const counts = countsOf(runs, checker);
     const parts = (["violated", "undecided", "holds"] as const)
       .filter((verdict) => counts[verdict] > 0)
       .map((verdict) => `${WORDS[verdict]} in ${counted(counts[verdict], "run")}`);
-    return `${judge.padEnd(8)}  ${parts.join(", ")}`;
+    return `${checker.padEnd(8)}  ${parts.join(", ")}`;
   });
 }
 
@@ -307,7 +310,7 @@ function textOf(result: MaelstromResult, io: CommandIo): string {
     "",
     ...(check ? [`kept      ${shown.folder}`] : []),
     ...again.map((command, index) => `${index === 0 ? "again" : "     "}     ${command}`),
-    ...judgeLines(runs),
+    ...checkLines(runs),
     ...(verdictOf(result) === "holds"
       ? [...certificateLines(passed), passLine(passed, conclusion(result), io)]
       : [`${verdictWord(io, verdictOf(result))}  ${conclusion(result)}`]),
@@ -325,7 +328,7 @@ function outlineOf(result: MaelstromResult): Outline {
     : { verdict: `${word}: ${conclusion(result)}`, failures: failuresOf(result) };
   const notes = [
     ...coverageLines(result),
-    ...judgeLines(runs),
+    ...checkLines(runs),
     ...(holds ? certificateLines(passed) : []),
   ];
   return fuzzOutline(outcome, holds ? counted(runs.length, "run") : null, notes, allowedIn(runs));

@@ -5,7 +5,7 @@ import {
   joinCertificates,
   NONE_TRIED,
 } from "../../fuzz/adapter/certified-runs.ts";
-import { isBadInput, type JudgedRun, runCampaign } from "../../fuzz/maelstrom/campaign.ts";
+import { type CheckedRun, isBadInput, runCampaign } from "../../fuzz/maelstrom/campaign.ts";
 import { withScratchFolder } from "../../support/scratch.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode, exitCodeOfVerdict } from "../command.ts";
 import { outFolder } from "../out-folder.ts";
@@ -65,7 +65,7 @@ async function runAll(
 ): Promise<MaelstromResult> {
   outFolder(settings.out);
   const { signal, end } = interruption(() => io.stderr("Stopping the nodes, to judge the run.\n"));
-  const onRun = (run: JudgedRun) => {
+  const onRun = (run: CheckedRun) => {
     if (!isBadInput(run)) io.stderr(`${runLine(run)}\n`);
   };
   io.stderr(`Running the nodes in real time. The files of each run go to ${settings.out}.\n`);

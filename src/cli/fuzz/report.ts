@@ -41,13 +41,13 @@ export function campaignLines(result: Totals, eventsPerSecond: number): readonly
     missing.length === 0
       ? `actions  all ${Object.keys(result.actions).length} of the spec`
       : `actions  all but ${missing.map(([action]) => action).join(", ")}`,
-    ...(result.judgedTraces === 0 ? [] : [checkedText(result)]),
+    ...(result.checkedTraces === 0 ? [] : [checkedText(result)]),
     ...(result.undecided.length === 0 ? [] : [undecidedText(result.undecided)]),
   ];
 }
 
-function checkedText({ judgedTraces, judgedEvents }: Totals): string {
-  const what = `${counted(judgedTraces, "trace")}, ${counted(judgedEvents, "event")}`;
+function checkedText({ checkedTraces, checkedEvents }: Totals): string {
+  const what = `${counted(checkedTraces, "trace")}, ${counted(checkedEvents, "event")}`;
   return `checked  ${what}, against the spec`;
 }
 
@@ -121,7 +121,7 @@ export function campaignJson(
     seed: options.seed,
     forgotten: options.forgotten,
     coverage: actions,
-    checked: { traces: result.judgedTraces, events: result.judgedEvents },
+    checked: { traces: result.checkedTraces, events: result.checkedEvents },
     undecided,
   };
 }

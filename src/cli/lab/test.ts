@@ -1,6 +1,6 @@
 /** `lockstep lab test`: runs the tests up to the first failure, and reports them. */
 import { join } from "node:path";
-import type { Story } from "../../fuzz/adapter/counterexample.ts";
+import type { Counterexample } from "../../fuzz/adapter/counterexample.ts";
 import { type LabResult, labJunit } from "../../teach/lab/junit.ts";
 import { EDITION } from "../../teach/lab/stages.ts";
 import {
@@ -12,7 +12,7 @@ import {
 } from "../../teach/lab/tests.ts";
 import { forStudent } from "../../teach/lab/wording.ts";
 import { type CommandIo, EXIT, type ExitCode, messageOf } from "../command.ts";
-import { openStory, savedStory } from "../fuzz/exec.ts";
+import { openCounterexample, savedCounterexample } from "../fuzz/exec.ts";
 import { saveFailure } from "../fuzz/failure-files.ts";
 import { readSchedule } from "../fuzz/fuzz.ts";
 import { FAILURE_FOLDER } from "../fuzz/options.ts";
@@ -56,13 +56,20 @@ export async function testLab(options: TestOptions, io: CommandIo): Promise<Exit
       const { stage, name } = each;
       if (stage !== tests[at - 1]?.stage) say(`${styled(io, "bold", stage.name)}\n`);
       const { failures, notes } = await each.run(program);
-      const story = failures[0] && forStudent(failures[0], options.language, options.hasHints);
-      const message = story === undefined ? "" : failureText(story, each, options, io);
-      results[at] = { stage: stage.name, name, status: story ? "failed" : "passed", message };
+      const counterexample =
+        failures[0] && forStudent(failures[0], options.language, options.hasHints);
+      const message =
+        counterexample === undefined ? "" : failureText(counterexample, each, options, io);
+      results[at] = {
+        stage: stage.name,
+        name,
+        status: counterexample ? "failed" : "passed",
+        message,
+      };
       writeJunit();
       const noteLines = notes.filter(isNewKind).map((note) => `    note: ${note}\n`);
-      say(`  ${mark(io, !story)} ${name}\n${noteLines.join("")}`);
-      if (story !== undefined) return { story, message };
+      say(`  ${mark(io, !counterexample)} ${name}\n${noteLines.join("")}`);
+      if (counterexample !== undefined) return { counterexample, message };
     }
     return null;
   };
@@ -88,12 +95,12 @@ export async function testLab(options: TestOptions, io: CommandIo): Promise<Exit
     );
   say(`\n${verdictWord(io, verdict)}  ${failure?.message ?? `${passed}\n`}`);
   if (options.json) io.stdout(jsonText({ verdict, tests: results }));
-  if (failure !== null && options.open) await openStory(failure.story, io);
+  if (failure !== null && options.open) await openCounterexample(failure.counterexample, io);
   return EXIT[verdict];
 }
 
 function failureText(
-  story: Story,
+  counterexample: Counterexample,
   { stage }: LabTest,
   options: TestOptions,
   io: CommandIo,
@@ -101,7 +108,7 @@ function failureText(
   const { folder, exec, strict, runs = stage.runs, seed } = options;
   // A scenario has fixed moves, so its stage is enough to repeat it. Any other failure needs its
   // schedule, or the seed if no schedule was saved.
-  const isScenario = story.property === "Scenario";
+  const isScenario = counterexample.property === "Scenario";
   const commandOf = (file: string | null) => {
     const moves = file === null ? ["--runs", `${runs}`, "--seed", `${seed}`] : ["--replay", file];
     const flags = [
@@ -113,6 +120,9 @@ function failureText(
     return `${LOCKSTEP} lab test ${quotedAll([folder, "--stage", stage.name, ...flags])}`;
   };
   const output = { folder: join(folder, FAILURE_FOLDER), replayOf: commandOf, warn: io.stderr };
-  const { text } = savedStory(story, saveFailure(output, stage.name, story));
+  const { text } = savedCounterexample(
+    counterexample,
+    saveFailure(output, stage.name, counterexample),
+  );
   return `${text}lesson    "${stage.lesson}", on the page of ${LOCKSTEP} explore\n`;
 }

@@ -8,7 +8,7 @@ import { itfOf } from "../../tla/model-check/custom/itf.ts";
 import { reasonOf } from "../../tla/model-check/custom/reason.ts";
 import type { CustomModel } from "../../tla/model-check/custom/types.ts";
 import type { PrintedState } from "../../tla/model-check/tlc-report.ts";
-import { judge } from "../../tla/model-check/verdict.ts";
+import { verdictOnModel } from "../../tla/model-check/verdict.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode } from "../command.ts";
 import { jsonText } from "../io.ts";
 import { outFolder } from "../out-folder.ts";
@@ -114,7 +114,7 @@ async function verdictOf(
   // so all such actions are declared as expected.
   const modelWithExpectation = { ...model, expected: expected ?? "pass", notTaken: neverTaken };
   const counterexample = await withNamedSteps(custom, report, io);
-  const judged = judge(modelWithExpectation, {
+  const checked = verdictOnModel(modelWithExpectation, {
     report: { ...report, counterexample },
     seconds,
     workers,
@@ -122,7 +122,7 @@ async function verdictOf(
     engine: engine === "tlc" ? "TLC" : "the compiled engine",
   });
   const advice = report.problem === null ? null : adviceOn(report.problem, custom);
-  const problems = [...judged.problems, ...(advice === null ? [] : [advice])];
+  const problems = [...checked.problems, ...(advice === null ? [] : [advice])];
   // An unexpected violation ends the search early, so its count of states says nothing.
   const hasEndedEarly = report.result === "fail" && modelWithExpectation.expected === "pass";
   if (expectedStates !== null && report.distinctStates !== expectedStates && !hasEndedEarly) {
@@ -131,10 +131,10 @@ async function verdictOf(
   }
   const isFirstFailure = report.result === "fail" && isFirst;
   const trace = isFirstFailure
-    ? traceOfCounterexample(custom, judged.violated, counterexample)
+    ? traceOfCounterexample(custom, checked.violated, counterexample)
     : null;
   return {
-    ...judged,
+    ...checked,
     problems,
     ok: problems.length === 0,
     engine,
@@ -142,7 +142,7 @@ async function verdictOf(
     // A search that stopped early may not have reached an action yet.
     neverTaken: report.result === "pass" ? neverTaken : [],
     overrides: configuration.overrides.map(({ name: from, target }) => `${from} <- ${target}`),
-    why: reasonOf(custom, judged.violated, report),
+    why: reasonOf(custom, checked.violated, report),
     // This is a second search, so it is made only for a violation that was not expected.
     without:
       isFirstFailure && expected === null

@@ -12,7 +12,7 @@ import {
   whyNotDistributed,
 } from "../../tla/model-check/distributed.ts";
 import { folderOf, type Model } from "../../tla/model-check/manifest.ts";
-import { judge, type ModelVerdict } from "../../tla/model-check/verdict.ts";
+import { type ModelVerdict, verdictOnModel } from "../../tla/model-check/verdict.ts";
 import { badInput, CommandError, type CommandIo, EXIT, type ExitCode } from "../command.ts";
 import { counted } from "../progress.ts";
 import type { ModelArguments } from "./arguments.ts";
@@ -61,7 +61,7 @@ export async function* distributedVerdicts(
     const seconds = (performance.now() - begin) / 1000;
     // For one worker, `judge` would assume a fixed order of the states. A distributed run has none.
     const measured = { report, seconds, workers: Math.max(workers, 2), folder };
-    yield withAdvice(judge(withStableCounts(model), measured));
+    yield withAdvice(verdictOnModel(withStableCounts(model), measured));
   }
 }
 

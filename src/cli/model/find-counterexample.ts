@@ -3,7 +3,7 @@
 import type { CustomModel } from "../../tla/model-check/custom/types.ts";
 import { overridesToDrop } from "../../tla/model-check/custom/without-overrides.ts";
 import type { TlcReport } from "../../tla/model-check/tlc-report.ts";
-import { judge } from "../../tla/model-check/verdict.ts";
+import { verdictOnModel } from "../../tla/model-check/verdict.ts";
 import { RULES, type RuleName } from "../../trace/protocol/index.ts";
 import { badInput, type CommandIo } from "../command.ts";
 import { quotedAll } from "../quoted.ts";
@@ -49,7 +49,7 @@ export async function findViolation(files: readonly string[], io: CommandIo): Pr
       `every property of ${custom.model.name} holds: there is no counterexample to show.`,
     );
   }
-  const { violated } = judge(custom.model, { ...searched, folder: custom.folder });
+  const { violated } = verdictOnModel(custom.model, { ...searched, folder: custom.folder });
   return { custom, report, violated };
 }
 

@@ -28,7 +28,7 @@ export interface LoopOptions {
   /** The simulator waits for this download: it blocks the thread, so the server would seem silent. */
   readonly download?: Promise<unknown> | undefined;
   /** The engines that check the traces. Without any, only the simulator's own checks run. */
-  readonly judges: readonly Judge[];
+  readonly checkers: readonly Checker[];
   readonly onStage: (line: string) => void;
 }
 
@@ -37,7 +37,7 @@ export interface TimedProof extends ProofResult {
 }
 
 /** An engine that checks one in `oneIn` executions. */
-export interface Judge {
+export interface Checker {
   readonly engine: Engine;
   readonly oneIn: number;
 }
@@ -89,7 +89,7 @@ export async function runLoop(options: LoopOptions): Promise<LoopResult> {
   const faultsNotSeen = FAULT_KINDS.filter((kind) => faults[kind] === 0);
   const actionsNotTaken = ACTIONS.filter((action) => actions[action] === 0);
   const coversEverything = faultsNotSeen.length === 0 && actionsNotTaken.length === 0;
-  const everyEventJudged = fuzzed.engines.every(
+  const everyEventChecked = fuzzed.engines.every(
     ({ isComplete, invalid }) => isComplete && invalid === 0,
   );
   // A stage that was left out is null, and fails nothing: the summary names it. The last two
@@ -100,7 +100,7 @@ export async function runLoop(options: LoopOptions): Promise<LoopResult> {
     (code?.holds ?? true) &&
     fuzzed.campaign.failure === null &&
     coversEverything &&
-    everyEventJudged;
+    everyEventChecked;
   const verdict = runVerdict(isFaultless, fuzzed.campaign.undecided);
   return { model, proof, code, ...fuzzed, faultsNotSeen, actionsNotTaken, verdict };
 }
@@ -121,27 +121,27 @@ async function checkSmokeModel(options: LoopOptions): Promise<ModelVerdict | nul
 }
 
 async function fuzz(options: LoopOptions) {
-  const { runs, seed, sizes, judges, onStage } = options;
+  const { runs, seed, sizes, checkers, onStage } = options;
   await options.download;
   onStage(
     `fuzz: ${counted(runs, "execution")} of ${sizes.join(" and ")} servers under every kind of fault`,
   );
-  const tallies = judges.map((judge) => {
+  const tallies = checkers.map((checker) => {
     const result: EngineResult = {
-      engine: judge.engine.name,
+      engine: checker.engine.name,
       isComplete: true,
       traces: 0,
       events: 0,
       invalid: 0,
       seconds: 0,
     };
-    return { ...judge, result };
+    return { ...checker, result };
   });
   const begin = performance.now();
   // The traces come in batches. This count makes `oneIn` apply across them.
   let tracesBefore = 0;
   // A trace passes if every engine passes it. Otherwise the first divergence is reported.
-  const judge = async (traces: readonly ExecutionTrace[]) => {
+  const checker = async (traces: readonly ExecutionTrace[]) => {
     const first = new Map<ExecutionTrace, Divergence | null>();
     for (const { engine, oneIn, result } of tallies) {
       const chosen = traces.filter((_, index) => (tracesBefore + index) % oneIn === 0);
@@ -160,12 +160,12 @@ async function fuzz(options: LoopOptions) {
     runs,
     sizes,
     forgotten: null,
-    judge: judges.length === 0 ? null : judge,
-    judgeEvery: 1,
+    checker: checkers.length === 0 ? null : checker,
+    checkEvery: 1,
   });
   const engines = tallies.map(({ result }) => result);
-  const judging = engines.reduce((sum, { seconds }) => sum + seconds, 0);
-  return { campaign, fuzzSeconds: (performance.now() - begin) / 1000 - judging, engines };
+  const checkMode = engines.reduce((sum, { seconds }) => sum + seconds, 0);
+  return { campaign, fuzzSeconds: (performance.now() - begin) / 1000 - checkMode, engines };
 }
 
 /** Gives each trace with its divergence, and adds what the engine did to `sum`. */

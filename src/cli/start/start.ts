@@ -25,7 +25,7 @@ import { canProveCode, codeDocument } from "../prove-code.ts";
 import { tuneV8 } from "../tune-v8.ts";
 import { chooseZ3 } from "../z3.ts";
 import {
-  type Judge,
+  type Checker,
   type LoopOptions,
   type LoopResult,
   type ModelEngine,
@@ -96,7 +96,7 @@ export const startCommand: Command = {
 
 interface Tools extends Pick<LoopOptions, "prover" | "codeProver" | "download"> {
   readonly modelEngine: ModelEngine | null;
-  readonly judges: readonly Judge[];
+  readonly checkers: readonly Checker[];
   /**
    * The proofs may add to this very array while they run, so do not copy it before then.
    */
@@ -105,16 +105,16 @@ interface Tools extends Pick<LoopOptions, "prover" | "codeProver" | "download"> 
 
 /** The available tools. Without Java, also what must be left out, and how to get it. */
 async function findTools(io: CommandIo, report: (line: string) => void): Promise<Tools> {
-  const compiled: Judge = { engine: createCompiledEngine(), oneIn: 1 };
+  const compiled: Checker = { engine: createCompiledEngine(), oneIn: 1 };
   try {
     const installation = await locateTlcInstallation(io.env, report);
-    const tlc: Judge = {
+    const tlc: Checker = {
       engine: createTlcEngine(installation, { inOneJvm: true }),
       oneIn: TLC_ONE_IN,
     };
     return {
       modelEngine: tlcOn(installation),
-      judges: [tlc, compiled],
+      checkers: [tlc, compiled],
       ...findProver(installation, io),
     };
   } catch (error) {
@@ -123,7 +123,7 @@ async function findTools(io: CommandIo, report: (line: string) => void): Promise
     const isLeftOut = modelEngine === null;
     return {
       modelEngine,
-      judges: [compiled],
+      checkers: [compiled],
       leftOut: [
         isLeftOut
           ? "the spec's smoke model, whose text was changed, and a second opinion on the steps: TLC does both"

@@ -7,8 +7,8 @@ import type { Schedule } from "../sim/schedule.ts";
 import { Corpus } from "../sim/search/corpus.ts";
 import { readAnswer } from "./answer.ts";
 import { joinCertificates, NONE_TRIED, type RunCertificates } from "./certified-runs.ts";
-import type { Judging } from "./checked-trace.ts";
-import { type Story, storyOf } from "./counterexample.ts";
+import type { CheckMode } from "./checked-trace.ts";
+import { type Counterexample, counterexampleOf } from "./counterexample.ts";
 import { findOf } from "./find.ts";
 import { replayToHarm } from "./harm.ts";
 import { readOffers } from "./offers.ts";
@@ -62,11 +62,11 @@ export interface FuzzReport {
   readonly coveredByProof: boolean;
   /** How many runs were certified. Only the command has it, because it depends on the clock. */
   readonly certificates?: RunCertificates;
-  readonly failures: readonly Story[];
+  readonly failures: readonly Counterexample[];
 }
 
 /** Starts one server, to learn what the adapter offers. */
-export async function connectAdapter(adapter: Adapter, judging: Judging): Promise<Subject> {
+export async function connectAdapter(adapter: Adapter, checkMode: CheckMode): Promise<Subject> {
   const call = JSON.stringify({
     do: "start",
     server: "s1",
@@ -76,7 +76,7 @@ export async function connectAdapter(adapter: Adapter, judging: Judging): Promis
   try {
     const offers = readOffers(readAnswer(await adapter.call(call)).offers);
     await adapter.tryBatches?.(call);
-    return { adapter, judging, offers };
+    return { adapter, checkMode, offers };
   } catch (error) {
     throw error instanceof AdapterError
       ? await withContext(error, adapter, call, "the start")
@@ -91,9 +91,10 @@ export async function runAdapterCampaign(
 ): Promise<FuzzReport> {
   const target = adapterTarget(subject, parametersOf, { repeatedSeed: seed, keepsTraces: false });
   const corpus = new Corpus();
-  let story = await firstFailure(target, { seed, runs, corpus });
-  if (story && shrinks) story = await explain(findOf(subject, story, harmMoves), target.clusterOf);
-  return target.reportOf(story, corpus.features);
+  let counterexample = await firstFailure(target, { seed, runs, corpus });
+  if (counterexample && shrinks)
+    counterexample = await explain(findOf(subject, counterexample, harmMoves), target.clusterOf);
+  return target.reportOf(counterexample, corpus.features);
 }
 
 /** Another Raft for a campaign. */
@@ -101,7 +102,9 @@ export function adapterTarget(
   subject: Subject,
   parametersOf: Campaign["parametersOf"],
   options: RunnerOptions,
-): Target<RunSummary, Story> & { reportOf(story: Story | null, features: number): FuzzReport } {
+): Target<RunSummary, Counterexample> & {
+  reportOf(counterexample: Counterexample | null, features: number): FuzzReport;
+} {
   const totals = noTotals();
   const notes = new Map<string, string>();
   const reach = new ReachCounter(subject.offers);
@@ -119,20 +122,20 @@ export function adapterTarget(
       for (const { kind, text } of run.notes) {
         if (!notes.has(kind)) notes.set(kind, `${text} (in the run with seed ${plan.seed})`);
       }
-      return run.story;
+      return run.counterexample;
     },
-    reportOf: (story, features) => {
+    reportOf: (counterexample, features) => {
       // A failure may have ended the search before any server had a reason to write.
-      if (!hasDisk && story === null)
+      if (!hasDisk && counterexample === null)
         notes.set("disk", 'No server was restarted, because no answer had "disk".');
       return {
-        verdict: story === null ? "holds" : "violated",
+        verdict: counterexample === null ? "holds" : "violated",
         ...totals,
         features,
         notes: [...notes.values()],
         reach: reach.result(),
         ...(options.certifies && { certificates }),
-        failures: story === null ? [] : [story],
+        failures: counterexample === null ? [] : [counterexample],
       };
     },
   };
@@ -153,21 +156,21 @@ export async function replayReport(
 ): Promise<FuzzReport> {
   const talking = { ...subject, keepsOutput: true };
   const world = await replay(talking, schedule);
-  const first = world.violation === null ? null : await storyOf(world);
+  const first = world.violation === null ? null : await counterexampleOf(world);
   // Only a broken rule of the specification has a first wrong step, and can lead to harm.
-  const goesOn = first?.firstWrongStep && subject.extraJudge === undefined;
+  const goesOn = first?.firstWrongStep && subject.extraChecker === undefined;
   const harmed = goesOn ? await replayToHarm(talking, schedule) : null;
   const totals = noTotals();
   addRun(totals, countsOf(harmed ?? world), world.seed);
   if (first !== null) {
-    let story = harmed === null ? first : await storyOf(harmed);
+    let counterexample = harmed === null ? first : await counterexampleOf(harmed);
     // The moves of the schedule do no harm, so only a search can find some.
     if (goesOn && harmed === null && harmMoves !== undefined)
-      story =
+      counterexample =
         harmMoves === 0
-          ? { ...story, movesWithoutHarm: 0 }
-          : await explain(findOf(subject, story, harmMoves));
-    return { verdict: "violated", ...totals, notes: [], failures: [story] };
+          ? { ...counterexample, movesWithoutHarm: 0 }
+          : await explain(findOf(subject, counterexample, harmMoves));
+    return { verdict: "violated", ...totals, notes: [], failures: [counterexample] };
   }
   // The first start of each server has a record, but is not a move.
   const made = (world.healedAt ?? world.records.length) - world.hosts.length;

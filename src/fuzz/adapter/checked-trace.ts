@@ -3,8 +3,8 @@ import {
   type Call,
   differenceText,
   type Explanation,
-  HandlerJudge,
-  HarmJudge,
+  HandlerChecker,
+  HarmChecker,
   type LineFailure,
   readWords,
 } from "../../../trace-check/index.ts";
@@ -13,68 +13,68 @@ import type { Violation } from "../sim/oracles/violation.ts";
 import { AdapterError, excerpt, LONG_EXCERPT, writeExactly } from "./protocol.ts";
 
 /** "off" only records: for runs that were judged before, and for the benchmark. */
-export type Judging = "safety" | "strict" | "off";
+export type CheckMode = "safety" | "strict" | "off";
 
 const TRACE_NAME = "the run";
 const LOCATION_PREFIX = /^the run(:\d+)?: /;
 
 /** With late verdicts, so many lines are judged together. */
-const LINES_JUDGED_TOGETHER = 500;
+const LINES_CHECKED_TOGETHER = 500;
 
 interface Manner {
-  readonly judgesLate?: boolean | undefined;
+  readonly checksLate?: boolean | undefined;
   readonly seeksHarm?: boolean | undefined;
 }
 
 /** The handler trace of one run, and its judge. */
-export class JudgedTrace {
+export class RunTrace {
   readonly lines: object[];
-  readonly #judge: HandlerJudge | null;
+  readonly #checker: HandlerChecker | null;
   /** Present if the run goes on after a broken rule. Only its failure ends the run then. */
-  readonly #harmJudge: HarmJudge | null;
+  readonly #harmChecker: HarmChecker | null;
   readonly #firstCalls: object[] = [];
-  readonly #judgesLate: boolean;
+  readonly #checksLate: boolean;
 
-  /** With `judgesLate`, `add` may leave a line to a later call, or to `catchUp`. */
-  constructor(fields: object, judging: Judging, { judgesLate, seeksHarm }: Manner = {}) {
-    this.#judgesLate = judgesLate === true && seeksHarm !== true;
+  /** With `checksLate`, `add` may leave a line to a later call, or to `catchUp`. */
+  constructor(fields: object, checkMode: CheckMode, { checksLate, seeksHarm }: Manner = {}) {
+    this.#checksLate = checksLate === true && seeksHarm !== true;
     const header = { format: "lockstep-raft-handlers", version: 1, ...fields };
     this.lines = [header];
-    this.#harmJudge = seeksHarm ? new HarmJudge(header, TRACE_NAME) : null;
-    this.#judge =
-      judging === "off"
+    this.#harmChecker = seeksHarm ? new HarmChecker(header, TRACE_NAME) : null;
+    this.#checker =
+      checkMode === "off"
         ? null
-        : new HandlerJudge(header, { name: TRACE_NAME, strict: judging === "strict" });
+        : new HandlerChecker(header, { name: TRACE_NAME, strict: checkMode === "strict" });
   }
 
   /** The last line, as the judge has read it. */
   get call(): Call | null {
-    return (this.#harmJudge ?? this.#judge)?.call ?? null;
+    return (this.#harmChecker ?? this.#checker)?.call ?? null;
   }
 
   /** In a run that seeks harm: the first line that breaks a rule. */
   get cause(): LineFailure | null {
-    return this.#harmJudge && (this.#judge?.failure ?? null);
+    return this.#harmChecker && (this.#checker?.failure ?? null);
   }
 
   /** In such a run: the first line at which the second judge fails. */
   get harm(): LineFailure | null {
-    return this.#harmJudge?.failure ?? null;
+    return this.#harmChecker?.failure ?? null;
   }
 
   add(line: object): Violation | null {
     this.lines.push(line);
-    asAdapterError(() => this.#judge?.read(line));
-    asAdapterError(() => this.#harmJudge?.take(line));
-    const isDue = !this.#judgesLate || this.lines.length % LINES_JUDGED_TOGETHER === 0;
+    asAdapterError(() => this.#checker?.read(line));
+    asAdapterError(() => this.#harmChecker?.take(line));
+    const isDue = !this.#checksLate || this.lines.length % LINES_CHECKED_TOGETHER === 0;
     return isDue ? this.catchUp() : null;
   }
 
   /** Judges the lines that have no verdict yet. The trace then ends with the first that fails. */
   catchUp(): Violation | null {
-    const failure = asAdapterError(() => this.#judge?.catchUp());
-    if (failure && this.#judgesLate) this.lines.length = failure.line;
-    return violationOf(this.#harmJudge ? this.harm : failure);
+    const failure = asAdapterError(() => this.#checker?.catchUp());
+    if (failure && this.#checksLate) this.lines.length = failure.line;
+    return violationOf(this.#harmChecker ? this.harm : failure);
   }
 
   /**
@@ -82,13 +82,13 @@ export class JudgedTrace {
    * applied.
    */
   finish(): Violation | null {
-    const failure = this.#judge?.finish();
-    return violationOf(this.#harmJudge ? this.#harmJudge.finish() : failure);
+    const failure = this.#checker?.finish();
+    return violationOf(this.#harmChecker ? this.#harmChecker.finish() : failure);
   }
 
   /** How often each allowed rule was false. */
   get allowed(): readonly AllowedRule[] {
-    return this.#judge?.allowed ?? [];
+    return this.#checker?.allowed ?? [];
   }
 
   /**
@@ -105,18 +105,18 @@ export class JudgedTrace {
 
   /** The safe differences from the paper so far, one for each kind. */
   get differences(): readonly { readonly kind: string }[] {
-    return this.#judge?.notes ?? [];
+    return this.#checker?.notes ?? [];
   }
 
   /** Safe differences from the paper, and notes on how the lines were logged. */
   notes(): readonly { readonly kind: string; readonly text: string }[] {
-    const judge = this.#judge;
-    if (judge === null) return [];
-    const notices = asAdapterError(() => judge.end()).map((text) =>
+    const checker = this.#checker;
+    if (checker === null) return [];
+    const notices = asAdapterError(() => checker.end()).map((text) =>
       excerpt(text.replace(LOCATION_PREFIX, "")),
     );
     return [
-      ...judge.notes.map((note) => ({
+      ...checker.notes.map((note) => ({
         kind: note.kind,
         text: differenceText(note).replace(LOCATION_PREFIX, ""),
       })),
@@ -125,7 +125,7 @@ export class JudgedTrace {
   }
 
   async explain(): Promise<Explanation | null> {
-    return this.#judge?.failure ? this.#judge.explain(readWords()) : null;
+    return this.#checker?.failure ? this.#checker.explain(readWords()) : null;
   }
 
   text(): string {

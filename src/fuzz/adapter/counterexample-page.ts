@@ -1,12 +1,12 @@
 /** The HTML report of a failure. It is far smaller than the explorer. */
 import { escapeXml } from "../../support/xml.ts";
 import {
+  type Counterexample,
+  type CounterexampleMove,
   consequenceLines,
   headlineOf,
   reasonLines,
   type ServerPicture,
-  type Story,
-  type StoryMove,
 } from "./counterexample.ts";
 
 const MAX_MOVES = 200;
@@ -42,22 +42,27 @@ onkeydown = ({ key }) => ({ ArrowLeft: back, ArrowRight: next })[key]?.click();
 show(0);`;
 
 /** The page as one HTML file that needs no network. */
-export function storyPage(story: Story): string {
-  const all = [...story.moves, ...(story.ending?.moves ?? [])];
+export function counterexamplePage(counterexample: Counterexample): string {
+  const all = [...counterexample.moves, ...(counterexample.ending?.moves ?? [])];
   const skipped = Math.max(0, all.length - MAX_MOVES);
   const moves = all.slice(skipped);
   const cut =
     skipped === 0
       ? []
       : [`This page begins at move ${moves[0]?.number}. The report in text has the earlier moves.`];
-  const reasons = [story.explanation, ...consequenceLines(story), ...reasonLines(story), ...cut]
+  const reasons = [
+    counterexample.explanation,
+    ...consequenceLines(counterexample),
+    ...reasonLines(counterexample),
+    ...cut,
+  ]
     .map((line) => `<p>${escapeXml(line)}</p>`)
     .join("");
-  const title = escapeXml(`FAILED: ${story.property}`);
+  const title = escapeXml(`FAILED: ${counterexample.property}`);
   const label = (index: number) => {
     // The position among the moves of the ending. It is negative before them.
-    const inEnding = skipped + index - story.moves.length;
-    if (inEnding === story.ending?.loopStart) return "<b>The loop that repeats:</b> ";
+    const inEnding = skipped + index - counterexample.moves.length;
+    if (inEnding === counterexample.ending?.loopStart) return "<b>The loop that repeats:</b> ";
     return inEnding === 0 ? "<b>Without faults:</b> " : "";
   };
   const items = moves.map((move, index) => {
@@ -65,7 +70,9 @@ export function storyPage(story: Story): string {
     return `<li value="${move.number}">${button}</li>`;
   });
   // `pictures` has one item for each of `all`, and SCRIPT pairs frames and items by position.
-  const frames = moves.map((move, index) => frameHtml(move, story.pictures[skipped + index] ?? []));
+  const frames = moves.map((move, index) =>
+    frameHtml(move, counterexample.pictures[skipped + index] ?? []),
+  );
   return `<!doctype html>
 <html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${title}</title><style>${STYLE}</style>
 <main><h1>${title}</h1><div class="wrong">${reasons}</div>
@@ -77,7 +84,10 @@ export function storyPage(story: Story): string {
 `;
 }
 
-function frameHtml({ move, result, output }: StoryMove, servers: readonly ServerPicture[]): string {
+function frameHtml(
+  { move, result, output }: CounterexampleMove,
+  servers: readonly ServerPicture[],
+): string {
   const printed = output === "" ? "" : `<pre>${escapeXml(output)}</pre>`;
   return `<section>${servers.map(serverHtml).join("")}<h2>${escapeXml(move)}</h2><p>${escapeXml(result)}</p>${printed}</section>`;
 }

@@ -15,7 +15,7 @@ const MAX_COMMAND_LENGTH = 20;
 const MAX_SETTINGS_LENGTH = 1000;
 
 /** One move of a story. */
-export interface StoryMove extends MoveText {
+export interface CounterexampleMove extends MoveText {
   /** Its position in the run, from 1. */
   readonly number: number;
   /** For a delivery: the number of the move that sent the message; 0 for the first start. */
@@ -48,7 +48,7 @@ export interface Harm {
 }
 
 /** A failure, with all that is needed to understand and repeat it. */
-export interface Story {
+export interface Counterexample {
   readonly seed: number;
   readonly servers: number;
   readonly property: string;
@@ -63,11 +63,11 @@ export interface Story {
   readonly harm: Harm | null;
   /** If no harm is known: how many moves its search was allowed. With 0, none was made. */
   readonly movesWithoutHarm?: number;
-  readonly moves: readonly StoryMove[];
+  readonly moves: readonly CounterexampleMove[];
   /** For a lack of progress: what happened after the faults ended, and each server's last state. */
   readonly ending: {
     /** The moves that lead into the loop, and then one round of it. */
-    readonly moves: readonly StoryMove[];
+    readonly moves: readonly CounterexampleMove[];
     /** How many of `moves` come before the loop. */
     readonly loopStart: number;
     /** False if the failure is one event, and nothing repeats. */
@@ -104,7 +104,7 @@ class NumberedMoves {
     this.#numbers = new Map(this.records.map((record, index) => [record, index + 1]));
   }
 
-  readonly describe = (record: MoveRecord): StoryMove => {
+  readonly describe = (record: MoveRecord): CounterexampleMove => {
     const { records, trace } = this.#world;
     const sender = record.received && records[record.received.sentIn];
     const sentIn = sender && { sentIn: this.#numbers.get(sender) ?? 0 };
@@ -152,7 +152,7 @@ function endingOf(world: AdapterWorld, numbered: NumberedMoves, movesBefore: num
 }
 
 /** The story of a world that has failed. */
-export async function storyOf(world: AdapterWorld): Promise<Story> {
+export async function counterexampleOf(world: AdapterWorld): Promise<Counterexample> {
   const { violation, trace } = world;
   const schedule = scheduleOf(world);
   const scheduleText = formatSchedule(schedule);
@@ -170,7 +170,7 @@ export async function storyOf(world: AdapterWorld): Promise<Story> {
   const inMoves = (text: string) =>
     firstWrongStep === null ? text : withMovesForLines(excerpt(text, LONG_EXCERPT), moveAt);
   // The lab's judge may know the usual mistake behind a violation. Its words then come first.
-  const likely = world.extraJudge?.causeOf(violation?.property ?? "", records);
+  const likely = world.extraChecker?.causeOf(violation?.property ?? "", records);
   return {
     seed: world.seed,
     servers: world.hosts.length,
@@ -222,14 +222,14 @@ function isSilentTick({ move, sent = [], pendingWrites = 0 }: MoveRecord): boole
   return move?.type === "tick" && sent.length === 0 && pendingWrites === 0;
 }
 
-function keyOf({ move, mark = "", result, output }: StoryMove): string {
+function keyOf({ move, mark = "", result, output }: CounterexampleMove): string {
   return `${move}${mark}\n${result}\n${output}`;
 }
 
 /** The moves of the repeat with which a story ends; none if it ends otherwise. */
 function finalRepeatOf(
   records: readonly MoveRecord[],
-  moves: readonly StoryMove[],
+  moves: readonly CounterexampleMove[],
 ): readonly MoveRecord[] {
   const last = repeatsIn(moves.map(keyOf)).at(-1);
   // Less than one round may follow it, because `times` leaves out an incomplete last round.
@@ -251,7 +251,7 @@ function statesOf({ hosts, members, parameters }: AdapterWorld): readonly string
 function picturesOf(
   { hosts, records }: AdapterWorld,
   shown: ReadonlySet<MoveRecord>,
-): Story["pictures"] {
+): Counterexample["pictures"] {
   let servers = hosts.map(
     ({ id }): ServerPicture => ({ text: id, acts: false, commitIndex: 0, log: [] }),
   );
@@ -281,12 +281,12 @@ function pictureAfter(before: ServerPicture, { host, state, log }: MoveRecord): 
 }
 
 /** A move, with the move that sent its message. */
-export function headlineOf({ move, sentIn, mark }: StoryMove): string {
+export function headlineOf({ move, sentIn, mark }: CounterexampleMove): string {
   const sent = sentIn === 0 ? "at the start" : `in move ${sentIn}`;
   return `${move}${sentIn === undefined ? "" : `, sent ${sent}`}${mark ? `    <- ${mark}` : ""}`;
 }
 
-function moveLines(move: StoryMove): readonly string[] {
+function moveLines(move: CounterexampleMove): readonly string[] {
   const { number, result, output } = move;
   const printed = output === "" ? [] : output.split("\n").map((line) => `        | ${line}`);
   return [
@@ -297,7 +297,7 @@ function moveLines(move: StoryMove): readonly string[] {
 }
 
 /** The lines of a list of moves. What repeats is shown once. */
-function foldedLines(moves: readonly StoryMove[]): readonly string[] {
+function foldedLines(moves: readonly CounterexampleMove[]): readonly string[] {
   const blocks = moves.map(moveLines);
   for (const { start, length, times } of repeatsIn(moves.map(keyOf)).toReversed()) {
     const first = moves[start]?.number;
@@ -314,7 +314,10 @@ function leftOutLines(count: number, kind: string): readonly string[] {
   return count === 0 ? [] : [`   … (only the trace has ${counted(count, kind)})`];
 }
 
-function endingLines(ending: NonNullable<Story["ending"]>, movesBefore: number): readonly string[] {
+function endingLines(
+  ending: NonNullable<Counterexample["ending"]>,
+  movesBefore: number,
+): readonly string[] {
   const { moves, loopStart, hasLoop, leftOut, states } = ending;
   const leadIn = moves.slice(0, loopStart);
   const round = moves.slice(loopStart);
@@ -340,40 +343,43 @@ function endingLines(ending: NonNullable<Story["ending"]>, movesBefore: number):
 }
 
 /** The story for people, without the word FAILED. */
-export function storyText(story: Story): string {
-  const { servers, moves, ending, warning } = story;
+export function counterexampleText(counterexample: Counterexample): string {
+  const { servers, moves, ending, warning } = counterexample;
   // A scenario often fails because a handler is not written yet. Then the moves add little.
-  const isHintFirst = story.property === "Scenario";
+  const isHintFirst = counterexample.property === "Scenario";
   return failureText({
     verdict: [
-      titleOf(story),
-      ...consequenceLines(story),
-      ...(isHintFirst ? reasonLines(story) : []),
+      titleOf(counterexample),
+      ...consequenceLines(counterexample),
+      ...(isHintFirst ? reasonLines(counterexample) : []),
     ],
-    start: startLines(story),
+    start: startLines(counterexample),
     servers,
     moveCount: moves.length,
     moves: foldedLines(moves),
     paragraphs: [
       ending === null ? [] : endingLines(ending, moves.length),
-      isHintFirst ? [] : reasonLines(story),
+      isHintFirst ? [] : reasonLines(counterexample),
       warning === null ? [] : [warning],
     ],
   });
 }
 
 /** What is violated, and how. */
-export function titleOf({ property, explanation }: Story): string {
+export function titleOf({ property, explanation }: Counterexample): string {
   return property === "Scenario" ? explanation : `${property}: ${explanation}`;
 }
 
 /** The lines below the title: the harm, and what goes wrong again and again. */
-export function consequenceLines(story: Story): readonly string[] {
-  return [...harmLines(story), ...(story.diagnosis === null ? [] : [story.diagnosis])];
+export function consequenceLines(counterexample: Counterexample): readonly string[] {
+  return [
+    ...harmLines(counterexample),
+    ...(counterexample.diagnosis === null ? [] : [counterexample.diagnosis]),
+  ];
 }
 
 /** What the broken rule leads to, or that the search has found nothing. */
-function harmLines({ property, harm, movesWithoutHarm }: Story): readonly string[] {
+function harmLines({ property, harm, movesWithoutHarm }: Counterexample): readonly string[] {
   if (harm !== null)
     return harm.property === property
       ? []
@@ -384,7 +390,7 @@ function harmLines({ property, harm, movesWithoutHarm }: Story): readonly string
   return [`A search of ${counted(movesWithoutHarm, "more move")} has found no harm from it.`];
 }
 
-function startLines({ voters, settings }: Story): readonly string[] {
+function startLines({ voters, settings }: Counterexample): readonly string[] {
   const chosen = Object.entries(settings ?? {}).map(
     ([name, value]) => `${name} ${writeExactly(value)}`,
   );
@@ -397,8 +403,8 @@ function startLines({ voters, settings }: Story): readonly string[] {
 }
 
 /** The rule that is broken, and what the server should have done. */
-export function reasonLines(story: Story): readonly string[] {
-  const { firstWrongStep, advice, harm, movesWithoutHarm = 0 } = story;
+export function reasonLines(counterexample: Counterexample): readonly string[] {
+  const { firstWrongStep, advice, harm, movesWithoutHarm = 0 } = counterexample;
   if (firstWrongStep === null) return advice === undefined ? [] : [`Hint:      ${advice}`];
   const { did, because, instead, allow } = firstWrongStep;
   const rules = because.flatMap(({ meaning }) => meaning ?? []);

@@ -39,14 +39,14 @@ export async function differenceOnRepeat(
   subject: Subject,
   world: AdapterWorld,
 ): Promise<string | null> {
-  const { parameters, seed, hosts, extraJudge, violation } = world;
+  const { parameters, seed, hosts, extraChecker, violation } = world;
   // This leaves out a phase without progress, which is long and only repeats itself.
   const { moves } = scheduleOf(world);
   const records = world.records.slice(0, hosts.length + moves.length);
   const again = await replay(
     // Such clients learn from the checker's logs which replies are right.
     // A failure can end a timeout after some of its ticks, so the repeat must end there too.
-    extraJudge?.clients || violation !== null ? subject : { ...subject, judging: "off" },
+    extraChecker?.clients || violation !== null ? subject : { ...subject, checkMode: "off" },
     { parameters, moves, forgotten: null, adapter: { seed, heals: false } },
   );
   const firstDifference = records.findIndex(

@@ -24,14 +24,14 @@ export interface ExtraClients {
 }
 
 /** It belongs to one run, and gets each answer that the specification allows. */
-export interface ExtraJudge {
+export interface ExtraChecker {
   readonly clients: ExtraClients | undefined;
   /**
    * @param before the server's state before the call
    * @param noted the safe differences from the paper that the run has had so far
    * @throws AdapterError
    */
-  judge(
+  check(
     record: MoveRecord,
     before: Summary,
     answer: Fields,

@@ -10,7 +10,7 @@ import {
   replayReport,
   runAdapterCampaign,
 } from "./campaign.ts";
-import { storyText } from "./counterexample.ts";
+import { counterexampleText } from "./counterexample.ts";
 import { HARM_MOVES } from "./harm.ts";
 import { defaultRunsFor, MAX_DEFAULT_RUNS } from "./offers.ts";
 import { type Adapter, type AdapterAnswer, AdapterError, type AdapterRequest } from "./protocol.ts";
@@ -65,12 +65,12 @@ export async function fuzzRaft<Message = unknown, Disk = unknown>(
           parametersOf: adapterParameters(servers, subject.offers),
         })
       : await replayReport(subject, parseSchedule(replay), harmMoves);
-  const [story] = report.failures;
-  if (story === undefined) return report;
+  const [counterexample] = report.failures;
+  if (counterexample === undefined) return report;
   // The search ends at the failure, so `report.runs` runs are enough to reach it again.
   const again = JSON.stringify({ ...options, seed, runs: report.runs });
   const repeat = replay === undefined ? `\nRepeat it with the options ${again}.` : "";
-  throw new Error(storyText(story) + repeat, { cause: report });
+  throw new Error(counterexampleText(counterexample) + repeat, { cause: report });
 }
 
 function checkRange(name: string, values: readonly number[], min: number, max: number): void {

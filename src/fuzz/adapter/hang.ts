@@ -2,7 +2,7 @@
 import type { Find } from "../sim/driver/campaign.ts";
 import type { Schedule } from "../sim/schedule.ts";
 import { parseSchedule } from "../sim/schedule-file.ts";
-import { type Story, storyOf } from "./counterexample.ts";
+import { type Counterexample, counterexampleOf } from "./counterexample.ts";
 import { failureOf } from "./failure.ts";
 import { replay, scheduleOf } from "./replay.ts";
 import type { AdapterWorld, Subject } from "./world.ts";
@@ -18,15 +18,15 @@ const hangs = ({ violation }: AdapterWorld) => violation?.property === "NeverHan
  */
 export async function shrinkableHang(
   subject: Subject,
-  unshrunk: Story,
-): ReturnType<Find<Story>["repeat"]> {
+  unshrunk: Counterexample,
+): ReturnType<Find<Counterexample>["repeat"]> {
   const { adapter } = subject;
   const long = parseSchedule(unshrunk.schedule);
   const tell = async (short: Schedule) => {
     adapter.hurry?.(null);
     await adapter.takeOutput();
     const world = await replay({ ...subject, keepsOutput: true }, short);
-    return hangs(world) ? await storyOf(world) : unshrunk;
+    return hangs(world) ? await counterexampleOf(world) : unshrunk;
   };
   for (const seconds of adapter.hurry ? SHORT_LIMITS : []) {
     adapter.hurry?.(seconds);
@@ -36,5 +36,5 @@ export async function shrinkableHang(
       return { failure: failureOf(subject, world, seconds), tell };
   }
   adapter.hurry?.(null);
-  return { story: unshrunk };
+  return { counterexample: unshrunk };
 }

@@ -18,7 +18,7 @@ export interface ProgressLimits {
 }
 
 /** Whether progress can still be judged in this run. */
-export function canJudgeProgress({ violation, progressExcuse }: AdapterWorld): boolean {
+export function canCheckProgress({ violation, progressExcuse }: AdapterWorld): boolean {
   return violation === null && progressExcuse === null;
 }
 
@@ -58,7 +58,7 @@ export class Phase {
   get goesOn(): boolean {
     return (
       !this.#hasMetLastProperty &&
-      canJudgeProgress(this.world) &&
+      canCheckProgress(this.world) &&
       this.#upAtStart.every(({ isUp }) => isUp)
     );
   }

@@ -10,7 +10,7 @@ import type { AdapterWorld } from "./world.ts";
 const LONGEST_STORM = 5;
 
 /** Runs one phase without faults. It ends early if a server stops. */
-export async function judgePhase(world: AdapterWorld, limits: ProgressLimits): Promise<void> {
+export async function checkPhase(world: AdapterWorld, limits: ProgressLimits): Promise<void> {
   const phase = new Phase(world, limits);
   await expectProgress(phase);
   if (phase.run.stormSince === null) return;
@@ -65,10 +65,10 @@ async function expectProgress(phase: Phase): Promise<void> {
  * adapter offers that.
  */
 async function expectService(phase: Phase): Promise<void> {
-  const { offers, extraJudge } = phase.world;
+  const { offers, extraChecker } = phase.world;
   await expectEachRead(phase);
   await phase.expectCommit();
-  if (offers.answers || extraJudge?.clients) {
+  if (offers.answers || extraChecker?.clients) {
     await phase.expect("ClientsAreAnswered", () =>
       phase.commands.some(isAcknowledged)
         ? null

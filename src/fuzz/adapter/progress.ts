@@ -2,8 +2,8 @@
 import type { Minority } from "../sim/search/cluster.ts";
 import { switchesIn } from "../sim/search/switches.ts";
 import { isMajority } from "./members.ts";
-import { canJudgeProgress, type ProgressLimits } from "./phase.ts";
-import { judgePhase } from "./progress-phase.ts";
+import { canCheckProgress, type ProgressLimits } from "./phase.ts";
+import { checkPhase } from "./progress-phase.ts";
 import type { AdapterWorld } from "./world.ts";
 
 export type { ProgressLimits };
@@ -46,7 +46,7 @@ export interface PhasePlan {
 /**
  * Judges progress in several phases: once with each minority down, and once with all servers up.
  */
-export async function judgeProgress(
+export async function checkProgress(
   world: AdapterWorld,
   plan: PhasePlan = { choose: (untried) => untried[0] ?? [] },
   limits = PROGRESS_LIMITS,
@@ -56,7 +56,7 @@ export async function judgeProgress(
   // The empty minority is the phase with all servers up. The list changes with the members.
   const all = () => [...minoritiesOf(world), []];
   let repeats = 0;
-  while (canJudgeProgress(world)) {
+  while (canCheckProgress(world)) {
     const choices = all();
     // A change of members may have removed the servers of all untried minorities.
     const untried = choices.some(isUntried) ? choices.filter(isUntried) : [[]];
@@ -64,14 +64,14 @@ export async function judgeProgress(
     const down = plan.choose(untried, repeats < MAX_REPEATS ? choices : untried);
     if (!isUntried(down)) repeats++;
     tried.add(down.join());
-    await judgeProgressWithout(world, down, limits);
-    if (!canJudgeProgress(world) || tried.size === MAX_PHASES || !all().some(isUntried)) return;
+    await checkProgressWithout(world, down, limits);
+    if (!canCheckProgress(world) || tried.size === MAX_PHASES || !all().some(isUntried)) return;
     await plan.between?.();
   }
 }
 
 /** Judges progress once, with these servers down and all others up. */
-export async function judgeProgressWithout(
+export async function checkProgressWithout(
   world: AdapterWorld,
   down: readonly string[],
   limits = PROGRESS_LIMITS,
@@ -81,27 +81,27 @@ export async function judgeProgressWithout(
     if (!isUp && !down.includes(id)) world.apply({ type: "restart", server });
   }
   await world.flush();
-  await judgeProgressAsLeft(world, limits);
+  await checkProgressAsLeft(world, limits);
 }
 
 /**
  * Judges progress once. The servers that are down stay down, unless the others need them for a
  * quorum.
  */
-export async function judgeProgressAsLeft(
+export async function checkProgressAsLeft(
   world: AdapterWorld,
   limits = PROGRESS_LIMITS,
 ): Promise<void> {
-  if (!canJudgeProgress(world)) return;
+  if (!canCheckProgress(world)) return;
   const down = world.hosts.filter(({ isUp }) => !isUp).map(({ id }) => id);
   // Restart one server and check again, because a restart can change which entries a log shows.
   if (down.length > 0 && !canDoWithout(world, down))
-    return await judgeProgressWithout(world, down.slice(0, -1), limits);
+    return await checkProgressWithout(world, down.slice(0, -1), limits);
   world.healedAt = world.records.length;
-  await judgePhase(world, limits);
+  await checkPhase(world, limits);
   // A fault of the storage may strike only now. It is the last fault, and the phase begins again.
   const hasStopped = world.hosts.some(({ id, isUp }) => !isUp && !down.includes(id));
-  if (hasStopped && canJudgeProgress(world)) await judgeProgressWithout(world, down, limits);
+  if (hasStopped && canCheckProgress(world)) await checkProgressWithout(world, down, limits);
 }
 
 /** The largest sets of voters that can be down. */

@@ -3,8 +3,8 @@ import type { Stage } from "../sim/driver/script.ts";
 import type { Move } from "../sim/moves.ts";
 import type { Schedule } from "../sim/schedule.ts";
 import {
-  judgeProgressAsLeft,
-  judgeProgressWithout,
+  checkProgressAsLeft,
+  checkProgressWithout,
   PROGRESS_LIMITS,
   PROGRESS_PROPERTIES,
   subsetsOf,
@@ -32,18 +32,18 @@ export async function replay(
     return world;
   }
   if (adapter.staysDown) {
-    await judgeProgressAsLeft(world, limits);
+    await checkProgressAsLeft(world, limits);
     world.finish();
     return world;
   }
   // An older schedule says only how many servers stay down. So try each set of that size, from the
   // same start.
-  await judgeProgressWithout(world, [], limits);
+  await checkProgressWithout(world, [], limits);
   const count = Math.min(parameters.downForGood, Math.floor((parameters.servers - 1) / 2));
   for (const down of count === 0 ? [] : subsetsOf(world.hosts, count)) {
     if (world.violation !== null) break;
     world = await makeMoves(subject, schedule, script);
-    await judgeProgressWithout(
+    await checkProgressWithout(
       world,
       down.map(({ id }) => id),
       limits,

@@ -12,9 +12,9 @@ import { Scheduler } from "../sim/search/scheduler.ts";
 import type { Plan, SearchedRun } from "../sim/search/search.ts";
 import { storedSwitches } from "../sim/search/switches.ts";
 import {
-  judgeProgress,
-  judgeProgressAsLeft,
-  judgeProgressWithout,
+  checkProgress,
+  checkProgressAsLeft,
+  checkProgressWithout,
   minoritiesOf,
   type ProgressLimits,
 } from "./progress.ts";
@@ -109,16 +109,16 @@ export async function runPlan(subject: Subject, plan: Plan, short?: ShortRun): P
   // A schedule that is only repeated must stay as it is in the corpus.
   const repeated = plan.newMoves === 0 ? outcome() : null;
   // A saved failure of progress may be in a corpus.
-  if (adapter?.staysDown) await judgeProgressAsLeft(world);
+  if (adapter?.staysDown) await checkProgressAsLeft(world);
   if (short === undefined) {
-    await judgeProgress(world, {
+    await checkProgress(world, {
       // A plan without new moves gets no faults between its phases either.
       between: () => injectFaults(repeated ? 0 : random.pick(MOVES_BETWEEN_PHASES)),
       choose: (untried, all) => scheduler.chooseDown(untried, all),
     });
   } else if (short.hasDown !== null && world.violation === null) {
     const down = short.hasDown ? minoritiesOf(world) : [];
-    await judgeProgressWithout(world, down.length > 0 ? random.pick(down) : [], short.limits);
+    await checkProgressWithout(world, down.length > 0 ? random.pick(down) : [], short.limits);
   }
   world.finish();
   return {

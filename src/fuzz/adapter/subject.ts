@@ -1,12 +1,12 @@
-import type { Judging } from "./checked-trace.ts";
-import type { ExtraJudge } from "./extra-checker.ts";
+import type { CheckMode } from "./checked-trace.ts";
+import type { ExtraChecker } from "./extra-checker.ts";
 import type { Adapter, AdapterOffers } from "./protocol.ts";
 
 /** A Raft under test. */
 export interface Subject {
   readonly adapter: Adapter;
   readonly offers: AdapterOffers;
-  readonly judging: Judging;
+  readonly checkMode: CheckMode;
   /** Rules that may be false. They go into the header of each trace. */
   readonly allow?: readonly string[] | undefined;
   /** Whether the adapter's output is kept for each move, which is slower. */
@@ -15,9 +15,9 @@ export interface Subject {
    * Whether many moves are judged together, which is faster. A run may then go on after a wrong
    * move, so only the verdict of `finish` counts.
    */
-  readonly judgesLate?: boolean;
+  readonly checksLate?: boolean;
   /** Whether a run goes on after a broken rule, until the second judge of the trace fails. */
   readonly seeksHarm?: boolean;
   /** Makes a second judge for each run. */
-  readonly extraJudge?: () => ExtraJudge;
+  readonly extraChecker?: () => ExtraChecker;
 }

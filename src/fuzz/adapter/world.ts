@@ -173,7 +173,7 @@ export class AdapterWorld extends ClusterRecord {
 
   /** Queues a new command for a server that is up. */
   propose(host: AdapterHost, client = 0): ClientRequest {
-    const chosen = this.extraJudge?.clients?.commandOf(client);
+    const chosen = this.extraChecker?.clients?.commandOf(client);
     const asked = this.requests.newCommand(chosen?.command);
     const id = this.offers.answers && { id: asked.id };
     const clients = [chosen?.client ?? 0];

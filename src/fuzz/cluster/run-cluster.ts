@@ -16,7 +16,7 @@ import {
   type WorkloadClient,
   type WorkloadOptions,
 } from "./workload/clients.ts";
-import { History, type HistoryJudgement } from "./workload/history.ts";
+import { type HicounterexampleVerdict, History } from "./workload/history.ts";
 
 export interface ClusterOptions {
   readonly servers: number;
@@ -51,7 +51,7 @@ export interface ClusterResult {
   readonly chaos: ChaosCounts;
   /** Null if the members did not change. */
   readonly memberChanges: MemberChangeCounts | null;
-  readonly history: HistoryJudgement;
+  readonly history: HicounterexampleVerdict;
   readonly historyFile: string;
   /** Writes that were acknowledged. */
   readonly acknowledged: number;

@@ -1,7 +1,7 @@
 /** Finds the place in the user's code for a panic, a data race or a deadlock. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import type { JudgedRun } from "../maelstrom/campaign.ts";
+import type { CheckedRun } from "../maelstrom/campaign.ts";
 import { HOST_FOLDER } from "./build.ts";
 
 /** With this GORACE, a race goes to a file in the node's folder, and the run goes on. */
@@ -11,7 +11,7 @@ const MAX_PLACES = 6;
 const FRAME = /^\s*(\S+)\(.*\)\n\s+(.+\.go):(\d+)/gm;
 
 /** Adds to a run what Go has written about it. @param folder the Raft's package */
-export function withGoReports(run: JudgedRun, folder: string): JudgedRun {
+export function withGoReports(run: CheckedRun, folder: string): CheckedRun {
   const { nodeFault, progress } = run;
   const servers = Array.from({ length: run.servers }, (_, index) => `n${index}`);
   if (nodeFault?.kind === "NeverExits") {
@@ -69,7 +69,7 @@ function racesOf(
   server: string,
   run: string,
   folder: string,
-): NonNullable<JudgedRun["nodeFault"]>[] {
+): NonNullable<CheckedRun["nodeFault"]>[] {
   const own = join(run, server);
   const names = existsSync(own) ? readdirSync(own).filter((name) => /^race\.\d+$/.test(name)) : [];
   return names.flatMap((name) => {

@@ -3,11 +3,11 @@ import { randomInt } from "node:crypto";
 import { mkdirSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { Corrections } from "../../../trace-check/index.ts";
-import { judgeAnswers, judgeMessages, type WireJudgement } from "./checkers.ts";
+import { checkAnswers, checkMessages, type WireVerdict } from "./checkers.ts";
 import type { Fault } from "./network.ts";
 import { startProcess } from "./node-process.ts";
 import type { NodeFault, StartNode } from "./nodes.ts";
-import type { Judgement } from "./progress.ts";
+import type { AnswerVerdict } from "./progress.ts";
 import { Dialect } from "./reading/dialect.ts";
 import { type LoggedLine, type Reading, writeWireTrace } from "./reading/wire-trace.ts";
 import { type RunOptions, type RunOutcome, runNodes } from "./run.ts";
@@ -43,12 +43,12 @@ export interface CampaignOptions {
   /** What differs from run to run. It is called before each one. */
   prepare?(): Pick<CampaignOptions, "command"> & Pick<RunOptions, "service">;
   /** Adds what only the files of a run show. */
-  amend?(run: JudgedRun): JudgedRun;
-  onRun(run: JudgedRun): void;
+  amend?(run: CheckedRun): CheckedRun;
+  onRun(run: CheckedRun): void;
 }
 
 /** A run, with the verdict of each judge. */
-export interface JudgedRun
+export interface CheckedRun
   extends Pick<
     RunOutcome,
     | "electionTimeout"
@@ -64,8 +64,8 @@ export interface JudgedRun
   readonly historyFile: string;
   readonly servers: number;
   readonly sent: number;
-  readonly messages: WireJudgement;
-  readonly answers: Judgement;
+  readonly messages: WireVerdict;
+  readonly answers: AnswerVerdict;
   /** With the end of the node's standard error. */
   readonly nodeFault: (NodeFault & { readonly stderr: string; readonly stderrFile: string }) | null;
   readonly reading: Reading;
@@ -77,7 +77,7 @@ export interface JudgedRun
 const LEAST_TIMEOUTS = 8;
 
 /** Whether the run shows that the command is no node for Maelstrom, or one that cannot be tested. */
-export function isBadInput({ nodeFault }: JudgedRun): boolean {
+export function isBadInput({ nodeFault }: CheckedRun): boolean {
   return ["protocol", "endsAtStart", "unsupported"].includes(nodeFault?.kind ?? "");
 }
 
@@ -85,10 +85,10 @@ export function isBadInput({ nodeFault }: JudgedRun): boolean {
  * A failure does not end the campaign, so that the failures of each judge can be counted. A flood
  * does, because each one costs much time and disk.
  */
-export async function runCampaign(options: CampaignOptions): Promise<readonly JudgedRun[]> {
+export async function runCampaign(options: CampaignOptions): Promise<readonly CheckedRun[]> {
   const { duration, sizes, signal } = options;
   const deadline = REAL_CLOCK.now() + 1000 * (duration ?? Number.POSITIVE_INFINITY);
-  const runs: JudgedRun[] = [];
+  const runs: CheckedRun[] = [];
   let { electionTimeout } = options;
   let started = 0;
   let sharesFolder = false;
@@ -141,7 +141,7 @@ interface Plan {
   readonly sharesFolder: boolean;
 }
 
-async function runOnce(campaign: CampaignOptions, plan: Plan): Promise<JudgedRun> {
+async function runOnce(campaign: CampaignOptions, plan: Plan): Promise<CheckedRun> {
   const options = { ...campaign, ...campaign.prepare?.() };
   const { sharesFolder } = plan;
   const folder = newRunFolder(options.out);
@@ -190,8 +190,8 @@ async function runOnce(campaign: CampaignOptions, plan: Plan): Promise<JudgedRun
     served,
     operations: outcome.operations,
     clientNotes: outcome.clientNotes,
-    messages: await judgeMessages(traceFile, reading, options.allow),
-    answers: judgeAnswers(outcome.history),
+    messages: await checkMessages(traceFile, reading, options.allow),
+    answers: checkAnswers(outcome.history),
     progress,
     nodeFault: nodeFault && {
       ...nodeFault,

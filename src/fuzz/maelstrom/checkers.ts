@@ -16,11 +16,11 @@ import {
   MAX_CONFIGURATIONS,
 } from "../history/linearizability.ts";
 import { explainAnswer } from "./answers.ts";
-import type { Judgement } from "./progress.ts";
+import type { AnswerVerdict } from "./progress.ts";
 import type { Reading } from "./reading/wire-trace.ts";
 
 /** What the judge of wire traces says. */
-export interface WireJudgement extends Judgement {
+export interface WireVerdict extends AnswerVerdict {
   /** True if the messages could not be read. The verdict is then "undecided". */
   readonly isUnread: boolean;
   /** The rule that is broken. */
@@ -35,13 +35,13 @@ export interface WireJudgement extends Judgement {
 const COUNTS_ACKNOWLEDGEMENTS = ["IsCommitted", "EntryIsOfThisTerm"];
 
 /** A guess about a field must never become an accusation, or a pass. So a doubt leaves it undecided. */
-export async function judgeMessages(
+export async function checkMessages(
   file: string,
   reading: Reading,
   allow: readonly string[],
-): Promise<WireJudgement> {
+): Promise<WireVerdict> {
   const nothing = { isUnread: false, rule: null, failure: null, notes: [], allowed: [] };
-  const unread = (explanation: string): WireJudgement => {
+  const unread = (explanation: string): WireVerdict => {
     return { ...nothing, verdict: "undecided", isUnread: true, explanation };
   };
   if (reading.problems.length > 0) return unread(reading.problems.join("\n"));
@@ -55,19 +55,19 @@ export async function judgeMessages(
   const notes = [...runLines(result), ...notesOf(result)];
   const [failure] = failures;
   const [divergence] = result.divergences;
-  const judged = { ...nothing, notes, allowed: result.allowed };
+  const checked = { ...nothing, notes, allowed: result.allowed };
   if (failure !== undefined) {
     // A failure without a divergence is a fault of the trace, and not of a node.
     if (divergence === undefined) return unread(failure.text);
     const rule = divergence.property ?? failure.kind;
     if (COUNTS_ACKNOWLEDGEMENTS.includes(rule) && reading.unreadPromise !== null)
       return unread(reading.unreadPromise);
-    return { ...judged, verdict: "violated", explanation: failure.title, rule, failure };
+    return { ...checked, verdict: "violated", explanation: failure.title, rule, failure };
   }
   // Most rules are about commits. Without one, a pass would say little.
   if (result.coverage.AdvanceCommitIndex === 0)
-    return { ...judged, verdict: "undecided", explanation: "no message showed a committed entry" };
-  return { ...judged, verdict: "holds", explanation: "they break no rule of Raft" };
+    return { ...checked, verdict: "undecided", explanation: "no message showed a committed entry" };
+  return { ...checked, verdict: "holds", explanation: "they break no rule of Raft" };
 }
 
 /** The node's own name of each field. A constant or a sum has none. */
@@ -82,7 +82,7 @@ function readsValue({ operation, answer }: HistoryOperation): boolean {
   return operation.type === "get" && answer !== null && "value" in answer && answer.value !== null;
 }
 
-export function judgeAnswers(history: readonly HistoryOperation[]): Judgement {
+export function checkAnswers(history: readonly HistoryOperation[]): AnswerVerdict {
   const { fault, undecided } = checkLinearizability(history, MAX_CONFIGURATIONS, explainAnswer);
   if (fault !== null)
     return { verdict: "violated", explanation: `key ${fault.key}: ${fault.explanation}` };

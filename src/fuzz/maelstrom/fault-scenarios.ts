@@ -23,18 +23,18 @@ export interface Stage {
 }
 
 /** A plot with the faults that it needs. */
-type Plot = readonly [needs: readonly Fault[], play: () => Promise<void>];
+type FaultScenario = readonly [needs: readonly Fault[], play: () => Promise<void>];
 
 /** Plays one plot after the other. All times are in election timeouts. */
-export class Plots {
+export class FaultScenarios {
   readonly #stage: Stage;
-  readonly #plots: readonly Plot[];
+  readonly #scenarios: readonly FaultScenario[];
   /** The plots that are left in this round. A short run thus meets as many as it can. */
-  #left: Plot[] = [];
+  #left: FaultScenario[] = [];
 
   constructor(stage: Stage) {
     this.#stage = stage;
-    const plots: readonly Plot[] = [
+    const scenarios: readonly FaultScenario[] = [
       [[], () => this.#badLinks()],
       [["split"], () => this.#partition()],
       [["pause"], () => this.#pause()],
@@ -52,17 +52,19 @@ export class Plots {
         ? [[["split"], () => this.#stopAfterSnapshot()] as const]
         : []),
     ];
-    this.#plots = plots.filter(([needs]) => needs.every((fault) => stage.faults.has(fault)));
+    this.#scenarios = scenarios.filter(([needs]) =>
+      needs.every((fault) => stage.faults.has(fault)),
+    );
   }
 
   /** Plays a plot, ends its faults, and gives the cluster a moment to recover. */
   async playOne(): Promise<void> {
     const { random, network, nodes, faults } = this.#stage;
-    if (this.#left.length === 0) this.#left = [...this.#plots];
-    const [plot] = this.#left.splice(random.below(this.#left.length), 1);
+    if (this.#left.length === 0) this.#left = [...this.#scenarios];
+    const [scenario] = this.#left.splice(random.below(this.#left.length), 1);
     network.retryRate = faults.has("delay") ? random.pick([0, 300]) : 0;
     this.#setRates([0, 0, 30]);
-    await plot?.[1]();
+    await scenario?.[1]();
     network.heal();
     nodes.resumeAll();
     await this.#next(isAcknowledgement, { withinTimeouts: 3 });

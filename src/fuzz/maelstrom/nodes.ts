@@ -59,7 +59,7 @@ export interface NodesOptions {
 }
 
 /** One process of a node. */
-interface Life {
+interface Incarnation {
   readonly process: RunningNode;
   state: "starting" | "running" | "paused" | "killed";
   onReady(): void;
@@ -78,7 +78,7 @@ const SERVICES = ["lin-kv", "seq-kv", "lww-kv", "lin-tso"];
 export class Nodes {
   readonly names: readonly string[];
   readonly #options: NodesOptions;
-  readonly #lives = new Map<string, Life>();
+  readonly #incarnations = new Map<string, Incarnation>();
   /** Deliveries that wait until their node runs again. */
   readonly #waiting = new Map<string, (() => void)[]>();
   #ids = 0;
@@ -91,32 +91,38 @@ export class Nodes {
   /** Resolves when the node has answered `init`. */
   start(server: string): Promise<void> {
     const { start, timers, initSeconds } = this.#options;
-    const isFirstLife = !this.#lives.has(server);
+    const isFirstIncarnation = !this.#incarnations.has(server);
     const fail = (kind: NodeFault["kind"], what: string) => {
-      if (life.state !== "killed") this.#fail(kind, server, what);
+      if (incarnation.state !== "killed") this.#fail(kind, server, what);
     };
     const process = start(server, {
-      onLine: (line) => this.#read(server, life, line),
+      onLine: (line) => this.#read(server, incarnation, line),
       onEndlessLine: (line) =>
         fail("protocol", `wrote more than 16 MiB without a newline: ${excerpt(line)}`),
       onExit: (how) => {
-        if (life.state !== "starting") fail("NeverExits", `ended ${how}`);
-        else if (isFirstLife) fail("endsAtStart", `ended ${how} before it answered init`);
+        if (incarnation.state !== "starting") fail("NeverExits", `ended ${how}`);
+        else if (isFirstIncarnation) fail("endsAtStart", `ended ${how} before it answered init`);
         else fail("NeverExits", `ended ${how} when it was restarted`);
       },
     });
-    const life: Life = { process, state: "starting", onReady() {}, second: 0, linesInSecond: 0 };
-    this.#lives.set(server, life);
+    const incarnation: Incarnation = {
+      process,
+      state: "starting",
+      onReady() {},
+      second: 0,
+      linesInSecond: 0,
+    };
+    this.#incarnations.set(server, incarnation);
     const body = { type: "init", msg_id: INIT_ID, node_id: server, node_ids: this.names };
-    this.#write(life, { src: INIT_CLIENT, dest: server, body });
+    this.#write(incarnation, { src: INIT_CLIENT, dest: server, body });
     timers.after(1000 * initSeconds, () => {
       const remedy =
         "Answer with init_ok on one line, and flush standard output. If it starts slowly, raise --timeout";
-      if (life.state === "starting")
+      if (incarnation.state === "starting")
         fail("protocol", `did not answer init within ${initSeconds} s. ${remedy}`);
     });
     return new Promise((resolve) => {
-      life.onReady = resolve;
+      incarnation.onReady = resolve;
     });
   }
 
@@ -125,29 +131,29 @@ export class Nodes {
    * message is lost, without that call, if the node's input is full or MAX_WAITING messages wait.
    */
   deliver(envelope: Envelope, before: () => void = () => {}): void {
-    const life = this.#lives.get(envelope.dest);
-    if (life?.state !== "running") {
+    const incarnation = this.#incarnations.get(envelope.dest);
+    if (incarnation?.state !== "running") {
       const waiting = this.#waiting.get(envelope.dest) ?? [];
       this.#waiting.set(envelope.dest, waiting);
       if (waiting.length < MAX_WAITING) waiting.push(() => this.deliver(envelope, before));
-    } else if (!life.process.isFull()) {
+    } else if (!incarnation.process.isFull()) {
       before();
-      this.#write(life, envelope);
+      this.#write(incarnation, envelope);
     }
   }
 
   pause(server: string): void {
-    const life = this.#lives.get(server);
-    if (life?.state !== "running") return;
-    life.state = "paused";
-    life.process.pause();
+    const incarnation = this.#incarnations.get(server);
+    if (incarnation?.state !== "running") return;
+    incarnation.state = "paused";
+    incarnation.process.pause();
   }
 
   resumeAll(): void {
-    for (const [server, life] of this.#lives) {
-      if (life.state !== "paused") continue;
-      life.process.resume();
-      this.#run(server, life);
+    for (const [server, incarnation] of this.#incarnations) {
+      if (incarnation.state !== "paused") continue;
+      incarnation.process.resume();
+      this.#run(server, incarnation);
     }
   }
 
@@ -164,41 +170,41 @@ export class Nodes {
   }
 
   async #kill(server: string): Promise<void> {
-    const life = this.#lives.get(server);
-    if (life === undefined) return;
-    life.state = "killed";
-    await life.process.kill();
+    const incarnation = this.#incarnations.get(server);
+    if (incarnation === undefined) return;
+    incarnation.state = "killed";
+    await incarnation.process.kill();
   }
 
-  #run(server: string, life: Life): void {
-    life.state = "running";
+  #run(server: string, incarnation: Incarnation): void {
+    incarnation.state = "running";
     for (const deliver of this.#waiting.get(server)?.splice(0) ?? []) deliver();
   }
 
-  #write(life: Life, { src, dest, body }: Envelope): void {
-    life.process.write(JSON.stringify({ id: ++this.#ids, src, dest, body }));
+  #write(incarnation: Incarnation, { src, dest, body }: Envelope): void {
+    incarnation.process.write(JSON.stringify({ id: ++this.#ids, src, dest, body }));
   }
 
-  #read(server: string, life: Life, line: string): void {
+  #read(server: string, incarnation: Incarnation, line: string): void {
     // Lines of a killed process may still be in the pipe. They count as lost in the crash.
-    if (life.state === "killed") return;
+    if (incarnation.state === "killed") return;
     const second = Math.floor(this.#options.timers.now / 1000);
-    life.linesInSecond = second === life.second ? life.linesInSecond + 1 : 1;
-    life.second = second;
-    if (life.linesInSecond > MAX_LINES_A_SECOND) {
+    incarnation.linesInSecond = second === incarnation.second ? incarnation.linesInSecond + 1 : 1;
+    incarnation.second = second;
+    if (incarnation.linesInSecond > MAX_LINES_A_SECOND) {
       const what = `wrote more than ${MAX_LINES_A_SECOND} lines in a second`;
       this.#fail("NeverFloods", server, `${what}. The last one: ${excerpt(line)}`);
     } else if (line.trim() !== "") {
       const envelope = parseEnvelope(line);
       if (typeof envelope === "string") this.#fail("protocol", server, envelope);
-      else this.#take(server, life, envelope, line.length);
+      else this.#take(server, incarnation, envelope, line.length);
     }
   }
 
   /**
    * Passes a message on. One for INIT_CLIENT is the answer to `init`, and only the first counts.
    */
-  #take(server: string, life: Life, envelope: Envelope, size: number): void {
+  #take(server: string, incarnation: Incarnation, envelope: Envelope, size: number): void {
     const { src, dest, body } = envelope;
     const unknown = [src, dest].find((name) => !this.#isKnown(name));
     if (SERVICES.includes(dest)) {
@@ -208,7 +214,7 @@ export class Nodes {
       const what = `sent a message ${unknown === dest ? "to" : "from"} ${excerpt(JSON.stringify(unknown))}, which is no node and no client`;
       this.#fail("protocol", server, `${what}: ${excerpt(JSON.stringify(envelope))}`);
     } else if (dest !== INIT_CLIENT) this.#options.onMessage(server, envelope, size);
-    else if (life.state !== "starting") return;
+    else if (incarnation.state !== "starting") return;
     else if (body.type !== "init_ok" || body.in_reply_to !== INIT_ID) {
       const remedy = `The answer must be init_ok, with the number ${INIT_ID} in in_reply_to`;
       this.#fail(
@@ -217,8 +223,8 @@ export class Nodes {
         `answered init with ${excerpt(JSON.stringify(body))}\n${remedy}`,
       );
     } else {
-      this.#run(server, life);
-      life.onReady();
+      this.#run(server, incarnation);
+      incarnation.onReady();
     }
   }
 

@@ -4,7 +4,7 @@ import type { Clients } from "./clients.ts";
 import type { Stage } from "./fault-scenarios.ts";
 
 /** What one judge says about one run. */
-export interface Judgement {
+export interface AnswerVerdict {
   readonly verdict: "holds" | "violated" | "undecided";
   readonly explanation: string;
 }
@@ -23,7 +23,7 @@ export async function awaitProgress(
   stage: Stage,
   clients: Clients,
   when: string,
-): Promise<Judgement> {
+): Promise<AnswerVerdict> {
   const { timers, network, observer, nodes } = stage;
   const { timeout } = network;
   const began = timers.now;

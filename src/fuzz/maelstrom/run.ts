@@ -4,11 +4,11 @@ import { Random } from "../../support/random.ts";
 import type { HistoryOperation } from "../history/linearizability.ts";
 import { Clients } from "./clients.ts";
 import { MEASURING_SECONDS, TimeoutMeter } from "./election-timeout.ts";
-import { Plots, type Stage } from "./fault-scenarios.ts";
+import { FaultScenarios, type Stage } from "./fault-scenarios.ts";
 import { type Fault, Network, type Packet } from "./network.ts";
 import { type Envelope, type NodeFault, Nodes, type StartNode } from "./nodes.ts";
 import { type HardCase, Observer } from "./observer.ts";
-import { awaitProgress, type Judgement } from "./progress.ts";
+import { type AnswerVerdict, awaitProgress } from "./progress.ts";
 import type { Dialect } from "./reading/dialect.ts";
 import type { LoggedLine } from "./reading/wire-trace.ts";
 import type { Service, ServiceTools } from "./service.ts";
@@ -43,14 +43,14 @@ export interface RunOutcome {
   /** About answers that Maelstrom would not count. */
   readonly clientNotes: readonly string[];
   readonly messages: number;
-  readonly progress: Judgement;
+  readonly progress: AnswerVerdict;
   readonly nodeFault: NodeFault | null;
   readonly faults: Readonly<Record<Fault, number>>;
   readonly hardCases: Readonly<Record<HardCase, number>>;
 }
 
 /** Short runs keep logs short, so that a follower soon catches up. */
-const PLOTS_A_RUN = 12;
+const SCENARIOS_A_RUN = 12;
 /** Faults end at half of these, and a node that reaches one floods. They bound memory and disk. */
 const MAX_CHARACTERS = 256 * 1024 * 1024;
 const MAX_MESSAGES = 500_000;
@@ -120,12 +120,12 @@ class Run {
   async run(): Promise<RunOutcome> {
     const { nodes, network, observer, timers } = this.#stage;
     const { signal } = this.#options;
-    const stopped = new Promise<Judgement>((resolve) => {
+    const stopped = new Promise<AnswerVerdict>((resolve) => {
       this.#stop = (explanation) => resolve({ verdict: "undecided", explanation });
     });
     const interrupt = () => this.#stop("the run was interrupted");
     signal?.addEventListener("abort", interrupt);
-    let progress: Judgement;
+    let progress: AnswerVerdict;
     try {
       progress = await Promise.race([stopped, this.#play()]);
     } finally {
@@ -149,7 +149,7 @@ class Run {
   }
 
   /** One run: it waits for progress, plays plots of faults, and then demands progress again. */
-  async #play(): Promise<Judgement> {
+  async #play(): Promise<AnswerVerdict> {
     const stage = this.#stage;
     const { nodes, network, observer, timers } = stage;
     const { clock, deadline } = this.#options;
@@ -161,9 +161,9 @@ class Run {
     if (first.verdict !== "holds") return first;
 
     this.#keepAsking();
-    const plots = new Plots(stage);
-    for (let count = 0; count < PLOTS_A_RUN; count++) {
-      await plots.playOne();
+    const scenarios = new FaultScenarios(stage);
+    for (let count = 0; count < SCENARIOS_A_RUN; count++) {
+      await scenarios.playOne();
       // A run without any fault would pass too easily.
       const hadFault = Object.values(network.counts).some((faults) => faults > 0);
       if ((hadFault && clock.now() >= deadline) || this.#fullness > 0.5) break;

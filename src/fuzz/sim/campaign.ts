@@ -14,9 +14,9 @@ import { executionHeader } from "./execution-header.ts";
 import { addFaults, type FaultCounts, noFaults } from "./faults.ts";
 import { parametersArbitrary, parametersOfRun, type SimulationParameters } from "./parameters.ts";
 import type { RunResult } from "./run.ts";
-import type { JudgedDivergence, Watch } from "./watch.ts";
+import type { CheckedDivergence, Watch } from "./watch.ts";
 
-export type { JudgedDivergence };
+export type { CheckedDivergence };
 
 /** The trace of one execution, in memory. */
 export interface ExecutionTrace {
@@ -26,7 +26,7 @@ export interface ExecutionTrace {
 }
 
 /** Checks traces against the spec, and returns their verdicts in the same order. */
-export type Judge<Divergence extends JudgedDivergence = JudgedDivergence> = (
+export type Checker<Divergence extends CheckedDivergence = CheckedDivergence> = (
   traces: readonly ExecutionTrace[],
 ) => Promise<readonly { readonly divergence: Divergence | null }[]>;
 
@@ -42,7 +42,7 @@ export const STEPS: Steps = { min: 100, max: 300 };
 /** Longer runs with a forgotten rule, because the failure may be rare. */
 const STEPS_WITH_FORGET: Steps = { min: 200, max: 600 };
 
-export interface CampaignOptions<Divergence extends JudgedDivergence = JudgedDivergence> {
+export interface CampaignOptions<Divergence extends CheckedDivergence = CheckedDivergence> {
   /** The seed of the first run; each further run has the next one. */
   readonly seed: number;
   readonly runs: number;
@@ -53,11 +53,11 @@ export interface CampaignOptions<Divergence extends JudgedDivergence = JudgedDiv
   /** The rule that the servers forget; null for none. */
   readonly forgotten: string | null;
   /** Judges the traces. With null, only the simulator's own invariants and oracles check a run. */
-  readonly judge: Judge<Divergence> | null;
+  readonly checker: Checker<Divergence> | null;
   /** Checks each step of the judged runs while they run. It works with or without `judge`. */
   readonly watch?: (name: string, header: TraceHeader) => Watch<Divergence>;
   /** The trace of every Nth run is judged. */
-  readonly judgeEvery: number;
+  readonly checkEvery: number;
   /** The parameters of each run, for tests. By default they are drawn from the seed. */
   readonly parametersOf?: (seed: number) => SimulationParameters;
   /** Whether the scheduler makes runs too. By default each is made in virtual time from its seed. */
@@ -79,7 +79,7 @@ export interface UndecidedHistory {
   readonly key: string;
 }
 
-export interface CampaignResult<Divergence extends JudgedDivergence = JudgedDivergence> {
+export interface CampaignResult<Divergence extends CheckedDivergence = CheckedDivergence> {
   readonly runs: number;
   readonly events: number;
   /** Operations that clients asked for. */
@@ -87,8 +87,8 @@ export interface CampaignResult<Divergence extends JudgedDivergence = JudgedDive
   readonly faults: FaultCounts;
   readonly actions: Readonly<Record<TraceAction, number>>;
   /** The traces that were checked against the spec, and their events. */
-  readonly judgedTraces: number;
-  readonly judgedEvents: number;
+  readonly checkedTraces: number;
+  readonly checkedEvents: number;
   /** Histories that were too large for the linearizability check. */
   readonly undecided: readonly UndecidedHistory[];
   /** The first failed run; null if there is none. */
@@ -100,7 +100,7 @@ const FIRST_BATCH_WITH_FORGET = 25;
 const MAX_BATCH = 400;
 
 /** Makes runs, each with its own parameters and faults, until one fails. It is not shrunk. */
-export async function runCampaign<Divergence extends JudgedDivergence = JudgedDivergence>(
+export async function runCampaign<Divergence extends CheckedDivergence = CheckedDivergence>(
   options: CampaignOptions<Divergence>,
 ): Promise<CampaignResult<Divergence>> {
   const target = coreTarget(options);
@@ -112,14 +112,14 @@ export async function runCampaign<Divergence extends JudgedDivergence = JudgedDi
  * Our core for a campaign. Oracles check every step. The judge gets the traces in growing batches, so
  * that an early failure is found early, and a long campaign stays cheap.
  */
-export function coreTarget<Divergence extends JudgedDivergence>(
+export function coreTarget<Divergence extends CheckedDivergence>(
   options: CampaignOptions<Divergence>,
 ): Target<CoreRun<Divergence>, FailedRun<Divergence>> & { readonly total: Totals } {
   const { forgotten } = options;
   const total = new Totals();
   const parametersOf = options.parametersOf ?? defaultParameters(options);
-  const toJudge: JudgedRun[] = [];
-  const finish = () => judgeBatch(options, total, toJudge.splice(0));
+  const toCheck: CheckedRun[] = [];
+  const finish = () => checkBatch(options, total, toCheck.splice(0));
   let batchSize = forgotten === null ? MAX_BATCH : FIRST_BATCH_WITH_FORGET;
   let runsInBatch = 0;
   return {
@@ -138,7 +138,7 @@ export function coreTarget<Divergence extends JudgedDivergence>(
       // Only a sampled run keeps its events.
       if (events.length > 0) {
         const header = executionHeader(origin.parameters, { seed, forgotten });
-        toJudge.push({ ...origin, trace: { name: `run of seed ${seed}`, header, events } });
+        toCheck.push({ ...origin, trace: { name: `run of seed ${seed}`, header, events } });
       }
       if (++runsInBatch < batchSize) return null;
       runsInBatch = 0;
@@ -150,8 +150,8 @@ export function coreTarget<Divergence extends JudgedDivergence>(
 
 /** What a runner of this campaign needs to know. */
 export function settingsOf(options: CampaignOptions): CoreRunSettings {
-  const { seed, judgeEvery, judge, onTrace, isGuiding = false } = options;
-  return { seed, judgeEvery, keepsEvents: judge !== null || onTrace !== undefined, isGuiding };
+  const { seed, checkEvery, checker, onTrace, isGuiding = false } = options;
+  return { seed, checkEvery, keepsEvents: checker !== null || onTrace !== undefined, isGuiding };
 }
 
 /** Draws the parameters of a run from its seed, for clusters of the wanted sizes. */
@@ -167,46 +167,46 @@ class Totals {
   runs = 0;
   events = 0;
   commands = 0;
-  judgedTraces = 0;
-  judgedEvents = 0;
+  checkedTraces = 0;
+  checkedEvents = 0;
   readonly undecided: UndecidedHistory[] = [];
   readonly faults = noFaults();
   readonly actions = noActions();
 
-  /** @param isJudged whether a watch has judged it. `judgeBatch` counts the other judged runs */
-  add(seed: number, result: RunResult, isJudged: boolean): void {
+  /** @param isChecked whether a watch has judged it. `checkBatch` counts the other judged runs */
+  add(seed: number, result: RunResult, isChecked: boolean): void {
     this.runs++;
     this.events += result.steps;
     this.commands += result.commands;
     this.undecided.push(...result.undecided.map((key) => ({ seed, key })));
     addFaults(this.faults, result.faults);
     for (const action of ACTIONS) this.actions[action] += result.actions[action];
-    if (!isJudged) return;
-    this.judgedTraces++;
-    this.judgedEvents += result.steps;
+    if (!isChecked) return;
+    this.checkedTraces++;
+    this.checkedEvents += result.steps;
   }
 }
 
-interface JudgedRun extends RunOrigin {
+interface CheckedRun extends RunOrigin {
   readonly trace: ExecutionTrace;
 }
 
-async function judgeBatch<Divergence extends JudgedDivergence>(
+async function checkBatch<Divergence extends CheckedDivergence>(
   options: CampaignOptions<Divergence>,
   total: Totals,
-  runs: readonly JudgedRun[],
+  runs: readonly CheckedRun[],
 ): Promise<FailedRun<Divergence> | null> {
-  if (options.judge === null) {
+  if (options.checker === null) {
     for (const { trace } of runs) await options.onTrace?.(trace);
     return null;
   }
   if (runs.length === 0) return null;
-  const verdicts = await options.judge(runs.map(({ trace }) => trace));
+  const verdicts = await options.checker(runs.map(({ trace }) => trace));
   for (const [index, { trace, ...origin }] of runs.entries()) {
     const verdict = verdicts[index];
     if (verdict === undefined) throw new Error(`the judge gave no verdict on ${trace.name}`);
-    total.judgedTraces++;
-    total.judgedEvents += trace.events.length;
+    total.checkedTraces++;
+    total.checkedEvents += trace.events.length;
     const { divergence } = verdict;
     if (divergence !== null) return { ...origin, violation: null, divergence };
     await options.onTrace?.(trace);

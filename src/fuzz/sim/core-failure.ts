@@ -8,7 +8,7 @@ import { executionHeader } from "./execution-header.ts";
 import type { Violation } from "./oracles/violation.ts";
 import type { SimulationParameters } from "./parameters.ts";
 import { recordSchedule, replaySchedule, type Schedule } from "./schedule.ts";
-import type { JudgedDivergence, Watch } from "./watch.ts";
+import type { CheckedDivergence, Watch } from "./watch.ts";
 
 /** What is needed to repeat a run. */
 export interface RunOrigin {
@@ -19,7 +19,7 @@ export interface RunOrigin {
 }
 
 /** A failed run. Either an oracle found a violation, or its trace diverges. */
-export type FailedRun<Divergence extends JudgedDivergence = JudgedDivergence> = RunOrigin &
+export type FailedRun<Divergence extends CheckedDivergence = CheckedDivergence> = RunOrigin &
   (
     | { readonly violation: Violation; readonly divergence: null }
     | { readonly violation: null; readonly divergence: Divergence }
@@ -85,7 +85,7 @@ function failureOf(host: ShrinkHost, found: Schedule, wanted: string | undefined
   };
   const runner = coreRunner({
     seed: 0,
-    judgeEvery: 1,
+    checkEvery: 1,
     keepsEvents: false,
     isGuiding: true,
     watch,

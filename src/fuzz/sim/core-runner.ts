@@ -10,7 +10,7 @@ import type { Schedule } from "./schedule.ts";
 import type { Reached } from "./search/features.ts";
 import type { Plan, Runner, SearchedRun } from "./search/search.ts";
 import type { RunOptions } from "./seeded-run.ts";
-import type { JudgedDivergence, Watch } from "./watch.ts";
+import type { CheckedDivergence, Watch } from "./watch.ts";
 import { World } from "./world.ts";
 
 /** The settings of a runner, as plain data that can be sent to another process. */
@@ -18,18 +18,18 @@ export interface CoreRunSettings {
   /** The seed of the first run. */
   readonly seed: number;
   /** Every Nth run is traced. */
-  readonly judgeEvery: number;
+  readonly checkEvery: number;
   readonly keepsEvents: boolean;
   /** Whether the scheduler of the search makes runs too. Otherwise all are made in virtual time. */
   readonly isGuiding: boolean;
 }
 
-export interface CoreRunOptions<Divergence extends JudgedDivergence> extends CoreRunSettings {
+export interface CoreRunOptions<Divergence extends CheckedDivergence> extends CoreRunSettings {
   readonly watch?: ((name: string, header: TraceHeader) => Watch<Divergence>) | undefined;
   readonly runUnlessEndless?: ((run: () => void) => Promise<boolean>) | undefined;
 }
 
-export interface CoreRun<Divergence extends JudgedDivergence> extends SearchedRun {
+export interface CoreRun<Divergence extends CheckedDivergence> extends SearchedRun {
   /** Null if the run does not end. */
   readonly result: RunResult | null;
   readonly isWatched: boolean;
@@ -48,7 +48,7 @@ const NOTHING_REACHED: Reached = { slots: [], after: [] };
  * Every other new run is made in virtual time, because only that has clocks, clients that retry, and
  * crashes in the middle of a step.
  */
-export function coreRunner<Divergence extends JudgedDivergence>(
+export function coreRunner<Divergence extends CheckedDivergence>(
   options: CoreRunOptions<Divergence>,
 ): Runner<CoreRun<Divergence>> {
   return async (plan) => {
@@ -57,7 +57,7 @@ export function coreRunner<Divergence extends JudgedDivergence>(
     // A run that begins with the moves of a schedule is not new, and needs the scheduler.
     const isGuided =
       options.isGuiding && (start.moves.length > 0 || (seed - options.seed) % 2 === 1);
-    const isTraced = (seed - options.seed) % options.judgeEvery === 0;
+    const isTraced = (seed - options.seed) % options.checkEvery === 0;
     const rules = (forgotten === null ? null : forgetRule(forgotten)) ?? undefined;
     // `run` may be ended and called again, so each call begins with a new `RunProgress`.
     let progress = new RunProgress<Divergence>(null);
@@ -101,7 +101,7 @@ export function coreRunner<Divergence extends JudgedDivergence>(
 }
 
 /** What a run has done so far. A time limit may end the run at any point, and restart it. */
-class RunProgress<Divergence extends JudgedDivergence> {
+class RunProgress<Divergence extends CheckedDivergence> {
   readonly watch: Watch<Divergence> | null;
   readonly events: TraceEvent[] = [];
   readonly recorded: Move[] = [];

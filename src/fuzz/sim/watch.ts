@@ -2,7 +2,7 @@
 import type { TraceEvent } from "../../trace/format.ts";
 
 /** The first event that a judge found not to be a step of the spec. */
-export interface JudgedDivergence {
+export interface CheckedDivergence {
   readonly kind: string;
   /** Its position in the trace, from 0. */
   readonly event: number;
@@ -13,7 +13,7 @@ export interface JudgedDivergence {
 }
 
 /** Checks the steps of one execution against the spec while they are taken. */
-export interface Watch<Divergence extends JudgedDivergence = JudgedDivergence> {
+export interface Watch<Divergence extends CheckedDivergence = CheckedDivergence> {
   take(event: TraceEvent): void;
   /** The first event that is not a step of the spec. The execution ends there. */
   readonly divergence: Divergence | null;

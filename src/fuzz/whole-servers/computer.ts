@@ -6,7 +6,7 @@ import { type AnyStateMachine, KeyValueMachine } from "../../server/state-machin
 import type { Files } from "../../server/storage/files.ts";
 import { Process } from "./clock.ts";
 import type { Cluster } from "./contract/cluster.ts";
-import type { Life } from "./contract/incarnation.ts";
+import type { Incarnation } from "./contract/incarnation.ts";
 import { Disk } from "./disk.ts";
 import { MemoryFiles } from "./memory-files.ts";
 import { messageOf, type World } from "./world.ts";
@@ -115,7 +115,7 @@ export class Computer {
     this.remedy = "";
     const { cluster, ...flags } = this.flags;
     // The monitor must know the process before `startServer` first calls the core.
-    const life = world.monitor.watch(this.process, {
+    const incarnation = world.monitor.watch(this.process, {
       cluster,
       files: this.disk.stored,
       path: folder,
@@ -129,7 +129,7 @@ export class Computer {
       folder,
       files,
       listen,
-      machine: this.#machineOf(this.store, life),
+      machine: this.#machineOf(this.store, incarnation),
       segmentBytes: SEGMENT_BYTES,
       limits: { snapshotBytes: world.random.pick([1000, 1000, 4000, 100_000]) },
       onEvent: (event) => {
@@ -215,7 +215,7 @@ export class Computer {
    * The store as a state machine that reports to the monitor. A call is asynchronous only if
    * `holdCall` holds it, or `machineMilliseconds` is above 0. A query never is.
    */
-  #machineOf(store: KeyValueMachine, life: Life): AnyStateMachine {
+  #machineOf(store: KeyValueMachine, incarnation: Incarnation): AnyStateMachine {
     const later = <Value>(method: "apply" | "snapshot" | "restore", act: () => Value) =>
       this.holdCall(method)?.then(act) ??
       (this.machineMilliseconds === 0
@@ -225,29 +225,29 @@ export class Computer {
       snapshotIsCopy: true,
       apply: (command, index, isAwaited) =>
         later("apply", () => {
-          life.noteApply(command, index);
+          incarnation.noteApply(command, index);
           return store.apply(command, index, isAwaited);
         }),
       query: (query) => store.query(query),
-      snapshot: () => later("snapshot", () => this.#snapshotOf(store, life)),
-      restore: (text) => later("restore", () => this.#restore(store, life, text)),
+      snapshot: () => later("snapshot", () => this.#snapshotOf(store, incarnation)),
+      restore: (text) => later("restore", () => this.#restore(store, incarnation, text)),
     };
   }
 
-  #snapshotOf(store: KeyValueMachine, life: Life): readonly string[] {
+  #snapshotOf(store: KeyValueMachine, incarnation: Incarnation): readonly string[] {
     const pieces = [...store.snapshot()];
     const text = pieces.join("");
     this.#world.snapshots.add(text);
-    life.executions.noteGiven(text);
+    incarnation.executions.noteGiven(text);
     return pieces;
   }
 
   /** This finds a changed snapshot also where no client happens to read the changed part. */
-  #restore(store: KeyValueMachine, life: Life, text: string): void {
+  #restore(store: KeyValueMachine, incarnation: Incarnation, text: string): void {
     if (!this.#world.snapshots.has(text)) {
       this.#world.fail("SnapshotsStayIntact", `${this.id} restores a state that no server has had`);
     }
-    life.executions.noteRestore(text);
+    incarnation.executions.noteRestore(text);
     store.restore(text);
   }
 }

@@ -46,7 +46,7 @@ export interface Difference {
 const SKIPPED = ["RequestVoteRequest", "ConfirmLeadershipRequest"];
 
 /** The judge of one function. */
-export class Judge {
+export class Checker {
   readonly parameters: readonly Parameter[];
   /** See `actionOf`. Undefined for a step function or a helper. */
   readonly action: string | undefined;
@@ -265,7 +265,7 @@ export class Judge {
       const found = changes(server);
       if (found.length > 0) return found;
       const node = this.#subject.program.functions.get(inner.name);
-      const callee = judgeOf(this.#subject, node as ts.FunctionDeclaration);
+      const callee = checkerOf(this.#subject, node as ts.FunctionDeclaration);
       const world = callee.#worldOf({ ...sceneWith(server), args: inner.args });
       const unmet = falseAmong(callee.#requires, world, `${inner.name} requires `);
       if (unmet.length > 0 || inner.error) return unmet;
@@ -277,18 +277,18 @@ export class Judge {
   }
 }
 
-const judges = new WeakMap<ts.Node, Map<string | undefined, Judge>>();
+const checkers = new WeakMap<ts.Node, Map<string | undefined, Checker>>();
 
 /** The judge of a function. One that takes any message has a judge for each type. */
-export function judgeOf(
+export function checkerOf(
   subject: Subject,
   node: ts.FunctionDeclaration,
   messageType?: string,
-): Judge {
-  const byType = judges.get(node) ?? new Map<string | undefined, Judge>();
-  const judge = byType.get(messageType) ?? new Judge(subject, node, messageType);
-  judges.set(node, byType.set(messageType, judge));
-  return judge;
+): Checker {
+  const byType = checkers.get(node) ?? new Map<string | undefined, Checker>();
+  const checker = byType.get(messageType) ?? new Checker(subject, node, messageType);
+  checkers.set(node, byType.set(messageType, checker));
+  return checker;
 }
 
 /** A difference for each condition that is false. `prefix` goes before its name. */

@@ -9,7 +9,7 @@ import { load } from "../code-proof/program.ts";
 import { type FunctionResult, specOf } from "../code-proof/prove-code.ts";
 import type { Sources } from "../code-proof/source.ts";
 import type { ProofTree } from "../prover/syntax.ts";
-import { type Difference, type Judge, judgeOf, wordsAfter, wordsOf } from "./compare.ts";
+import { type Checker, checkerOf, type Difference, wordsAfter, wordsOf } from "./compare.ts";
 import { newFieldsIn } from "./new-fields.ts";
 import { type RealCall, RealCore } from "./real-core.ts";
 import { randomScene, type Scene } from "./scenes.ts";
@@ -75,9 +75,9 @@ export function explainerOf(sources: Sources, tree: ProofTree, seed: number) {
       if (newFields.length > 0) {
         return { variables: {}, counterexample: null, tried: 0, failure: null, newFields };
       }
-      const judge = judgeOf(subject, node, messageType);
-      const variables = result.lost.map(({ name }) => [name, judge.variablesIn(name)]);
-      const found = search(name, judge, core, namedTerms(sources), seed);
+      const checker = checkerOf(subject, node, messageType);
+      const variables = result.lost.map(({ name }) => [name, checker.variablesIn(name)]);
+      const found = search(name, checker, core, namedTerms(sources), seed);
       return { variables: Object.fromEntries(variables), ...found, failure: null };
     } catch (error) {
       // A core may keep its state in another form. That must not hide the verdict.
@@ -95,7 +95,7 @@ function namedTerms(sources: Sources): number[] {
 }
 
 /** Calls the function on random states, and returns the counterexample with the shortest text. */
-function search(name: string, judge: Judge, core: RealCore, terms: number[], seed: number) {
+function search(name: string, checker: Checker, core: RealCore, terms: number[], seed: number) {
   const random = new Random(seed);
   let best: Counterexample | null = null;
   // The other fields of the best state. They are added at the end, so their length does not count.
@@ -106,14 +106,14 @@ function search(name: string, judge: Judge, core: RealCore, terms: number[], see
     // Some logs begin at a term that the source names, or up to two terms before it.
     const isLate = terms.length > 0 && count > STATES_WITH_EARLY_TERMS && random.happens(300);
     const firstTerm = isLate ? random.pick(terms) - random.below(3) : 1;
-    const options = { size, firstTerm, isNew: judge.action === INIT };
-    const scene = randomScene(core, judge.parameters, random, options);
+    const options = { size, firstTerm, isNew: checker.action === INIT };
+    const scene = randomScene(core, checker.parameters, random, options);
     const call = core.run(name, scene.args);
     // The call does not end, or the proof's hypotheses rule out the scene. Neither is a
     // counterexample.
-    if (call === undefined || !judge.allows(scene)) continue;
+    if (call === undefined || !checker.allows(scene)) continue;
     tried++;
-    const differences = judge.differences(scene, call);
+    const differences = checker.differences(scene, call);
     if (differences.length === 0) continue;
     const found = described(core, scene, call, differences);
     if (best === null) end = count + MORE_STATES;

@@ -18,7 +18,7 @@ import { resolveSpec } from "../../tla/parser/modules.ts";
 import { linesOfAnswer, splitExercise } from "./exercises.ts";
 import { type Overreach, overreachOf } from "./knowledge.ts";
 import { type Criterion, nameOf, type Question } from "./question.ts";
-import { type Judgement, right, unjudged, wrong } from "./verdict.ts";
+import { type AnswerVerdict, right, unchecked, wrong } from "./verdict.ts";
 
 /** The module of an exercise with the reader's answer in it, and the modules that it extends. */
 export type Answered = Pick<ModelTexts, "root" | "modules">;
@@ -39,12 +39,12 @@ class TooManyStatesError extends Error {}
  *
  * @throws MistakeError, UnreadError
  */
-export function judgeDefinition(
+export function checkDefinition(
   parse: ModuleParser,
   answered: Answered,
   question: Question,
   onProgress: (progress: Progress) => void,
-): Judgement {
+): AnswerVerdict {
   const parser = remembering(parse);
   const modules = new Map(Object.entries(answered.modules));
   const spec = resolveSpec(parser, answered.root, (name) => modules.get(name));
@@ -78,7 +78,7 @@ export function judgeDefinition(
   // Only now, since an error or a counterexample tells the reader more.
   if (overreach !== null) return refusalOf(overreach, answered);
   if (!isComplete)
-    return unjudged("refused", "Your answer leads to too many states.", "Let no value grow.");
+    return unchecked("refused", "Your answer leads to too many states.", "Let no value grow.");
   const checked = question.criteria.map((criterion) => criterion.checked);
   return right([...checked, "Nothing else was checked, so this is no proof."]);
 }
@@ -94,11 +94,11 @@ function remembering(parse: ModuleParser): ModuleParser {
 }
 
 /** An answer with an unclear read is neither accused nor passed. */
-function refusalOf(read: Overreach, { root, modules }: Answered): Judgement {
+function refusalOf(read: Overreach, { root, modules }: Answered): AnswerVerdict {
   const text = lineOf(modules[root] ?? "", read.place.line);
   if (read.isCertain)
     return wrong("forbidden", read.message, [`Line ${read.place.line}: ${text.trim()}`, read.why]);
-  return { ...unjudged("refused", read.message, read.why), place: { ...read.place, text } };
+  return { ...unchecked("refused", read.message, read.why), place: { ...read.place, text } };
 }
 
 /** Criteria that follow each other and have the same states. One search checks them all. */
@@ -136,7 +136,7 @@ function textsOf(
     const set = "cases" in each ? each.cases : "{}";
     return `Cases${position}_ ==\n  ${set}\nNone${position}_ == Cases${position}_ = {}`;
   });
-  const judge = [
+  const checker = [
     `---- MODULE Judge ----\nEXTENDS ${root}`,
     search[0].definitions ?? "",
     question.definitions ?? "",
@@ -151,7 +151,7 @@ function textsOf(
   const lines = [`CONSTANTS ${model}`, search[0].steps, ...claims, "CHECK_DEADLOCK FALSE"];
   return {
     root: "Judge",
-    modules: { ...modules, Judge: judge.join("\n") },
+    modules: { ...modules, Checker: checker.join("\n") },
     configuration: lines.join("\n"),
     shown: "Cases_",
   };
@@ -162,7 +162,7 @@ function failed(
   search: Search,
   model: string,
   { violated, trace, shown }: Extract<TextResult, { result: "violated" }>,
-): Judgement {
+): AnswerVerdict {
   // If no criterion has the violated name, `position` is -1. The first one then gives the texts,
   // without values.
   const position = search.findIndex((each, at) => claimsOf(each, at).split(" ").includes(violated));

@@ -11,21 +11,21 @@ import {
 import type { TraceEvent, TraceHeader } from "../../trace/format.ts";
 import { logs, servers } from "./question.ts";
 import { original, originalModules } from "./unchanged.ts";
-import { type Attempt, type Judgement, right, unjudged, wrong } from "./verdict.ts";
+import { type AnswerVerdict, type Attempt, right, unchecked, wrong } from "./verdict.ts";
 
-type Judge = (
+type Checker = (
   parser: ModuleParser,
   attempt: Attempt,
   onProgress: (progress: Progress) => void,
-) => Judgement;
+) => AnswerVerdict;
 
 const configurationOf = (constants: string, invariant: string): string =>
   `CONSTANTS ${constants} INIT Init NEXT Next INVARIANT ${invariant} CHECK_DEADLOCK FALSE`;
 
 /** Exercise 1a. For a number that is too low, it lists more states than that. */
-const countOfStates: Judge = (parser, { answer, files }, onProgress) => {
+const countOfStates: Checker = (parser, { answer, files }, onProgress) => {
   if (!/^\d+$/.test(answer))
-    return unjudged("mistake", "The answer is not a number.", "Write it in digits, such as 12.");
+    return unchecked("mistake", "The answer is not a number.", "Write it in digits, such as 12.");
   const constants = `${servers(3)} Value = {red}`;
   const configuration = configurationOf(constants, "Agreement");
   const modules = originalModules(files, "Copies");
@@ -44,7 +44,7 @@ const countOfStates: Judge = (parser, { answer, files }, onProgress) => {
     const holders = ["s1", "s2", "s3"].filter((_, position) => (bits >> position) % 2 === 1);
     return `{${holders.join(", ")}}`;
   });
-  const judge = String.raw`---- MODULE Judge ----
+  const checker = String.raw`---- MODULE Judge ----
 EXTENDS Copies
 CONSTANT Holders
 Differs == {s \in Server : copy[s] # None} # Holders
@@ -52,7 +52,7 @@ Differs == {s \in Server : copy[s] # None} # Holders
   // The counterexample to `Differs` is a run to the last of these sets.
   const reached = checkTexts(parser, {
     root: "Judge",
-    modules: { ...modules, Judge: judge },
+    modules: { ...modules, Checker: checker },
     configuration: configurationOf(`${constants} Holders = ${sets.at(-1)}`, "Differs"),
   });
   const details = [
@@ -76,7 +76,7 @@ const REASONS: Readonly<Record<string, string>> = {
 };
 
 const violatedInvariant =
-  (root: string, constants: string): Judge =>
+  (root: string, constants: string): Checker =>
   (parser, { answer, files }, onProgress) => {
     const configuration = configurationOf(constants, answer);
     const modules = originalModules(files, root);
@@ -90,7 +90,7 @@ const violatedInvariant =
   };
 
 /** Exercise 12. It is right if the core, without that rule, takes every step of the trace. */
-const missingRule: Judge = (_parser, { answer, files }) => {
+const missingRule: Checker = (_parser, { answer, files }) => {
   const file = "mystery.ndjson";
   const rules = forgetRule(answer);
   if (rules === null) throw new Error(`There is no rule ${answer}.`);
@@ -151,7 +151,7 @@ function electionSteps(names: readonly string[], events: readonly TraceEvent[]):
 }
 
 /** By the `id` of the exercise. The answer to a choice must be one of its choices. */
-export const WORD_JUDGES: Readonly<Record<string, Judge>> = {
+export const WORD_CHECKERS: Readonly<Record<string, Checker>> = {
   "1a": countOfStates,
   3: violatedInvariant("Exercise3", `${servers(3)} MaxTerm = 2`),
   4: violatedInvariant("Exercise4", logs(3, 2, 2)),

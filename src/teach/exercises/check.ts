@@ -14,29 +14,29 @@ import { type ModuleParser, textErrorOf } from "../../tla/model-check/texts/chec
 import { MistakeError } from "../../tla/parser/mistake.ts";
 import { withinAnswer } from "./answer-advice.ts";
 import { requireHead, requireWholeNumbers } from "./answer-form.ts";
-import { judgeDefinition } from "./check-definition.ts";
-import { WORD_JUDGES } from "./check-word.ts";
+import { checkDefinition } from "./check-definition.ts";
+import { WORD_CHECKERS } from "./check-word.ts";
 import { QUESTIONS } from "./criteria.ts";
 import { EXERCISES, splitExercise } from "./exercises.ts";
 import { ChangedFileError, changeOfModel, originalModules } from "./unchanged.ts";
-import { type Attempt, type Judgement, unjudged } from "./verdict.ts";
+import { type AnswerVerdict, type Attempt, unchecked } from "./verdict.ts";
 
-export type { Attempt, Fault, Judgement } from "./verdict.ts";
+export type { AnswerVerdict, Attempt, Fault } from "./verdict.ts";
 
 /**
  * It returns only at the end: to stop it, end its worker or throw from `onProgress`. The counts of
  * `onProgress` begin again with each of the exercise's models.
  */
-export function judgeExercise(
+export function checkExercise(
   parser: ModuleParser,
   attempt: Attempt,
   onProgress: (progress: Progress) => void = () => undefined,
-): Judgement {
+): AnswerVerdict {
   const { id, files } = attempt;
   const exercise = EXERCISES.find((each) => each.id === id);
   if (exercise === undefined) {
     const ids = EXERCISES.map((each) => each.id).join(", ");
-    return unjudged("configuration", `There is no exercise ${id}.`, `Choose one of ${ids}.`);
+    return unchecked("configuration", `There is no exercise ${id}.`, `Choose one of ${ids}.`);
   }
   // The `catch` below quotes the line of an error from these, so they get the answer too.
   let modules = Object.fromEntries(
@@ -47,9 +47,9 @@ export function judgeExercise(
       const answer = attempt.answer.trim();
       if (exercise.kind === "choice" && !exercise.choices.includes(answer)) {
         const advice = `Choose one of ${exercise.choices.join(", ")}.`;
-        return unjudged("mistake", "The answer is not one of the choices.", advice);
+        return unchecked("mistake", "The answer is not one of the choices.", advice);
       }
-      return known(WORD_JUDGES[id])(parser, { id, answer, files }, onProgress);
+      return known(WORD_CHECKERS[id])(parser, { id, answer, files }, onProgress);
     }
     const root = exercise.module;
     modules = originalModules(files, root);
@@ -65,12 +65,12 @@ export function judgeExercise(
     requireHead(root, parts, question.head);
     requireWholeNumbers(root, parts);
     try {
-      return judgeDefinition(parser, { root, modules }, question, onProgress);
+      return checkDefinition(parser, { root, modules }, question, onProgress);
     } catch (error) {
       throw error instanceof MistakeError ? withinAnswer(error, root, parts) : error;
     }
   } catch (error) {
-    if (error instanceof ChangedFileError) return error.judgement;
+    if (error instanceof ChangedFileError) return error.verdict;
     return textErrorOf(error, { root: "", modules, configuration: "" });
   }
 }

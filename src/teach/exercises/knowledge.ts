@@ -213,7 +213,7 @@ class Reads {
     context: Context,
     place: SourceLocation,
   ): void {
-    this.#judge(operator, place);
+    this.#check(operator, place);
     const bound = operator.kind === "parameter" ? context.bindings.get(operator.id) : undefined;
     const definition = this.#meanings.definitionOf(operator);
     if (bound !== undefined && isFormula(bound) && bound.node.kind === "operator")
@@ -249,7 +249,7 @@ class Reads {
   }
 
   /** Notes what is wrong with any use of the operator. */
-  #judge(operator: Operator, place: SourceLocation): void {
+  #check(operator: Operator, place: SourceLocation): void {
     const { own = [], whole = [], ruledOut = [] } = this.#knowledge;
     if (operator.kind === "builtin" && STEP_OPERATORS.includes(operator.name))
       this.#accuse(

@@ -6,7 +6,7 @@ import { tokensOf } from "../../tla/parser/tokens.ts";
 import { tokensOfAnswer } from "./answer-form.ts";
 import { CHECKSUMS } from "./checksums.ts";
 import { type ExerciseParts, splitExercise } from "./exercises.ts";
-import { type Judgement, wrong } from "./verdict.ts";
+import { type AnswerVerdict, wrong } from "./verdict.ts";
 
 /** An exercise's answer does not count, and neither do comments or the ends of lines. */
 export function checksumOf(file: string, text: string): number {
@@ -27,11 +27,11 @@ export function checksumOf(file: string, text: string): number {
 
 /** Thrown for a file that is not the book's. */
 export class ChangedFileError extends Error {
-  readonly judgement: Judgement;
+  readonly verdict: AnswerVerdict;
 
   constructor(file: string) {
     super(`${file} is not as the book has it.`);
-    this.judgement = wrong("edited", this.message, [
+    this.verdict = wrong("edited", this.message, [
       'Change only the lines between the comments "Your answer:" and "End of your answer."',
       "Undo your other changes to that file, and keep both comments.",
     ]);
@@ -78,7 +78,7 @@ export function originalModules(
 const DECLARING = /^(CONSTANTS?|VARIABLES?|ASSUME|ASSUMPTION|AXIOM|INSTANCE|EXTENDS|LOCAL|={4,})$/;
 
 /** An answer may only define operators. Anything else could change the model. Null if it is fine. */
-export function changeOfModel(module: string, parts: ExerciseParts): Judgement | null {
+export function changeOfModel(module: string, parts: ExerciseParts): AnswerVerdict | null {
   const found = tokensOfAnswer(module, parts).find(({ text }) => DECLARING.test(text));
   if (found === undefined) return null;
   return wrong(

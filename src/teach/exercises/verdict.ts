@@ -27,13 +27,13 @@ interface Explained {
   readonly trace: readonly ShownStep[];
 }
 
-export type Judgement =
+export type AnswerVerdict =
   | (Explained & { readonly result: "right" })
   | (Explained & { readonly result: "wrong"; readonly kind: Fault })
   | TextError;
 
 /** The judgement on a right answer. */
-export function right(details: readonly string[], trace: readonly ShownStep[] = []): Judgement {
+export function right(details: readonly string[], trace: readonly ShownStep[] = []): AnswerVerdict {
   return { result: "right", message: "Your answer is right.", details, trace };
 }
 
@@ -43,11 +43,11 @@ export function wrong(
   message: string,
   details: readonly string[] = [],
   trace: readonly ShownStep[] = [],
-): Judgement {
+): AnswerVerdict {
   return { result: "wrong", kind, message, details, trace };
 }
 
 /** An error that has no line: the answer was not judged. */
-export function unjudged(kind: TextError["kind"], message: string, advice: string): TextError {
+export function unchecked(kind: TextError["kind"], message: string, advice: string): TextError {
   return { result: "error", kind, message, advice, place: null, trace: [] };
 }

@@ -1,11 +1,11 @@
 /** The tests of a stage: its scenarios, and then its random runs. */
 import { ADAPTER_SIZES, replayReport, runAdapterCampaign } from "../../fuzz/adapter/campaign.ts";
-import { type Story, storyOf } from "../../fuzz/adapter/counterexample.ts";
+import { type Counterexample, counterexampleOf } from "../../fuzz/adapter/counterexample.ts";
 import { explainFailure } from "../../fuzz/adapter/find.ts";
 import { adapterParameters } from "../../fuzz/adapter/run.ts";
 import type { AdapterWorld, Subject } from "../../fuzz/adapter/world.ts";
 import type { Schedule } from "../../fuzz/sim/schedule.ts";
-import { LabJudge } from "./checks/lab-checker.ts";
+import { LabChecker } from "./checks/lab-checker.ts";
 import { NewProcesses, type Process } from "./new-processes.ts";
 import { type Scenario, Script } from "./script.ts";
 import { EDITION, STAGES, type Stage } from "./stages.ts";
@@ -21,7 +21,7 @@ export interface Program {
 
 /** The result of a test. It has passed if there is no failure. */
 export interface TestOutcome {
-  readonly failures: readonly Story[];
+  readonly failures: readonly Counterexample[];
   readonly notes: readonly string[];
 }
 
@@ -78,7 +78,7 @@ function inStage(program: Program, { clients, edition = EDITION }: Stage): Progr
   const subject = {
     ...program.subject,
     offers: clients === "reads" ? { ...offers, reads } : offers,
-    extraJudge: () => new LabJudge({ hasService: clients === "key-value", edition }),
+    extraChecker: () => new LabChecker({ hasService: clients === "key-value", edition }),
   };
   return { ...program, subject };
 }
@@ -126,15 +126,17 @@ async function explain(
   scenario: Played,
   world: AdapterWorld,
   { subject, shrinks }: Program,
-): Promise<Story> {
+): Promise<Counterexample> {
   const property = world.violation?.property;
-  if (!shrinks || property === "NeverHangs") return await storyOf(world);
+  if (!shrinks || property === "NeverHangs") return await counterexampleOf(world);
   if (world.records.some(({ move }) => move?.type === "restart")) {
     const { violation, records } = await play(scenario, subject);
     // Shrinking restarts servers within one process. A replay there that gets past the failure has
     // used memory that a real restart loses.
     if (violation === null || records.length > world.records.length)
-      return { ...(await storyOf(world)), diagnosis: KEEPS_MEMORY };
+      return { ...(await counterexampleOf(world)), diagnosis: KEEPS_MEMORY };
   }
-  return property === "Scenario" ? await storyOf(world) : await explainFailure(subject, world);
+  return property === "Scenario"
+    ? await counterexampleOf(world)
+    : await explainFailure(subject, world);
 }

@@ -1,5 +1,5 @@
 /** Fits the words of a failure to one student. */
-import type { Story } from "../../fuzz/adapter/counterexample.ts";
+import type { Counterexample } from "../../fuzz/adapter/counterexample.ts";
 import type { Language } from "./languages.ts";
 
 /**
@@ -19,8 +19,12 @@ const WRONG_FIELD = /By the earlier lines and the messages, (.+?) is (.+?)\. Thi
  *
  * @param hasHints whether the failure says how to correct it
  */
-export function forStudent(story: Story, { spell }: Language, hasHints: boolean): Story {
-  const { advice, firstWrongStep: step, ...rest } = inFieldsOfSkeleton(story, spell);
+export function forStudent(
+  counterexample: Counterexample,
+  { spell }: Language,
+  hasHints: boolean,
+): Counterexample {
+  const { advice, firstWrongStep: step, ...rest } = inFieldsOfSkeleton(counterexample, spell);
   // Only the lab's own failures have advice. Other texts may quote the student's braces.
   const spelled = (text: string) => (advice === undefined ? text : withNames(text, spell));
   return {
@@ -37,14 +41,17 @@ function withNames(text: string, spell: Language["spell"]): string {
 }
 
 /** A student sees moves and the fields of the skeleton, and no lines of a trace. */
-function inFieldsOfSkeleton(story: Story, spell: Language["spell"]): Story {
-  const { property, explanation, firstWrongStep: step } = story;
+function inFieldsOfSkeleton(
+  counterexample: Counterexample,
+  spell: Language["spell"],
+): Counterexample {
+  const { property, explanation, firstWrongStep: step } = counterexample;
   const [, field, right, wrong] = WRONG_FIELD.exec(explanation) ?? [];
-  if (field === undefined || step === null) return story;
+  if (field === undefined || step === null) return counterexample;
   const [rule = property, demand = ""] = RULES_OF_FIELDS[property] ?? [];
   const name = /^\w+$/.test(field) ? spell(field) : field;
   return {
-    ...story,
+    ...counterexample,
     property: rule,
     explanation:
       `${withNames(demand, spell)} After the last move, ${name} is ${wrong}, and must be ${right}.`.trim(),

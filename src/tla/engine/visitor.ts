@@ -164,7 +164,7 @@ export class Visitor {
       this.taken[action] = (this.taken[action] ?? 0) + 1;
       this.generated++;
       this.evaluating = step.actions[action] as string;
-      const fault = this.#judge(choice, isSame);
+      const fault = this.#check(choice, isSame);
       if (fault !== null) return fault;
     }
     // TLC judges each successor before it generates the next. So it meets this error only now.
@@ -206,7 +206,7 @@ export class Visitor {
   }
 
   /** @param isSame whether the step changes nothing */
-  #judge(choice: number, isSame: boolean): Fault | null {
+  #check(choice: number, isSame: boolean): Fault | null {
     const { invariants, stepProperties } = this.#model;
     const cached = this.#cached;
     cached?.afterChanged();

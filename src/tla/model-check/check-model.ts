@@ -5,7 +5,7 @@ import { locateJava, locateTlc } from "../setup/tlc.ts";
 import type { TlcPool } from "../setup/tlc-pool.ts";
 import { folderOf, type Model } from "./manifest.ts";
 import { runTlc, type TlcRun } from "./run-tlc.ts";
-import { judge, type ModelVerdict } from "./verdict.ts";
+import { type ModelVerdict, verdictOnModel } from "./verdict.ts";
 
 /** The paths of Java and of TLC's jar. */
 export interface ModelChecker {
@@ -45,7 +45,7 @@ export async function checkModel(
   const report = await runTlc({ ...checker, ...options, model, folder, coverage });
   const seconds = (performance.now() - begin) / 1000;
   const isResumed = checkpoints !== undefined && checkpoints.resume !== null;
-  return judge(model, { report, seconds, workers, folder, isResumed });
+  return verdictOnModel(model, { report, seconds, workers, folder, isResumed });
 }
 
 /**

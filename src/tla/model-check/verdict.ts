@@ -47,7 +47,7 @@ export interface Measured {
 }
 
 /** Each difference from the manifest is a problem. A model without problems is ok. */
-export function judge(model: Model, measured: Measured): ModelVerdict {
+export function verdictOnModel(model: Model, measured: Measured): ModelVerdict {
   const { report, seconds, workers, engine = "TLC" } = measured;
   const configuration = parseConfiguration(
     readFileSync(resolve(measured.folder, model.config), "utf8"),

@@ -19,11 +19,11 @@ test("the run continues after an allowed rule is false, until the second judge f
   const eachAlone = (request: Request) => rafts.get(request.server)?.(request) ?? {};
   const report = await reportOf(fuzzRaft(eachAlone, { allow: ["IsMajority"], servers: [3] }));
   expect(report).toMatchObject({ coveredByProof: false, allowed: [{ rule: "IsMajority" }] });
-  const [story] = report.failures;
-  expect(story?.property).toMatch(/^One(LeaderPerTerm|EntryPerIndex)$/);
+  const [counterexample] = report.failures;
+  expect(counterexample?.property).toMatch(/^One(LeaderPerTerm|EntryPerIndex)$/);
   // The trace has the option in its header.
-  const { divergences } = await checkTraces({ lines: [story?.trace ?? ""] });
-  expect(divergences[0]?.property).toBe(story?.property);
+  const { divergences } = await checkTraces({ lines: [counterexample?.trace ?? ""] });
+  expect(divergences[0]?.property).toBe(counterexample?.property);
 });
 
 test("a command that is never listed as applied fails the run at its end", async () => {

@@ -22,23 +22,29 @@ type Raft = (request: Request) => AdapterAnswer;
 async function failureOf(raft: Raft, options: FuzzRaftOptions = {}) {
   const error = await fuzzRaft(raft as never, { servers: [3], ...options }).catch((it) => it);
   const report = error.cause as FuzzReport;
-  const [story] = report.failures;
-  return { report, story: story as NonNullable<typeof story>, text: error.message as string };
+  const [counterexample] = report.failures;
+  return {
+    report,
+    counterexample: counterexample as NonNullable<typeof counterexample>,
+    text: error.message as string,
+  };
 }
 
 async function expectHarm(flaw: Flaw, rule: string, property: RegExp, seed = 1) {
-  const { story, text } = await failureOf(smallRaft(flaw), { seed });
-  const { harm, moves, schedule } = story;
-  expect(story.property).toBe(rule);
+  const { counterexample, text } = await failureOf(smallRaft(flaw), { seed });
+  const { harm, moves, schedule } = counterexample;
+  expect(counterexample.property).toBe(rule);
   expect(harm?.property).toMatch(property);
   expect(moves[(harm?.causeMove ?? 0) - 1]?.mark).toContain("the cause");
   expect(moves.at(-1)?.mark).toContain("the harm");
   expect(text).not.toMatch(/By design|\bline \d/);
   expect(moves.length).toBeLessThan(50);
-  expect((await checkTraces({ lines: [story.trace] })).divergences[0]?.property).toBe(rule);
+  expect((await checkTraces({ lines: [counterexample.trace] })).divergences[0]?.property).toBe(
+    rule,
+  );
 
   const again = await failureOf(smallRaft(flaw), { replay: schedule });
-  expect(again.story.harm).toEqual(harm);
+  expect(again.counterexample.harm).toEqual(harm);
   expect(again.report.events).toBe(moves.length);
   await expect(fuzzRaft(smallRaft() as never, { replay: schedule })).resolves.toBeDefined();
 }
@@ -116,8 +122,8 @@ nightly("after a lost term, the old leader replaces a committed entry", async ()
 
 nightly("a commit of an earlier term's entry goes on to Figure 8", async () => {
   const raft = smallRaft("commits entries of earlier terms");
-  const { story } = await failureOf(raft, { harmMoves: 30_000 });
-  expect(story).toMatchObject({
+  const { counterexample } = await failureOf(raft, { harmMoves: 30_000 });
+  expect(counterexample).toMatchObject({
     property: "EntryIsOfThisTerm",
     harm: { property: "OneEntryPerIndex" },
   });
@@ -128,10 +134,10 @@ nightly("the same moves do no harm to a correct Raft", async () => {
 });
 
 test("a search that finds no harm says so", async () => {
-  const { story, text } = await failureOf(smallRaft("acknowledges before it writes"), {
+  const { counterexample, text } = await failureOf(smallRaft("acknowledges before it writes"), {
     harmMoves: 1,
   });
-  expect(story.harm).toBeNull();
+  expect(counterexample.harm).toBeNull();
   expect(text).toContain("A search of 1 more move has found no harm from it.");
 });
 
@@ -139,14 +145,14 @@ nightly(
   "only a search without harm suggests a safe design, and a replay can make that search",
   async () => {
     const raft = smallRaft("serves reads without a quorum");
-    const { story, text } = await failureOf(raft, { harmMoves: 0 });
-    const replay = story.schedule;
+    const { counterexample, text } = await failureOf(raft, { harmMoves: 0 });
+    const replay = counterexample.schedule;
     for (const each of [text, (await failureOf(raft, { replay })).text]) {
       expect(each).toContain("No search for harm was made.");
       expect(each).not.toContain("By design?");
     }
     expect((await failureOf(raft, { replay, harmMoves: 1 })).text).toContain("By design?");
-    const { harm } = (await failureOf(raft, { replay, harmMoves: 100_000 })).story;
+    const { harm } = (await failureOf(raft, { replay, harmMoves: 100_000 })).counterexample;
     expect(harm?.property).toBe("ReadsAreFresh");
   },
 );
@@ -175,7 +181,7 @@ test("a failure that needs only a long log loses the faults before it", async ()
   let world = await worldOf(1);
   while (world.violation === null || world.records.length < 200)
     world = await worldOf(world.seed + 1);
-  const story = await explainFailure(subject, world);
-  expect(story.explanation).toContain("the log is full");
-  expect(story.moves.length).toBeLessThan(50);
+  const counterexample = await explainFailure(subject, world);
+  expect(counterexample.explanation).toContain("the log is full");
+  expect(counterexample.moves.length).toBeLessThan(50);
 });

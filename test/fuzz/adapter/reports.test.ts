@@ -1,8 +1,8 @@
 /** A report hides no move silently, says nothing false, and explains a wrong answer. */
 import { expect, test } from "vitest";
 import { type AdapterAnswer, type FuzzReport, fuzzRaft } from "../../../src/check.ts";
-import type { Story } from "../../../src/fuzz/adapter/counterexample.ts";
-import { storyPage } from "../../../src/fuzz/adapter/counterexample-page.ts";
+import type { Counterexample } from "../../../src/fuzz/adapter/counterexample.ts";
+import { counterexamplePage } from "../../../src/fuzz/adapter/counterexample-page.ts";
 import { nightly } from "../../nightly.ts";
 import { withNoise } from "./noise.ts";
 import { type Flaw, type Request, smallRaft } from "./small-raft.ts";
@@ -26,7 +26,10 @@ async function failureOf(...run: Parameters<typeof play>) {
     () => expect.fail("It has passed."),
     (thrown: Error) => thrown,
   );
-  return { text: error.message, story: (error.cause as FuzzReport).failures[0] as Story };
+  return {
+    text: error.message,
+    counterexample: (error.cause as FuzzReport).failures[0] as Counterexample,
+  };
 }
 
 /** The small Raft, with other answers. */
@@ -39,9 +42,12 @@ const FAILED_WRITE = ["failStorage s1", "timeout s1", "flush s1"];
 
 test("a long story has its first move, and its page says where it begins", async () => {
   const raft = changed((answer, call) => (call.do === "flush" ? { error: "full" } : answer));
-  const { text, story } = await failureOf(raft, [...Array(210).fill("timeout s1"), "flush s1"]);
+  const { text, counterexample } = await failureOf(raft, [
+    ...Array(210).fill("timeout s1"),
+    "flush s1",
+  ]);
   expect(text.match(/^ *\d+ {2}tick s1/gm)).toHaveLength(210);
-  expect(storyPage(story)).toContain("This page begins at move 12.");
+  expect(counterexamplePage(counterexample)).toContain("This page begins at move 12.");
 });
 
 // The test of a late reply also has a phase whose first moves are left out.
@@ -49,10 +55,12 @@ nightly(
   "a story shows the read that was dropped, and counts the moves that it leaves out",
   async () => {
     const raft = smallRaft("drops early reads");
-    const { text, story } = await failureOf(raft, [], true, { servers: 7 });
+    const { text, counterexample } = await failureOf(raft, [], true, { servers: 7 });
     expect(text).toContain("neither served nor refused the read r1");
     expect(text).toMatch(/\d {2}read r1 at s\d/);
-    expect(text).toContain(`only the trace has ${story.ending?.leftOut.leadIn} earlier moves`);
+    expect(text).toContain(
+      `only the trace has ${counterexample.ending?.leftOut.leadIn} earlier moves`,
+    );
   },
 );
 
@@ -84,8 +92,12 @@ test("a transfer to a learner is told without a loop", async () => {
 });
 
 test("a server that replies after its write is not said to ignore the request", async () => {
-  const { text, story } = await failureOf(smallRaft("forwards a transfer to itself"), [], true);
-  expect(story.property).toBe("TransfersComplete");
+  const { text, counterexample } = await failureOf(
+    smallRaft("forwards a transfer to itself"),
+    [],
+    true,
+  );
+  expect(counterexample.property).toBe("TransfersComplete");
   expect(text).not.toContain("ignores");
   expect(text).toMatch(/only the trace has \d+ earlier moves\)\n *\d+ {2}(read|handover) /);
 });
@@ -167,7 +179,9 @@ test("a fault of the storage excuses one lost read, and the pass says so", async
   expect((await play(losingReads(1), fault, true)).notes.join()).toMatch(
     /neither served nor refused a read.*a failed write or load may be the cause/,
   );
-  expect((await failureOf(losingReads(3), fault, true)).story.property).toBe("ReadsAreAnswered");
+  expect((await failureOf(losingReads(3), fault, true)).counterexample.property).toBe(
+    "ReadsAreAnswered",
+  );
 });
 
 test.each([
@@ -178,9 +192,14 @@ test.each([
   const surviving: Raft = (call) => (call.do === "failStorage" ? {} : raft(call));
   const hasLearner = property === "TransfersGoToVoters";
   const moves = [...(hasLearner ? WITH_LEARNER : []), "failStorage s1"];
-  const { story } = await failureOf(surviving, moves, true, hasLearner ? FOUR_SERVERS : {});
-  expect(story.property).toBe(property);
-  expect(story.explanation).toMatch(text);
+  const { counterexample } = await failureOf(
+    surviving,
+    moves,
+    true,
+    hasLearner ? FOUR_SERVERS : {},
+  );
+  expect(counterexample.property).toBe(property);
+  expect(counterexample.explanation).toMatch(text);
 });
 
 // world.test.ts has both storms with smaller limits.

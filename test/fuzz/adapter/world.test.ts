@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { type AdapterAnswer, fuzzRaft } from "../../../src/check.ts";
 import { connectAdapter } from "../../../src/fuzz/adapter/campaign.ts";
-import { storyOf, storyText } from "../../../src/fuzz/adapter/counterexample.ts";
+import { counterexampleOf, counterexampleText } from "../../../src/fuzz/adapter/counterexample.ts";
 import { repeatsIn } from "../../../src/fuzz/adapter/counterexample-loops.ts";
 import { defaultRunsFor } from "../../../src/fuzz/adapter/offers.ts";
-import { judgeProgress, judgeProgressAsLeft } from "../../../src/fuzz/adapter/progress.ts";
+import { checkProgress, checkProgressAsLeft } from "../../../src/fuzz/adapter/progress.ts";
 import { ReachCounter, reachLines } from "../../../src/fuzz/adapter/reach.ts";
 import { replay, scheduleOf } from "../../../src/fuzz/adapter/replay.ts";
 import { adapterParameters, runSeed } from "../../../src/fuzz/adapter/run.ts";
@@ -113,7 +113,7 @@ describe("the moves that offers add", () => {
     const moves = ["timeout s1", "flush s1", ...vote];
     const stopped = await play(smallRaft(), [...moves, "tick s2"]);
     expect(stopped.hosts[1]?.isUp).toBe(false);
-    expect(storyText(await storyOf(stopped))).toMatch(
+    expect(counterexampleText(await counterexampleOf(stopped))).toMatch(
       /write or load of s2 will fail[^$]*; stops\n*$/m,
     );
     expect(JSON.parse(formatSchedule(scheduleOf(stopped))).moves).toEqual(moves);
@@ -143,7 +143,7 @@ describe("the moves that offers add", () => {
       { handoverEvery: 1 },
     );
     expect(scheduleOf(world).moves).toEqual([]);
-    await judgeProgress(world);
+    await checkProgress(world);
     expect(world.violation).toBeNull();
     expect([...world.situations]).not.toContain("transferAtFollower");
   });
@@ -191,7 +191,7 @@ describe("the moves that offers add", () => {
 describe("progress", () => {
   test("each minority of five servers is down once", async () => {
     const world = await play(smallRaft(), [], { servers: 5 });
-    await judgeProgress(world);
+    await checkProgress(world);
     expect(world.violation).toBeNull();
     const down = new Set<string>();
     const minorities = new Set<string>();
@@ -205,7 +205,7 @@ describe("progress", () => {
 
   test("no server crashes when crashes are switched off", async () => {
     const world = await play(smallRaft(), [], { crashEvery: 0 });
-    await judgeProgress(world);
+    await checkProgress(world);
     expect(world.hosts.some(({ leads }) => leads)).toBe(true);
     expect(world.records.map(({ move }) => move?.type)).not.toContain("crash");
   });
@@ -220,7 +220,7 @@ describe("progress", () => {
     ];
     const world = await play(smallRaft(), [...COMMITTED, ...removal], WITH_MEMBERS);
     expect([...world.situations]).toContain("leaderRemoved");
-    await judgeProgress(world);
+    await checkProgress(world);
     expect(world).toMatchObject({ violation: null, progressExcuse: null });
     expect(world.members.committed.index).toBeGreaterThan(2);
   });
@@ -246,7 +246,7 @@ describe("progress", () => {
     ([flaw]) => !/^(refuses the votes|forwards a transfer)/.test(flaw),
   )("a Raft that %s violates %s, also in the replay", async (flaw, property, moves, parameters) => {
     const world = await play(smallRaft(flaw), moves, parameters);
-    await judgeProgress(world, undefined, { timeouts: 5, calls: 5000 });
+    await checkProgress(world, undefined, { timeouts: 5, calls: 5000 });
     expect(world.violation?.property).toBe(property);
     const saved = parseSchedule(formatSchedule(scheduleOf(world)));
     const again = await replay(await subjectOf(smallRaft(flaw)), saved, undefined, {
@@ -262,14 +262,14 @@ describe("progress", () => {
     ["refuses transfers", false],
   ])("a leader may make a transfer or refuse it (%s)", async (flaw, isMade) => {
     const world = await play(smallRaft(flaw), [], { handoverEvery: 1 });
-    await judgeProgress(world);
+    await checkProgress(world);
     expect(world.violation).toBeNull();
     expect(world.situations.has("transfer")).toBe(isMade);
   });
 
   test("a server that stops in a phase without faults is restarted", async () => {
     const world = await play(smallRaft(), ["failStorage s2", "crash s3"]);
-    await judgeProgressAsLeft(world);
+    await checkProgressAsLeft(world);
     expect(world.records.filter(({ hasStopped }) => hasStopped)).toHaveLength(1);
     expect(world).toMatchObject({ violation: null, progressExcuse: null });
     expect(world.hosts.map(({ applied }) => applied > 0)).toEqual([true, true, false]);
@@ -280,7 +280,7 @@ describe("progress", () => {
     const moves = [...COMMITTED, "crash s1"];
     const verdictOf = async (flaw?: Flaw) => {
       const world = await play(smallRaft(flaw), moves, {}, false, 2);
-      await judgeProgressAsLeft(world);
+      await checkProgressAsLeft(world);
       return world.violation?.explanation;
     };
     expect(await verdictOf()).toBeUndefined();
@@ -291,16 +291,16 @@ describe("progress", () => {
 
   test("a storm of messages is a failure only if it does not end, or no progress follows", async () => {
     const ends = await play(smallRaft("resends in a storm"), []);
-    await judgeProgress(ends, { choose: () => [] }, { timeouts: 10, calls: 100 });
+    await checkProgress(ends, { choose: () => [] }, { timeouts: 10, calls: 100 });
     expect(ends).toMatchObject({
       violation: null,
       progressExcuse: expect.stringMatching(/100 messages.*end of the storm/),
     });
     const endless = await play(withNoise(smallRaft(), Infinity), []);
-    await judgeProgressAsLeft(endless, { timeouts: 5, calls: 100 });
+    await checkProgressAsLeft(endless, { timeouts: 5, calls: 100 });
     expect(endless.violation?.property).toBe("StormsEnd");
     const stuck = await play(smallRaft("needs s2 to commit"), ["crash s2"]);
-    await judgeProgressAsLeft(stuck, { timeouts: 10, calls: 20 });
+    await checkProgressAsLeft(stuck, { timeouts: 10, calls: 20 });
     expect(stuck.violation?.explanation).toMatch(/storm of 20 messages and 10 election timeouts/);
   });
 
@@ -342,22 +342,26 @@ describe("a story", () => {
     const moves = [...COMMITTED, "restart s1", "timeout s2", "flush s2"];
     const votes = ["deliver s2 to s1 RequestVoteRequest", "flush s1", "flush s1"];
     const elected = [...moves, ...votes, "deliver s1 to s2 RequestVoteResponse"];
-    const story = await storyOf(await play(smallRaft("never backs off"), elected, {}, true));
-    expect(story.property).toBe("FollowersCatchUp");
-    expect(story.diagnosis).toMatch(/^s3 refuses the same AppendEntriesRequest of s2/);
-    const round = story.ending?.moves.slice(story.ending.loopStart) ?? [];
+    const counterexample = await counterexampleOf(
+      await play(smallRaft("never backs off"), elected, {}, true),
+    );
+    expect(counterexample.property).toBe("FollowersCatchUp");
+    expect(counterexample.diagnosis).toMatch(/^s3 refuses the same AppendEntriesRequest of s2/);
+    const round = counterexample.ending?.moves.slice(counterexample.ending.loopStart) ?? [];
     expect(round.filter(({ move }) => move.startsWith("deliver s2 to s3"))).toHaveLength(1);
-    expect(story.pictures).toHaveLength(story.moves.length + (story.ending?.moves.length ?? 0));
+    expect(counterexample.pictures).toHaveLength(
+      counterexample.moves.length + (counterexample.ending?.moves.length ?? 0),
+    );
   });
 
   test("names the move that sent each message, and folds what repeats", async () => {
     const beat = ["tick s1", "deliver s1 to s3 AppendEntriesRequest"];
     const late = "deliver s1 to s2 AppendEntriesRequest ~9";
-    const story = await storyOf(
+    const counterexample = await counterexampleOf(
       await play(smallRaft(), [...ELECTION, ...Array(9).fill(beat).flat(), late]),
     );
-    expect(story.moves.at(-1)).toMatchObject({ number: 26, sentIn: 6 });
-    expect(storyText(story).match(/^ *\d+ {2}tick s1$/gm)).toHaveLength(1);
+    expect(counterexample.moves.at(-1)).toMatchObject({ number: 26, sentIn: 6 });
+    expect(counterexampleText(counterexample).match(/^ *\d+ {2}tick s1$/gm)).toHaveLength(1);
   });
 
   test.each([
@@ -408,8 +412,8 @@ describe("late verdicts", () => {
   )("give the same failure, moves and trace: %s", async (flaw) => {
     const subject = await subjectOf(smallRaft(flaw));
     const parametersOf = adapterParameters([3], subject.offers);
-    const resultOf = async (seed: number, judgesLate: boolean) => {
-      const { world } = await runSeed({ ...subject, judgesLate }, parametersOf(seed), seed);
+    const resultOf = async (seed: number, checksLate: boolean) => {
+      const { world } = await runSeed({ ...subject, checksLate }, parametersOf(seed), seed);
       return { violation: world.violation, schedule: scheduleOf(world), trace: world.trace.text() };
     };
     let failures = 0;

@@ -52,26 +52,26 @@ async function runOn(store: KeyValueStore, atTheEnd: (keys: readonly string[]) =
   await workload.stop();
   atTheEnd(workload.keys);
   await readAll(client, workload.keys, history);
-  return { judgement: history.finish(), keys: workload.keys };
+  return { verdict: history.finish(), keys: workload.keys };
 }
 
 describe("the last reads of a run", () => {
   it("find the final value of each key, also of replaced keys", async () => {
-    const { judgement, keys } = await runOn(new KeyValueStore(), () => {});
-    expect(judgement).toMatchObject({ fault: null, undecided: [], unknown: 0 });
+    const { verdict, keys } = await runOn(new KeyValueStore(), () => {});
+    expect(verdict).toMatchObject({ fault: null, undecided: [], unknown: 0 });
     expect(keys.length).toBeGreaterThan(32);
-    expect(judgement.keys).toBe(keys.length);
+    expect(verdict.keys).toBe(keys.length);
   });
 
   it("detect the loss of a key long after it was replaced", async () => {
     const store = new KeyValueStore();
     let lost = "";
-    const { judgement } = await runOn(store, (keys) => {
+    const { verdict } = await runOn(store, (keys) => {
       lost = keys.find((key) => key.endsWith(".1") && valueIn(store, key) !== null) ?? "";
       store.apply(0, encodeCommand({ operation: { type: "delete", key: lost } }));
     });
-    expect(judgement.fault?.key).toBe(lost);
-    expect(judgement.fault?.explanation).toContain("client 0");
+    expect(verdict.fault?.key).toBe(lost);
+    expect(verdict.fault?.explanation).toContain("client 0");
   });
 });
 

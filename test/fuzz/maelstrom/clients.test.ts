@@ -1,7 +1,7 @@
 /** What the answers of Maelstrom's `lin-kv` mean for linearizability. */
 import { expect, test } from "vitest";
 import type { OperationType } from "../../../src/fuzz/maelstrom/answers.ts";
-import { judgeAnswers } from "../../../src/fuzz/maelstrom/checkers.ts";
+import { checkAnswers } from "../../../src/fuzz/maelstrom/checkers.ts";
 import { Clients } from "../../../src/fuzz/maelstrom/clients.ts";
 import type { Envelope } from "../../../src/fuzz/maelstrom/nodes.ts";
 import { Random } from "../../../src/support/random.ts";
@@ -39,7 +39,7 @@ test.each([
   const { clients, ask } = onKeyZero();
   for (const [type, answer] of steps) ask(type, answer);
   const history = clients.history.filter(({ operation }) => operation.key === "0");
-  expect(judgeAnswers(history).verdict).toBe(verdict);
+  expect(checkAnswers(history).verdict).toBe(verdict);
 });
 
 /** Clients that have written their first key. All further requests are for key 0. */
@@ -74,7 +74,7 @@ test("a fault is told in Maelstrom's words", () => {
   const { clients, ask } = onKeyZero();
   ask(...WRITTEN);
   ask("cas", error(22));
-  expect(judgeAnswers(clients.history).explanation).toBe(
+  expect(checkAnswers(clients.history).explanation).toBe(
     "key 0: c3 sent a cas from 0 to 1, and got the error that the key has another value or none. After the earlier answers the key held 0",
   );
 });

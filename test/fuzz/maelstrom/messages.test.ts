@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { judgeMessages } from "../../../src/fuzz/maelstrom/checkers.ts";
+import { checkMessages } from "../../../src/fuzz/maelstrom/checkers.ts";
 import { LinesFile, packIfLarge } from "../../../src/fuzz/maelstrom/run-folder.ts";
 import { forgetRule } from "../../../src/fuzz/sim/forgotten-rules.ts";
 import { isLong, nightly } from "../../nightly.ts";
@@ -13,12 +13,12 @@ const folder = mkdtempSync(join(tmpdir(), "lockstep-maelstrom-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 /** Odd seeds have three servers, and even seeds five. */
-async function judged(seed: number, mock: MockOptions, maxBytes?: number) {
+async function checked(seed: number, mock: MockOptions, maxBytes?: number) {
   const { trace, reading } = await virtualRun(seed, mock, { servers: seed % 2 === 1 ? 3 : 5 });
   const file = new LinesFile(join(folder, "wire.ndjson"));
   for (const line of trace) file.write(line);
   file.close();
-  return await judgeMessages(await packIfLarge(file.path, maxBytes), reading, []);
+  return await checkMessages(await packIfLarge(file.path, maxBytes), reading, []);
 }
 
 const withoutIds = ({ msg_id: _id, in_reply_to: _request, ...body }: Json) => body;
@@ -30,14 +30,14 @@ test.each<[string, MockOptions]>([
   "the messages of a correct node pass, %s",
   async (_name, mock) => {
     for (let seed = 1; seed <= (isLong ? 100 : 1); seed++)
-      expect(await judged(seed, mock), `seed ${seed}`).toMatchObject({ verdict: "holds" });
+      expect(await checked(seed, mock), `seed ${seed}`).toMatchObject({ verdict: "holds" });
   },
   600_000,
 );
 
 test("messages that show no commit do not pass, also in a packed file", async () => {
   const respell = ({ leaderCommit: _commit, ...body }: Json) => body;
-  expect(await judged(1, { respell }, 0)).toMatchObject({ verdict: "undecided", isUnread: false });
+  expect(await checked(1, { respell }, 0)).toMatchObject({ verdict: "undecided", isUnread: false });
   expect(readdirSync(folder)).toEqual(["wire.ndjson.gz"]);
 });
 
@@ -46,7 +46,7 @@ async function failureWithout(rule: string, runs: number) {
   const rules = forgetRule(rule);
   if (rules === null) throw new Error(`${rule} is not a rule`);
   for (let seed = 1; seed <= runs; seed++) {
-    const { verdict, rule: broken } = await judged(seed, { rules });
+    const { verdict, rule: broken } = await checked(seed, { rules });
     if (verdict === "violated") return broken;
   }
   return null;

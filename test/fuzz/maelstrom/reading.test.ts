@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { readingLines } from "../../../src/cli/fuzz/maelstrom-reading.ts";
-import { judgeMessages } from "../../../src/fuzz/maelstrom/checkers.ts";
+import { checkMessages } from "../../../src/fuzz/maelstrom/checkers.ts";
 import { type LoggedLine, writeWireTrace } from "../../../src/fuzz/maelstrom/reading/wire-trace.ts";
 import { LinesFile } from "../../../src/fuzz/maelstrom/run-folder.ts";
 import { parseCorrections } from "../../../trace-check/index.ts";
@@ -201,7 +201,7 @@ test("a match index is passed on only if the user says so", async () => {
 
 test("a reply to a bare heartbeat that may acknowledge entries is no ground to accuse", async () => {
   const first = { ...APPEND, prev_log_index: 0, prev_log_term: 0 };
-  const judged = async (reply: Json, ...corrections: readonly string[]) => {
+  const checked = async (reply: Json, ...corrections: readonly string[]) => {
     const election = [{ ...ASK, last_log_index: 0, last_log_term: 0 }, [VOTE]];
     const beat = [{ type: "heartbeat", term: 2, msg_id: 1 }, [{ ...reply, in_reply_to: 1 }]];
     const messages = [...election, first, ...beat, { ...first, leader_commit: 1 }];
@@ -210,16 +210,16 @@ test("a reply to a bare heartbeat that may acknowledge entries is no ground to a
     const header = { format: "lockstep-raft-wire", version: 1, servers: ["a", "b", "c"] };
     for (const line of [header, ...lines]) file.write(line);
     file.close();
-    return await judgeMessages(file.path, reading, []);
+    return await checkMessages(file.path, reading, []);
   };
   const told = "matchIndex=acked";
-  expect(await judged({ ...ACK, acked: 1 })).toMatchObject({
+  expect(await checked({ ...ACK, acked: 1 })).toMatchObject({
     isUnread: true,
     explanation: expect.stringContaining(`--read ${told}`),
   });
-  expect(await judged({ ...ACK, acked: 1 }, told)).toMatchObject({ verdict: "holds" });
-  expect(await judged({ ...ACK, acked: 0 }, told)).toMatchObject({ rule: "IsCommitted" });
-  expect(await judged(ACK)).toMatchObject({ rule: "IsCommitted" });
+  expect(await checked({ ...ACK, acked: 1 }, told)).toMatchObject({ verdict: "holds" });
+  expect(await checked({ ...ACK, acked: 0 }, told)).toMatchObject({ rule: "IsCommitted" });
+  expect(await checked(ACK)).toMatchObject({ rule: "IsCommitted" });
 });
 
 test("a failure has the node's own names", async () => {
@@ -230,7 +230,7 @@ test("a failure has the node's own names", async () => {
   const header = { format: "lockstep-raft-wire", version: 1, servers: ["a", "b", "c"] };
   for (const line of [header, ...lines]) file.write(line);
   file.close();
-  const { failure } = await judgeMessages(file.path, reading, []);
+  const { failure } = await checkMessages(file.path, reading, []);
   expect(failure?.text).toContain("prev_log_index 0, prev_log_term 0, leader_commit 1");
 });
 

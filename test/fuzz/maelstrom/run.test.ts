@@ -1,6 +1,6 @@
 /** The network, the faults and the clients of `fuzz --maelstrom`, in virtual time. */
 import { expect, test } from "vitest";
-import { judgeAnswers } from "../../../src/fuzz/maelstrom/checkers.ts";
+import { checkAnswers } from "../../../src/fuzz/maelstrom/checkers.ts";
 import type { StartNode } from "../../../src/fuzz/maelstrom/nodes.ts";
 import { nightly } from "../../nightly.ts";
 import { type Json, type MockOptions, TIMEOUT, virtualRun } from "./virtual.ts";
@@ -9,7 +9,7 @@ const runs = await Promise.all([1, 2, 3, 4].map((seed) => virtualRun(seed)));
 
 test("a correct node gives linearizable answers, and makes progress", () => {
   for (const { history, progress, nodeFault, reading, served } of runs) {
-    expect(judgeAnswers(history).verdict).toBe("holds");
+    expect(checkAnswers(history).verdict).toBe("holds");
     expect(progress.verdict).toBe("holds");
     expect([nodeFault, reading.problems]).toEqual([null, []]);
     expect(served).toBeGreaterThan(30);
@@ -64,7 +64,7 @@ test("a run without time still gets a fault", async () => {
 
 test("a node that reads from its own state is not linearizable", async () => {
   const { history } = await virtualRun(1, { readsLocally: true });
-  expect(judgeAnswers(history).verdict).toBe("violated");
+  expect(checkAnswers(history).verdict).toBe("violated");
 });
 
 test("a cluster that gets stuck fails by progress", async () => {
@@ -121,7 +121,7 @@ test.each<[string, MockOptions, RegExp]>([
     /read_ok with "\d+". Nobody wrote/,
   ],
 ])("a node that %s is not linearizable", async (_, mock, explanation) => {
-  expect(judgeAnswers((await calmRun(mock)).history).explanation).toMatch(explanation);
+  expect(checkAnswers((await calmRun(mock)).history).explanation).toMatch(explanation);
 });
 
 function byIdAlone(): MockOptions {

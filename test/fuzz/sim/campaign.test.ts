@@ -14,8 +14,8 @@ describe("a campaign", () => {
     timeout: 600_000,
   }, async () => {
     const sizes = [1, 2, 3, 4, 5, 6, 7];
-    const options = { seed: 100_000, runs: RUNS, sizes, forgotten: null, judgeEvery: 1 };
-    const result = await runCampaign({ ...options, judge: null });
+    const options = { seed: 100_000, runs: RUNS, sizes, forgotten: null, checkEvery: 1 };
+    const result = await runCampaign({ ...options, checker: null });
     expect(result.failure).toBe(null);
     expect(result.runs).toBe(RUNS);
     expect(result.undecided).toEqual([]);
@@ -26,23 +26,25 @@ describe("a campaign", () => {
   });
 
   it("gives its traces to the judge, and stops where one diverges", async () => {
-    const judged: ExecutionTrace[] = [];
+    const checked: ExecutionTrace[] = [];
     const divergence = { kind: "mismatch", event: 3, server: "s1", action: "Apply", findings: [] };
-    const options = { seed: 5, runs: 50, sizes: [3], forgotten: null, judgeEvery: 10 };
+    const options = { seed: 5, runs: 50, sizes: [3], forgotten: null, checkEvery: 10 };
     const result = await runCampaign({
       ...options,
-      judge: async (traces) => {
-        judged.push(...traces);
+      checker: async (traces) => {
+        checked.push(...traces);
         return traces.map((_, index) => ({ divergence: index === 2 ? divergence : null }));
       },
     });
-    expect(judged.map(({ header }) => header.seed)).toEqual([5, 15, 25, 35, 45]);
+    expect(checked.map(({ header }) => header.seed)).toEqual([5, 15, 25, 35, 45]);
     expect(result.failure).toMatchObject({ seed: 25, divergence });
   });
 
   it("fails if the judge gives no verdict", async () => {
-    const options = { seed: 5, runs: 2, sizes: [3], forgotten: null, judgeEvery: 1 };
-    await expect(runCampaign({ ...options, judge: async () => [] })).rejects.toThrow("no verdict");
+    const options = { seed: 5, runs: 2, sizes: [3], forgotten: null, checkEvery: 1 };
+    await expect(runCampaign({ ...options, checker: async () => [] })).rejects.toThrow(
+      "no verdict",
+    );
   });
 });
 

@@ -18,7 +18,7 @@ describe("a run that does not end", () => {
   });
 
   it("is a failure of its seed", async () => {
-    const options = { seed: 5, runs: 9, sizes: [3], forgotten: null, judge: null, judgeEvery: 1 };
+    const options = { seed: 5, runs: 9, sizes: [3], forgotten: null, checker: null, checkEvery: 1 };
     let runs = 0;
     const { failure } = await runCampaign({
       ...options,

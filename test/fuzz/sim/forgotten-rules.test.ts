@@ -48,8 +48,8 @@ describe("the rules that can be forgotten", () => {
         runs: RUNS,
         sizes: [3, 4, 5],
         forgotten,
-        judge: null,
-        judgeEvery: 1,
+        checker: null,
+        checkEvery: 1,
       };
       const { failure } = await runCampaign(options);
       if (failure === null || failure.violation === null) throw new Error("it was not caught");

@@ -1,9 +1,9 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import {
+  type CheckedDivergence,
   coreTarget,
   defaultParameters,
-  type JudgedDivergence,
 } from "../../../src/fuzz/sim/campaign.ts";
 import { coreFailureOf } from "../../../src/fuzz/sim/core-failure.ts";
 import { type CoreRun, coreRunner } from "../../../src/fuzz/sim/core-runner.ts";
@@ -17,10 +17,10 @@ import { Corpus } from "../../../src/fuzz/sim/search/corpus.ts";
 import { type Plan, type Runner, search } from "../../../src/fuzz/sim/search/search.ts";
 import { Random } from "../../../src/support/random.ts";
 
-type Run = CoreRun<JudgedDivergence>;
+type Run = CoreRun<CheckedDivergence>;
 const runner: Runner<Run> = coreRunner({
   seed: 1,
-  judgeEvery: 1,
+  checkEvery: 1,
   keepsEvents: false,
   isGuiding: true,
 });
@@ -128,14 +128,14 @@ test("the corpus is bounded, and prefers the moves that lead to a rare feature",
 test("a lack of progress in our core is shrunk to a schedule that shows it again", async () => {
   const forgotten = "TermIsLarger";
   // With this first seed, the scheduler makes the run of seed 1.
-  const scheduled = coreRunner({ seed: 0, judgeEvery: 1, keepsEvents: false, isGuiding: true });
+  const scheduled = coreRunner({ seed: 0, checkEvery: 1, keepsEvents: false, isGuiding: true });
   const target = coreTarget({
     seed: 1,
     runs: 1,
     sizes: [3],
     forgotten,
-    judge: null,
-    judgeEvery: 1,
+    checker: null,
+    checkEvery: 1,
     parametersOf: () => ({ ...faultFreeParameters, steps: 10 }),
   });
   const failure = await firstFailure(target, { seed: 1, runs: 1, runners: [scheduled] });

@@ -14,7 +14,7 @@ import {
 } from "../../../src/core/index.ts";
 import { textOf } from "../../../src/fuzz/whole-servers/contract/arguments.ts";
 import { Cluster } from "../../../src/fuzz/whole-servers/contract/cluster.ts";
-import { Life, type Place } from "../../../src/fuzz/whole-servers/contract/incarnation.ts";
+import { Incarnation, type Place } from "../../../src/fuzz/whole-servers/contract/incarnation.ts";
 import type { Report } from "../../../src/fuzz/whole-servers/contract/report.ts";
 import { HOST_CONTRACT } from "../../../src/prove/code-proof/host-contract.ts";
 
@@ -40,20 +40,24 @@ function starterOfC() {
     hasHiddenDamage: () => false,
   };
   return () => {
-    const life = new Life(report, place, new Map());
+    const incarnation = new Incarnation(report, place, new Map());
     let entries = new EntryArray();
     const makeEntries = () => {
       entries = new EntryArray();
       return entries;
     };
     const options = { id: "c", servers, makeEntries };
-    const server = life.start(options, EMPTY, (own) => restart(own, EMPTY));
+    const server = incarnation.start(options, EMPTY, (own) => restart(own, EMPTY));
     const answer = (message: Message) => {
       place.cluster.sent.add(textOf(message));
-      life.call("receive", [server, message], () => receive(server, message));
-      return life.call("takeOutput", [server], () => takeOutput(server).messages[0]) as Message;
+      incarnation.call("receive", [server, message], () => receive(server, message));
+      return incarnation.call(
+        "takeOutput",
+        [server],
+        () => takeOutput(server).messages[0],
+      ) as Message;
     };
-    return { life, server, entries, answer };
+    return { incarnation, server, entries, answer };
   };
 }
 
@@ -73,25 +77,31 @@ test("a vote that is held over a restart makes two leaders, so rule 5 forbids it
   receive(a, held);
   expect([a.role, b.role, a.currentTerm]).toEqual(["Leader", "Leader", b.currentTerm]);
   expect(HOST_CONTRACT[4]).toContain("discards all its output that is still pending");
-  expect(() => next.life.noteSend(held)).toThrow(/rule 5: sends RequestVoteResponse to a from/);
-  expect(() => old.life.noteSend(held)).toThrow(/rule 5: sends RequestVoteResponse to a after/);
+  expect(() => next.incarnation.noteSend(held)).toThrow(
+    /rule 5: sends RequestVoteResponse to a from/,
+  );
+  expect(() => old.incarnation.noteSend(held)).toThrow(
+    /rule 5: sends RequestVoteResponse to a after/,
+  );
 });
 
 test("nothing from before a restart is executed or answered", () => {
   const start = starterOfC();
   const [first, second] = [start(), start()];
-  const answer = second.life.noteQuery();
+  const answer = second.incarnation.noteQuery();
   start();
-  expect(() => first.life.noteApply("x", 1)).toThrow(/rule 5: executes entry 1 after a restart/);
+  expect(() => first.incarnation.noteApply("x", 1)).toThrow(
+    /rule 5: executes entry 1 after a restart/,
+  );
   expect(answer).toThrow(/rule 7: .* from before a restart/);
 });
 
 test.each(["log", "container"])("an entry that the host replaces in the %s is noticed", (where) => {
-  const { life, server, entries, answer } = starterOfC()();
+  const { incarnation, server, entries, answer } = starterOfC()();
   const header = { id: "1", type: "AppendEntriesRequest", from: "a", to: "c", term: 1 } as const;
   const position = { prevLogIndex: 0, prevLogTerm: 0, leaderCommit: 0 };
   answer({ ...header, ...position, entries: [{ term: 1, command: "x" }] });
-  const beat = () => life.call("heartbeat", [server], () => heartbeat(server));
+  const beat = () => incarnation.call("heartbeat", [server], () => heartbeat(server));
   expect(beat).not.toThrow();
   const forged = { term: 1, command: "forged" };
   if (where === "log") {

@@ -81,11 +81,11 @@ async function random(): Promise<void> {
 async function measure(
   what: string,
   changes: readonly Change[],
-  judge: (change: Change) => Promise<Outcome>,
+  check: (change: Change) => Promise<Outcome>,
 ): Promise<void> {
   const counts = { proved: 0, lost: 0, refused: 0, faults: 0 };
   for (const change of changes) {
-    const { kind, why, fault } = await judge(change);
+    const { kind, why, fault } = await check(change);
     counts[kind]++;
     process.stdout.write(`${kind.padEnd(7)}  ${change.name}  ${why}\n`);
     if (fault === undefined) continue;

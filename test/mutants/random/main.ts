@@ -3,7 +3,7 @@ import { compilerErrors } from "../compile.ts";
 import { nameOf, parseMutationArguments } from "./arguments.ts";
 import { whyNobodyFinds } from "./explained.ts";
 import type { Mutation } from "./mutations.ts";
-import { Judge } from "./verdict.ts";
+import { Checker } from "./verdict.ts";
 
 const USAGE = `Usage: npm run test:mutations -- [--count N|all] [--seed N] [--in PATH] [--quick] [--jobs N]
                                  [--survivors FILE] [--tests FILE] [--skip N]
@@ -18,22 +18,22 @@ const { all, drawn, seed, jobs, quick, tests } = argumentsOrExit();
 process.stdout.write(`${drawn.length} of ${all.length} mutations, seed ${seed}\n`);
 
 const testTimeout = quick ? 2000 : 20_000;
-const judges = Array.from({ length: jobs }, () => new Judge(testTimeout));
+const checkers = Array.from({ length: jobs }, () => new Checker(testTimeout));
 process.once("exit", () => {
-  for (const judge of judges) judge.close();
+  for (const checker of checkers) checker.close();
 });
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.once(signal, () => process.exit(1));
 
 const counts = { found: 0, "the same": 0, SURVIVED: 0 };
 const waiting = drawn.values();
 await Promise.all(
-  judges.map(async (judge) => {
+  checkers.map(async (checker) => {
     for (const mutation of waiting) {
-      const [verdict, why] = await verdictOn(mutation, judge);
+      const [verdict, why] = await verdictOn(mutation, checker);
       counts[verdict]++;
       process.stdout.write(`${verdict.padEnd(8)}  ${nameOf(mutation)}  ${why}\n`);
     }
-    judge.close();
+    checker.close();
   }),
 );
 const findable = counts.found + counts.SURVIVED;
@@ -42,15 +42,18 @@ process.stdout.write(
   `\n${counts.found} of ${findable} found (${percent} %); ${counts["the same"]} more change nothing\n`,
 );
 
-async function verdictOn(mutation: Mutation, judge: Judge): Promise<[keyof typeof counts, string]> {
+async function verdictOn(
+  mutation: Mutation,
+  checker: Checker,
+): Promise<[keyof typeof counts, string]> {
   const because = whyNobodyFinds(mutation);
-  const atOnce = await judge.glance(mutation);
+  const atOnce = await checker.glance(mutation);
   if (atOnce !== null) {
     return ["found", because === undefined ? atOnce : `${atOnce}; ITS EXPLANATION IS WRONG`];
   }
   if (because !== undefined) return ["the same", because];
   if (!compiles(mutation)) return ["found", "tsc"];
-  const later = quick ? null : await judge.search(mutation, tests);
+  const later = quick ? null : await checker.search(mutation, tests);
   return later === null ? ["SURVIVED", ""] : ["found", later];
 }
 

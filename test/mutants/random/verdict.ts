@@ -22,7 +22,7 @@ const PATIENCE_MS = 300_000;
 export type Finder = string | null;
 
 /** Plants one mutation after the other in a clone of its own. */
-export class Judge {
+export class Checker {
   readonly #clone = new Clone();
   readonly #tests = new TestFiles(this.#clone);
   readonly #testTimeout: number;

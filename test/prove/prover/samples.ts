@@ -53,8 +53,8 @@ export class Sampler {
     });
   }
 
-  /** Samples states that enable a new branch, and a few others. `isJudged` adds claims at the end. */
-  walk(steps: number, isJudged: boolean): void {
+  /** Samples states that enable a new branch, and a few others. `isChecked` adds claims at the end. */
+  walk(steps: number, isChecked: boolean): void {
     const [init] = branchesOf(this.#translator, "ProofInit");
     let state = this.#after({}, init?.next ?? new Map(), true);
     if (this.samples.length === 0) this.#sample(state, true, false, { ProofInit: true });
@@ -63,12 +63,12 @@ export class Sampler {
       for (const each of [state, this.#damaged(state)]) {
         this.#world.enter(each);
         const isNew = this.branches.some(({ isTaken, search }) => !isTaken && search(() => true));
-        if (isNew || (isJudged && [1, 2, 4, 8, 16, 32].includes(step) && each !== state))
+        if (isNew || (isChecked && [1, 2, 4, 8, 16, 32].includes(step) && each !== state))
           this.#sample(each, each === state, false);
       }
       state = this.#step(state);
     }
-    if (!isJudged) return;
+    if (!isChecked) return;
     for (const each of [state, this.#damaged(state)]) this.#sample(each, each === state, true);
   }
 
@@ -142,7 +142,7 @@ export class Sampler {
     return damage(state) as Fields;
   }
 
-  #sample(state: Fields, isReachable: boolean, isJudged: boolean, known: Fields = {}): void {
+  #sample(state: Fields, isReachable: boolean, isChecked: boolean, known: Fields = {}): void {
     const world = this.#world;
     world.enter(state);
     const hold = (all: readonly Term[]) => all.every((f) => world.valueOf(f));
@@ -159,7 +159,7 @@ export class Sampler {
         return successors.push(this.#after(state, branch.next, false)) < 0;
       });
     }
-    const claims = isJudged ? this.#claims.filter(({ needs }) => isReachable || hold(needs)) : [];
+    const claims = isChecked ? this.#claims.filter(({ needs }) => isReachable || hold(needs)) : [];
     const verdicts = Object.fromEntries(
       claims.map(({ name, formula }) => [name, world.valueOf(formula)]),
     );

@@ -1,6 +1,6 @@
 /** A slip is shown where it is, with advice that the reader can follow inside the answer. */
 import { expect, test } from "vitest";
-import { judgeExercise } from "../../../src/teach/exercises/check.ts";
+import { checkExercise } from "../../../src/teach/exercises/check.ts";
 import { splitExercise } from "../../../src/teach/exercises/exercises.ts";
 import { parserInNode } from "../../../src/tla/parser/in-node.ts";
 import { FILES } from "../../docs/book/book.ts";
@@ -13,14 +13,14 @@ const files = Object.fromEntries(
 );
 
 /** Judges an answer that has `§` before its slip. That place is returned as it should be reported. */
-function judgeMarked(id: string, marked: string) {
+function checkMarked(id: string, marked: string) {
   const module = `Exercise${id}`;
   const before = splitExercise(files[`${module}.tla`] ?? "")?.before ?? "";
   const lines = (before + marked.split("§")[0]).split("\n");
   const place = { module, line: lines.length, column: (lines.at(-1)?.length ?? 0) + 1 };
   return {
     place,
-    judgement: judgeExercise(parser, { id, answer: marked.replace("§", ""), files }),
+    verdict: checkExercise(parser, { id, answer: marked.replace("§", ""), files }),
   };
 }
 
@@ -60,8 +60,8 @@ test.each([
   ["2", tla`Enough(voters) == §1 + IF Big \in voters THEN 1 ELSE 0 >= 3`, "with the parentheses"],
   ["5", "Refuses(v, c) == §Cardinality(log[v]) > 0", "Write Len(s)"],
 ])("in exercise %s, %j is shown at its mark", (id, marked, advice) => {
-  const { place, judgement } = judgeMarked(id, marked);
-  expect(judgement).toMatchObject({
+  const { place, verdict } = checkMarked(id, marked);
+  expect(verdict).toMatchObject({
     result: "error",
     place,
     message: expect.not.stringContaining("only where"),
@@ -71,21 +71,21 @@ test.each([
 
 test("an error outside the answer says that its line is only the start of the definition", () => {
   const marked = `§Restart(s) ==\n  role' = "follower" /\\ UNCHANGED <<term, log, committed>>`;
-  const { place, judgement } = judgeMarked("7", marked);
+  const { place, verdict } = checkMarked("7", marked);
   const message = expect.stringContaining("only where Restart begins");
-  expect(judgement).toMatchObject({ place, message });
+  expect(verdict).toMatchObject({ place, message });
 });
 
 test("an answer with an unclear read is neither passed nor called wrong", () => {
-  const { place, judgement } = judgeMarked(
+  const { place, verdict } = checkMarked(
     "6b",
     "NextAfterRefusal(l, f, n) == §matchIndex[<<l>>[1]][f] + 1",
   );
   const message = "The judge cannot tell whose matchIndex NextAfterRefusal reads here.";
-  expect(judgement).toMatchObject({ result: "error", kind: "refused", place, message });
+  expect(verdict).toMatchObject({ result: "error", kind: "refused", place, message });
 });
 
 test("the answer to exercise 6 can use IsOld", () => {
   const answer = "MayCommitOld(l, i) == ~IsOld(l, i)";
-  expect(judgeExercise(parser, { id: "6", answer, files })).toMatchObject({ kind: "too-strict" });
+  expect(checkExercise(parser, { id: "6", answer, files })).toMatchObject({ kind: "too-strict" });
 });

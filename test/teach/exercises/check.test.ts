@@ -6,7 +6,7 @@ import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { judgeExercise } from "../../../src/teach/exercises/check.ts";
+import { checkExercise } from "../../../src/teach/exercises/check.ts";
 import { CHECKSUMS } from "../../../src/teach/exercises/checksums.ts";
 import { EXERCISES, type Exercise, splitExercise } from "../../../src/teach/exercises/exercises.ts";
 import { alike, logs } from "../../../src/teach/exercises/question.ts";
@@ -29,8 +29,8 @@ const files: Readonly<Record<string, string>> = Object.fromEntries(
 
 const parser = await parserInNode();
 
-const judge = (id: string, answer: string, changed: Readonly<Record<string, string>> = {}) =>
-  judgeExercise(parser, { id, answer, files: { ...files, ...changed } });
+const check = (id: string, answer: string, changed: Readonly<Record<string, string>> = {}) =>
+  checkExercise(parser, { id, answer, files: { ...files, ...changed } });
 
 const givenIn = (exercise: Exercise): string | undefined =>
   exercise.kind === "definition"
@@ -74,16 +74,16 @@ test.each(EXERCISES)("exercise $id: right answers pass, and wrong ones fail", as
   const all = JSON.stringify([sources, CHECKSUMS, given, ofBook, right, wrong]);
   await record(id, isLong ? null : createHash("sha256").update(all).digest("hex"), async () => {
     for (const answer of [ofBook, ...right.map(whole)])
-      expect(judge(id, answer), answer).toMatchObject({ result: "right" });
-    if (given) expect(judge(id, given)).toMatchObject({ result: "wrong" });
+      expect(check(id, answer), answer).toMatchObject({ result: "right" });
+    if (given) expect(check(id, given)).toMatchObject({ result: "wrong" });
     for (const [answer, kind, says = ""] of wrong) {
-      const judgement = judge(id, whole(answer));
-      expect(judgement, answer).toMatchObject({ result: "wrong", kind });
-      if (judgement.result !== "wrong") continue;
-      expect([judgement.message, ...judgement.details].join("\n"), answer).toContain(says);
-      const hasState = given ? kind !== "forbidden" : id === "12" || /more/.test(judgement.message);
-      if (hasState) expect(judgement.trace, answer).not.toEqual([]);
-      expect(structuredClone(judgement)).toEqual(judgement);
+      const verdict = check(id, whole(answer));
+      expect(verdict, answer).toMatchObject({ result: "wrong", kind });
+      if (verdict.result !== "wrong") continue;
+      expect([verdict.message, ...verdict.details].join("\n"), answer).toContain(says);
+      const hasState = given ? kind !== "forbidden" : id === "12" || /more/.test(verdict.message);
+      if (hasState) expect(verdict.trace, answer).not.toEqual([]);
+      expect(structuredClone(verdict)).toEqual(verdict);
     }
   });
 });
@@ -98,7 +98,7 @@ nightly.each([
       root: "Judge",
       modules: {
         ...originalModules(files, root),
-        Judge: `---- MODULE Judge ----\nEXTENDS ${root}\n${definitions}\n====`,
+        Checker: `---- MODULE Judge ----\nEXTENDS ${root}\n${definitions}\n====`,
       },
       configuration: `CONSTANTS ${constants} INIT ${design.init} NEXT ${steps} VIEW Alike_ CHECK_DEADLOCK FALSE`,
     });
@@ -113,7 +113,7 @@ nightly("a log that is too long to draw is described in words", () => {
   const answer =
     "Refuses(v, c) == 1000 * LastTerm(v) + Len(log[v]) > 1000 * LastTerm(c) + Len(log[c])";
   const message = expect.stringContaining("the last index 1003");
-  expect(judge("5", answer)).toMatchObject({ result: "wrong", message, trace: [] });
+  expect(check("5", answer)).toMatchObject({ result: "wrong", message, trace: [] });
 });
 
 test.each([
@@ -132,7 +132,7 @@ test.each([
   ["7", "Restart(s) == UNCHANGED <<role, term, committed>>", 5, "UNCHANGED log"],
   ["8", "", 6, 'Begin with "IsNew(r) =="'],
 ])("in exercise %s, %j is a mistake at the answer's line", (id, answer, line, advice) => {
-  expect(judge(id, answer)).toMatchObject({
+  expect(check(id, answer)).toMatchObject({
     kind: expect.stringMatching(/mistake|evaluation/),
     message: expect.not.stringMatching(/Judge|TLC|It is met|Successor/),
     place: { module: expect.stringContaining("Exercise"), line },
@@ -152,12 +152,12 @@ describe("around the answer", () => {
     ["the column of a bullet", edited("Exercise8.tla", "  /\\ HasWork", " /\\ HasWork")],
     ["a mark", edited("Exercise8.tla", "\\* End of your answer.", "")],
   ])("a change of %s is refused", (_, changed) => {
-    expect(judge("8", RIGHT, changed)).toMatchObject({ result: "wrong", kind: "edited" });
+    expect(check("8", RIGHT, changed)).toMatchObject({ result: "wrong", kind: "edited" });
   });
 
   test("a configuration without its invariant changes nothing", () => {
     const changed = { "Exercise8.cfg": "CONSTANTS MaxLen = 4 INIT ExerciseInit NEXT ExerciseNext" };
-    expect(judge("8", "IsNew(r) == r # last", changed)).toMatchObject({ kind: "unsafe" });
+    expect(check("8", "IsNew(r) == r # last", changed)).toMatchObject({ kind: "unsafe" });
   });
 
   test.each([
@@ -165,7 +165,7 @@ describe("around the answer", () => {
     `${RIGHT}\nVARIABLE more`,
     `${RIGHT}\nASSUME FALSE`,
   ])("an answer may not change the model: %j", (answer) => {
-    expect(judge("8", answer)).toMatchObject({ result: "wrong", kind: "edited" });
+    expect(check("8", answer)).toMatchObject({ result: "wrong", kind: "edited" });
   });
 
   test("comments, the line ends of Windows and definitions of one's own do no harm", () => {
@@ -174,7 +174,7 @@ describe("around the answer", () => {
       ...edited("Exercise8.tla", /\n/g, "\r\n"),
     };
     const answer = "Cases == last\r\nn == Cases + 1\r\nIsNew(r) == r >= n \\* VARIABLE";
-    expect(judge("8", answer, changed)).toMatchObject({ result: "right" });
+    expect(check("8", answer, changed)).toMatchObject({ result: "right" });
   });
 
   test.each([
@@ -182,7 +182,7 @@ describe("around the answer", () => {
     "IsNew(r) == LET f[k \\in 0..1] == IF k = 0 THEN balance ELSE f[k - 1] IN r > f[1]",
     "Ask(P(_), r) == P(r)\nIsNew(r) == Ask(LAMBDA k : k > balance, r)",
   ])("a forbidden variable is found behind definitions: %j", (answer) => {
-    expect(judge("8", answer)).toMatchObject({ kind: "forbidden" });
+    expect(check("8", answer)).toMatchObject({ kind: "forbidden" });
   });
 
   test.each([
@@ -193,8 +193,8 @@ describe("around the answer", () => {
     ["3", "TRUE", null],
     ["13", "", null],
   ])("exercise %s with %j is an error", (id, answer, place) => {
-    const judgement = judge(id, answer);
-    expect(judgement).toMatchObject({ result: "error", place });
-    expect(judgement.message).not.toContain("Judge");
+    const verdict = check(id, answer);
+    expect(verdict).toMatchObject({ result: "error", place });
+    expect(verdict.message).not.toContain("Judge");
   });
 });

@@ -55,8 +55,8 @@ export function firstFailure(
       const program = { subject: await connectAdapter(child, "safety"), start, shrinks: false };
       for (const { stage, name, run } of tests) {
         running = { stage: stage.name, test: name };
-        const [story] = (await run(program)).failures;
-        if (story !== undefined) return { ...running, property: story.property };
+        const [counterexample] = (await run(program)).failures;
+        if (counterexample !== undefined) return { ...running, property: counterexample.property };
       }
       return null;
     } catch (error) {

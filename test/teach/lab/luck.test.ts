@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { NEW_SERVER } from "../../../src/fuzz/adapter/answer.ts";
 import { AdapterHost } from "../../../src/fuzz/adapter/host.ts";
 import { newRecord, type Packet } from "../../../src/fuzz/adapter/move-record.ts";
-import { judgeLuck } from "../../../src/teach/lab/checks/luck.ts";
+import { checkLuck } from "../../../src/teach/lab/checks/luck.ts";
 import { NOTES } from "../../../trace-check/search/safe-raft/notes.ts";
 
 const packetOf = (content: Packet["content"]): Packet => ({
@@ -18,7 +18,7 @@ const packetOf = (content: Packet["content"]): Packet => ({
 test("only the notes that can lose data fail", () => {
   const record = newRecord(null, new AdapterHost("s1", 0, []), null);
   const failing = Object.keys(NOTES).filter((kind) =>
-    judgeLuck(record, NEW_SERVER, [{ kind }], []),
+    checkLuck(record, NEW_SERVER, [{ kind }], []),
   );
   expect(failing.sort()).toEqual([
     "EntriesAgree",
@@ -50,7 +50,7 @@ test.each([
   host.state = { ...NEW_SERVER, commitIndex };
   const record = newRecord(null, host, null, { received: packetOf(content) });
   record.sent = [packetOf({ success: true, matchIndex })];
-  expect(judgeLuck(record, { ...NEW_SERVER, commitIndex: 3 }, [], [])?.property).toBe(rule);
+  expect(checkLuck(record, { ...NEW_SERVER, commitIndex: 3 }, [], [])?.property).toBe(rule);
 });
 
 // The request ends at entry 5, and the leader's term is 2. The follower has 6 entries.
@@ -69,6 +69,6 @@ test.each([
     const record = newRecord(null, host, null, { received: packetOf(request(4, leaderCommit)) });
     record.sent = [packetOf({ success: true, matchIndex })];
     const terms = [0, 1, 1, 1, 1, 1, lastTerm, 2];
-    expect(judgeLuck(record, NEW_SERVER, [], terms)?.property).toBe(rule);
+    expect(checkLuck(record, NEW_SERVER, [], terms)?.property).toBe(rule);
   },
 );

@@ -9,13 +9,13 @@ import { isLong } from "../../nightly.ts";
 
 const watch = (name: string, header: TraceHeader) => new Watch(name, header);
 const RUNS = isLong ? 40 : 12;
-const CAMPAIGN = { seed: 1, sizes: [3, 5], judge: null, judgeEvery: 1 };
+const CAMPAIGN = { seed: 1, sizes: [3, 5], checker: null, checkEvery: 1 };
 
 test("every step is checked, and a correct implementation runs to its end", async () => {
   const result = await runCampaign<Divergence>({ ...CAMPAIGN, runs: RUNS, forgotten: null, watch });
   expect(result.failure).toBeNull();
-  expect(result.judgedTraces).toBe(RUNS);
-  expect(result.judgedEvents).toBe(result.events);
+  expect(result.checkedTraces).toBe(RUNS);
+  expect(result.checkedEvents).toBe(result.events);
 });
 
 test.each(["TermIsStale", "EntriesAgree", "AcknowledgedIndex", "LogIsAtLeastAsLong"])(

@@ -10,7 +10,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { latestCheckpoint, workersOfCheckpoint } from "../../../src/tla/model-check/checkpoints.ts";
 import { folderOf, readManifest } from "../../../src/tla/model-check/manifest.ts";
 import type { TlcReport } from "../../../src/tla/model-check/tlc-report.ts";
-import { judge } from "../../../src/tla/model-check/verdict.ts";
+import { verdictOnModel } from "../../../src/tla/model-check/verdict.ts";
 import { lockstep, lockstepAgain, MAIN, ROOT } from "../../cli/program.ts";
 import { nightly } from "../../nightly.ts";
 
@@ -80,12 +80,12 @@ test("a resumed run is judged by its distinct states, not by those that it gener
     actions: new Map(),
   };
   const measured = { report, seconds: 65, workers: 2, folder: folderOf(model) };
-  expect(judge(model, measured).problems).toEqual([
+  expect(verdictOnModel(model, measured).problems).toEqual([
     "generated states: the manifest says 1689477, TLC 1021796",
   ]);
-  expect(judge(model, { ...measured, isResumed: true }).problems).toEqual([]);
+  expect(verdictOnModel(model, { ...measured, isResumed: true }).problems).toEqual([]);
   const lost = { ...report, distinctStates: 187_494 };
-  expect(judge(model, { ...measured, report: lost, isResumed: true }).problems).toEqual([
+  expect(verdictOnModel(model, { ...measured, report: lost, isResumed: true }).problems).toEqual([
     "distinct states: the manifest says 187495, TLC 187494",
   ]);
 });

@@ -112,14 +112,14 @@ function listed({ applied, initial }: Line): unknown[] {
 
 function appliesWrongly(calls: readonly Line[], commands: Commands): boolean {
   const servers = [...new Set(calls.map(({ server }) => server))];
-  const lives = servers.map((server) => calls.filter((call) => call.server === server));
-  const walks = lives.map((own) => walk(own, commands));
+  const incarnations = servers.map((server) => calls.filter((call) => call.server === server));
+  const walks = incarnations.map((own) => walk(own, commands));
   // A list may come after lastApplied, so a trace that shows this may end between the two.
   const isLate =
     walks.some((each) => each.listsLate) || !calls.some((call) => listed(call).length > 0);
   if (walks.some(({ isWrong, owes }) => isWrong || (owes && !isLate))) return true;
   // Without any log: the lists from the first start on must be the same on all servers.
-  const streams = lives.map((own) => {
+  const streams = incarnations.map((own) => {
     const end = own.findIndex(
       (call) =>
         call.restarted || call.initial || isSnapshot(call.received) || !Array.isArray(call.applied),

@@ -1,6 +1,6 @@
 /** Gives the checker damaged copies of correct runs, and compares its verdicts with the oracle. */
 import { deepEqual, equal } from "node:assert/strict";
-import { checkTraces, HandlerJudge } from "../../../src/check.ts";
+import { checkTraces, HandlerChecker } from "../../../src/check.ts";
 import { TraceFormatError } from "../../../src/trace/error.ts";
 import { allowableRules } from "../../../trace-check/search/calls/allowable.ts";
 import { filesOf } from "../handlers/lines.ts";
@@ -11,13 +11,13 @@ import { harmsIn } from "./oracle.ts";
 type Verdict = "passes" | "passes with allowed rules" | "fails" | "malformed";
 
 /** Throws every error except that for a malformed trace. */
-function judged([header, ...calls]: readonly Line[], allow: readonly string[]): Verdict {
+function checked([header, ...calls]: readonly Line[], allow: readonly string[]): Verdict {
   try {
-    const judge = new HandlerJudge(header, { allow });
-    for (const call of calls) judge.take(call);
-    judge.end();
-    if (judge.explain() !== null) return "fails";
-    return judge.allowed.some(({ count }) => count > 0) ? "passes with allowed rules" : "passes";
+    const checker = new HandlerChecker(header, { allow });
+    for (const call of calls) checker.take(call);
+    checker.end();
+    if (checker.explain() !== null) return "fails";
+    return checker.allowed.some(({ count }) => count > 0) ? "passes with allowed rules" : "passes";
   } catch (error) {
     if (error instanceof TraceFormatError) return "malformed";
     throw error;
@@ -28,9 +28,9 @@ function judged([header, ...calls]: readonly Line[], allow: readonly string[]): 
 async function tried(lines: readonly Line[], copy: number, harms: readonly string[]) {
   const allow = allowableRules();
   // A trace that passes without allowed rules also passes with them. One copy in five checks that.
-  const verdict = judged(lines, allow);
+  const verdict = checked(lines, allow);
   if (harms.length > 0 && verdict.startsWith("passes")) throw new Error(`${verdict}: ${harms}`);
-  if (copy % 5 === 1) equal(judged(lines, []) === "passes", verdict === "passes");
+  if (copy % 5 === 1) equal(checked(lines, []) === "passes", verdict === "passes");
   if (copy % 10 !== 0) return verdict;
   // Reading costs more than judging, so only every tenth copy is read from one file or several.
   const isOneFile = copy % 20 === 0;
@@ -58,7 +58,7 @@ export class Trial {
   async add(seed: number, copies: number): Promise<void> {
     const correct = correctRun(seed);
     const { passed } = await checkTraces(filesOf(correct));
-    if (!passed || judged(correct, []) !== "passes" || harmsIn(correct).length > 0)
+    if (!passed || checked(correct, []) !== "passes" || harmsIn(correct).length > 0)
       this.faults.push(`seed ${seed}: the correct run is rejected`);
     for (let copy = 0; copy < copies; copy++) {
       const lines = damaged(correct, randomFrom(1000 * seed + copy));

@@ -5,7 +5,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { checkTraces, HandlerJudge } from "../../../src/check.ts";
+import { checkTraces, HandlerChecker } from "../../../src/check.ts";
 import { fieldsOf } from "../../../trace-check/read/files/fields.ts";
 import { RULES_OF_SAFE_DESIGNS } from "../../../trace-check/report/explain/calls/allow-advice.ts";
 import { allowableRules } from "../../../trace-check/search/calls/allowable.ts";
@@ -152,7 +152,7 @@ test.each(["IsMajorty", "OneLeaderPerTerm", "applied", "Receives", ""])(
   async (rule) => {
     await expect(check("--allow", rule, HALF)).rejects.toMatchObject({ exitCode: 2 });
     await expect(checkTraces(HALF, { allow: [rule] })).rejects.toThrow(TypeError);
-    expect(() => new HandlerJudge(HEADER, { allow: [rule] })).toThrow(TypeError);
+    expect(() => new HandlerChecker(HEADER, { allow: [rule] })).toThrow(TypeError);
     expect((await reportOn(committed, { allow: [rule] })).malformed).toMatchObject([{ line: 1 }]);
   },
 );

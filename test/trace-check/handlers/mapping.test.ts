@@ -6,7 +6,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
 import { forgetRule } from "../../../src/fuzz/sim/forgotten-rules.ts";
 import { parseTrace } from "../../../src/trace/reader.ts";
-import { judge } from "../../../trace-check/search/steps/watch.ts";
+import { checkLoadedTrace } from "../../../trace-check/search/steps/watch.ts";
 import { sampled } from "../../nightly.ts";
 import { record } from "../record.ts";
 import { byHandler } from "./by-handler.ts";
@@ -96,7 +96,7 @@ sampled(
       outcome === "fails" ? divergences[0] : differences.find(({ kind }) => kind === rule);
     if (found === undefined) continue;
     expect(lineOf.lastIndexOf(found.line)).toBeGreaterThanOrEqual(
-      judge(trace).divergence?.event as number,
+      checkLoadedTrace(trace).divergence?.event as number,
     );
     return;
   }

@@ -1,6 +1,6 @@
 /** What the judge accepts, each beside an unsafe twin that it rejects. */
 import { expect, test } from "vitest";
-import { checkTraces, HandlerJudge } from "../../../src/check.ts";
+import { checkTraces, HandlerChecker } from "../../../src/check.ts";
 import { filesOf, HEADER, leading, reportOn, verdictOf } from "./lines.ts";
 import { TWINS } from "./twins.ts";
 
@@ -11,9 +11,9 @@ test.each(TWINS)("%s; its twin fails by %s", async (_, rule, calls) => {
   ] as const) {
     expect(verdictOf(await reportOn(calls(isSafe)))).toBe(verdict);
     expect(verdictOf(await checkTraces(filesOf([HEADER, ...calls(isSafe)])))).toBe(verdict);
-    const judge = new HandlerJudge(HEADER);
-    for (const call of calls(isSafe)) judge.take(call);
-    expect(judge.explain()?.property ?? "passes").toBe(verdict);
+    const checker = new HandlerChecker(HEADER);
+    for (const call of calls(isSafe)) checker.take(call);
+    expect(checker.explain()?.property ?? "passes").toBe(verdict);
   }
 });
 

@@ -1,7 +1,7 @@
 /** The second judge alone, on the answers to clients. */
 import { expect, test } from "vitest";
 import { MAX_CLOSED } from "../../../trace-check/violations/invariants/recent.ts";
-import { outcomeOf, secondJudge } from "./invariants-alone.ts";
+import { invariantChecker, outcomeOf } from "./invariants-alone.ts";
 
 const entries = (...commands: (string | null)[]) =>
   commands.map((command) => ({ term: 1, command }));
@@ -164,7 +164,7 @@ test("in several files, only messages make an answer earlier than a read", () =>
 });
 
 test("its memory for clients grows with the open requests, and not with the trace", () => {
-  const { judge, take } = secondJudge();
+  const { checker, take } = invariantChecker();
   take(asks("n2", "old"));
   for (let index = 1; index <= 3 * MAX_CLOSED; index++) {
     take({
@@ -180,7 +180,7 @@ test("its memory for clients grows with the open requests, and not with the trac
         { id: `r${index}`, index },
       ],
     });
-    if (judge.clientMemory > 6 * MAX_CLOSED) expect.fail(`${judge.clientMemory} at ${index}`);
+    if (checker.clientMemory > 6 * MAX_CLOSED) expect.fail(`${checker.clientMemory} at ${index}`);
   }
   expect(take(answers("n2", "old", 0))).toBeNull();
   take(asks("n2", "new"));
@@ -222,7 +222,7 @@ test("an acknowledged write must be on some server when the trace ends", () => {
 });
 
 test("a read that cannot be compared is counted", () => {
-  const { take, undecided } = secondJudge();
+  const { take, undecided } = invariantChecker();
   take({ ...commits("n1", "a"), applied: [] });
   for (const call of [asks("n1", "r"), answers("n1", "r", 1)]) take(call);
   expect(undecided.count).toBe(1);
@@ -230,9 +230,9 @@ test("a read that cannot be compared is counted", () => {
 
 test("a lastApplied that never leaves 0 may be a field that the program does not set", () => {
   const read = { ...answers("n1", "r", 1), state: { lastApplied: 0 } };
-  const { judge, take, undecided } = secondJudge();
+  const { checker, take, undecided } = invariantChecker();
   for (const call of [commits("n1", "a"), asks("n1", "r"), read]) expect(take(call)).toBeNull();
-  expect(judge.end()).toBeNull();
+  expect(checker.end()).toBeNull();
   expect(undecided.count).toBe(1);
   expect(take({ server: "n1", state: { lastApplied: 1 } })).toBe("ReadsAreApplied");
 });

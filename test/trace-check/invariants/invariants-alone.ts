@@ -3,7 +3,7 @@ import { readHandlerHeader } from "../../../trace-check/read/handlers/call.ts";
 import { Indexing } from "../../../trace-check/read/handlers/indexing.ts";
 import { CallReader } from "../../../trace-check/read/handlers/read-call.ts";
 import { Undecided } from "../../../trace-check/read/handlers/undecided.ts";
-import { OutcomeJudge } from "../../../trace-check/violations/invariants/checker.ts";
+import { InvariantChecker } from "../../../trace-check/violations/invariants/checker.ts";
 import { HEADER } from "../handlers/lines.ts";
 
 interface Options {
@@ -12,24 +12,24 @@ interface Options {
 }
 
 /** `take` gives the property that a line violates, or null. */
-export function secondJudge({ header: fields = {}, isInTimeOrder = true }: Options = {}) {
+export function invariantChecker({ header: fields = {}, isInTimeOrder = true }: Options = {}) {
   const header = readHandlerHeader({ ...HEADER, ...fields });
   const counting = new Indexing();
   const reader = new CallReader("calls", header, counting);
   const undecided = new Undecided();
-  const judge = new OutcomeJudge(header, counting, undecided);
+  const checker = new InvariantChecker(header, counting, undecided);
   let line = 1;
   const take = (call: object) =>
-    judge.take(reader.read(call, ++line), isInTimeOrder)?.property ?? null;
-  return { judge, take, undecided };
+    checker.take(reader.read(call, ++line), isInTimeOrder)?.property ?? null;
+  return { checker, take, undecided };
 }
 
 /** The first property that the lines violate; null for none. */
 export function outcomeOf(calls: readonly object[], options: Options = {}): string | null {
-  const { judge, take } = secondJudge(options);
+  const { checker, take } = invariantChecker(options);
   for (const call of calls) {
     const property = take(call);
     if (property !== null) return property;
   }
-  return judge.end()?.property ?? null;
+  return checker.end()?.property ?? null;
 }

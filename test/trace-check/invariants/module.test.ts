@@ -11,7 +11,7 @@ import { runProgram } from "../../cli/program.ts";
 import { isLong } from "../../nightly.ts";
 import { recordBeside, textsIn } from "../../record.ts";
 import { TLC_MILLISECONDS } from "../tlc.ts";
-import { secondJudge } from "./invariants-alone.ts";
+import { invariantChecker } from "./invariants-alone.ts";
 import { type ModuleLine, randomTrace, WITNESS } from "./random-traces.ts";
 
 const isOnRecord = recordBeside(import.meta.filename);
@@ -88,30 +88,30 @@ function asCall(line: ModuleLine) {
 }
 
 /** The first line that the second judge fails, or 0, and the property that is false. */
-function byJudge(trace: readonly ModuleLine[]): { first: number; property: string | null } {
-  const { judge, take } = secondJudge({ header: { witnesses: [WITNESS] } });
+function byChecker(trace: readonly ModuleLine[]): { first: number; property: string | null } {
+  const { checker, take } = invariantChecker({ header: { witnesses: [WITNESS] } });
   for (const [position, line] of trace.entries()) {
     const property = take(asCall(line));
     if (property !== null) return { first: position + 1, property };
   }
-  return { first: 0, property: judge.end()?.property ?? null };
+  return { first: 0, property: checker.end()?.property ?? null };
 }
 
 test("the second judge gives the verdicts of spec/Outcome.tla", {
   timeout: TLC_MILLISECONDS,
 }, async () => {
   const traces = Array.from({ length: TRACES }, (_, seed) => randomTrace(seed + 1));
-  const judged = traces.map(byJudge);
+  const checked = traces.map(byChecker);
   const properties = Object.keys(OUTCOME_PROPERTIES);
-  if (isOnRecord(traces, judged, properties, textsIn("spec", "Outcome.tla"))) return;
+  if (isOnRecord(traces, checked, properties, textsIn("spec", "Outcome.tla"))) return;
   for (const [position, { line, names }] of (await byTlc(traces)).entries()) {
-    const { first, property = null } = judged[position] ?? {};
+    const { first, property = null } = checked[position] ?? {};
     expect
       .soft(first, `seed ${position + 1}: ${names} by TLC, ${property} by the judge`)
       .toBe(line);
     if (property === null) expect.soft(names, `seed ${position + 1}`).toEqual([]);
     else expect.soft(names, `seed ${position + 1}`).toContain(property);
   }
-  const found = new Set(judged.map(({ property }) => property));
+  const found = new Set(checked.map(({ property }) => property));
   expect(found).toEqual(new Set([null, ...properties]));
 });

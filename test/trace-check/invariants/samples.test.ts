@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { checkTraces, HandlerJudge } from "../../../src/check.ts";
+import { checkTraces, HandlerChecker } from "../../../src/check.ts";
 import { FORMATS } from "../../../src/cli/check/arguments.ts";
 import { allowableRules } from "../../../trace-check/search/calls/allowable.ts";
 import { filesOf, verdictOf } from "../handlers/lines.ts";
@@ -36,10 +36,10 @@ test.each(SAMPLES)("%s fails on line %i", async (name, line, property, wrong, ri
 
 test.each(SAMPLES)("%s fails line by line too", (name, line, rule) => {
   const [header, ...calls] = parsed(readFileSync(path(name), "utf8"));
-  const judge = new HandlerJudge(header);
-  for (const call of calls) judge.take(call);
-  expect(judge.finish()).toMatchObject({ line, rule });
-  expect(judge.explain()).toMatchObject({ line, property: rule });
+  const checker = new HandlerChecker(header);
+  for (const call of calls) checker.take(call);
+  expect(checker.finish()).toMatchObject({ line, rule });
+  expect(checker.explain()).toMatchObject({ line, property: rule });
 });
 
 test.each([

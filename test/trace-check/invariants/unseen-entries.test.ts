@@ -1,6 +1,6 @@
 /** The second judge alone, on entries that the lines show only in part. twins.test.ts has more. */
 import { expect, test } from "vitest";
-import { outcomeOf, secondJudge } from "./invariants-alone.ts";
+import { invariantChecker, outcomeOf } from "./invariants-alone.ts";
 
 const line = (state: object, more: object = {}) => ({
   server: "n1",
@@ -21,7 +21,7 @@ test("a leader that commits and compacts in one line must apply its older entrie
 });
 
 test("an entry that became unknown does not show that an acknowledged write is kept", () => {
-  const { judge, take, undecided } = secondJudge();
+  const { checker, take, undecided } = invariantChecker();
   const other = (state: object) => ({ ...line({ role: "Follower", ...state }), server: "n2" });
   const write = { asked: [{ id: "w", command: "x" }], answered: [{ id: "w", index: 1 }] };
   const calls = [
@@ -33,7 +33,7 @@ test("an entry that became unknown does not show that an acknowledged write is k
   ];
   for (const call of calls) expect(take(call)).toBeNull();
   expect(undecided.count).toBe(0);
-  expect(judge.end({ isWaived: true })).toBeNull();
+  expect(checker.end({ isWaived: true })).toBeNull();
   expect(undecided.count).toBe(1);
 });
 
@@ -51,16 +51,16 @@ test.each([
 });
 
 test("a late initial state does not hide the violation of a call", () => {
-  const { judge, take } = secondJudge({ isInTimeOrder: false });
+  const { checker, take } = invariantChecker({ isInTimeOrder: false });
   const refuses = (id: string) =>
     line({}, { asked: [{ id, command: id }], answered: [{ id, refused: true }] });
   const log = logOf({ command: "a" }, { command: "b" });
   take(refuses("a"));
   take({ server: "n2", initial: true, state: { currentTerm: 1, log: [log[0]], commitIndex: 1 } });
-  expect(judge.end()).toBeNull();
+  expect(checker.end()).toBeNull();
   take(refuses("b"));
   take(line({ log, commitIndex: 2 }));
-  expect(judge.end()).toMatchObject({ property: "RefusedNeverRuns", call: { line: 5 } });
+  expect(checker.end()).toMatchObject({ property: "RefusedNeverRuns", call: { line: 5 } });
 });
 
 test("the order of the keys of an entry does not matter, and their spelling does", () => {

@@ -60,11 +60,11 @@ export async function outcomeOf(checker: Checker, { files, from }: Trace): Promi
 /** Null if a rule is broken. */
 async function certificationOf(checker: Checker, sections: Section[], from: Trace["from"]) {
   if (checker.formatOf(sections, { from }) === "wire") {
-    const { judged, reading } = await checker.judgeWire(sections, {});
-    return judged?.explanation ? null : await checker.certifyWire(sections, reading);
+    const { checked, reading } = await checker.checkWire(sections, {});
+    return checked?.explanation ? null : await checker.certifyWire(sections, reading);
   }
-  const { judge } = await checker.judgeCalls(sections, { from, recordsSteps: true });
-  return judge.failure === null ? await checker.certifyCalls(sections, judge) : null;
+  const { checker: calls } = await checker.checkCalls(sections, { from, recordsSteps: true });
+  return calls.failure === null ? await checker.certifyCalls(sections, calls) : null;
 }
 
 /** The first seeds whose runs are certified. Many others read under a lease, or hide their commands. */

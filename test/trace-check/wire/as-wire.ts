@@ -10,7 +10,7 @@ interface Timed {
   readonly line: Line;
   time: number;
   /** A server's threads end when it restarts. */
-  readonly life: { readonly from: number; to: number };
+  readonly incarnation: { readonly from: number; to: number };
   readonly receipts: Timed[];
 }
 
@@ -77,16 +77,16 @@ function appliedIn({ applied = [], state }: Line): Line[] {
 export function asWire([header = {}, ...calls]: readonly Line[], random: Random): Line[] {
   const hasIds = random(4) > 0;
   const all: Timed[] = [];
-  const lives = new Map<string, Timed["life"]>();
+  const incarnations = new Map<string, Timed["incarnation"]>();
   const sends = new Map<string, Timed>();
   for (const [time, call] of calls.entries()) {
     const { server, received } = call;
-    const ended = lives.get(server);
+    const ended = incarnations.get(server);
     if (ended && call.restarted) ended.to = time;
-    const life = ended && !call.restarted ? ended : { from: time, to: Infinity };
-    lives.set(server, life);
+    const incarnation = ended && !call.restarted ? ended : { from: time, to: Infinity };
+    incarnations.set(server, incarnation);
     const add = (fields: Line) => {
-      const timed = { line: { server, ...fields }, time, life, receipts: [] };
+      const timed = { line: { server, ...fields }, time, incarnation, receipts: [] };
       all.push(timed);
       return timed;
     };
@@ -111,9 +111,9 @@ export function asWire([header = {}, ...calls]: readonly Line[], random: Random)
 /** Moves a send later and its receipts earlier, but no receipt before the send. */
 function shift(send: Timed, random: Random): void {
   const between = (low: number, high: number) => low + ((high - low) * (1 + random(98))) / 100;
-  const latest = Math.min(send.receipts[0]?.time ?? send.time + MAX_DELAY, send.life.to);
+  const latest = Math.min(send.receipts[0]?.time ?? send.time + MAX_DELAY, send.incarnation.to);
   if (random(2) === 0) send.time = between(send.time, latest);
   for (const receipt of send.receipts)
     if (random(2) === 0)
-      receipt.time = between(Math.max(send.time, receipt.life.from), receipt.time);
+      receipt.time = between(Math.max(send.time, receipt.incarnation.from), receipt.time);
 }

@@ -8,7 +8,7 @@ import { SHORT_SEARCH_FLAGS } from "../../../src/tla/setup/tlc-pool.ts";
 import { TraceFormatError } from "../../../src/trace/error.ts";
 import { locateTlcInstallation, sectionsOf } from "../../../trace-check/index.ts";
 import { WireReader } from "../../../trace-check/read/wire/read.ts";
-import { WireJudge } from "../../../trace-check/violations/wire/checker.ts";
+import { WireChecker } from "../../../trace-check/violations/wire/checker.ts";
 import { WIRE_RULES } from "../../../trace-check/violations/wire/rules.ts";
 import { runProgram } from "../../cli/program.ts";
 import { isLong } from "../../nightly.ts";
@@ -118,14 +118,14 @@ async function byTlc(traces: readonly (readonly Line[])[]): Promise<string[][]> 
 }
 
 /** All rules that the judge finds false; null if it cannot read the trace. */
-async function byJudge(lines: readonly Line[]): Promise<string[] | null> {
+async function byChecker(lines: readonly Line[]): Promise<string[] | null> {
   const content = Buffer.from(lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
   try {
     const reader = new WireReader(await sectionsOf({ file: "trace", content }));
-    const judge = new WireJudge(reader.header);
-    await reader.read((event) => judge.take(event));
-    judge.end();
-    return judge.facts.findings.firsts.map(({ rule }) => rule);
+    const checker = new WireChecker(reader.header);
+    await reader.read((event) => checker.take(event));
+    checker.end();
+    return checker.facts.findings.firsts.map(({ rule }) => rule);
   } catch (error) {
     if (error instanceof TraceFormatError) return null;
     throw error;
@@ -145,16 +145,16 @@ test("the judge of messages gives the verdicts of spec/Wire.tla", {
       damaged(run, randomFrom(1000 * position + copy)),
     ),
   );
-  const judged: { lines: Line[]; rules: string[] }[] = [];
+  const checked: { lines: Line[]; rules: string[] }[] = [];
   for (const lines of [...runs, ...copies]) {
-    const rules = await byJudge(lines);
-    if (rules !== null) judged.push({ lines, rules });
+    const rules = await byChecker(lines);
+    if (rules !== null) checked.push({ lines, rules });
   }
-  const forTlc = judged.map(({ lines, rules }) => [traceOf(lines), rules]);
+  const forTlc = checked.map(({ lines, rules }) => [traceOf(lines), rules]);
   if (isOnRecord(forTlc, Object.keys(WIRE_RULES), textsIn("spec", "Wire.tla"))) return;
   const found = new Set<string>();
-  for (let first = 0; first < judged.length; first += TRACES_PER_RUN) {
-    const some = judged.slice(first, first + TRACES_PER_RUN);
+  for (let first = 0; first < checked.length; first += TRACES_PER_RUN) {
+    const some = checked.slice(first, first + TRACES_PER_RUN);
     for (const [position, broken] of (await byTlc(some.map(({ lines }) => lines))).entries()) {
       const { lines = [], rules = [] } = some[position] ?? {};
       const text = lines.map((line) => JSON.stringify(line)).join("\n");
@@ -166,5 +166,5 @@ test("the judge of messages gives the verdicts of spec/Wire.tla", {
     }
   }
   expect(found).toEqual(new Set(Object.keys(WIRE_RULES)));
-  if (isLong) console.log(judged.length, judged.filter(({ rules }) => rules.length === 0).length);
+  if (isLong) console.log(checked.length, checked.filter(({ rules }) => rules.length === 0).length);
 });

@@ -9,7 +9,7 @@ import type { LoggingMistake, TraceToCheck } from "../../read/files/traces.ts";
 import { splitSteps } from "../../read/lenient/split-steps.ts";
 import type { Divergence, Finding } from "../../search/steps/engine.ts";
 import { list, type ServerState } from "../../search/steps/plain-values.ts";
-import { judge } from "../../search/steps/watch.ts";
+import { checkLoadedTrace } from "../../search/steps/watch.ts";
 
 /** False if the hint does not apply. */
 type Hint = string | false;
@@ -76,7 +76,8 @@ export function idOfBroadcast(
 function severalStepsHint(trace: TraceToCheck, position: number): Hint {
   const { events, origins } = splitSteps({ ...trace, events: trace.events.slice(0, position + 1) });
   const actions = events.slice(origins.indexOf(position)).map(({ action }) => action);
-  if (actions.length < 2 || judge({ ...trace, events }).divergence !== null) return false;
+  if (actions.length < 2 || checkLoadedTrace({ ...trace, events }).divergence !== null)
+    return false;
   return `The event is several steps of the spec in one: ${joined(actions, "and then")}. Each is logged as an event of its own (spec/TRACE.md, The actions).`;
 }
 

@@ -6,7 +6,7 @@ import { LazyFunction, ModelValue, SetValue, type Value } from "../../../src/tla
 import type { TraceToCheck } from "../../read/files/traces.ts";
 import { entryJson } from "../../read/handlers/entries.ts";
 import { type Names, NIL } from "../../read/steps/names.ts";
-import type { CallJudge } from "../../search/calls/checker.ts";
+import type { CallChecker } from "../../search/calls/checker.ts";
 import { ServerView } from "../../search/safe-raft/state.ts";
 import type { Verdict } from "../../search/steps/engine.ts";
 import { watchOf } from "../../search/steps/watch.ts";
@@ -28,7 +28,7 @@ const integer = (value = 0) => ({ "#bigint": String(value) });
  *
  * @param calls the judge, for a trace by handler
  */
-export function* itfText(trace: TraceToCheck, { divergence }: Verdict, calls?: CallJudge) {
+export function* itfText(trace: TraceToCheck, { divergence }: Verdict, calls?: CallChecker) {
   const [vars, states] = statesOf(trace, divergence?.event, calls);
   const meta = {
     format: "ITF",
@@ -56,7 +56,7 @@ export function* itfText(trace: TraceToCheck, { divergence }: Verdict, calls?: C
 function statesOf(
   trace: TraceToCheck,
   diverging: number | undefined,
-  calls: CallJudge | undefined,
+  calls: CallChecker | undefined,
 ): readonly [vars: readonly string[], States] {
   if (trace.isWire) return [["last"], afterMessages(trace, diverging)];
   if (calls !== undefined) return [HANDLER_VARIABLES, afterCalls(trace, calls)];
@@ -90,7 +90,7 @@ function* afterSteps(trace: TraceToCheck, vars: readonly string[]): States {
  * The state of SafeRaft after each call. The values of a server are in the order of
  * HANDLER_VARIABLES.
  */
-function* afterCalls({ summaries }: TraceToCheck, { cluster, history }: CallJudge): States {
+function* afterCalls({ summaries }: TraceToCheck, { cluster, history }: CallChecker): States {
   const entryAt = (server: ServerView, index: number) => {
     const { term, ...own } = cluster.commands.logged(server.entryAt(index));
     return { term: integer(term), command: own.fields ? entryJson(own) : (own.command ?? "") };

@@ -4,7 +4,7 @@ import type { TraceEvent, TraceMessage } from "../../../src/trace/format.ts";
 import { MESSAGE } from "../../../src/trace/protocol/index.ts";
 import type { LoadedTrace } from "../../read/files/traces.ts";
 import type { Call, LoggedEntry } from "../../read/handlers/call.ts";
-import type { CallJudge } from "../../search/calls/checker.ts";
+import type { CallChecker } from "../../search/calls/checker.ts";
 import { ServerView } from "../../search/safe-raft/state.ts";
 import type { ServerState } from "../../search/steps/plain-values.ts";
 import { INITIAL_VALUES } from "../explain/calls/as-events.ts";
@@ -56,26 +56,26 @@ export function shownCall(call: Call): ServerChange & { readonly sent: readonly 
 /** The calls that the judge kept. */
 export function recordingOf(
   { trace }: LoadedTrace,
-  judge: CallJudge,
+  checker: CallChecker,
   explanation: Explanation | null,
 ): Recording {
   // By server, the length of the log that the changes so far have built. A server's first change
   // finds 0 here, and so brings its whole log.
   const lengths = new Map<string, number>();
-  const changes = judge.history.map(({ call, after, kept: unchanged }): ServerChange => {
+  const changes = checker.history.map(({ call, after, kept: unchanged }): ServerChange => {
     // A line may show only a part of the log. The spec has all of it.
-    const view = new ServerView({ state: after }, judge.cluster.server(call.server).id);
+    const view = new ServerView({ state: after }, checker.cluster.server(call.server).id);
     const kept = Math.min(unchanged, lengths.get(call.server) ?? 0);
     lengths.set(call.server, view.lastIndex);
-    return { ...asLogged(call), kept, added: entriesOf(judge, view, kept) };
+    return { ...asLogged(call), kept, added: entriesOf(checker, view, kept) };
   });
-  if (judge.failure !== null) changes.push(asLogged(judge.failure.call));
+  if (checker.failure !== null) changes.push(asLogged(checker.failure.call));
   const calls = changes.map((change, position) => {
     const event = trace.events[position] as TraceEvent;
     const sent = (event.sent ?? []).filter(({ type }) => type in MESSAGE).map(completed);
     return { ...change, event: { ...event, sent }, text: trace.summaries?.[position] ?? "" };
   });
-  const initial = judge.initial.map((call) => asLogged(judge.indexing.fromOne(call)));
+  const initial = checker.initial.map((call) => asLogged(checker.indexing.fromOne(call)));
   return { name: trace.name, servers: trace.header.servers, initial, calls, explanation };
 }
 
@@ -106,14 +106,14 @@ export function recordingOfMessages(
  * The HTML that shows the logs at a failure. It is a table of all logs if they conflict, or else of
  * the failing server's log before and after a line that has shortened it. Otherwise it is empty.
  */
-export function lastLogsHtml(judge: CallJudge): string {
-  if (judge.failure === null) return "";
-  const { server: failed, before, call } = judge.failure;
+export function lastLogsHtml(checker: CallChecker): string {
+  if (checker.failure === null) return "";
+  const { server: failed, before, call } = checker.failure;
   // Two copies, because `changeLog` changes one in place.
-  const [old, now] = [entriesOf(judge, before), entriesOf(judge, before)];
+  const [old, now] = [entriesOf(checker, before), entriesOf(checker, before)];
   changeLog(now, asLogged(call));
-  const all = judge.cluster.servers.map(
-    (server) => [server.name, server === failed ? now : entriesOf(judge, server)] as const,
+  const all = checker.cluster.servers.map(
+    (server) => [server.name, server === failed ? now : entriesOf(checker, server)] as const,
   );
   const ofServers = logsHtml(all, { mayLag: true });
   const hasLostEntries = now.length < old.length;
@@ -150,7 +150,7 @@ function asLogged({ server, state, file, line }: Call): ServerChange {
 }
 
 /** The entries of a server's log in the spec. @param after how many to leave out at the start */
-function entriesOf({ cluster }: CallJudge, view: ServerView, after = 0): ShownEntry[] {
+function entriesOf({ cluster }: CallChecker, view: ServerView, after = 0): ShownEntry[] {
   const entries: ShownEntry[] = [];
   for (let index = after + 1; index <= view.lastIndex; index++) {
     const entry = view.entryAt(index);

@@ -12,7 +12,7 @@ import type { Call, HandlerHeader, LoggedMessage } from "../../read/handlers/cal
 import type { Indexing } from "../../read/handlers/indexing.ts";
 import { isSameMessage } from "../../read/handlers/same-message.ts";
 import { Undecided } from "../../read/handlers/undecided.ts";
-import { OutcomeJudge } from "../../violations/invariants/checker.ts";
+import { InvariantChecker } from "../../violations/invariants/checker.ts";
 import type { Violation } from "../../violations/invariants/violation.ts";
 import { type ClientOptions, Clients } from "../safe-clients/clients.ts";
 import { takeSteps } from "../safe-raft/call-steps.ts";
@@ -29,9 +29,9 @@ import { continueLeadership } from "../safe-raft/start-leader.ts";
 import type { ServerView } from "../safe-raft/state.ts";
 import { addAnswers, emptyRuleCounts, type RuleCounts } from "../steps/coverage.ts";
 import { faultInAllowed } from "./allowable.ts";
-import { History, type JudgedCall } from "./history.ts";
+import { type CheckedCall, History } from "./history.ts";
 
-export interface JudgeOptions extends ClientOptions {
+export interface AnswerCheckOptions extends ClientOptions {
   /** What reports call the execution. */
   readonly name: string;
   /** Whether a safe difference from the paper fails. */
@@ -42,7 +42,7 @@ export interface JudgeOptions extends ClientOptions {
    * The first string of its result is the rule that a report names. `--allow` takes that name too,
    * so the verdict depends on it. It is passed in because `report/explain/` imports this folder.
    */
-  readonly diagnose?: (judge: CallJudge, failure: Failure) => readonly string[];
+  readonly diagnose?: (checker: CallChecker, failure: Failure) => readonly string[];
   /** Whether to keep the steps, for TLC. */
   readonly recordsSteps?: boolean;
   /** Whether to keep all calls, and not only the last ones. */
@@ -59,13 +59,13 @@ export interface Failure {
   readonly before: ServerView;
 }
 
-export class CallJudge {
+export class CallChecker {
   readonly name: string;
   readonly rules: RuleCounts | null;
   readonly cluster: Cluster;
   readonly clients: Clients;
   /** The second judge. */
-  readonly outcome: OutcomeJudge;
+  readonly outcome: InvariantChecker;
   readonly undecided = new Undecided();
   readonly indexing: Indexing;
   readonly order: CausalOrder<Call>;
@@ -77,13 +77,13 @@ export class CallJudge {
   events = 0;
   /** How many messages the calls had. */
   messages = 0;
-  readonly #options: JudgeOptions;
+  readonly #options: AnswerCheckOptions;
   readonly #history: History;
   /** By server, how many of its calls had a message or a client. Only separate files count them. */
   readonly #busyCalls = new Map<string, number>();
   readonly #firstCalls = new Map<string, Call>();
   /** The calls that fail at the end, unless a later one clears them. */
-  readonly #pendingFailures = new WeakMap<Violation, Failure & { readonly judged: JudgedCall }>();
+  readonly #pendingFailures = new WeakMap<Violation, Failure & { readonly checked: CheckedCall }>();
   /** The call that is being judged. */
   #current: Omit<Failure, "fault"> | null = null;
   #initialCallsTaken = 0;
@@ -93,7 +93,7 @@ export class CallJudge {
   #lookedUpCall: Call | null = null;
   #found: Sent | undefined;
 
-  constructor(header: HandlerHeader, options: JudgeOptions) {
+  constructor(header: HandlerHeader, options: AnswerCheckOptions) {
     this.name = options.name;
     this.rules = options.rules ? emptyRuleCounts(options.rules) : null;
     this.#options = options;
@@ -106,7 +106,7 @@ export class CallJudge {
     this.cluster.allowed.reportedName = this.#reportedName.bind(this);
     this.clients = new Clients(this.cluster, this.undecided, options);
     this.indexing = this.cluster.indexing;
-    this.outcome = new OutcomeJudge(header, this.indexing, this.undecided);
+    this.outcome = new InvariantChecker(header, this.indexing, this.undecided);
     this.order = new CausalOrder({
       rankOf: options.isMerged === true ? (call) => this.#rankOf(call) : ({ line }) => line,
       waitOf: (call) => atLine(call.file, call.line, () => this.#waitOf(call)),
@@ -114,7 +114,7 @@ export class CallJudge {
   }
 
   /** The calls that are kept for a report, in their order. */
-  get history(): readonly JudgedCall[] {
+  get history(): readonly CheckedCall[] {
     return this.#history.calls;
   }
 
@@ -184,12 +184,12 @@ export class CallJudge {
     const violation = this.failure === null ? this.outcome.end({ isWaived }) : null;
     const pending = violation && this.#pendingFailures.get(violation);
     if (!pending) return;
-    const { judged, ...failure } = pending;
+    const { checked, ...failure } = pending;
     this.failure = failure;
-    this.calls = judged.number;
-    failure.server.calls = judged.seq;
-    failure.server.shown = judged.shown;
-    this.#history.cutAt(judged);
+    this.calls = checked.number;
+    failure.server.calls = checked.seq;
+    failure.server.shown = checked.shown;
+    this.#history.cutAt(checked);
   }
 
   /** The rule by which a report would name a refused step of the current call. */
@@ -282,11 +282,11 @@ export class CallJudge {
     noteDifferences(taken);
     const name = this.cluster.notes.endLine(call);
     if (name !== undefined && this.#options.strict) throw new LineFails({ kind: "note", name });
-    const judged = this.#history.add(taken, this.calls, this.#count(taken));
+    const checked = this.#history.add(taken, this.calls, this.#count(taken));
     server.noteShown(call.state);
     for (const violation of this.outcome.pendingViolations) {
       const fault = { kind: "violated", violation } as const;
-      this.#pendingFailures.set(violation, { fault, call, server, before, judged });
+      this.#pendingFailures.set(violation, { fault, call, server, before, checked });
     }
   }
 

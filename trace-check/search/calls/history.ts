@@ -6,7 +6,7 @@ import type { Server } from "../safe-raft/cluster.ts";
 import type { TakenCall } from "../safe-raft/differences.ts";
 
 /** A call that was judged. */
-export interface JudgedCall {
+export interface CheckedCall {
   /** Its log has only the entries that changed. */
   readonly call: Call;
   /** Its number among all calls, from 1. `seq` is its number among the calls of its server. */
@@ -27,23 +27,23 @@ const RECENT_CALLS = 200;
 /** Keeps the recent calls, and of the older ones each server's last change of its term or vote. */
 export class History {
   readonly #keepsAll: boolean;
-  #recent: JudgedCall[] = [];
-  readonly #lastVoteChanges = new Map<Server, JudgedCall>();
+  #recent: CheckedCall[] = [];
+  readonly #lastVoteChanges = new Map<Server, CheckedCall>();
 
   constructor({ keepsAll }: { keepsAll: boolean }) {
     this.#keepsAll = keepsAll;
   }
 
   /** The calls that are kept, in their order. */
-  get calls(): readonly JudgedCall[] {
+  get calls(): readonly CheckedCall[] {
     const all = new Set([...this.#lastVoteChanges.values(), ...this.#recent]);
     return [...all].sort((a, b) => a.number - b.number);
   }
 
   /** Adds a call that has passed. Call it before `server.shown` gets the values of that call. */
-  add(taken: TakenCall, number: number, action: TraceAction | undefined): JudgedCall {
+  add(taken: TakenCall, number: number, action: TraceAction | undefined): CheckedCall {
     const { cluster, call, server, before, kept } = taken;
-    const judged: JudgedCall = {
+    const checked: CheckedCall = {
       call: withoutKeptEntries(call, kept),
       number,
       seq: server.calls,
@@ -54,15 +54,15 @@ export class History {
       after: cluster.spec.state,
     };
     if (server.term !== before.term || server.vote !== before.vote)
-      this.#lastVoteChanges.set(server, judged);
-    this.#recent.push(judged);
+      this.#lastVoteChanges.set(server, checked);
+    this.#recent.push(checked);
     if (this.#recent.length > 2 * RECENT_CALLS && !this.#keepsAll)
       this.#recent = this.#recent.slice(RECENT_CALLS);
-    return judged;
+    return checked;
   }
 
   /** Forgets this call and all later ones. The end of the trace has shown that it fails. */
-  cutAt(failed: JudgedCall): void {
+  cutAt(failed: CheckedCall): void {
     this.#recent = this.calls.filter(({ number }) => number < failed.number);
     this.#lastVoteChanges.clear();
   }

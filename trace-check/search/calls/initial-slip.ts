@@ -4,7 +4,7 @@
  */
 import type { Call, LoggedEntry } from "../../read/handlers/call.ts";
 import { carries, maySkip } from "../../read/handlers/entries.ts";
-import type { CallJudge } from "./checker.ts";
+import type { CallChecker } from "./checker.ts";
 
 /** What to do about it. */
 export const SLIP_REMEDY =
@@ -22,7 +22,7 @@ export function goesBack(initial: Call, next: Call): boolean {
 
 /** Whether the first call of a server breaks this rule only because of its initial lastApplied. */
 export function failsBySlip(
-  { indexing }: CallJudge,
+  { indexing }: CallChecker,
   initial: Call,
   next: Call,
   rule: string,

@@ -7,7 +7,7 @@ import { refuse, WHOLE_FILE } from "../../read/files/traces.ts";
 import type { Server } from "../safe-raft/cluster.ts";
 import type { Message } from "../safe-raft/state.ts";
 import type { SafeRun } from "../steps/engine.ts";
-import type { CallJudge } from "./checker.ts";
+import type { CallChecker } from "./checker.ts";
 
 /** Whether the lines of a server have let the check compare a variable. */
 function shows(server: Server, name: (typeof CORE_VARIABLES)[number]): boolean {
@@ -17,16 +17,16 @@ function shows(server: Server, name: (typeof CORE_VARIABLES)[number]): boolean {
 }
 
 /** What the trace adds to a result. */
-export function countsOf(judge: CallJudge) {
-  const { events, coverage, rules, cluster } = judge;
+export function countsOf(checker: CallChecker) {
+  const { events, coverage, rules, cluster } = checker;
   const differences = cluster.notes.all;
   const allowed = cluster.allowed.all;
-  return { events, coverage, rules, basis: basisOf(judge), differences, allowed };
+  return { events, coverage, rules, basis: basisOf(checker), differences, allowed };
 }
 
 /** What the verdict rests on: what the trace has shown, and for a pass what it has not. */
-export function basisOf(judge: CallJudge): Basis {
-  const { cluster, outcome, undecided, coverage, failure } = judge;
+export function basisOf(checker: CallChecker): Basis {
+  const { cluster, outcome, undecided, coverage, failure } = checker;
   const active = cluster.servers.filter(({ calls }) => calls > 0);
   const { undecidedEntries } = outcome;
   const unlogged = CORE_VARIABLES.filter((name) => !active.every((server) => shows(server, name)));
@@ -48,11 +48,15 @@ export function basisOf(judge: CallJudge): Basis {
  *
  * @throws TraceFormatError if the execution shows nothing to compare
  */
-export function notesAtEnd(file: string, judge: CallJudge, notices: readonly string[]): string[] {
+export function notesAtEnd(
+  file: string,
+  checker: CallChecker,
+  notices: readonly string[],
+): string[] {
   // This may still set `failure`, so it comes before that is read.
-  judge.end();
-  const { name, cluster, indexing, failure } = judge;
-  if (failure === null) requireEvidence(file, judge, notices);
+  checker.end();
+  const { name, cluster, indexing, failure } = checker;
+  if (failure === null) requireEvidence(file, checker, notices);
   const { servers, header } = cluster;
   const about = (some: readonly Server[], text: string) =>
     some.length > 0 && `${text}: ${some.map((server) => server.name).join(", ")}`;
@@ -76,17 +80,17 @@ export function notesAtEnd(file: string, judge: CallJudge, notices: readonly str
  *
  * @throws TraceFormatError
  */
-function requireEvidence(file: string, judge: CallJudge, notices: readonly string[]): void {
-  judge.begin();
+function requireEvidence(file: string, checker: CallChecker, notices: readonly string[]): void {
+  checker.begin();
   const lacks = (problem: string, remedy: string) =>
     refuse({ file, line: WHOLE_FILE }, "", problem, [...notices.slice(0, 1), remedy].join(". "));
-  if (judge.calls === 0) lacks("it has no calls", "Log at least one call");
+  if (checker.calls === 0) lacks("it has no calls", "Log at least one call");
   // A term alone is too little if the rest was logged under names that the check does not know.
   const names = CORE_VARIABLES.filter((name) => name !== "currentTerm" || notices.length === 0);
-  const showsState = judge.cluster.servers.some((server) =>
+  const showsState = checker.cluster.servers.some((server) =>
     names.some((name) => shows(server, name)),
   );
-  if (showsState || judge.messages > 0) return;
+  if (showsState || checker.messages > 0) return;
   const nothing = "it has no vote, role, log, commit index or message of Raft";
   lacks(`nothing in it can be compared: ${nothing}`, "Use the names of docs/trace-fields.md");
 }
@@ -94,7 +98,7 @@ function requireEvidence(file: string, judge: CallJudge, notices: readonly strin
 const HEADER = recordShape(["dialect", "start"]);
 
 /** The steps that were taken, and the one that was refused, for spec/traces/TraceSafeRaft.tla. */
-export function runOf({ name, cluster: { spec, servers }, failure }: CallJudge): SafeRun {
+export function runOf({ name, cluster: { spec, servers }, failure }: CallChecker): SafeRun {
   const taken = spec.behavior.filter((each) => "action" in each);
   const refused =
     failure?.fault.kind === "notEnabled"

@@ -106,7 +106,7 @@ export function watchOf(trace: TraceToCheck, options: WatchOptions = {}): Watch 
 }
 
 /** The verdict on one trace. @throws EngineError if the spec cannot be evaluated */
-export function judge(trace: TraceToCheck, options: WatchOptions = {}): Verdict {
+export function checkLoadedTrace(trace: TraceToCheck, options: WatchOptions = {}): Verdict {
   const watch = watchOf(requireEvents(trace), options);
   for (const event of trace.events) if (!watch.take(event)) break;
   return { trace: trace.name, eventsChecked: watch.events, divergence: watch.divergence };
@@ -114,7 +114,10 @@ export function judge(trace: TraceToCheck, options: WatchOptions = {}): Verdict 
 
 /** The engine that judges traces with the compiled spec. It needs no Java. */
 export function createCompiledEngine(options: SpecOptions = {}): Engine {
-  return { name: "compiled", check: async (traces) => traces.map((each) => judge(each, options)) };
+  return {
+    name: "compiled",
+    check: async (traces) => traces.map((each) => checkLoadedTrace(each, options)),
+  };
 }
 
 /** The same engine for files. They are judged while they are read, in `workers` threads. */

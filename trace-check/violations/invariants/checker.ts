@@ -57,7 +57,7 @@ class LogView implements KnownLog {
   }
 }
 
-export class OutcomeJudge {
+export class InvariantChecker {
   /**
    * The violations of the last line that a later line may still clear. `end` reports one that
    * stays.

@@ -124,13 +124,13 @@ interface Link {
 }
 
 /** Checks WasSent for all that a server has received. */
-export function judgeReceipts(facts: Facts, receiver: WireServer): void {
+export function checkReceipts(facts: Facts, receiver: WireServer): void {
   for (const [term, { exchanges }] of receiver.tenures) {
     for (const [peer, received] of exchanges) {
       const link = { facts, sender: facts.server(peer), receiver, term };
-      judgeReplies(link, received);
-      judgeAsks(link, received);
-      judgeEntries(link, received);
+      checkReplies(link, received);
+      checkRequests(link, received);
+      checkEntries(link, received);
     }
   }
 }
@@ -143,7 +143,7 @@ function accuse(link: Link, at: At, evidence: readonly At[], what: string, why: 
   facts.findings.add({ rule: "WasSent", term, at, evidence, text });
 }
 
-function judgeReplies(link: Link, received: Exchange): void {
+function checkReplies(link: Link, received: Exchange): void {
   const { facts, sender, receiver, term } = link;
   const sent = sender.tenures.get(term)?.exchanges.get(receiver.name);
   const accuseOf = (type: LoggedMessage["type"], claim: Claim, what: string, other?: At) => {
@@ -184,7 +184,7 @@ function judgeReplies(link: Link, received: Exchange): void {
     accuseOf(type, { index: NO_INDEX, at: received.acknowledgement }, "an acknowledgement");
 }
 
-function judgeAsks(link: Link, { asks }: Exchange): void {
+function checkRequests(link: Link, { asks }: Exchange): void {
   const sent = link.sender.sent.get(link.receiver.name)?.ofTerm(true, link.term)?.best;
   const ask = sent && asks.find((it) => isBetter(it, sent));
   if (sent === undefined || ask === undefined) return;
@@ -192,7 +192,7 @@ function judgeAsks(link: Link, { asks }: Exchange): void {
   accuse(link, ask.at, [sent.at], what, `has claimed only ${nameOf(namedBy(sent))}`);
 }
 
-function judgeEntries(link: Link, { ends, commits }: Exchange): void {
+function checkEntries(link: Link, { ends, commits }: Exchange): void {
   const { sender, receiver, term } = link;
   const sent = sender.sent.get(receiver.name)?.ofTerm(false, term)?.best;
   if (sent === undefined) return;

@@ -21,14 +21,14 @@ import { maySkip } from "../../read/handlers/entries.ts";
 import type { AppliedEvent, OtherEvent, WireEvent, WireHeader } from "../../read/wire/format.ts";
 import { NO_INDEX } from "../../read/wire/format.ts";
 import { ApplyOrder } from "./applying.ts";
-import { judgeReceipts, noteSentReply } from "./both-ends.ts";
-import { judgeClaims, meansIndexes } from "./claims.ts";
+import { checkReceipts, noteSentReply } from "./both-ends.ts";
+import { checkClaims, meansIndexes } from "./claims.ts";
 import { collectOwnVote, collectYes, isYes } from "./collect-replies.ts";
 import { collectRequest } from "./collect-requests.ts";
 import { obtain } from "./collections.ts";
 import { Commits } from "./committed.ts";
 import { type Applied, Facts, type WireServer } from "./facts.ts";
-import { judgeAcknowledgements, judgePromises } from "./followers.ts";
+import { checkAcknowledgements, checkPromises } from "./followers.ts";
 import { Gaps } from "./gaps.ts";
 import { Holdings } from "./holdings.ts";
 import type { Ended } from "./leaders.ts";
@@ -67,7 +67,7 @@ const ACTIONS: Readonly<Record<"sent" | "received", Readonly<Record<string, Trac
 const MAX_APPLIED_PER_INDEX = 3;
 
 /** Collects facts from each event, and applies the rules at the end. */
-export class WireJudge {
+export class WireChecker {
   readonly facts: Facts;
   readonly gaps: Gaps;
   readonly coverage = noActions();
@@ -162,13 +162,13 @@ export class WireJudge {
     const isExact = meansIndexes(ended);
     excuseByUnknown(ended);
     const committed = new Commits(ended);
-    committed.judgeSnapshots();
-    committed.judgeApplied();
+    committed.checkSnapshots();
+    committed.checkApplied();
     for (const server of facts.servers.values()) {
-      judgeAcknowledgements(ended, server, (term) => committed.committedBy(term));
-      judgePromises(ended, server);
-      judgeClaims(ended, server, isExact);
-      judgeReceipts(facts, server);
+      checkAcknowledgements(ended, server, (term) => committed.committedBy(term));
+      checkPromises(ended, server);
+      checkClaims(ended, server, isExact);
+      checkReceipts(facts, server);
     }
     this.#countDecisions(ended);
     return { ended, commits: committed, basis: this.#basis(committed) };

@@ -44,7 +44,7 @@ export function meansIndexes({ facts: { servers, logs, leaders } }: Ended): bool
  *
  * @param isExact the result of `meansIndexes`
  */
-export function judgeClaims(ended: Ended, server: WireServer, isExact: boolean): void {
+export function checkClaims(ended: Ended, server: WireServer, isExact: boolean): void {
   const { facts, members, start } = ended;
   const holdings = ended.holdingsOf(server.name);
   // If a first candidate claims more than the servers began with, lastLogIndex may be a length.

@@ -13,7 +13,7 @@ import { NO_INDEX } from "../../read/wire/format.ts";
 import { noteReceivedYes, noteSentYes } from "./both-ends.ts";
 import { type Claim, type Facts, heartbeatKey, type WireServer } from "./facts.ts";
 import type { Gaps } from "./gaps.ts";
-import { endOf, isBetter, isJudged, type WireRequest } from "./requests.ts";
+import { endOf, isBetter, isChecked, type WireRequest } from "./requests.ts";
 
 /** A yes, and the requests that it may answer. */
 interface Yes {
@@ -83,12 +83,12 @@ function pair(server: WireServer, { kind, message, at }: MessageEvent): Yes | un
     return { message, at, requests: all ? [all.first, all.best] : [], term: message.term };
   }
   const named = route.named(message.id);
-  const requests = named.filter((it) => isJudged(it) && (it.kind === "vote") === isVote);
+  const requests = named.filter((it) => isChecked(it) && (it.kind === "vote") === isVote);
   const [first] = requests;
   if (first === undefined) {
     // The id names no request of the reply's kind. That is an error, unless it names a pre-vote or
     // a message that Raft does not have.
-    if (!named.every(isJudged)) return undefined;
+    if (!named.every(isChecked)) return undefined;
     const how = isSent ? `received no request from ${peer}` : `sent no request to ${peer}`;
     const problem = `${server.name} has ${how} with the id ${message.id}`;
     const remedy =
@@ -113,7 +113,7 @@ function recordVote(facts: Facts, { message: { from, to }, at, term }: Yes): voi
 }
 
 /**
- * Records a sent vote. `judgePromises` later compares the voter's log with the best log that the
+ * Records a sent vote. `checkPromises` later compares the voter's log with the best log that the
  * vote may be for.
  */
 function grant(facts: Facts, server: WireServer, yes: Yes): void {

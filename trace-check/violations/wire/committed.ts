@@ -62,7 +62,7 @@ export class Commits {
       (a, b) => a - b,
     )) {
       const server = leaders.get(term)?.server;
-      if (server !== undefined) reach = new Leadership(ended, term, server, reach).judge();
+      if (server !== undefined) reach = new Leadership(ended, term, server, reach).check();
       reach = Math.max(reach, unchecked.get(term) ?? NO_INDEX);
       if (server !== undefined && mustStay !== undefined) this.#requireKept(mustStay, term);
       const claim = server && this.#decidedBy(server, term, reach);
@@ -127,7 +127,7 @@ export class Commits {
   }
 
   /** Any server may send a snapshot, but only of what is committed. */
-  judgeSnapshots(): void {
+  checkSnapshots(): void {
     const { facts } = this.#ended;
     for (const server of facts.servers.values()) {
       for (const [term, { commits }] of server.tenures) {
@@ -146,7 +146,7 @@ export class Commits {
   }
 
   /** All servers must apply the same command at an index, and only a committed one. */
-  judgeApplied(): void {
+  checkApplied(): void {
     for (const [index, all] of this.#ended.facts.applied) {
       // A record has no command if its line logs none, or is a witness's. Such a record agrees with
       // any.

@@ -18,7 +18,7 @@ interface PromisedEntry extends LogPoint {
  *
  * @param committedBy how much may be committed when a term ends
  */
-export function judgeAcknowledgements(
+export function checkAcknowledgements(
   ended: Ended,
   server: WireServer,
   committedBy: (term: number) => number,
@@ -78,7 +78,7 @@ function accuseOfAccepting(ended: Ended, server: WireServer, { at, requests }: A
  * Goes through a server's terms. What it has acknowledged must stay, as far as each later leader
  * that it has heard has the same log.
  */
-export function judgePromises(ended: Ended, server: WireServer): void {
+export function checkPromises(ended: Ended, server: WireServer): void {
   const { logs } = ended.facts;
   // What is left of a promise if the leader of `term` replaces all that it is not known to share.
   // Undefined if nothing is left.

@@ -65,8 +65,8 @@ export class Leadership {
    *
    * @returns how much may be committed when this term ends
    */
-  judge(): number {
-    this.#judgeElection();
+  check(): number {
+    this.#checkElection();
     const needs = [...this.#commitChecks(), ...this.#changeChecks(), ...this.#applyChecks()];
     needs.sort((a, b) => a.at - b.at);
     const credits = this.#tenure.credits
@@ -97,7 +97,7 @@ export class Leadership {
    * Checks IsMajority: before its first request, the leader had received the votes of a quorum. Its
    * own counts unless it voted for another.
    */
-  #judgeElection(): void {
+  #checkElection(): void {
     const { led, voters, vote } = this.#tenure;
     // Only receivers have logged its requests. Without its own line, nothing orders the votes.
     if (led === undefined) return;
@@ -189,7 +189,7 @@ export class Leadership {
     const { commitShift } = this.#ended.facts.numbering;
     return this.#tenure.commits.map(({ index: logged, at, isSnapshot }) => {
       const index = logged + (isSnapshot ? 0 : commitShift);
-      return { index, at, check: () => this.#judgeCommit(index, at) };
+      return { index, at, check: () => this.#checkCommit(index, at) };
     });
   }
 
@@ -198,12 +198,12 @@ export class Leadership {
     return this.#tenure.counted.map((it) => ({
       index: it.index,
       at: it.at,
-      check: () => this.#judgeApplied(it),
+      check: () => this.#checkApplied(it),
     }));
   }
 
   /** Records whether the leader can know that the index is committed. `Commits` reports it if not. */
-  #judgeApplied(applied: Applied): void {
+  #checkApplied(applied: Applied): void {
     const { index } = applied;
     applied.isEarly = !this.#isCommitted(index);
     if (!applied.isEarly) return;
@@ -218,7 +218,7 @@ export class Leadership {
   }
 
   /** The leader calls an index committed. It must be able to know that. */
-  #judgeCommit(index: number, at: At): void {
+  #checkCommit(index: number, at: At): void {
     if (index <= this.#inherited) return;
     if (this.#isCommitted(index)) this.#noteCommit(index, at);
     else this.#accuseOfCommit(index, at);
@@ -280,12 +280,12 @@ export class Leadership {
     return this.#ended.members.changesOf(this.#term).flatMap((phase) => {
       const at = phase.shown?.firstSent;
       if (at === undefined) return [];
-      return [{ index: phase.index, at, check: () => this.#judgeChange(phase, at) }];
+      return [{ index: phase.index, at, check: () => this.#checkChange(phase, at) }];
     });
   }
 
   /** Checks a change of the voters by the rules of section 6, at the line that first sends it. */
-  #judgeChange({ index, members: next, previous }: Phase, at: At): void {
+  #checkChange({ index, members: next, previous }: Phase, at: At): void {
     const now = previous?.members;
     // Null stands for voters that no message shows. Such a change cannot be judged.
     if (!previous || !now || !next) return;

@@ -42,7 +42,7 @@ export const endOf = ({ index, count }: WireRequest) => index + count;
 export const namedBy = ({ index, indexTerm }: WireRequest) => ({ index, term: indexTerm });
 
 /** Whether the rules read this request, and the replies to it. */
-export const isJudged = ({ kind }: WireRequest) => kind !== "preVote" && kind !== "other";
+export const isChecked = ({ kind }: WireRequest) => kind !== "preVote" && kind !== "other";
 
 /** The requests that one server has sent to another, or received from it. */
 export class RequestRoute {
@@ -53,7 +53,7 @@ export class RequestRoute {
   /** Records a request by its id, and among those of its term. @throws FormatError */
   add(request: WireRequest, id: string | undefined): void {
     if (id !== undefined) this.#addById(request, id);
-    if (!isJudged(request)) return;
+    if (!isChecked(request)) return;
     const byTerm = request.kind === "vote" ? this.#votes : this.#entries;
     const known = byTerm.get(request.term);
     if (known === undefined) byTerm.set(request.term, { first: request, best: request });

@@ -115,11 +115,11 @@ export class Workload {
   async #run(clientIndex: number): Promise<void> {
     const random = new Random(this.#options.seed + clientIndex);
     // A client that gives up continues under a new name: its last operation may still run.
-    for (let life = 1; !this.#isStopped; life++) {
-      const client = this.#options.connect(`client${clientIndex + 1}.${life}`);
+    for (let incarnation = 1; !this.#isStopped; incarnation++) {
+      const client = this.#options.connect(`client${clientIndex + 1}.${incarnation}`);
       this.#connected.add(client);
       try {
-        await this.#askUntilError(client, clientIndex, life, random);
+        await this.#askUntilError(client, clientIndex, incarnation, random);
       } catch (error) {
         const reason = error instanceof Error ? error.message : String(error);
         this.failures.set(reason, (this.failures.get(reason) ?? 0) + 1);
@@ -133,13 +133,13 @@ export class Workload {
   async #askUntilError(
     client: WorkloadClient,
     clientIndex: number,
-    life: number,
+    incarnation: number,
     random: Random,
   ): Promise<void> {
     const { history, pauseMilliseconds, onExecuted, onRefused } = this.#options;
     for (let number = 1; !this.#isStopped; number++) {
       // Each value is unique, so that an answer or a log shows which write it came from.
-      const operation = this.#next(random, `${clientIndex + 1}.${life}.${number}`);
+      const operation = this.#next(random, `${clientIndex + 1}.${incarnation}.${number}`);
       const entry = history.invoke(clientIndex + 1, operation);
       try {
         if (operation.type === "get" && random.happens(RATE_OF_READS)) {

@@ -7,7 +7,7 @@ import {
 } from "../../history/linearizability.ts";
 
 /** The result of checking the history. */
-export interface HistoryJudgement {
+export interface HicounterexampleVerdict {
   /** Operations that were answered, and those whose outcome no client knows. */
   readonly answered: number;
   readonly unknown: number;
@@ -104,12 +104,12 @@ export class History {
   closeKey(key: string): void {
     const history = this.#historyOf(key);
     history.isClosed = true;
-    this.#judgeIfComplete(history);
+    this.#checkIfComplete(history);
   }
 
   /** Checks the remaining operations. */
-  finish(): HistoryJudgement {
-    for (const history of this.#keys.values()) this.#judge(history);
+  finish(): HicounterexampleVerdict {
+    for (const history of this.#keys.values()) this.#check(history);
     return {
       answered: this.#answered,
       unknown: this.#unknown,
@@ -131,16 +131,16 @@ export class History {
   #ended(entry: HistoryOperation): void {
     const history = this.#historyOf(entry.operation.key);
     history.open--;
-    this.#judgeIfComplete(history);
+    this.#checkIfComplete(history);
   }
 
-  #judgeIfComplete(history: KeyHistory): void {
+  #checkIfComplete(history: KeyHistory): void {
     const { isClosed, open, operations } = history;
-    if (isClosed && open === 0 && !operations.some(mayStillRun)) this.#judge(history);
+    if (isClosed && open === 0 && !operations.some(mayStillRun)) this.#check(history);
   }
 
   /** Writes out the key's operations, checks them from the values in `before`, and drops them. */
-  #judge(history: KeyHistory): void {
+  #check(history: KeyHistory): void {
     const { key, operations, before } = history;
     for (const operation of operations) this.#write(`${JSON.stringify(operation)}\n`);
     history.operations = [];

@@ -8,7 +8,7 @@ export interface Asked {
   /** Requests with the same content are the same for the judge. */
   readonly content: string;
   /** False for a pre-vote or a bare heartbeat, which are not in the trace. */
-  readonly isJudged: boolean;
+  readonly isChecked: boolean;
 }
 
 /**

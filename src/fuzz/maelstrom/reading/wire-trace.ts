@@ -129,7 +129,7 @@ class Translation {
     if (type.kind === null) {
       // Its reply may have the type of a real vote or acknowledgement, and must not count as one.
       if (type.meaning !== "pre-vote" && type.meaning !== "heartbeat") return null;
-      const asked = { id, term: 0, content: "", isJudged: false };
+      const asked = { id, term: 0, content: "", isChecked: false };
       if (!type.isReply && event === "received") pairing.received(channel, body, asked);
       if (type.isReply && event === "sent") pairing.replied(channel, body);
       return null;
@@ -141,7 +141,7 @@ class Translation {
       // alike.
       const content = JSON.stringify({ ...fields, entries, leaderCommit: 0 });
       if (event === "received")
-        pairing.received(channel, body, { id, term, content, isJudged: true });
+        pairing.received(channel, body, { id, term, content, isChecked: true });
       return { id, ...fields, term };
     }
     if (event === "sent") {
@@ -169,13 +169,13 @@ class Translation {
     // In the paper, the reply to a snapshot has only a term.
     const hasNoVerdict = type.kind === "InstallSnapshotResponse" && !type.sources.has("success");
     // A pre-vote or a bare heartbeat is not judged. Its term is not read, so it fits any reply.
-    const ofItsTerm = open.filter(({ term, isJudged }) => !isJudged || term === fields.term);
+    const ofItsTerm = open.filter(({ term, isChecked }) => !isChecked || term === fields.term);
     const isYes = hasNoVerdict
       ? ofItsTerm.length > 0
       : (fields.success ?? fields.voteGranted) === true;
     if (isYes && ofItsTerm.length === 0) this.typesWithOtherTerms.add(type.name);
     const possible = isYes && !this.typesWithOtherTerms.has(type.name) ? ofItsTerm : open;
-    const requests = possible.filter(({ isJudged }) => isJudged);
+    const requests = possible.filter(({ isChecked }) => isChecked);
     if (isYes) this.#checkPairing(type, possible, requests);
     const last = requests.at(-1);
     // It answers no request of the trace. Without an item in `#replies`, it is left out too.
@@ -204,18 +204,18 @@ class Translation {
   }
 
   /** Notes a problem if a yes has no request, or may also be the reply to a pre-vote. */
-  #checkPairing(type: LearnedType, possible: readonly Asked[], judged: readonly Asked[]): void {
+  #checkPairing(type: LearnedType, possible: readonly Asked[], checked: readonly Asked[]): void {
     if (possible.length === 0) {
       this.problems.add(
         `${type.name} says yes, but its sender has received no request. If it is no reply, add --read ${type.name}=KIND.`,
       );
-    } else if (type.kind === "RequestVoteResponse" && judged.length > 0) {
+    } else if (type.kind === "RequestVoteResponse" && checked.length > 0) {
       // `possible` also has the open pre-votes, and `judged` does not. They do no harm if pre-votes
       // are answered with another type.
       const hasOwnReplies = [...this.#dialect.types.values()].some(
         ({ meaning, isReply }) => meaning === "pre-vote" && isReply,
       );
-      if (judged.length === possible.length || hasOwnReplies) return;
+      if (checked.length === possible.length || hasOwnReplies) return;
       this.problems.add(`${type.name} may be a vote or a pre-vote. Give it in_reply_to.`);
     }
   }

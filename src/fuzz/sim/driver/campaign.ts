@@ -30,19 +30,22 @@ export interface Runs<Run extends SearchedRun>
 }
 
 /** A failure as the search has found it. `Story` is what a report says of it. */
-export interface Find<Story> {
+export interface Find<Counterexample> {
   /** Makes the run again, because it may have been in another process. */
-  repeat(): Promise<Shrinkable<Story> | { readonly story: Story }>;
+  repeat(): Promise<Shrinkable<Counterexample> | { readonly counterexample: Counterexample }>;
   /** The story if shrinking throws this error. It may throw the error on. */
-  storyAfter?(error: unknown): Story;
+  counterexampleAfter?(error: unknown): Counterexample;
 }
 
 /** A failure that repeats. */
-export interface Shrinkable<Story> {
+export interface Shrinkable<Counterexample> {
   readonly failure: Failure;
-  tell(short: Schedule): Promise<Story>;
+  tell(short: Schedule): Promise<Counterexample>;
   /** Goes on from a broken rule until a second judge fails. */
-  seekHarm?(story: Story, clusterOf?: (seed: number) => Schedule): Find<Story>;
+  seekHarm?(
+    counterexample: Counterexample,
+    clusterOf?: (seed: number) => Schedule,
+  ): Find<Counterexample>;
 }
 
 /** Makes runs until one fails. */
@@ -70,17 +73,19 @@ export async function firstFailure<Run extends SearchedRun, Found>(
  *
  * @param clusterOf gives the clusters in which a shorter failure, and harm, are searched for
  */
-export async function explain<Story>(
-  find: Find<Story>,
+export async function explain<Counterexample>(
+  find: Find<Counterexample>,
   clusterOf?: (seed: number) => Schedule,
-): Promise<Story> {
+): Promise<Counterexample> {
   try {
     const repeated = await find.repeat();
-    if ("story" in repeated) return repeated.story;
-    const story = await repeated.tell(await shortestFailure(repeated.failure, clusterOf));
-    return repeated.seekHarm ? await explain(repeated.seekHarm(story, clusterOf)) : story;
+    if ("counterexample" in repeated) return repeated.counterexample;
+    const counterexample = await repeated.tell(await shortestFailure(repeated.failure, clusterOf));
+    return repeated.seekHarm
+      ? await explain(repeated.seekHarm(counterexample, clusterOf))
+      : counterexample;
   } catch (error) {
-    if (find.storyAfter === undefined) throw error;
-    return find.storyAfter(error);
+    if (find.counterexampleAfter === undefined) throw error;
+    return find.counterexampleAfter(error);
   }
 }

@@ -45,20 +45,20 @@ export function actAtRandom(run: RunState, target = run.pickServer()): void {
   const hasLeader = workingLeader(run) !== undefined;
   run.outage = hasLeader ? 0 : run.outage + 1;
   // Faults could otherwise keep a run without a leader, where it reaches little.
-  if (run.outage > run.style.longestOutage) endOneFault(run);
+  if (run.outage > run.profile.longestOutage) endOneFault(run);
   const decision = random.pickWeighted(DECISIONS, (each) => {
     if (each === "timeout" && !hasLeader) return ELECTION_WEIGHT;
     const isUseless = NEED_LEADER.includes(each) || (AT_LEADER[each] ?? 0) > MOSTLY_AT_LEADER;
-    return leaders.length === 0 && isUseless ? 0 : run.style.weights[each];
+    return leaders.length === 0 && isUseless ? 0 : run.profile.weights[each];
   });
   const isAtLeader = leaders.length > 0 && random.happens(AT_LEADER[decision] ?? 0);
   let server = isAtLeader ? random.pick(leaders) : target;
   if (decision === "timeout" && !hasLeader && random.happens(LIKELY_WINNER_RATE))
     server = likelyWinner(run);
-  const isBurst = REPEATABLE.includes(decision) && random.happens(run.style.burstRate);
+  const isBurst = REPEATABLE.includes(decision) && random.happens(run.profile.burstRate);
   for (let count = isBurst ? random.between(2, 10) : 1; count > 0; count--)
     act(run, decision, server);
-  run.chained = random.happens(run.style.chainRate) ? target : null;
+  run.chained = random.happens(run.profile.chainRate) ? target : null;
 }
 
 /**

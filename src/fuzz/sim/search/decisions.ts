@@ -53,7 +53,7 @@ export function act(run: RunState, decision: Decision, server: number, length?: 
     case "depose":
       // Each inner `act` counts as one more decision, and so brings the end of all faults nearer.
       act(run, "isolate", server);
-      if (run.style.weights.toggle > 0 && random.happens(400))
+      if (run.profile.weights.toggle > 0 && random.happens(400))
         act(run, "toggle", random.pick(run.servers));
       if (run.parameters.clients > 0) {
         for (let count = random.below(5); count > 0; count--) ask(run, server);
@@ -81,7 +81,7 @@ export function act(run: RunState, decision: Decision, server: number, length?: 
       failStorage(run, server);
       break;
     case "toggle":
-      changeOne(run, server, run.style.learnerRate);
+      changeOne(run, server, run.profile.learnerRate);
       break;
     case "change":
       changeAny(run);
@@ -106,11 +106,11 @@ function read(
   server: number,
   { isFirstRepeated }: { isFirstRepeated: boolean },
 ): void {
-  const { random, style } = run;
+  const { random, profile } = run;
   let again = isFirstRepeated;
   for (let count = random.pick([1, 1, 2, 3]); count > 0; count--) {
     run.makeMove({ type: "read", client: random.below(READERS), server, again });
-    again = style.weights.readAgain > 0 && random.happens(500);
+    again = profile.weights.readAgain > 0 && random.happens(500);
   }
 }
 
@@ -150,7 +150,7 @@ export function changeOne(run: RunState, target: number, learnerRate: number): v
 
 /** Asks a leader for any members. An operator may also ask for the current voters again. */
 function changeAny(run: RunState): void {
-  const { random, servers, style } = run;
+  const { random, servers, profile } = run;
   askLeader(run, (server) => {
     const isRepeat = random.happens(200);
     const voters = servers.filter((each) =>
@@ -158,7 +158,7 @@ function changeAny(run: RunState): void {
     );
     if (voters.length === 0) voters.push(random.pick(servers));
     const learners = servers.filter(
-      (each) => !voters.includes(each) && random.happens(style.learnerRate),
+      (each) => !voters.includes(each) && random.happens(profile.learnerRate),
     );
     return { type: "change", server, voters, learners, held: false };
   });

@@ -63,16 +63,16 @@ const BY_OPERATOR: readonly Decision[] = ["handover", "toggle", "change", "wait"
 const HANDICAPS: readonly Decision[] = ["isolate", "stallWrites", "stallApplies"];
 
 /** Rates are in thousandths. */
-export interface Style {
+export interface FaultProfile {
   readonly weights: Readonly<Record<Decision, number>>;
   /** Whether the cluster and its parameters allow a decision, whatever its weight. */
   allows(decision: Decision): boolean;
   /** How often a decision comes while messages or work still wait. */
   readonly interruptRate: number;
   /** Whether it consists of plots. It then begins without the faults of the style before. */
-  readonly isPlotted: boolean;
+  readonly hasScenarios: boolean;
   /** How often a plot begins in place of a decision. */
-  readonly plotRate: number;
+  readonly scenarioRate: number;
   /** How often a message, a write or an apply waits for the next round. */
   readonly lagRate: number;
   /** How often a message is held back. It may never arrive. */
@@ -110,12 +110,12 @@ export interface Style {
 /** In thousandths: the styles in which storage fails, if it can. */
 const STORAGE_FAULTS_RATE = 200;
 /** In thousandths: the styles that consist of plots. Other faults would mostly spoil those. */
-const PLOTTED_RATE = 250;
+const SCENARIO_RUN_RATE = 250;
 /** Changes of members make more plots possible. */
-const PLOTTED_RATE_WITH_CHANGES = 650;
-const PLOTS_ONLY = {
-  isPlotted: true,
-  plotRate: 1000,
+const SCENARIO_RUN_RATE_WITH_CHANGES = 650;
+const SCENARIOS_ONLY = {
+  hasScenarios: true,
+  scenarioRate: 1000,
   interruptRate: 30,
   holdRate: 0,
   rareHoldRate: 0,
@@ -124,7 +124,7 @@ const PLOTS_ONLY = {
   chainRate: 0,
   longestOutage: 0,
   handicap: null,
-} satisfies Partial<Style>;
+} satisfies Partial<FaultProfile>;
 
 /** What the scheduler reads of a run's parameters. Its `compactEvery` counts entries, not time. */
 export type SchedulerParameters = Pick<
@@ -145,11 +145,11 @@ interface Abilities {
  * Draws a style. A kind of fault that is switched off does not occur. Each list of numbers is a
  * choice, and a number that is listed twice is twice as likely.
  */
-export function drawStyle(
+export function drawProfile(
   random: Random,
   parameters: SchedulerParameters,
   abilities: Abilities,
-): Style {
+): FaultProfile {
   const hasPeers = parameters.servers > 1;
   const { hasCrashes, hasPartitions, hasTransfers, hasMemberChanges } = switchesIn(parameters);
   // A decision that is not listed here is always allowed.
@@ -185,12 +185,12 @@ export function drawStyle(
     weights[decision] *= isOperated && BY_OPERATOR.includes(decision) ? 5 : factor;
     if (isAllowed[decision] === false) weights[decision] = 0;
   }
-  const style: Style = {
+  const profile: FaultProfile = {
     weights,
     allows: (decision) => isAllowed[decision] !== false,
     interruptRate: random.pick([50, 150, 300, 600]),
-    isPlotted: false,
-    plotRate: random.pick([0, 0, 200]),
+    hasScenarios: false,
+    scenarioRate: random.pick([0, 0, 200]),
     lagRate: random.pick([0, 0, 100, 400]),
     holdRate: random.pick([0, 0, 50, 200]),
     repeatRate: random.pick([0, 0, 0, 150]),
@@ -208,6 +208,6 @@ export function drawStyle(
     learnerRate: random.pick([0, 400, 900]),
     storageFaultRate: failsStorage ? random.pick([0, 300]) : 0,
   };
-  const plottedRate = hasMemberChanges ? PLOTTED_RATE_WITH_CHANGES : PLOTTED_RATE;
-  return random.happens(plottedRate) ? { ...style, ...PLOTS_ONLY } : style;
+  const scenarioRunRate = hasMemberChanges ? SCENARIO_RUN_RATE_WITH_CHANGES : SCENARIO_RUN_RATE;
+  return random.happens(scenarioRunRate) ? { ...profile, ...SCENARIOS_ONLY } : profile;
 }

@@ -4,59 +4,79 @@
  */
 import { act, changeOne, endPartition } from "./decisions.ts";
 import type { Decision } from "./fault-profile.ts";
-import type { PlotStep, RunState } from "./run-state.ts";
+import type { RunState, ScenarioStep } from "./run-state.ts";
 
 /** A rate, in thousandths. */
 const ALWAYS = 1000;
 
 /** In decisions. A plot ends its own partition, so this only has to outlast it. */
-const WHOLE_PLOT = 1000;
+const WHOLE_SCENARIO = 1000;
 
 interface Kind {
   readonly weight: number;
   readonly needs: readonly Decision[];
   /** How much more often than a voter another server is its subject. */
   readonly nonVoterWeight: number;
-  write(plot: Plot): void;
+  write(scenario: FaultScenario): void;
 }
 
 const KINDS: readonly Kind[] = [
-  { weight: 5, needs: ["isolate"], nonVoterWeight: 3, write: (plot) => plot.fallsBehind() },
-  { weight: 3, needs: ["isolate"], nonVoterWeight: 0.1, write: (plot) => plot.replacesLeader() },
-  { weight: 2.5, needs: ["restart"], nonVoterWeight: 5, write: (plot) => plot.campaignsAtOnce() },
-  { weight: 2, needs: ["toggle"], nonVoterWeight: 0.2, write: (plot) => plot.isOperatedOn() },
-  { weight: 1.5, needs: ["change"], nonVoterWeight: 1, write: (plot) => plot.seesChanges() },
+  { weight: 5, needs: ["isolate"], nonVoterWeight: 3, write: (scenario) => scenario.fallsBehind() },
+  {
+    weight: 3,
+    needs: ["isolate"],
+    nonVoterWeight: 0.1,
+    write: (scenario) => scenario.replacesLeader(),
+  },
+  {
+    weight: 2.5,
+    needs: ["restart"],
+    nonVoterWeight: 5,
+    write: (scenario) => scenario.campaignsAtOnce(),
+  },
+  {
+    weight: 2,
+    needs: ["toggle"],
+    nonVoterWeight: 0.2,
+    write: (scenario) => scenario.isOperatedOn(),
+  },
+  {
+    weight: 1.5,
+    needs: ["change"],
+    nonVoterWeight: 1,
+    write: (scenario) => scenario.seesChanges(),
+  },
   {
     weight: 2,
     needs: ["toggle", "stallApplies"],
     nonVoterWeight: 0.1,
-    write: (plot) => plot.appliesLate(),
+    write: (scenario) => scenario.appliesLate(),
   },
   {
     weight: 2,
     needs: ["toggle", "isolate", "stallWrites"],
     nonVoterWeight: 1,
-    write: (plot) => plot.hasSlowLeader(),
+    write: (scenario) => scenario.hasSlowLeader(),
   },
 ];
 
 /** Draws a plot. It has no steps if the cluster allows none. */
-export function drawPlot(run: RunState, leader: number): PlotStep[] {
-  const { random, style } = run;
+export function drawScenario(run: RunState, leader: number): ScenarioStep[] {
+  const { random, profile } = run;
   const others = run.servers.filter((server) => server !== leader || run.servers.length === 1);
-  const kinds = KINDS.filter(({ needs }) => needs.every(style.allows));
+  const kinds = KINDS.filter(({ needs }) => needs.every(profile.allows));
   if (kinds.length === 0) return [];
   const kind = random.pickWeighted(kinds, ({ weight }) => weight);
   const { voters, lastIndex } = run.view(leader);
   const subject = random.pickWeighted(others, (server) =>
     voters.includes(`s${server + 1}`) ? 1 : kind.nonVoterWeight,
   );
-  const plot = new Plot(run, subject, leader);
+  const scenario = new FaultScenario(run, subject, leader);
   // A heartbeat lets a voter that lags catch up before the plot begins.
   if (voters.includes(`s${subject + 1}`) && run.view(subject).lastIndex < lastIndex)
-    plot.add("heartbeat", leader);
-  kind.write(plot);
-  return plot.steps;
+    scenario.add("heartbeat", leader);
+  kind.write(scenario);
+  return scenario.steps;
 }
 
 type Stall = "stallWrites" | "stallApplies";
@@ -66,8 +86,8 @@ function endsOf(run: RunState, stall: Stall): number[] {
 }
 
 /** Writes the steps of one plot. All rates are in thousandths. */
-class Plot {
-  readonly steps: PlotStep[] = [];
+class FaultScenario {
+  readonly steps: ScenarioStep[] = [];
   readonly #run: RunState;
   readonly #subject: number;
   readonly #leader: number;
@@ -86,7 +106,7 @@ class Plot {
     this.#mayBecomeLearner(500);
     this.#isolate(this.#subject);
     for (let count = random.between(1, 3); count > 0; count--) {
-      if (!run.style.allows("toggle") || random.happens(250)) this.add("ask", this.#leader);
+      if (!run.profile.allows("toggle") || random.happens(250)) this.add("ask", this.#leader);
       else this.add("toggle", random.happens(800) ? this.#subject : random.pick(run.servers));
     }
     if (random.happens(700)) this.add("compact", this.#leader);
@@ -131,7 +151,7 @@ class Plot {
   /** An operator changes the subject's membership and hands over to it, both at once. */
   isOperatedOn(): void {
     const run = this.#run;
-    const decisions = (["toggle", "handover"] as const).filter(run.style.allows);
+    const decisions = (["toggle", "handover"] as const).filter(run.profile.allows);
     if (run.random.happens(200)) decisions.reverse();
     this.#withSlowMessages(() =>
       this.steps.push(() => {
@@ -173,7 +193,7 @@ class Plot {
     this.#isolate(this.#subject);
     this.add("ask", leader);
     this.#stall("stallApplies", leader);
-    this.steps.push(() => changeOne(run, this.#subject, run.style.learnerRate / 2));
+    this.steps.push(() => changeOne(run, this.#subject, run.profile.learnerRate / 2));
     this.#stall("stallWrites", leader);
     this.steps.push(() => endPartition(run));
     this.add("heartbeat", leader);
@@ -186,7 +206,7 @@ class Plot {
   /** Adds a decision as a step, if the cluster allows it. */
   add(decision: Decision, server = this.#subject): void {
     const run = this.#run;
-    if (!run.style.allows(decision)) return;
+    if (!run.profile.allows(decision)) return;
     this.steps.push(() => {
       if (decision === "ask") run.allowCommand();
       act(run, decision, server);
@@ -207,13 +227,13 @@ class Plot {
   }
 
   #isolate(server: number): void {
-    this.steps.push(() => act(this.#run, "isolate", server, WHOLE_PLOT));
+    this.steps.push(() => act(this.#run, "isolate", server, WHOLE_SCENARIO));
   }
 
   #stall(stall: Stall, server: number): void {
     const run = this.#run;
     this.steps.push(() => {
-      endsOf(run, stall)[server] = run.decisions + WHOLE_PLOT;
+      endsOf(run, stall)[server] = run.decisions + WHOLE_SCENARIO;
     });
   }
 
@@ -227,7 +247,7 @@ class Plot {
   #mayBecomeLearner(rate: number): void {
     const run = this.#run;
     const isLearner = run.view(this.#subject).membership === "learner";
-    if (isLearner || !run.style.allows("toggle") || !run.random.happens(rate)) return;
+    if (isLearner || !run.profile.allows("toggle") || !run.random.happens(rate)) return;
     this.steps.push(() => changeOne(run, this.#subject, ALWAYS));
     this.add("heartbeat", this.#leader);
   }

@@ -33,12 +33,12 @@ export function flow(run: RunState): boolean {
     }
     hasFlow = true;
     // The fault comes just before the message, so that it may hit a write that this one causes.
-    const { storageFaultRate } = run.style;
+    const { storageFaultRate } = run.profile;
     if (storageFaultRate > 0 && run.random.happens(storageFaultRate / tracked.orderInKind))
       failStorage(run, tracked.to);
-    if (run.random.happens(run.style.lagRate)) mail.inFlight.push(tracked);
+    if (run.random.happens(run.profile.lagRate)) mail.inFlight.push(tracked);
     else if (!run.deliver(tracked)) mail.keep(tracked);
-    else if (run.random.happens(run.style.repeatRate)) run.deliver(tracked);
+    else if (run.random.happens(run.profile.repeatRate)) run.deliver(tracked);
   }
   return hasFlow;
 }
@@ -50,7 +50,7 @@ export function flow(run: RunState): boolean {
 function work(run: RunState, server: number): boolean {
   const { isUp, pendingWrites, pendingApplies, applied, snapshotIndex } = run.view(server);
   const { compactEvery } = run.parameters;
-  const isNow = () => !run.random.happens(run.style.lagRate);
+  const isNow = () => !run.random.happens(run.profile.lagRate);
   if (!isUp)
     return run.hasEnded(run.downtimeEnds[server]) && run.makeMove({ type: "restart", server });
   if (compactEvery > 0 && applied - snapshotIndex >= compactEvery && isNow()) {
@@ -63,7 +63,7 @@ function work(run: RunState, server: number): boolean {
   const pending = type === "flush" ? pendingWrites : pendingApplies;
   // In a run without lag, nothing comes between two writes.
   // With lag, there is one piece of work in this round, or none.
-  const count = run.style.lagRate === 0 ? pending : Number(isNow());
+  const count = run.profile.lagRate === 0 ? pending : Number(isNow());
   let made = 0;
   // `run.makeMove` would put off every piece after the first, because the server is then busy.
   while (made < count && run.cluster.makeMove({ type, server })) made++;
@@ -73,7 +73,7 @@ function work(run: RunState, server: number): boolean {
 }
 
 /** The rounds for which a message waits. Beyond `MAX_DELAY`, only a decision delivers it. */
-function delayOf({ random, style }: RunState, { orderInKind }: TrackedMessage<Envelope>): number {
-  const isHeld = random.happens(style.holdRate + style.rareHoldRate / Math.sqrt(orderInKind));
+function delayOf({ random, profile }: RunState, { orderInKind }: TrackedMessage<Envelope>): number {
+  const isHeld = random.happens(profile.holdRate + profile.rareHoldRate / Math.sqrt(orderInKind));
   return isHeld ? random.between(1, 2 * MAX_DELAY) : 0;
 }

@@ -6,13 +6,13 @@ const RELEASE_RATE = 60;
 
 /** Old messages reach a server that has entered a new state. */
 export function releaseLate(run: RunState, server: number): void {
-  const { random, mail, style } = run;
+  const { random, mail, profile } = run;
   if (!run.view(server).isUp) return;
   // First come messages that never arrived. Then one more may come, which may be a duplicate.
   for (const tracked of mail.samplesFor(server, RELEASE_RATE)) {
     if (!tracked.hasArrived) run.deliverLate(tracked);
   }
-  const samples = random.happens(style.lateRate) ? mail.samplesFor(server) : [];
+  const samples = random.happens(profile.lateRate) ? mail.samplesFor(server) : [];
   if (samples.length > 0) run.deliver(random.pick(samples));
 }
 
@@ -21,7 +21,11 @@ export function releaseEarlierTerms(run: RunState, leader: number): void {
   const { term } = run.view(leader);
   for (const server of run.servers) {
     for (const tracked of run.mail.samplesFor(server)) {
-      if (tracked.from === leader && tracked.term < term && run.random.happens(run.style.lateRate))
+      if (
+        tracked.from === leader &&
+        tracked.term < term &&
+        run.random.happens(run.profile.lateRate)
+      )
         run.deliverLate(tracked);
     }
   }

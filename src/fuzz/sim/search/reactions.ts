@@ -49,7 +49,7 @@ export class Reactions {
     const run = this.#run;
     for (const [change, server] of this.#changes.splice(0)) {
       for (const [decision, rate] of REACTIONS[change])
-        if (run.style.allows(decision) && run.random.happens(rate)) act(run, decision, server);
+        if (run.profile.allows(decision) && run.random.happens(rate)) act(run, decision, server);
       if (change === "elected") releaseEarlierTerms(run, server);
     }
   }

@@ -7,14 +7,14 @@ import type { Move } from "../moves.ts";
 import type { Envelope } from "../network.ts";
 import type { ScheduledCluster, ServerView } from "./cluster.ts";
 import type { SchedulerParameters } from "./fault-profile.ts";
-import { drawStyle, type Style } from "./fault-profile.ts";
+import { drawProfile, type FaultProfile } from "./fault-profile.ts";
 import { Features } from "./features.ts";
 import { Mail, type TrackedMessage } from "./mail.ts";
 
 export type ServerMove = Extract<Move, { readonly server: number }>;
 
 /** One step of a plot. The next one comes when no message or work is left. */
-export type PlotStep = () => void;
+export type ScenarioStep = () => void;
 
 /** These moves do not depend on the server's state, so several can be in one round. */
 const INDEPENDENT: readonly Move["type"][] = ["ask", "read", "tick", "failStorage"];
@@ -26,7 +26,7 @@ export class RunState {
   readonly cluster: ScheduledCluster<Envelope>;
   readonly parameters: SchedulerParameters;
   readonly random: Random;
-  style: Style;
+  profile: FaultProfile;
   readonly features: Features;
   readonly mail: Mail<Envelope>;
   readonly links: Links;
@@ -53,7 +53,7 @@ export class RunState {
   /** The servers whose storage was made to fail, and that have not written since. */
   readonly failing = new Set<number>();
   /** The steps that are left of the current plot. */
-  plot: PlotStep[] = [];
+  scenario: ScenarioStep[] = [];
   /** Set if a plot has ended this stretch of faults: how the cluster should then go on. */
   ending: "without the leader" | "with all servers" | null = null;
   #commandsAllowed = 0;
@@ -62,7 +62,7 @@ export class RunState {
     this.cluster = cluster;
     this.parameters = parameters;
     this.random = new Random(seed);
-    this.style = drawStyle(this.random, parameters, cluster);
+    this.profile = drawProfile(this.random, parameters, cluster);
     this.servers = Array.from({ length: parameters.servers }, (_, server) => server);
     const views = this.servers.map((server) => cluster.view(server));
     this.features = new Features(views);
@@ -74,14 +74,14 @@ export class RunState {
   }
 
   /** Draws a new style and a new server in focus, and ends the current plot. */
-  changeStyle(): void {
-    this.style = drawStyle(this.random, this.parameters, this.cluster);
+  changeProfile(): void {
+    this.profile = drawProfile(this.random, this.parameters, this.cluster);
     const followers = this.servers.filter((server) => this.view(server).role !== "Leader");
     this.focus = this.random.pick(
       followers.length > 0 && this.random.happens(600) ? followers : this.servers,
     );
-    this.#commandsAllowed = this.style.spareCommands;
-    this.plot = [];
+    this.#commandsAllowed = this.profile.spareCommands;
+    this.scenario = [];
     this.ending = null;
     // The messages that the plot held back are lost.
     this.mail.releaseRareKinds();
@@ -107,7 +107,9 @@ export class RunState {
 
   /** Any server, and often the one in focus. */
   pickServer(): number {
-    return this.random.happens(this.style.focusRate) ? this.focus : this.random.pick(this.servers);
+    return this.random.happens(this.profile.focusRate)
+      ? this.focus
+      : this.random.pick(this.servers);
   }
 
   /**
@@ -147,7 +149,7 @@ export class RunState {
   /**
    * The decision with which a fault ends that begins now, and lasts for at most `length` decisions.
    */
-  endOfFault(length = this.style.faultLength): number {
+  endOfFault(length = this.profile.faultLength): number {
     return this.decisions + this.random.between(1, length);
   }
 

@@ -6,7 +6,7 @@ import { actAtRandom, workingLeader } from "./choosing.ts";
 import type { MadeMove, Minority, ScheduledCluster } from "./cluster.ts";
 import { act, ask, endPartition } from "./decisions.ts";
 import type { SchedulerParameters } from "./fault-profile.ts";
-import { drawPlot } from "./fault-scenarios.ts";
+import { drawScenario } from "./fault-scenarios.ts";
 import type { Reached } from "./features.ts";
 import { flow } from "./flow.ts";
 import { hashOf } from "./hash.ts";
@@ -17,9 +17,9 @@ import { RunState } from "./run-state.ts";
 /** A cluster in which no move is possible must not keep a run from ending. */
 const MAX_ROUNDS_PER_MOVE = 10;
 /** During a plot, other decisions come only this much as often. */
-const CALM_IN_A_PLOT = 0.15;
+const CALM_IN_A_SCENARIO = 0.15;
 /** A stretch of faults may be so much longer, if its plot needs that. */
-const MOVES_TO_END_A_PLOT = 150;
+const MOVES_TO_END_A_SCENARIO = 150;
 /** After a schedule, only this many of the last messages can still be in flight. */
 const STILL_IN_FLIGHT = 12;
 /** In decisions. */
@@ -90,13 +90,13 @@ export class Scheduler<Message extends Envelope> {
    * @returns false once this stretch of faults is over. `addMoves` begins the next
    */
   round(): boolean {
-    const isInPlot = this.#run.plot.length > 0;
+    const isInScenario = this.#run.scenario.length > 0;
     if (this.#run.ending !== null || this.#roundsLeft-- <= 0) return false;
-    if (this.#run.features.moves >= this.#moveLimit + (isInPlot ? MOVES_TO_END_A_PLOT : 0))
+    if (this.#run.features.moves >= this.#moveLimit + (isInScenario ? MOVES_TO_END_A_SCENARIO : 0))
       return false;
     const random = this.#run.random;
-    const calm = isInPlot ? CALM_IN_A_PLOT : 1;
-    const interruptRate = calm * this.#run.style.interruptRate;
+    const calm = isInScenario ? CALM_IN_A_SCENARIO : 1;
+    const interruptRate = calm * this.#run.profile.interruptRate;
     const changed = this.#changed;
     this.#changed = [];
     this.#run.busy.clear();
@@ -111,27 +111,28 @@ export class Scheduler<Message extends Envelope> {
     const hasFlow = flow(this.#run);
     // Taken before the commands of the load, which would make a server busy.
     const isQuiet = !hasFlow && this.#run.busy.size === 0;
-    if (random.happens(this.#run.style.loadRate)) {
+    if (random.happens(this.#run.profile.loadRate)) {
       for (const leader of this.#run.leaders()) ask(this.#run, leader);
     }
     // Only a quiet round goes on to the next step of a plot, or else to a new decision.
     if (!isQuiet) return true;
-    if (this.#followPlot()) return true;
+    if (this.#followScenario()) return true;
     do actAtRandom(this.#run);
     while (random.happens(interruptRate));
     return true;
   }
 
   /** Takes the next step of a plot, or may begin one. @returns whether there was a step */
-  #followPlot(): boolean {
+  #followScenario(): boolean {
     const run = this.#run;
-    const beginsPlot = run.plot.length === 0 && run.random.happens(run.style.plotRate);
-    const leader = beginsPlot ? workingLeader(run) : undefined;
+    const beginsScenario =
+      run.scenario.length === 0 && run.random.happens(run.profile.scenarioRate);
+    const leader = beginsScenario ? workingLeader(run) : undefined;
     if (leader !== undefined) {
-      run.plot = drawPlot(run, leader);
+      run.scenario = drawScenario(run, leader);
       run.chained = null;
     }
-    const step = run.plot.shift();
+    const step = run.scenario.shift();
     step?.();
     return step !== undefined;
   }
@@ -141,13 +142,13 @@ export class Scheduler<Message extends Envelope> {
    * `count` moves.
    */
   addMoves(count: number): void {
-    // Taken first, because `changeStyle` ends the plot. The faults of an unfinished plot would last
+    // Taken first, because `changeProfile` ends the plot. The faults of an unfinished plot would last
     // very long, so they are ended below.
-    const wasInPlot = this.#run.plot.length > 0 || this.#run.ending !== null;
-    this.#run.changeStyle();
-    const { isPlotted } = this.#run.style;
-    if (wasInPlot || isPlotted) endPartition(this.#run);
-    this.#moveLimit = this.#run.features.moves + (isPlotted ? 2 * count : count);
+    const wasInScenario = this.#run.scenario.length > 0 || this.#run.ending !== null;
+    this.#run.changeProfile();
+    const { hasScenarios } = this.#run.profile;
+    if (wasInScenario || hasScenarios) endPartition(this.#run);
+    this.#moveLimit = this.#run.features.moves + (hasScenarios ? 2 * count : count);
     this.#roundsLeft = MAX_ROUNDS_PER_MOVE * count;
     const mail = this.#run.mail;
     // Moves that the scheduler did not choose leave all their messages in `inFlight`, and all their
@@ -160,9 +161,9 @@ export class Scheduler<Message extends Envelope> {
     this.#run.agenda.length = 0;
     for (const server of this.#run.servers) {
       const { isUp, pendingWrites, pendingApplies } = this.#run.view(server);
-      const staysDown = !isUp && !isPlotted && this.#run.random.happens(500);
+      const staysDown = !isUp && !hasScenarios && this.#run.random.happens(500);
       this.#run.downtimeEnds[server] = staysDown ? this.#run.endOfFault() : 0;
-      if (isPlotted || wasInPlot) {
+      if (hasScenarios || wasInScenario) {
         this.#run.writesResume[server] = 0;
         this.#run.appliesResume[server] = 0;
         continue;
@@ -172,13 +173,13 @@ export class Scheduler<Message extends Envelope> {
       if (pendingApplies > 0 && this.#run.random.happens(300))
         this.#run.appliesResume[server] = this.#run.endOfFault();
     }
-    const { handicap } = this.#run.style;
+    const { handicap } = this.#run.profile;
     if (handicap !== null && count > 0) act(this.#run, handicap, this.#run.focus, MAX_HANDICAP);
   }
 
   /** Whether the faults should end now, so that progress is judged from a state that does not last. */
   endsEarly(): boolean {
-    return this.#changed.length > 0 && this.#run.random.happens(this.#run.style.endingRate);
+    return this.#changed.length > 0 && this.#run.random.happens(this.#run.profile.endingRate);
   }
 
   /**
@@ -187,12 +188,12 @@ export class Scheduler<Message extends Envelope> {
    */
   chooseDown(untried: readonly Minority[], all: readonly Minority[]): Minority {
     const { random, ending } = this.#run;
-    const fitsPlot = (down: Minority) => {
+    const fitsScenario = (down: Minority) => {
       if (ending === "with all servers") return down.length === 0;
       return ending !== null && down.some((id) => this.#run.leaders().includes(serverIndexOf(id)));
     };
     const preferred =
-      [untried, all].find((each) => each.some(fitsPlot))?.filter(fitsPlot) ?? untried;
+      [untried, all].find((each) => each.some(fitsScenario))?.filter(fitsScenario) ?? untried;
     return random.pick(preferred);
   }
 }

@@ -39,7 +39,7 @@ export interface Place {
   hasHiddenDamage(): boolean;
 }
 
-export class Life {
+export class Incarnation {
   readonly executions: Executions;
   readonly #report: Report;
   readonly #place: Place;

@@ -11,7 +11,7 @@ import type { Clock, Process } from "../clock.ts";
 import type { MemoryFiles } from "../memory-files.ts";
 import type { CallName } from "./arguments.ts";
 import type { GivenStates } from "./executions.ts";
-import { Life, type Place } from "./incarnation.ts";
+import { Incarnation, type Place } from "./incarnation.ts";
 import type { Report } from "./report.ts";
 import type { Folder } from "./starts.ts";
 
@@ -27,7 +27,7 @@ export class Monitor {
   /** How often the operator or a damaged disk left the contract. The theorem does not cover that. */
   readonly outside: Record<string, number> = {};
   readonly #world: World;
-  readonly #lives = new WeakMap<Process, Life>();
+  readonly #incarnations = new WeakMap<Process, Incarnation>();
   /**
    * The key is the array `MemoryFiles.damaged` itself. A loss of power makes new `MemoryFiles` with
    * the same array, and a wipe makes them with a new one.
@@ -40,15 +40,15 @@ export class Monitor {
   }
 
   /** The checks of the process whose code runs. */
-  get current(): Life {
+  get current(): Incarnation {
     const { current } = this.#world.clock;
-    const life = this.#lives.get(current);
-    if (life === undefined) throw new Error(`the process ${current.name} is not a server`);
-    return life;
+    const incarnation = this.#incarnations.get(current);
+    if (incarnation === undefined) throw new Error(`the process ${current.name} is not a server`);
+    return incarnation;
   }
 
   /** Begins to watch a process in which a server is about to start. */
-  watch(process: Process, place: Omit<Place, "folder">): Life {
+  watch(process: Process, place: Omit<Place, "folder">): Incarnation {
     const report: Report = {
       breaks: (rule, what) =>
         this.#world.fail("HostKeepsContract", `rule ${rule}: ${process.name} ${what}`),
@@ -57,9 +57,13 @@ export class Monitor {
         this.outside[what] = (this.outside[what] ?? 0) + 1;
       },
     };
-    const life = new Life(report, { ...place, folder: this.#folderOf(place.files) }, this.#given);
-    this.#lives.set(process, life);
-    return life;
+    const incarnation = new Incarnation(
+      report,
+      { ...place, folder: this.#folderOf(place.files) },
+      this.#given,
+    );
+    this.#incarnations.set(process, incarnation);
+    return incarnation;
   }
 
   count(hardCase: string): void {
@@ -95,18 +99,18 @@ const REAL = {
 
 /** Makes all servers of this thread report to a monitor from now on. */
 export function tap(monitor: Monitor): void {
-  const lives = new WeakMap<Server, Life>();
+  const incarnations = new WeakMap<Server, Incarnation>();
   // The host calls the core only through the object `calls`, so replacing its fields is enough.
   for (const name of Object.keys(calls) as CallName[]) {
     const real = (...args: unknown[]) => Reflect.apply(REAL.calls[name], undefined, args);
     const start = (options: ServerOptions, stored?: PersistentState) => {
       const server = monitor.current.start(options, stored, (own) => real(own, stored));
-      lives.set(server, monitor.current);
+      incarnations.set(server, monitor.current);
       return server;
     };
     // A call is checked by the life of its own server, whichever process makes it.
     const call = (...args: [Server, ...unknown[]]) =>
-      (lives.get(args[0]) ?? monitor.current).call(name, args, () => real(...args));
+      (incarnations.get(args[0]) ?? monitor.current).call(name, args, () => real(...args));
     Object.assign(calls, { [name]: name === "createServer" || name === "restart" ? start : call });
   }
   for (const [name, real] of Object.entries(REAL.transport)) {

@@ -157,12 +157,12 @@ function takeStep(frame: Frame, choice: Choice, spec: SpecSide): Frame | string 
   // The code has taken the step. It is now logged as an event, and the spec judges that event.
   const seq = (frame.seqs.get(choice.server) ?? 0) + 1;
   const event = eventOf(spec.servers, before, taken, received as Message | null, seq);
-  const judged = judge(spec, frame, event, received);
+  const checked = check(spec, frame, event, received);
   const timers = ticked(frame.timers);
   if (taken.resetsTimer) timers.set(before.id, newTimer(spec.servers.indexOf(before.id), seq));
   return {
     // If the spec has no state after the step, its old one stays while the code moves on.
-    state: judged.after ?? frame.state,
+    state: checked.after ?? frame.state,
     cluster: new Map(cluster).set(choice.server, taken.server),
     network: afterStep(
       choice.action === "Restart" ? withDown(frame.network, choice.server, false) : frame.network,
@@ -173,17 +173,17 @@ function takeStep(frame: Frame, choice: Choice, spec: SpecSide): Frame | string 
     seqs: new Map(frame.seqs).set(choice.server, seq),
     forgotten,
     move: { kind: "step", choice },
-    step: { event, received, calls: taken.calls, divergence: judged.divergence, trace: null },
-    broken: judged.broken,
+    step: { event, received, calls: taken.calls, divergence: checked.divergence, trace: null },
+    broken: checked.broken,
   };
 }
 
 /**
  * The spec's verdict on a step of the code. If the spec cannot be evaluated, that is a divergence.
  */
-function judge(spec: SpecSide, frame: Frame, event: TraceEvent, received: TraceMessage | null) {
+function check(spec: SpecSide, frame: Frame, event: TraceEvent, received: TraceMessage | null) {
   try {
-    return spec.judge(frame.state, event, received, forgottenBySpec(frame.forgotten));
+    return spec.check(frame.state, event, received, forgottenBySpec(frame.forgotten));
   } catch (error) {
     if (!(error instanceof EvaluationError)) throw error;
     return { after: null, divergence: evaluationFailure(event, 0, error.message), broken: [] };

@@ -56,7 +56,7 @@ export class RecordedPath extends Path {
     super();
     this.trace = trace;
     this.spec = new SpecSide(trace.header.servers, trace.header.voters);
-    this.#divergence = this.#judge();
+    this.#divergence = this.#check();
     this.divergesAt = this.#divergence === null ? null : this.#states.length;
     this.length = this.#states.length + (this.#divergence === null ? 0 : 1);
     this.#flights = flightsOf(trace.events);
@@ -107,7 +107,7 @@ export class RecordedPath extends Path {
    * continues after a violated property. Only the first violating step is recorded, since later
    * ones begin in a wrong state.
    */
-  #judge(): Divergence | null {
+  #check(): Divergence | null {
     const { trace, spec, violated } = this;
     const events = new Events(trace.events, spec.names);
     const walk = new TraceWalk(trace, spec.names);

@@ -119,7 +119,7 @@ export class SpecSide {
   }
 
   /** Checks an event, and all values that it logged, against the spec. */
-  judge(
+  check(
     before: State,
     event: TraceEvent,
     received: TraceMessage | null,

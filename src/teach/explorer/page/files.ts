@@ -13,7 +13,7 @@ import { type Embedded, embeddedSteps, traceOfEmbedded } from "../model/embedded
 import { RecordedPath } from "../model/recorded.ts";
 import { droppedSources, sourceOf } from "./dropped.ts";
 import { startWorker } from "./lazy/load.ts";
-import type { JudgedDrop } from "./lazy/traces.ts";
+import type { CheckedDrop } from "./lazy/traces.ts";
 import { playTrace } from "./play.ts";
 import { store } from "./store.ts";
 
@@ -36,7 +36,7 @@ function noteUnreadable(error: unknown): void {
 async function openSources(sources: readonly Source[]): Promise<void> {
   const steps = await loadReadableSteps(sources);
   // Other kinds of traces need all of the checker, which is loaded only now.
-  const checked = steps.malformed.length === 0 ? null : await judgeInWorker(sources);
+  const checked = steps.malformed.length === 0 ? null : await checkInWorker(sources);
   // Only `steps` has the beginning of a malformed trace of steps.
   const showsChecked =
     checked?.shown && ("calls" in checked.shown || checked.malformed.length === 0);
@@ -62,10 +62,10 @@ async function openSources(sources: readonly Source[]): Promise<void> {
   else openSteps(traceOfEmbedded(shown), origin);
 }
 
-async function judgeInWorker(sources: readonly Source[]): Promise<JudgedDrop> {
+async function checkInWorker(sources: readonly Source[]): Promise<CheckedDrop> {
   showNote("Checking the trace …");
   const worker = await startWorker("traces");
-  return await new Promise<JudgedDrop>((resolve, reject) => {
+  return await new Promise<CheckedDrop>((resolve, reject) => {
     worker.onmessage = ({ data }) => resolve(JSON.parse(data));
     worker.onerror = ({ message }) => reject(new Error(message));
     worker.postMessage(sources);

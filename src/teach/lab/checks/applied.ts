@@ -10,7 +10,7 @@ import type { MoveRecord } from "../../../fuzz/adapter/move-record.ts";
  * @param applied what the skeleton saw the call give to the state machine
  * @param commands those of the server's log, by index. An empty entry need not be applied.
  */
-export function judgeApplied(
+export function checkApplied(
   record: MoveRecord,
   before: Summary,
   { applied, commands }: { applied: readonly unknown[]; commands: readonly (string | undefined)[] },

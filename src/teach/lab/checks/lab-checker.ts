@@ -1,24 +1,24 @@
 /** What the lab judges besides the specification, from what the skeleton has observed. */
 import type { Fields, Summary } from "../../../fuzz/adapter/answer.ts";
-import type { AdvisedViolation, ExtraJudge } from "../../../fuzz/adapter/extra-checker.ts";
+import type { AdvisedViolation, ExtraChecker } from "../../../fuzz/adapter/extra-checker.ts";
 import type { MoveRecord } from "../../../fuzz/adapter/move-record.ts";
 import { ServiceClients } from "../clients.ts";
-import { judgeApplied } from "./applied.ts";
+import { checkApplied } from "./applied.ts";
 import { causeOfException } from "./exception-causes.ts";
-import { judgeLuck } from "./luck.ts";
+import { checkLuck } from "./luck.ts";
 import { causeOfWrongRead } from "./read-causes.ts";
-import { RepeatsJudge } from "./repeats.ts";
-import { judgeSaving } from "./saving.ts";
-import { ServiceJudge } from "./service.ts";
-import { judgeTimer } from "./timers.ts";
+import { RepeatsChecker } from "./repeats.ts";
+import { checkSaving } from "./saving.ts";
+import { ServiceChecker } from "./service.ts";
+import { checkTimer } from "./timers.ts";
 
 /** The judge of one run. An adapter of one's own is judged only by the fields that it gives. */
-export class LabJudge implements ExtraJudge {
+export class LabChecker implements ExtraChecker {
   readonly clients: ServiceClients | undefined;
-  readonly causeOf: ExtraJudge["causeOf"] = (property, moves) =>
+  readonly causeOf: ExtraChecker["causeOf"] = (property, moves) =>
     causeOfException(property, moves, { hasService: this.#service !== undefined }) ??
     causeOfWrongRead(property, moves);
-  readonly #service: ServiceJudge | undefined;
+  readonly #service: ServiceChecker | undefined;
   /**
    * By server and index: the commands that its log has or had, also those in its snapshot.
    * Undefined for an empty entry, and for one that the server has only got within a snapshot.
@@ -26,13 +26,13 @@ export class LabJudge implements ExtraJudge {
   readonly #commands: (string | undefined)[][] = [];
   /** By server and index: the terms of the entries that its log has or had. */
   readonly #terms: number[][] = [];
-  readonly #repeats = new RepeatsJudge();
+  readonly #repeats = new RepeatsChecker();
   readonly #edition: number;
 
   constructor({ hasService, edition }: { hasService: boolean; edition: number }) {
     this.#edition = edition;
     this.clients = hasService ? new ServiceClients() : undefined;
-    this.#service = this.clients && new ServiceJudge(this.clients);
+    this.#service = this.clients && new ServiceChecker(this.clients);
   }
 
   /**
@@ -43,7 +43,7 @@ export class LabJudge implements ExtraJudge {
    * @param answer what the adapter has answered. Without `applied`, `timerReset` or
    * `sentBeforeSave`, the judge of that field is skipped.
    */
-  judge(
+  check(
     record: MoveRecord,
     before: Summary,
     answer: Fields,
@@ -54,19 +54,19 @@ export class LabJudge implements ExtraJudge {
     const terms = this.#followTerms(record);
     const seen = { applied: Array.isArray(applied) ? applied : [], commands };
     return (
-      (applied === undefined ? null : judgeApplied(record, before, seen)) ??
-      (typeof isReset === "boolean" ? judgeTimer(record, before, isReset) : null) ??
+      (applied === undefined ? null : checkApplied(record, before, seen)) ??
+      (typeof isReset === "boolean" ? checkTimer(record, before, isReset) : null) ??
       // A folder of an earlier edition keeps its verdicts, so it does not get the newer judges.
-      (this.#edition >= 2 ? this.#judgeSent(record, sentBeforeSave) : null) ??
-      (this.#edition >= 3 ? judgeLuck(record, before, noted, terms) : null) ??
-      this.#service?.judge(record, service, commands) ??
+      (this.#edition >= 2 ? this.#checkSent(record, sentBeforeSave) : null) ??
+      (this.#edition >= 3 ? checkLuck(record, before, noted, terms) : null) ??
+      this.#service?.check(record, service, commands) ??
       null
     );
   }
 
-  #judgeSent(record: MoveRecord, sentBeforeSave: unknown): AdvisedViolation | null {
-    const unsaved = Array.isArray(sentBeforeSave) ? judgeSaving(record, sentBeforeSave) : null;
-    return unsaved ?? this.#repeats.judge(record);
+  #checkSent(record: MoveRecord, sentBeforeSave: unknown): AdvisedViolation | null {
+    const unsaved = Array.isArray(sentBeforeSave) ? checkSaving(record, sentBeforeSave) : null;
+    return unsaved ?? this.#repeats.check(record);
   }
 
   /** Adds the entries that the move shows to the server's commands, and returns all of them. */

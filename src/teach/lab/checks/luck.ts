@@ -35,7 +35,7 @@ const RISKY_NOTES: Readonly<Record<string, readonly [did: string, advice: string
  * @param noted the kinds of the checker's notes so far. A risky one has ended the run, so it is of this move.
  * @param terms by index, the terms of the server's entries after the move
  */
-export function judgeLuck(
+export function checkLuck(
   record: MoveRecord,
   before: Summary,
   noted: readonly { readonly kind: string }[],
@@ -46,14 +46,14 @@ export function judgeLuck(
     if (advice !== undefined)
       return { property: kind, explanation: `${record.host.id} ${did}. ${HARM}`, advice };
   }
-  return judgeCovered(record, before, terms);
+  return checkCovered(record, before, terms);
 }
 
 /**
  * A follower knows that its leader has the request's entries and the committed ones. The leader also
  * has each entry of its own term, with all before it.
  */
-function judgeCovered(
+function checkCovered(
   { host: { id, state }, received, sent = [] }: MoveRecord,
   before: Summary,
   terms: readonly number[],

@@ -13,11 +13,11 @@ interface Progress {
   readonly mayGoBack: boolean;
 }
 
-export class RepeatsJudge {
+export class RepeatsChecker {
   /** By term and follower: what the leader of that term has heard. */
   readonly #progress = new Map<string, Progress>();
 
-  judge({ host, received, sent = [] }: MoveRecord): AdvisedViolation | null {
+  check({ host, received, sent = [] }: MoveRecord): AdvisedViolation | null {
     if (!host.leads) return null;
     const { term } = host.state;
     // The response is noted first, since the requests of this move may already react to it.

@@ -7,7 +7,7 @@ import type { AdvisedViolation } from "../../../fuzz/adapter/extra-checker.ts";
 import type { MoveRecord, Packet } from "../../../fuzz/adapter/move-record.ts";
 
 /** @param sentBeforeSave the positions in `sent` of the messages that left before the save */
-export function judgeSaving(
+export function checkSaving(
   { host, sent = [] }: MoveRecord,
   sentBeforeSave: readonly unknown[],
 ): AdvisedViolation | null {

@@ -7,7 +7,7 @@ import { parseRequest, type Reply, type ServiceClients } from "../clients.ts";
 
 type Data = Readonly<Record<string, unknown>>;
 
-export class ServiceJudge {
+export class ServiceChecker {
   readonly #clients: ServiceClients;
   /** By index: the data after that many entries. */
   readonly #data: Data[] = [{}];
@@ -32,7 +32,7 @@ export class ServiceJudge {
    * @param service that field of the adapter's answer
    * @param commands those of the server's log, by index
    */
-  judge(
+  check(
     record: MoveRecord,
     service: unknown,
     commands: readonly (string | undefined)[],
@@ -42,11 +42,11 @@ export class ServiceJudge {
     while (this.#data.length <= state.commitIndex) this.#execute(commands[this.#data.length]);
     this.#clients.noteMove(record);
     if (replies.length > 0) record.remarks = replies.map(replyText);
-    const wrongData = this.#judgeData(record, data, commands);
+    const wrongData = this.#checkData(record, data, commands);
     if (wrongData !== null) return wrongData;
     // A client ignores a reply to a request that it has finished.
     for (const reply of replies.filter((each) => this.#clients.isCurrent(each))) {
-      const wrong = this.#judgeReply(id, reply);
+      const wrong = this.#checkReply(id, reply);
       if (wrong !== null) return wrong;
       this.#clients.noteReply(record.host, reply);
     }
@@ -78,7 +78,7 @@ export class ServiceJudge {
   }
 
   /** Any difference from the model fails. The cases only choose the likely cause, for the advice. */
-  #judgeData(
+  #checkData(
     { host, call, received }: MoveRecord,
     data: Data,
     commands: readonly (string | undefined)[],
@@ -117,7 +117,7 @@ export class ServiceJudge {
    * A reply must have the result of its request in the model, which has none before the commit. If a
    * late copy of an earlier request has come since, that has probably overwritten the session.
    */
-  #judgeReply(server: string, reply: Reply): AdvisedViolation | null {
+  #checkReply(server: string, reply: Reply): AdvisedViolation | null {
     const { client, number, result } = reply;
     const right = this.#results.get(client)?.[number - 1];
     if (result === right) return null;

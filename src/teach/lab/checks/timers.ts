@@ -7,7 +7,7 @@ import type { AdvisedViolation } from "../../../fuzz/adapter/extra-checker.ts";
 import type { MoveRecord } from "../../../fuzz/adapter/move-record.ts";
 
 /** Where the paper leaves it open, as after a response or a change of role, both ways pass. */
-export function judgeTimer(
+export function checkTimer(
   record: MoveRecord,
   before: Summary,
   isReset: boolean,

@@ -7,7 +7,7 @@ import type { Value } from "../../engine/values.ts";
 import { walk } from "../../engine/walk.ts";
 import { folderOf, type Model, type Simulation } from "../manifest.ts";
 import type { Observer, PrintedState, TlcProgress, TlcReport } from "../tlc-report.ts";
-import { judge, type ModelVerdict } from "../verdict.ts";
+import { type ModelVerdict, verdictOnModel } from "../verdict.ts";
 import { HelperThreads } from "./helper-threads.ts";
 import { MemoryWatch } from "./memory.ts";
 
@@ -35,7 +35,7 @@ export function exploreModel(
   const measured = { report, seconds, workers: 1, folder: folderOf(model), engine };
   // `judge` compares only the counts that the model has.
   const { distinctStates, generatedStates, ...uncounted } = model;
-  const verdict = judge(notCompared === null ? model : uncounted, measured);
+  const verdict = verdictOnModel(notCompared === null ? model : uncounted, measured);
   return { ...verdict, workers: options.workers ?? 1, notCompared };
 }
 

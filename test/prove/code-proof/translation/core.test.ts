@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { tagsOf } from "../../../../src/prove/code-proof/source.ts";
 import { targetsOf } from "../../../../src/prove/code-proof/targets.ts";
-import { judgeOf } from "../../../../src/prove/code-replay/compare.ts";
+import { checkerOf } from "../../../../src/prove/code-replay/compare.ts";
 import { RealCore } from "../../../../src/prove/code-replay/real-core.ts";
 import { randomScene, type Scene } from "../../../../src/prove/code-replay/scenes.ts";
 import { Random, scatter } from "../../../../src/support/random.ts";
@@ -60,7 +60,7 @@ async function compareAll(isChosen: (name: string) => boolean, count: number, co
   const total = { functions: 0, allowed: 0, reached: 0, same: 0, excused: 0 };
   for (const { name } of targetsOf(subject).filter((each) => each.node && isChosen(each.name))) {
     const { node, plainName, messageType, isStep, isNew, comparison } = targetOf(subject, name);
-    const judge = judgeOf(subject, node, messageType);
+    const checker = checkerOf(subject, node, messageType);
     // Each function has its own seed, so a change of one gives no other one new states.
     const random = new Random(scatter(...Buffer.from(name)));
     const before = total.allowed;
@@ -73,19 +73,21 @@ async function compareAll(isChosen: (name: string) => boolean, count: number, co
       if (!isAllowed) return;
       total.allowed++;
       // The search for a counterexample must not accuse the right code.
-      expect(judge.differences(scene, call), name).toEqual([]);
+      expect(checker.differences(scene, call), name).toEqual([]);
     };
     const goesOn = () =>
       coverage?.missed.some((arm) => RARE[name]?.test(arm) && !NEVER_TAKEN.includes(arm));
     for (let k = 0; k < count || (k < 100 * count && goesOn()); k++) {
-      const scene = randomScene(core, judge.parameters, random, { size: 1 + (k % 5), isNew });
-      compare(scene, judge.allows(scene));
+      const scene = randomScene(core, checker.parameters, random, { size: 1 + (k % 5), isNew });
+      compare(scene, checker.allows(scene));
       compare(spoilt(scene, random), false);
       if (k % 20 === 4 && k < count)
         expect(comparison.falseFact(scene, random), name).toBeUndefined();
-      const real = isNew ? undefined : reachedScene(random.pick(reached), judge.parameters, random);
+      const real = isNew
+        ? undefined
+        : reachedScene(random.pick(reached), checker.parameters, random);
       if (real === undefined) continue;
-      const isAllowed = judge.allows(real);
+      const isAllowed = checker.allows(real);
       // Only what a function requires of its arguments may exclude a state that a cluster reaches.
       const mayExclude = tagsOf(node, "requires").length > 0 || name === "answerRead";
       expect(isAllowed || mayExclude, `${name} is proved for a reached state`).toBe(true);

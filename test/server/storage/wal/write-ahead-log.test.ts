@@ -32,7 +32,7 @@ describe("a log that was closed", () => {
     const random = new Random(1);
     const files = new MemoryFiles();
     let expected = EMPTY;
-    for (let life = 0; life < 50; life++) {
+    for (let incarnation = 0; incarnation < 50; incarnation++) {
       const { log, state } = await open(files);
       expect(state).toEqual(expected);
       for (let i = 0; i < 5; i++) {

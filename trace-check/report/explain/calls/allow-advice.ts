@@ -1,6 +1,6 @@
 /** What a user must know before allowing a rule. */
 
-import type { CallJudge, Failure } from "../../../search/calls/checker.ts";
+import type { CallChecker, Failure } from "../../../search/calls/checker.ts";
 import { isRule } from "../../../search/safe-raft/allowed.ts";
 import { EXPLAINED_RULES } from "../rules/index.ts";
 
@@ -14,7 +14,11 @@ export const RULES_OF_SAFE_DESIGNS: readonly string[] = [...EXPLAINED_RULES]
  *
  * @param rule the name in the report
  */
-export function allowHint({ cluster }: CallJudge, { fault }: Failure, rule: string): string | null {
+export function allowHint(
+  { cluster }: CallChecker,
+  { fault }: Failure,
+  rule: string,
+): string | null {
   const { allowed } = cluster;
   const isGuard = fault.kind === "notEnabled" && isRule(fault.guard.name);
   // A rule may be allowed by its name in the report, or by that of the guard. The call has failed

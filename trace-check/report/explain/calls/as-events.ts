@@ -11,8 +11,8 @@ import {
 import type { LoadedTrace } from "../../../read/files/traces.ts";
 import type { LoggedMessage, LoggedState } from "../../../read/handlers/call.ts";
 import { isSameMessage } from "../../../read/handlers/same-message.ts";
-import type { CallJudge, Failure } from "../../../search/calls/checker.ts";
-import type { JudgedCall } from "../../../search/calls/history.ts";
+import type { CallChecker, Failure } from "../../../search/calls/checker.ts";
+import type { CheckedCall } from "../../../search/calls/history.ts";
 import type { Cluster } from "../../../search/safe-raft/cluster.ts";
 import type { Fault } from "../../../search/safe-raft/faults.ts";
 import { shownEnd } from "../../../search/safe-raft/logs.ts";
@@ -45,7 +45,7 @@ const ACTIONS: Readonly<Record<string, TraceAction>> = {
 };
 
 /** A label for a call that the coverage gives no action. The first that fits is taken. */
-function actionOf({ call, shown, kept }: JudgedCall): TraceAction {
+function actionOf({ call, shown, kept }: CheckedCall): TraceAction {
   const { isRestart, received, sent, state } = call;
   if (isRestart) return "Restart";
   if (received !== null && received.type !== "PreVote") return `Handle${received.type}`;
@@ -63,9 +63,9 @@ function actionOf({ call, shown, kept }: JudgedCall): TraceAction {
  * compared here.
  */
 function failedCall(
-  { cluster, calls }: CallJudge,
+  { cluster, calls }: CallChecker,
   { call, server, before, fault }: Failure,
-): JudgedCall {
+): CheckedCall {
   const { lastIndex } = before;
   const action = actionOfFault(fault);
   const kept = Math.min(lastIndex, unchangedUpTo(cluster, before, call.state));
@@ -99,15 +99,15 @@ function unchangedUpTo({ commands }: Cluster, before: ServerView, state: LoggedS
 }
 
 /** One event for each call. A receipt gets the id of the last sent message that looks the same. */
-function eventsOf(calls: readonly JudgedCall[]): readonly TraceEvent[] {
+function eventsOf(calls: readonly CheckedCall[]): readonly TraceEvent[] {
   const routes = new Map<string, { readonly id: string; readonly message: LoggedMessage }[]>();
   const routeOf = ({ type, from, to, term }: LoggedMessage) => {
     const key = `${type} ${from} ${to} ${term}`;
     if (!routes.has(key)) routes.set(key, []);
     return routes.get(key) ?? [];
   };
-  return calls.map((judged) => {
-    const { call, seq, action = actionOf(judged) } = judged;
+  return calls.map((checked) => {
+    const { call, seq, action = actionOf(checked) } = checked;
     const { server, received } = call;
     const sending =
       received && routeOf(received).findLast((it) => isSameMessage(it.message, received));
@@ -124,16 +124,19 @@ function eventsOf(calls: readonly JudgedCall[]): readonly TraceEvent[] {
       action,
       ...receipt,
       sent,
-      changed: changesOf(judged),
+      changed: changesOf(checked),
     } as unknown as TraceEvent;
   });
 }
 
 /** The calls that the judge has kept, followed by the one that failed. */
-export function asEvents(judge: CallJudge): LoadedTrace {
-  const calls = [...judge.history, ...(judge.failure ? [failedCall(judge, judge.failure)] : [])];
+export function asEvents(checker: CallChecker): LoadedTrace {
+  const calls = [
+    ...checker.history,
+    ...(checker.failure ? [failedCall(checker, checker.failure)] : []),
+  ];
   const events = eventsOf(calls);
-  const servers = judge.cluster.servers.map((server) => server.name);
+  const servers = checker.cluster.servers.map((server) => server.name);
   const implementation = { name: "by handler", version: "1" };
   const hasMatches = calls.some(({ call }) => call.state.matchIndex !== undefined);
   // For a listed variable, `causesOf` looks for an event that has it in `changed`. For any other
@@ -145,8 +148,8 @@ export function asEvents(judge: CallJudge): LoadedTrace {
     (it) => it !== "votesGranted" && (it !== "matchIndex" || hasMatches),
   );
   const header = { format: TRACE_FORMAT, version: 1, servers, variables, implementation } as const;
-  const { subject } = judge.clients;
-  const fault = judge.failure?.fault;
+  const { subject } = checker.clients;
+  const fault = checker.failure?.fault;
   const isClientFault =
     subject !== null && fault?.kind === "notEnabled" && fault.guard.name in CLIENT_DIAGNOSERS;
   // Undefined leaves the search for causes to `causesOf`.
@@ -159,8 +162,8 @@ export function asEvents(judge: CallJudge): LoadedTrace {
     : undefined;
   const before = calls.map(({ shown }) => shown);
   const summaries = calls.map(callText);
-  const trace = { name: judge.name, header, events, summaries, causes, before };
-  return { trace, locationOf: (event) => (calls[event] as JudgedCall).call };
+  const trace = { name: checker.name, header, events, summaries, causes, before };
+  return { trace, locationOf: (event) => (calls[event] as CheckedCall).call };
 }
 
 /** The scalar variables of a server, with their values before the first call. */
@@ -177,7 +180,7 @@ export const INITIAL_VALUES = {
  * The field `changed` of a call's event: what differs from the lines before it. New entries have
  * only their terms. If you add a variable here, see that `asEvents` lists it in the header.
  */
-function changesOf({ call: { state }, shown, kept, lastIndex }: JudgedCall): object {
+function changesOf({ call: { state }, shown, kept, lastIndex }: CheckedCall): object {
   const changed: Record<string, unknown> = {};
   for (const name of Object.keys(INITIAL_VALUES) as (keyof typeof INITIAL_VALUES)[]) {
     const value = state[name];

@@ -3,7 +3,7 @@ import { counted } from "../../../../src/support/counted.ts";
 import { joined } from "../../../../src/support/text.ts";
 import { describeValue } from "../../../../src/trace/shape.ts";
 import type { Answered, Call, LoggedMessage, OtherMessage } from "../../../read/handlers/call.ts";
-import type { JudgedCall } from "../../../search/calls/history.ts";
+import type { CheckedCall } from "../../../search/calls/history.ts";
 import { shownEnd } from "../../../search/safe-raft/logs.ts";
 import { entriesText } from "../event-text.ts";
 
@@ -47,20 +47,20 @@ function listOrCount(parts: readonly string[], verb: string): readonly string[] 
 }
 
 /** One sentence without its full stop. Its parts are in the order in which a call does them. */
-export function callText(judged: JudgedCall): string {
-  const { call } = judged;
+export function callText(checked: CheckedCall): string {
+  const { call } = checked;
   const parts = [
-    ...restartParts(judged),
+    ...restartParts(checked),
     ...receivedParts(call),
-    ...electionParts(judged),
-    ...logParts(judged),
+    ...electionParts(checked),
+    ...logParts(checked),
     ...sentParts(call),
   ];
   return `${call.server} ${joined(parts) || "logged its state"}`;
 }
 
 /** An older term, and the vote in it, can only come from the disk. */
-function hasTermFromDisk({ call, shown }: JudgedCall): boolean {
+function hasTermFromDisk({ call, shown }: CheckedCall): boolean {
   const { currentTerm } = call.state;
   return call.isRestart && currentTerm !== undefined && currentTerm < (shown.currentTerm ?? 0);
 }
@@ -70,9 +70,9 @@ function voteText({ server, state }: Call): string {
 }
 
 /** The restart, and an older term that the server found on its disk. */
-function restartParts(judged: JudgedCall): readonly string[] {
-  const { call } = judged;
-  if (!hasTermFromDisk(judged)) return call.isRestart ? ["restarted"] : [];
+function restartParts(checked: CheckedCall): readonly string[] {
+  const { call } = checked;
+  if (!hasTermFromDisk(checked)) return call.isRestart ? ["restarted"] : [];
   const vote = call.state.votedFor ? ` with a vote for ${voteText(call)}` : "";
   return [`restarted in term ${call.state.currentTerm}${vote}`];
 }
@@ -94,10 +94,10 @@ function receivedParts({ received, otherReceived: other, asked = [] }: Call): re
 /**
  * The changes of the term, the vote and the role. `restartParts` has those that come from the disk.
  */
-function electionParts(judged: JudgedCall): readonly string[] {
-  const { call, shown } = judged;
+function electionParts(checked: CheckedCall): readonly string[] {
+  const { call, shown } = checked;
   const { currentTerm, votedFor, role } = call.state;
-  const isFromDisk = hasTermFromDisk(judged);
+  const isFromDisk = hasTermFromDisk(checked);
   const parts: string[] = [];
   const isNewTerm = currentTerm !== undefined && currentTerm !== (shown.currentTerm ?? 0);
   if (isNewTerm && !isFromDisk) parts.push(`moved to term ${currentTerm}`);
@@ -118,7 +118,7 @@ function electionParts(judged: JudgedCall): readonly string[] {
 }
 
 /** The changes of the log and of the indexes, and what was applied. */
-function logParts({ call, shown, lastIndex, kept }: JudgedCall): readonly string[] {
+function logParts({ call, shown, lastIndex, kept }: CheckedCall): readonly string[] {
   const { state, applied = [] } = call;
   const parts: string[] = [];
   // `lastIndex` is the end of the log before the call. The first `kept` entries are unchanged.

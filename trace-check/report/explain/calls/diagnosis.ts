@@ -1,7 +1,7 @@
 /** Names the rule of the paper that a failed call breaks. */
 
 import type { LoggedMessage } from "../../../read/handlers/call.ts";
-import type { CallJudge, Failure } from "../../../search/calls/checker.ts";
+import type { CallChecker, Failure } from "../../../search/calls/checker.ts";
 import type { Mismatch } from "../../../search/safe-raft/faults.ts";
 import { NOTES, type NoteKind } from "../../../search/safe-raft/notes.ts";
 import type { OutcomeProperty, Violation } from "../../../violations/invariants/violation.ts";
@@ -17,9 +17,9 @@ import { keptConflict, REPLICATION_DIAGNOSERS, wronglyAccepted } from "./replica
  * Names the rule that a failed call breaks, with the facts and a remedy in whole sentences.
  * `--allow` takes the name, so a change of it can change a verdict.
  */
-export function diagnosisOf(judge: CallJudge, failure: Failure): Diagnosis {
+export function diagnosisOf(checker: CallChecker, failure: Failure): Diagnosis {
   const { fault, server, call } = failure;
-  if (fault.kind === "notSent") return ["the logging", ...neverSent(judge, call)];
+  if (fault.kind === "notSent") return ["the logging", ...neverSent(checker, call)];
   if (fault.kind === "violated") return diagnoseViolation(fault.violation);
   if (fault.kind === "note") {
     const [, did] = NOTES[fault.name as NoteKind];
@@ -28,10 +28,10 @@ export function diagnosisOf(judge: CallJudge, failure: Failure): Diagnosis {
   }
   const step = fault.kind === "notEnabled" ? fault.step : null;
   const args = (step?.args ?? []) as readonly number[];
-  const earlier = judge.history
+  const earlier = checker.history
     .map((each) => each.call)
     .filter((each) => each.server === server.name);
-  const { cluster, clients } = judge;
+  const { cluster, clients } = checker;
   const context = {
     ...failure,
     cluster,

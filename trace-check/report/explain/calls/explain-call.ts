@@ -3,7 +3,7 @@
 import type { Conjunct } from "../../../../src/tla/engine/spec.ts";
 import type { TraceEvent, TraceMessage } from "../../../../src/trace/format.ts";
 import type { LoadedTrace } from "../../../read/files/traces.ts";
-import type { CallJudge, Failure } from "../../../search/calls/checker.ts";
+import type { CallChecker, Failure } from "../../../search/calls/checker.ts";
 import type { ServerState } from "../../../search/steps/plain-values.ts";
 import { type ExplainedConjunct, locateConjunct } from "../diagnose.ts";
 import { describeEvent } from "../event-text.ts";
@@ -21,7 +21,7 @@ import { hintsOf } from "./logging.ts";
  * @param loaded the judge's calls as events
  */
 export function explainCall(
-  judge: CallJudge,
+  checker: CallChecker,
   failure: Failure,
   loaded: LoadedTrace,
   words: Words,
@@ -30,7 +30,7 @@ export function explainCall(
   // `asEvents` puts the failed call last.
   const position = loaded.trace.events.length - 1;
   const event = loaded.trace.events[position] as TraceEvent;
-  const [rule, facts, instead] = diagnosisOf(judge, failure);
+  const [rule, facts, instead] = diagnosisOf(checker, failure);
   const meaning = words.get(rule);
   const { expected = null, actual = null } = comparedValues(fault) ?? {};
   const name = fault.kind === "notSent" ? "received" : rule;
@@ -48,19 +48,19 @@ export function explainCall(
   const sentence = fault.kind === "note" || isAmbiguous ? undefined : meaning?.forgotten;
   const { received } = call;
   return {
-    ...baseExplanation(loaded, divergence, stateBefore(judge, failure), () => meaning),
+    ...baseExplanation(loaded, divergence, stateBefore(checker, failure), () => meaning),
     findings,
     because: [{ name: rule, holds, meaning, facts }],
     instead,
-    hints: hintsOf(judge, failure, rule),
-    allow: allowHint(judge, failure, rule),
+    hints: hintsOf(checker, failure, rule),
+    allow: allowHint(checker, failure, rule),
     // The id that `asEvents` gave the message is not in the user's trace, so it is not shown.
     event: describeEvent(event, received && `${received.type} from ${received.from}`),
     received: received && (messageData(received) as unknown as TraceMessage),
     spec: conjunct?.place ?? null,
     conjunct,
     looksLike: sentence === undefined ? [] : [{ rule, sentence }],
-    replay: judge.cluster.header.replay ?? null,
+    replay: checker.cluster.header.replay ?? null,
   };
 }
 
@@ -79,7 +79,10 @@ function conjunctOf(conjunct: Conjunct): ExplainedConjunct {
 }
 
 /** The server before the call, as the lines showed it. The spec fills in the missing values. */
-function stateBefore({ cluster }: CallJudge, { server: { shown }, before }: Failure): ServerState {
+function stateBefore(
+  { cluster }: CallChecker,
+  { server: { shown }, before }: Failure,
+): ServerState {
   return {
     currentTerm: before.term,
     votedFor: cluster.nameOf(before.vote),

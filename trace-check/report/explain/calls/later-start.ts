@@ -1,7 +1,7 @@
 /** Initial states that stand for the first calls of a long trace. */
 
 import type { Call, LoggedState } from "../../../read/handlers/call.ts";
-import type { CallJudge } from "../../../search/calls/checker.ts";
+import type { CallChecker } from "../../../search/calls/checker.ts";
 import type { Cluster } from "../../../search/safe-raft/cluster.ts";
 import { ServerView } from "../../../search/safe-raft/state.ts";
 
@@ -13,12 +13,12 @@ const ENTRIES_SHOWN = 3;
  * with most of each log in a snapshot, then with the logs as they were. The judge must have kept
  * all calls.
  */
-export function* statesBefore(judge: CallJudge, count: number): Generator<readonly Call[]> {
-  const { cluster, history } = judge;
+export function* statesBefore(checker: CallChecker, count: number): Generator<readonly Call[]> {
+  const { cluster, history } = checker;
   const last = history[count - 1];
   if (last === undefined) return;
   const { file, line } = last.call;
-  const earlier = [...judge.initial, ...history.slice(0, count).map(({ call }) => call)];
+  const earlier = [...checker.initial, ...history.slice(0, count).map(({ call }) => call)];
   // A server that joins later has no state in the spec yet, and so no role.
   const views = cluster.servers
     .map(({ id, name }) => ({ name, view: new ServerView({ state: last.after }, id) }))

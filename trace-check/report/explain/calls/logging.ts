@@ -2,7 +2,7 @@
 
 import type { LoggingMistake } from "../../../read/files/traces.ts";
 import type { Call, LoggedMessage } from "../../../read/handlers/call.ts";
-import type { CallJudge, Failure } from "../../../search/calls/checker.ts";
+import type { CallChecker, Failure } from "../../../search/calls/checker.ts";
 import { shownEnd } from "../../../search/safe-raft/logs.ts";
 import { routeOf } from "../../../search/safe-raft/matching.ts";
 import { EXPLAINED_RULES } from "../rules/index.ts";
@@ -24,12 +24,12 @@ const LOG_UNCHANGED =
 /**
  * Explains why no line sends the message that a call received, and what should have been logged.
  */
-export function neverSent(judge: CallJudge, call: Call): LoggingMistake {
+export function neverSent(checker: CallChecker, call: Call): LoggingMistake {
   const received = call.received as LoggedMessage;
   const { from, to, type } = received;
   // The sender's calls that were read, and are not judged yet.
-  const later = judge.waiting(from);
-  if (later.length === 0 && judge.cluster.server(from).calls === 0) {
+  const later = checker.waiting(from);
+  if (later.length === 0 && checker.cluster.server(from).calls === 0) {
     const remedy = `Log the calls of every server. If each server writes a file of its own, give all files of a run the same "execution" in their headers, and check them together.`;
     return [`There is no call of ${from}.`, remedy];
   }
@@ -39,12 +39,12 @@ export function neverSent(judge: CallJudge, call: Call): LoggingMistake {
       (it) => it in sent && JSON.stringify(sent[it]) !== JSON.stringify(receivedData[it]),
     );
   // Of the messages of the same type, term and servers, the one that differs in the fewest fields.
-  const [nearest] = [...judge.history.map((each) => each.call).reverse(), ...later]
+  const [nearest] = [...checker.history.map((each) => each.call).reverse(), ...later]
     .flatMap((sender) => sender.sent.map((each) => ({ sender, sent: messageData(each) })))
     .filter(({ sent }) => hasSameFields(["type", "from", "to", "term"], sent, received))
     .sort((a, b) => differing(a.sent).length - differing(b.sent).length);
   // The history has only the last calls. The route shows whether any call has sent such a message.
-  if (nearest === undefined && routeOf(judge.cluster, received).isEmpty) {
+  if (nearest === undefined && routeOf(checker.cluster, received).isEmpty) {
     const remedy = `Log ${SENDERS[type]} of ${from} too, with the messages that it sends.`;
     return [`No call of ${from} sends it.`, remedy];
   }
@@ -66,12 +66,12 @@ export function neverSent(judge: CallJudge, call: Call): LoggingMistake {
 }
 
 /** Hints at possible mistakes in the logger or the header. */
-export function hintsOf(judge: CallJudge, failure: Failure, rule: string): readonly string[] {
+export function hintsOf(checker: CallChecker, failure: Failure, rule: string): readonly string[] {
   return [
-    ...restartHints(judge, failure, rule),
-    ...missingFieldHints(judge, failure, rule),
-    tooEarlyHint(judge, failure),
-    ...headerHints(judge, failure),
+    ...restartHints(checker, failure, rule),
+    ...missingFieldHints(checker, failure, rule),
+    tooEarlyHint(checker, failure),
+    ...headerHints(checker, failure),
     ...(EXPLAINED_RULES.get(rule)?.hints ?? []),
   ].filter((hint) => typeof hint === "string");
 }
@@ -81,7 +81,7 @@ type PossibleHint = string | false | undefined;
 
 /** A server that restarts empty may be another run, or another server. */
 function restartHints(
-  { cluster, order }: CallJudge,
+  { cluster, order }: CallChecker,
   { call }: Failure,
   rule: string,
 ): PossibleHint[] {
@@ -103,7 +103,7 @@ function restartHints(
 
 /** What the lines leave out may make the mapping guess wrongly. */
 function missingFieldHints(
-  { cluster, initial }: CallJudge,
+  { cluster, initial }: CallChecker,
   { call, server, before, fault }: Failure,
   rule: string,
 ): PossibleHint[] {
@@ -144,7 +144,7 @@ function missingFieldHints(
 }
 
 /** A line without a message shows a commit that only the server's next message explains. */
-function tooEarlyHint({ order }: CallJudge, { call, before }: Failure): PossibleHint {
+function tooEarlyHint({ order }: CallChecker, { call, before }: Failure): PossibleHint {
   const { commitIndex = 0 } = call.state;
   const isUnprompted = call.received === null && call.sent.length === 0 && !call.isRestart;
   const [next] = order.waiting(call.server);
@@ -158,7 +158,7 @@ function tooEarlyHint({ order }: CallJudge, { call, before }: Failure): Possible
 }
 
 /** The failure fits a design that the header can declare. */
-function headerHints({ cluster }: CallJudge, { call, server, fault }: Failure): PossibleHint[] {
+function headerHints({ cluster }: CallChecker, { call, server, fault }: Failure): PossibleHint[] {
   const { server: who, state } = call;
   const { voters, commitQuorum } = cluster.header;
   const isCommit = fault.kind === "notEnabled" && fault.guard.name === "MayCommit";

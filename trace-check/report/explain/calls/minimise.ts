@@ -1,7 +1,7 @@
 /** Shrinks a trace by handler to a few calls that still fail in the same way. */
 import { TraceFormatError } from "../../../../src/trace/error.ts";
 import type { Call } from "../../../read/handlers/call.ts";
-import { CallJudge, type Failure } from "../../../search/calls/checker.ts";
+import { CallChecker, type Failure } from "../../../search/calls/checker.ts";
 import { failsBySlip } from "../../../search/calls/initial-slip.ts";
 import { Effort, removeKinds, removeRuns, type Search } from "../shrink.ts";
 import { callsText } from "./call-json.ts";
@@ -24,18 +24,18 @@ const PER_CALL = { steps: 8, copiedCalls: 64, entries: 4, entriesInSnapshot: 102
  * Finds a short trace that fails with the same diagnosis, and returns its text. The judge must have
  * kept all calls.
  */
-export async function minimiseCalls(judge: CallJudge, failure: Failure) {
-  const history = judge.history.map(({ call }) => call);
-  let initial: readonly Call[] = judge.initial.map((call) => judge.indexing.fromOne(call));
-  let search = searcher(judge, failure, new Effort())(initial);
+export async function minimiseCalls(checker: CallChecker, failure: Failure) {
+  const history = checker.history.map(({ call }) => call);
+  let initial: readonly Call[] = checker.initial.map((call) => checker.indexing.fromOne(call));
+  let search = searcher(checker, failure, new Effort())(initial);
   let calls = await removeKinds(history, search);
   const searchesFromStart = calls.length <= MAX_CALLS_FROM_START;
   if (searchesFromStart) calls = await removeRuns(calls, search);
-  const later = calls.length > MANY_CALLS ? await laterStart(judge, failure, calls.length) : null;
+  const later = calls.length > MANY_CALLS ? await laterStart(checker, failure, calls.length) : null;
   if (later !== null) ({ initial, search, calls } = later);
   if (later !== null || !searchesFromStart) calls = await removeRuns(calls, search);
   return {
-    text: callsText(judge.cluster, [...initial, ...calls, failure.call]),
+    text: callsText(checker.cluster, [...initial, ...calls, failure.call]),
     events: calls.length + 1,
     gaveUp: search.effort.gaveUp,
   };
@@ -45,14 +45,14 @@ export async function minimiseCalls(judge: CallJudge, failure: Failure) {
  * Finds initial states and fewer than `limit` calls that fail in the same way. Null if there are
  * none.
  */
-async function laterStart(judge: CallJudge, failure: Failure, limit: number) {
+async function laterStart(checker: CallChecker, failure: Failure, limit: number) {
   const effort = new Effort();
-  const searchFrom = searcher(judge, failure, effort);
-  const history = judge.history.map(({ call }) => call);
+  const searchFrom = searcher(checker, failure, effort);
+  const history = checker.history.map(({ call }) => call);
   // Keeps the last `count` calls, and about half as many again in each round.
   for (let count = 0; count < limit && effort.mayContinue(); count += 1 + Math.floor(count / 2)) {
     const start = history.length - count;
-    for (const initial of statesBefore(judge, start)) {
+    for (const initial of statesBefore(checker, start)) {
       const search = searchFrom(initial);
       const calls = await withoutOrphans(history.slice(start), search);
       if (calls !== null) return { initial, search, calls };
@@ -62,17 +62,17 @@ async function laterStart(judge: CallJudge, failure: Failure, limit: number) {
 }
 
 /** Returns a function that builds the search for the calls after given initial states. */
-function searcher(judge: CallJudge, failure: Failure, effort: Effort) {
-  const { name, cluster } = judge;
+function searcher(checker: CallChecker, failure: Failure, effort: Effort) {
+  const { name, cluster } = checker;
   const header = { ...cluster.header, servers: cluster.servers.map((server) => server.name) };
   const options = { name, strict: failure.fault.kind === "note", diagnose: diagnosisOf };
   // The diagnosis must stay the same. Otherwise a removed call could be the cause of the failure.
-  const wanted = diagnosisOf(judge, failure).join();
+  const wanted = diagnosisOf(checker, failure).join();
   return (initial: readonly Call[]): Search<Call> => ({
     effort,
     kindOf,
     attempt: async (calls) => {
-      const again = new CallJudge(header, options);
+      const again = new CallChecker(header, options);
       try {
         for (const call of initial) {
           again.admit(call);

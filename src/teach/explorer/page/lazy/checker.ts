@@ -3,7 +3,7 @@ import wasm from "lockstep:parser";
 import { errorText } from "../../../../support/unknown.ts";
 import type { Progress } from "../../../../tla/engine/search.ts";
 import { checkTexts, loadParser } from "../../../../tla/model-check/texts/check-texts.ts";
-import { judgeExercise } from "../../../exercises/check.ts";
+import { checkExercise } from "../../../exercises/check.ts";
 import type { Job, JobOutcome, Report } from "../book/work/job.ts";
 import { unpack } from "./unpack.ts";
 
@@ -31,7 +31,7 @@ async function outcomeOf(job: Job): Promise<JobOutcome> {
   };
   return "model" in job
     ? checkTexts(await parser, job.model, onProgress)
-    : judgeExercise(await parser, job.exercise, onProgress);
+    : checkExercise(await parser, job.exercise, onProgress);
 }
 
 self.onmessage = ({ data }: MessageEvent<Job>) =>

@@ -1,0 +1,79 @@
+/** Finds private words in code and text, where our field has a word of its own. */
+import { ts } from "ts-morph";
+
+/** Each word, and what to write in its place. */
+const PRIVATE_WORDS: readonly (readonly [RegExp, string])[] = [
+  [/\b(un|mis)?judg\w*/, "check, checker or verdict"],
+  [/\b(un)?refus\w*/, "reject, invalid, unsupported or not enabled"],
+  [/\bstor(y|ies)\b/, "counterexample, or report"],
+  [/\bplot(s|ted)?\b/, "fault scenario"],
+  [/\btraces?,? by handler\b/, "handler trace"],
+  [/\blamps?\b/, "property"],
+  [/\b(a|its|each|every|no|that|this|one) yes\b|\byeses\b/, "granted vote, or acknowledgement"],
+  [/\b(an|its|each|every) ask\b/, "request"],
+  [/\b(first|earlier|next|new|same|last|former|previous|each) life\b/, "incarnation"],
+];
+
+/** Users rely on these names of exports, fields, rules and models. */
+const RELEASED_NAMES = [
+  "HandlerJudge",
+  "notJudged",
+  "Story",
+  "StoryMove",
+  "RefusedError",
+  "AppendEntriesRefusal",
+  "NeedlessRefusal",
+  "NeedlessVoteRefusal",
+  "CutsAtRefusal",
+];
+
+/** Released fields that are also words of English. They may stand only as code, or in quotes. */
+const RELEASED_FIELDS = ["refused", "refusal", "judges", "story"];
+
+const RELEASED = new RegExp(`\\b(${RELEASED_NAMES.join("|")})\\b`, "g");
+const FIELD = `(${RELEASED_FIELDS.join("|")})`;
+const QUOTED_FIELD = new RegExp(
+  `(?<=["'\`.])${FIELD}\\b(?! [a-z])|\\b${FIELD}(?=["'\`(=_]|: )`,
+  "g",
+);
+/** The operating system's own words. */
+const OF_SOCKETS = /connection (is |was )?refused/gi;
+
+/** One line for each private word of a file: where it is, and what to write. */
+export function privateWordsIn(file: string, text: string): string[] {
+  if (findIn(text).length === 0) return [];
+  const prose = /\.(m?js|tsx?)$/.test(file) ? withoutFields(file, text) : text;
+  return findIn(prose).map((found) => `${file}:${found}`);
+}
+
+function findIn(text: string): string[] {
+  if (!/judg|refus|stor[yi]|plot|by handler|lamp|yes| ask|life/i.test(text)) return [];
+  const words = text
+    .replaceAll(RELEASED, "")
+    .replaceAll(QUOTED_FIELD, "")
+    .replaceAll(OF_SOCKETS, "")
+    .replaceAll(/(?<=[a-z])(?=[A-Z])|_/g, " ")
+    .toLowerCase();
+  if (!PRIVATE_WORDS.some(([pattern]) => pattern.test(words))) return [];
+  return words.split("\n").flatMap((line, position) =>
+    PRIVATE_WORDS.flatMap(([pattern, better]) => {
+      const [word] = pattern.exec(line) ?? [];
+      return word === undefined ? [] : [`${position + 1}: "${word}": write ${better}`];
+    }),
+  );
+}
+
+/** Code that reads a released field may name a variable after it. */
+function withoutFields(file: string, text: string): string {
+  const source = ts.createSourceFile(file, text, ts.ScriptTarget.Latest);
+  let left = text;
+  const visit = (node: ts.Node): void => {
+    if (ts.isIdentifier(node) && RELEASED_FIELDS.includes(node.text)) {
+      const start = node.end - node.text.length;
+      left = left.slice(0, start) + " ".repeat(node.text.length) + left.slice(node.end);
+    }
+    node.forEachChild(visit);
+  };
+  visit(source);
+  return left;
+}
