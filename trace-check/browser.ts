@@ -8,7 +8,7 @@ export { HandlerChecker, type LineFailure } from "./handler-checker.ts";
 export { HarmChecker } from "./harm-checker.ts";
 export { parseJson } from "./read/files/json.ts";
 export { hasTraceExtension, isTraceInFolder } from "./read/files/recognize.ts";
-export { incompleteGzipNotice, isGzip, refuseGzip, type Source } from "./read/files/source.ts";
+export { incompleteGzipNotice, invalidGzip, isGzip, type Source } from "./read/files/source.ts";
 export { type MalformedTrace, malformedBy, type TraceToCheck } from "./read/files/traces.ts";
 export type { Call } from "./read/handlers/call.ts";
 export { Events } from "./read/steps/events.ts";

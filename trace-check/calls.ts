@@ -4,7 +4,7 @@ import { decodeEtcd } from "./read/etcd-raft/read.ts";
 import { mergeStreams } from "./read/files/causal-order.ts";
 import { requireSame } from "./read/files/merge.ts";
 import type { ParsedLine, Section } from "./read/files/sections.ts";
-import { atLine, refuse } from "./read/files/traces.ts";
+import { atLine, invalid } from "./read/files/traces.ts";
 import { type Call, type HandlerHeader, readHandlerHeader } from "./read/handlers/call.ts";
 import { executionName } from "./read/handlers/groups.ts";
 import type { Indexing } from "./read/handlers/indexing.ts";
@@ -115,7 +115,7 @@ function slipsIn(checker: CallChecker, firstCalls: ReadonlyMap<string, Call>): r
       failure?.call.line === next.line &&
       failure.call.file === next.file &&
       failsBySlip(checker, initial, next, diagnosisOf(checker, failure)[0]);
-    if (isCause) refuse(initial, "state.lastApplied", problem, SLIP_REMEDY);
+    if (isCause) invalid(initial, "state.lastApplied", problem, SLIP_REMEDY);
     return goesBack(initial, next)
       ? `${initial.file}:${initial.line}: lastApplied: ${problem}. ${SLIP_REMEDY}`
       : [];

@@ -5,7 +5,7 @@ import { checkExactExecution, checkExactSteps } from "./exact-steps.ts";
 import { fieldsOf } from "./read/files/fields.ts";
 import { firstValueOf, type Section, sectionsOf } from "./read/files/sections.ts";
 import type { Source } from "./read/files/source.ts";
-import { refuse } from "./read/files/traces.ts";
+import { invalid } from "./read/files/traces.ts";
 import { isHandlerHeader } from "./read/handlers/call.ts";
 import { groupOf, splitByGroup } from "./read/handlers/groups.ts";
 import { fieldNamed } from "./read/lenient/spelling.ts";
@@ -59,7 +59,7 @@ export async function groupSectionsOf(
     const { value, line } = section.header;
     if (from === undefined && isEtcdTrace(value)) {
       const problem = "this is a trace of etcd's raft";
-      refuse({ file: source.file, line }, "", problem, "Add the option --from etcd-raft");
+      invalid({ file: source.file, line }, "", problem, "Add the option --from etcd-raft");
     }
     const mayHaveGroups = from === undefined && (isHandlerHeader(value) || isWireHeader(value));
     sections.push(mayHaveGroups ? await splitByGroup(section) : [section]);

@@ -6,9 +6,9 @@ import { isOfExecution, senderOf } from "./read/files/merge.ts";
 import type { Section } from "./read/files/sections.ts";
 import type { Source } from "./read/files/source.ts";
 import {
+  invalid,
   type MalformedTrace,
   malformedBy,
-  refuse,
   type TraceToCheck,
 } from "./read/files/traces.ts";
 import { checkLoadedTrace } from "./search/steps/watch.ts";
@@ -89,7 +89,7 @@ async function stepSectionsOf(source: Source): Promise<readonly Section[]> {
   const byHandler = sections.find((section) => hasCalls([section], {}));
   if (byHandler === undefined) return sections;
   const location = { file: source.file, line: byHandler.header.line };
-  refuse(location, "format", "this is a trace by handler", "Open it with lockstep explore FILE");
+  invalid(location, "format", "this is a trace by handler", "Open it with lockstep explore FILE");
 }
 
 /** The sections of each trace. Executions of several files come last, as in the check. */

@@ -2,7 +2,12 @@
 import type { TraceEvent } from "../src/trace/format.ts";
 import { isSeveralSteps } from "../src/trace/lint-steps.ts";
 import { mergeStreams } from "./read/files/causal-order.ts";
-import { executionOf, isOfExecution, refuseEmpty, type StepLine } from "./read/files/merge.ts";
+import {
+  executionOf,
+  invalidEmptyExecution,
+  isOfExecution,
+  type StepLine,
+} from "./read/files/merge.ts";
 import type { Section } from "./read/files/sections.ts";
 import type { FileLocation, LoadedTrace } from "./read/files/traces.ts";
 import { References } from "./read/lenient/references.ts";
@@ -41,7 +46,7 @@ export function openSteps(sections: readonly Section[]) {
     };
     if (order !== null) await mergeStreams(streams, order, takeLine);
     else for await (const lines of streams[0] ?? []) if (!lines.every(takeLine)) break;
-    if (isEmpty) refuseEmpty(file, trace.name);
+    if (isEmpty) invalidEmptyExecution(file, trace.name);
     return [...sections.flatMap(({ notices }) => [...notices]), ...notes];
   }
   return { trace, readers, references, read };

@@ -6,7 +6,7 @@ import type { Verdict } from "./kernel/verdict.ts";
 import { verify } from "./kernel/verify.ts";
 import { storedBytes } from "./read/files/bytes.ts";
 import type { Source } from "./read/files/source.ts";
-import { refuse, WHOLE_FILE } from "./read/files/traces.ts";
+import { invalid, WHOLE_FILE } from "./read/files/traces.ts";
 import { readCertificates } from "./search/certificate-file.ts";
 import type { Engine } from "./search/steps/engine.ts";
 import { KernelRun } from "./search/tlc/kernel-run.ts";
@@ -34,7 +34,7 @@ export async function verifyFiles(
     for (const section of await readTrace(source)) sections.push(section);
   // One file may have only a header, if its server has logged nothing.
   if (sections.length === 0)
-    refuse(
+    invalid(
       { file: traces[0]?.file ?? "", line: WHOLE_FILE },
       "",
       "it has no lines of a trace",
@@ -65,10 +65,10 @@ async function readTrace(source: Source): Promise<readonly Section[]> {
   const sections = await storedBytes(source)
     .then((bytes) => sectionsOf({ name: source.file, bytes }))
     .catch((error) =>
-      refuse(place, "", `it cannot be read: ${errorText(error)}`, "Let lockstep check say more"),
+      invalid(place, "", `it cannot be read: ${errorText(error)}`, "Let lockstep check say more"),
     );
   if (sections.some(({ header }) => header.format === "lockstep-raft-trace"))
-    refuse(place, "", "a trace of steps is its own certificate", "Use lockstep check");
+    invalid(place, "", "a trace of steps is its own certificate", "Use lockstep check");
   return sections;
 }
 

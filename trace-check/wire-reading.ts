@@ -4,7 +4,7 @@
  */
 import { TraceFormatError } from "../src/trace/error.ts";
 import type { Section } from "./read/files/sections.ts";
-import { refuse, WHOLE_FILE } from "./read/files/traces.ts";
+import { invalid, WHOLE_FILE } from "./read/files/traces.ts";
 import { parseCorrections } from "./read/names/corrections.ts";
 import type { WireEvent } from "./read/wire/format.ts";
 import { NOTHING_RECOGNISED, recognise } from "./read/wire/other-names.ts";
@@ -37,7 +37,7 @@ export async function checkBestReading(
   const corrections = parseCorrections(told);
   if (typeof corrections === "string") {
     const { file, header } = sections[0] as Section;
-    refuse({ file, line: header.line }, "read", corrections, "Correct it");
+    invalid({ file, line: header.line }, "read", corrections, "Correct it");
   }
   let checked = told.length === 0 ? await attempt() : undefined;
   const isClear = checked !== undefined && "checker" in checked && checked.checker.isClear;
@@ -72,7 +72,7 @@ async function checkEvents(sections: readonly Section[], reader: WireReader, kee
   const { file, header } = sections[0] as Section;
   const atHeader = { file, line: header.line };
   const fault = faultInAllowed(reader.allow);
-  if (fault !== null) refuse(atHeader, "allow", ...fault);
+  if (fault !== null) invalid(atHeader, "allow", ...fault);
   const checker = new WireChecker(reader.header);
   const all: WireEvent[] = [];
   await reader.read((event) => {
@@ -85,13 +85,13 @@ async function checkEvents(sections: readonly Section[], reader: WireReader, kee
       ...notes.slice(0, 1),
       "Use the names of docs/wire.md, or add --read TYPE=KIND",
     ].join(". ");
-    refuse({ file, line: WHOLE_FILE }, "", "it has no message about votes or logs", remedy);
+    invalid({ file, line: WHOLE_FILE }, "", "it has no message about votes or logs", remedy);
   }
   const ending = checker.end();
   const { commitQuorum, votersChange } = reader.header;
   if (commitQuorum !== null && (votersChange || checker.coverage.ChangeConfiguration > 0)) {
     const problem = "changes of the voters cannot be judged with other quorums than majorities";
-    refuse(atHeader, "commitQuorum", problem, "Leave it out, or keep the voters as they are");
+    invalid(atHeader, "commitQuorum", problem, "Leave it out, or keep the voters as they are");
   }
   return { checker, ...ending, notes, all };
 }

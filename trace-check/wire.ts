@@ -1,7 +1,7 @@
 /** Reads and judges the wire trace of one execution. */
 import { TraceFormatError } from "../src/trace/error.ts";
 import type { Section } from "./read/files/sections.ts";
-import { type LoadedTrace, refuse } from "./read/files/traces.ts";
+import { invalid, type LoadedTrace } from "./read/files/traces.ts";
 import { executionName, groupOf } from "./read/handlers/groups.ts";
 import type { At, WireEvent, WireHeader } from "./read/wire/format.ts";
 import type { FieldNames } from "./read/wire/other-names.ts";
@@ -121,7 +121,7 @@ export async function checkWire(
     return { ...result, checked: { loaded, verdict, explanation: null } };
   }
 
-  refuseIfDoubtful(outcome, finding, allow, eventAt);
+  requireNoDoubt(outcome, finding, allow, eventAt);
   const failing = eventAt(finding.at);
   const snapshots = snapshotsBefore(checker.facts, failing, finding.evidence.map(eventAt));
   if (snapshots.length > 0) events.push(...(await eventsAt(reader, snapshots)));
@@ -161,7 +161,7 @@ async function mayBeUnsentChange(reader: WireReader, { members }: Ended, finding
  *
  * @throws TraceFormatError
  */
-function refuseIfDoubtful(
+function requireNoDoubt(
   { checker: { gaps, facts }, ended, retry }: Awaited<ReturnType<typeof checkBestReading>>,
   finding: WireFinding,
   allow: readonly string[],
@@ -169,10 +169,10 @@ function refuseIfDoubtful(
 ): void {
   const refusalOf = (each: WireFinding) => {
     try {
-      gaps.refuseIfDoubtful(ended, each, eventAt(each.at));
+      gaps.requireNoDoubt(ended, each, eventAt(each.at));
       if (retry.names.lacksMessages && restsOnMessages(each.rule)) {
         const problem = `${each.rule} cannot be judged: some messages of Raft may not have been read`;
-        refuse(eventAt(each.at), "", problem, "Say with --read what they are");
+        invalid(eventAt(each.at), "", problem, "Say with --read what they are");
       }
       return null;
     } catch (error) {

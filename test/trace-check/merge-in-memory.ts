@@ -1,6 +1,10 @@
 /** Merges whole traces at once. Tests compare the streaming merge with it. */
 import { lineOfEvent, type Trace } from "../../src/trace/reader.ts";
-import { executionOf, refuseEmpty, type StepLine } from "../../trace-check/read/files/merge.ts";
+import {
+  executionOf,
+  invalidEmptyExecution,
+  type StepLine,
+} from "../../trace-check/read/files/merge.ts";
 import type { FileLocation, LoadedTrace } from "../../trace-check/read/files/traces.ts";
 
 /** Joins traces that are in memory, one of each server. @throws TraceFormatError */
@@ -12,7 +16,7 @@ export function merge(files: readonly Trace[]): LoadedTrace & { notes: readonly 
   }
   const lines: StepLine[] = [];
   for (let line = order.take(); line; line = order.take()) lines.push(line);
-  if (lines.length === 0) refuseEmpty(files[0]?.file ?? "", trace.name);
+  if (lines.length === 0) invalidEmptyExecution(files[0]?.file ?? "", trace.name);
   const events = lines.flatMap((line) => line.events);
   const locations = lines.map(({ file, line }) => ({ file, line }));
   return {

@@ -7,7 +7,7 @@ import { afterAll, expect, test } from "vitest";
 import { equal, record, recordShape, tuple } from "../../src/tla/engine/runtime.ts";
 import type { State } from "../../src/tla/engine/spec.ts";
 import type { Value } from "../../src/tla/engine/values.ts";
-import { MAX_UNSHOWN_ENTRIES, readHandlerHeader } from "../../trace-check/read/handlers/call.ts";
+import { MAX_UNLOGGED_ENTRIES, readHandlerHeader } from "../../trace-check/read/handlers/call.ts";
 import { Cluster } from "../../trace-check/search/safe-raft/cluster.ts";
 import { specFor } from "../../trace-check/search/safe-raft/spec.ts";
 import { MAX_INITIAL_INDEX } from "../../trace-check/search/safe-raft/start.ts";
@@ -68,7 +68,7 @@ test.each([
 });
 
 nightly("too many entries that no line shows are refused", async () => {
-  expect(await checkWithHeap(2048, appending(MAX_UNSHOWN_ENTRIES))).toMatchObject({
+  expect(await checkWithHeap(2048, appending(MAX_UNLOGGED_ENTRIES))).toMatchObject({
     exitCode: 2,
     malformed: [{ field: "state.lastLogIndex", line: 13 }],
   });

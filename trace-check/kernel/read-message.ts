@@ -73,7 +73,7 @@ const MEANINGS: Readonly<Record<string, Meaning>> = {
   ),
   InstallSnapshotResponse: ACK,
 };
-const REFUSAL = meaning("Refusal", {}, "term");
+const REJECTION = meaning("Refusal", {}, "term");
 const PRE_VOTE = meaning("PreVote", {});
 const OTHER = meaning("Other", {});
 
@@ -167,7 +167,7 @@ function meaningOf(own: Fields, logged: Fields, isWire: boolean, reader: Reader)
   if (found.yes === undefined) return found;
   // The paper's reply to a snapshot has no field for a yes.
   const ifMissing = isWire && type !== "InstallSnapshotResponse" ? false : undefined;
-  return (flag(own[found.yes], found.yes) ?? ifMissing) === false ? REFUSAL : found;
+  return (flag(own[found.yes], found.yes) ?? ifMissing) === false ? REJECTION : found;
 }
 
 function commitOf({ commit, commitTerm }: Fields, reader: Reader): Message["commit"] {

@@ -7,7 +7,7 @@ import type { ReadAs } from "../kernel/verdict.ts";
 import { fieldsOf } from "../read/files/fields.ts";
 import { linesOf } from "../read/files/lines.ts";
 import type { Source } from "../read/files/source.ts";
-import { refuse, WHOLE_FILE } from "../read/files/traces.ts";
+import { invalid, WHOLE_FILE } from "../read/files/traces.ts";
 
 const FORMAT = "lockstep-certificate";
 const VERSION = 1;
@@ -53,7 +53,7 @@ export async function readCertificates(
   let characters = 0;
   for await (const lines of linesOf(source)) {
     for (const { text, line } of lines) {
-      const fail = (problem: string) => refuse({ file, line }, "", problem, WRITE_IT_AGAIN);
+      const fail = (problem: string) => invalid({ file, line }, "", problem, WRITE_IT_AGAIN);
       characters += text.length;
       if (characters > maxCharacters) fail("the certificate is far longer than its trace");
       const value = parsed(text) ?? fail("the line is not JSON");
@@ -72,7 +72,7 @@ export async function readCertificates(
     }
   }
   if (certificates.length === 0)
-    refuse({ file, line: WHOLE_FILE }, "", "it has no certificate", WRITE_IT_AGAIN);
+    invalid({ file, line: WHOLE_FILE }, "", "it has no certificate", WRITE_IT_AGAIN);
   return certificates;
 }
 

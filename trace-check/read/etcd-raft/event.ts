@@ -5,7 +5,7 @@ import { withCommas } from "../../../src/support/counted.ts";
 import { FormatError } from "../../../src/trace/error.ts";
 import { asObject } from "../../../src/trace/shape.ts";
 import { fieldsOf } from "../files/fields.ts";
-import { MAX_UNSHOWN_ENTRIES } from "../handlers/call.ts";
+import { MAX_UNLOGGED_ENTRIES } from "../handlers/call.ts";
 import {
   inField,
   integer,
@@ -61,8 +61,8 @@ function readMessage(value: unknown) {
   const message = asObject(value, "a message");
   const { type, from, to, reject } = message;
   const number = (name: string) => integer(message[name], name);
-  if (type === "MsgApp" && number("entries") > MAX_UNSHOWN_ENTRIES) {
-    const problem = `a message may have at most ${withCommas(MAX_UNSHOWN_ENTRIES)} entries`;
+  if (type === "MsgApp" && number("entries") > MAX_UNLOGGED_ENTRIES) {
+    const problem = `a message may have at most ${withCommas(MAX_UNLOGGED_ENTRIES)} entries`;
     throw new FormatError("entries", problem, "Lower MaxSizePerMsg");
   }
   return {

@@ -1,7 +1,7 @@
 /** The decoder for files that etcd-io/raft writes. */
 import { counted } from "../../../src/support/counted.ts";
 import type { ParsedLine, Section } from "../files/sections.ts";
-import { atLine, refuse, WHOLE_FILE } from "../files/traces.ts";
+import { atLine, invalid, WHOLE_FILE } from "../files/traces.ts";
 import type { Call, HandlerHeader } from "../handlers/call.ts";
 import { EtcdCalls } from "./calls.ts";
 import { type EtcdEvent, readEtcdEvent } from "./event.ts";
@@ -28,7 +28,7 @@ export async function decodeEtcd(sections: readonly Section[]) {
   for await (const events of eventsOf(sections)) for (const event of events) survey.take(event);
   if (survey.servers.size === 0) {
     const remedy = "Build etcd-io/raft with -tags with_tla, and give it a TraceLogger";
-    refuse({ file, line: WHOLE_FILE }, "", "it has no event of etcd's raft", remedy);
+    invalid({ file, line: WHOLE_FILE }, "", "it has no event of etcd's raft", remedy);
   }
   async function* calls(): AsyncGenerator<readonly Call[]> {
     const decoder = new EtcdCalls(file, survey);

@@ -11,7 +11,7 @@ import { constants, createGunzip } from "node:zlib";
 import { statsOf } from "../../../src/support/folders.ts";
 import { TraceFormatError } from "../../../src/trace/error.ts";
 import { cannotRead } from "../../../src/trace/reader.ts";
-import { incompleteGzipNotice, isGzip, refuseGzip, type Source } from "./source.ts";
+import { incompleteGzipNotice, invalidGzip, isGzip, type Source } from "./source.ts";
 import { WHOLE_FILE } from "./traces.ts";
 
 const CHUNK_BYTES = 256 * 1024;
@@ -81,7 +81,7 @@ async function* unzipped(open: () => Bytes, file: string, notices?: Set<string>)
     yield* unzipped(() => gunzip(open, constants.Z_SYNC_FLUSH), file, notices);
   } catch (error) {
     if (error instanceof TraceFormatError) throw error;
-    refuseGzip(file, error);
+    invalidGzip(file, error);
   }
   if (notices !== undefined) await noteUnreadBytes(open, file, notices);
 }

@@ -3,7 +3,7 @@ import type { TraceEvent, TraceHeader } from "../../../src/trace/format.ts";
 import { withAllInitial } from "../../../src/trace/initial.ts";
 import { sameServers } from "../../../src/trace/same-servers.ts";
 import { CausalOrder } from "./causal-order.ts";
-import { atLine, type FileLocation, HEADER_LINE, refuse } from "./traces.ts";
+import { atLine, type FileLocation, HEADER_LINE, invalid } from "./traces.ts";
 
 /** A line of steps. */
 export interface StepLine extends FileLocation, Pick<TraceEvent, "server"> {
@@ -43,7 +43,7 @@ export function requireSame<Header>(
       if (Array.isArray(own) && Array.isArray(other) ? sameServers(own, other) : own === other)
         continue;
       const problem = `${first.file} is of the same execution, and has ${JSON.stringify(own) ?? "none"}`;
-      refuse(each, field, problem, `Give every file of an execution the same ${field}`);
+      invalid(each, field, problem, `Give every file of an execution the same ${field}`);
     }
   }
 }
@@ -65,7 +65,7 @@ export function executionOf<Line extends OrderedLine = StepLine>(
   for (const each of files) {
     const other = fileOf(each.header.server);
     const problem = `${other?.file} is of server ${each.header.server} in ${name} too`;
-    if (other !== each) refuse(each, "server", problem, "Remove one of them");
+    if (other !== each) invalid(each, "server", problem, "Remove one of them");
   }
   requireSame(files, ["servers", "voters"]);
   const headers = servers.flatMap((server) => fileOf(server)?.header ?? []);
@@ -102,7 +102,7 @@ function orderOfSteps<Line extends OrderedLine>(
       const server = senderOf(received);
       if (missing.includes(server)) {
         const problem = `${received} was sent by ${server}, and there is no file of ${server} in ${name} that can be read`;
-        refuse(line, "received", problem, "Add that file, or correct it");
+        invalid(line, "received", problem, "Add that file, or correct it");
       }
       // An id of another form names no sender.
       if (server === "") return null;
@@ -113,6 +113,6 @@ function orderOfSteps<Line extends OrderedLine>(
 }
 
 /** @throws TraceFormatError */
-export function refuseEmpty(file: string, execution: string): never {
-  refuse({ file, line: HEADER_LINE }, "", `${execution} has no events`, "Record some");
+export function invalidEmptyExecution(file: string, execution: string): never {
+  invalid({ file, line: HEADER_LINE }, "", `${execution} has no events`, "Record some");
 }

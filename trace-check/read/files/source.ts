@@ -1,7 +1,7 @@
 /** Where the bytes of a trace come from. */
 
 import { errorText } from "../../../src/support/unknown.ts";
-import { refuse, WHOLE_FILE } from "./traces.ts";
+import { invalid, WHOLE_FILE } from "./traces.ts";
 
 /** A file, or bytes in memory under a name. It can be read more than once. */
 export interface Source {
@@ -19,9 +19,9 @@ export function isGzip(first: Uint8Array): boolean {
 }
 
 /** Reports the error of a decompressor. @throws TraceFormatError */
-export function refuseGzip(file: string, error: unknown): never {
+export function invalidGzip(file: string, error: unknown): never {
   const problem = `the file is compressed, and cannot be decompressed (${errorText(error)})`;
-  refuse({ file, line: WHOLE_FILE }, "", problem, "Decompress it first");
+  invalid({ file, line: WHOLE_FILE }, "", problem, "Decompress it first");
 }
 
 /** The notice for a compressed file that ends too early. */

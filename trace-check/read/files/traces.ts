@@ -76,7 +76,7 @@ export function malformedBy(error: unknown, name: string): MalformedTrace {
 }
 
 /** Throws a TraceFormatError. @param location its line is 0 for the whole file */
-export function refuse(
+export function invalid(
   location: FileLocation,
   ...fault: ConstructorParameters<typeof FormatError>
 ): never {

@@ -20,7 +20,7 @@ export const HANDLER_VERSION = 1;
  * The most entries that a call may append without showing them. Each is a step.
  * @limit traces
  */
-export const MAX_UNSHOWN_ENTRIES = 100_000;
+export const MAX_UNLOGGED_ENTRIES = 100_000;
 
 /** Makes every field optional: a line may leave it out. */
 export type Logged<Fields> = { [Name in keyof Fields]?: Fields[Name] | undefined };

@@ -2,7 +2,7 @@
  * A server may refuse an attempt that another server has forwarded, and the network may repeat that
  * attempt. In separate files, the second refusal cannot be told from that of a later attempt.
  */
-export class RelayedRefusals {
+export class RelayedRejections {
   /** By server: its attempts of one request, less its refusals. */
   readonly #open = new Map<string, number>();
 

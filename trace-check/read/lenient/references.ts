@@ -3,7 +3,7 @@ import type { TraceEntry, TraceEvent } from "../../../src/trace/format.ts";
 import { describeValue } from "../../../src/trace/shape.ts";
 import { canonicalJson } from "../files/json.ts";
 import type { StepLine } from "../files/merge.ts";
-import { refuse } from "../files/traces.ts";
+import { invalid } from "../files/traces.ts";
 import { normalizeName } from "./spelling.ts";
 
 /** Encoders write an empty value in several ways, or leave it out. */
@@ -47,7 +47,7 @@ export class References {
         const written = this.writtenIds.get(id) ?? id;
         const remedy = "Give each message of a broadcast an id of its own, server:seq:k";
         if (ids.has(written))
-          refuse(line, "sent", `two messages have the id ${describeValue(written)}`, remedy);
+          invalid(line, "sent", `two messages have the id ${describeValue(written)}`, remedy);
         ids.set(written, id);
       }
     }
@@ -59,7 +59,7 @@ export class References {
         // No logger wrote this id, but a message got it as the format's id. It must not match by
         // chance. Any other unknown id stays, and the judge reports that nobody sent it.
         else if (this.writtenIds.has(received))
-          refuse(line, "received", `no message has the id ${describeValue(received)}`, remedy);
+          invalid(line, "received", `no message has the id ${describeValue(received)}`, remedy);
       }
     }
   }

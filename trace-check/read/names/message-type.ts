@@ -30,7 +30,7 @@ export const PRE_VOTE = /^(is)?prevote$/;
 /** Names for a yes that may also mean only that the request was handled. */
 const VAGUE_YES = /^(is)?(ok|accept(ed)?|voted)$/;
 /** A word that refuses, such as the value of `status`. */
-export const REFUSAL = /^no$|nack|fail|reject|refus|den[iy]|stale|conflict|mismatch/i;
+export const REJECTION = /^no$|nack|fail|reject|refus|den[iy]|stale|conflict|mismatch/i;
 const MAX_PATHS = 100;
 const MAX_WORDS = 8;
 
@@ -96,7 +96,7 @@ export function typeNameOf(
 }
 
 function refuses(path: string, value: unknown): boolean {
-  return typeof value === "string" && path !== "type" && REFUSAL.test(value);
+  return typeof value === "string" && path !== "type" && REJECTION.test(value);
 }
 
 function topicOf(name: string): "RequestVote" | "AppendEntries" | "InstallSnapshot" | null {

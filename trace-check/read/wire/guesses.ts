@@ -21,7 +21,7 @@ export function hasOwn({ kind, paths }: LearnedType, field: string): boolean {
 }
 
 /** The user's correction for a field of this type. */
-export function toldOf({ fields }: Corrections, { name }: LearnedType, field: string) {
+export function correctionOf({ fields }: Corrections, { name }: LearnedType, field: string) {
   return fields.get(`${name}:${field}`) ?? fields.get(field);
 }
 
@@ -50,7 +50,7 @@ export class Guesses {
   /** The fields that cannot be read. The format also reads digits in a string, but no word as a yes. */
   doubtsOf(type: LearnedType): readonly Doubt[] {
     return type.doubts.filter(({ field, proposal }) => {
-      const told = toldOf(this.#corrections, type, field);
+      const told = correctionOf(this.#corrections, type, field);
       if (told === undefined) return !hasOwn(type, field) || proposal?.includes("=") === true;
       // A correction may be misspelled. A missing yes has a meaning, so only the others count.
       const path = type.sources.get(field)?.path ?? field;
@@ -61,7 +61,7 @@ export class Guesses {
 
   /** The flag that may make a guessed request for a vote a pre-vote. */
   possiblePreVote(type: LearnedType): string | undefined {
-    const isOpen = toldOf(this.#corrections, type, "preVote") === undefined;
+    const isOpen = correctionOf(this.#corrections, type, "preVote") === undefined;
     const isGuess = type.kind === "RequestVoteRequest" && !this.isKnown(type);
     return isOpen && isGuess ? type.unknownFlags[0] : undefined;
   }

@@ -9,7 +9,7 @@ import { isNameOf } from "../handlers/read-message.ts";
 import type { Corrections } from "../names/corrections.ts";
 import { FIELDS_OF, type Field, type Kind, lastName, plain } from "../names/fields.ts";
 import { type LearnedType, PRE_VOTE, proposalsFor } from "../names/message-type.ts";
-import { familyOf, Guesses, hasOwn, toldOf } from "./guesses.ts";
+import { correctionOf, familyOf, Guesses, hasOwn } from "./guesses.ts";
 import type { WireReader } from "./read.ts";
 import { type Group, MAX_GROUPS, Survey } from "./survey.ts";
 
@@ -118,7 +118,7 @@ class Table {
     const isKnown = this.#corrections.kinds.has(name) || familyOf(format) === familyOf(kind);
     const fields = Object.entries(row.fields).flatMap(([field, text]) => {
       const isOwn = !/[.!+]/.test(text) && isNameOf(kind, text, field);
-      if (isOwn || toldOf(this.#corrections, type, field) === text) return [];
+      if (isOwn || correctionOf(this.#corrections, type, field) === text) return [];
       return `${this.#isForAll(field, text) ? "" : `${name}:`}${field}=${text}`;
     });
     return [...(isKnown ? [] : [`${name}=${kind}`]), ...fields];
@@ -187,7 +187,7 @@ class Table {
     const sources = [...type.sources].filter(([field, { path }]) => {
       const isOwn = hasOwn(type, field);
       // A correction for all types leaves out those that have the field itself, and not the path.
-      if (toldOf(this.#corrections, type, field) !== undefined)
+      if (correctionOf(this.#corrections, type, field) !== undefined)
         return path === null || !isOwn || type.paths.includes(path);
       // A `done` elsewhere may belong to the data of a snapshot.
       const isMisplaced = field === "done" && !isBeside(path, type, "lastIncludedIndex");
@@ -214,7 +214,7 @@ class Table {
         plain(path) !== "prevote" &&
         !(isOwn && path.includes(".")),
     );
-    const preVote = toldOf(this.#corrections, type, "preVote") ?? found;
+    const preVote = correctionOf(this.#corrections, type, "preVote") ?? found;
     return preVote === undefined || preVote === "false" ? {} : { preVote };
   }
 

@@ -14,7 +14,7 @@ import {
   LearnedType,
   type Meaning,
   PRE_VOTE,
-  REFUSAL,
+  REJECTION,
   TAG,
   typeNameOf,
 } from "../names/message-type.ts";
@@ -161,7 +161,7 @@ export class Survey {
 
 /** All that a type learns from a message: its nested names, its flags, and where it refuses. */
 function outlineOf(value: unknown, depth = 0): string {
-  if (typeof value === "string") return REFUSAL.test(value) ? "no" : "text";
+  if (typeof value === "string") return REJECTION.test(value) ? "no" : "text";
   if (typeof value === "number") return "0";
   if (typeof value !== "object" || value === null) return String(value);
   if (depth > MAX_DEPTH) return "…";

@@ -13,7 +13,7 @@ import type { At, MessageEvent, WireEvent, WireHeader } from "../../read/wire/fo
 import type { FieldNames } from "../../read/wire/other-names.ts";
 import type { WireReader } from "../../read/wire/read.ts";
 import { actionOf } from "../../violations/wire/checker.ts";
-import { isYes } from "../../violations/wire/collect-replies.ts";
+import { isPositiveReply } from "../../violations/wire/collect-replies.ts";
 import { obtain } from "../../violations/wire/collections.ts";
 import type { Facts } from "../../violations/wire/facts.ts";
 import type { WireFinding } from "../../violations/wire/findings.ts";
@@ -175,7 +175,7 @@ function shownBy(event: WireEvent): TraceEvent["changed"] {
   const role = type.startsWith("RequestVote") ? "Candidate" : "Leader";
   if (event.kind === "sent") return { currentTerm: term, role: isRequest ? role : "Follower" };
   // A yes is sent to a candidate or a leader. It may be of an old term, so it shows no term.
-  return !isRequest && isYes(event.message) ? { role } : {};
+  return !isRequest && isPositiveReply(event.message) ? { role } : {};
 }
 
 /** Converts events to steps, for diagrams. These steps are never judged. */

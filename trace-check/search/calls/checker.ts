@@ -7,7 +7,7 @@
 import { FormatError } from "../../../src/trace/error.ts";
 import { noActions, type TraceAction } from "../../../src/trace/format.ts";
 import { CausalOrder, type Wait } from "../../read/files/causal-order.ts";
-import { atLine, HEADER_LINE, refuse } from "../../read/files/traces.ts";
+import { atLine, HEADER_LINE, invalid } from "../../read/files/traces.ts";
 import type { Call, HandlerHeader, LoggedMessage } from "../../read/handlers/call.ts";
 import type { Indexing } from "../../read/handlers/indexing.ts";
 import { isSameMessage } from "../../read/handlers/same-message.ts";
@@ -137,10 +137,10 @@ export class CallChecker {
     else if (known.file !== file) {
       const problem = `${server} has calls in ${known.file} too, and both files are of execution ${this.cluster.header.execution}`;
       const remedy = 'If these are two runs, give each another "execution". If not, write one file';
-      refuse({ file, line: HEADER_LINE }, "execution", problem, remedy);
+      invalid({ file, line: HEADER_LINE }, "execution", problem, remedy);
     } else if (call.isInitial || line < known.line) {
       const remedy = 'Write "restarted":true where a server comes back in the middle of a trace';
-      refuse(line < known.line ? known : call, "initial", `${server} has begun already`, remedy);
+      invalid(line < known.line ? known : call, "initial", `${server} has begun already`, remedy);
     }
     this.clients.admit(call);
     if (call.isInitial) this.initial.push(call);
@@ -161,7 +161,7 @@ export class CallChecker {
     });
     for (const call of calls) {
       const facts = this.outcome.takeInitial(call)?.message.replace(/\.$/, "");
-      if (facts) refuse(call, "initial", facts, "Log the states of all servers at one moment");
+      if (facts) invalid(call, "initial", facts, "Log the states of all servers at one moment");
     }
   }
 
@@ -316,7 +316,7 @@ export class CallChecker {
     const problem = `this state does not fit before the election on line ${line}`;
     const remedy =
       "If the server was given a copy of another one's state, log that as a snapshot which it received";
-    refuse(later, "initial", problem, remedy);
+    invalid(later, "initial", problem, remedy);
   }
 
   /**

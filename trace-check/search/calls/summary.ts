@@ -3,7 +3,7 @@
 import { Len, record, recordShape, tuple } from "../../../src/tla/engine/runtime.ts";
 import type { Value } from "../../../src/tla/engine/values.ts";
 import { type Basis, CORE_VARIABLES } from "../../read/basis.ts";
-import { refuse, WHOLE_FILE } from "../../read/files/traces.ts";
+import { invalid, WHOLE_FILE } from "../../read/files/traces.ts";
 import type { Server } from "../safe-raft/cluster.ts";
 import type { Message } from "../safe-raft/state.ts";
 import type { SafeRun } from "../steps/engine.ts";
@@ -83,7 +83,7 @@ export function notesAtEnd(
 function requireEvidence(file: string, checker: CallChecker, notices: readonly string[]): void {
   checker.begin();
   const lacks = (problem: string, remedy: string) =>
-    refuse({ file, line: WHOLE_FILE }, "", problem, [...notices.slice(0, 1), remedy].join(". "));
+    invalid({ file, line: WHOLE_FILE }, "", problem, [...notices.slice(0, 1), remedy].join(". "));
   if (checker.calls === 0) lacks("it has no calls", "Log at least one call");
   // A term alone is too little if the rest was logged under names that the check does not know.
   const names = CORE_VARIABLES.filter((name) => name !== "currentTerm" || notices.length === 0);

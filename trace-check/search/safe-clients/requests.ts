@@ -5,7 +5,7 @@ import { FormatError } from "../../../src/trace/error.ts";
 import { describeValue } from "../../../src/trace/shape.ts";
 import type { Asked, Call, LoggedEntry } from "../../read/handlers/call.ts";
 import { flatNameOf } from "../../read/handlers/entries.ts";
-import type { RelayedRefusals } from "../../read/handlers/relayed-rejections.ts";
+import type { RelayedRejections } from "../../read/handlers/relayed-rejections.ts";
 import type { CausalMoment } from "./deliveries.ts";
 import type { Read } from "./evidence.ts";
 
@@ -53,7 +53,7 @@ export interface Request extends Asked {
   /** Where its last attempt was refused; null unless all were. */
   refusal: Pick<Call, "server" | "file" | "line"> | null;
   /** Only for a command in separate files. */
-  relayed?: RelayedRefusals;
+  relayed?: RelayedRejections;
   /** Whether any attempt was refused. */
   wasRefused: boolean;
   /** The entries with its command, but for those that a refusal has shown to be lost. */

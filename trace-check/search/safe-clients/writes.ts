@@ -7,7 +7,7 @@ import type { SetValue, Value } from "../../../src/tla/engine/values.ts";
 import type { Call } from "../../read/handlers/call.ts";
 import { hasMoreThanCommand } from "../../read/handlers/empty-entries.ts";
 import { isEmptyEntry, mayHideCommand, maySkip } from "../../read/handlers/entries.ts";
-import { RelayedRefusals } from "../../read/handlers/relayed-rejections.ts";
+import { RelayedRejections } from "../../read/handlers/relayed-rejections.ts";
 import type { Undecided } from "../../read/handlers/undecided.ts";
 import type { Server } from "../safe-raft/cluster.ts";
 import { type CausalMoment, precedes, type ServerLine } from "./deliveries.ts";
@@ -84,7 +84,7 @@ export class Writes {
     this.#unmatched.ask(request);
     this.#unmatchedChanges.ask(request);
     if (moment === null || request.command === null) return;
-    request.relayed ??= new RelayedRefusals();
+    request.relayed ??= new RelayedRejections();
     request.relayed.ask(call.server);
     this.suspects.clear(request.command, moment);
     this.#doubtEarlierEntries(request, request.command, moment);

@@ -10,7 +10,7 @@ import {
   type LoggedLog,
   type LoggedState,
   loggedEnd,
-  MAX_UNSHOWN_ENTRIES,
+  MAX_UNLOGGED_ENTRIES,
 } from "../../read/handlers/call.ts";
 import { entryJson } from "../../read/handlers/entries.ts";
 import type { Cluster, Server } from "./cluster.ts";
@@ -153,8 +153,8 @@ function unshownEntries(server: Server, { state, sent }: Call, end: number | und
  * @throws FormatError if they are too many
  */
 function countUnshown(cluster: Cluster, count: number): void {
-  if (count > MAX_UNSHOWN_ENTRIES) {
-    const problem = `the log grows by more than ${withCommas(MAX_UNSHOWN_ENTRIES)} entries in one call`;
+  if (count > MAX_UNLOGGED_ENTRIES) {
+    const problem = `the log grows by more than ${withCommas(MAX_UNLOGGED_ENTRIES)} entries in one call`;
     throw new FormatError(
       "state.lastLogIndex",
       problem,

@@ -5,7 +5,7 @@
 import type { Answered, Asked, Call, HandlerHeader } from "../../read/handlers/call.ts";
 import { flatNameOf, isEmptyEntry } from "../../read/handlers/entries.ts";
 import { commandAsValue } from "../../read/handlers/read-entry.ts";
-import { RelayedRefusals } from "../../read/handlers/relayed-rejections.ts";
+import { RelayedRejections } from "../../read/handlers/relayed-rejections.ts";
 import type { Undecided } from "../../read/handlers/undecided.ts";
 import { type Answer, AnsweredBefore, answerText } from "./answered-before.ts";
 import type { Committed } from "./committed.ts";
@@ -13,7 +13,7 @@ import { Copies } from "./copies.ts";
 import { PendingViolations } from "./pending-violations.ts";
 import { Reads } from "./reads.ts";
 import { Recent } from "./recent.ts";
-import { type Command, Refusals } from "./rejections.ts";
+import { type Command, Rejections } from "./rejections.ts";
 import type { StateMachine } from "./state-machine.ts";
 import { lineText, type Origin, originOf, Violation, valueText } from "./violation.ts";
 
@@ -42,7 +42,7 @@ interface AskedRequest {
   /** How many of those attempts are not refused. */
   attempts: number;
   /** Null for a read, and in one file. */
-  readonly relayed: RelayedRefusals | null;
+  readonly relayed: RelayedRejections | null;
   /** The indexes at which it was acknowledged. */
   readonly indexes: number[];
   isAnswered: boolean;
@@ -76,7 +76,7 @@ export class Answers {
   readonly #order: AnsweredBefore;
   readonly #reads: Reads;
   readonly #copies: Copies;
-  readonly #refusals: Refusals;
+  readonly #refusals: Rejections;
   readonly #requests = new Recent<string, AskedRequest>(({ command }) => {
     this.#forgottenUpTo = Math.max(this.#forgottenUpTo, command?.index ?? 0);
   });
@@ -109,7 +109,7 @@ export class Answers {
     this.#ranRefused = new PendingViolations(undecided, onViolation);
     this.#behind = new PendingViolations(undecided, onViolation);
     this.#doubled = new PendingViolations(undecided, onViolation);
-    this.#refusals = new Refusals(committed, undecided, this.#ranRefused);
+    this.#refusals = new Rejections(committed, undecided, this.#ranRefused);
   }
 
   /** How many requests, commands and indexes it remembers. */
@@ -226,7 +226,7 @@ export class Answers {
       forgottenUpTo,
       asks: 0,
       attempts: 0,
-      relayed: command === null || this.#hasTime ? null : new RelayedRefusals(),
+      relayed: command === null || this.#hasTime ? null : new RelayedRejections(),
       indexes: [],
       isAnswered: false,
     };

@@ -16,14 +16,14 @@ import { Answers } from "./answers.ts";
 import type { KnownLog } from "./applied-list.ts";
 import { Committed } from "./committed.ts";
 import { Kept } from "./kept.ts";
-import { ShownLog } from "./logged-log.ts";
+import { ObservedLog } from "./observed-log.ts";
 import { Sequences } from "./sequences.ts";
 import { type SharedByMachines, StateMachine } from "./state-machine.ts";
 import { UndecidedEntries } from "./undecided-entries.ts";
 import { lineText, type Origin, originOf, Violation } from "./violation.ts";
 
 interface ServerRecord {
-  readonly log: ShownLog;
+  readonly log: ObservedLog;
   /** Null for a witness, which has no commands. */
   readonly machine: StateMachine | null;
   /** The term that it leads if it is shown as leader; undefined if no line has shown one. */
@@ -32,11 +32,11 @@ interface ServerRecord {
 
 /** A server's log, as the judge of its state machine reads it. */
 class LogView implements KnownLog {
-  readonly #log: ShownLog;
+  readonly #log: ObservedLog;
   readonly #committed: Committed;
   readonly #indexing: Indexing;
 
-  constructor(log: ShownLog, committed: Committed, indexing: Indexing) {
+  constructor(log: ObservedLog, committed: Committed, indexing: Indexing) {
     this.#log = log;
     this.#committed = committed;
     this.#indexing = indexing;
@@ -181,7 +181,7 @@ export class InvariantChecker {
   }
 
   /** Messages show committed entries. A sent request also shows a leader, and a part of its log. */
-  #takeMessages(log: ShownLog, call: Call): void {
+  #takeMessages(log: ObservedLog, call: Call): void {
     if (call.received !== null) this.#takeMessage(call.received, call);
     if (call.otherReceived) this.#takeOtherMessage(call.otherReceived, call);
     if (call.otherSent) for (const message of call.otherSent) this.#takeOtherMessage(message, call);
@@ -195,7 +195,7 @@ export class InvariantChecker {
   }
 
   /** Checks what a state machine got. Its server has then shown those entries as committed. */
-  #takeApplied(machine: StateMachine, log: ShownLog, call: Call): void {
+  #takeApplied(machine: StateMachine, log: ObservedLog, call: Call): void {
     machine.take(call);
     if (machine.skipped?.violation.call === call)
       this.pendingViolations.push(machine.skipped.violation);
@@ -208,7 +208,7 @@ export class InvariantChecker {
 
   /** Creates the record of a server at its first line. */
   #add(name: string): ServerRecord {
-    const log = new ShownLog(this.#committed, !this.#witnesses.has(name));
+    const log = new ObservedLog(this.#committed, !this.#witnesses.has(name));
     const view = new LogView(log, this.#committed, this.#indexing);
     const machine = this.#witnesses.has(name) ? null : new StateMachine(view, this.#shared);
     const server = { log, machine, term: undefined };

@@ -4,7 +4,7 @@ import {
   type Call,
   type EntryPlace,
   type LoggedEntry,
-  MAX_UNSHOWN_ENTRIES,
+  MAX_UNLOGGED_ENTRIES,
 } from "../../read/handlers/call.ts";
 import {
   agrees,
@@ -69,7 +69,7 @@ export class Committed {
 
   /** An answer with a higher index is far past every log. This bounds the search below it. */
   get lastPossible(): number {
-    return this.#slots.length + MAX_UNSHOWN_ENTRIES;
+    return this.#slots.length + MAX_UNLOGGED_ENTRIES;
   }
 
   /** No log of a real run reaches past this index. */

@@ -4,15 +4,15 @@
  */
 import type { Call } from "../../read/handlers/call.ts";
 import { type Answer, answerText } from "./answered-before.ts";
-import type { ShownLog } from "./logged-log.ts";
+import type { ObservedLog } from "./observed-log.ts";
 import { Violation } from "./violation.ts";
 
 export class Kept {
   /** Null while some server may have the entry. */
   violation: Violation | null = null;
-  readonly #logs = new Map<string, ShownLog>();
+  readonly #logs = new Map<string, ObservedLog>();
 
-  add(server: string, log: ShownLog): void {
+  add(server: string, log: ObservedLog): void {
     this.#logs.set(server, log);
   }
 

@@ -19,7 +19,7 @@ export interface Command {
   isAcknowledged: boolean;
 }
 
-export class Refusals {
+export class Rejections {
   readonly #commands = new Recent<string, Command>();
   readonly #committed: Committed;
   readonly #undecided: Undecided;

@@ -15,13 +15,17 @@ const refusalKey = ({ type, to }: Pick<LoggedMessage, "type" | "to">, term: numb
   `${type} ${term} ${to}`;
 
 /** Notes that a server logs the replies that it sends. A refusal may be evidence later. */
-export function noteSentReply(server: WireServer, { message, at }: MessageEvent, isYes: boolean) {
+export function noteSentReply(
+  server: WireServer,
+  { message, at }: MessageEvent,
+  isPositive: boolean,
+) {
   server.replyTypes.add(message.type);
-  if (!isYes) obtain(server.refusals, refusalKey(message, message.term), () => []).push(at);
+  if (!isPositive) obtain(server.refusals, refusalKey(message, message.term), () => []).push(at);
 }
 
 /** @param requests those that the yes may answer */
-export function noteSentYes(
+export function noteSentPositiveReply(
   server: WireServer,
   { message, at }: MessageEvent,
   requests: readonly WireRequest[],
@@ -42,7 +46,7 @@ export function noteSentYes(
 }
 
 /** Call it only for a yes that has the term of each request that it may answer. */
-export function noteReceivedYes(
+export function noteReceivedPositiveReply(
   server: WireServer,
   { message, at }: MessageEvent,
   requests: readonly WireRequest[],
@@ -76,7 +80,7 @@ export function noteReceivedEntries(
 }
 
 /** Notes the log that a received request for votes claims. */
-export function noteReceivedAsk(
+export function noteReceivedVoteRequest(
   server: WireServer,
   { from }: LoggedMessage,
   request: WireRequest,

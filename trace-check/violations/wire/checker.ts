@@ -23,7 +23,7 @@ import { NO_INDEX } from "../../read/wire/format.ts";
 import { ApplyOrder } from "./applying.ts";
 import { checkReceipts, noteSentReply } from "./both-ends.ts";
 import { checkClaims, meansIndexes } from "./claims.ts";
-import { collectOwnVote, collectYes, isYes } from "./collect-replies.ts";
+import { collectOwnVote, collectPositiveReply, isPositiveReply } from "./collect-replies.ts";
 import { collectRequest } from "./collect-requests.ts";
 import { obtain } from "./collections.ts";
 import { Commits } from "./committed.ts";
@@ -113,9 +113,10 @@ export class WireChecker {
       // A reply that is sent belongs to the same action as the receipt of its request.
       if (isRequest || event.kind === "received") this.coverage[actionOf(event) as TraceAction]++;
       gaps.saw(event);
-      if (!isRequest && event.kind === "sent") noteSentReply(server, event, isYes(message));
+      if (!isRequest && event.kind === "sent")
+        noteSentReply(server, event, isPositiveReply(message));
       if (isRequest) collectRequest(facts, server, event);
-      else if (isYes(message)) collectYes(facts, gaps, server, event);
+      else if (isPositiveReply(message)) collectPositiveReply(facts, gaps, server, event);
     } else if (event.kind === "sent" && event.message.voteGranted)
       // This branch is for a message from a server to itself. Any other such message is ignored.
       collectOwnVote(facts, server, event);

@@ -10,7 +10,7 @@ import { FormatError } from "../../../src/trace/error.ts";
 import type { LoggedMessage } from "../../read/handlers/call.ts";
 import type { At, MessageEvent } from "../../read/wire/format.ts";
 import { NO_INDEX } from "../../read/wire/format.ts";
-import { noteReceivedYes, noteSentYes } from "./both-ends.ts";
+import { noteReceivedPositiveReply, noteSentPositiveReply } from "./both-ends.ts";
 import { type Claim, type Facts, heartbeatKey, type WireServer } from "./facts.ts";
 import type { Gaps } from "./gaps.ts";
 import { endOf, isBetter, isChecked, type WireRequest } from "./requests.ts";
@@ -26,7 +26,7 @@ interface Yes {
 }
 
 /** Go and protobuf leave out a field that is false. */
-export function isYes({ type, voteGranted, success }: LoggedMessage): boolean {
+export function isPositiveReply({ type, voteGranted, success }: LoggedMessage): boolean {
   return (type === "RequestVoteResponse" ? voteGranted : success) === true;
 }
 
@@ -35,7 +35,7 @@ export function isYes({ type, voteGranted, success }: LoggedMessage): boolean {
  *
  * @throws FormatError
  */
-export function collectYes(
+export function collectPositiveReply(
   facts: Facts,
   gaps: Gaps,
   server: WireServer,
@@ -45,8 +45,8 @@ export function collectYes(
   if (yes === undefined) return;
   gaps.sawYes(event, yes.requests.length > 0);
   const isSent = event.kind === "sent";
-  if (isSent) noteSentYes(server, event, yes.requests);
-  else if (yes.term === yes.message.term) noteReceivedYes(server, event, yes.requests);
+  if (isSent) noteSentPositiveReply(server, event, yes.requests);
+  else if (yes.term === yes.message.term) noteReceivedPositiveReply(server, event, yes.requests);
   if (yes.message.type === "RequestVoteResponse") {
     recordVote(facts, yes);
     if (isSent) grant(facts, server, yes);

@@ -3,7 +3,7 @@ import { FormatError } from "../../../src/trace/error.ts";
 import type { LoggedEntry, LoggedMessage } from "../../read/handlers/call.ts";
 import type { At, MessageEvent } from "../../read/wire/format.ts";
 import { NO_INDEX } from "../../read/wire/format.ts";
-import { noteReceivedAsk, noteReceivedEntries } from "./both-ends.ts";
+import { noteReceivedEntries, noteReceivedVoteRequest } from "./both-ends.ts";
 import type { Claim, Facts, WireServer } from "./facts.ts";
 import type { LogPoint } from "./logs.ts";
 import type { WireRequest } from "./requests.ts";
@@ -33,7 +33,7 @@ export function collectRequest(facts: Facts, server: WireServer, event: MessageE
       facts.longestCandidate.set(request.term, Math.max(longest, request.index));
     }
     if (isSent) askForVote(server, request);
-    else noteReceivedAsk(server, message, request);
+    else noteReceivedVoteRequest(server, message, request);
     return;
   }
   if (request.kind === "entries") lead(facts, event);

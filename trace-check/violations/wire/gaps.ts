@@ -4,7 +4,7 @@
  */
 import { withArticle } from "../../../src/support/counted.ts";
 import { FormatError } from "../../../src/trace/error.ts";
-import { type FileLocation, refuse } from "../../read/files/traces.ts";
+import { type FileLocation, invalid } from "../../read/files/traces.ts";
 import type { LoggedMessage } from "../../read/handlers/call.ts";
 import { entryJson, wordsOf } from "../../read/handlers/entries.ts";
 import type { MessageEvent } from "../../read/wire/format.ts";
@@ -140,7 +140,7 @@ export class Gaps {
     const sent = this.#sent.get(type);
     if (sent === undefined || this.#received.has(type)) return;
     const problem = `${cannot}: no line logs ${withArticle(type)} as received`;
-    refuse(sent, "", problem, "Log each message at the server that gets it too");
+    invalid(sent, "", problem, "Log each message at the server that gets it too");
   }
 
   /**
@@ -150,26 +150,26 @@ export class Gaps {
    * @param where the event that breaks the rule
    * @throws TraceFormatError
    */
-  refuseIfDoubtful(ended: Ended, { rule, term }: WireFinding, where: FileLocation): void {
+  requireNoDoubt(ended: Ended, { rule, term }: WireFinding, where: FileLocation): void {
     const cannot = `${rule} cannot be judged`;
     for (const [field, first] of this.#neverLogged) {
       if (!RESTING_ON[field]?.includes(rule)) continue;
       const others = this.#neverLogged.flatMap(([other]) => (other === field ? [] : other));
       const nor = others.length === 0 ? "" : `, nor ${others.join(" or ")}`;
       const problem = `${cannot}: no message has this field${nor}`;
-      refuse(first, field, problem, nor === "" ? "Log it" : "Log them");
+      invalid(first, field, problem, nor === "" ? "Log it" : "Log them");
     }
     const { facts } = ended;
     const isElection = rule === "IsMajority";
     const appointment = isElection && term === facts.firstTerm && appointmentIn(facts, term);
     if (appointment)
-      refuse(where, "", `${cannot}: ${appointment}`, "If it has asked for votes, log that");
+      invalid(where, "", `${cannot}: ${appointment}`, "If it has asked for votes, log that");
     const restsOnRequests = RECEIVING.includes(rule);
     if ((isElection || restsOnRequests) && mayBeginLate(ended, rule, term)) {
       const problem = `${cannot}: the trace begins in term ${facts.firstTerm}, and no line shows its election`;
       const remedy =
         'Log from the first start of the cluster. If it begins with one voter, write that in "voters"';
-      refuse(where, "", problem, remedy);
+      invalid(where, "", problem, remedy);
     }
     if (restsOnRequests) this.#requireReceipts("AppendEntriesRequest", cannot);
     // The rest is for rules that count a quorum. They need the replies, and the right voters.
@@ -180,7 +180,7 @@ export class Gaps {
     const orphan = this.#orphans.get(type);
     if (orphan !== undefined) {
       const problem = `${cannot}: this reply has no id, and no request has its term`;
-      refuse(orphan, "id", problem, "Give each reply the id of its request");
+      invalid(orphan, "id", problem, "Give each reply the id of its request");
     }
     requireKnownChanges(ended, term, cannot, where);
   }
@@ -195,7 +195,7 @@ function requireFirstVoters(ended: Ended, cannot: string, where: FileLocation): 
   const first = configurationOfStart(ended);
   if (first === undefined || isSameSet(first.voters, ended.facts.header.voters)) return;
   const problem = `${cannot}: the first configuration has the voters ${first.voters.join(", ")}, and the header has others`;
-  refuse(where, "", problem, 'Write the first voters in "voters"');
+  invalid(where, "", problem, 'Write the first voters in "voters"');
 }
 
 /**
@@ -215,12 +215,12 @@ function requireKnownChanges(
     const problem = `${cannot}: neither the header nor a configuration names ${unlisted.join(", ")}`;
     const remedy =
       'List all servers, and give each entry that changes the voters a "configuration"';
-    refuse(where, "", problem, remedy);
+    invalid(where, "", problem, remedy);
   }
   const unmarked = unmarkedChange(ended, term);
   if (unmarked === undefined) return;
   const problem = `${cannot}: ${nameOf(unmarked)} seems to change the members, but has no "configuration"`;
-  refuse(
+  invalid(
     where,
     "",
     problem,

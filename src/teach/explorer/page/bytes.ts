@@ -1,8 +1,8 @@
 /** `trace-check/read/files/bytes.ts` for a browser. The build puts this module in its place. */
 import {
   incompleteGzipNotice,
+  invalidGzip,
   isGzip,
-  refuseGzip,
   type Source,
 } from "../../../../trace-check/browser.ts";
 
@@ -36,7 +36,7 @@ async function gunzip(file: string, bytes: Uint8Array, notices?: Set<string>): P
       chunks.push(next.value);
     }
   } catch (error) {
-    if (chunks.length === 0) refuseGzip(file, error);
+    if (chunks.length === 0) invalidGzip(file, error);
     notices?.add(incompleteGzipNotice(file));
   }
   return new Uint8Array(await new Blob(chunks).arrayBuffer());

@@ -51,7 +51,7 @@ class EntriesByIndex {
 const FIRST = 1;
 const LAST = Number.POSITIVE_INFINITY;
 
-export class ShownLog {
+export class ObservedLog {
   readonly #committed: Committed;
   readonly #hasContents: boolean;
   /** The entries of its log that are not known to be committed. */
