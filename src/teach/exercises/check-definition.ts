@@ -123,7 +123,7 @@ function claimsOf(criterion: Criterion, position: number): string {
 }
 
 /**
- * The hidden module Judge and its configuration, for one model of a search. `Cases_` has one set for
+ * The generated module Checker and its configuration, for one model of a search. `Cases_` has one set for
  * each criterion, which is empty if it has no `cases`. `failed` finds a set by its position.
  */
 function textsOf(
@@ -137,7 +137,7 @@ function textsOf(
     return `Cases${position}_ ==\n  ${set}\nNone${position}_ == Cases${position}_ = {}`;
   });
   const checker = [
-    `---- MODULE Judge ----\nEXTENDS ${root}`,
+    `---- MODULE Checker ----\nEXTENDS ${root}`,
     search[0].definitions ?? "",
     question.definitions ?? "",
     ...cases,
@@ -150,7 +150,7 @@ function textsOf(
   );
   const lines = [`CONSTANTS ${model}`, search[0].steps, ...claims, "CHECK_DEADLOCK FALSE"];
   return {
-    root: "Judge",
+    root: "Checker",
     modules: { ...modules, Checker: checker.join("\n") },
     configuration: lines.join("\n"),
     shown: "Cases_",
@@ -231,7 +231,7 @@ function placeInAnswer(
 
 /**
  * The engine names the action or invariant that it was evaluating. That belongs to the book or to
- * the hidden module Judge, and both are correct. So the error is shown at the answer.
+ * the generated module Checker, and both are correct. So the error is shown at the answer.
  */
 function errorOfAnswer(
   error: TextError,
@@ -247,7 +247,7 @@ function errorOfAnswer(
   // Without `rest`, no evaluation has failed. The error keeps its place, unless that is hidden.
   if (rest === undefined || start === undefined) {
     // A module of null means the configuration, which the judge wrote too.
-    const isHidden = error.place?.module === "Judge" || error.place?.module === null;
+    const isHidden = error.place?.module === "Checker" || error.place?.module === null;
     return { ...error, place: isHidden ? null : error.place, trace };
   }
   const found = locate(message);

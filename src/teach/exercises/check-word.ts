@@ -44,14 +44,14 @@ const countOfStates: Checker = (parser, { answer, files }, onProgress) => {
     const holders = ["s1", "s2", "s3"].filter((_, position) => (bits >> position) % 2 === 1);
     return `{${holders.join(", ")}}`;
   });
-  const checker = String.raw`---- MODULE Judge ----
+  const checker = String.raw`---- MODULE Checker ----
 EXTENDS Copies
 CONSTANT Holders
 Differs == {s \in Server : copy[s] # None} # Holders
 ====`;
   // The counterexample to `Differs` is a run to the last of these sets.
   const reached = checkTexts(parser, {
-    root: "Judge",
+    root: "Checker",
     modules: { ...modules, Checker: checker },
     configuration: configurationOf(`${constants} Holders = ${sets.at(-1)}`, "Differs"),
   });

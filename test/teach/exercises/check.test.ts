@@ -60,7 +60,7 @@ test("the list has the exercises of the chapters, and each has answers", () => {
   expect(Object.keys(OTHER_ANSWERS).sort()).toEqual(ids.sort());
 });
 
-const record = recordOfDigests(join(import.meta.dirname, "judge.on-record.json"), ["8", "12"]);
+const record = recordOfDigests(join(import.meta.dirname, "check.on-record.json"), ["8", "12"]);
 const sources = readdirSync(SOURCE)
   .sort()
   .map((name) => readFileSync(join(SOURCE, name), "utf8"));
@@ -95,10 +95,10 @@ nightly.each([
 ])("the judge's steps reach as many states as those of %s", (root, design, next, constants) => {
   const statesWith = (definitions: string, steps: string) => {
     const result = checkTexts(parser, {
-      root: "Judge",
+      root: "Checker",
       modules: {
         ...originalModules(files, root),
-        Checker: `---- MODULE Judge ----\nEXTENDS ${root}\n${definitions}\n====`,
+        Checker: `---- MODULE Checker ----\nEXTENDS ${root}\n${definitions}\n====`,
       },
       configuration: `CONSTANTS ${constants} INIT ${design.init} NEXT ${steps} VIEW Alike_ CHECK_DEADLOCK FALSE`,
     });
@@ -134,7 +134,7 @@ test.each([
 ])("in exercise %s, %j is a mistake at the answer's line", (id, answer, line, advice) => {
   expect(check(id, answer)).toMatchObject({
     kind: expect.stringMatching(/mistake|evaluation/),
-    message: expect.not.stringMatching(/Judge|TLC|It is met|Successor/),
+    message: expect.not.stringMatching(/Checker|TLC|It is met|Successor/),
     place: { module: expect.stringContaining("Exercise"), line },
     advice: expect.stringContaining(advice),
   });
@@ -195,6 +195,6 @@ describe("around the answer", () => {
   ])("exercise %s with %j is an error", (id, answer, place) => {
     const verdict = check(id, answer);
     expect(verdict).toMatchObject({ result: "error", place });
-    expect(verdict.message).not.toContain("Judge");
+    expect(verdict.message).not.toContain("Checker");
   });
 });
