@@ -50,7 +50,7 @@ export function checkDefinition(
   const spec = resolveSpec(parser, answered.root, (name) => modules.get(name));
   const { knowledge } = question;
   const overreach = knowledge === null ? null : overreachOf(spec, nameOf(question), knowledge);
-  if (overreach?.isCertain) return refusalOf(overreach, answered);
+  if (overreach?.isCertain) return verdictOnRead(overreach, answered);
   const loaded: LoadedSpecs = new Map();
   let isComplete = true;
   const limited = (progress: Progress): void => {
@@ -76,7 +76,7 @@ export function checkDefinition(
     }
   }
   // Only now, since an error or a counterexample tells the reader more.
-  if (overreach !== null) return refusalOf(overreach, answered);
+  if (overreach !== null) return verdictOnRead(overreach, answered);
   if (!isComplete)
     return unchecked("refused", "Your answer leads to too many states.", "Let no value grow.");
   const checked = question.criteria.map((criterion) => criterion.checked);
@@ -94,7 +94,7 @@ function remembering(parse: ModuleParser): ModuleParser {
 }
 
 /** An answer with an unclear read is neither accused nor passed. */
-function refusalOf(read: Overreach, { root, modules }: Answered): AnswerVerdict {
+function verdictOnRead(read: Overreach, { root, modules }: Answered): AnswerVerdict {
   const text = lineOf(modules[root] ?? "", read.place.line);
   if (read.isCertain)
     return wrong("forbidden", read.message, [`Line ${read.place.line}: ${text.trim()}`, read.why]);

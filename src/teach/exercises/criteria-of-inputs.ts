@@ -10,7 +10,7 @@ const PAIRS_OF_LOGS = {
 
 const LONG_LOGS = { models: [logs(2, 12, 1003)], steps: "INIT Long_ NEXT Stay_", isMadeUp: true };
 
-export const REFUSAL: Question = {
+export const REJECT_CANDIDATE: Question = {
   head: "Refuses(v, c)",
   knowledge: {
     own: ["log"],
@@ -73,7 +73,7 @@ Ends_ == {<<v_, c_, Len(log[v_]), LastTerm(v_), Len(log[c_]), LastTerm(c_)>> : v
   ],
 };
 
-const REFUSALS = {
+const REJECTIONS = {
   models: [`${logs(3, 210, 104)} MaxMessages = 1`],
   steps: "INIT Refused_ NEXT Stay_",
   isMadeUp: true,
@@ -123,7 +123,7 @@ Tried_ == {<<NextAfterRefusal(m_.to, m_.from, m_.lastLogIndex), nextIndex[m_.to]
              matchIndex[m_.to][m_.from], m_.lastLogIndex, Len(log[m_.to])>> : m_ \in network}`,
   criteria: [
     {
-      ...REFUSALS,
+      ...REJECTIONS,
       fault: "too-weak",
       cases: String.raw`{c_ \in Tried_ : c_[1] \in Int /\ c_[1] > c_[5] + 1}`,
       says: "The leader's last index is $5, and lastLogIndex is $4. Your nextIndex is $1, so the previous entry is not in the leader's log.",
@@ -131,21 +131,21 @@ Tried_ == {<<NextAfterRefusal(m_.to, m_.from, m_.lastLogIndex), nextIndex[m_.to]
         "Your answer got made-up states: all indexes in logs of up to 4 entries, and some in logs of 12 and 103. In these, nextIndex is at most the leader's last index plus 1.",
     },
     {
-      ...REFUSALS,
+      ...REJECTIONS,
       fault: "too-weak",
       cases: String.raw`{c_ \in Tried_ : c_[1] <= c_[3]}`,
       says: "matchIndex is $3, nextIndex is $2, and a late rejection has lastLogIndex $4. Your nextIndex is $1, but it must stay above matchIndex.",
       checked: "It stays above matchIndex, also after a late rejection.",
     },
     {
-      ...REFUSALS,
+      ...REJECTIONS,
       fault: "different",
       cases: String.raw`{c_ \in Tried_ : c_[4] >= c_[3] /\ c_[2] > c_[3] + 1 /\ c_[1] >= c_[2]}`,
       says: "nextIndex is $2, matchIndex is $3, and lastLogIndex is $4. Your nextIndex is $1, which is not lower. If the logs conflict, the follower rejects for ever.",
       checked: "A rejection lowers it, unless the rejection is known to be late.",
     },
     {
-      ...REFUSALS,
+      ...REJECTIONS,
       fault: "different",
       cases: String.raw`{c_ \in Tried_ : c_[4] >= c_[3] /\ c_[1] > c_[4] + 1}`,
       says: "The follower's log ends at index $4. Your nextIndex is $1, so the follower lacks the previous entry, and rejects again.",

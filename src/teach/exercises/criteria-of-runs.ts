@@ -24,7 +24,7 @@ Next_ == Planned_ \/ CommitOld_`,
 };
 
 // The question asks for some safe case, and not for all. So only the simplest one is required.
-const REFUSED_ENTRY = {
+const UNCOMMITTED_ENTRY = {
   fault: "too-strict",
   cases: String.raw`{p_ \in {s_ \in Server : role[s_] = "leader" /\ term[s_] = 2} \X (1..MaxLen) :
     /\ IsOld(p_[1], p_[2]) /\ Acknowledgers(p_[1], p_[2]) = Server
@@ -44,7 +44,7 @@ export const OLD_ENTRIES: Question = {
   criteria: [
     {
       ...WITH_OLD_ENTRIES,
-      ...REFUSED_ENTRY,
+      ...UNCOMMITTED_ENTRY,
       checked:
         "The leader of term 2 commits an old entry if every server has its term and its log. The models have 4 terms, and 3 servers with 2 entries or 5 servers with 1.",
     },
@@ -63,7 +63,7 @@ export const OLD_ENTRIES: Question = {
     },
     {
       ...OLD_ENTRY_RUNS,
-      ...REFUSED_ENTRY,
+      ...UNCOMMITTED_ENTRY,
       checked:
         "In these runs too, the leader of term 2 commits an old entry if every server has its term and its log.",
     },

@@ -5,7 +5,7 @@
  * The formulas stand in a module that extends the exercise's. Their names end in `_`, so that they
  * do not collide with the reader's own definitions.
  */
-import { JUMP_BACK, REFUSAL } from "./criteria-of-inputs.ts";
+import { JUMP_BACK, REJECT_CANDIDATE } from "./criteria-of-inputs.ts";
 import { FOLLOWER_READ, OLD_ENTRIES, RESTART } from "./criteria-of-runs.ts";
 import { SNAPSHOT_ACKNOWLEDGEMENT, SNAPSHOT_NEEDED } from "./criteria-of-snapshots.ts";
 import { copies, type Question, SERVER_LIST, servers } from "./question.ts";
@@ -105,7 +105,7 @@ Stay_ == UNCHANGED <<waitingFor, log, applied, done, balance, last>>`,
 const ALL_CHANGES = { models: [servers(4), servers(5)], steps: "INIT Any_ NEXT Next" };
 const CHANGES_BY_SIZE = { models: [servers(11)], steps: "INIT BySize_ NEXT Next" };
 
-const REFUSED_CHANGE = {
+const BLOCKED_CHANGE = {
   fault: "too-strict",
   cases: String.raw`IF Cardinality((old \ new) \cup (new \ old)) = 1 /\ ~IsSmallChange(old, new)
     THEN {<<old, new>>} ELSE {}`,
@@ -135,7 +135,7 @@ OfNew_ == {InOrder_[Cardinality(old \cup new) + 1 - k_] : k_ \in 1..Most_(new)}`
   criteria: [
     {
       ...ALL_CHANGES,
-      ...REFUSED_CHANGE,
+      ...BLOCKED_CHANGE,
       checked: "Among 5 servers, it allows every change that adds or removes one server.",
     },
     {
@@ -145,7 +145,7 @@ OfNew_ == {InOrder_[Cardinality(old \cup new) + 1 - k_] : k_ \in 1..Most_(new)}`
     },
     {
       ...CHANGES_BY_SIZE,
-      ...REFUSED_CHANGE,
+      ...BLOCKED_CHANGE,
       checked: "A cluster can grow from 1 server to 11, and shrink again.",
     },
     {
@@ -207,7 +207,7 @@ Stay_ == UNCHANGED <<copy, down>>`,
 export const QUESTIONS: Readonly<Record<string, Question>> = {
   "1b": FIRST_VALUE,
   2: WEIGHTED_VOTES,
-  5: REFUSAL,
+  5: REJECT_CANDIDATE,
   6: OLD_ENTRIES,
   "6b": JUMP_BACK,
   7: RESTART,

@@ -34,7 +34,7 @@ describe.skipIf(spawnSync("javac", ["-version"]).status !== 0)("the wire logger 
       .slice(1)
       .map((line) => JSON.parse(line));
   /** Such as "n1 1 sent 7": the server, the seq, the event, and the number of its message. */
-  const counterexampleOf = (name: string) =>
+  const eventsOf = (name: string) =>
     linesOf(name).map(({ server, seq, ...event }) => {
       const number = (event.sent ?? event.received)?.number ?? "";
       return `${server} ${seq} ${Object.keys(event)} ${number}`.trim();
@@ -87,7 +87,7 @@ describe.skipIf(spawnSync("javac", ["-version"]).status !== 0)("the wire logger 
   });
 
   test("logs nothing of an old life, and sees that its process has restarted", () => {
-    expect(counterexampleOf("lives")).toEqual([
+    expect(eventsOf("lives")).toEqual([
       "n1 1 sent 1",
       "n1 2 restarted",
       "n1 3 received 4",
@@ -98,7 +98,7 @@ describe.skipIf(spawnSync("javac", ["-version"]).status !== 0)("the wire logger 
   });
 
   test("drops the reply and the calls of a server that has restarted", () => {
-    expect(counterexampleOf("stopped")).toEqual([
+    expect(eventsOf("stopped")).toEqual([
       "n1 1 sent 1",
       "n2 1 received 1",
       "n2 2 restarted",

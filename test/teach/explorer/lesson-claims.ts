@@ -40,7 +40,7 @@ export function momentAt(session: Session, position: number, refused?: string): 
   const frame = path.at(position);
   const forgotten = frame.forgotten?.rule ?? null;
   const view = viewOf(frame.state, side.servers, side.names);
-  const option = refused === undefined ? null : refusedOption(session, position, refused);
+  const option = refused === undefined ? null : disabledOption(session, position, refused);
   const options = [...optionsOf(frame, side), ...(option === null ? [] : [option])];
   const asked = { spec: side, definitions, forgotten, now: frame.state, after: null };
   const impossible = options
@@ -71,7 +71,7 @@ export function momentAt(session: Session, position: number, refused?: string): 
   };
 }
 
-function refusedOption(session: Session, position: number, words: string): Option {
+function disabledOption(session: Session, position: number, words: string): Option {
   const { path, spec } = session;
   const move = moveOf(goTo(session, position), words);
   if (move.kind !== "step") throw new Error(`${words} is not a step`);

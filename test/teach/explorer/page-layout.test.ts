@@ -193,10 +193,10 @@ describe.skipIf(CHROMIUM === null)(`the layout of the page in Chromium${WITHOUT_
     page = await chromium.open("#lesson=why&page=1", { width: 1280, height: 720 });
     const controls = page.locator("button:enabled, select, input, a, summary");
     expect(await controls.count()).toBeLessThanOrEqual(7);
-    expect(await page.locator(".lamp").count()).toBe(0);
+    expect(await page.locator(".property-button").count()).toBe(0);
     await page.getByRole("button", { name: "leave the lesson" }).click();
     await page.getByLabel("Begin a new cluster").waitFor();
-    expect(await page.locator(".main-lamp").count()).toBe(5);
+    expect(await page.locator(".main-property").count()).toBe(5);
   });
 
   test("a joint phase shows its two sets until it ends", async () => {

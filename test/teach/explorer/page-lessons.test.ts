@@ -67,7 +67,9 @@ function look(): Seen {
   if (counter !== null) counter.dataset.seen = "";
   return {
     text: document.querySelector(".prose")?.textContent ?? "",
-    violated: all(".lamp.violated").map((lamp) => lamp.getAttribute("data-property") ?? ""),
+    violated: all(".property-button.violated").map(
+      (property) => property.getAttribute("data-property") ?? "",
+    ),
     faults: [
       ...covered.map((server) => `covered: ${server.textContent}`),
       ...parts
@@ -201,7 +203,7 @@ describe.skipIf(CHROMIUM === null)(`the lessons in Chromium${WITHOUT_CHROMIUM}`,
     expect(await page.locator(".stage").isVisible()).toBe(true);
     await page.getByRole("button", { name: "back to the lesson" }).click();
     expect(await page.locator(".prose").textContent()).toBe(last?.text);
-    expect(await page.locator(".lamp.violated").count()).toBe(0);
+    expect(await page.locator(".property-button.violated").count()).toBe(0);
   });
 
   test("a message moves to its receiver before it is handled, unless less motion is asked for", async () => {

@@ -14,8 +14,8 @@ const SPEC = resolve(import.meta.dirname, "../../../spec");
 
 /** The properties whose lamps are red. */
 async function violated(page: Page): Promise<readonly string[]> {
-  const lamps = page.locator(".lamp.violated");
-  const names = await lamps.evaluateAll((all) =>
+  const properties = page.locator(".property-button.violated");
+  const names = await properties.evaluateAll((all) =>
     all.map((each: { getAttribute(name: string): string | null }) =>
       each.getAttribute("data-property"),
     ),
@@ -102,7 +102,7 @@ describe.skipIf(CHROMIUM === null)(`the page in Chromium${WITHOUT_CHROMIUM}`, ()
       expect(await page.locator(".forgotten-note").innerText()).toContain(rule);
       await page.getByRole("button", { name: "Pause" }).waitFor();
       const lost = rule === "VoteIsGranted" ? "ElectionSafety" : "CommittedOnMajority";
-      await page.locator(`.lamp.violated[data-property="${lost}"]`).waitFor();
+      await page.locator(`.property-button.violated[data-property="${lost}"]`).waitFor();
       await page.getByRole("button", { name: "Play", exact: true }).waitFor();
       expect(await page.locator(".position").innerText()).toMatch(/step (\d+) of \1/);
       expect(await page.locator(".forgotten-note").innerText()).toContain(rule);
@@ -116,7 +116,7 @@ describe.skipIf(CHROMIUM === null)(`the page in Chromium${WITHOUT_CHROMIUM}`, ()
     const trace = { name, ...parseTrace(text, name), forgotten: "VoteIsFree" };
     writeFileSync(file, withTrace(emptyPage(), trace));
     page = await chromium.openAt(`file://${file}`);
-    await page.locator(`.lamp.violated[data-property="ElectionSafety"]`).waitFor();
+    await page.locator(`.property-button.violated[data-property="ElectionSafety"]`).waitFor();
     await page.getByText("The spec and the code came to the same state").waitFor();
     expect(await page.locator(".forgotten-note").innerText()).toContain("VoteIsFree");
   });

@@ -15,7 +15,7 @@ import { isLessonOnly, lessonPageAt } from "./lessons.ts";
 import { Logs, StateMachines } from "./logs.tsx";
 import { Options } from "./options.tsx";
 import { classes } from "./parts.tsx";
-import { Lamps } from "./properties.tsx";
+import { PropertyBar } from "./properties.tsx";
 import { PropertiesPanel } from "./properties-panel.tsx";
 import { RulesPanel } from "./rules-panel.tsx";
 import { Stage } from "./stage.tsx";
@@ -43,7 +43,7 @@ function Explorer({ page }: { readonly page: PageState }) {
       })}
     >
       <Header page={page} />
-      {calls === null && <Lamps page={page} />}
+      {calls === null && <PropertyBar page={page} />}
       {page.showsLessons && <LessonList />}
       {page.recorded !== null && (
         <p class="banner">

@@ -13,7 +13,7 @@ interface Props extends Moment {
   readonly words: string;
 }
 
-export function Refusal({ session, frame, words }: Props) {
+export function NotEnabled({ session, frame, words }: Props) {
   const move = moveOf(session, words);
   if (move.kind !== "step") return null;
   const option = optionOf(frame, session.spec, viewAt(session, frame), move.choice);

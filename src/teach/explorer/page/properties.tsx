@@ -17,7 +17,7 @@ export const FIGURE_3 = [
   "StateMachineSafety",
 ];
 
-export function Lamps({ page }: { readonly page: PageState }) {
+export function PropertyBar({ page }: { readonly page: PageState }) {
   const { path, position } = page.session;
   const violated = path.violatedAt(position);
   const others = Object.keys(text.properties).filter((name) => !FIGURE_3.includes(name));
@@ -28,14 +28,14 @@ export function Lamps({ page }: { readonly page: PageState }) {
   const main = FIGURE_3.filter((name) => violated.has(name) || showsProperty(page, name));
   if (main.length + shown.length === 0) return null;
   return (
-    <nav class="lamps" aria-label="Properties">
+    <nav class="property-bar" aria-label="Properties">
       {[...main, ...shown].map((name) => (
         <button
           type="button"
           key={name}
-          class={classes("lamp", {
+          class={classes("property-button", {
             violated: violated.has(name),
-            "main-lamp": FIGURE_3.includes(name),
+            "main-property": FIGURE_3.includes(name),
           })}
           data-property={name}
           data-violated={violated.get(name) ?? ""}
@@ -50,7 +50,12 @@ export function Lamps({ page }: { readonly page: PageState }) {
         </button>
       ))}
       {main.length === FIGURE_3.length && (
-        <button type="button" class="lamp" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+        <button
+          type="button"
+          class="property-button"
+          aria-expanded={isOpen}
+          onClick={() => setOpen(!isOpen)}
+        >
           {isOpen ? (
             "fewer"
           ) : (

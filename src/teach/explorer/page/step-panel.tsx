@@ -7,7 +7,7 @@ import type { Forgotten } from "../model/move.ts";
 import { Changes } from "./changes.tsx";
 import { DivergencePanel } from "./divergence.tsx";
 import { readLesson } from "./lessons.ts";
-import { Refusal } from "./not-enabled.tsx";
+import { NotEnabled } from "./not-enabled.tsx";
 import { Glossary } from "./parts.tsx";
 import { RulesAsked } from "./rules-asked.tsx";
 import { Sides } from "./sides.tsx";
@@ -22,7 +22,7 @@ interface Props extends Moment {
 }
 
 export function StepPanel({ session, frame, refused }: Props) {
-  if (refused !== null) return <Refusal session={session} frame={frame} words={refused} />;
+  if (refused !== null) return <NotEnabled session={session} frame={frame} words={refused} />;
   const facts = factsOf(session, frame);
   if (facts === null) return <NoStep frame={frame} />;
   const { step, explained } = facts;

@@ -6,7 +6,7 @@ import { leaveOneBehind } from "./replication.ts";
 const MOST_ROUNDS = 10;
 
 /** s3 lacks a committed entry, so this voter must refuse it. The first try may only teach s3 the term. */
-async function refuseS3(s: Script, voter: string): Promise<void> {
+async function rejectS3(s: Script, voter: string): Promise<void> {
   await s.campaign("s3", voter);
   await s.campaign("s3", voter);
 }
@@ -43,7 +43,7 @@ const SCENARIOS: readonly Scenario[] = [
       for (let count = 0; count < 2; count++) await s.commit("s1", "s2", "s3");
       await s.snapshot("s2");
       await s.commit("s1", "s2");
-      await refuseS3(s, "s2");
+      await rejectS3(s, "s2");
       await s.elect("s2", "s3");
       await s.commit("s2", "s3");
     },
@@ -55,9 +55,9 @@ const SCENARIOS: readonly Scenario[] = [
       await s.commit("s1", "s2", "s3");
       await s.commit("s1", "s2");
       await s.snapshot("s2");
-      await refuseS3(s, "s2");
+      await rejectS3(s, "s2");
       await s.move("restart", "s2");
-      await refuseS3(s, "s2");
+      await rejectS3(s, "s2");
       await s.elect("s2", "s3");
       await s.commit("s2", "s3");
     },
@@ -153,7 +153,7 @@ const SCENARIOS: readonly Scenario[] = [
       await s.commit("s1", "s2", "s5");
       await s.snapshot("s1");
       await s.replicate("s1", "s4");
-      await refuseS3(s, "s4");
+      await rejectS3(s, "s4");
       await s.elect("s4", "s2", "s3");
       await s.replicate("s4", "s3");
       await s.move("restart", "s3");
@@ -182,7 +182,7 @@ const SCENARIOS: readonly Scenario[] = [
       for (let count = 0; count < 3; count++) await s.propose("s3");
       await s.elect("s2", "s1", "s3");
       await s.commit("s2", "s1");
-      await refuseS3(s, "s2");
+      await rejectS3(s, "s2");
     },
   },
   {

@@ -41,8 +41,8 @@ if (isMainThread) {
   await write("wrong.ndjson", "y");
 } else {
   const trace = new WireTrace(workerData, OPTIONS);
-  const incarnation = trace.incarnation("n3");
+  const life = trace.life("n3");
   void setImmediate().then(() => trace.restarted("n3"));
-  for (let id = 1000; trace.sent(incarnation, sentTo("n1", VOTE, id)); id++) await setImmediate();
+  for (let id = 1000; trace.sent(life, sentTo("n1", VOTE, id)); id++) await setImmediate();
   trace.close();
 }
