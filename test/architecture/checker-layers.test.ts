@@ -3,30 +3,33 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { filesUnder, importedFiles, ROOT, specifiersOf } from "./import-graph.ts";
 
-/** From file to report. The files at the top of trace-check come last. */
+/** rooms.test.ts has the order of the five folders. This is the order inside each. */
 const LAYERS = [
-  "kernel",
-  "reading",
-  "lenient-decoding",
-  "handlers",
-  "outcome",
-  "etcd-raft",
-  "judging",
-  "scanning",
-  "safety",
-  "clients",
-  "call-judge",
-  "tlc",
-  "explaining",
-  "reporting",
-  "names",
-  "wire",
-  "search",
+  "kernel/",
+  "read/files/",
+  "read/lenient/",
+  "read/handlers/",
+  "read/etcd-raft/",
+  "read/steps/",
+  "read/scanner/",
+  "read/names/",
+  "read/wire/",
+  "read/",
+  "violations/invariants/",
+  "violations/wire/",
+  "search/steps/",
+  "search/safe-raft/",
+  "search/safe-clients/",
+  "search/calls/",
+  "search/tlc/",
+  "search/",
+  "report/explain/",
+  "report/formats/",
+  "",
 ];
 
 function layerOf(file: string): number {
-  const layer = LAYERS.indexOf(file.split("/")[1] ?? "");
-  return layer < 0 ? LAYERS.length : layer;
+  return LAYERS.findIndex((folder) => file.startsWith(`trace-check/${folder}`));
 }
 
 test("no import runs upward between the folders of the trace checker", () => {
@@ -38,14 +41,16 @@ test("no import runs upward between the folders of the trace checker", () => {
   expect(upward).toEqual([]);
 });
 
-test("each folder of the trace checker has a layer, and a row in its README", () => {
-  const folders = filesUnder("trace-check").flatMap(
-    (file) => file.split("/").slice(1, -1)[0] ?? [],
-  );
-  expect([...new Set(folders)].sort()).toEqual(LAYERS.toSorted());
-  const readme = readFileSync(join(ROOT, "trace-check/README.md"), "utf8");
-  expect([...readme.matchAll(/^\| `([\w-]+)\/` \|/gm)].map(([, folder]) => folder)).toEqual(LAYERS);
-});
+test.each(["read", "violations", "search", "report"])(
+  "the README of %s names its folders",
+  (room) => {
+    const files = filesUnder(`trace-check/${room}`);
+    const folders = new Set(files.flatMap((file) => file.split("/").slice(2, -1)[0] ?? []));
+    const readme = readFileSync(join(ROOT, "trace-check", room, "README.md"), "utf8");
+    const rows = [...readme.matchAll(/^\| \[?`([\w-]+)\/`/gm)].map(([, folder]) => folder);
+    expect(new Set(rows)).toEqual(folders);
+  },
+);
 
 test("only takeSteps runs the phases of a call, and no phase runs another", () => {
   const importers = filesUnder("trace-check").filter((file) =>
@@ -54,12 +59,13 @@ test("only takeSteps runs the phases of a call, and no phase runs another", () =
   expect(importers).toEqual(["trace-check/search/safe-raft/call-steps.ts"]);
 });
 
-test("the second judge imports nothing of the spec or of the mapping to it", () => {
+test("the invariant check imports nothing of the spec or of the mapping to it", () => {
   const imported = filesUnder("trace-check/violations/invariants").flatMap((file) =>
     importedFiles(file),
   );
   expect(imported).toContain("trace-check/read/handlers/call.ts");
-  const isReader = (file: string) => /^trace-check\/(outcome|handlers|reading)\//.test(file);
+  const isReader = (file: string) =>
+    /^trace-check\/(violations\/invariants|read\/handlers|read\/files)\//.test(file);
   expect(imported.filter((file) => !isReader(file))).toEqual([]);
 });
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { filesUnder, importedFiles } from "./import-graph.ts";
+import { filesUnder, type Imports, importedFiles, reachedFrom } from "./import-graph.ts";
 
 test("no files import each other in a circle, for their types either", () => {
   const files = ["src", "trace-check", "lab/typescript"].flatMap(filesUnder);
@@ -22,8 +22,6 @@ test("a circle is found, and what only leads to it is no part of it", () => {
   expect(circlesIn(imports)).toEqual([["b", "c"], ["e"]]);
 });
 
-type Imports = ReadonlyMap<string, readonly string[]>;
-
 /** Files of which each reaches each other one by imports, in the order of their names. */
 function circlesIn(imports: Imports): readonly (readonly string[])[] {
   const reached = new Map([...imports.keys()].map((file) => [file, reachedFrom(file, imports)]));
@@ -32,17 +30,4 @@ function circlesIn(imports: Imports): readonly (readonly string[])[] {
     // Each circle once, by its first file.
     return circle.sort()[0] === file ? [circle] : [];
   });
-}
-
-function reachedFrom(file: string, imports: Imports): ReadonlySet<string> {
-  const reached = new Set<string>();
-  const left = [file];
-  for (let next = left.pop(); next !== undefined; next = left.pop()) {
-    for (const imported of imports.get(next) ?? []) {
-      if (reached.has(imported)) continue;
-      reached.add(imported);
-      left.push(imported);
-    }
-  }
-  return reached;
 }

@@ -25,3 +25,20 @@ export function importedFiles(file: string): string[] {
     .map((specifier) => relative(ROOT, resolve(ROOT, dirname(file), specifier)))
     .map((path) => (file.startsWith("lab") ? path.replace(/\.js$/, ".ts") : path));
 }
+
+/** For each file or folder, those that it imports. */
+export type Imports = ReadonlyMap<string, readonly string[]>;
+
+/** All that one or more imports lead to. */
+export function reachedFrom(file: string, imports: Imports): ReadonlySet<string> {
+  const reached = new Set<string>();
+  const left = [file];
+  for (let next = left.pop(); next !== undefined; next = left.pop()) {
+    for (const imported of imports.get(next) ?? []) {
+      if (reached.has(imported)) continue;
+      reached.add(imported);
+      left.push(imported);
+    }
+  }
+  return reached;
+}

@@ -6,7 +6,10 @@ import { filesUnder, importedFiles, ROOT, specifiersOf } from "./import-graph.ts
 /** What every folder may import but the core, which a test of types holds against the vocabulary. */
 const SHARED = ["src/trace/protocol", "src/support"];
 
-/** Data flows one way: what each folder may import, besides itself and the shared ones. */
+/**
+ * What each part of a folder may import, besides itself and the shared ones. This narrows what the
+ * picture of ARCHITECTURE.md allows, which rooms.test.ts checks.
+ */
 const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   "src/core": [],
   "src/support": [],
@@ -19,7 +22,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   "src/tla/model-check": ["src/tla/setup", "src/tla/parser", "src/tla/compiler", "src/tla/engine"],
   "src/prove/prover": ["src/tla/setup", "src/tla/compiler", "src/tla/engine"],
   "src/prove/code-proof": ["src/prove/prover", "src/tla/setup", "src/tla/engine"],
-  "src/prove/code-replay": ["src/prove/code-proof", "src/prove/prover", "src/core", "src/fuzz/sim"],
+  "src/prove/code-replay": ["src/prove/code-proof", "src/prove/prover", "src/core"],
   "src/server/state-machine": ["src/core"],
   "src/server": ["src/core", "src/server/state-machine", "src/trace"],
   "trace-check": ["src/trace", "src/tla/engine", "src/tla/setup"],
@@ -140,11 +143,11 @@ describe("data flows one way", () => {
     },
   );
 
-  test("others use the trace checker by its doors alone: index.ts, and two more in a page", () => {
-    const doors = ["trace-check/index.ts", "trace-check/browser.ts", "trace-check/viewer.ts"];
+  test("others use the trace checker by its entries alone: index.ts, and two more in a page", () => {
+    const entries = ["trace-check/index.ts", "trace-check/browser.ts", "trace-check/viewer.ts"];
     const faults = filesUnder("src").flatMap((file) =>
       importedFiles(file)
-        .filter((target) => target.startsWith("trace-check/") && !doors.includes(target))
+        .filter((target) => target.startsWith("trace-check/") && !entries.includes(target))
         .map((target) => `${file} imports ${target}`),
     );
     expect(faults).toEqual([]);
@@ -181,6 +184,7 @@ describe("data flows one way", () => {
     const faults = ["src/core", "src/fuzz/sim", "src/server/state-machine", "src/fuzz/history"]
       .filter((folder) => existingFolders().includes(folder))
       .flatMap(filesUnder)
+      .concat("src/support/random.ts")
       .filter((file) => forbidden.test(withoutComments(readFileSync(join(ROOT, file), "utf8"))));
     expect(faults).toEqual([]);
   });

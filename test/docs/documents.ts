@@ -32,7 +32,10 @@ export const PAGES: readonly string[] = [
     (folder) => `src/${folder}/README.md`,
   ),
   "docs/scripts/README.md",
-  "trace-check/README.md",
+  ...["", "kernel/", "read/", "violations/", "search/", "search/wire/", "report/"].map(
+    (folder) => `trace-check/${folder}README.md`,
+  ),
+  "src/teach/explorer/README.md",
   "test/cli/bench/README.md",
   "test/mutants/README.md",
   "test/peers/etcd-raft/README.md",

@@ -2,6 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from "node:
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { filesUnder } from "../architecture/import-graph.ts";
 import { lockstep, lockstepAgain } from "../cli/program.ts";
 import { sampled } from "../nightly.ts";
 import {
@@ -22,6 +23,7 @@ const WITH_OUTPUT = [
   "README.md",
   "ARCHITECTURE.md",
   "docs/checking-traces.md",
+  "docs/one-write.md",
   "docs/your-own-raft.md",
 ];
 
@@ -172,6 +174,17 @@ describe("the documents", () => {
     const quotations = [...readDocument("README.md").matchAll(/^`(\S+)`\n\n```\w+\n(.+)\n```$/gm)];
     expect(quotations.map(([, file]) => file)).toEqual(["spec/Raft.tla", "src/core/rules.ts"]);
     for (const [, file = "", line] of quotations) expect(readDocument(file)).toContain(line);
+  });
+
+  test("README.md gives the size of each place that carries the trust, within a tenth", () => {
+    const rows = [...readDocument("README.md").matchAll(/^\| \d \| (.+?) \| ([\d,]+) \|/gm)];
+    expect(rows).toHaveLength(3);
+    for (const [, place = "", stated = ""] of rows) {
+      const paths = [...place.matchAll(/`(\S+)`/g)].map(([, path = ""]) => path);
+      const files = paths.flatMap((path) => (path.endsWith("/") ? filesUnder(path) : path));
+      const lines = files.map(readDocument).join("").split("\n").length;
+      expect(Math.abs(Number(stated.replace(",", "")) - lines), place).toBeLessThan(lines / 10);
+    }
   });
 
   test("name the versions of Node and of the package that package.json has", () => {

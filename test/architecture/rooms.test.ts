@@ -1,0 +1,71 @@
+/** The pictures in ARCHITECTURE.md say which folder may import which. */
+import { describe, expect, test } from "vitest";
+import { readDocument } from "../docs/documents.ts";
+import { filesUnder, importedFiles, reachedFrom } from "./import-graph.ts";
+import { arrowsIn } from "./picture.ts";
+
+const [PROJECT = "", CHECKER = ""] = [
+  ...readDocument("ARCHITECTURE.md").matchAll(/^```imports\n([\s\S]*?)^```$/gm),
+].map(([, picture]) => picture);
+
+/** The imports between the folders of a picture that no path of arrows allows. */
+function forbiddenImports(picture: string, parent: string): string[] {
+  const arrows = arrowsIn(picture);
+  return [...arrows.keys()].flatMap((folder) => {
+    const allowed = [folder, ...reachedFrom(folder, arrows)];
+    const isForbidden = (target: string) =>
+      target.startsWith(parent) && !allowed.some((other) => target.startsWith(parent + other));
+    return filesUnder(parent + folder).flatMap((file) =>
+      importedFiles(file)
+        .filter(isForbidden)
+        .map((target) => `${file} imports ${target}`),
+    );
+  });
+}
+
+describe.each([
+  { name: "the project", picture: PROJECT, parent: "", roots: ["src/", "trace-check/"] },
+  { name: "the checker", picture: CHECKER, parent: "trace-check/", roots: ["trace-check/"] },
+])("the picture of $name", ({ picture, parent, roots }) => {
+  const arrows = arrowsIn(picture);
+
+  test("allows each import", () => {
+    expect(forbiddenImports(picture, parent)).toEqual([]);
+  });
+
+  test("has no circle", () => {
+    const inCircle = (folder: string) => reachedFrom(folder, arrows).has(folder);
+    expect([...arrows.keys()].filter(inCircle)).toEqual([]);
+  });
+
+  test("has each folder", () => {
+    const isDrawn = (file: string) => [...arrows.keys()].some((it) => file.startsWith(parent + it));
+    const inFolders = roots.flatMap(filesUnder).filter((file) => file.split("/").length > 2);
+    expect(inFolders.filter((file) => !isDrawn(file))).toEqual([]);
+  });
+});
+
+test("no arrow leads from the checker to the core, and none leaves the core", () => {
+  const arrows = arrowsIn(PROJECT);
+  expect(reachedFrom("trace-check/", arrows)).toEqual(
+    new Set(["src/tla/", "src/trace/", "src/support/"]),
+  );
+  expect(arrows.get("src/core/")).toEqual([]);
+});
+
+test("an import against an arrow is found", () => {
+  const reversed = "kernel/ ─▶ read/ ─▶ violations/ ─▶ search/ ─▶ report/";
+  expect(forbiddenImports(reversed, "trace-check/")).toContain(
+    "trace-check/search/certify.ts imports trace-check/kernel/verify.ts",
+  );
+});
+
+test("a line may branch and turn, and an arrow must end at a folder", () => {
+  const picture = ["a/ ─┬─▶ b/ ─▶ c/", "    │         ▲", "    └─────────┘"].join("\n");
+  expect(Object.fromEntries(arrowsIn(picture))).toEqual({
+    "a/": ["b/", "c/"],
+    "b/": ["c/"],
+    "c/": [],
+  });
+  expect(() => arrowsIn("a/ ─▶")).toThrow("points at no folder");
+});

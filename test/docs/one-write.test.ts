@@ -1,0 +1,57 @@
+/** Keeps docs/one-write.md true. readme.test.ts runs its command. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { lockstepAgain } from "../cli/program.ts";
+import { ELLIPSIS, ROOT, readDocument } from "./documents.ts";
+import { recordOneWrite } from "./one-write.ts";
+
+const STEPS = "docs/examples/one-write-steps.ndjson";
+const HANDLERS = "docs/examples/one-write.ndjson";
+const CERTIFICATE = "docs/examples/one-write.certificate";
+
+/** A link to a file, and then a block of code. */
+const EXCERPT = /^\[`(\S+)`\]\(\S+\)\n\n```\w+\n([\s\S]*?)\n```$/gm;
+
+const folder = mkdtempSync(join(tmpdir(), "lockstep-one-write-"));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const run = (...args: string[]) => lockstepAgain(args, { cwd: ROOT });
+
+test("each block of code stands in the file that the page names", () => {
+  const page = readDocument("docs/one-write.md");
+  const excerpts = [...page.matchAll(EXCERPT)];
+  expect(excerpts.length).toBe(page.match(/^```(?!console)\w+$/gm)?.length);
+  const withoutSpaces = (text: string) => text.replaceAll(/\s/g, "");
+  for (const [, file = "", block = ""] of excerpts) {
+    const text = withoutSpaces(readDocument(file));
+    const missing = block.split(ELLIPSIS).filter((part) => !text.includes(withoutSpaces(part)));
+    expect(missing, file).toEqual([]);
+  }
+});
+
+test("the core writes both traces", () => {
+  const { steps, handlers } = recordOneWrite();
+  expect(readDocument(STEPS)).toBe(steps);
+  expect(readDocument(HANDLERS)).toBe(handlers);
+});
+
+test("both traces pass, and the search finds the certificate of the page", async () => {
+  const file = join(folder, "found.certificate");
+  expect((await run("check", STEPS, "--require-certificate")).exitCode).toBe(0);
+  expect((await run("check", HANDLERS, "--certificate", file)).exitCode).toBe(0);
+  expect(readFileSync(file, "utf8")).toBe(readDocument(CERTIFICATE));
+});
+
+test("the kernel rejects the commit without the follower's acknowledgement", async () => {
+  const file = join(folder, "wrong.certificate");
+  // Each later step has a number that is one lower.
+  const wrong = readDocument(CERTIFICATE)
+    .replace('["CountAck",1,15]\n', "")
+    .replace('["CountAck",1,17]', '["CountAck",1,16]');
+  writeFileSync(file, wrong);
+  const { stdout, exitCode } = await run("verify", HANDLERS, file);
+  expect(stdout).toContain("the spec does not enable Commit: MayCommit is false");
+  expect(exitCode).toBe(1);
+});
