@@ -1,6 +1,6 @@
 ------------------------------- MODULE Outcome -------------------------------
 (***************************************************************************)
-(* What the second judge requires of a trace by handler.  These properties *)
+(* What the invariant check requires of a handler trace.  These properties *)
 (* speak only of the logged values.  They know no message and no rule of   *)
 (* Raft, so they hold for every safe design, and find only harm that has   *)
 (* happened.                                                               *)
@@ -9,7 +9,7 @@
 (* has every field, and its log begins at index 1:                         *)
 (*                                                                         *)
 (*   server, term, isLeader, isRestart, isWitness                          *)
-(*   isInitial the line shows a state from before the first request        *)
+(*   isInitial the line logs a state from before the first request         *)
 (*   commitIndex, lastApplied                                              *)
 (*   log       a sequence of [term, commands].  A batch has several        *)
 (*             commands.  An empty entry has none, and so has a change of  *)
@@ -19,8 +19,8 @@
 (*             Empty.  A command with a serial number names its client.    *)
 (*   answered  a set of [id, index, isRefused]                             *)
 (*                                                                         *)
-(* trace-check/violations/invariants checks the same line by line.  Where a real trace   *)
-(* leaves a field out, it fails only if no value of that field fits.       *)
+(* trace-check/violations/invariants checks the same line by line.  If a   *)
+(* real trace lacks a field, it fails only if no value of that field fits. *)
 (***************************************************************************)
 EXTENDS Naturals, Sequences, FiniteSets
 
@@ -114,10 +114,10 @@ Reads(t)        == Served(t) \ Acknowledged(t)
 
 Copies(commands, command) == Cardinality({i \in 1 .. Len(commands) : commands[i] = command})
 
-\* Every [index, commands] that a line shows as committed.
+\* Every [index, commands] that a line logs as committed.
 Shown(t) == {[index |-> c.index, commands |-> c.entry.commands] : c \in {w \in Committed(t) : w.isWhole}}
 
-\* With the commands that clients were told of, where no line shows the entry.
+\* Also the commands that were acknowledged to clients, where no line logs the entry.
 Decided(t) ==
   LET shown == Shown(t)
   IN  shown \cup {[index |-> a.index, commands |-> <<a.command>>] :
@@ -145,7 +145,7 @@ IsFromBefore(t, i) ==
   \E k \in Lines(t) : /\ t[k].isInitial /\ i <= Len(t[k].log)
                       /\ \E c \in Committed(t) : c.index = i /\ c.entry = t[k].log[i]
 
-\* A refusal is about one attempt.  A command may run as long as another attempt is not refused.
+\* A rejection is about one attempt.  A command may run as long as another attempt is not rejected.
 \* An acknowledged request has run, even if another request has an equal command.
 RefusedNeverRuns(t) ==
   LET asks     == Asks(t)

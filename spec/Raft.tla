@@ -15,7 +15,7 @@
 (* that one operator in its .cfg; there is no switch in here.              *)
 (*                                                                         *)
 (* Left out: time, since safety must not depend on it: an election timeout *)
-(* may strike whenever.  Changes of the members (section 6), snapshots     *)
+(* may occur any time.  Changes of the members (section 6), snapshots      *)
 (* (section 7) and reads without a log entry (section 8) are modules on    *)
 (* top of this one.                                                        *)
 (***************************************************************************)
@@ -68,7 +68,7 @@ VARIABLE
 
 VARIABLES
   \* Volatile, of a leader; for each other server.  In the other roles 1 and 0.
-  nextIndex,    \* the next index to send: a hint that no guard reads
+  nextIndex,    \* the next index to send: a guess that no guard reads
   matchIndex    \* the highest index known to be replicated there
 
 volatileVars == <<role, commitIndex, lastApplied, votesGranted, nextIndex, matchIndex>>
@@ -146,7 +146,7 @@ Peers(s) == Server \ {s}
 \* The last index that an AppendEntries request covers.
 LastIndexOf(m) == m.prevLogIndex + Len(m.entries)
 
-\* What an AppendEntries response is about: what it acknowledges, or what it refuses.
+\* What an AppendEntries response is about: what it acknowledges, or what it rejects.
 IndexAnswered(m) == IF m.success THEN m.matchIndex ELSE m.prevLogIndex
 
 \* The indexes of the entries of the request m that the log of s has as well.
@@ -169,7 +169,7 @@ RoleInLargerTerm(s) == Follower
 \* A server that adopts a larger term has not voted in it.
 VoteInLargerTerm(s) == Nil
 
-\* A request of a smaller term is refused.
+\* A request of a smaller term is rejected.
 TermIsStale(s, m) == m.term < currentTerm[s]
 
 (* Elections, section 5.2 *)
@@ -183,7 +183,7 @@ VoteIsFree(s, m, vote) == vote \in {Nil, m.from}
 \* A response to a vote request counts in the term it was given in, no other.
 VoteIsOfThisTerm(s, m) == m.term = currentTerm[s]
 
-\* A response that refuses is no vote.
+\* A rejection is not a vote.
 VoteIsGranted(m) == m.voteGranted
 
 \* A majority of the full cluster.
@@ -207,7 +207,7 @@ PreviousEntryExists(s, m) == m.prevLogIndex <= LastIndex(s)
 PreviousTermMatches(s, m) ==
   m.prevLogIndex <= LastIndex(s) => TermAt(log[s], m.prevLogIndex) = m.prevLogTerm
 
-\* Entries agree with the log where none is of another term than the one there: then
+\* Entries agree with the log if none has a different term than the log's entry there.  Then
 \* nothing is erased, since a delayed request must not undo what a later one brought.
 EntriesAgree(s, m) ==
   \A index \in OverlapWith(s, m) :
@@ -222,7 +222,7 @@ AcknowledgedIndex(s, m) == LastIndexOf(m)
 \* A response counts in the term it was given in, no other.
 ResponseIsOfThisTerm(s, m) == m.term = currentTerm[s]
 
-\* A refusal acknowledges nothing.
+\* A rejection acknowledges nothing.
 IsAcknowledgement(m) == m.success
 
 \* A late acknowledgement does not take matchIndex back.
@@ -433,7 +433,7 @@ SendAppendEntries(s, p, prevLogIndex, count) ==
   /\ UNCHANGED <<persistentVars, role, commitIndex, lastApplied, votesGranted,
                  matchIndex, historyVars>>
 
-\* The log of s once it has taken in the entries of m.
+\* The log of s once it has accepted the entries of m.
 LogAfter(s, m) ==
   LET kept == IF EntriesAgree(s, m) THEN log[s] ELSE LogBeforeConflict(s, m)
   IN  kept \o SubSeq(m.entries, Max(1, Len(kept) - m.prevLogIndex + 1), Len(m.entries))
@@ -468,8 +468,8 @@ HandleAppendEntriesRequest(s, m) ==
   /\ HearLeader(s, m)
   /\ UNCHANGED <<lastApplied, historyVars>>
 
-\* The leader s receives the answer to entries it sent.  A refusal names the
-\* prevLogIndex it refuses and the log's end, for the leader to choose nextIndex by.
+\* The leader s receives the answer to entries it sent.  A rejection names the
+\* rejected prevLogIndex and the log's end, from which the leader chooses nextIndex.
 HandleAppendEntriesResponse(s, m) ==
   /\ CanReceive(m)
   /\ m.type = AppendEntriesResponse

@@ -58,7 +58,7 @@ IsHeard(m) == m.from \in Working \/ m.term <= Bound
 (* Hypothesis 3 comes last, because it uses definitions of hypothesis 5.   *)
 (***************************************************************************)
 
-\* p has answered a request of the leader c, with yes or no, in the term of c.
+\* p has answered a request of the leader c, with success or not, in the term of c.
 HasAnsweredLeader(p, c) ==
   \E m \in messages :
     m.type = AppendEntriesResponse /\ m.from = p /\ m.to = c /\ m.term = currentTerm[c]
@@ -71,13 +71,13 @@ HearsHeartbeats(p) == \E c \in Working : Follows(p, c)
 
 -----------------------------------------------------------------------------
 (***************************************************************************)
-(* Hypothesis 4: a leader lowers nextIndex when it is refused, and does    *)
+(* Hypothesis 4: a leader lowers nextIndex after a rejection, and does     *)
 (* not raise it again until matchIndex rises.  Otherwise nextIndex is as   *)
 (* free as in Raft.tla.  So a leader may pipeline: it may raise nextIndex  *)
 (* when it sends.                                                          *)
 (***************************************************************************)
 
-\* m refuses a request that began between matchIndex and nextIndex.  A refusal that shows a log
+\* m rejects a request that began between matchIndex and nextIndex.  A rejection that shows a log
 \* shorter than matchIndex is out of date.
 RefusesPending(c, m) ==
   /\ m.term = currentTerm[c] /\ ~m.success
@@ -195,7 +195,7 @@ ElectionBegins == \E s \in Working : Timeout(s) /\ NeedsTimeout
 Advances(s)    == \E index \in 1 .. LastIndex(s) : AdvanceCommitIndex(s, index)
 Applies(s)     == \E index \in (lastApplied[s] + 1) .. LastIndex(s) : Apply(s, index)
 
-\* While A is possible, it happens again and again.  A repeat that changes nothing counts.  So this
+\* While A is possible, it happens again and again.  A stuttering A step counts.  So this
 \* is weaker than WF_vars(A), which would force every message of the kind to arrive.
 IsDue(A) == ~ENABLED (A /\ vars' = vars)
 Fair(A)  == WF_vars(IsDue(A) /\ A)
@@ -232,7 +232,7 @@ HasNoRival(c) ==
   /\ \A m \in messages :
        m.type = RequestVoteRequest /\ m.from \in Working \ {c} => m.term < currentTerm[c]
 
-\* p has answered the candidate c, with yes or no: a repeat of the request would send nothing new.
+\* p has answered the candidate c, with a vote or a rejection: a repeat of the request would send nothing new.
 HasAnsweredCandidate(p, c) ==
   \E m \in messages :
     IsRequest(c, p, m) /\ ENABLED (HandleRequestVoteRequest(p, m) /\ messages' \subseteq messages)

@@ -8,7 +8,7 @@
 (*                                                                         *)
 (* Then AdvanceCommitIndex is Choose where it commits what nobody had      *)
 (* committed before; Apply is ApplyChosen; Restart is ForgetApplied; and   *)
-(* every other action of Raft changes nothing.  That a server's log holds  *)
+(* every other action is a stuttering step.  That a server's log holds     *)
 (* what is chosen as far as the server applies it, and goes on holding it, *)
 (* is the whole of Raft's safety: State Machine Safety (Figure 3) and the  *)
 (* durability of what is committed, in one formula.                        *)

@@ -79,7 +79,7 @@ FollowState(s) ==
   ELSE \/ \E m \in Inbox(s) : m.from \in votesGranted[s] \ sVotes[s] /\ Safe!CountVote(s, m)
        \/ \E p \in Server : sMatch[s][p] < matchIndex[s][p] /\ CountUpTo(s, p, matchIndex[s][p])
 
-\* Refusals, and the messages of reads and transfers, claim nothing.
+\* Rejections, and the messages of reads and transfers, claim nothing.
 IsClaim(m) ==
   \/ m.type \in {RequestVoteRequest, AppendEntriesRequest, InstallSnapshotRequest}
   \/ m.type = RequestVoteResponse /\ m.voteGranted

@@ -56,12 +56,12 @@ FollowLeader(s) ==
     /\ MayBeOverwritten(s, m)
     /\ \E effect \in Effects(s, m) : ReducedHandleAppendEntriesRequest(s, m, effect)
 
-\* A server in the leader's or candidate's older term refuses, and s learns the term.
+\* A server in the leader's or candidate's older term rejects a request, and s learns the term.
 HearRefusal(s) ==
   /\ role[s] # Follower
   /\ \E p \in available : LearnTerm(s, currentTerm[p])
 
-\* s hears of a larger term by a request of s that it refuses, or by a heartbeat.
+\* s hears of a larger term by a request of s that it rejects, or by a heartbeat.
 HearLargerTerm(s) ==
   \E m \in messages : IsRepeated(m) /\ LearnTerm(s, m.term)
 

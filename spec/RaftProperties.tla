@@ -8,7 +8,7 @@
 (* Each step property is an operator XxxStep on the two states, so that a  *)
 (* trace checker can evaluate it on a recorded step, and the property      *)
 (* Xxx == [][XxxStep]_variable.  The variable is the one that a step must  *)
-(* change to break it: a step that leaves it has nothing to judge.         *)
+(* change to break it: a step that leaves it unchanged needs no check.     *)
 (***************************************************************************)
 EXTENDS Raft
 

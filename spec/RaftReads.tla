@@ -129,8 +129,8 @@ ConfirmLeadership(s) ==
 \* its answer confirms no round of that leadership.
 RoundConfirmed(s, m) == IF TermIsStale(s, m) THEN 0 ELSE m.round
 
-\* s receives the question of a leader of some term, and answers.  One of a smaller term
-\* is told the larger, and learns from it that it leads no longer.
+\* s receives the question of a leader of some term, and answers.  A leader of a smaller term
+\* learns the larger term from the answer, and so that it no longer leads.
 HandleConfirmLeadershipRequest(s, m) ==
   /\ CanReceive(m)
   /\ m.type = ConfirmLeadershipRequest

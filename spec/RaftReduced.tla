@@ -9,7 +9,7 @@
 (*    commit index: any AppendEntries request it can have sent is a slice. *)
 (*  - A vote or an acknowledgement that still counts is counted when it is *)
 (*    given: votesGranted and matchIndex hold what is on the way as well.  *)
-(*  - A refusal says no more than its term: a server may learn any term    *)
+(*  - Only the term of a rejection matters: a server may learn any term    *)
 (*    that exists.                                                         *)
 (*  - A record that can no longer change any server is dropped, and so is  *)
 (*    the winner of a term that nobody else can still win.                 *)
@@ -21,7 +21,7 @@
 (*                                                                         *)
 (* Every behaviour of Raft is one of RaftReduced: REDUCTION.md argues it,  *)
 (* and models/MCRefinesReduced checks it.  Both lean on two properties,    *)
-(* one vote a term and Log Matching; a run relies on RaftReduced only if   *)
+(* one vote a term and Log Matching; a model relies on RaftReduced only if *)
 (* it has them among its properties.  Forgotten rules therefore use        *)
 (* Raft.tla.                                                               *)
 (***************************************************************************)
@@ -138,7 +138,7 @@ ReducedTimeout(s) ==
 CanCountVote(m) == role[m.from] = Candidate /\ currentTerm[m.from] = m.term
 
 \* HandleRequestVoteRequest, and HandleRequestVoteResponse of a vote that still counts.
-\* Where s refuses, or has voted in the term of m already, at most it learns the term.
+\* Where s rejects m, or has voted in the term of m already, at most it learns the term.
 ReducedHandleRequestVoteRequest(s, m) ==
   /\ m.from # s
   /\ ~TermIsStale(s, m)
@@ -214,8 +214,8 @@ CanCountAcknowledgement(m) == role[m.from] = Leader /\ currentTerm[m.from] = m.t
 
 \* The slices of m that may tell s different things: a commit index that s is past tells
 \* nothing, nor does one beyond the slice.  A slice that begins later in the log and is
-\* taken in has the same effect as the one from the beginning: Log Matching.  One that is
-\* refused has that of a slice without entries.
+\* accepted has the same effect as the one from the beginning: Log Matching.  One that is
+\* rejected has the effect of a slice without entries.
 SlicesFor(s, m) ==
   UNION {{Slice(m, count, index) :
             index \in {0} \cup ((commitIndex[s] + 1) .. Min(m.leaderCommit, count))} :

@@ -56,7 +56,7 @@ HasCounted(s, p) ==
   /\ role[s] = Candidate /\ p \in votesGranted[s] => p \in sVotes[s]
   /\ role[s] = Leader /\ p # s => matchIndex[s][p] <= sMatch[s][p]
 
-\* A refusal claims nothing, so SafeRaft has no message for it.
+\* A rejection claims nothing, so SafeRaft has no message for it.
 IsClaim(r) ==
   \/ r.type \in {RequestVoteRequest, AppendEntriesRequest}
   \/ r.type = RequestVoteResponse /\ r.voteGranted

@@ -61,7 +61,7 @@ ServerFairness ==
 (* crashed, which looks the same to the others.                            *)
 (*                                                                         *)
 (* Without this, the promises are false with pre-votes.  Such a leader can *)
-(* reach one working server, which then refuses every pre-vote.  If that   *)
+(* reach one working server, which then rejects every pre-vote.  If that   *)
 (* leader does hear a majority, it goes on to commit entries, but a        *)
 (* working server that it cannot reach never gets them.                    *)
 (***************************************************************************)

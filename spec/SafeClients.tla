@@ -4,16 +4,16 @@
 (* section 6.4 of Ongaro's dissertation).                                  *)
 (*                                                                         *)
 (*   - An acknowledged command is committed at its index.                  *)
-(*   - A refused command never runs.                                       *)
+(*   - A rejected command never runs.                                      *)
 (*   - A read sees everything that was answered before it began.           *)
 (*                                                                         *)
-(* Each Raft has its own messages for reads, so this module knows none.    *)
-(* It asks only what a server can have learned.  A server may note its     *)
-(* *status* at any time.  Any message carries its sender's vector clock.   *)
-(* A status is evidence for a read if it comes after the read's beginning  *)
-(* and before its answer, both through a chain of messages.                *)
+(* Each Raft has its own messages for reads, so this module defines none.  *)
+(* It tracks causality: every message carries its sender's vector clock.   *)
+(* At any time a server may record its *status*: term, role and indexes.   *)
+(* A status is evidence for a read if chains of messages order it after    *)
+(* the read's beginning and before its answer.                             *)
 (*                                                                         *)
-(* A lease is no such evidence, so reads under a lease are not covered.    *)
+(* A lease is not such evidence, so reads under a lease are not covered.   *)
 (***************************************************************************)
 EXTENDS SafeRaft
 
@@ -23,11 +23,11 @@ VARIABLES
   clock,         \* [s][p]: how many statuses of p the server s has heard of
   stamps,        \* every [clock] that a server has had: a message may still carry it
   statuses,      \* every status; see Status
-  reads,         \* every read: the `server` and `time` of its first status, and `answeredUpTo` then
+  reads,         \* every read: the `server` and `time` of its beginning, and `answeredUpTo` then
   carriers,      \* every [request, index, term]: this entry holds the command of that request
-  refused,       \* the requests whose clients were told that they will never run
+  refused,       \* the rejected requests: their clients were promised that they will never run
   \* History.
-  acknowledged,  \* every [command, index] that a client was told
+  acknowledged,  \* every [command, index] that was acknowledged to a client
   served,        \* every [index, earlier]: a read's answer, and `answeredUpTo` when the read began
   answeredUpTo   \* the highest index of any answer so far
 
@@ -45,19 +45,19 @@ AnswerHoldsCommand(s, command, i) == i \in 1 .. LastIndex(s) /\ log[s][i].comman
 RefusedStaysOut(request)          == request \notin refused
 
 \* An entry that was overwritten may still be committed by a leader that has a copy (Figure 8).
-\* It is lost once another entry is committed at its index, or one of a later term before it.
+\* It is lost once another entry is committed at its index, or an entry of a later term at a lower index.
 RefusedCannotCommit(s, request) ==
   \A c \in carriers : c.request = request =>
     IF c.index <= commitIndex[s] THEN TermAt(log[s], c.index) # c.term
     ELSE TermAt(log[s], commitIndex[s]) > Max(c.term, StartOf(s).firstTerm)
 
-\* What a leader's status says.  A leader may not know that an entry of an earlier term is
-\* committed.  It names an index n after which it has no such entry.
+\* A leader may not know yet that an entry of an earlier term is committed.  So its status
+\* names an index n: no uncommitted entry of an earlier term comes after n in its log.
 EarlierTermsEndAt(s, n) ==
   LET next == Max(n, commitIndex[s]) + 1
   IN  role[s] = Leader /\ next <= LastIndex(s) => log[s][next].term = currentTerm[s]
 
-\* By append, the previous voters count only while the leader knows that the change is not committed.
+\* By append, the previous voters confirm a read only while the leader knows that the change is not committed.
 PreviousConfirms(s, n) == GoesByApplied(s) \/ Max(n, commitIndex[s]) < Latest(s).index
 
 \* Reads.  r is a read, and a, b and leader are statuses.
@@ -70,7 +70,7 @@ Confirmers(evidence, t) == {p \in Server : \E a \in evidence : a.server = p /\ I
 
 ReadHasLeader(s, r, leader) == leader \in Evidence(s, r) /\ leader.leads
 
-\* The voters may change while a read waits.  Those of any moment since it began will do.
+\* The voters may change while a read waits.  A quorum of those at any moment since it began is enough.
 LeaderIsConfirmed(s, r, leader) ==
   LET evidence == Evidence(s, r)
       servers  == Confirmers(evidence, leader.term)
@@ -82,7 +82,7 @@ LeaderIsConfirmed(s, r, leader) ==
 ReadSeesCommitIndex(leader, i)  == leader.commitIndex <= i
 ReadSeesEarlierTerms(leader, i) == leader.earlierTermsEnd <= i
 
-\* An entry that was appended after the read began is committed.  The read sees all entries before it.
+\* An entry that was appended after the read began must be committed.  The read sees all entries before it.
 ReadEntryIsCommitted(s, leader, i) ==
   /\ leader.lastIndex <= i /\ leader.lastIndex < commitIndex[s]
   /\ log[s][leader.lastIndex + 1].term = leader.term
@@ -93,7 +93,7 @@ ReadEntryIsCommitted(s, leader, i) ==
 NextTime(s)  == clock[s][s] + 1
 NextClock(s) == [clock[s] EXCEPT ![s] = NextTime(s)]
 
-\* `latest` and `previous` are the configurations by which a leader may count.  They are often the same.
+\* `latest` and `previous` are the configurations whose quorums may confirm a leader.  Often they are equal.
 Status(s, n) ==
   [server |-> s, time |-> NextTime(s), clock |-> NextClock(s),
    term |-> currentTerm[s], leads |-> role[s] = Leader,
@@ -110,7 +110,7 @@ TakeStatus(s, n) ==
   /\ AddStatus(s, n)
   /\ UNCHANGED <<vars, reads, refusals, answers>>
 
-\* s receives a message of any type, which carries a stamp.
+\* s receives a message of any type, which carries a vector clock: its stamp.
 Hear(s, stamp) ==
   /\ stamp \in stamps
   /\ SetClock(s, [p \in Server |-> Max(clock[s][p], stamp.clock[p])])

@@ -1,13 +1,13 @@
 ------------------------------ MODULE SafeRaft ------------------------------
 (***************************************************************************)
-(* What a Raft must do to be safe, and little else.  Raft.tla describes    *)
-(* one Raft.  This module allows many, and judges traces by handler.       *)
+(* What any Raft must do to be safe, and little else.  It allows many      *)
+(* designs, such as Raft.tla.  Handler traces are checked against it.      *)
 (*                                                                         *)
 (*   - A message tells the truth about its sender.                         *)
 (*   - A server keeps its promises: term, vote, acknowledged entries.      *)
 (*   - A decision rests on messages.  No server reads another's state.     *)
 (*                                                                         *)
-(* The steps are small: one call of a handler takes several.  A refusal or *)
+(* Steps are small: one call of a handler takes several.  A rejection or   *)
 (* a pre-vote claims nothing, so it is not a step.  A restart is StepDown, *)
 (* Drop, Apply and the steps under "Restarts".  A log includes the entries *)
 (* that its snapshot covers.  A learner is a server that is not a voter.   *)
@@ -19,8 +19,8 @@ CONSTANTS
   Server,   \* every server that ever takes part
   Command,  \* what an entry may hold
   Nil,      \* no server
-  Dialect,  \* how the cluster counts; see IsDialect
-  Start     \* what the servers have before their first step; see IsStart
+  Dialect,  \* how quorums are counted; see IsDialect
+  Start     \* the initial state of the servers; see IsStart
 
 Follower  == "Follower"
 Candidate == "Candidate"  \* began a campaign, and has neither led nor changed its log since
@@ -31,17 +31,17 @@ VARIABLES
   log,           \* entries [term, command, configuration]
   campaigned,    \* the last term in which the server was a candidate, or 0
   promised,      \* how much of its log the server has acknowledged, and must keep
-  shown,         \* the last [term, vote] that others may rely on, and that it must keep
+  shown,         \* the last [term, vote] that others may rely on, so a restart must keep it
   lastLed,       \* the [term, log, commitIndex] with which it stepped down as a leader, or NeverLed
-  \* The most that a server may know.  A program may know less.
+  \* Upper bounds on what a server knows.  An implementation may know less.
   agreed,        \* how much of its log is the same as the log of the leader of its term
   commitIndex,   \* how much of its log is committed
   votesGranted,  \* who voted for it in its term
   matchIndex,    \* how much each server acknowledged to it in its term
-  \* History.
+  \* History variables.  They belong to no server.
   elections,     \* every [term, leader]
   committed,     \* by index: the entry, and the lowest term that committed it
-  exits          \* the indexes of the joint phases from which a leader went `back`, or went on `early`
+  exits          \* the joint phases, by index, that a leader undid (`back`) or finished `early`; see MayGoOn
 
 ballot  == <<currentTerm, votedFor, campaigned, shown, lastLed>>
 marks   == <<commitIndex, lastApplied>>
@@ -65,7 +65,7 @@ LogsMatch(a, b) ==
 
 Receives(s, m, type) == CanReceive(m) /\ m.to = s /\ m.type = type
 
-\* A message of entries shows the terms of the leader's log at some indexes.
+\* An "Entries" message (AppendEntries) shows the terms of the leader's log at some indexes.
 LastIndexOf(m) == m.prevLogIndex + Len(m.entries)
 Shows(m, i)    == i \in m.prevLogIndex .. LastIndexOf(m)
 TermIn(m, i)   == IF i = m.prevLogIndex THEN m.prevLogTerm ELSE m.entries[i - m.prevLogIndex].term
@@ -73,7 +73,7 @@ TermIn(m, i)   == IF i = m.prevLogIndex THEN m.prevLogTerm ELSE m.entries[i - m.
 -----------------------------------------------------------------------------
 (* Dialects and initial states *)
 
-\* A check of several traces replaces these two, since each trace has its own header.
+\* A check of several traces overrides these two, since each trace has its own dialect and start.
 DialectOf(s) == Dialect
 StartOf(s)   == Start
 
@@ -81,12 +81,12 @@ StartOf(s)   == Start
 WitnessesIn(d)  == IF "witnesses" \in DOMAIN d THEN d.witnesses ELSE {}
 LeaderAt(start) == IF "leader" \in DOMAIN start THEN start.leader ELSE Nil
 
-\* Quorums are majorities if both sizes are 0.  Declared sizes must make every election meet
-\* every other election and every commit.
+\* Quorums are majorities if both sizes are 0.  Otherwise every election quorum must intersect
+\* every other election quorum and every commit quorum.
 IsDialect(d) ==
-  /\ d.voters \subseteq Server      \* the first voters
+  /\ d.voters \subseteq Server      \* the initial voters
   /\ WitnessesIn(d) \subseteq Server
-  /\ d.goesByApplied \in BOOLEAN    \* a change counts when it is applied, not when it is appended
+  /\ d.goesByApplied \in BOOLEAN    \* "by apply": a change takes effect when applied, not when appended
   /\ \/ d.electionQuorum = 0 /\ d.commitQuorum = 0
      \/ /\ d.electionQuorum > 0 /\ 2 * d.electionQuorum > Cardinality(d.voters)
         /\ d.commitQuorum > 0 /\ d.electionQuorum + d.commitQuorum > Cardinality(d.voters)
@@ -96,7 +96,7 @@ FirstConfiguration(d) == [index |-> 0, voters |-> d.voters, newVoters |-> {}]
 
 \* The servers may have run before.  start.committed lists the entries that were committed then.
 \* start.firstTerm is the first term that may still get a leader.  No change of voters is under way.
-\* The leader of the start, if there is one, has won that term already.
+\* If the start names a leader, that server has won that term already.
 IsStartLog(d, start, entries) ==
   \A i \in 1 .. Len(entries) :
     /\ entries[i].configuration = FirstConfiguration(d)
@@ -153,10 +153,10 @@ CampaignsOnce(s)       == campaigned[s] < currentTerm[s]
 IsCandidate(s)         == role[s] = Candidate
 ClaimsOwnLog(s, i, t)  == i <= LastIndex(s) /\ t <= LastTerm(s)
 
-\* An entry of this term shows that the term has a leader already, unless it was there at the start.
+\* An entry of this term shows that the term has a leader already.  Entries committed at the start are exempt.
 TermOfElection(s) == LastTerm(s) < currentTerm[s] \/ LastIndex(s) <= Len(StartOf(s).committed)
 
-\* No message shows the votes and acknowledgements from before the start, so this rule replaces them.
+\* Votes and acknowledgements from before the start have no messages, so this rule stands in for them.
 ContinuesStart(s) ==
   LET past == StartOf(s).committed
   IN  /\ currentTerm[s] >= StartOf(s).firstTerm + (IF LeaderAt(StartOf(s)) = Nil THEN 0 ELSE 1)
@@ -180,10 +180,10 @@ IsCommitted(s, i)          == i <= commitIndex[s]
 CommitIndexWithin(s, m, i) == m.term <= currentTerm[s] /\ i <= Min(m.leaderCommit, agreed[s])
 MayApply(s, i)             == i <= commitIndex[s]
 
-\* All voters are not enough: another server may have a later entry there, and win with it.
+\* For CommitOnAll.  All voters are not enough: another server may have a later entry at i, and win with it.
 AllServersHold(s, i) == \A p \in Server : matchIndex[s][p] >= i
 
-\* Restarts (Figure 2).  A crash may take back what nobody has relied on.
+\* Restarts (Figure 2).  A crash may lose only what nobody has relied on.
 KeepsShownTerm(s, t) == shown[s].term <= t
 ShownVote(s, t)      == IF t = shown[s].term THEN shown[s].vote ELSE Nil
 ExtendsLog(s, m)     == /\ m.term <= currentTerm[s] /\ LastIndex(s) <= Len(m.entries)
@@ -202,8 +202,8 @@ SnapshotIsNews(s, m)     == ~HasEntry(s, m.commit, m.commitTerm)
 SnapshotIsComplete(m)    == Len(m.entries) = m.commit
 
 \* A server must not learn of a commit from a term above its own: it might acknowledge that index to
-\* an older leader.  It is enough to adopt the sender's term.  A pre-vote does not do that, so this
-\* rule reads the history.
+\* an older leader.  Adopting the sender's term is enough.  The receiver of a pre-vote does not adopt
+\* it, so this rule also reads the history variable `committed`.
 CommitIsNotAhead(s, m) == m.term <= currentTerm[s] \/ committed[m.commit].term <= currentTerm[s]
 
 \* Changes of the voters (section 6, and chapter 4 of Ongaro's dissertation with its correction of 2015)
@@ -215,10 +215,10 @@ HasOneVoter(s)             == Cardinality(Latest(s).voters) = 1
 BeginsJointPhase(now, next) == next.voters = now.voters
 EndsJointPhase(now, next)   == next.voters = now.newVoters
 
-\* A joint phase goes on with its new voters, or back to its old ones.  Either may begin the next
-\* joint phase at once.  If one leader goes on and another goes back, their quorums need not meet.
-\* So both must have committed in their own terms.  No leader can know what another one did, so
-\* these two rules read the history.
+\* A joint phase ends with its new voters ("goes on") or with its old ones ("goes back").  Either
+\* end may begin the next joint phase at once.  If one leader goes on and another goes back, their
+\* quorums need not intersect.  So both must have committed an entry of their own terms.  No leader
+\* can know what another one did, so these two rules read the history variable `exits`.
 MayGoOn(s)   == OwnTermIsCommitted(s) \/ Latest(s).index \notin exits.back
 MayGoBack(s) == OwnTermIsCommitted(s) /\ Latest(s).index \notin exits.early
 
@@ -236,8 +236,8 @@ NewVotersAgree(servers, c)  == IsJoint(c) => IsMajority(servers, c.newVoters)
 IsQuorum(servers, c, size)  == IF size = 0 THEN IsMajority(servers, c.voters) /\ NewVotersAgree(servers, c)
                                ELSE Cardinality(servers \cap c.voters) >= size
 
-\* Which configuration counts?  By append: the latest, but the previous one may still commit up to
-\* the change itself.  By apply: a committed one, at most one change behind the log.
+\* Whose quorums count?  By append: the latest configuration, but the previous one may still commit up
+\* to the change itself.  By apply: a committed configuration, at most one change behind the log.
 LatestCounts(s)       == GoesByApplied(s) => Latest(s).index <= commitIndex[s]
 PreviousElects(s)     == GoesByApplied(s)
 PreviousCommits(s, i) == GoesByApplied(s) \/ i <= Latest(s).index
@@ -261,7 +261,7 @@ Tell(m) ==
 ShownWith(s, vote) == [shown EXCEPT ![s] = [term |-> currentTerm[s], vote |-> vote]]
 TermShownBy(s)     == IF shown[s].term = currentTerm[s] THEN shown ELSE ShownWith(s, Nil)
 
-\* A candidate that understates its log harms only itself.
+\* "Ask" is RequestVote.  A candidate that understates its log harms only itself.
 AskForVoteWith(s, p, i, t) ==
   /\ IsCandidate(s) /\ ClaimsOwnLog(s, i, t)
   /\ Tell([type |-> "Ask", from |-> s, to |-> p, term |-> currentTerm[s],
@@ -283,21 +283,21 @@ SendEntries(s, p, prev, last, commit) ==
            entries |-> SubSeq(log[s], prev + 1, last), leaderCommit |-> commit])
   /\ UNCHANGED <<shown, promised>>
 
-\* A leader that counts itself acknowledges to itself.  Until then a crash may take its entries.
+\* A leader counts itself only after it acknowledges to itself.  Until then a crash may lose its entries.
 Acknowledge(s, p, i) ==
   /\ AcknowledgedIndex(s, i)
   /\ promised' = [promised EXCEPT ![s] = Max(@, i)]
   /\ shown'    = IF i = 0 THEN shown ELSE TermShownBy(s)
   /\ Tell([type |-> "Ack", from |-> s, to |-> p, term |-> currentTerm[s], matchIndex |-> i])
 
-\* Any server may send a snapshot.  The entries arrive with the part that completes it.
+\* Any server may send a snapshot.  It is a "Commit" message.  Only the last part (`done`) has the entries.
 SendSnapshot(s, p, i, done) ==
   /\ i > 0 /\ IsCommitted(s, i) /\ MaySendSnapshot(s, done)
   /\ Tell([type |-> "Commit", from |-> s, to |-> p, term |-> currentTerm[s], commit |-> i,
            commitTerm |-> log[s][i].term, entries |-> SubSeq(log[s], 1, IF done THEN i ELSE 0)])
   /\ UNCHANGED <<shown, promised>>
 
-\* Any message may name a committed entry.  It then says as much as the first part of a snapshot.
+\* Any message may name a committed entry.  That is modelled as the first part of a snapshot.
 TellCommit(s, p, i) == SendSnapshot(s, p, i, FALSE)
 
 -----------------------------------------------------------------------------
@@ -333,7 +333,7 @@ StepDown(s) ==
                 ELSE [lastLed EXCEPT ![s] = [term |-> currentTerm[s], log |-> log[s], commitIndex |-> commitIndex[s]]]
   /\ Send({}) /\ UNCHANGED <<currentTerm, votedFor, campaigned, shown, log, promised, agreed, marks, counts, history>>
 
-\* The leader has a different entry at i.  That ends the promise from i on.
+\* The leader has a different entry at i.  So s need no longer keep its entries from i on.
 Release(s, m, i) ==
   /\ Receives(s, m, "Entries") /\ RequestIsOfThisTerm(s, m) /\ i \in 1 .. LastIndex(s) /\ Conflicts(s, m, i)
   /\ promised' = [promised EXCEPT ![s] = Min(@, i - 1)]
@@ -354,7 +354,7 @@ Drop(s, n) ==
 \* What a server in term t may know to be committed, for the reason given at CommitIsNotAhead.
 WasCommittedBy(n, t) == n <= Len(committed) /\ (n > 0 => committed[n].term <= t)
 
-\* s is back in term t, with the commit index n.  It loses its vote, unless that was shown.
+\* s restarts in term t, with the commit index n.  It loses its vote, unless `shown` has that vote.
 \* Entries of a later term may stay.  TermOfElection keeps s from leading with them.
 TakeBack(s, t, n) ==
   /\ t <= currentTerm[s] /\ n <= commitIndex[s] /\ KeepsShownTerm(s, t) /\ WasCommittedBy(n, t)
@@ -369,12 +369,12 @@ TakeBack(s, t, n) ==
   /\ matchIndex'   = [matchIndex EXCEPT ![s] = Each(0)]
   /\ Send({}) /\ UNCHANGED <<shown, lastLed, log, promised, history>>
 
-\* A log on disk is like a message to oneself: it may come back at any later time.
+\* A log on disk is modelled as a message to oneself: a restart may recover it at any later time.
 StoreLog(s) ==
   /\ Tell([type |-> "Log", from |-> s, to |-> s, term |-> currentTerm[s], entries |-> log[s]])
   /\ UNCHANGED <<shown, promised>>
 
-\* A truncation did not reach the disk.  Drop first removes the entries that came after it.
+\* A truncation did not reach the disk.  Drop first removes the entries that were appended after it.
 RecoverLog(s, m) ==
   /\ Receives(s, m, "Log") /\ MayBeOverwritten(s) /\ ExtendsLog(s, m)
   /\ log' = [log EXCEPT ![s] = m.entries]
@@ -450,7 +450,7 @@ Commit(s, i) ==
   /\ IsLeader(s) /\ i \in (commitIndex[s] + 1) .. LastIndex(s) /\ EntryIsOfThisTerm(s, i) /\ MayCommit(s, i)
   /\ CommandIsStored(s, i) /\ CommitUpTo(s, i)
 
-\* An entry of any term, if it is stored on every server (section 5.4.2).
+\* A leader may commit an entry of any term, if it is stored on every server (section 5.4.2).
 CommitOnAll(s, i) ==
   IsLeader(s) /\ i \in (commitIndex[s] + 1) .. LastIndex(s) /\ AllServersHold(s, i) /\ CommitUpTo(s, i)
 
@@ -487,7 +487,7 @@ ReleaseBySnapshot(s, m, i) ==
   /\ promised' = [promised EXCEPT ![s] = Min(@, i - 1)]
   /\ Send({}) /\ UNCHANGED <<ballot, role, log, agreed, marks, counts, history>>
 
-\* s lacks that entry, so the snapshot replaces its log.  This may happen in a later term.
+\* s lacks the snapshot's last entry, so the snapshot replaces its log.  This may happen in a later term.
 InstallSnapshot(s, m) ==
   /\ Receives(s, m, "Commit") /\ CommitIsNotAhead(s, m) /\ MayBeOverwritten(s)
   /\ SnapshotIsComplete(m) /\ SnapshotIsNews(s, m)
@@ -511,7 +511,7 @@ InitWith(start) ==
   /\ commitIndex = start.commitIndex /\ lastApplied = Each(0)
   /\ votesGranted = Each({}) /\ matchIndex = Each(Each(0))
   /\ shown = [s \in Server |-> [term |-> start.currentTerm[s], vote |-> start.votedFor[s]]]
-  \* A leader at the start goes on by Resume.
+  \* A leader at the start takes its role by the action Resume.
   /\ campaigned = [s \in Server |-> IF s = LeaderAt(start) THEN start.firstTerm ELSE 0]
   /\ lastLed = [s \in Server |-> IF s # LeaderAt(start) THEN NeverLed
                                  ELSE [term |-> start.firstTerm, log |-> start.log[s], commitIndex |-> start.commitIndex[s]]]
@@ -561,7 +561,7 @@ StateMachineSafety ==
   \A s \in Server : /\ lastApplied[s] <= commitIndex[s] /\ commitIndex[s] <= Len(committed)
                     /\ \A i \in 1 .. commitIndex[s] : HoldsCommitted(s, i)
 
-\* Witnesses have no commands to hand out, and are never the only ones that hold a committed entry.
+\* Witnesses send no commands, and are never the only ones that hold a committed entry.
 WitnessesSendNoCommands ==
   \A m \in messages : m.from \in WitnessesIn(Dialect) => m.type # "Entries" /\ (m.type = "Commit" => Len(m.entries) = 0)
 

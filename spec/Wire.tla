@@ -1,7 +1,7 @@
 -------------------------------- MODULE Wire --------------------------------
 (***************************************************************************)
-(* What the messages of a Raft must not show together.  This module judges *)
-(* wire traces.  Its rules have the names of SafeRaft's.                   *)
+(* What the messages of a Raft must not show together.  Wire traces are    *)
+(* checked against this module.  Its rules have the names of SafeRaft's.   *)
 (*                                                                         *)
 (* Threads may put any delay between a decision and its send, and between  *)
 (* a receipt and its handler.  So two decisions are ordered only by their  *)
@@ -72,7 +72,7 @@ Answers == [n \in Either({"Vote", "Ack"}) |->
 TermsOf(n)     == IF E[n].ids = {} THEN {E[n].term} ELSE {E[k].term : k \in Answers[n]}
 SurelyIn(t, S) == {n \in S : TermsOf(n) = {t}}
 
-\* Some Rafts say yes to a heartbeat without a look at their log.  So only entries are promised.
+\* Some Rafts acknowledge a heartbeat without a look at their log.  So only entries are promised.
 \* A snapshot has only committed entries, so a server may install it in any later term.
 TakesEntries(n) == E[n].ids # {} /\ \A k \in Answers[n] : E[k].entries # <<>>
 Promised(n)     == IF E[n].ids # {} /\ \E k \in Answers[n] : E[k].type = "Snapshot" THEN -1
@@ -167,7 +167,7 @@ Whole(points)  == UNION {Below[p] : p \in points}
 LastIndex(log) == Max({0} \cup {p.index : p \in log})
 
 \* The servers began with the entries of terms before the first request, such as a first configuration.
-\* A single voter may have led such terms, so its entries are judged like others.
+\* A single voter may have led such terms, so its entries are checked like others.
 FirstCandidates == {n \in InTerm(FirstTerm, Either({"Ask"})) : E[n].indexTerm < FirstTerm}
 Start ==
   IF Cardinality(Trace.voters) = 1 THEN Trace.startIndex
@@ -374,7 +374,7 @@ ClaimsOwnLog ==
 -----------------------------------------------------------------------------
 (* Commits (sections 5.3 and 5.4.2) *)
 
-\* A yes to a heartbeat does not count if its sender cannot have had the entry.
+\* An acknowledgement of a heartbeat does not count if its sender cannot have had the entry.
 IsVoid(n, k) ==
   /\ E[n].ids # {} /\ E[k].type = "Entries" /\ E[k].entries = <<>> /\ E[k].index > Start
   /\ ~MayHaveWritten(E[n].from, E[k].indexTerm)
@@ -382,7 +382,7 @@ IsVoid(n, k) ==
                      E[j].to = E[n].to /\ E[j].ids = E[n].ids /\ E[j].matchIndex < 0 /\ ~TakesEntries(j)}
      IN  sends # {} /\ \A j \in sends : ~IsFounded(j)
 
-\* A yes without an id counts only for a request that its sender had received.
+\* A positive reply without an id counts only for a request that its sender had received.
 Credit == [n \in Logged("received", {"Ack"}), t \in Terms |->
   IF t \notin TermsOf(n) THEN -1
   ELSE IF E[n].matchIndex >= 0 THEN E[n].matchIndex
@@ -410,7 +410,7 @@ IsUnlogged(n) == \A k \in By(E[n].from, InTerm(E[n].term, Logged("sent", OfLeade
 Unchecked(t)  == {E[n].commit : n \in {k \in InTerm(t, Either({"Snapshot"})) : E[k].from \in Loners \/ IsUnlogged(k)}
                                       \cup {k \in Logged("received", {"Commit"}) : E[k].indexTerm = t}}
 
-\* How much may be committed when a term ends.  A leader's own claim is judged below.
+\* How much may be committed when a term ends.  A leader's own claim is checked below.
 CommittedIn    == [t \in Led |-> Max({Claimed(t)} \cup Reached(t) \cup Alone(t))]
 CommittedBy(t) == Max({Start} \cup {CommittedIn[u] : u \in {v \in Led : v <= t}} \cup UNION {Unchecked(u) : u \in 0 .. t})
 Inherited(t)   == Max({CommittedBy(t - 1)} \cup Alone(t))
@@ -525,7 +525,7 @@ MayTell(k, i) ==
   IN  \/ alike("sent") = {} \/ \E j \in By(E[k].server, alike("received")) : ~IsWholeAt(j)
       \/ \E j \in alike("sent") : MayKnow(j, i)
 
-\* A server learns of a commit from a message that tells it, or from a yes in a term that it does not lead.
+\* A server learns of a commit from a message that reports it, or from an "Ack" in a term that it does not lead.
 IsTold(n, i) ==
   \/ \E k \in Before(n, Logged("received", OfLeader \cup {"Commit"})) : E[k].commit >= i
   \/ \E k \in Before(n, Opaque("received")) : MayTell(k, i)

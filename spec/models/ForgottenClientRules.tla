@@ -1,14 +1,14 @@
 ------------------------ MODULE ForgottenClientRules ------------------------
 (* What is left of each rule of SafeClients when it is forgotten.  With    *)
 (* any of these in place of its rule, the proof loses an obligation, and   *)
-(* MCSafeClients has a behavior in which a client is told a falsehood.     *)
+(* MCSafeClients has a behavior in which a client gets a wrong answer.     *)
 EXTENDS SafeClients
 
 ForgottenAnswerIsCommitted(s, i)            == TRUE
 ForgottenAnswerHoldsCommand(s, command, i)  == i > 0
 ForgottenRefusedStaysOut(request)           == TRUE
 
-\* The server refuses any command that its own log does not hold.
+\* The server rejects any command that its own log does not hold.
 ForgottenRefusedCannotCommit(s, request) ==
   \A c \in carriers : c.request = request => ~HasEntry(s, c.index, c.term)
 

@@ -16,7 +16,7 @@ ForgottenVoterSets(configuration) == {configuration.voters \cup configuration.ne
 \* A learner is counted like a voter.
 ForgottenCountsPeer(s, p, voters) == p \in voters \cup ConfigurationOf(s).learners
 
-\* A leader, or a candidate, counts itself also where it is no voter.
+\* A leader, or a candidate, counts itself also where it is not a voter.
 ForgottenCountsItself(s, voters) == TRUE
 
 \* The next change begins before the last is committed.

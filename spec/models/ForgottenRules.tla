@@ -33,7 +33,7 @@ ForgottenVoteIsFree(s, m, vote) == TRUE
 \* A vote of another term is counted.
 ForgottenVoteIsOfThisTerm(s, m) == TRUE
 
-\* A refusal is counted as a vote.
+\* A rejection is counted as a vote.
 ForgottenVoteIsGranted(m) == TRUE
 
 \* Half of the servers, rounded down, is taken for a majority.
@@ -50,10 +50,10 @@ ForgottenTakesCommands(s) == TRUE
 \* A leader lets another of its term overwrite its log.
 ForgottenMayBeOverwritten(s, m) == TRUE
 
-\* Entries are taken in behind a gap.
+\* Entries are appended after a gap.
 ForgottenPreviousEntryExists(s, m) == TRUE
 
-\* Entries are taken in behind an entry of another term.
+\* Entries are appended after an entry of another term.
 ForgottenPreviousTermMatches(s, m) == TRUE
 
 \* The log is cut even where the entries are there already.
@@ -68,7 +68,7 @@ ForgottenAcknowledgedIndex(s, m) == Len(LogAfter(s, m))
 \* An acknowledgement of another term is counted.
 ForgottenResponseIsOfThisTerm(s, m) == TRUE
 
-\* A refusal is counted as an acknowledgement.
+\* A rejection is counted as an acknowledgement.
 ForgottenIsAcknowledgement(m) == TRUE
 
 \* A late acknowledgement takes matchIndex back.

@@ -10,7 +10,7 @@ EXTENDS RaftSnapshots
 \* What is not applied is compacted too.
 ForgottenMayCompact(s, index) == TRUE
 
-\* Every snapshot is taken in, however old.
+\* Every snapshot is installed, however old.
 ForgottenSnapshotIsNews(s, m) == TRUE
 
 \* A snapshot takes the place of any log.

@@ -75,7 +75,7 @@ Reduced == INSTANCE RaftReduced WITH
   lastApplied  <- commitIndex,
   elections    <- mapped.elections
 
-\* A step that changes nothing there is recognised first, which is quicker.
+\* A stuttering step of RaftReduced is recognised first, which is quicker.
 ReducedStep == UNCHANGED Reduced!vars \/ Reduced!ReducedNext
 
 \* The two parts of Reduced!ReducedSpec: its beginning, and its steps.
@@ -87,7 +87,7 @@ RefinesReduced  == [][ReducedStep]_<<Reduced!vars>>
 (* The steps of Raft, with the history                                     *)
 (***************************************************************************)
 
-\* A step that changes nothing of Raft, such as a message sent again, changes nothing here.
+\* A stuttering step of Raft, such as a message sent again, stutters here too.
 Recorded ==
   IF UNCHANGED vars THEN UNCHANGED <<led, mapped>>
   ELSE led' = LedAfter /\ mapped' = Mapping'

@@ -22,7 +22,7 @@ storyVars == <<allVars, story, step, seen, served>>
 Gets(s, p, type) ==
   \E m \in messages : m.from = p /\ m.type = type /\ m.term = currentTerm[p] /\ Receive(s, m)
 
-\* The leader a gets the refusal of an index, and chooses its nextIndex.
+\* The leader a gets the rejection of an index, and chooses its nextIndex.
 IsRefused(index, next) ==
   /\ \E m \in messages : m.type = AppendEntriesResponse /\ ~m.success /\ m.prevLogIndex = index /\ Receive(a, m)
   /\ nextIndex'[a][b] = next
@@ -49,7 +49,7 @@ Election(k) ==
     [] k = 4 -> SendsRest(a, b) /\ nextIndex' = nextIndex
     [] k = 5 -> Gets(b, a, AppendEntriesRequest)
 
-\* a wins, appends an entry, sends it, and b refuses it.
+\* a wins, appends an entry, sends it, and b rejects it.
 Refusal(k) == IF k < 4 THEN Election(k) ELSE IF k = 4 THEN AppendNoOp(a) ELSE Election(k - 1)
 
 -----------------------------------------------------------------------------
@@ -65,13 +65,13 @@ Outsider(k) ==
     [] k = 2 -> Gets(b, x, RequestVoteRequest)
     [] k = 3 -> Gets(b, a, RequestVoteRequest)
 
-\* Without hypothesis 3: only b times out, and a refuses to vote for its shorter log.
+\* Without hypothesis 3: only b times out, and a does not vote for b's shorter log.
 Unlucky(k) == IF k = 0 THEN Timeout(b) ELSE Gets(a, b, RequestVoteRequest)
 
 \* Without hypothesis 2: b times out although it follows a.
 Impatient(k) == IF k < 6 THEN Election(k) ELSE Unlucky(k - 6)
 
-\* a and b are candidates of the same term, and each has refused the other.
+\* a and b are candidates of the same term, and each has rejected the other's request.
 VoteIsSplit ==
   /\ currentTerm[a] = currentTerm[b] /\ currentTerm[a] > Bound
   /\ \A c \in Working :
@@ -92,7 +92,7 @@ Hasty(k) == Election(k)
 \* Without hypothesis 3: a wins, and b times out before the first heartbeat arrives.
 Unannounced(k) == IF k < 4 THEN Election(k) ELSE Unlucky(k - 4)
 
-\* Without GoesBack of hypothesis 4: the refusal changes nothing, and neither does any other step
+\* Without GoesBack of hypothesis 4: the rejection changes nothing, and neither does any other step
 \* that fairness asks for.  So Raft.tla with fairness alone can stand still.
 Standstill ==
   /\ IsRefused(1, 2)
@@ -100,7 +100,7 @@ Standstill ==
   /\ \A m \in messages : {m.from, m.to} = Working => ~IsDue(Receive(m.to, m))
   /\ ~ENABLED (ElectionBegins \/ AppendNoOp(a) \/ Advances(a))
 
-\* Without StaysBack of hypothesis 4: each refusal lowers nextIndex, and each request raises it again.
+\* Without StaysBack of hypothesis 4: each rejection lowers nextIndex, and each request raises it again.
 Runaway(k) ==
   CASE k = 0 -> SendAppendEntries(a, b, 1, 1) /\ nextIndex'[a][b] = 3
     [] k = 1 -> \E m \in messages : IsRequest(a, b, m) /\ m.prevLogIndex = 1 /\ Receive(b, m)
@@ -240,7 +240,7 @@ Violated ==
 NeededPart ==
   [SplitVote |-> "HasNoRival", Unlucky |-> "HasBestLog", Hasty |-> "HasHadTime", Unannounced |-> "HasHadTime"]
 
-\* The first turn begins in another state than the others, so it is not judged.
+\* The first turn begins in another state than the others, so it is not checked.
 TurnsAreAsListed ==
   step > TurnsBegin + Table[story].turn /\ StepOfTurn = 0 =>
     /\ Violated = Table[story].violates

@@ -403,7 +403,7 @@ OneChangeIsUncommitted ==
   \A s \in Server : \A i, j \in ConfigurationIndexes(log[s]) : i > Len(committed) /\ j > Len(committed) => i = j
 
 -----------------------------------------------------------------------------
-(* The outline, and the hints for z3 *)
+(* The outline, and the proof hints for z3 *)
 
 MembershipInvariant ==
   <<CommitsAreNotLost, PointsAreTrue, FixedMembersStay, ChangesFollowRules, BasesAreCommitted,

@@ -291,7 +291,7 @@ CountedIsNotLost ==
       => lostIn[currentTerm[s]][i] = 0
 
 -----------------------------------------------------------------------------
-(* The outline, and the hints for z3 *)
+(* The outline, and the proof hints for z3 *)
 
 RaftTypes == <<MessageFields, MessageTypes, ServerTypes, HistoryTypeOK, GhostTypes>>
 

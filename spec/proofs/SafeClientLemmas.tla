@@ -1,6 +1,6 @@
 -------------------------- MODULE SafeClientLemmas --------------------------
 (***************************************************************************)
-(* The third part of the proof of SafeRaft: what clients are told.         *)
+(* The third part of the proof of SafeRaft: the answers to clients.        *)
 (*                                                                         *)
 (* A leader knows all that its own term and earlier terms have committed.  *)
 (* So a read can miss an entry only if a later term had a leader when the  *)
@@ -147,14 +147,14 @@ LaterEntriesWereNotAnswered ==
     ComesAfter(a, r) /\ a.leads /\ a.lastIndex < r.earlier => committed[a.lastIndex + 1].entry.term # a.term
 
 -----------------------------------------------------------------------------
-(* Refusals *)
+(* Rejections *)
 
 \* Terms do not fall in the committed entries, from a new one on.
 CommittedTermsRise ==
   \A i, j \in 1 .. Len(committed) :
     j <= i /\ committed[j].entry.term > Start.firstTerm => committed[j].entry.term <= committed[i].entry.term
 
-\* Some committed entry rules out each entry of a refused command.
+\* Some committed entry rules out each entry of a rejected command.
 RefusedAreRuledOut ==
   \A c \in carriers : c.request \in refused =>
     \E k \in 1 .. Min(c.index, Len(committed)) :

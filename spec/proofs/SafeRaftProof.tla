@@ -2,7 +2,7 @@
 (***************************************************************************)
 (* SafeRaft has the properties of the paper's Figure 3: for any number of  *)
 (* servers, terms and entries, in every dialect and from every start.      *)
-(* With SafeClients, what clients are told is true.  SafeLogLemmas,        *)
+(* With SafeClients, the answers to clients are true.  SafeLogLemmas,      *)
 (* SafeQuorumLemmas and SafeClientLemmas state the lemmas.                 *)
 (***************************************************************************)
 EXTENDS SafeClientLemmas, ForgottenSafeRules, ForgottenClientRules

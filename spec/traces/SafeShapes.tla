@@ -1,6 +1,6 @@
 ----------------------------- MODULE SafeShapes -----------------------------
 (***************************************************************************)
-(* The types with which `lockstep compile` writes SafeSteps.  It refuses a *)
+(* The types with which `lockstep compile` writes SafeSteps.  It rejects a *)
 (* step that could leave them.  A server is a number here.                 *)
 (***************************************************************************)
 EXTENDS SafeSteps

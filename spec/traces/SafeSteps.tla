@@ -1,8 +1,8 @@
 ----------------------------- MODULE SafeSteps ------------------------------
 (***************************************************************************)
-(* What a line of a trace by handler can become: the actions of SafeRaft,  *)
+(* What a line of a handler trace can become: the actions of SafeRaft,     *)
 (* and claims.  Both engines take these steps with SafeSteps.cfg.  Every   *)
-(* step here is a step of SafeRaft or changes nothing, so its proof holds. *)
+(* step here is a step of SafeRaft or stutters, so its proof holds.        *)
 (***************************************************************************)
 EXTENDS SafeRaft
 

@@ -77,7 +77,7 @@ LoggedNextIndexOf(e, s, peer) ==
 
 \* The values of nextIndex that Raft allows.  While MatchIndexIsTrue holds, match is in the
 \* log.  Where it is not, since a rule is forgotten, there is no such value: then the step is
-\* judged by the properties that it breaks, and not by this.
+\* reported for the properties that it violates, and not for this rule.
 IsNextIndexChoice(s, match, next) ==
   match <= LastIndex(s) => next \in (match + 1) .. (LastIndex(s) + 1)
 
@@ -95,7 +95,7 @@ NoCommands == {}
 \* For GoesByApplied.
 LogsApplied(s) == "appliedConfiguration" \in LoggedVariables(trace, s)
 
-\* For InitialConfiguration where TLC judges traces together that begin with different voters.
+\* For InitialConfiguration where TLC checks traces together that begin with different voters.
 FirstConfiguration ==
   [voters    |-> {s \in Server : "firstVoter" \in LoggedVariables(trace, s)},
    newVoters |-> {},
@@ -136,7 +136,7 @@ ForPeers(values, peers) == [p \in peers |-> values[p]]
 
 \* The same of the log, which was `former` and is `expected` by the spec.  What a snapshot
 \* stands for, up to `included`, no trace has: there the spec is taken at its word.  Where a
-\* change begins past the log's end, what the trace owes is shown as one entry of term 0,
+\* change begins past the log's end, the entries that the trace lacks appear as one entry of term 0,
 \* which no log has.
 LogAfterChange(change, former, expected, included) ==
   IF change = <<>> THEN former

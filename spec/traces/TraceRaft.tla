@@ -207,7 +207,7 @@ Differences(e, s) ==
 (* can break it.  <<name, holds>>.                                         *)
 (***************************************************************************)
 
-\* SuccessiveMajoritiesMeet of s: RaftMembership says it of logs, whose commands are no numbers.
+\* SuccessiveMajoritiesMeet of s: RaftMembership says it of logs, whose commands are not numbers.
 \* Who goes by what is applied changes its configuration when it applies the entry.
 MajoritiesMeetAfter(s) ==
   role[s] = Leader /\ role'[s] = Leader /\ ConfigurationOf(s)' # ConfigurationOf(s) =>

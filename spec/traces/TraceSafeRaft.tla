@@ -103,7 +103,7 @@ TraceInit ==
   /\ (IsDialect(TraceDialect(1)) /\ IsStart(TraceDialect(1), TraceStart(1))) = TRUE
   /\ StepsInit /\ NoClientsInit
 
-\* TLC reports the last two steps of a trace if it takes them.  The last one may be a refused one.
+\* TLC reports the last two steps of a trace if it takes them.  The last one may be one that is not enabled.
 TraceNext ==
   /\ position < TraceLength(trace)
   /\ trace' = trace /\ position' = position + 1

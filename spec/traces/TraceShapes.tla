@@ -1,6 +1,6 @@
 ---------------------------- MODULE TraceShapes -----------------------------
 (***************************************************************************)
-(* The types with which `lockstep compile` writes TraceRaft.  It refuses   *)
+(* The types with which `lockstep compile` writes TraceRaft.  It rejects   *)
 (* a step that could leave them.  They say only how a value is built:      *)
 (* TypeOK says more, and is still checked on every step.                   *)
 (***************************************************************************)

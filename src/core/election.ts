@@ -7,7 +7,7 @@
  * candidates cannot both win a term (`ElectionSafety`).
  *
  * A committed entry is on a majority, so at least one of the winner's voters has it. That voter
- * refuses a candidate whose log is less up to date than its own. So the winner has the entry too
+ * rejects a candidate whose log is less up to date than its own. So the winner has the entry too
  * (`LeaderCompleteness`), and never needs to fetch one. `commitment.ts` has the other half of this.
  *
  * Nothing here depends on time. A timeout at a bad moment costs an election, never safety.
@@ -72,7 +72,7 @@ export function beginElection(server: Server): void {
 /**
  * Answers a candidate's request for this server's vote. It grants the vote if the term is not old,
  * it has voted for nobody else in that term, and the candidate's log is at least as up to date. It
- * adopts a larger term even if it refuses. A refusal does not restart its election timeout: a
+ * adopts a larger term even if it denies the vote. Then its election timeout does not restart: a
  * candidate that cannot win must not hold back one that can.
  *
  * @action HandleRequestVoteRequest §5.2 §5.4.1

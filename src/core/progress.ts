@@ -21,10 +21,10 @@ export interface Progress {
   readonly nextIndex: Index;
   /**
    * The peer's log may differ before `nextIndex`, so it gets one request at a time. True from an
-   * election or a refusal until the peer acknowledges.
+   * election or a rejection until the peer acknowledges.
    */
   readonly isProbed: boolean;
-  /** The peer is probed because of a refusal. Then sending does not move `nextIndex`. */
+  /** The peer is probed because of a rejection. Then sending does not move `nextIndex`. */
   readonly wentBack: boolean;
   /** Unanswered requests with entries, at most `maxRequestsInFlight`. A heartbeat resets it. */
   readonly requestsInFlight: number;
@@ -49,13 +49,13 @@ export interface PeerVariables {
   confirmedRound: Map<ServerId, number>;
 }
 
-/** Hints about peers that the spec does not have. A wrong one costs time, never safety. */
+/** Guesses about peers that the spec does not have. A wrong one costs time, never safety. */
 export interface PeerHints {
   /** Unanswered requests with entries, for each peer. At most `maxRequestsInFlight`. */
   requestsInFlight: Map<ServerId, number>;
   /** The peers that get one request at a time, because their logs may differ before `nextIndex`. */
   probing: Set<ServerId>;
-  /** The peers that are probed because of a refusal. Each is also in `probing`. */
+  /** The peers that are probed because of a rejection. Each is also in `probing`. */
   wentBack: Set<ServerId>;
   /** The peers that the leader has heard since its election timeout began. Empty in other roles. */
   heard: Set<ServerId>;

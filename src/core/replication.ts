@@ -11,7 +11,7 @@
  * them, and erases them only on a conflict. A lost, repeated or late request then does no harm.
  *
  * The leader keeps what a follower has acknowledged in `matchIndex`, and safety rests on that. Most
- * of the code after `learnProgress` only chooses `nextIndex`. A wrong choice costs a refusal.
+ * of the code after `learnProgress` only chooses `nextIndex`. A wrong choice costs a rejection.
  */
 
 import { configurationIn, isSameConfiguration } from "./configuration.ts";
@@ -67,8 +67,8 @@ export function appendNoOp(server: Server): void {
 
 /**
  * The leader sends a peer the `count` entries after prevLogIndex; with none it is a heartbeat.
- * nextIndex increases at once, so that requests are pipelined. After a refusal it stays: if it moved
- * on with each heartbeat, a leader with slow answers might never find where the logs agree.
+ * nextIndex increases at once, so that requests are pipelined. After a rejection it stays: if it
+ * moved with each heartbeat, a leader with slow answers might never find where the logs agree.
  *
  * @action SendAppendEntries §5.3
  * @throws ActionNotEnabled on a server that is not the leader, or has compacted those entries
@@ -139,7 +139,7 @@ export function handleAppendEntriesRequest(server: Server, message: AppendEntrie
     rules.previousTermMatches(server, message);
 
   if (matches) appendFromLeader(server, message);
-  // A refusal says where the log ends.
+  // A rejection says where the log ends.
   // Only if `AcknowledgedIndex` is forgotten: an acknowledgement reads this too.
   const lastLogIndex = server.log.lastIndex;
   hearLeader(server, message, after);
@@ -199,7 +199,7 @@ export function handleAppendEntriesResponse(server: Server, message: AppendEntri
   completeStep(server, "HandleAppendEntriesResponse", { received: message });
 }
 
-/** An acknowledgement raises matchIndex, which commits count. A refusal only moves nextIndex. */
+/** An acknowledgement raises matchIndex, which commits count. A rejection only moves nextIndex. */
 function learnProgress(server: Server, message: AppendEntriesResponse): void {
   const { rules } = server;
   const peer = message.from;
@@ -215,7 +215,7 @@ function learnProgress(server: Server, message: AppendEntriesResponse): void {
   server.nextIndex.set(peer, rules.nextIndexChoices(matchAfter, server.log.lastIndex, wanted));
 }
 
-/** Updates the hints that decide whether the leader pipelines its requests or probes. */
+/** Updates the flags that decide whether the leader pipelines its requests or probes. */
 function noteAnswer(server: Server, message: AppendEntriesResponse, progress: Progress): void {
   const peer = message.from;
   if (message.success) {
@@ -232,8 +232,8 @@ function noteAnswer(server: Server, message: AppendEntriesResponse, progress: Pr
 /**
  * Whether an answer is for an earlier request than the leader waits for. Acting on it would send
  * entries twice, and cause more late answers. While the leader probes, an acknowledgement must cover
- * the probe. A refusal is late if the leader has gone back from there already, or has learned since
- * that the follower's log is longer.
+ * the probe. A rejection is late if the leader has gone back from there already, or has learned
+ * since that the follower's log is longer.
  */
 function isLateAnswer(message: AppendEntriesResponse, progress: Progress): boolean {
   const { matchIndex: match, nextIndex: next, isProbed, wentBack } = progress;
@@ -241,20 +241,20 @@ function isLateAnswer(message: AppendEntriesResponse, progress: Progress): boole
   return isProbed && message.matchIndex < (wentBack ? next : next - 1);
 }
 
-/** The index that a response acknowledges; null for a refusal. */
+/** The index that a response acknowledges; null for a rejection. */
 function acknowledgedBy(server: Server, message: AppendEntriesResponse): Index | null {
   if (!server.rules.isAcknowledgement(message)) return null;
-  // Only if `IsAcknowledgement` is forgotten: a refusal gets here, and prevLogIndex counts.
+  // Only if `IsAcknowledgement` is forgotten: a rejection gets here, and prevLogIndex counts.
   return message.success ? message.matchIndex : message.prevLogIndex;
 }
 
 /**
- * The next index to try after a follower has refused prevLogIndex. §5.3 lets the leader skip.
+ * The next index to try after a follower has rejected prevLogIndex. §5.3 lets the leader skip.
  *
  * If the follower's log is shorter, the leader tries the index after its end. If its entries
  * conflict, the leader doubles the distance from that end each time. So a long conflicting tail
- * costs only a logarithmic number of refusals. The last index of the snapshot is never skipped: if
- * the logs agree there, the snapshot need not be sent.
+ * costs only a logarithmic number of rejections. The last index of the snapshot is never skipped:
+ * if the logs agree there, the snapshot need not be sent.
  */
 function nextIndexAfterRefusal(message: AppendEntriesRefusal, snapshotIndex: Index): Index {
   const { prevLogIndex, lastLogIndex } = message;

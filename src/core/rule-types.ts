@@ -55,7 +55,7 @@ export interface RaftRulesOf<Server> {
   voteInLargerTerm(server: Server): ServerId | null;
 
   /**
-   * A request of a smaller term is refused.
+   * A request of a smaller term is rejected.
    *
    * §5.1. If forgotten: A request of a smaller term is obeyed. That violates `StateMachineSafety`.
    */
@@ -86,9 +86,9 @@ export interface RaftRulesOf<Server> {
   voteIsOfThisTerm(server: Server, message: RequestVoteResponse): boolean;
 
   /**
-   * A response that refuses is no vote.
+   * A rejection is not a vote.
    *
-   * §5.2. If forgotten: A refusal is counted as a vote. That violates `ElectionSafety`.
+   * §5.2. If forgotten: A rejection is counted as a vote. That violates `ElectionSafety`.
    */
   voteIsGranted(message: RequestVoteResponse): boolean;
 
@@ -124,16 +124,16 @@ export interface RaftRulesOf<Server> {
   mayBeOverwritten(server: Server, message: LeaderRequest): boolean;
 
   /**
-   * The log holds an entry at prevLogIndex, or the request is refused.
+   * The log holds an entry at prevLogIndex, or the request is rejected.
    *
-   * §5.3. If forgotten: Entries are taken in behind a gap. That violates `LogMatching`.
+   * §5.3. If forgotten: Entries are appended after a gap. That violates `LogMatching`.
    */
   previousEntryExists(server: Server, message: AppendEntriesRequest): boolean;
 
   /**
-   * The entry at prevLogIndex is of the term prevLogTerm, or the request is refused.
+   * The entry at prevLogIndex is of the term prevLogTerm, or the request is rejected.
    *
-   * §5.3. If forgotten: Entries are taken in behind an entry of another term. That violates
+   * §5.3. If forgotten: Entries are appended after an entry of another term. That violates
    * `LogMatching`.
    */
   previousTermMatches(server: Server, message: AppendEntriesRequest): boolean;
@@ -171,9 +171,9 @@ export interface RaftRulesOf<Server> {
   responseIsOfThisTerm(server: Server, message: AppendEntriesResponse): boolean;
 
   /**
-   * A refusal acknowledges nothing.
+   * A rejection acknowledges nothing.
    *
-   * §5.3. If forgotten: A refusal is counted as an acknowledgement. That violates
+   * §5.3. If forgotten: A rejection is counted as an acknowledgement. That violates
    * `CommittedOnMajority`.
    */
   isAcknowledgement(message: AppendEntriesResponse): boolean;
@@ -298,7 +298,8 @@ export interface SnapshotRulesOf<Server> {
   /**
    * A snapshot of no more than is known to be committed takes nothing back.
    *
-   * §7. If forgotten: Every snapshot is taken in, however old. That violates `AppliedIsCommitted`.
+   * §7. If forgotten: Every snapshot is installed, however old. That violates
+   * `AppliedIsCommitted`.
    */
   snapshotIsNews(server: Server, message: InstallSnapshotRequest): boolean;
 

@@ -138,7 +138,7 @@ export const raftRules: Rules = {
   /** A server that adopts a larger term has not voted in it. */
   voteInLargerTerm: () => null,
 
-  /** A request of a smaller term is refused. */
+  /** A request of a smaller term is rejected. */
   termIsStale: (server, message) => message.term < server.currentTerm,
 
   /** A server whose election timeout elapses begins a new term. */
@@ -151,7 +151,7 @@ export const raftRules: Rules = {
   /** A response to a vote request counts in the term it was given in, no other. */
   voteIsOfThisTerm: (server, message) => message.term === server.currentTerm,
 
-  /** A response that refuses is no vote. */
+  /** A rejection is not a vote. */
   voteIsGranted: (message) => message.voteGranted,
 
   /** It takes a majority of the full cluster. */
@@ -168,10 +168,10 @@ export const raftRules: Rules = {
   mayBeOverwritten: (server, message) =>
     server.role !== "Leader" || message.term !== server.currentTerm,
 
-  /** The log holds an entry at prevLogIndex, or the request is refused. */
+  /** The log holds an entry at prevLogIndex, or the request is rejected. */
   previousEntryExists: (server, message) => message.prevLogIndex <= server.log.lastIndex,
 
-  /** The entry at prevLogIndex is of the term prevLogTerm, or the request is refused. */
+  /** The entry at prevLogIndex is of the term prevLogTerm, or the request is rejected. */
   // Compacted entries are committed, so they always match.
   // Only if `PreviousEntryExists` is forgotten: prevLogIndex is after the end of the log.
   previousTermMatches: (server, message) =>
@@ -205,7 +205,7 @@ export const raftRules: Rules = {
   // Since an earlier term, both logs may have been overwritten.
   responseIsOfThisTerm: (server, message) => message.term === server.currentTerm,
 
-  /** A refusal acknowledges nothing. */
+  /** A rejection acknowledges nothing. */
   isAcknowledgement: (message) => message.success,
 
   /** A late acknowledgement does not take matchIndex back. */

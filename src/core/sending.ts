@@ -16,7 +16,7 @@ import type { ServerId } from "./types.ts";
  * Sends the peer the entries that it lacks, in batches, until the pipeline is full. If they are
  * compacted, it sends the snapshot.
  *
- * @param probeSize the most entries after a refusal. Each heartbeat repeats that request, so it
+ * @param probeSize the most entries after a rejection. Each heartbeat repeats that request, so it
  * asks for few.
  * @step
  * @requires server.role !== "Leader" || server.matchIndex.has(peer)

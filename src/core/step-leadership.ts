@@ -2,7 +2,7 @@
  * When a leader gives up or transfers its leadership, by the actions of `leadership.ts`.
  *
  * Those are safe at any time, so the conditions here are for progress. A leader that hears no
- * majority cannot commit, and its clients should look for another. A successor may be refused votes
+ * majority cannot commit, and its clients should look for another. A successor may be denied votes
  * unless it has the whole log, so the leader stops taking commands and lets it catch up.
  */
 

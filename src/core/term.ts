@@ -3,7 +3,7 @@
  *
  * No server can tell whether another has crashed or is only slow, so an old leader may still be
  * sending. Every message therefore has its sender's term. A server adopts a larger term, and
- * refuses a request of a smaller one. So a vote is also a promise: the voter accepts no more
+ * rejects a request of a smaller one. So a vote is also a promise: the voter accepts no more
  * entries from any earlier leader. Once a majority has voted, an old leader cannot get a new entry
  * onto a majority.
  *

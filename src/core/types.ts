@@ -1,7 +1,7 @@
 /**
  * The vocabulary of Raft. It is the same in `spec/Raft.tla`, here, and in a trace.
  *
- * A message may be lost, repeated or late. So each one has all that is needed to judge it alone:
+ * A message may be lost, repeated or late. So each one has all that is needed to handle it alone:
  * its term, and the index or round that it speaks of. An answer never means "yes to your last
  * request".
  *
@@ -63,7 +63,7 @@ export interface AppendEntriesAcknowledgement extends MessageHeader {
   readonly matchIndex: Index;
 }
 
-/** A follower refuses a `prevLogIndex`, and says where its log ends. */
+/** A follower rejects a `prevLogIndex`, and says where its log ends. */
 export interface AppendEntriesRefusal extends MessageHeader {
   readonly type: "AppendEntriesResponse";
   readonly success: false;

@@ -1,11 +1,11 @@
 ----------------------- MODULE MCForgetVoteIsGranted ------------------------
 (***************************************************************************)
-(* A refusal counts as a vote (section 5.2).                               *)
+(* A rejection counts as a vote (section 5.2).                             *)
 (* One term, no entries.                                                   *)
 (***************************************************************************)
 EXTENDS MCRestricted
 
-\* Here a refusal matters too.
+\* Here a rejection matters too.
 StillMatters(m) ==
   CASE m.type = RequestVoteRequest -> m.term >= currentTerm[m.to]
     [] m.type = RequestVoteResponse ->

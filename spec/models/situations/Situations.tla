@@ -53,7 +53,7 @@ CommandsConflict ==
 
 RestartAfterCommit == \E s \in Server : commitIndex'[s] < commitIndex[s]
 
-\* It keeps its commit index, so this is no restart.
+\* It keeps its commit index, so this is not a restart.
 LeaderStepsDown ==
   \E s \in Server :
     /\ role[s] = Leader /\ role'[s] = Follower /\ currentTerm'[s] = currentTerm[s]

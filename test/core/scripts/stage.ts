@@ -70,13 +70,13 @@ export class Stage {
       case "heartbeat":
         return core.heartbeat(server());
       case "propose":
-        return core.propose(server(), rest) ?? this.#printed.push(`${id} refuses`);
+        return core.propose(server(), rest) ?? this.#printed.push(`${id} rejects it`);
       case "read":
-        return core.requestRead(server()) ?? this.#printed.push(`${id} refuses`);
+        return core.requestRead(server()) ?? this.#printed.push(`${id} rejects it`);
       case "members":
         if (rest.shift() !== "to") throw new Error('write "members LEADER to VOTER …"');
         return (
-          core.changeMembers(server(), { voters: rest }) ?? this.#printed.push(`${id} refuses`)
+          core.changeMembers(server(), { voters: rest }) ?? this.#printed.push(`${id} rejects it`)
         );
       case "compact":
         return core.compactLog(server(), server().lastApplied, "state");
