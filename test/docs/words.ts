@@ -25,6 +25,17 @@ const RELEASED_NAMES = [
   "NeedlessRefusal",
   "NeedlessVoteRefusal",
   "CutsAtRefusal",
+  "Refuse",
+  "Refusal",
+  "RefusedNeverRuns",
+  "RefusedStaysOut",
+  "RefusedCannotCommit",
+  "RefusedAreRuledOut",
+  "LivenessWithoutRefusals",
+  "MCLivenessWithoutRefusals",
+  "AppendedCommandIsRefused",
+  "RefusalsArrive",
+  "nextIndexAfterRefusal",
 ];
 
 /** Released fields that are also words of English. They may stand only as code, or in quotes. */
@@ -42,7 +53,7 @@ const OF_SOCKETS = /connection (is |was )?refused/gi;
 /** One line for each private word of a file: where it is, and what to write. */
 export function privateWordsIn(file: string, text: string): string[] {
   if (findIn(text).length === 0) return [];
-  const prose = /\.(m?js|tsx?)$/.test(file) ? withoutFields(file, text) : text;
+  const prose = /\.(m?js|tsx?)$/.test(file) ? withoutFields(file, text) : commentsIfTla(file, text);
   return findIn(prose).map((found) => `${file}:${found}`);
 }
 
@@ -76,4 +87,10 @@ function withoutFields(file: string, text: string): string {
   };
   visit(source);
   return left;
+}
+
+/** Users' models and recorded proofs name operators and variables, so only the comments count. */
+function commentsIfTla(file: string, text: string): string {
+  if (!/^spec\/.*\.(tla|cfg)$/.test(file)) return text;
+  return text.replaceAll(/^.*?(?=\\\*|\(\*|$)/gm, "");
 }
