@@ -25,6 +25,7 @@ const RELEASED_NAMES = [
   "NeedlessRefusal",
   "NeedlessVoteRefusal",
   "CutsAtRefusal",
+  "lockstep_clients_refused_total",
   "Refuse",
   "Refusal",
   "RefusedNeverRuns",
