@@ -88,12 +88,12 @@ export async function checkCalls(
     if (!firstCalls.has(call.server)) firstCalls.set(call.server, call);
     return checker.take(call);
   });
-  const { suspects } = checker.clients;
+  const { deferred } = checker.clients;
   // A report needs the state at the failing line, and that is gone when the line is known to fail.
-  if (checker.failure === null && suspects.length > 0) {
+  if (checker.failure === null && deferred.length > 0) {
     // A convicted line fails at once, and is never a suspect again. So the recursion ends.
-    const convicted = new Set([...(options.convicted ?? []), ...suspects]);
-    return await checkCalls(sections, { ...options, convicted });
+    const confirmedFailures = new Set([...(options.confirmedFailures ?? []), ...deferred]);
+    return await checkCalls(sections, { ...options, confirmedFailures });
   }
   const notices = sections.flatMap((section) => [...section.notices]);
   const slips = etcd ? [] : slipsIn(checker, firstCalls);

@@ -191,7 +191,7 @@ function isUnchangedLeader(
 }
 
 /**
- * A server without an index is skipped, as in `indexesChange`: the leader itself, or one that is no
+ * A server without an index is skipped, as in `indexesChange`: the leader itself, or one that is not a
  * member.
  */
 function areSameIndexes(

@@ -78,7 +78,7 @@ describe.each(["tlc", "compiled"])("lockstep check --engine %s", (engine) => {
   // The report does not depend on the engine. The long run checks all of it with TLC.
   const reported = engine === "tlc" ? nightly : test;
 
-  reported("exits with 1 and tells file, line, rule, past and replay", options, async () => {
+  reported("exits with 1 and reports file, line, rule, past and replay", options, async () => {
     const { trace, position } = damaged();
     const file = await write("bad/a.ndjson", trace, "lockstep fuzz --replay 11");
     const { exitCode, stdout } = await run(join(folder, "bad"));
@@ -198,7 +198,7 @@ describe("lockstep check, on input that is not a trace", () => {
       ["--report", "html=/dev/null/a/b.html", "x"],
       "/dev/null/a/b.html of --report html cannot be written",
     ],
-  ])("refuses the arguments %j", async (args, output) => {
+  ])("the arguments %j are invalid", async (args, output) => {
     const error = await check(args).catch((thrown: unknown) => thrown);
     expect(error).toBeInstanceOf(CommandError);
     expect(error).toMatchObject({ exitCode: 2, message: expect.stringContaining(output) });

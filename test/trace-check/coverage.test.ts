@@ -34,8 +34,8 @@ describe("coverage", () => {
     expect(coverageOf(result(all, rules)).rules.map(([rule]) => rule)).toEqual(["MayApply"]);
     const used = Object.fromEntries(SNAPSHOT_ACTIONS.map((action) => [action, 1]));
     expect(coverageGaps(result({ ...all, ...used }, rules))).toEqual([
-      "the rule MayCompact was never seen granting",
-      "the rule MayCompact was never seen refusing",
+      "the rule MayCompact was never true",
+      "the rule MayCompact was never false",
     ]);
   });
 
@@ -46,8 +46,8 @@ describe("coverage", () => {
       TakesCommands: { granted: 1, refused: 0 },
     };
     expect(coverageGaps(result(all, rules))).toEqual([
-      "the rule VoteIsFree was never seen granting",
-      "the rule LogIsUpToDate was never seen refusing",
+      "the rule VoteIsFree was never true",
+      "the rule LogIsUpToDate was never false",
     ]);
   });
 });

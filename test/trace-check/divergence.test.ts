@@ -55,7 +55,7 @@ const PLANTS: readonly Plant[] = [
     finding: "votesGranted",
   },
   {
-    what: "a vote granted that the spec refuses",
+    what: "a granted vote that the spec does not allow",
     action: "HandleRequestVoteRequest",
     suits: (event) => event.sent?.some((m) => "voteGranted" in m && !m.voteGranted) ?? false,
     damage: (event) =>

@@ -120,7 +120,7 @@ describe("an explanation", () => {
     expect(explanation?.spec).toMatch(/^spec\/Raft\.tla:\d+$/);
   });
 
-  test("hints at the logger where a variable that changed is not logged", async () => {
+  test("gives advice about the logger where a variable that changed is not logged", async () => {
     const explanation = await damaged(
       ({ action, changed }) =>
         action === "AdvanceCommitIndex" && changed?.commitIndex !== undefined,
@@ -130,7 +130,7 @@ describe("an explanation", () => {
     expect(explanation.instead).toMatch(/^It should set commitIndex to \d+\.$/);
   });
 
-  test("hints at the logger where an answer is not logged", async () => {
+  test("gives advice about the logger where an answer is not logged", async () => {
     const explanation = await damaged(
       ({ action }) => action === "HandleAppendEntriesRequest",
       ({ sent: _, ...event }) => event,
@@ -156,7 +156,7 @@ describe("an explanation", () => {
     if (event === undefined) throw new Error("no event suits");
     const before = base.events.slice(0, position);
     const sender = before.findLast(({ action }) => action === "Restart")?.server ?? "";
-    const hintsOf = async (trace: TraceToCheck, damage: Partial<TraceEvent>) => {
+    const adviceFor = async (trace: TraceToCheck, damage: Partial<TraceEvent>) => {
       const events = [...before, { ...event, ...damage }];
       return (await explained({ ...trace, events }))?.hints.join() ?? "";
     };
@@ -164,13 +164,13 @@ describe("an explanation", () => {
     const answer = before
       .flatMap(({ server, sent = [] }) => (server === sender ? sent : []))
       .find(({ type }) => type.endsWith("Response"));
-    expect(await hintsOf(merged, { received: answer?.id ?? "" })).toContain("lost power");
-    expect(await hintsOf(merged, { received: `${sender}:99999:1` })).toContain("lost power");
-    expect(await hintsOf(base, { received: `${sender}:99999:1` })).not.toContain("lost power");
-    expect(await hintsOf(merged, { changed: { currentTerm: 99 } })).not.toContain("lost power");
+    expect(await adviceFor(merged, { received: answer?.id ?? "" })).toContain("lost power");
+    expect(await adviceFor(merged, { received: `${sender}:99999:1` })).toContain("lost power");
+    expect(await adviceFor(base, { received: `${sender}:99999:1` })).not.toContain("lost power");
+    expect(await adviceFor(merged, { changed: { currentTerm: 99 } })).not.toContain("lost power");
   });
 
-  test("hints at the logger where the value before the step is logged", async () => {
+  test("gives advice about the logger where the value before the step is logged", async () => {
     const explanation = await damaged(
       ({ action }) => action === "Timeout",
       (event) => ({
@@ -181,7 +181,7 @@ describe("an explanation", () => {
     expect(explanation.hints.join()).toContain("logs currentTerm as it was before the step");
   });
 
-  test("hints at a missing Restart if a server applies entries again", async () => {
+  test("suggests a missing Restart if a server applies entries again", async () => {
     const explanation = await damaged(
       ({ action, index }) => action === "Apply" && (index ?? 0) > 1,
       (event) => ({ ...event, index: 1, changed: { lastApplied: 1 } }),

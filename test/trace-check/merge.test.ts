@@ -89,7 +89,7 @@ describe("the files of one execution", () => {
     expect(verdict?.divergence).toBeNull();
   });
 
-  test("are refused if one is missing and its server's message was received", () => {
+  test("are invalid if one is missing and its server's message was received", () => {
     const output = faultOf(filesOf().slice(1));
     expect(output).toMatch(/^n[23]\.ndjson:\d+: received: n1:\d+:\d+ was sent by n1/);
     expect(output).toContain("Add that file");
@@ -104,7 +104,7 @@ describe("the files of one execution", () => {
     expect(notes[0]).toContain("there is no file of n2");
   });
 
-  test("are refused if two belong to the same server", () => {
+  test("are invalid if two belong to the same server", () => {
     const files = filesOf();
     const [first] = files;
     if (first === undefined) throw new Error("no file");
@@ -113,7 +113,7 @@ describe("the files of one execution", () => {
     );
   });
 
-  test("are refused if they disagree on the cluster", () => {
+  test("are invalid if they disagree on the cluster", () => {
     const [first, ...others] = filesOf();
     if (first === undefined) throw new Error("no file");
     const other = { ...first, header: { ...first.header, servers: ["n1", "n2"] } };
@@ -122,7 +122,7 @@ describe("the files of one execution", () => {
     );
   });
 
-  test("are refused if they disagree on the first voters", () => {
+  test("are invalid if they disagree on the first voters", () => {
     const [first, ...others] = filesOf();
     if (first === undefined) throw new Error("no file");
     const header = { ...first.header, version: 2 as const, voters: ["n1", "n2"] };

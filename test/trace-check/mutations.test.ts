@@ -118,7 +118,7 @@ describe("damage to a valid trace", () => {
     expect(readable.length).toBeGreaterThan(chosen.length / 3);
   });
 
-  test("that breaks the form is refused by the reader, at its line", () => {
+  test("that breaks the form is an error of the reader, at its line", () => {
     for (const { base, mutation, read } of malformed) {
       if (!(read instanceof TraceFormatError)) continue;
       const line = mutation.position + 2;
@@ -162,7 +162,7 @@ describe("damage to a valid trace", () => {
         }
       }
       expect(wrong).toEqual([]);
-      tally.set("refused by the reader", malformed.length);
+      tally.set("invalid for the reader", malformed.length);
       const lines = [...tally]
         .sort()
         .map(([what, times]) => `${String(times).padStart(6)}  ${what}`);

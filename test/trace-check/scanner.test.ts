@@ -205,7 +205,7 @@ test.each([
   ["a command that is not UTF-8", {}, request("\xc3"), request("\xc3\xa9")],
   ["an invalid escape", {}, request("\\x"), request("\\n")],
   ["applied elsewhere", {}, '"Timeout","applied":["a"]', '"Apply","index":1,"applied":["a"]'],
-] as const)("both ways refuse %s", (_, ofHeader, wrong, right) => {
+] as const)("both decoders find that %s is invalid", (_, ofHeader, wrong, right) => {
   const header: TraceHeader = { ...HEADER, ...ofHeader };
   const { scanned, parsed } = waysFor(header);
   const both = (rest: string) =>

@@ -320,7 +320,7 @@ describe("an action is not suggested as nearest", () => {
       ),
     ],
     [
-      "one from which it differs in half of what it tells",
+      "one from which it differs in half of what it logs",
       damaged(
         replication,
         ({ sent }) =>

@@ -70,14 +70,14 @@ function damagedTraces(): readonly TraceToCheck[] {
   });
 }
 
-interface Told {
+interface Reported {
   readonly trace: TraceToCheck;
   readonly divergence: Divergence;
   readonly event: TraceEvent;
   readonly explanation: Explanation;
 }
 
-function toldOf(trace: TraceToCheck): readonly Told[] {
+function reportedFor(trace: TraceToCheck): readonly Reported[] {
   const { divergence } = checkLoadedTrace(trace);
   const event = divergence === null ? undefined : trace.events[divergence.event];
   if (divergence === null || event === undefined) return [];
@@ -87,7 +87,7 @@ function toldOf(trace: TraceToCheck): readonly Told[] {
 }
 
 describe("damage to an event", () => {
-  const reported = damagedTraces().flatMap(toldOf);
+  const reported = damagedTraces().flatMap(reportedFor);
 
   test("always has a why-not, in whole sentences", () => {
     expect(reported.length).toBeGreaterThan(MOST_MUTATIONS / 2);

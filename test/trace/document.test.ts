@@ -12,7 +12,7 @@ import { EVENT_FIELDS, formsOf, MESSAGES } from "../../src/trace/protocol/index.
 const spec = fileURLToPath(new URL("../../spec/", import.meta.url));
 const document = readFileSync(join(spec, "TRACE.md"), "utf8");
 const schema: unknown = JSON.parse(readFileSync(join(spec, "trace.schema.json"), "utf8"));
-if (typeof schema !== "object" || schema === null) throw new Error("the schema is no object");
+if (typeof schema !== "object" || schema === null) throw new Error("the schema is not an object");
 const isLineBySchema = new Ajv2020({ strict: true }).compile(schema);
 
 function blocks(language: string): readonly string[] {

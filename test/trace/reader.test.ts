@@ -21,7 +21,7 @@ import { recordRandomExecution } from "./recorded-cluster.ts";
 
 const small = `${JSON.stringify(header)}\n${JSON.stringify(timeout)}\n`;
 
-function refusalOf(read: () => unknown): TraceFormatError {
+function errorOf(read: () => unknown): TraceFormatError {
   try {
     read();
   } catch (error) {
@@ -94,16 +94,16 @@ describe("a trace that was written is read as it was", () => {
     expect(parseTrace(own, "own").events).toEqual([]);
   });
 
-  test("server names may look like addresses, and messages ids still tell them apart", () => {
+  test("server names may look like addresses, and message ids still distinguish them", () => {
     const servers = ["10.0.0.1:2380", "10.0.0.2:2380"];
     const { header: fields, events } = recordRandomExecution(4, 100, servers);
     expect(parseTrace(traceText(fields, events), "addresses").events).toEqual(events);
   });
 });
 
-describe("a malformed trace is refused by line and field", () => {
+describe("the error for a malformed trace names the line and the field", () => {
   test.each(malformed)("$name", (example) => {
-    const error = refusalOf(() => parseTrace(bytesOf(example), "bad.ndjson"));
+    const error = errorOf(() => parseTrace(bytesOf(example), "bad.ndjson"));
     expect({ line: error.line, field: error.field }).toEqual({
       line: example.line,
       field: example.field,
@@ -116,27 +116,27 @@ describe("a malformed trace is refused by line and field", () => {
 
   test("the same, however the bytes are cut into chunks", async () => {
     for (const example of malformed) {
-      const whole = refusalOf(() => parseTrace(bytesOf(example), "bad"));
+      const whole = errorOf(() => parseTrace(bytesOf(example), "bad"));
       const cut = readTrace(chunksOf(bytesOf(example), 7), "bad");
       await expect(cut).rejects.toThrow(whole.message);
     }
   });
 
   test("with a different message for each fault", () => {
-    const problems = malformed.map((example) => refusalOf(() => parseTrace(bytesOf(example), "x")));
+    const problems = malformed.map((example) => errorOf(() => parseTrace(bytesOf(example), "x")));
     expect(new Set(problems.map(({ problem }) => problem)).size).toBeGreaterThan(60);
   });
 
   test("an event of another server in a server's own file", () => {
     const own = JSON.stringify({ ...header, server: "b", execution: "e" });
-    const error = refusalOf(() => parseTrace(`${own}\n${JSON.stringify(timeout)}\n`, "own"));
+    const error = errorOf(() => parseTrace(`${own}\n${JSON.stringify(timeout)}\n`, "own"));
     expect(error.message).toMatch(/own:2: server: "a" is not the server of this file, "b"/);
   });
 
   test("the first fault, though later lines are worse", () => {
     const lines = [header, { ...timeout, seq: 5 }].map((line) => JSON.stringify(line));
     const bytes = Buffer.concat([Buffer.from(`${lines.join("\n")}\n`), Buffer.from([0xff, 0x0a])]);
-    expect(refusalOf(() => parseTrace(bytes, "x")).message).toMatch(
+    expect(errorOf(() => parseTrace(bytes, "x")).message).toMatch(
       /^x:2: seq: expected seq \d+ for server \w+, found 5/,
     );
   });
@@ -160,7 +160,7 @@ describe("a line has a stated maximum length", () => {
     const fits = `${JSON.stringify(header)}\n${long(MAX_LINE_BYTES)}\n`;
     expect(parseTrace(fits, "long").events).toHaveLength(1);
     const exceeds = `${JSON.stringify(header)}\n${long(MAX_LINE_BYTES + 1)}\n`;
-    expect(refusalOf(() => parseTrace(exceeds, "long")).message).toMatch(
+    expect(errorOf(() => parseTrace(exceeds, "long")).message).toMatch(
       /^long:2: the line is longer than 16777216 bytes/,
     );
   });
@@ -168,14 +168,14 @@ describe("a line has a stated maximum length", () => {
   test("multi-byte characters count by their bytes", () => {
     const event = { server: "a", seq: 1, action: "ClientRequest", command: "ä".repeat(2 ** 23) };
     const bytes = `${JSON.stringify(header)}\n${JSON.stringify(event)}\n`;
-    expect(refusalOf(() => parseTrace(bytes, "long")).problem).toMatch(/longer than/);
+    expect(errorOf(() => parseTrace(bytes, "long")).problem).toMatch(/longer than/);
   });
 
-  test("a line of a gigabyte is refused without being held", () => {
+  test("a line of a gigabyte is an error, and is not held in memory", () => {
     const parser = new TraceParser("huge");
     const chunk = Buffer.alloc(2 ** 20, "x");
     let taken = 0;
-    const error = refusalOf(() => {
+    const error = errorOf(() => {
       parser.push(Buffer.from(headerLine({ ...header, variables: [] })));
       for (; taken < 1024; taken++) parser.push(chunk);
     });
@@ -193,5 +193,5 @@ test.each([
   const text = lines.map((line) => `${JSON.stringify(line)}\n`).join("");
   const read = () => parseTrace(text, "voters");
   if (fit) expect(read().header.voters).toEqual(voters);
-  else expect(refusalOf(read).message).toContain("these are not the first of servers");
+  else expect(errorOf(read).message).toContain("these are not the first of servers");
 });

@@ -193,7 +193,7 @@ describe("the recorder", () => {
     expect(events.at(-1)?.changed?.log).toEqual([2, []]);
   });
 
-  test("refuses a server that is not in the cluster", () => {
+  test("throws for a server that is not in the cluster", () => {
     const recorder = createRecorder({ servers: ["a"], write: () => {} });
     const stranger = createServer({ id: "b", servers: ["b"], observer: recorder.observe });
     expect(() => electionTimeout(stranger)).toThrow(/server b is not in the cluster a/);

@@ -21,7 +21,7 @@ import { recordRandomExecution } from "./recorded-cluster.ts";
 const schema: unknown = JSON.parse(
   readFileSync(new URL("../../spec/trace.schema.json", import.meta.url), "utf8"),
 );
-if (typeof schema !== "object" || schema === null) throw new Error("the schema is no object");
+if (typeof schema !== "object" || schema === null) throw new Error("the schema is not an object");
 const isLineBySchema = new Ajv2020({ strict: true }).compile(schema);
 
 /** How many edited lines the schema and the reader are compared on. */
@@ -94,7 +94,7 @@ describe("the schema of a trace's lines", () => {
       { s2: 1 },
     );
     const keys = fc.constantFrom("index", "matchIndex", "success", "sent", "x", "note", "format");
-    let bothRefuse = 0;
+    let invalidForBoth = 0;
     const property = fc.property(
       fc.nat({ max: lines.length - 1 }),
       fc.array(fc.nat({ max: 20 }), { maxLength: 5 }),
@@ -106,18 +106,18 @@ describe("the schema of a trace's lines", () => {
       (at, path, edit) => {
         const line = edited(JSON.parse(lines[at] ?? ""), path, edit) ?? null;
         const content = lines.slice(0, at + 1).with(at, JSON.stringify(line));
-        // A header alone is refused for its lack of events, which the schema cannot see.
-        const refusal = refusalOf(at === 0 ? [...content, lines[1] ?? ""] : content);
-        const byReader = refusal !== null && refusal.line === at + 1;
+        // A header alone is invalid because it has no events, which the schema cannot see.
+        const readerError = errorOf(at === 0 ? [...content, lines[1] ?? ""] : content);
+        const byReader = readerError !== null && readerError.line === at + 1;
         const bySchema = !isLineBySchema(line);
-        const isBeyondTheLine = CONTEXT_ERRORS.some((words) => words.test(refusal?.problem ?? ""));
+        const isBeyondTheLine = CONTEXT_ERRORS.some((words) => words.test(readerError?.problem ?? ""));
         if (bySchema) expect(byReader, JSON.stringify(line)).toBe(true);
-        if (byReader && !isBeyondTheLine) expect(bySchema, refusal.message).toBe(true);
-        if (bySchema && byReader) bothRefuse++;
+        if (byReader && !isBeyondTheLine) expect(bySchema, readerError.message).toBe(true);
+        if (bySchema && byReader) invalidForBoth++;
       },
     );
     fc.assert(property, { numRuns: CASES });
-    expect(bothRefuse).toBeGreaterThan(CASES / 6);
+    expect(invalidForBoth).toBeGreaterThan(CASES / 6);
   });
 
   test("knows the format's name, version, actions, variables and message types", () => {
@@ -172,7 +172,7 @@ function edited(value: unknown, path: readonly number[], edit: Edit): unknown {
   return JSON.parse(JSON.stringify({ ...value, [key]: part }));
 }
 
-function refusalOf(lines: readonly string[]): TraceFormatError | null {
+function errorOf(lines: readonly string[]): TraceFormatError | null {
   try {
     parseTrace(lines.join("\n"), "edited");
     return null;

@@ -56,7 +56,7 @@ export function certifyWire(
   return certify(sections, (execution) => searchWire(execution, reading));
 }
 
-/** @param search gives a certificate, or says where it has given up */
+/** @param search gives a certificate, or the line at which it gave up */
 async function certify(
   sections: readonly Section[],
   search: (execution: Execution) => Certificate | NotCertified,

@@ -9,7 +9,7 @@ import { lenientNames } from "./names.ts";
 import type { RecordedCall, RecordedStep } from "./safe-raft/spec.ts";
 import type { Message } from "./safe-raft/state.ts";
 
-/** The certificate for a judge that has recorded its steps, and has passed all calls. */
+/** The certificate from a checker that has recorded its steps, and has passed all calls. */
 export function certificateOfCalls(checker: CallChecker, execution: Execution): Certificate {
   const { cluster, indexing } = checker;
   const isEtcd = execution[0]?.header.format === undefined;

@@ -51,7 +51,7 @@ function isOnlyContent(place: string, entry: Readonly<Record<string, unknown>>):
 
 function typeOf(message: Readonly<Record<string, unknown>>): string | undefined {
   const name = normalizeName(String(nameOfType(message)));
-  // The answer holds for all messages with this name and these fields, whatever their `preVote` says.
+  // The answer holds for all messages with this name and these fields, whatever their `preVote` is.
   const withoutFlag = Object.fromEntries(
     Object.entries(message).filter(([key]) => normalizeName(key) !== "prevote"),
   );

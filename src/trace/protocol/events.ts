@@ -43,7 +43,7 @@ export function fieldsOfEvent(action: string, parameters: readonly string[]): Ev
       const fields = Object.entries(FIELDS).find(([name]) => name === parameter)?.[1];
       if (fields !== undefined) return fields;
       throw new RangeError(
-        `src/trace/protocol/events.ts does not say how an event tells ${parameter}.`,
+        `src/trace/protocol/events.ts does not say how an event logs ${parameter}.`,
       );
     }),
   );

@@ -110,7 +110,7 @@ export const ACTION_WORDS: Readonly<Record<ActionName, ActionWords>> = {
   SendInstallSnapshot: {
     section: "7",
     sentence: "A leader sends its snapshot.",
-    explanation: "A follower that needs entries which are no more is sent the snapshot.",
+    explanation: "A follower that needs entries which were compacted is sent the snapshot.",
     mark: "Z",
   },
   HandleInstallSnapshotRequest: {
@@ -204,10 +204,10 @@ export const MESSAGE_WORDS: {
   RequestVoteResponse: {
     tag: 2,
     noun: ({ term, voteGranted }) =>
-      voteGranted ? `vote in term ${term}` : `refusal of a vote in term ${term}`,
+      voteGranted ? `vote in term ${term}` : `vote rejection in term ${term}`,
     label: ({ voteGranted }) => (voteGranted ? "vote ✓" : "vote ✗"),
     sentence: ({ from, to, term, voteGranted }) =>
-      `${from} ${voteGranted ? "gives" : "refuses"} ${to} its vote in term ${term}`,
+      `${from} ${voteGranted ? "gives" : "does not give"} ${to} its vote in term ${term}`,
   },
   AppendEntriesRequest: {
     tag: 3,
@@ -236,7 +236,7 @@ export const MESSAGE_WORDS: {
       const { from, to, term } = message;
       return message.success
         ? `${from} tells ${to} that its log matches up to ${message.matchIndex}, in term ${term}`
-        : `${from} refuses ${to}: its log does not match at ${message.prevLogIndex}; it ends at ${message.lastLogIndex}; term ${term}`;
+        : `${from} rejects the request of ${to}: its log does not match at ${message.prevLogIndex}; it ends at ${message.lastLogIndex}; term ${term}`;
     },
   },
   InstallSnapshotRequest: {

@@ -14,7 +14,7 @@ const succeeded = () => written().elect("n2", "n3");
 const interrupted = () => written().write("n1", "c2").elect("n2", "n3");
 
 /** The follower n3 has asked n1 for the read r. */
-const forwarded = () => written().round("n1", "n3").read("n3", "r").tell("ReadIndex", "n3", "n1");
+const forwarded = () => written().round("n1", "n3").read("n3", "r").deliver("ReadIndex", "n3", "n1");
 
 /** n1 has appended a change that adds n4 to three voters. */
 const growing = (header: object = {}) =>
@@ -80,8 +80,8 @@ type Case = readonly [name: string, run: () => ScriptedRun];
 export const SAFE: readonly Case[] = [
   ["ReadIndex", () => written().read("n1", "r").round("n1", "n2").answer("n1", "r", 1)],
   ["a batch of reads", () => written().read("n1", "a", "b").read("n1", "c").round("n1", "n3").answer("n1", "a", 1).answer("n1", "b", 1).answer("n1", "c", 1)],
-  ["a read on a follower", () => forwarded().round("n1", "n2").tell("ReadIndexReply", "n1", "n3").answer("n3", "r", 1)],
-  ["a follower that is itself half of the quorum", () => forwarded().tell("ReadIndexReply", "n1", "n3").answer("n3", "r", 1)],
+  ["a read on a follower", () => forwarded().round("n1", "n2").deliver("ReadIndexReply", "n1", "n3").answer("n3", "r", 1)],
+  ["a follower that is itself half of the quorum", () => forwarded().deliver("ReadIndexReply", "n1", "n3").answer("n3", "r", 1)],
   ["a read that is passed to the leader", () => forwarded().answer("n1", "r", 1)],
   ["a read that overlaps a write", () => written().write("n1", "c2").read("n1", "r").commit("n1", "n2").answer("n1", "r", 1)],
   ["a read that is served after its leader lost the term", () => written().read("n1", "r").round("n1", "n2").elect("n2", "n1").answer("n1", "r", 1)],
@@ -99,12 +99,12 @@ export const SAFE: readonly Case[] = [
   ["voters that change while a read waits", () => written().read("n1", "r").append("n1", null, {}, ["n1", "n2"]).commit("n1", "n2").answer("n1", "r", 1)],
   ["a server that joins while a read waits", () => written().read("n1", "r").round("n1", "n5", "n2").answer("n1", "r", 1)],
   ["a follower that acknowledges a command", () => written().round("n1", "n2").answer("n2", "c1", 1)],
-  ["two commands in one entry", () => batched().answer("n1", "a", 2).answer("n1", "b", 2).refuse("n1", "c")],
+  ["two commands in one entry", () => batched().answer("n1", "a", 2).answer("n1", "b", 2).reject("n1", "c")],
   ["two requests with one command", () => written().write("n1", "a", "x").write("n1", "b", "x").commit("n1", "n2").answer("n1", "a", 2).answer("n1", "b", 3)],
-  ["a refusal after another entry is committed", () => interrupted().append("n2", "other").commit("n2", "n1").round("n2", "n1").refuse("n1", "c2")],
-  ["a refusal after an entry of a later term is committed before it", () => written().append("n1", "x").write("n1", "c2").elect("n2", "n3").append("n2", "other").commit("n2", "n1").round("n2", "n1").refuse("n1", "c2")],
-  ["a refused command that is asked again", () => written().call("n2", { asked: [{ id: "c2", command: "c2" }] }).refuse("n2", "c2").write("n1", "c2").commit("n1", "n2").answer("n1", "c2", 2)],
-  ["the refusal of one of two attempts", () => written().write("n1", "c2").call("n2", { asked: [{ id: "c2", command: "c2" }] }).refuse("n2", "c2").commit("n1", "n2").answer("n1", "c2", 2)],
+  ["a refusal after another entry is committed", () => interrupted().append("n2", "other").commit("n2", "n1").round("n2", "n1").reject("n1", "c2")],
+  ["a refusal after an entry of a later term is committed before it", () => written().append("n1", "x").write("n1", "c2").elect("n2", "n3").append("n2", "other").commit("n2", "n1").round("n2", "n1").reject("n1", "c2")],
+  ["a refused command that is asked again", () => written().call("n2", { asked: [{ id: "c2", command: "c2" }] }).reject("n2", "c2").write("n1", "c2").commit("n1", "n2").answer("n1", "c2", 2)],
+  ["the refusal of one of two attempts", () => written().write("n1", "c2").call("n2", { asked: [{ id: "c2", command: "c2" }] }).reject("n2", "c2").commit("n1", "n2").answer("n1", "c2", 2)],
 ];
 
 // biome-ignore format: one run a line
@@ -120,17 +120,17 @@ export const UNSAFE: readonly (readonly [rule: string, ...Case])[] = [
   ["LeaderIsConfirmed", "less than the declared quorum", () => half().answer("n1", "r", 0)],
   ["ReadHasLeader", "a follower that serves a read by itself", () => written().round("n1", "n3").read("n3", "r").answer("n3", "r", 1)],
   ["ReadHasLeader", "a follower that does not wait for the reply", () => forwarded().round("n1", "n2").answer("n3", "r", 1)],
-  ["ReadSeesCommitIndex", "a follower that does not wait for the index", () => written().read("n3", "r").tell("ReadIndex", "n3", "n1").tell("ReadIndexReply", "n1", "n3").answer("n3", "r", 0)],
+  ["ReadSeesCommitIndex", "a follower that does not wait for the index", () => written().read("n3", "r").deliver("ReadIndex", "n3", "n1").deliver("ReadIndexReply", "n1", "n3").answer("n3", "r", 0)],
   ["ReadSeesCommitIndex", "a single voter that has not applied", () => alone().read("n1", "r").answer("n1", "r", 0)],
   ["ReadSeesCommitIndex", "a read whose entry was replaced", () => replaced().answer("n1", "r", 1)],
   ["ReadSeesEarlierTerms", "a new leader that has not committed", () => succeeded().read("n2", "r").round("n2", "n3").answer("n2", "r", 0)],
-  ["AnswerIsCommitted", "a read of an entry that is not committed", () => written().write("n1", "c2").read("n1", "r").tell("Ping", "n1", "n2").tell("Pong", "n2", "n1").answer("n1", "r", 2)],
+  ["AnswerIsCommitted", "a read of an entry that is not committed", () => written().write("n1", "c2").read("n1", "r").deliver("Ping", "n1", "n2").deliver("Pong", "n2", "n1").answer("n1", "r", 2)],
   ["AnswerIsCommitted", "an acknowledgement before the commit", () => written().write("n1", "c2").answer("n1", "c2", 2)],
   ["AnswerIsCommitted", "the same, where the request is not logged", () => written().append("n1", "x").answer("n1", "c2", 2)],
   ["AnswerHoldsCommand", "an acknowledgement of a replaced entry", () => interrupted().append("n2", "other").commit("n2", "n1").round("n2", "n1").answer("n1", "c2", 2)],
-  ["RefusedCannotCommit", "a refusal after the entry is overwritten", () => interrupted().append("n2", "other").round("n2", "n1").refuse("n1", "c2")],
-  ["RefusedCannotCommit", "a refusal of a committed command", () => written().write("n1", "c2").commit("n1", "n2").refuse("n1", "c2")],
+  ["RefusedCannotCommit", "a refusal after the entry is overwritten", () => interrupted().append("n2", "other").round("n2", "n1").reject("n1", "c2")],
+  ["RefusedCannotCommit", "a refusal of a committed command", () => written().write("n1", "c2").commit("n1", "n2").reject("n1", "c2")],
   ["AnswerHoldsCommand", "a command that is not in its batch", () => batched().answer("n1", "c", 2)],
-  ["RefusedCannotCommit", "a refusal of a command in a batch", () => batched().refuse("n1", "b")],
-  ["RefusedStaysOut", "a refused command that is appended", () => written().call("n1", { asked: [{ id: "c2", command: "c2" }] }).refuse("n1", "c2").append("n1", "c2")],
+  ["RefusedCannotCommit", "a refusal of a command in a batch", () => batched().reject("n1", "b")],
+  ["RefusedStaysOut", "a refused command that is appended", () => written().call("n1", { asked: [{ id: "c2", command: "c2" }] }).reject("n1", "c2").append("n1", "c2")],
 ];

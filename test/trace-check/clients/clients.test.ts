@@ -73,7 +73,7 @@ test.each([
 });
 
 // `npm test` compares the two engines in test/trace-check/handlers/samples.test.ts.
-nightly("TLC takes the same steps, and refuses the same ones", { timeout: 600_000 }, async () => {
+nightly("TLC takes the same steps, and fails at the same ones", { timeout: 600_000 }, async () => {
   const runs = [...SAFE, ...UNSAFE.map(([, ...rest]) => rest)];
   const traces = runs.map(([name, run]) => ({ name, lines: run().lines }));
   expect(await checkTraces(traces, { engine: "tlc" })).toMatchObject({

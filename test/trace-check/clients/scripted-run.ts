@@ -118,7 +118,7 @@ export class ScriptedRun {
   }
 
   /** A message that says nothing about votes or logs is sent and received. */
-  tell(type: string, from: string, to: string): this {
+  deliver(type: string, from: string, to: string): this {
     const message = this.message(type, from, to);
     return this.call(from, { sent: [message] }).receive(message);
   }
@@ -136,7 +136,7 @@ export class ScriptedRun {
     return this.call(server, { answered: [{ id, index }] });
   }
 
-  refuse(server: string, id: string): this {
+  reject(server: string, id: string): this {
     return this.call(server, { answered: [{ id, refused: true }] });
   }
 

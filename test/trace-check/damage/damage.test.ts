@@ -37,7 +37,7 @@ nightly.each([
 test.each([
   ["the same log", LOG, [], "passes"],
   ["a log without its first entry", LOG.slice(1), ["two entries"], "log"],
-])("a snapshotIndex of -1 is no snapshot, with %s", async (_, log, harms, verdict) => {
+])("a snapshotIndex of -1 means no snapshot, with %s", async (_, log, harms, verdict) => {
   const calls = [
     ...committed,
     { server: "n1", state: { log: LOG, commitIndex: 3, snapshotIndex: 0 } },

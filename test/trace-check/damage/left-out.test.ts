@@ -38,7 +38,7 @@ function sendsNewSnapshot(run: readonly Line[]): boolean {
   return false;
 }
 
-/** A pass, or else the refusal that the manual describes for this run. */
+/** A pass, or else the error that the manual describes for this run. */
 function rightVerdict(run: readonly Line[], field: string): RegExp {
   if (field === "state.log" && asksWithUnsentEntry(run))
     return /^passes$|no line shows which entries \w+ appended/;

@@ -13,7 +13,7 @@ function singleVoterLeads(): Script {
   return run.elect("n1", 3, "n4").replicate("n1", "n4").elect("n4", 4);
 }
 
-test("a single voter that commits an old entry is told that the proof does not cover it", async () => {
+test("if a single voter commits an old entry, the report says that the proof does not cover it", async () => {
   const result = await checkTraces({ lines: singleVoterLeads().commit("n4").lines });
   expect(verdictOf(result)).toBe("EntryIsOfThisTerm");
   expect(JSON.stringify(result.divergences)).toContain("n4 is the only voter. The proof does not");
@@ -30,7 +30,7 @@ test("that commit can be lost, although no other rule is broken", async () => {
 });
 
 test.each([false, true])(
-  "a server that loses a committed entry is not told that it is uncommitted (restart: %s)",
+  "the report does not call a lost committed entry uncommitted (restart: %s)",
   async (restarted) => {
     const after = (commitIndex: number) => {
       const run = new Script().elect("n1", 1, "n2").propose("n1", "a").commit("n1", "n2", "n3");

@@ -85,7 +85,7 @@ test("a wiped server passes under a new name, and the report says so", async () 
   expect(verdictOf(await checkTraces({ lines: renamed }))).toBe("passes");
 });
 
-test("a start in the middle of a change is refused, unless all its voters have the change", async () => {
+test("a start in the middle of a change is invalid, unless all its voters have the change", async () => {
   const [header = {}, initial, ...calls] = sample("starts-in-a-change");
   const { malformed } = await checkTraces({ lines: [header, initial as object, ...calls] });
   expect(malformed).toMatchObject([{ line: 2 }]);
@@ -110,7 +110,7 @@ test("a leader at the start that lacks an entry of its own term does not continu
   expect((await checkTraces({ lines: stopped().propose("n1", "c").lines })).invalid).toBe(1);
 });
 
-test("a server that the header does not list is refused after a commit that needed all", async () => {
+test("a server that the header does not list is invalid after a commit that needed all", async () => {
   const run = new Script({ servers: ["n1"] }).elect("n1", 1).propose("n1", "a").elect("n1", 2);
   const { lines } = run.commit("n1").replicate("n1", "n2");
   const { malformed } = await checkTraces({ lines });

@@ -16,7 +16,7 @@ type Message = Readonly<Record<string, unknown>>;
 export class Script {
   readonly lines: object[];
   /** The fields of the state that the lines leave out. */
-  hidden: readonly string[] = [];
+  omitted: readonly string[] = [];
   readonly #states = new Map<string, State>();
   readonly #witnesses: readonly string[];
 
@@ -33,7 +33,7 @@ export class Script {
   call(server: string, changes: Partial<State>, fields: object = {}): this {
     const state = { ...this.state(server), ...changes };
     this.#states.set(server, state);
-    const logged = Object.entries(state).filter(([name]) => !this.hidden.includes(name));
+    const logged = Object.entries(state).filter(([name]) => !this.omitted.includes(name));
     this.lines.push({ server, ...fields, state: Object.fromEntries(logged) });
     return this;
   }

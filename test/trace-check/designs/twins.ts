@@ -27,8 +27,8 @@ function installSnapshot(run: Script, from: string, to: string, isAcknowledged: 
   run.call(to, installed, { received, sent: isAcknowledged ? [ack] : [] });
 }
 
-function hiding(...hidden: string[]): Script {
-  return Object.assign(new Script(), { hidden });
+function omitting(...omitted: string[]): Script {
+  return Object.assign(new Script(), { omitted });
 }
 
 const RESTARTS: readonly Twins[] = [
@@ -55,7 +55,7 @@ const RESTARTS: readonly Twins[] = [
     "without votedFor, a vote leaves in a later term",
     "sent",
     (isSafe) => {
-      const run = hiding("votedFor").campaign("n1", 1).ask("n1", "n2", false);
+      const run = omitting("votedFor").campaign("n1", 1).ask("n1", "n2", false);
       if (!isSafe) run.elect("n3", 1, "n2");
       const vote = {
         type: "RequestVoteResponse",
@@ -111,7 +111,7 @@ const RESTARTS: readonly Twins[] = [
     "a lost vote shows only in a later vote",
     "VoteIsFree",
     (isSafe) => {
-      const run = hiding("votedFor").campaign("n2", 1);
+      const run = omitting("votedFor").campaign("n2", 1);
       if (!isSafe) run.ask("n2", "n1").call("n2", { role: "Leader" });
       return run.restart("n2").elect("n3", 1, "n2");
     },
@@ -148,7 +148,7 @@ const RESTARTS: readonly Twins[] = [
     "without currentTerm, a vote leaves after its server has gone on to a later term",
     "VoteIsFree",
     (isSafe) => {
-      const run = hiding("currentTerm").campaign("n1", 1).ask("n1", "n2", false);
+      const run = omitting("currentTerm").campaign("n1", 1).ask("n1", "n2", false);
       run.elect("n3", isSafe ? 2 : 1, "n2");
       const vote = { type: "RequestVoteResponse", to: "n1", term: 1, voteGranted: true };
       return run.call("n2", {}, { sent: [vote] });
@@ -222,7 +222,7 @@ const RESTARTS: readonly Twins[] = [
     "without commitIndex, a leader loses an entry",
     "RecoveredLog",
     (isSafe) => {
-      const run = hiding("commitIndex")
+      const run = omitting("commitIndex")
         .elect("n1", 1, "n2")
         .propose("n1", "a")
         .replicate("n1", "n2");

@@ -177,7 +177,7 @@ test("TLC waives the same guards in the same steps", { timeout: TLC_MILLISECONDS
       return Array.isArray(servers) && servers.length === 3;
     }),
   ];
-  // Where the guard of an allowed name is false under another name, TLC must refuse the step too.
+  // Where the guard of an allowed name is false under another name, TLC must not take the step.
   const allow = allowableRules().filter((rule) => !/^(KeepsPromise|EntriesAgree)$/.test(rule));
   const { valid, invalid, malformed, allowed, divergences } = await checkTraces(files, { allow });
   expect(divergences.map(({ property }) => property)).toContain("EntriesAgree");

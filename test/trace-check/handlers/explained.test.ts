@@ -153,7 +153,7 @@ test.each([
     null,
   ],
   ["another one", ["set x 1", "set x 3"], /"set x 2"}. It applied "set x 3"/],
-  ["an entry whose term is no number", [{ term: true, command: "set x 1" }], /"term":true/],
+  ["an entry whose term is not a number", [{ term: true, command: "set x 1" }], /"term":true/],
   ["one less", ["set x 1"], /"set x 2"}. It applied nothing/],
 ])("a server applies %s", async (_, applied, message) => {
   const found = await explained([

@@ -138,7 +138,7 @@ test.each(FORMATS)("a pass says what it rests on with --format %s", async (forma
 
 const tlc = tlcForTests();
 
-test("TLC takes the same steps, and refuses the same ones", {
+test("TLC takes the same steps, and fails at the same ones", {
   timeout: TLC_MILLISECONDS,
 }, async () => {
   // One size of cluster is one run of TLC.
@@ -171,7 +171,7 @@ test("if TLC disagrees on one trace, that trace is named and the others keep the
 });
 
 test.each([{ engine: "tcl" }, { from: "etcd" }])(
-  "checkTraces refuses the option %j",
+  "checkTraces throws for the option %j",
   async (option) => {
     await expect(checkTraces("spec/examples", option as object)).rejects.toThrow(
       "checkTraces takes",

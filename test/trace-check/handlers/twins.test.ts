@@ -30,7 +30,7 @@ test("TLC agrees on all twins", { timeout: 600_000 }, async () => {
 });
 
 test.each(["lockstep-raft-handlers", "lockstep-raft-trace"])(
-  "deep nesting in %s is refused with its line",
+  "deep nesting in %s is an error that names its line",
   async (format) => {
     const header = {
       ...HEADER,

@@ -12,7 +12,7 @@ const BLIND: readonly Edit[] = [
   ["call-judge/judge.ts", "if («!pending») return", "true"],
   ["safety/phases/apply.ts", "if («actual === undefined || actual === expected») return", "true"],
   ["safety/matching.ts", "if («difference !== null») mismatch", "false"],
-  ["safety/logs.ts", 'if («server.isShownAs(server.entryAt(index), entry, "log")») return', "true"],
+  ["safety/logs.ts", 'if («server.isLoggedAs(server.entryAt(index), entry, "log")») return', "true"],
   ["wire/check.ts", "judged: «explained(whole, picture, drawn, { first, header, hints, fieldNames })»", "null"],
 ];
 

@@ -45,7 +45,7 @@ export const BEFORE_THE_VERDICT: readonly Bug[] = [
   ["the wire rules miss restarts", "wire/read.ts", "if («isRestart») shared.take", "false"],
   ["a line without messages takes no step", "safety/call-steps.ts", "«repeatsOnly(server, logged)»", "logged.received === null && logged.sent.length === 0"],
   ["sent messages are not compared", "safety/matching.ts", "if («difference !== null») mismatch", "false"],
-  ["entries are not compared", "safety/logs.ts", 'if («server.isShownAs(server.entryAt(index), entry, "log")») return', "true"],
+  ["entries are not compared", "safety/logs.ts", 'if («server.isLoggedAs(server.entryAt(index), entry, "log")») return', "true"],
   ["commits are not claimed", "safety/phases/decide.ts", "«claimCommit(server, call)»;", "null"],
   ["any majority will do", "safety/allowed.ts", "const rule = «this.#ruleFor(last)»", skipping("MayElect|MayCommit")],
   ["a promise may be broken", "safety/allowed.ts", "const rule = «this.#ruleFor(last)»", skipping("KeepsPromise")],

@@ -65,7 +65,7 @@ const flat = (asked: unknown, fields: object, ...calls: object[]) => {
 const twice = (command: unknown, server = "n1") =>
   written()
     .call(server, asks("c", command))
-    .tell("Forward", "n2", "n1")
+    .deliver("Forward", "n2", "n1")
     .append("n1", command)
     .append("n1", command)
     .commit("n1", "n2")
@@ -95,7 +95,7 @@ const CHANGE = { configuration: { voters: ["n1", "n2"] } };
 /** n2 serves a read at an index, after these lines of its own. */
 function readAfter(run: ScriptedRun, calls: object[], index: number, state: object = {}) {
   const { length } = run.lines;
-  run.read("n2", "r").tell("Ask", "n2", "n1").round("n1", "n3").tell("Tell", "n1", "n2");
+  run.read("n2", "r").deliver("Ask", "n2", "n1").round("n1", "n3").deliver("Tell", "n1", "n2");
   const answer = { ...n2(undefined, state), answered: [{ id: "r", index }] };
   return [...run.lines.slice(0, length), ...calls, ...run.lines.slice(length), answer];
 }
@@ -223,7 +223,7 @@ test("a refusal does not accuse an entry whose names differ in case", async () =
   const run = written()
     .call("n1", asks("d", { X: 1 }))
     .call("n1", asks("c", { x: 1 }));
-  const { lines } = run.refuse("n1", "c").append("n1", "E").commit("n1", "n2");
+  const { lines } = run.reject("n1", "c").append("n1", "E").commit("n1", "n2");
   expect(await outcomeOf({ lines: withEntry(lines, { X: 1 }) })).toBe("certified");
   expect(await outcomeOf({ lines: withEntry(lines, { x: 1 }) })).toBe("RefusedStaysOut");
 });
@@ -258,7 +258,7 @@ test("a refused command that runs after the rules have forgotten it is not certi
 });
 
 test("a refused read that is asked again is decided only by evidence for its last attempt", async () => {
-  const again = () => written().read("n1", "r").round("n1", "n2").refuse("n1", "r").read("n1", "r");
+  const again = () => written().read("n1", "r").round("n1", "n2").reject("n1", "r").read("n1", "r");
   expect(await outcomeOf(filesOf(again().answer("n1", "r", 1).lines))).toBe("uncertified 1+0");
   expect(await outcomeOf(filesOf(again().round("n1", "n2").answer("n1", "r", 1).lines))).toBe(
     "certified",

@@ -12,7 +12,7 @@ const asks = (id: string, command: unknown = id) => ({ asked: [{ id, command }] 
 const asked = (command: unknown, id = "c") => written().call("n1", asks(id, command));
 const runs = (run: ScriptedRun, command: unknown) => run.append("n1", command).commit("n1", "n2");
 const acknowledged = (command: unknown) => runs(asked(command), command).answer("n1", "c", 2);
-const refused = (command: unknown) => asked(command).refuse("n1", "c");
+const refused = (command: unknown) => asked(command).reject("n1", "c");
 const readAt = (run: ScriptedRun, index: number) =>
   run.read("n1", "r").round("n1", "n2").answer("n1", "r", index).lines;
 
@@ -39,7 +39,7 @@ const skipped = (fields: object) =>
 /** n2 acknowledges a write, and n1 serves a read under its old lease. */
 const deposed = (run: ScriptedRun) =>
   run.elect("n2", "n3").write("n2", "b").commit("n2", "n3").answer("n2", "b", 2);
-const refusedRead = () => written({ reads: "lease" }).read("n1", "r").refuse("n1", "r");
+const refusedRead = () => written({ reads: "lease" }).read("n1", "r").reject("n1", "r");
 
 function hinted(isEarly: boolean) {
   const run = written({ reads: "lease" });
@@ -112,11 +112,11 @@ const CASES: readonly (readonly [name: string, lines: () => readonly object[], o
   ["an entry of which the command is one field", () => withEntry(runs(asked("del"), "E").answer("n1", "c", 2).lines, { op: "del", account: "x" }), "uncertified 1+0"],
   ["an entry with the command and a time", () => withEntry(runs(asked("x"), "E").answer("n1", "c", 2).lines, { command: "x", ts: 5, id: "c" }), "certified"],
   ["a refused command that runs with a time", () => runs(refused({ k: 1 }), { k: 1, ts: 5 }).lines, "uncertified 1+0"],
-  ["the same, refused afterwards", () => runs(asked({ k: 1 }), { k: 1, ts: 5 }).refuse("n1", "c").lines, "uncertified 1+0"],
-  ["a refusal behind an entry without a request", () => runs(written(), "own").call("n1", asks("c")).refuse("n1", "c").lines, "uncertified"],
+  ["the same, refused afterwards", () => runs(asked({ k: 1 }), { k: 1, ts: 5 }).reject("n1", "c").lines, "uncertified 1+0"],
+  ["a refusal behind an entry without a request", () => runs(written(), "own").call("n1", asks("c")).reject("n1", "c").lines, "uncertified"],
   ["a refusal before another request's entry", () => refused({ k: 1 }).write("n1", "d").commit("n1", "n2").lines, "certified"],
-  ["a refused request that is logged after its entry", () => runs(written(), "c").call("n1", asks("c")).refuse("n1", "c").lines, "uncertified 1+0"],
-  ["the same as the first request", () => runs(new ScriptedRun().elect("n1", "n2"), "c").call("n1", asks("c")).refuse("n1", "c").lines, "uncertified 1+0"],
+  ["a refused request that is logged after its entry", () => runs(written(), "c").call("n1", asks("c")).reject("n1", "c").lines, "uncertified 1+0"],
+  ["the same as the first request", () => runs(new ScriptedRun().elect("n1", "n2"), "c").call("n1", asks("c")).reject("n1", "c").lines, "uncertified 1+0"],
   ["a refused change, and a change without a request", () => refused("remove n3").append("n1", null, {}, ["n1", "n2"]).lines, "uncertified 1+0"],
   ["a refused write, and such a change", () => refused("x=1").append("n1", null, {}, ["n1", "n2"]).lines, "certified"],
   ["the same with the command of our adapters", () => refused("x=1").append("n1", "members", {}, ["n1", "n2"]).lines, "certified"],

@@ -32,7 +32,7 @@ function resentReply(): ScriptedRun {
   for (let count = 0; count < 5000; count++) run.call("n3");
   run
     .read("n1", "r")
-    .tell("Ping", "n1", "n2")
+    .deliver("Ping", "n1", "n2")
     .call("n2", { sent: [reply] });
   return run.receive(reply).answer("n1", "r", 1);
 }
@@ -71,23 +71,23 @@ const CASES: readonly Case[] = [
   ["an old reply behind many others", () => lateReply(600).lines, "LeaderIsConfirmed", "LeaderIsConfirmed"],
   ["an old reply that is forgotten", () => lateReply(2 * KEPT_BY_ID).lines, "uncertified 1+0", "uncertified 1+0"],
   ["a minority without ids", () => withoutIds(minority().answer("n1", "r", 0).lines), "LeaderIsConfirmed", "LeaderIsConfirmed"],
-  ["a minority that may have relayed", () => withoutIds(minority().answer("n1", "r", 0).tell("Gossip", "n3", "n2").lines), "LeaderIsConfirmed", "uncertified 1+0"],
+  ["a minority that may have relayed", () => withoutIds(minority().answer("n1", "r", 0).deliver("Gossip", "n3", "n2").lines), "LeaderIsConfirmed", "uncertified 1+0"],
   ["a fresh read under a lease", () => written({ reads: "lease" }).read("n1", "r").answer("n1", "r", 1).lines, "uncertified", "uncertified 1+0"],
-  ["a command that is forwarded in a logged message", () => written().call("n3", asks("c2")).tell("Forward", "n3", "n1").append("n1", "c2").commit("n1", "n2").answer("n1", "c2", 2).lines, "certified", "certified"],
+  ["a command that is forwarded in a logged message", () => written().call("n3", asks("c2")).deliver("Forward", "n3", "n1").append("n1", "c2").commit("n1", "n2").answer("n1", "c2", 2).lines, "certified", "certified"],
   ["a command that is forwarded in secret", () => written().call("n3", asks("c2")).append("n1", "c2").commit("n1", "n2").answer("n1", "c2", 2).lines, "certified", "uncertified 1+0"],
-  ["the same, and refused", () => written().call("n3", asks("c2")).append("n1", "c2").refuse("n3", "c2").lines, "RefusedCannotCommit", "uncertified 1+0"],
-  ["a refusal, and a retry that may have come before it", () => written().write("n1", "c2").refuse("n1", "c2").call("n3", asks("c2")).lines, "RefusedCannotCommit", "uncertified 1+0"],
-  ["a refusal, and a retry that came after it", () => written().write("n1", "c2").refuse("n1", "c2").tell("Hint", "n1", "n3").call("n3", asks("c2")).lines, "RefusedCannotCommit", "RefusedCannotCommit"],
-  ["a refusal by a follower, and a retry at the leader", () => written().call("n3", asks("c2")).refuse("n3", "c2").write("n1", "c2").commit("n1", "n2").answer("n1", "c2", 2).lines, "certified", "certified"],
-  ["a refusal, where the entry may be that of an equal request", () => written().call("n1", asks("c2")).call("n3", { asked: [{ id: "c3", command: "c2" }] }).append("n1", "c2").refuse("n1", "c2").lines, "uncertified 1+0", "uncertified 1+0"],
+  ["the same, and refused", () => written().call("n3", asks("c2")).append("n1", "c2").reject("n3", "c2").lines, "RefusedCannotCommit", "uncertified 1+0"],
+  ["a refusal, and a retry that may have come before it", () => written().write("n1", "c2").reject("n1", "c2").call("n3", asks("c2")).lines, "RefusedCannotCommit", "uncertified 1+0"],
+  ["a refusal, and a retry that came after it", () => written().write("n1", "c2").reject("n1", "c2").deliver("Hint", "n1", "n3").call("n3", asks("c2")).lines, "RefusedCannotCommit", "RefusedCannotCommit"],
+  ["a refusal by a follower, and a retry at the leader", () => written().call("n3", asks("c2")).reject("n3", "c2").write("n1", "c2").commit("n1", "n2").answer("n1", "c2", 2).lines, "certified", "certified"],
+  ["a refusal, where the entry may be that of an equal request", () => written().call("n1", asks("c2")).call("n3", { asked: [{ id: "c3", command: "c2" }] }).append("n1", "c2").reject("n1", "c2").lines, "uncertified 1+0", "uncertified 1+0"],
   ["an answer about an entry with the fields of its command", () => flat(put().commit("n1", "n2").answer("n1", "c2", 2)), "certified", "certified"],
-  ["a refusal of such a command", () => flat(put().refuse("n1", "c2")), "RefusedCannotCommit", "RefusedCannotCommit"],
-  ["a refusal of a change of the members", () => written().append("n1", "c2", asks("c2"), ["n1", "n2"]).refuse("n1", "c2").lines, "RefusedCannotCommit", "RefusedCannotCommit"],
-  ["a refusal of a command that equals a leader's empty entry", () => written().call("n3", asks("noop")).refuse("n3", "noop").append("n1", "noop").commit("n1", "n2").lines, "uncertified 1+0", "uncertified 1+0"],
-  ["a refusal of an empty command that its call appended", () => written().write("n1", "c2", {}).refuse("n1", "c2").lines, "RefusedCannotCommit", "RefusedCannotCommit"],
+  ["a refusal of such a command", () => flat(put().reject("n1", "c2")), "RefusedCannotCommit", "RefusedCannotCommit"],
+  ["a refusal of a change of the members", () => written().append("n1", "c2", asks("c2"), ["n1", "n2"]).reject("n1", "c2").lines, "RefusedCannotCommit", "RefusedCannotCommit"],
+  ["a refusal of a command that equals a leader's empty entry", () => written().call("n3", asks("noop")).reject("n3", "noop").append("n1", "noop").commit("n1", "n2").lines, "uncertified 1+0", "uncertified 1+0"],
+  ["a refusal of an empty command that its call appended", () => written().write("n1", "c2", {}).reject("n1", "c2").lines, "RefusedCannotCommit", "RefusedCannotCommit"],
   ["a reply that is sent again with its id, long before and after the read", () => resentReply().lines, "uncertified 1+0", "uncertified 1+0"],
-  ["a session that refuses the second copy of a command", () => written().write("n1", "a", NUMBERED).write("n1", "b", NUMBERED).commit("n1", "n2").answer("n1", "a", 2).refuse("n1", "b").lines, "uncertified", "uncertified"],
-  ["a session that refuses both copies", () => written().write("n1", "a", NUMBERED).write("n1", "b", NUMBERED).commit("n1", "n2").refuse("n1", "a").refuse("n1", "b").lines, "RefusedCannotCommit", "RefusedCannotCommit"],
+  ["a session that refuses the second copy of a command", () => written().write("n1", "a", NUMBERED).write("n1", "b", NUMBERED).commit("n1", "n2").answer("n1", "a", 2).reject("n1", "b").lines, "uncertified", "uncertified"],
+  ["a session that refuses both copies", () => written().write("n1", "a", NUMBERED).write("n1", "b", NUMBERED).commit("n1", "n2").reject("n1", "a").reject("n1", "b").lines, "RefusedCannotCommit", "RefusedCannotCommit"],
   ["a read behind an allowed rule", () => written({ allow: ["LeaderIsConfirmed"] }).read("n1", "r").answer("n1", "r", 1).lines, "uncertified", "uncertified 2+0"],
 ];
 
@@ -101,7 +101,7 @@ test("a server may refuse the last attempt without knowing that another one's en
   const run = (commit: (run: ScriptedRun) => ScriptedRun) => {
     const retried = written().write("n1", "c2").call("n3", asks("c2"));
     const replaced = commit(retried.elect("n2", "n3").append("n2", "other"));
-    return { lines: replaced.round("n2", "n1").refuse("n1", "c2").refuse("n3", "c2").lines };
+    return { lines: replaced.round("n2", "n1").reject("n1", "c2").reject("n3", "c2").lines };
   };
   const safe = run((each) => each.commit("n2", "n1"));
   expect(verdictOf(await checkTraces(safe, { engine: "tlc" }))).toBe("passes");
@@ -120,7 +120,7 @@ test("the report names the first line that leaves a request undecided", async ()
 });
 
 test("a refusal that cannot be compared with a new entry is not certified", async () => {
-  const text = JSON.stringify(put().refuse("n1", "c2").lines);
+  const text = JSON.stringify(put().reject("n1", "c2").lines);
   const lines = JSON.parse(text.replaceAll(/("term":1),"command":\{(.*?)\}/g, '$1,$2,"ts":5'));
   expect(await outcomeOf({ lines })).toBe("uncertified 1+0");
 });

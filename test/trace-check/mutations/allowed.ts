@@ -15,18 +15,18 @@ import { canonical, contentOf } from "./replay.ts";
  * mutation alone, without any checker.
  */
 export const REASONS = {
-  sameState: "the changed event tells the same state in other words",
+  sameState: "the changed event logs the same state in other words",
   sameContent: "another message of the same content was received",
   sameEffect: "another message was received, sent before to this server, with the same effect",
   anySlice: "a leader may send any slice of its log, and whoever received it did the same",
-  notLogged: "the trace does not log the variable that would tell",
-  freeNextIndex: "nextIndex is a hint that a leader chooses",
+  notLogged: "the trace does not log the variable that would show it",
+  freeNextIndex: "nextIndex is a guess that a leader chooses",
   commutes: "steps of different servers without a message between them commute",
   independent: "steps of one server that change different variables may come in either order",
   equalSteps: "the two steps are the same step",
   withoutEffect: "the dropped step changed nothing, and nobody received what it sent",
   lastOfServer: "the dropped step was its server's last, and nobody received what it sent",
-  toldAgain: "all that the dropped step changed is told again by later steps, that did not need it",
+  loggedAgain: "later steps log again all that the dropped step changed, and did not need it",
   notNeeded: "an application, a response or a crash may fail to come, and no later step needed it",
   again: "messages may be sent and arrive twice, and a server may restart twice",
 } as const;
@@ -63,19 +63,19 @@ function reasonForChange(
   if (before.action === "SendAppendEntries" && path[0] === "sent") {
     return "anySlice";
   }
-  const tells = TOLD_BY_INDEX[before.action];
-  if (path[0] === "index" && tells !== undefined) {
-    return header.variables.includes(tells) ? null : "notLogged";
+  const variable = LOGGED_BY_INDEX[before.action];
+  if (path[0] === "index" && variable !== undefined) {
+    return header.variables.includes(variable) ? null : "notLogged";
   }
-  const shownBefore = shownAfter(header, original, position);
-  const shownNow = shownAfter(header, mutated, position);
-  if (canonical(shownBefore) === canonical(shownNow)) return "sameState";
-  const withoutNext = ({ nextIndex: _next, ...rest }: Told) => canonical(rest);
-  return withoutNext(shownBefore) === withoutNext(shownNow) ? "freeNextIndex" : null;
+  const loggedBefore = loggedAfter(header, original, position);
+  const loggedNow = loggedAfter(header, mutated, position);
+  if (canonical(loggedBefore) === canonical(loggedNow)) return "sameState";
+  const withoutNext = ({ nextIndex: _next, ...rest }: Logged) => canonical(rest);
+  return withoutNext(loggedBefore) === withoutNext(loggedNow) ? "freeNextIndex" : null;
 }
 
 /** The variable in which the index of an action shows. */
-const TOLD_BY_INDEX: Readonly<Partial<Record<TraceAction, TraceVariable>>> = {
+const LOGGED_BY_INDEX: Readonly<Partial<Record<TraceAction, TraceVariable>>> = {
   AdvanceCommitIndex: "commitIndex",
   Apply: "lastApplied",
   CompactLog: "snapshotIndex",
@@ -99,19 +99,19 @@ function reasonForReceipt(
 const BY_PEER: ReadonlySet<string> = new Set(["nextIndex", "matchIndex", "confirmedRound"]);
 const OF_A_LEADER: ReadonlySet<string> = new Set([...BY_PEER, "round"]);
 
-interface Told {
+interface Logged {
   readonly [variable: string]: unknown;
   readonly nextIndex?: unknown;
 }
 
-/** What the trace has shown about the event's server and that step, right after the step. */
-function shownAfter(header: TraceHeader, events: readonly TraceEvent[], position: number): Told {
+/** What the trace has logged about the event's server and that step, right after the step. */
+function loggedAfter(header: TraceHeader, events: readonly TraceEvent[], position: number): Logged {
   const { server } = events[position] ?? {};
   const { changed: _changed, sent = [], ...step } = events[position] ?? {};
   let reported: Record<string, unknown> = { currentTerm: 0, votedFor: null, role: "Follower" };
   Object.assign(reported, { commitIndex: 0, lastApplied: 0, log: [], snapshotIndex: 0, round: 0 });
   for (const event of events.slice(0, position + 1)) {
-    if (event.server === server) reported = toldWith(reported, event.changed ?? {});
+    if (event.server === server) reported = loggedWith(reported, event.changed ?? {});
   }
   const isCompared = (variable: string): boolean => {
     if (variable === "votesGranted") return reported.role === "Candidate";
@@ -123,7 +123,7 @@ function shownAfter(header: TraceHeader, events: readonly TraceEvent[], position
   return { ...Object.fromEntries(compared), step: canonical(step), sent: canonical(sent) };
 }
 
-function toldWith(
+function loggedWith(
   reported: Record<string, unknown>,
   changed: TraceChanges,
 ): Record<string, unknown> {
@@ -170,8 +170,8 @@ function reasonForDrop(original: readonly TraceEvent[], position: number): Reaso
   if (changed.length === 0) return "withoutEffect";
   const ofServer = later.filter(({ server }) => server === event.server);
   if (ofServer.length === 0) return "lastOfServer";
-  const isToldAgain = (name: string) => ofServer.some((each) => changedBy(each).has(name));
-  if (changed.every(isToldAgain)) return "toldAgain";
+  const isLoggedAgain = (name: string) => ofServer.some((each) => changedBy(each).has(name));
+  if (changed.every(isLoggedAgain)) return "loggedAgain";
   return MAY_FAIL_TO_COME.has(event.action) ? "notNeeded" : null;
 }
 

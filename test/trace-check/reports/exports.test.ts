@@ -66,7 +66,7 @@ describe("lockstep check --format shiviz", () => {
       for (const [position, { server, sent, received, action }] of trace.events.entries()) {
         const { clock, event }: Seen = seen[position] ?? { host: "", clock: {}, event: "" };
         expect(event).toContain(action);
-        // ShiViz refuses a host whose own count does not go up by one.
+        // ShiViz does not accept a host whose own count does not go up by one.
         expect(clock[server]).toBe((last.get(server) ?? 0) + 1);
         last.set(server, clock[server] ?? 0);
         if (received !== undefined) expect(isBefore(sends.get(received) ?? {}, clock)).toBe(true);
@@ -142,7 +142,7 @@ describe("lockstep check --format itf", () => {
     }
   });
 
-  test("needs exactly one trace, and refuses two", async () => {
+  test("needs exactly one trace, and two are an error", async () => {
     await write(join(folder, "two", "a.ndjson"), valid);
     await write(join(folder, "two", "b.ndjson"), valid);
     await expect(check("--format", "itf", join(folder, "two"))).rejects.toMatchObject({

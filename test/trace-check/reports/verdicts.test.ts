@@ -158,7 +158,7 @@ describe("UNCERTIFIED", () => {
   });
 });
 
-test("bad input is no failure of a Raft", async () => {
+test("bad input is not a failure of a Raft", async () => {
   const missing = join(folder, "missing");
   expect(linesOf((await check(missing)).stdout).at(-1)).toBe(
     "NO VERDICT: 1 input cannot be checked",
@@ -193,7 +193,7 @@ describe("--certificate", () => {
     [["--certificate", file, `--report=json=${file}`], "both name"],
     [["--certificate", folder], "of --certificate"],
     [["--certificate", file, "--lint"], "--lint checks no step"],
-  ])("refuses %j", async (args, message) => {
+  ])("%j is invalid", async (args, message) => {
     await expect(check(good, ...args)).rejects.toThrow(message);
     expect(existsSync(join(folder, "unused"))).toBe(false);
   });

@@ -49,7 +49,7 @@ const RESTARTS: readonly Case[] = [
       }),
   ],
   [
-    "a yes to a heartbeat promises nothing that a restart then loses",
+    "the acknowledgement of a heartbeat promises nothing that a restart then loses",
     "Drop",
     /KeepsPromise/,
     (isSafe) =>
@@ -61,7 +61,7 @@ const RESTARTS: readonly Case[] = [
       }),
   ],
   [
-    "a commit does not count such a yes",
+    "a commit does not count such an acknowledgement",
     "Commit",
     /IsCommitted/,
     (isSafe) =>
@@ -110,7 +110,7 @@ const FOLLOWERS: readonly Case[] = [
       }),
   ],
   [
-    "the yes to a pre-vote looks like a vote",
+    "a granted pre-vote looks like a vote",
     "GrantVote",
     /VoteIsFree/,
     (isSafe) =>

@@ -1,4 +1,4 @@
-/** Changes of variables in an event that must be refused. */
+/** Invalid changes of variables in an event. */
 import { badChange, header, type Malformed, timeout } from "./parts.ts";
 
 export const malformedChanges: readonly Malformed[] = [

@@ -1,4 +1,4 @@
-/** Events that must be refused. */
+/** Invalid events. */
 import {
   append,
   badEvent,

@@ -1,4 +1,4 @@
-/** Files that must be refused, whatever their lines are. */
+/** Files that are invalid, whatever their lines are. */
 import { header, type Malformed, timeout } from "./parts.ts";
 
 export const malformedFiles: readonly Malformed[] = [

@@ -1,4 +1,4 @@
-/** Headers of a trace that must be refused. */
+/** Invalid headers of a trace. */
 import { badHeader, header, type Malformed, timeout, without } from "./parts.ts";
 
 export const malformedHeaders: readonly Malformed[] = [

@@ -1,4 +1,4 @@
-/** Messages in an event that must be refused. */
+/** Invalid messages in an event. */
 import {
   append,
   badEvent,

@@ -7,7 +7,7 @@ export interface Malformed {
   readonly line: number;
   readonly field: string;
   readonly problem: RegExp;
-  /** Whether the schema, which sees one line at a time, refuses the line as well. */
+  /** Whether the line is also invalid for the schema, which sees one line at a time. */
   readonly bySchema: boolean;
 }
 

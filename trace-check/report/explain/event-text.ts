@@ -63,7 +63,7 @@ function answerText(
   if (answer && received && answer.to !== received.from)
     return `sent ${answer.to}, and not ${received.from}, its ${messageNoun(answer)}, to ${request}`;
   if (answer?.type === "RequestVoteResponse")
-    return `${answer.voteGranted ? "granted" : "refused"} ${answer.to} its vote in term ${answer.term}`;
+    return `${answer.voteGranted ? "granted" : "did not grant"} ${answer.to} its vote in term ${answer.term}`;
   if (answer?.type === "AppendEntriesResponse")
     return answer.success
       ? `acknowledged index ${answer.matchIndex} to ${request}`

@@ -56,7 +56,7 @@ export function expectedBehavior(
   state: ServerState | null,
 ): string {
   if (kind === "violated")
-    return "The step is one of Raft's by itself: what led there went wrong before, where the trace shows too little to tell.";
+    return "Raft allows this step by itself. Something went wrong earlier, and the trace logs too little to show where.";
   if (kind === "notSent")
     return "It can only receive what a server sent before, under the id that the message was sent with.";
   if (kind === "mismatch")

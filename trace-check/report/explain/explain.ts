@@ -10,7 +10,7 @@ import { diagnose, type ExplainedConjunct } from "./diagnose.ts";
 import { describeEvent, receivedBy, summaryAt } from "./event-text.ts";
 import { expectedBehavior } from "./expected-behavior.ts";
 import { describeState } from "./facts.ts";
-import { idOfBroadcast, loggingHints } from "./logging-advice.ts";
+import { idOfBroadcast, loggingAdvice } from "./logging-advice.ts";
 import { type Meaning, rulesIn, type Words } from "./meanings.ts";
 import { type Reasons, reasonOf, reasonsFor } from "./reasons.ts";
 import { specialCaseOf } from "./special-cases.ts";
@@ -87,7 +87,7 @@ export function explain(loaded: LoadedTrace, divergence: Divergence, words: Word
     ...base,
     ...reasonsFor(divergence, { looksLike, words, context, deviations, specialCase }),
     instead: specialCase?.instead ?? expectedBehavior(divergence, state),
-    hints: loggingHints(divergence, trace, state),
+    hints: loggingAdvice(divergence, trace, state),
     spec: conjunct?.place ?? words.get(action)?.place ?? null,
     conjunct,
   };

@@ -82,7 +82,7 @@ export const logEnds: DescribeFacts = ({ event, state, received }) => {
 
 export const voteReply: DescribeFacts = ({ received }) => {
   if (received?.type !== "RequestVoteResponse") return undefined;
-  return `${received.from} ${received.voteGranted ? "granted" : "refused"} its vote.`;
+  return `${received.from} ${received.voteGranted ? "granted" : "did not grant"} its vote.`;
 };
 
 export const request: DescribeFacts = ({ event: { server }, state: { logTerms }, received }) => {

@@ -1,4 +1,4 @@
-/** Hints at mistakes in the logging of steps, which make a correct server look wrong. */
+/** Advice about mistakes in the logging of steps, which make a correct server look wrong. */
 import { withArticle } from "../../../src/support/counted.ts";
 import { joined } from "../../../src/support/text.ts";
 import type { TraceEvent, TraceMessage } from "../../../src/trace/format.ts";
@@ -11,11 +11,11 @@ import type { Divergence, Finding } from "../../search/steps/engine.ts";
 import { list, type ServerState } from "../../search/steps/plain-values.ts";
 import { checkLoadedTrace } from "../../search/steps/watch.ts";
 
-/** False if the hint does not apply. */
-type Hint = string | false;
+/** False if the advice does not apply. */
+type Advice = string | false;
 
 /** Looks for a change that is not logged, a message that is left out, or a wrong message id. */
-export function loggingHints(
+export function loggingAdvice(
   { kind, findings, event: position }: Divergence,
   trace: TraceToCheck,
   state: ServerState | null,
@@ -35,9 +35,9 @@ export function loggingHints(
     (it) => mayBeLost && it.server === sender && it.action === "Restart",
   );
   return [
-    ...(kind === "mismatch" ? findings.map((finding) => valueHint(finding, event, state)) : []),
-    kind === "mismatch" && isSeveralSteps(event) && severalStepsHint(trace, position),
-    kind === "notSent" && unsentIdHint(received, position, trace),
+    ...(kind === "mismatch" ? findings.map((finding) => valueAdvice(finding, event, state)) : []),
+    kind === "mismatch" && isSeveralSteps(event) && severalStepsAdvice(trace, position),
+    kind === "notSent" && unsentIdAdvice(received, position, trace),
     isGuard &&
       action === "Apply" &&
       has("index") &&
@@ -70,10 +70,10 @@ export function idOfBroadcast(
 }
 
 /**
- * A hint if the event is valid when it is split into several steps. `lockstep check` splits such an
+ * Advice if the event is valid when it is split into several steps. `lockstep check` splits such an
  * event. The explorer shows it as it is.
  */
-function severalStepsHint(trace: TraceToCheck, position: number): Hint {
+function severalStepsAdvice(trace: TraceToCheck, position: number): Advice {
   const { events, origins } = splitSteps({ ...trace, events: trace.events.slice(0, position + 1) });
   const actions = events.slice(origins.indexOf(position)).map(({ action }) => action);
   if (actions.length < 2 || checkLoadedTrace({ ...trace, events }).divergence !== null)
@@ -81,19 +81,19 @@ function severalStepsHint(trace: TraceToCheck, position: number): Hint {
   return `The event is several steps of the spec in one: ${joined(actions, "and then")}. Each is logged as an event of its own (spec/TRACE.md, The actions).`;
 }
 
-/** A hint if a differing value may be one that the logger left out, or logged too early. */
-function valueHint(
+/** Advice if a differing value may be one that the logger left out, or logged too early. */
+function valueAdvice(
   { name, expected }: Finding,
   { sent, changed }: TraceEvent,
   state: ServerState | null,
-): Hint {
+): Advice {
   if (name === "sent" && !sent?.length && list(expected).length > 0)
     return "The event logs no message in sent. A message is logged also where it got lost on its way.";
   // These are fields of the event, and not variables.
   if (name === "sent" || name === "applied") return false;
   const logged: unknown = fieldsOf(changed)[name];
   if (logged === undefined) return notLogged(name);
-  // The hint needs a logged value that is the old one, and is wrong. `!==` compares scalars only,
+  // The advice needs a logged value that is the old one, and is wrong. `!==` compares scalars only,
   // so a log never gets it.
   if (logged !== fieldsOf(state)[name] || logged === expected) return false;
   return `The event logs ${name} as it was before the step. What changed is logged as it is after the step.`;
@@ -106,7 +106,7 @@ function notLogged(name: string): string {
 /**
  * Explains an id that no earlier event sent: a later event sends it, or its event sent other ids.
  */
-function unsentIdHint(id: string, position: number, { events, header }: TraceToCheck): string {
+function unsentIdAdvice(id: string, position: number, { events, header }: TraceToCheck): string {
   const later = events
     .slice(position)
     .find(({ sent }) => sent?.some((message) => message.id === id));

@@ -1,4 +1,4 @@
-/** Shrinks a failing trace. Traces of steps and traces by handler share this search. */
+/** Shrinks a failing trace. Step traces and handler traces share this search. */
 import { setImmediate as nextTurn } from "node:timers/promises";
 
 /** The search gives up after it has judged this many lines. Other work is counted as lines too. */

@@ -174,7 +174,7 @@ function shownBy(event: WireEvent): TraceEvent["changed"] {
   const isRequest = type.endsWith("Request");
   const role = type.startsWith("RequestVote") ? "Candidate" : "Leader";
   if (event.kind === "sent") return { currentTerm: term, role: isRequest ? role : "Follower" };
-  // A yes is sent to a candidate or a leader. It may be of an old term, so it shows no term.
+  // A positive reply goes to a candidate or a leader. It may be of an old term, so it shows no term.
   return !isRequest && isPositiveReply(event.message) ? { role } : {};
 }
 

@@ -69,7 +69,7 @@ export function htmlReport(result: CheckResult, pictured: readonly PicturedDiver
     `<title>lockstep check: ${headline}</title>`,
     `<style>${STYLE}</style></head>\n<body><main>`,
     `<h1><span class="${mark}" aria-hidden="true">${sign}</span> ${headline}</h1>`,
-    `<dl class="counts"><div>${[...cells, row("Judged by", text(result.engine))].join("</div><div>")}</div></dl>`,
+    `<dl class="counts"><div>${[...cells, row("Checked by", text(result.engine))].join("</div><div>")}</div></dl>`,
     uncertifiedHtml(result),
     ...notes.map((line) => `<p class="soft" style="overflow-wrap:anywhere">${text(line)}</p>`),
     links.length < 2 ? "" : `<nav aria-label="The divergences"><ol>${links.join("")}</ol></nav>`,
@@ -229,7 +229,7 @@ function coverageHtml(result: CheckResult): readonly string[] {
   const { actions, rules } = coverageOf(result);
   const answers = rules.map(([rule, { granted, refused }]) => [rule, granted, refused]);
   const tables = [table("Actions", ["Action", "Taken"], actions)];
-  if (result.rules !== null) tables.push(table("Rules", ["Rule", "Granted", "Refused"], answers));
+  if (result.rules !== null) tables.push(table("Rules", ["Rule", "True", "False"], answers));
   const gaps = coverageGaps(result).map((gap) => `<li>${text(gap)}</li>`);
   return [
     '<section aria-label="Coverage"><h2>What the traces tried</h2>',

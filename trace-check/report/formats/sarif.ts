@@ -19,7 +19,7 @@ const HELP =
  */
 const RULES = Object.entries({
   notEnabled: "The spec does not allow the action where the event takes it.",
-  mismatch: "The action does something else in the spec than the event says.",
+  mismatch: "The spec gives this action a different result than the event reports.",
   violated: "The event is a step of the spec and breaks a property.",
   notSent: "The message that the event receives was sent by nobody before.",
   malformed: "The file is not a trace, or is incomplete.",

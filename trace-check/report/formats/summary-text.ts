@@ -4,7 +4,7 @@ import { coverageOf } from "../../search/steps/coverage.ts";
 import { allowedLines, isCoveredByProof } from "./allowed.ts";
 import { type CheckResult, littleSeen, notesOf, printable } from "./result.ts";
 import {
-  hiddenLines,
+  assumedLines,
   meaningLines,
   PLAIN,
   type Style,
@@ -90,7 +90,7 @@ function someUncertified(result: CheckResult, isVerbose: boolean): readonly stri
 /** The paragraphs of `--verbose`. `--coverage` asks for those about actions and rules. */
 function detailsOf(result: CheckResult, isVerbose: boolean): readonly (readonly string[])[] {
   const paragraphs = [
-    ...(isVerbose ? [unreadTable(result), namesTable(result), hiddenLines(result)] : []),
+    ...(isVerbose ? [unreadTable(result), namesTable(result), assumedLines(result)] : []),
     ...(isVerbose || result.rules !== null ? coverageTables(result) : []),
   ];
   return paragraphs.filter((lines) => lines.length > 0);
@@ -113,17 +113,17 @@ function namesTable({ readAs }: CheckResult): readonly string[] {
 }
 
 function coverageTables(result: CheckResult): readonly (readonly string[])[] {
-  const { actions, rules, neverTaken, neverGranting, neverRefusing } = coverageOf(result);
+  const { actions, rules, neverTaken, neverTrue, neverFalse } = coverageOf(result);
   const answers = rules.map(([rule, { granted, refused }]) =>
     row(rule, withCommas(granted), withCommas(refused)),
   );
   return [
     actions.map(([action, count]) => row(action, withCommas(count))),
-    result.rules === null ? [] : [row("rule", "granted", "refused"), ...answers],
+    result.rules === null ? [] : [row("rule", "true", "false"), ...answers],
     [
       ...listed("not seen in these traces", neverTaken),
-      ...listed("rules that never allowed a step", neverGranting),
-      ...listed("rules that never refused one", neverRefusing),
+      ...listed("rules that never allowed a step", neverTrue),
+      ...listed("rules that never forbade one", neverFalse),
     ],
   ];
 }

@@ -117,7 +117,7 @@ export function unreadLines(result: CheckResult, isShort: boolean): readonly str
 }
 
 /** The entries that the certificates had to assume, if there are any. */
-export function hiddenLines({ hiddenEntries }: CheckResult): readonly string[] {
+export function assumedLines({ hiddenEntries }: CheckResult): readonly string[] {
   if (hiddenEntries === 0) return [];
   return [`assumed: ${counted(hiddenEntries, "entry", "entries")} that no line shows`];
 }
@@ -137,7 +137,7 @@ export function runLines(result: CheckResult): readonly string[] {
     seenLine(result),
     ...testedLines(result),
     ...unreadLines(result, false),
-    ...hiddenLines(result),
+    ...assumedLines(result),
     ...allowedLines(result.allowed).map(printable),
     ...littleSeen(result),
   ];

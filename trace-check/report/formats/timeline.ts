@@ -61,15 +61,15 @@ function standingAfter({ header, events, before }: TraceToCheck, position: numbe
     events.findLast(
       (it, at) => at <= position && it.server === server && it.changed?.[name] !== undefined,
     )?.changed;
-  // A trace by handler has the state before each call, because its earlier calls may not be among
-  // the events.
-  const shown = before?.[position];
+  // A handler trace has the state before each call, because its earlier calls may not be among the
+  // events.
+  const lastLogged = before?.[position];
   const currentTerm =
     changed?.currentTerm ??
-    shown?.currentTerm ??
+    lastLogged?.currentTerm ??
     latestChangesWith("currentTerm")?.currentTerm ??
     header.initial?.[server]?.currentTerm ??
     0;
-  const role = changed?.role ?? shown?.role ?? latestChangesWith("role")?.role ?? "Follower";
+  const role = changed?.role ?? lastLogged?.role ?? latestChangesWith("role")?.role ?? "Follower";
   return { currentTerm, role };
 }

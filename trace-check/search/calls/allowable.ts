@@ -8,7 +8,8 @@ import { rulesOf } from "../safe-raft/allowed.ts";
 import { specFor } from "../safe-raft/spec.ts";
 
 /**
- * A report names a refused step by a rule of the paper's spec where one fits, or by one of these.
+ * A report names a step that is not enabled by a rule of the paper's spec, if one fits. Otherwise
+ * it uses one of these names.
  */
 const PROPERTIES = [
   "LeaderVotedForItself",

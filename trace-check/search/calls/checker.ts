@@ -1,7 +1,8 @@
 /**
- * Judges the calls of one execution, one after the other. It conducts three judges: `search/safe-raft/` for
- * the rules of SafeRaft, `search/safe-clients/` for those of SafeClients, and `violations/invariants/` for harm that the
- * logged values show. A call passes only if all three pass it.
+ * Checks the calls of one execution, one after the other. A call must pass three checks:
+ * - search/safe-raft/ checks its conformance to SafeRaft.
+ * - search/safe-clients/ checks its conformance to SafeClients.
+ * - violations/invariants/ compares the logged values with each other: the invariant check.
  */
 
 import { FormatError } from "../../../src/trace/error.ts";
@@ -19,8 +20,8 @@ import { takeSteps } from "../safe-raft/call-steps.ts";
 import { Cluster, type Server } from "../safe-raft/cluster.ts";
 import { actionsOf, answersOf } from "../safe-raft/coverage.ts";
 import { noteDifferences, type TakenCall } from "../safe-raft/differences.ts";
-import { type Fault, LineFails, type Refused } from "../safe-raft/faults.ts";
-import { noteGuesses, refuseIfGuessed } from "../safe-raft/guesses.ts";
+import { type Fault, LineFails, type NotEnabled } from "../safe-raft/faults.ts";
+import { noteGuesses, requireNoGuess } from "../safe-raft/guesses.ts";
 import { isIdle } from "../safe-raft/idle-lines.ts";
 import type { Sent } from "../safe-raft/inbox.ts";
 import { sentAs } from "../safe-raft/matching.ts";
@@ -65,7 +66,7 @@ export class CallChecker {
   readonly cluster: Cluster;
   readonly clients: Clients;
   /** The second judge. */
-  readonly outcome: InvariantChecker;
+  readonly invariants: InvariantChecker;
   readonly undecided = new Undecided();
   readonly indexing: Indexing;
   readonly order: CausalOrder<Call>;
@@ -106,7 +107,7 @@ export class CallChecker {
     this.cluster.allowed.reportedName = this.#reportedName.bind(this);
     this.clients = new Clients(this.cluster, this.undecided, options);
     this.indexing = this.cluster.indexing;
-    this.outcome = new InvariantChecker(header, this.indexing, this.undecided);
+    this.invariants = new InvariantChecker(header, this.indexing, this.undecided);
     this.order = new CausalOrder({
       rankOf: options.isMerged === true ? (call) => this.#rankOf(call) : ({ line }) => line,
       waitOf: (call) => atLine(call.file, call.line, () => this.#waitOf(call)),
@@ -160,7 +161,7 @@ export class CallChecker {
       continueLeadership(this.cluster);
     });
     for (const call of calls) {
-      const facts = this.outcome.takeInitial(call)?.message.replace(/\.$/, "");
+      const facts = this.invariants.takeInitial(call)?.message.replace(/\.$/, "");
       if (facts) invalid(call, "initial", facts, "Log the states of all servers at one moment");
     }
   }
@@ -181,27 +182,27 @@ export class CallChecker {
     const isWaived = this.cluster.allowed.all.some(({ count }) => count > 0);
     this.undecided.line = null;
     this.clients.end(isWaived);
-    const violation = this.failure === null ? this.outcome.end({ isWaived }) : null;
+    const violation = this.failure === null ? this.invariants.end({ isWaived }) : null;
     const pending = violation && this.#pendingFailures.get(violation);
     if (!pending) return;
     const { checked, ...failure } = pending;
     this.failure = failure;
     this.calls = checked.number;
     failure.server.calls = checked.seq;
-    failure.server.shown = checked.shown;
+    failure.server.lastLogged = checked.lastLogged;
     this.#history.cutAt(checked);
   }
 
-  /** The rule by which a report would name a refused step of the current call. */
-  #reportedName(fault: Refused): string {
+  /** The rule that a report would name if a step of the current call is not enabled. */
+  #reportedName(fault: NotEnabled): string {
     const failure = { ...(this.#current as Failure), fault };
     return this.#options.diagnose?.(this, failure)[0] ?? fault.guard.name;
   }
 
   /**
-   * Of the calls that do not wait, the one with the lowest rank is judged first. Of separate files,
-   * the one goes first that has had the fewest lines with messages or clients. So idle lines, and
-   * the names of the files, do not change the order of the other lines.
+   * Of the calls that do not wait, the one with the lowest rank is checked first. Among separate
+   * files, the file with the fewest lines about messages or clients so far goes first. So idle
+   * lines, and the names of the files, do not change the order of the other lines.
    */
   #rankOf({ server }: Call): number {
     const { servers } = this.cluster.header;
@@ -226,17 +227,17 @@ export class CallChecker {
     return other !== null && this.#firstCalls.has(other.server as string) ? other : null;
   }
 
-  /** Gives a call to the three judges. Returns false if it fails. */
+  /** Runs the three checks on a call. Returns false if it fails. */
   #take(call: Call, found: Sent | undefined): boolean {
     const server = this.cluster.server(call.server);
     const before = server.frozen();
     this.#beginCall(server, call);
     // The second judge goes first, because the mapping needs to know how far the lists of applied
     // commands reach. Its violation is thrown later: a false rule explains the harm better.
-    const violation = this.outcome.take(call, this.#isInOrder);
+    const violation = this.invariants.take(call, this.#isInOrder);
     // With 0, the mapping applies no entry for a list in a call that has a violation.
     if (call.applied !== undefined)
-      server.listedUpTo = violation ? 0 : this.outcome.listedUpTo(server.name);
+      server.listedUpTo = violation ? 0 : this.invariants.listedUpTo(server.name);
     this.#current = { call, server, before };
     try {
       this.cluster.spec.beginCall(call);
@@ -269,11 +270,11 @@ export class CallChecker {
     if (this.#options.isMerged === true && !isIdle(call))
       this.#busyCalls.set(server.name, (this.#busyCalls.get(server.name) ?? 0) + 1);
     if (!this.#isInOrder) this.clients.leaveOrder();
-    server.showsLog ||= call.state.log !== undefined || call.state.lastLogIndex !== undefined;
+    server.hasLoggedLog ||= call.state.log !== undefined || call.state.lastLogIndex !== undefined;
   }
 
   /**
-   * Records a call that all judges allow.
+   * Records a call that has passed all three checks.
    *
    * @throws LineFails if it differs from the paper in a strict check
    */
@@ -283,8 +284,8 @@ export class CallChecker {
     const name = this.cluster.notes.endLine(call);
     if (name !== undefined && this.#options.strict) throw new LineFails({ kind: "note", name });
     const checked = this.#history.add(taken, this.calls, this.#count(taken));
-    server.noteShown(call.state);
-    for (const violation of this.outcome.pendingViolations) {
+    server.noteLogged(call.state);
+    for (const violation of this.invariants.pendingViolations) {
       const fault = { kind: "violated", violation } as const;
       this.#pendingFailures.set(violation, { fault, call, server, before, checked });
     }
@@ -299,18 +300,18 @@ export class CallChecker {
   #fail(failure: Failure, violation: Violation | null): void {
     const { fault, call } = failure;
     if (fault.kind === "notEnabled" && fault.guard.name === "ContinuesStart")
-      this.#refuseLaterStart(call);
+      this.#requireNoLaterStart(call);
     const blamed = fault.kind === "notSent" ? this.#firstUnsent(failure) : failure;
     this.failure = blamed;
     if (violation === null)
-      atLine(blamed.call.file, blamed.call.line, () => refuseIfGuessed(blamed));
+      atLine(blamed.call.file, blamed.call.line, () => requireNoGuess(blamed));
   }
 
   /**
-   * Refuses the trace if an initial state is written after the election that it contradicts. A
-   * state from later in the run, such as a backup, is not an initial state.
+   * Throws if an initial state is logged after the election that it contradicts. A state from later
+   * in the run, such as a backup, is not an initial state.
    */
-  #refuseLaterStart({ file, line }: Call): void {
+  #requireNoLaterStart({ file, line }: Call): void {
     const later = this.initial.find((each) => each.file === file && each.line > line);
     if (later === undefined) return;
     const problem = `this state does not fit before the election on line ${line}`;

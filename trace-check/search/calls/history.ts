@@ -1,4 +1,4 @@
-/** The calls that a judge has passed. A report shows them as the causes of a failure. */
+/** The calls that have passed the check. A report shows them as the causes of a failure. */
 import type { State } from "../../../src/tla/engine/spec.ts";
 import type { TraceAction } from "../../../src/trace/format.ts";
 import type { Call, LoggedState } from "../../read/handlers/call.ts";
@@ -14,7 +14,7 @@ export interface CheckedCall {
   readonly seq: number;
   readonly action: TraceAction | undefined;
   /** What the lines before it showed of its server. */
-  readonly shown: LoggedState;
+  readonly lastLogged: LoggedState;
   /** The last index of the log before the call. `kept` is how many of those entries it kept. */
   readonly lastIndex: number;
   readonly kept: number;
@@ -40,7 +40,7 @@ export class History {
     return [...all].sort((a, b) => a.number - b.number);
   }
 
-  /** Adds a call that has passed. Call it before `server.shown` gets the values of that call. */
+  /** Adds a call that has passed. Call it before `server.lastLogged` gets the values of that call. */
   add(taken: TakenCall, number: number, action: TraceAction | undefined): CheckedCall {
     const { cluster, call, server, before, kept } = taken;
     const checked: CheckedCall = {
@@ -48,7 +48,7 @@ export class History {
       number,
       seq: server.calls,
       action,
-      shown: server.shown,
+      lastLogged: server.lastLogged,
       lastIndex: before.lastIndex,
       kept,
       after: cluster.spec.state,

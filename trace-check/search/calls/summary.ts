@@ -1,4 +1,4 @@
-/** What a judge has seen at the end of an execution. */
+/** The summary of a checker at the end of an execution. */
 
 import { Len, record, recordShape, tuple } from "../../../src/tla/engine/runtime.ts";
 import type { Value } from "../../../src/tla/engine/values.ts";
@@ -12,8 +12,8 @@ import type { CallChecker } from "./checker.ts";
 /** Whether the lines of a server have let the check compare a variable. */
 function shows(server: Server, name: (typeof CORE_VARIABLES)[number]): boolean {
   // A vote is compared only where its term is known.
-  if (name === "votedFor" && server.shown.currentTerm === undefined) return false;
-  return name === "log" ? server.showsLog : server.shown[name] !== undefined;
+  if (name === "votedFor" && server.lastLogged.currentTerm === undefined) return false;
+  return name === "log" ? server.hasLoggedLog : server.lastLogged[name] !== undefined;
 }
 
 /** What the trace adds to a result. */
@@ -24,7 +24,7 @@ export function countsOf(checker: CallChecker) {
   return { events, coverage, rules, basis: basisOf(checker), differences, allowed };
 }
 
-/** What the verdict rests on: what the trace has shown, and for a pass what it has not. */
+/** What the verdict rests on: what the trace logs, and for a pass what it does not log. */
 export function basisOf(checker: CallChecker): Basis {
   const { cluster, outcome, undecided, coverage, failure } = checker;
   const active = cluster.servers.filter(({ calls }) => calls > 0);
@@ -75,8 +75,8 @@ export function notesAtEnd(
 }
 
 /**
- * Refuses a trace without calls, or without any variable or message of Raft. An execution must not
- * pass because nothing could be compared.
+ * Throws if a trace has no calls, or no variable or message of Raft. An execution must not pass
+ * because nothing could be compared.
  *
  * @throws TraceFormatError
  */
@@ -97,14 +97,14 @@ function requireEvidence(file: string, checker: CallChecker, notices: readonly s
 
 const HEADER = recordShape(["dialect", "start"]);
 
-/** The steps that were taken, and the one that was refused, for spec/traces/TraceSafeRaft.tla. */
+/** The steps that were taken, and the one that was not enabled, for TraceSafeRaft.tla. */
 export function runOf({ name, cluster: { spec, servers }, failure }: CallChecker): SafeRun {
   const taken = spec.behavior.filter((each) => "action" in each);
-  const refused =
+  const notEnabled =
     failure?.fault.kind === "notEnabled"
       ? [{ ...failure.fault.step, waived: failure.fault.waived ?? [], sent: null }]
       : [];
-  const all = [...taken, ...refused];
+  const all = [...taken, ...notEnabled];
   // A step names its message by the number of the step that sent it. TLC drops it after its last use.
   const sentAt = new Map<Message | null, number>(
     all.map(({ sent }, position) => [sent, position + 1]),

@@ -36,11 +36,11 @@ export interface ClientOptions {
    * Whether a read may come. Messages are then tracked from the first line, however late it comes.
    */
   readonly mayHaveReads?: boolean | undefined;
-  /** The `suspects` that were left when the same trace was judged before. They now fail. */
-  readonly convicted?: ReadonlySet<string> | undefined;
+  /** The `deferred` failures that were left after an earlier check of this trace. They fail now. */
+  readonly confirmedFailures?: ReadonlySet<string> | undefined;
 }
 
-/** The judge of clients. `beginCall` and `endCall` go around the steps of SafeRaft. */
+/** Checks requests and answers. Call `beginCall` and `endCall` around the steps of SafeRaft. */
 export class Clients {
   readonly spec: ClientSpec;
   #subject: Subject | null = null;
@@ -63,15 +63,15 @@ export class Clients {
   #answers = 0;
 
   constructor(cluster: Cluster, undecided: Undecided, options: ClientOptions) {
-    const { isMerged, mayHaveReads, convicted = new Set<string>() } = options;
+    const { isMerged, mayHaveReads, confirmedFailures = new Set<string>() } = options;
     this.#cluster = cluster;
     this.#undecided = undecided;
     this.spec = new ClientSpec(cluster);
     this.#evidence = new Evidence(this.spec);
     this.#requests = new Requests((read) => this.#evidence.release(read));
     this.#likeness = new Likeness(cluster.commands, this.#requests, undecided);
-    this.#writes = new Writes(this.spec, this.#requests, this.#likeness, undecided, convicted);
-    this.#reordering = new Reordering(this.spec, undecided, convicted);
+    this.#writes = new Writes(this.spec, this.#requests, this.#likeness, undecided, confirmedFailures);
+    this.#reordering = new Reordering(this.spec, undecided, confirmedFailures);
     this.#earlyReceipts = new EarlyReceipts(cluster.header.servers);
     if (isMerged === true) this.leaveOrder();
     else if (mayHaveReads === true && cluster.header.reads !== "lease") this.#trackMessages();
@@ -83,11 +83,11 @@ export class Clients {
   }
 
   /** The lines that fail in every order of the files, unless a later line clears them. */
-  get suspects(): readonly string[] {
-    return [...this.#writes.suspects.places, ...this.#reordering.suspects.places];
+  get deferred(): readonly string[] {
+    return [...this.#writes.deferred.places, ...this.#reordering.deferred.places];
   }
 
-  /** Says that the lines are not in the order of time. From now on only messages show an order. */
+  /** Records that the lines are not in the order of time. From now on only messages show an order. */
   leaveOrder(): void {
     if (!this.#isInOrder) return;
     this.#isInOrder = false;
@@ -242,7 +242,7 @@ export class Clients {
     if (index === null) {
       // False means that the request stays open: another attempt may run, or this refusal is a
       // copy.
-      if (!this.#writes.refuse(line, request)) return;
+      if (!this.#writes.reject(line, request)) return;
     } else {
       commitFor(server, index);
       if (request.command === null) this.#serve(line, request, index);
@@ -290,7 +290,7 @@ export class Clients {
       this.#isInOrder ||
       !this.#reordering.excuses(deliveries, server, call, request, index)
     ) {
-      // The spec refuses this step, and names the rule that the best evidence breaks.
+      // This step is not enabled. Trying it finds the rule that the best evidence breaks.
       const basis = nearestBasis(this.spec, server, reads);
       this.#subject = { id, request, index, basis };
       this.spec.requireStep(readStep("AnswerRead", server, basis, index));

@@ -14,13 +14,16 @@ import {
   type Sources,
 } from "../../read/handlers/channel.ts";
 import type { Cluster, Server } from "../safe-raft/cluster.ts";
-import { isRefusal, sentAs } from "../safe-raft/matching.ts";
+import { isRejection, sentAs } from "../safe-raft/matching.ts";
 import type { Clock } from "./spec.ts";
 
 /** By the id of a server, the number of one of its lines. A missing number is 0. */
 type Lines = readonly number[];
 
-/** A line, and the lines of other servers that certainly came before it. */
+/**
+ * A line, and the lines of other servers that certainly came before it: a vector clock. It takes the
+ * place of a time if the lines are in separate files.
+ */
 export interface CausalMoment {
   readonly server: number;
   readonly line: number;
@@ -95,7 +98,7 @@ export class Deliveries {
     return this.#knownBy(server.id).guess > call;
   }
 
-  /** Whether another order of the files could have told a server more of what followed a moment. */
+  /** Whether a server could have learned more about what followed a moment, in another order. */
   mayKnowMore(server: Server, since: CausalMoment): boolean {
     return this.#knownBy(server.id).inexact.some((line, id) => line > lastLineOf(id, since));
   }
@@ -129,7 +132,7 @@ export class Deliveries {
     const isSenderKnown = all.length === 1 || all.filter((each) => each?.isExact).length === 1;
     for (let position = 0; position < all.length; position++) {
       const found = all[position];
-      // The id has shown the sender, and it is another server.
+      // The id identifies the sender, and it is another server.
       if (isSenderKnown && all.length > 1 && !found?.isExact) continue;
       const sender = this.#cluster.server(names[position] as string);
       const sources = found ?? this.#unknownSources(sender, server, message);
@@ -194,7 +197,7 @@ export class Deliveries {
     );
     // A channel forgets messages, and `sentAs` does not. But `sentAs` knows no other types, and it
     // accepts a refusal without a sender.
-    const canLookUp = !("isOther" in message || isRefusal(message));
+    const canLookUp = !("isOther" in message || isRejection(message));
     const isSent = canLookUp && sentAs(this.#cluster, message) !== undefined;
     const isSentWithId = isSent && message.id !== undefined;
     const isUnlogged = canLookUp && !isSent;

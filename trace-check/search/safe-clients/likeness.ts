@@ -22,8 +22,8 @@ export class Likeness {
   readonly #commands: Commands;
   readonly #requests: Requests;
   readonly #undecided: Undecided;
-  /** The last ones whose entries no line had shown. A later line may show them. */
-  readonly #unshown = new Set<Acknowledgement>();
+  /** The last ones whose entries are not logged yet. A later line may log them. */
+  readonly #unlogged = new Set<Acknowledgement>();
   /** A cache: the requests of one batch are answered one after the other. */
   #lastBatch = { list: "", index: 0 };
 
@@ -39,18 +39,18 @@ export class Likeness {
    */
   take(acknowledgement: Acknowledgement): void {
     if (this.#compare(acknowledgement)) return;
-    const unshown = this.#unshown;
-    if (unshown.add(acknowledgement).size > REMEMBERED_REQUESTS) {
-      const oldest = unshown.values().next().value as Acknowledgement;
-      unshown.delete(oldest);
+    const unlogged = this.#unlogged;
+    if (unlogged.add(acknowledgement).size > REMEMBERED_REQUESTS) {
+      const oldest = unlogged.values().next().value as Acknowledgement;
+      unlogged.delete(oldest);
       this.#compare(oldest);
     }
   }
 
   /** Call it after the last line. */
   end(): void {
-    for (const each of this.#unshown) this.#compare(each);
-    this.#unshown.clear();
+    for (const each of this.#unlogged) this.#compare(each);
+    this.#unlogged.clear();
   }
 
   /**
@@ -93,7 +93,7 @@ export class Likeness {
 
 /** How many attempts of a request may be in the entry at an index. */
 function attemptsFor({ attempts, carriers }: Request, index: number): number {
-  const unrefused = attempts.reduce((sum, { open }) => sum + open, 0);
+  const openAttempts = attempts.reduce((sum, { open }) => sum + open, 0);
   const elsewhere = carriers.filter((each) => each.index !== index).length;
-  return Math.max(0, unrefused - elsewhere);
+  return Math.max(0, openAttempts - elsewhere);
 }

@@ -1,4 +1,4 @@
-/** The answer to a read: the mapping proposes evidence, and the spec judges it. */
+/** The answer to a read: the mapping proposes evidence, and the spec checks it. */
 import { setOf } from "../../../src/tla/engine/runtime.ts";
 import { hasNoContent, mayHideCommand } from "../../read/handlers/entries.ts";
 import type { Server } from "../safe-raft/cluster.ts";
@@ -104,10 +104,10 @@ export function lastOfSameState(server: Server, index: number): number {
   let doubtful = isInRun ? run.doubtful : 0;
   for (; last < server.commitIndex; last++) {
     const entry = server.entryAt(last + 1);
-    // `maySkip` also accepts an entry that no line has shown. That may be a command, so the run
-    // ends.
-    const isShown = !hasNoContent(commands.logged(entry));
-    if (!isShown || !commands.maySkip(entry)) break;
+    // `maySkip` also accepts an entry that is not logged. That may be a command, so the sequence
+    // of empty entries ends.
+    const isLogged = !hasNoContent(commands.logged(entry));
+    if (!isLogged || !commands.maySkip(entry)) break;
     if (mayHideCommand(commands.logged(entry))) doubtful = last + 1;
   }
   // This is more than a cache: `lacksDoubtfulEntry` reads `doubtful` from it after this call.

@@ -10,25 +10,25 @@ import { type Read, statusesOf } from "./evidence.ts";
 import { hasQuorum, lastOfSameState } from "./reads.ts";
 import type { Request } from "./requests.ts";
 import type { ClientSpec } from "./spec.ts";
-import { Suspects } from "./suspects.ts";
+import { DeferredFailures } from "./deferred-failures.ts";
 
 export class Reordering {
   /** A clue is the moment at which a replier hears from a further server. */
-  readonly suspects: Suspects<CausalMoment>;
+  readonly deferred: DeferredFailures<CausalMoment>;
   readonly #spec: ClientSpec;
   readonly #undecided: Undecided;
-  /** By the key of their suspects: whether a server's receipt from these senders may be a relay. */
+  /** By the key of deferred failures: whether a receipt from these senders may be a relay. */
   readonly #relays = new Map<string, (server: Server, senders: readonly number[]) => boolean>();
 
-  constructor(spec: ClientSpec, undecided: Undecided, convicted: ReadonlySet<string>) {
+  constructor(spec: ClientSpec, undecided: Undecided, confirmedFailures: ReadonlySet<string>) {
     this.#spec = spec;
     this.#undecided = undecided;
-    this.suspects = new Suspects(convicted, undecided);
+    this.deferred = new DeferredFailures(confirmedFailures, undecided);
   }
 
   /**
    * Whether another order of the files may give a read the evidence that it lacks. If so, the read
-   * counts as undecided, or as a suspect that a later line must clear.
+   * counts as undecided, or as a deferred failure that a later line must clear.
    */
   excuses(
     deliveries: Deliveries,
@@ -56,7 +56,7 @@ export class Reordering {
       if (!hasRelay && this.#needsMoreServers(server, read, group)) {
         const answered = deliveries.momentOf(server, call);
         const key = this.#awaitRelay(server.term, group, repliers);
-        return this.suspects.add(call, id, key, (receipt) => !precedes(answered, receipt));
+        return this.deferred.add(call, id, key, (receipt) => !precedes(answered, receipt));
       }
     }
     this.#undecided.add(id);
@@ -65,7 +65,7 @@ export class Reordering {
 
   /**
    * A replier may have heard from a server outside the group, and passed that on in its reply. This
-   * waits for a line that shows such a receipt, and returns the key of the suspects that it clears.
+   * waits for a line that shows such a receipt, and returns the key of the failures that it clears.
    */
   #awaitRelay(term: number, group: readonly number[], repliers: readonly number[]): string {
     const key = `${term} ${group}`;
@@ -80,15 +80,15 @@ export class Reordering {
   }
 
   /**
-   * Clears the suspects that this receipt may give their evidence. Is called for each line that
+   * Clears the deferred failures for which this receipt may be evidence. Call it for each line that
    * receives a message.
    */
   receive(deliveries: Deliveries, server: Server, call: Call): void {
-    if (this.suspects.isEmpty) return;
+    if (this.deferred.isEmpty) return;
     const moment = deliveries.momentOf(server, call);
     const senders = deliveries.sendersSince(server.id, { ...moment, line: call.line - 1 });
     for (const [key, isRelay] of this.#relays)
-      if (isRelay(server, senders)) this.suspects.clear(key, moment);
+      if (isRelay(server, senders)) this.deferred.clear(key, moment);
   }
 
   /** Whether a leader's own read has no evidence, even if all these servers have confirmed it. */

@@ -15,7 +15,7 @@ import type { Read } from "./evidence.ts";
  */
 export const REMEMBERED_REQUESTS = 1000;
 
-/** An entry that holds the command of a request. */
+/** An entry that holds the command of a request. SafeClients keeps these in `carriers`. */
 export interface Carrier {
   readonly value: Value;
   /** Its request in SafeClients. */
@@ -51,12 +51,12 @@ export interface Request extends Asked {
   /** One for each server that was asked. */
   readonly attempts: Attempts[];
   /** Where its last attempt was refused; null unless all were. */
-  refusal: Pick<Call, "server" | "file" | "line"> | null;
+  rejection: Pick<Call, "server" | "file" | "line"> | null;
   /** Only for a command in separate files. */
   relayed?: RelayedRejections;
   /** Whether any attempt was refused. */
-  wasRefused: boolean;
-  /** The entries with its command, but for those that a refusal has shown to be lost. */
+  wasRejected: boolean;
+  /** The entries with its command, except those that a rejection has proved to be lost. */
   carriers: Carrier[];
   /** Whether an entry has its command, and the lines do not show that it is this request's. */
   mayBeCarried: boolean;
@@ -74,7 +74,10 @@ export class Requests {
   readonly #byCommand = new Map<string, Set<Request>>();
   /** By command, the requests since the last call of `takeFresh`, if there was one. */
   readonly #fresh = new Map<string, Set<Request>>();
-  /** By the name of a flat entry, the command that has its fields. */
+  /**
+   * By the name of a flat entry, the command that has its fields. An entry is "flat" if it has the
+   * fields of its command beside its term, and not in `command`.
+   */
   readonly #flat = new Map<string, string>();
   readonly #release: (read: Read) => void;
   #count = 0;
@@ -144,8 +147,8 @@ export class Requests {
     }
     request ??= this.#add(asked, { server, file, line }, lastEntry);
     // A command that was refused may be sent again, and may then run.
-    if (request.refusal !== null) request.number = this.nextNumber();
-    request.refusal = null;
+    if (request.rejection !== null) request.number = this.nextNumber();
+    request.rejection = null;
     this.#answered.delete(id);
     this.#open.set(id, request);
     return request;
@@ -184,8 +187,8 @@ export class Requests {
       asked,
       lastEntry,
       attempts: [],
-      refusal: null,
-      wasRefused: false,
+      rejection: null,
+      wasRejected: false,
       carriers: [],
       mayBeCarried: false,
       reads: [],

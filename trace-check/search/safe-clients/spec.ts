@@ -108,7 +108,7 @@ export class ClientSpec {
     return after;
   }
 
-  /** Evaluates a step, and changes nothing. Null if the spec refuses it. */
+  /** Evaluates a step, without taking it. Null if it is not enabled. */
   #after(step: ClientStep): State | null {
     const now = this.#now(step);
     const next = this.#spec.blank();

@@ -16,7 +16,7 @@ export class UnmatchedEntries {
   /** The number of the last such entry. */
   #lastNumber = 0;
   /** The ids of the last refused requests that are not counted. */
-  readonly #refused = new Set<string>();
+  readonly #rejected = new Set<string>();
   /** The commands of the last such entries. A line may log a request after its entry. */
   readonly #commands = new RecentSet<string>();
 
@@ -32,27 +32,27 @@ export class UnmatchedEntries {
   add(number: number, command?: string): void {
     this.#lastNumber = number;
     if (command !== undefined) this.#commands.add(command);
-    if (this.#refused.size === 0) return;
-    for (const id of this.#refused) this.#undecided.add(id);
-    this.#refused.clear();
+    if (this.#rejected.size === 0) return;
+    for (const id of this.#rejected) this.#undecided.add(id);
+    this.#rejected.clear();
   }
 
   /** A refused request is asked again, so it may run. */
   ask({ id }: Request): void {
-    if (this.#refused.size > 0) this.#refused.delete(id);
+    if (this.#rejected.size > 0) this.#rejected.delete(id);
   }
 
   /**
    * Counts a refusal as undecided if such an entry may be its command. Otherwise a later entry
    * still may be. Call it when the last attempt is refused.
    */
-  refuse({ id, command, lastEntry }: Request, isInTimeOrder: boolean): void {
-    const refused = this.#refused;
+  reject({ id, command, lastEntry }: Request, isInTimeOrder: boolean): void {
+    const rejected = this.#rejected;
     // In the order of time, only an entry after the request counts. In separate files, any does.
     const hasLaterEntry = this.#lastNumber > (isInTimeOrder ? lastEntry : 0);
     if (hasLaterEntry || this.#commands.has(command as string)) this.#undecided.add(id);
-    else if (refused.add(id).size > REMEMBERED_REQUESTS)
-      refused.delete(refused.values().next().value as string);
+    else if (rejected.add(id).size > REMEMBERED_REQUESTS)
+      rejected.delete(rejected.values().next().value as string);
   }
 }
 

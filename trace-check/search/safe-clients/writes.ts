@@ -21,7 +21,7 @@ import {
   type Requests,
 } from "./requests.ts";
 import type { ClientSpec, ClientStep } from "./spec.ts";
-import { Suspects } from "./suspects.ts";
+import { DeferredFailures } from "./deferred-failures.ts";
 import { mayChangeMembers, UnmatchedEntries } from "./unmatched.ts";
 
 /** A line that is being judged. */
@@ -38,7 +38,7 @@ const SEVERAL = "several";
 /** Finds the entries of each request, and judges its acknowledgement or refusal. */
 export class Writes {
   /** A clue is the moment at which the same command is asked. */
-  readonly suspects: Suspects<CausalMoment>;
+  readonly deferred: DeferredFailures<CausalMoment>;
   /**
    * The request and the index of the last step Carry, for the report if that step fails.
    * `Clients.subject` prefers it to its own subject, so `Clients` resets it before each answer.
@@ -63,13 +63,13 @@ export class Writes {
     requests: Requests,
     likeness: Likeness,
     undecided: Undecided,
-    convicted: ReadonlySet<string>,
+    confirmedFailures: ReadonlySet<string>,
   ) {
     this.#spec = spec;
     this.#requests = requests;
     this.#likeness = likeness;
     this.#undecided = undecided;
-    this.suspects = new Suspects(convicted, undecided);
+    this.deferred = new DeferredFailures(confirmedFailures, undecided);
     this.#unmatched = new UnmatchedEntries(undecided);
     this.#unmatchedChanges = new UnmatchedEntries(undecided);
   }
@@ -86,7 +86,7 @@ export class Writes {
     if (moment === null || request.command === null) return;
     request.relayed ??= new RelayedRejections();
     request.relayed.ask(call.server);
-    this.suspects.clear(request.command, moment);
+    this.deferred.clear(request.command, moment);
     this.#doubtEarlierEntries(request, request.command, moment);
   }
 
@@ -131,7 +131,7 @@ export class Writes {
 
   /**
    * A leader has appended an entry. It is given to the request that has its command: as a whole, as
-   * fields beside the term ("flat"), or as a part of a batch. If no request fits, it is unmatched.
+   * fields beside the term (a flat entry), or as a part of a batch. If no request fits, it is unmatched.
    *
    * @throws LineFails
    */
@@ -170,7 +170,7 @@ export class Writes {
   }
 
   /**
-   * Judges an acknowledgement. The client is told that its command is committed at an index.
+   * Judges an acknowledgement. The client learns that its command is committed at an index.
    *
    * @claim AnswersAreTrue
    * @throws LineFails
@@ -178,17 +178,17 @@ export class Writes {
   acknowledge(line: ClientLine, request: Request, index: number): void {
     const { server, moment } = line;
     const command = request.command as string;
-    const shown = commandAt(server, index);
+    const logged = commandAt(server, index);
     // If no line shows the command, only an entry of another term can contradict the answer.
     const isOwn =
-      shown === undefined
+      logged === undefined
         ? request.carriers.every(
             (each) => each.index !== index || each.term === server.termAt(index),
           )
         : hasCommand(server, index, command);
-    // For another command than the entry's, the spec gets another number, and refuses.
+    // For another command than the entry's, the spec gets another number, and the step fails.
     answerAt(this.#spec, server, index, numberAt(server, index) + (isOwn ? 0 : 1));
-    // The spec has refused such an index, unless `--allow` waives the rule.
+    // The step has failed for such an index, unless `--allow` names the rule.
     if (index < 1 || index > server.lastIndex) return;
     this.#carry(line, request, index, { isInferred: false });
     if (!this.#isAppendedAfterAsk(request, numberAt(server, index), moment === null))
@@ -197,27 +197,27 @@ export class Writes {
   }
 
   /**
-   * Judges a refusal. The client is told that one attempt will never run. Another attempt may still
+   * Judges a refusal. The client learns that one attempt will never run. Another attempt may still
    * run.
    *
    * @claim AnswersAreTrue
    * @returns whether it was the last one
    * @throws LineFails
    */
-  refuse(line: ClientLine, request: Request): boolean {
+  reject(line: ClientLine, request: Request): boolean {
     const { server, call, moment } = line;
     if (request.relayed?.takeAndMayRepeat(call.server)) return false;
     const open = request.attempts.filter(isOpen);
-    const refused = open.find((each) => each.server === server.id) ?? open[0];
-    if (refused !== undefined) refused.open--;
+    const rejected = open.find((each) => each.server === server.id) ?? open[0];
+    if (rejected !== undefined) rejected.open--;
     const isLast = !open.some(isOpen);
     const { id, command } = request;
     if (command === null) return isLast;
-    request.wasRefused = true;
+    request.wasRejected = true;
     // Drop each entry that this server knows to be lost. The server that refuses the last attempt
     // need not know that, so the step is tried at each refusal.
     request.carriers = request.carriers.filter(
-      (each) => !this.#spec.tryStep(refusal(server, each)),
+      (each) => !this.#spec.tryStep(rejection(server, each)),
     );
     if (moment !== null && request.mayBeCarried) this.#undecided.add(id);
     if (!isLast) {
@@ -225,7 +225,7 @@ export class Writes {
         this.#undecided.add(id);
       return false;
     }
-    this.#refuseLast(line, request, command);
+    this.#rejectLast(line, request, command);
     return true;
   }
 
@@ -234,28 +234,28 @@ export class Writes {
    *
    * @throws LineFails
    */
-  #refuseLast(line: ClientLine, request: Request, command: string): void {
+  #rejectLast(line: ClientLine, request: Request, command: string): void {
     const { server, call, moment } = line;
     const { id } = request;
     const equals = this.#requests.withCommand(command);
     // Under another id, a command with a serial number is one more attempt of the same request.
     if (request.serial && [...equals].some(({ attempts }) => attempts.some(isOpen))) return;
-    // In separate files, `refuse` has counted this doubt already.
+    // In separate files, `reject` has counted this doubt already.
     if (request.mayBeCarried && moment === null) this.#undecided.add(id);
-    this.#unmatched.refuse(request, moment === null);
+    this.#unmatched.reject(request, moment === null);
     if (mayChangeMembers(command, server.cluster))
-      this.#unmatchedChanges.refuse(request, moment === null);
+      this.#unmatchedChanges.reject(request, moment === null);
     // In separate files, an attempt that is not read yet may explain the entries. The request then
     // does not count as refused.
     const moments = [moment, ...request.carriers.map(({ appended }) => appended)];
-    if (request.carriers.length > 0 && this.#deferAsSuspect(line, request, moments)) return;
-    // `refuse` has dropped the carriers that are known to be lost. So the spec refuses the step for
-    // any that is left, unless `--allow` waives the rule.
-    for (const each of request.carriers) this.#spec.requireStep(refusal(server, each));
-    this.#spec.requireStep(refusal(server, request));
+    if (request.carriers.length > 0 && this.#deferFailure(line, request, moments)) return;
+    // `reject` has dropped the entries that are known to be lost. So the step is not enabled for any
+    // entry that is left, unless `--allow` names the rule.
+    for (const each of request.carriers) this.#spec.requireStep(rejection(server, each));
+    this.#spec.requireStep(rejection(server, request));
     request.carriers = [];
     // From now on, `#carry` fails for a new entry of this request, until it is asked again.
-    request.refusal = { server: call.server, file: call.file, line: call.line };
+    request.rejection = { server: call.server, file: call.file, line: call.line };
   }
 
   /**
@@ -281,7 +281,7 @@ export class Writes {
     ) {
       // It was refused and then asked again, but no message shows that the retry came before the
       // entry.
-      if (request.wasRefused && request.refusal === null && !hasOpenAttempt(request, moment))
+      if (request.wasRejected && request.rejection === null && !hasOpenAttempt(request, moment))
         this.#undecided.add(request.id);
       // `#doubtEarlierEntries` may take an inferred entry back, if a second request has its
       // command.
@@ -303,7 +303,7 @@ export class Writes {
   #leaveUnassigned({ moment }: ClientLine, command: string): void {
     for (const each of this.#requests.takeFresh(command)) {
       each.mayBeCarried = true;
-      if (each.wasRefused && (moment !== null || each.refusal !== null))
+      if (each.wasRejected && (moment !== null || each.rejection !== null))
         this.#undecided.add(each.id);
     }
   }
@@ -340,22 +340,22 @@ export class Writes {
     const term = server.termAt(index) as number;
     // Both the append and each acknowledgement come here. One entry must count only once.
     if (request.carriers.some((each) => each.index === index && each.term === term)) return;
-    const { number, refusal: refused } = request;
+    const { number, rejection } = request;
     // In separate files, the entry may come from a retry whose line is not read yet.
-    if (refused !== null && moment !== null) {
-      const at = { server: server.cluster.idOf(refused.server), line: refused.line };
-      if (this.#deferAsSuspect(line, request, [moment, at])) return;
+    if (rejection !== null && moment !== null) {
+      const at = { server: server.cluster.idOf(rejection.server), line: rejection.line };
+      if (this.#deferFailure(line, request, [moment, at])) return;
     }
     // This must come before the step, which may throw.
     this.carried = { request, index };
-    const members = { refused: setOf(refused === null ? [] : [number]) };
+    const members = { refused: setOf(rejection === null ? [] : [number]) };
     const step = { action: "Carry", server: server.id, operands: [number, index], members };
     const value = (this.#spec.requireStep(step).carriers as SetValue).list()[0] as Value;
     const appended = this.#appended[numberAt(server, index)] ?? null;
     request.carriers.push({ value, number, index, term, appended, isInferred });
     // The next entry gets a number of its own, so that a refusal can be about this entry alone. A
     // refused request gets here only by `--allow`. It keeps its refused number until a retry.
-    if (refused === null) request.number = this.#requests.nextNumber();
+    if (rejection === null) request.number = this.#requests.nextNumber();
   }
 
   /**
@@ -363,13 +363,13 @@ export class Writes {
    * That attempt clears it, unless it certainly came after all of these moments. Returns false if
    * the line must be judged now.
    */
-  #deferAsSuspect(
+  #deferFailure(
     { call, moment }: ClientLine,
     { id, command }: Request,
     moments: readonly (ServerLine | null)[],
   ): boolean {
     const isClearedBy = (asked: CausalMoment) => moments.some((it) => it && !precedes(it, asked));
-    return moment !== null && this.suspects.add(call, id, command as string, isClearedBy);
+    return moment !== null && this.deferred.add(call, id, command as string, isClearedBy);
   }
 
   /**
@@ -393,7 +393,7 @@ function isOpen({ open }: Attempts): boolean {
 }
 
 /** The step that refuses one entry of a request, or the request itself if there is no `value`. */
-function refusal(server: Server, { number, value }: { number: number; value?: Value }): ClientStep {
+function rejection(server: Server, { number, value }: { number: number; value?: Value }): ClientStep {
   const members = { carriers: setOf(value === undefined ? [] : [value]) };
   return { action: "Refuse", server: server.id, operands: [number], members };
 }

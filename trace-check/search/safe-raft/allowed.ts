@@ -5,7 +5,7 @@
 import { failedConjuncts } from "../../../src/tla/engine/failed-conjuncts.ts";
 import type { CompiledSpec, Conjunct } from "../../../src/tla/engine/spec.ts";
 import type { FileLocation } from "../../read/files/traces.ts";
-import { LineFails, type Refused, type SpecStep } from "./faults.ts";
+import { LineFails, type NotEnabled, type SpecStep } from "./faults.ts";
 
 /** An allowed rule: in how many lines it was false, and the first of them. */
 export interface AllowedRule {
@@ -39,9 +39,9 @@ export function isRule(name: string): boolean {
 
 export class Allowed {
   /**
-   * The name that a report would give a refused step. A user may allow that name, or the guard's.
+   * The name that a report would give the false guard. A user may allow that name, or the guard's.
    */
-  reportedName: (fault: Refused) => string = ({ guard }) => guard.name;
+  reportedName: (fault: NotEnabled) => string = ({ guard }) => guard.name;
   readonly #rules: Map<string, AllowedRule>;
   readonly #inCurrentLine = new Set<string>();
 
@@ -63,9 +63,9 @@ export class Allowed {
   }
 
   /**
-   * Takes a step that the spec has refused, if all its false guards are allowed.
+   * Takes a step that is not enabled, if all its false guards are allowed.
    *
-   * @param take evaluates the step in `spec`; null if it is refused
+   * @param take evaluates the step in `spec`; null if it is not enabled
    * @returns its result, and the guards that were false
    * @throws LineFails with the first false guard that is not allowed
    */
@@ -73,7 +73,7 @@ export class Allowed {
     const waived: string[] = [];
     const guardOf = (conjunct: number) => spec.conjuncts[conjunct] as Conjunct;
     const waivesGuards = (conjunct: number) => waived.includes(guardOf(conjunct).name);
-    let last: Refused | undefined;
+    let last: NotEnabled | undefined;
     for (;;) {
       let attempt: ReturnType<typeof failedConjuncts.during<Result | null>>;
       try {
@@ -110,7 +110,7 @@ export class Allowed {
    * The allowed rule that covers a false guard: its own name, its only cause, or its name in a
    * report. Null if none does.
    */
-  #ruleFor(fault: Refused): string | null {
+  #ruleFor(fault: NotEnabled): string | null {
     const { name } = fault.guard;
     if (this.#rules.size === 0 || !isRule(name)) return null;
     if (this.has(name)) return name;

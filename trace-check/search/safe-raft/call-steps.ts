@@ -31,11 +31,11 @@ export function takeSteps(server: Server, logged: Call, found: Sent | undefined)
   // restart it still counts: it may be the first to show which term and vote the disk has kept.
   if (server.recovery === null && repeatsOnly(server, logged)) return null;
   // A logged vote means nothing without its term. Then only the messages show the votes.
-  const hidesTerm = isTermUnknown(server, logged);
-  const call = hidesTerm ? withoutVotes(logged) : logged;
+  const omitsTerm = isTermUnknown(server, logged);
+  const call = omitsTerm ? withoutVotes(logged) : logged;
 
   // 1. Catch up with a crash before the call: add a last call that was not logged, and take back
-  //    what the disk has lost. A term that goes back without a crash is also judged here.
+  //    what the disk has lost. A term that goes back without a crash is also checked here.
   recover(server, call);
 
   // 2. Hand the message to the server. It is the evidence that the later phases rest on.
@@ -47,7 +47,7 @@ export function takeSteps(server: Server, logged: Call, found: Sent | undefined)
   finishEarlierTerms(server, call, request, term);
 
   // 4. Enter that term, and take entries and commits from its leader. A vote depends on the log.
-  const ownEntries = follow(server, call, request, { term, hidesTerm });
+  const ownEntries = follow(server, call, request, { term, omitsTerm });
 
   // 5. Vote, become leader, append and commit. The messages of the call report these decisions.
   decide(server, call, request, ownEntries);

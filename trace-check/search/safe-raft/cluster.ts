@@ -28,7 +28,7 @@ export const MAX_TRACED_SERVERS = 1000;
 /** What a server received in one term. */
 export class ReceivedInTerm {
   /** Requests for its vote, by candidate. */
-  readonly asks = new Map<number, Message>();
+  readonly voteRequests = new Map<number, Message>();
   /** Requests with entries that it has not taken yet. */
   requests: Message[] = [];
   /** A request that shows who leads the term. */
@@ -36,7 +36,7 @@ export class ReceivedInTerm {
   /** By sender, the highest index of a request that it has not answered. */
   readonly owed = new Map<number, number>();
   /** By sender, the highest acknowledgement that a reply without an index may stand for. */
-  readonly bareAcks = new Map<number, Message>();
+  readonly acksWithoutIndex = new Map<number, Message>();
 }
 
 /**
@@ -52,12 +52,12 @@ export interface PastTerm {
   /** The moment after it began its election. */
   asCandidate?: Moment;
   /**
-   * By candidate. Only an allowed rule leads to a second one. Without `ask`, the vote is for
+   * By candidate. Only an allowed rule leads to a second one. Without `voteRequest`, the vote is for
    * itself.
    */
-  asVoter?: Map<number, Moment & { readonly ask: Message | undefined }> | undefined;
+  asVoter?: Map<number, Moment & { readonly voteRequest: Message | undefined }> | undefined;
   /** By candidate, while the lines show no vote: when the server may have voted for it. */
-  asked?: Map<number, Moment & { readonly ask: Message }> | undefined;
+  asked?: Map<number, Moment & { readonly voteRequest: Message }> | undefined;
   /** The moment before it stepped down. Undefined if it has not led, or leads again. */
   asLeader?: Moment | undefined;
 }
@@ -89,11 +89,11 @@ export class Server extends ServerView {
   /** Null unless a later line may still show that a restart lost the term or the vote. */
   recovery: Recovery | null = null;
   /** Whether its last line left out commitIndex. Then it commits only when something shows it. */
-  hidesCommitIndex = false;
+  omitsCommitIndex = false;
   /**
    * Whether the server may be in a later term than in the spec, because its lines lack currentTerm.
    */
-  hidesTerm = false;
+  omitsTerm = false;
   /** Whether the server may also have begun an election in such a later term. */
   mayHaveCampaigned = false;
   /**
@@ -111,10 +111,10 @@ export class Server extends ServerView {
   highestCommitRequest: Message | null = null;
   /** Snapshots, and other messages that name a committed entry that it lacks. */
   commits: Message[] = [];
-  /** The last value that a line showed of each variable. */
-  shown: LoggedState = {};
+  /** The last logged value of each variable. */
+  lastLogged: LoggedState = {};
   /** Whether any of its lines has had `log` or lastLogIndex. */
-  showsLog = false;
+  hasLoggedLog = false;
   /** What is unknown about it because its lines left fields out. */
   readonly guesses = {
     /** It has led since a line last showed the end of its log. */
@@ -124,11 +124,11 @@ export class Server extends ServerView {
      */
     mayHaveOtherLog: false,
     /** It has sent a snapshot without saying how far that reaches. */
-    hasHiddenSnapshot: false,
+    hasOmittedSnapshotIndex: false,
   };
   /** Whether any of its lines has sent a reply to entries or to a snapshot. */
-  showsReplies = false;
-  /** The lowest index at which its lists of applied commands may end. */
+  hasLoggedReplies = false;
+  /** The lowest index at which the commands end that its lines list in `applied`. */
   listedUpTo = 0;
   /** The index of the last snapshot that it received, and of the last that replaced its log. */
   snapshotReceived = 0;
@@ -147,26 +147,26 @@ export class Server extends ServerView {
    * Whether a logged entry matches this entry of the spec. It is in this server's log, or in a
    * message to it. A match also records what the line is the first to show: see `Commands.shows`.
    */
-  isShownAs(entry: Value, logged: LoggedEntry, place: EntryPlace): boolean {
+  isLoggedAs(entry: Value, logged: LoggedEntry, place: EntryPlace): boolean {
     if (this.isWitness) return (logged.term ?? termOf(entry)) === termOf(entry);
     const { commands } = this.cluster;
-    if (commands.isLateChange(entry, logged)) refuseLateChange();
+    if (commands.isLateChange(entry, logged)) unsupportedLateChange();
     return commands.shows(entry, logged, place);
   }
 
   /**
    * Remembers the values of a line that has passed. A leader's indexes count for that line only.
    */
-  noteShown(state: LoggedState): void {
-    const { shown } = this;
-    this.shown = {
-      currentTerm: state.currentTerm ?? shown.currentTerm,
-      // Null is a shown value: the server has no vote. So `??` would be wrong here.
-      votedFor: state.votedFor === undefined ? shown.votedFor : state.votedFor,
-      role: state.role ?? shown.role,
-      commitIndex: state.commitIndex ?? shown.commitIndex,
-      lastApplied: state.lastApplied ?? shown.lastApplied,
-      snapshotIndex: state.snapshotIndex ?? shown.snapshotIndex,
+  noteLogged(state: LoggedState): void {
+    const { lastLogged } = this;
+    this.lastLogged = {
+      currentTerm: state.currentTerm ?? lastLogged.currentTerm,
+      // Null is a logged value: the server has no vote. So `??` would be wrong here.
+      votedFor: state.votedFor === undefined ? lastLogged.votedFor : state.votedFor,
+      role: state.role ?? lastLogged.role,
+      commitIndex: state.commitIndex ?? lastLogged.commitIndex,
+      lastApplied: state.lastApplied ?? lastLogged.lastApplied,
+      snapshotIndex: state.snapshotIndex ?? lastLogged.snapshotIndex,
       matchIndex: state.matchIndex,
       nextIndex: state.nextIndex,
     };
@@ -178,10 +178,10 @@ export class Server extends ServerView {
   }
 
   /**
-   * Takes a step, and returns the message that it sends. For an action that sends none the result
-   * is null, despite its type.
+   * Takes a step: an action of spec/SafeRaft.tla or spec/traces/SafeSteps.tla. Returns the message
+   * that it sends. For an action that sends none the result is null, despite its type.
    *
-   * @throws LineFails if the spec refuses
+   * @throws LineFails if the step is not enabled
    */
   take(action: string, ...args: Value[]): Message {
     return this.cluster.spec.requireStep({
@@ -204,7 +204,7 @@ export class Server extends ServerView {
 }
 
 /** A change of members must be judged at the line that appended it. That line is already past. */
-function refuseLateChange(): never {
+function unsupportedLateChange(): never {
   const problem = "an entry changes the members, and the call that appended it did not show it";
   throw new FormatError(
     "configuration",
@@ -221,7 +221,7 @@ const DIALECT = recordShape([
   "commitQuorum",
 ]);
 
-/** One execution: its spec, its servers, and what its lines have shown so far. */
+/** One execution: its spec, its servers, and what its lines have logged so far. */
 export class Cluster {
   readonly header: HandlerHeader;
   readonly spec: SafeSpec;
@@ -233,7 +233,7 @@ export class Cluster {
   /** How many elections were won. A leader at the start counts as one. See `#isStartFixed`. */
   leaders = 0;
   /** How many entries were appended by calls that do not log them. */
-  unshownEntries = 0;
+  unloggedEntries = 0;
   /** Whether a commit has relied on all servers. Then no server can be added. */
   hasCountedAll = false;
   /**
@@ -269,7 +269,7 @@ export class Cluster {
   }
 
   /**
-   * The server of this name. One that the header does not list is added, and is no voter.
+   * The server of this name. One that the header does not list is added, and is not a voter.
    *
    * @throws FormatError
    */
@@ -298,7 +298,7 @@ export class Cluster {
     this.#begin();
     calls.forEach(({ state }, position) => {
       const server = servers[position] as Server;
-      server.shown = { ...state, log: undefined };
+      server.lastLogged = { ...state, log: undefined };
     });
   }
 

@@ -70,7 +70,7 @@ export class Commands {
     if (!agrees(content, logged) || addsMembers(logged, content)) return false;
     // Content is recorded only after both tests. Callers also try entries that do not match.
     if (isInLog) content.fieldsInLog ||= countFields(logged);
-    addShownParts(content, logged);
+    addLoggedParts(content, logged);
     return true;
   }
 
@@ -100,7 +100,7 @@ function hasFieldsOfFirstLog(logged: LoggedEntry, content: EntryContent): boolea
 }
 
 /** Records the parts of an entry that this line is the first to show. */
-function addShownParts(content: EntryContent, logged: LoggedEntry): void {
+function addLoggedParts(content: EntryContent, logged: LoggedEntry): void {
   // `hasMore` is asked twice: first a new command counts too, and then only new fields do.
   if (hasMore(logged, content)) content.names = logged.names;
   content.command ??= logged.command;

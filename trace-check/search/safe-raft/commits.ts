@@ -8,7 +8,7 @@ import { indexOf, type Message } from "./state.ts";
 /** Takes the steps by which a server learns that an index is committed. @throws LineFails */
 export function reachCommit(server: Server, index: number): void {
   if (index <= server.commitIndex) return;
-  // No step can commit this index now. ClaimCommit is refused, and so names the rule.
+  // No step can commit this index now. ClaimCommit is not enabled, and its guard names the rule.
   if (server.role !== "Leader" || index > server.lastIndex) {
     server.take("ClaimCommit", index);
     return;
@@ -63,7 +63,7 @@ function commitOnAll(server: Server, index: number): void {
     return;
   server.use("CountAck", server.take("Acknowledge", server.id, index));
   server.take("CommitOnAll", index);
-  // A server that joins later would not have the entry, so `Cluster` now refuses to add one.
+  // A server that joins later would not have the entry, so `Cluster` adds none from now on.
   server.cluster.hasCountedAll = true;
   server.cluster.notes.add("AllServersHold");
 }
@@ -86,7 +86,7 @@ export function commitUpTo(server: Server, limit: number): void {
   }
 }
 
-/** A leader commits an index. The spec refuses that without a quorum. @throws LineFails */
+/** A leader commits an index. The spec requires a quorum. @throws LineFails */
 function commit(server: Server, index: number): void {
   const { notes, header } = server.cluster;
   const isOnlyOnWitnesses =

@@ -39,8 +39,8 @@ export function actionsOf({
     if (type === "InstallSnapshotRequest") actions.push("SendInstallSnapshot");
   }
   if (server.lastApplied > before.lastApplied) actions.push("Apply");
-  // `shown` still has the earlier lines. A snapshot that the server has installed is no compaction.
-  const compacted = Math.max(server.shown.snapshotIndex ?? 0, server.snapshotInstalled);
+  // `lastLogged` still has the earlier lines. A snapshot that the server has installed is no compaction.
+  const compacted = Math.max(server.lastLogged.snapshotIndex ?? 0, server.snapshotInstalled);
   if ((state.snapshotIndex ?? 0) > compacted) actions.push("CompactLog");
   return actions;
 }
@@ -54,7 +54,7 @@ type RuleResults = Record<string, boolean>;
 export function answersOf(action: TraceAction, taken: TakenCall): RuleResults {
   const { server, before, call } = taken;
   // For a rule that is a condition, the result is its value. For any other rule, it is whether the
-  // rule made a difference. True counts as granted and false as refused. A missing rule is not
+  // rule made a difference. True counts as `granted` and false as `refused`. A missing rule is not
   // counted.
   switch (action) {
     case "Timeout":
@@ -74,7 +74,7 @@ export function answersOf(action: TraceAction, taken: TakenCall): RuleResults {
         RecoveredCurrentTerm: before.term > 0,
         RecoveredVotedFor: before.vote !== NOBODY,
         RecoveredLog: before.lastIndex > 0,
-        RecoveredSnapshotIndex: (server.shown.snapshotIndex ?? 0) > 0,
+        RecoveredSnapshotIndex: (server.lastLogged.snapshotIndex ?? 0) > 0,
       };
   }
   if (!action.startsWith("Handle") || call.received === null) return {};
@@ -100,7 +100,7 @@ function requestAnswers({ cluster, call, server, before, request, kept }: TakenC
   const { index, indexTerm, last } = request;
   const matches = before.termAt(index) === indexTerm;
   const answers: RuleResults = { TermIsStale: false };
-  // In SafeRaft, a snapshot is a Commit, and a request for a vote is an Ask. The rest is for
+  // In SafeRaft, a snapshot has the type "Commit", and RequestVote has "Ask". The rest is for
   // entries.
   if (request.type === "Commit") {
     answers.SnapshotIsNews = index > before.commitIndex;

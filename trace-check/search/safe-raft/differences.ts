@@ -3,7 +3,7 @@ import type { Call } from "../../read/handlers/call.ts";
 import type { Cluster, Server } from "./cluster.ts";
 import { type Message, NOBODY, type ServerView } from "./state.ts";
 
-/** A call whose steps were taken. `server.shown` still has the values of the earlier lines. */
+/** A call whose steps were taken. `server.lastLogged` still has the values of the earlier lines. */
 export interface TakenCall {
   readonly cluster: Cluster;
   readonly call: Call;
@@ -45,7 +45,7 @@ function noteElectionDifferences({ cluster, call, server, before }: TakenCall): 
     const heardTerm = (received ?? call.otherReceived)?.term;
     if (isNewTerm && heardTerm !== server.term) notes.add("TermWithoutElection");
     const isNewVote = server.vote !== NOBODY && (isNewTerm || server.vote !== before.vote);
-    if (isNewVote && !server.heard.asks.has(server.vote)) notes.add("VoteInLargerTerm");
+    if (isNewVote && !server.heard.voteRequests.has(server.vote)) notes.add("VoteInLargerTerm");
     if (isNewTerm && state.role === "Candidate") notes.add("RoleInLargerTerm");
   }
   // By the paper, a term that comes from a message does not begin with a vote for oneself.
@@ -53,7 +53,7 @@ function noteElectionDifferences({ cluster, call, server, before }: TakenCall): 
   if (isAdopted && server.vote === server.id) notes.add("VoteInLargerTerm");
 }
 
-/** Notes a candidate that ignores its leader, and a vote that is refused without a reason. */
+/** Notes a candidate that ignores its leader, and a vote request that is rejected without a reason. */
 function noteReplyDifferences({ cluster, call, server, request }: TakenCall): void {
   const { notes } = cluster;
   const { received, sent, state } = call;
@@ -93,7 +93,7 @@ function noteReplicationDifferences({
   if (
     reply?.success === false &&
     followsOnLog &&
-    request.index >= (server.shown.snapshotIndex ?? 0)
+    request.index >= (server.lastLogged.snapshotIndex ?? 0)
   ) {
     notes.add("NeedlessRefusal");
   }
@@ -102,7 +102,7 @@ function noteReplicationDifferences({
   if ((reply?.matchIndex ?? request.last) !== request.last) notes.add("AcknowledgedIndex");
   // By the paper, a follower commits no further than leaderCommit and the end of the request.
   const covered = followsOnLog ? Math.min(request.leaderCommit, request.last) : 0;
-  const known = Math.max(covered, server.shown.commitIndex ?? before.commitIndex);
+  const known = Math.max(covered, server.lastLogged.commitIndex ?? before.commitIndex);
   if ((call.state.commitIndex ?? 0) > known) notes.add("CommitIndexWithin");
 }
 
@@ -111,7 +111,7 @@ function noteIndexDifferences(taken: TakenCall): void {
   const { cluster, call, server } = taken;
   const { notes } = cluster;
   const { commitIndex, lastApplied, snapshotIndex = 0 } = call.state;
-  const { shown } = server;
+  const { lastLogged } = server;
   if (call.isRestart) {
     // By the paper, a restarted server knows only its snapshot to be committed. A message may show
     // more.
@@ -119,10 +119,10 @@ function noteIndexDifferences(taken: TakenCall): void {
       notes.add("StoredCommitIndex");
     return;
   }
-  if (commitIndex !== undefined && commitIndex < (shown.commitIndex ?? 0))
+  if (commitIndex !== undefined && commitIndex < (lastLogged.commitIndex ?? 0))
     notes.add("CommitIndexAfter");
   // A received snapshot may be ahead of the state machine. Only one that the server made is noted.
-  const isCompacted = snapshotIndex > Math.max(shown.snapshotIndex ?? 0, server.snapshotReceived);
+  const isCompacted = snapshotIndex > Math.max(lastLogged.snapshotIndex ?? 0, server.snapshotReceived);
   if (isCompacted && snapshotIndex > (lastApplied ?? snapshotIndex)) notes.add("MayCompact");
   if (server.role === "Leader") noteLeaderDifferences(taken);
 }
@@ -130,7 +130,7 @@ function noteIndexDifferences(taken: TakenCall): void {
 /** Notes how a leader commits, and its matchIndex and nextIndex. */
 function noteLeaderDifferences({ cluster: { notes }, call, server, before }: TakenCall): void {
   const { commitIndex, matchIndex, nextIndex } = call.state;
-  const { shown } = server;
+  const { lastLogged } = server;
   const commitsAsLeader = (commitIndex ?? 0) > before.commitIndex && before.role === "Leader";
   // `reachCommit` takes the spec on to an entry of this term, although the line stops before it.
   const specEndsInOwnTerm = server.termAt(server.commitIndex) === server.term;
@@ -138,13 +138,13 @@ function noteLeaderDifferences({ cluster: { notes }, call, server, before }: Tak
     notes.add("EntryIsOfThisTerm");
   // The comparison is with earlier lines, because this call may have sent first and committed then.
   for (const { leaderCommit } of call.sent) {
-    if (leaderCommit !== undefined && leaderCommit < (shown.commitIndex ?? 0))
+    if (leaderCommit !== undefined && leaderCommit < (lastLogged.commitIndex ?? 0))
       notes.add("SmallerLeaderCommit");
   }
   // A new leader resets matchIndex, so only a decrease within one leadership counts.
   if (before.role === "Leader" && before.term === server.term) {
     matchIndex?.forEach((index, peer) => {
-      if (index < (shown.matchIndex?.get(peer) ?? 0)) notes.add("MatchIndexAfter");
+      if (index < (lastLogged.matchIndex?.get(peer) ?? 0)) notes.add("MatchIndexAfter");
     });
   }
   nextIndex?.forEach((index, peer) => {

@@ -13,12 +13,12 @@ export interface SpecStep {
   readonly server: number;
   readonly message: Message | null;
   readonly args: readonly Value[];
-  /** The rules that are false in it, and allowed. */
+  /** The rules that are false in this step, and that `--allow` waives: the step is taken anyway. */
   readonly waived?: readonly string[] | undefined;
 }
 
 /** The spec does not allow a step that the line shows. */
-export interface Refused {
+export interface NotEnabled {
   readonly kind: "notEnabled";
   readonly step: SpecStep;
   readonly guard: Conjunct;
@@ -45,14 +45,14 @@ export interface StrictNote {
 }
 
 /** The second judge finds that the line contradicts other lines. */
-export interface OutcomeFault {
+export interface InvariantFault {
   readonly kind: "violated";
   readonly violation: Violation;
 }
 
-export type Fault = Refused | Mismatch | StrictNote | OutcomeFault | { readonly kind: "notSent" };
+export type Fault = NotEnabled | Mismatch | StrictNote | InvariantFault | { readonly kind: "notSent" };
 
-/** Ends the judging of a line. */
+/** Ends the check of a line. */
 export class LineFails extends Error {
   readonly fault: Fault;
 

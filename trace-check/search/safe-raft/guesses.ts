@@ -6,26 +6,26 @@ import { FormatError } from "../../../src/trace/error.ts";
 import type { Call, LoggedMessage } from "../../read/handlers/call.ts";
 import type { Server } from "./cluster.ts";
 import type { Fault } from "./faults.ts";
-import { shownEnd } from "./logs.ts";
+import { loggedEnd } from "./logs.ts";
 
 /** After a call has passed, records what its missing fields leave unknown. */
 export function noteGuesses(server: Server, { state, received, sent, isRestart }: Call): void {
   const { guesses } = server;
   // A line that shows the end of the log ends both guesses about the log.
-  const hidesLog = shownEnd(state) === undefined;
+  const omitsLog = loggedEnd(state) === undefined;
   // A crash may lose entries that were not acknowledged, or undo a truncation.
   const crashMayChangeLog = () =>
     server.promised < server.lastIndex ||
     server.cluster.spec.beforeTruncations(server.id).length > 0;
   // Without a reply, nothing shows whether the server has stored the entries.
   const mayHaveTaken = (received?.entries?.length ?? 0) > 0 && sent.length === 0;
-  guesses.mayHaveAppended = hidesLog && (guesses.mayHaveAppended || server.role === "Leader");
+  guesses.mayHaveAppended = omitsLog && (guesses.mayHaveAppended || server.role === "Leader");
   guesses.mayHaveOtherLog ||= mayHaveTaken || (isRestart && crashMayChangeLog());
-  guesses.mayHaveOtherLog &&= hidesLog;
-  guesses.hasHiddenSnapshot ||= sent.some(hidesSnapshotIndex);
+  guesses.mayHaveOtherLog &&= omitsLog;
+  guesses.hasOmittedSnapshotIndex ||= sent.some(omitsSnapshotIndex);
 }
 
-function hidesSnapshotIndex(message: LoggedMessage | null): boolean {
+function omitsSnapshotIndex(message: LoggedMessage | null): boolean {
   return message?.type === "InstallSnapshotRequest" && message.lastIncludedIndex === undefined;
 }
 
@@ -47,24 +47,24 @@ const LOG_CHANGE_SUBJECTS = ["TakesCommands", "IsCandidate"];
 const LEADER_SUBJECTS = ["TakesCommands", "ReadHasLeader"];
 
 /** A sole voter asks nobody for a vote. */
-function mayLeadUnseen({ cluster: { header }, name, role, shown }: Server, call: Call): boolean {
+function mayLeadUnseen({ cluster: { header }, name, role, lastLogged }: Server, call: Call): boolean {
   const voters = header.voters ?? header.servers;
   const isSole = voters.length === 1 && voters[0] === name;
-  return isSole && role !== "Leader" && (call.state.role ?? shown.role) === undefined;
+  return isSole && role !== "Leader" && (call.state.role ?? lastLogged.role) === undefined;
 }
 
-function refuseLog(server: Server, which: string): never {
+function unknownLog(server: Server, which: string): never {
   const problem = `this call cannot be judged: no line shows which entries ${server.name} ${which}`;
   throw new FormatError("state", problem, "Log its log, or lastLogIndex and lastLogTerm");
 }
 
 /**
- * Refuses the trace if a fault may come from a guess: about a server's log, about a sole voter's
+ * Throws if a fault may come from a guess: about a server's log, about a sole voter's
  * role, or about a snapshot's index.
  *
  * @throws FormatError
  */
-export function refuseIfGuessed({
+export function requireNoGuess({
   server,
   call,
   fault,
@@ -76,13 +76,13 @@ export function refuseIfGuessed({
   const { state, received, sent } = call;
   const subject = subjectOf(fault);
   // Each test pairs a guess with the faults that it can cause. A test that is too wide turns a real
-  // failure into a refusal. One that is too narrow accuses a correct program.
+  // failure into invalid input. One that is too narrow accuses a correct program.
   const claimsMore = sent.some(({ lastLogIndex = 0 }) => lastLogIndex > server.lastIndex);
-  if (server.guesses.mayHaveAppended && claimsMore) refuseLog(server, "appended as a leader");
+  if (server.guesses.mayHaveAppended && claimsMore) unknownLog(server, "appended as a leader");
 
-  const showsChange = shownEnd(state) !== undefined && LOG_CHANGE_SUBJECTS.includes(subject);
+  const showsChange = loggedEnd(state) !== undefined && LOG_CHANGE_SUBJECTS.includes(subject);
   if (server.guesses.mayHaveOtherLog && (showsChange || LOG_END_SUBJECTS.includes(subject))) {
-    refuseLog(server, "had");
+    unknownLog(server, "had");
   }
 
   if (LEADER_SUBJECTS.includes(subject) && mayLeadUnseen(server, call)) {
@@ -93,10 +93,10 @@ export function refuseIfGuessed({
   // `sendSnapshot` has guessed the index. A wrong guess shows at the sender, or as a receipt that
   // matches no sent snapshot.
   const isOfSnapshot = ["lastIncludedTerm", "IsCommitted", "notSent"].includes(subject);
-  const isFromHidden =
+  const isFromOmittedIndex =
     received?.type === "InstallSnapshotRequest" &&
-    server.cluster.server(received.from).guesses.hasHiddenSnapshot;
-  if (isOfSnapshot && (isFromHidden || sent.some(hidesSnapshotIndex))) {
+    server.cluster.server(received.from).guesses.hasOmittedSnapshotIndex;
+  if (isOfSnapshot && (isFromOmittedIndex || sent.some(omitsSnapshotIndex))) {
     const problem = "this call cannot be judged: its snapshot was sent without this field";
     throw new FormatError("lastIncludedIndex", problem, "Log it for each snapshot");
   }

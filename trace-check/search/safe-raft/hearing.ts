@@ -28,7 +28,7 @@ export function hear(server: Server, message: Message, from: number): void {
   if (type === "Entries" && message.leaderCommit > (server.highestCommitRequest?.leaderCommit ?? 0))
     server.highestCommitRequest = message;
   if (term < server.term) return;
-  if (type === "Ask") server.heard.asks.set(from, message);
+  if (type === "Ask") server.heard.voteRequests.set(from, message);
   else if (type === "Vote") server.use("CountVote", message);
   else if (type === "Ack") {
     if (message.index > server.matchOf(from)) server.use("CountAck", message);

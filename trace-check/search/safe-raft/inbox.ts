@@ -27,7 +27,7 @@ function keyOf(parts: readonly MessagePart[], mask: number): string {
   return parts.map((part, position) => (mask & (1 << position) ? part : undefined)).join();
 }
 
-/** What tells a logged message from the others of its route. */
+/** What distinguishes a logged message from the others of its route. */
 interface Identity {
   readonly logged: LoggedMessage;
   readonly parts: readonly MessagePart[];
@@ -81,7 +81,7 @@ export class Route {
    * The acknowledgements that their sender logged without an index, by the index that `send` gave
    * them. Undefined until there is one.
    */
-  bareAcks: Map<number, Message> | undefined;
+  acksWithoutIndex: Map<number, Message> | undefined;
   /**
    * The only vote, or request for a vote, on this route. It is set once a line sends or receives
    * it.

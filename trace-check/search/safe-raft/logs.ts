@@ -24,19 +24,19 @@ type Entries = readonly LoggedEntry[];
 const NONE: Entries = [];
 
 /**
- * The most entries that a whole trace may append without showing them, at first. Each costs a step
+ * The most entries that a whole trace may append without logging them, at first. Each costs a step
  * and memory, so this keeps the cost of a trace proportional to its length.
  * @limit traces
  */
-export const MAX_UNSHOWN_IN_TRACE = 1_000_000;
+export const MAX_UNLOGGED_IN_TRACE = 1_000_000;
 /**
- * How many more entries a trace may append without showing them, for each of its calls.
+ * How many more entries a trace may append without logging them, for each of its calls.
  * @limit traces
  */
-export const MORE_UNSHOWN_PER_CALL = 10_000;
+export const MORE_UNLOGGED_PER_CALL = 10_000;
 
 /** The last index of the log that a line shows; undefined if it shows none. */
-export function shownEnd(state: LoggedState): number | undefined {
+export function loggedEnd(state: LoggedState): number | undefined {
   const { snapshotIndex = 0 } = state;
   const end = loggedEnd(state);
   return end === undefined ? undefined : Math.max(end, snapshotIndex);
@@ -51,7 +51,7 @@ export function shownEnd(state: LoggedState): number | undefined {
  */
 export function followLog(server: Server, call: Call, request: Message | null): Entries {
   const { log, snapshotIndex = 0 } = call.state;
-  const end = shownEnd(call.state);
+  const end = loggedEnd(call.state);
   const editor = new LogEditor(server, call);
   let own = NONE;
   if (log !== undefined) {
@@ -64,7 +64,7 @@ export function followLog(server: Server, call: Call, request: Message | null): 
     const reach = takenUpTo(server, call, request, end);
     editor.install(({ index }) => index <= reach);
     editor.takeUpTo(reach);
-    own = unshownEntries(server, call, end);
+    own = unloggedEntries(server, call, end);
   }
   if (end !== undefined) editor.drop(end);
   const { heard, agreed } = server;
@@ -118,8 +118,8 @@ function acceptedBy(server: Server, { sent }: Call, request: Message | null): nu
   const replies = sent.filter(({ type }) => type === "AppendEntriesResponse");
   // Without a reply, a server whose lines show its log takes the entries when a line shows them. If
   // no line does, it counts as having taken all that was offered.
-  if (replies.length === 0) return server.showsLog ? 0 : offered;
-  // A reply that is no refusal and has no matchIndex accepts the whole request.
+  if (replies.length === 0) return server.hasLoggedLog ? 0 : offered;
+  // A reply that is not a rejection and has no matchIndex accepts the whole request.
   const accepted = replies.map((it) => (it.success === false ? 0 : (it.matchIndex ?? offered)));
   return Math.max(...accepted);
 }
@@ -128,7 +128,7 @@ function acceptedBy(server: Server, { sent }: Call, request: Message | null): nu
  * The entries that a leader appended without logging them. They are inferred from the end of its
  * log, or else from what it sends and commits.
  */
-function unshownEntries(server: Server, { state, sent }: Call, end: number | undefined): Entries {
+function unloggedEntries(server: Server, { state, sent }: Call, end: number | undefined): Entries {
   const requests = sent.filter(
     (it) => it.type === "AppendEntriesRequest" && it.term === server.term,
   );
@@ -137,13 +137,13 @@ function unshownEntries(server: Server, { state, sent }: Call, end: number | und
   const committed = state.role === "Leader" ? (state.commitIndex ?? 0) : 0;
   const last = end ?? Math.max(committed, ...requests.map(endOf));
   if (last <= server.lastIndex) return NONE;
-  countUnshown(server.cluster, last - server.lastIndex);
+  countUnlogged(server.cluster, last - server.lastIndex);
   return Array.from({ length: last - server.lastIndex }, (_, position) => {
     // Only a change of the members matters before a line shows the entry.
-    const shown = requests.map(
+    const logged = requests.map(
       (it) => it.entries?.[server.lastIndex + position - (it.prevLogIndex ?? 0)],
     );
-    return { configuration: shown.find((entry) => entry !== undefined)?.configuration };
+    return { configuration: logged.find((entry) => entry !== undefined)?.configuration };
   });
 }
 
@@ -152,7 +152,7 @@ function unshownEntries(server: Server, { state, sent }: Call, end: number | und
  *
  * @throws FormatError if they are too many
  */
-function countUnshown(cluster: Cluster, count: number): void {
+function countUnlogged(cluster: Cluster, count: number): void {
   if (count > MAX_UNLOGGED_ENTRIES) {
     const problem = `the log grows by more than ${withCommas(MAX_UNLOGGED_ENTRIES)} entries in one call`;
     throw new FormatError(
@@ -161,10 +161,10 @@ function countUnshown(cluster: Cluster, count: number): void {
       "Check the index, or log an initial state",
     );
   }
-  cluster.unshownEntries += count;
+  cluster.unloggedEntries += count;
   const calls = cluster.servers.reduce((sum, each) => sum + each.calls, 0);
-  if (cluster.unshownEntries > MAX_UNSHOWN_IN_TRACE + MORE_UNSHOWN_PER_CALL * calls) {
-    const problem = `${counted(calls, "call")} have appended ${withCommas(cluster.unshownEntries)} entries that they do not log, which is too many`;
+  if (cluster.unloggedEntries > MAX_UNLOGGED_IN_TRACE + MORE_UNLOGGED_PER_CALL * calls) {
+    const problem = `${counted(calls, "call")} have appended ${withCommas(cluster.unloggedEntries)} entries that they do not log, which is too many`;
     throw new FormatError(
       "state.lastLogIndex",
       problem,
@@ -176,7 +176,7 @@ function countUnshown(cluster: Cluster, count: number): void {
 /**
  * Takes the step ReleaseBySnapshot at the first conflict with a snapshot, if there is one. A server
  * promises to keep the entries that it acknowledges. A snapshot that conflicts with them ends that
- * promise, so a restart may bring them back. If the spec refuses this step, it also refuses the
+ * promise, so a restart may bring them back. If this step is not enabled, neither is the
  * installation, which then reports the rule.
  */
 function releaseBySnapshot(server: Server, snapshot: Message): void {
@@ -203,15 +203,15 @@ class LogEditor {
    * Installs the highest of the received snapshots that the line shows. In the spec, a snapshot is
    * a Commit message that has entries.
    */
-  install(isShown: (snapshot: Message) => boolean): void {
+  install(isLogged: (snapshot: Message) => boolean): void {
     const server = this.#server;
     const [snapshot] = server.commits
       .filter(
-        (each) => each.count > 0 && server.termAt(each.index) !== each.indexTerm && isShown(each),
+        (each) => each.count > 0 && server.termAt(each.index) !== each.indexTerm && isLogged(each),
       )
       .sort((a, b) => b.index - a.index);
     if (snapshot === undefined) return;
-    this.#stepDownUnlessShownAsLeader();
+    this.#stepDownUnlessLoggedAsLeader();
     releaseBySnapshot(server, snapshot);
     server.use("InstallSnapshot", snapshot);
     server.snapshotInstalled = snapshot.index;
@@ -245,7 +245,7 @@ class LogEditor {
       const { role, snapshotIndex = 0 } = this.#call.state;
       // A leader that is the only voter can append, commit and compact in one call.
       if (server.role !== "Follower" && role === "Leader" && from - 1 === snapshotIndex)
-        return [...unshownEntries(server, this.#call, from - 1), ...entries];
+        return [...unloggedEntries(server, this.#call, from - 1), ...entries];
       // The log has a gap. If its snapshot is not committed, that rule is the better report.
       server.take("ClaimCommit", snapshotIndex);
       const part = "the index after its old entries";
@@ -253,7 +253,7 @@ class LogEditor {
     }
     for (let position = 0, index = from; position < entries.length; position++, index++) {
       const entry = entries[position] as LoggedEntry;
-      if (index <= server.lastIndex && server.isShownAs(server.entryAt(index), entry, "log"))
+      if (index <= server.lastIndex && server.isLoggedAs(server.entryAt(index), entry, "log"))
         continue;
       // The same index and term name the same entry, and this one differs. So the line fails.
       if (index <= server.lastIndex && server.termAt(index) === entry.term)
@@ -270,12 +270,12 @@ class LogEditor {
   }
 
   /**
-   * Removes all entries but the first `kept`. The spec refuses that if the server has promised to
-   * keep one.
+   * Removes all entries but the first `kept`. The spec does not allow that if the server has
+   * promised to keep one.
    */
   drop(kept: number): void {
     if (kept >= this.#server.lastIndex) return;
-    this.#stepDownUnlessShownAsLeader();
+    this.#stepDownUnlessLoggedAsLeader();
     this.#server.take("Drop", kept);
   }
 
@@ -287,7 +287,7 @@ class LogEditor {
   /** Puts the entry of a request at an index, in place of the server's entries from there on. */
   #take(index: number, request: Message): void {
     this.drop(index - 1);
-    this.#stepDownUnlessShownAsLeader();
+    this.#stepDownUnlessLoggedAsLeader();
     this.#server.use("Take", request);
     this.hasTaken = true;
   }
@@ -296,7 +296,7 @@ class LogEditor {
    * A server that accepts or drops entries is a follower. A leader that the line still shows as one
    * keeps its role, so that the spec judges the change as a leader's.
    */
-  #stepDownUnlessShownAsLeader(): void {
+  #stepDownUnlessLoggedAsLeader(): void {
     const server = this.#server;
     if (server.role === "Candidate" || this.#call.state.role !== "Leader") stepDown(server);
   }
@@ -305,7 +305,7 @@ class LogEditor {
 /** Fails the line unless it shows the entry that the spec has at this index. @throws LineFails */
 function requireEntry(server: Server, index: number, entry: LoggedEntry): void {
   const { commands } = server.cluster;
-  if (server.isShownAs(server.entryAt(index), entry, "log")) return;
+  if (server.isLoggedAs(server.entryAt(index), entry, "log")) return;
   const expected = entryJson(commands.logged(server.entryAt(index)));
   mismatch({ name: "log", part: `entry ${index}`, expected, actual: entryJson(entry) });
 }

@@ -26,22 +26,22 @@ export function firstMismatch(cluster: Cluster, logged: LoggedMessage, message: 
   const wrongPosition =
     differs(indexName, index, logged[indexName]) ?? differs(termName, indexTerm, logged[termName]);
   if (wrongPosition !== null || type !== "Entries") return wrongPosition;
-  const { entries: shown = [], leaderCommit } = logged;
+  const { entries: loggedEntries = [], leaderCommit } = logged;
   // A line may show a lower leaderCommit and fewer entries than the spec's message has, but not more.
   const tooMuch =
     differs("leaderCommit", Math.min(message.leaderCommit, leaderCommit ?? 0), leaderCommit) ??
-    differs("the number of entries", Math.min(message.count, shown.length), shown.length);
+    differs("the number of entries", Math.min(message.count, loggedEntries.length), loggedEntries.length);
   if (tooMuch !== null) return tooMuch;
   const own = (position: number) => message.entryAt(index + 1 + position);
   const receiver = cluster.server(logged.to);
-  // `isShownAs` also records what the line is the first to show. So it runs last, when all other
-  // fields match. It is asked of the receiver, because for a witness only the terms count.
-  const wrong = shown.findIndex(
-    (entry, position) => !receiver.isShownAs(own(position), entry, "message"),
+  // `isLoggedAs` also records what the line is the first to show. So it runs last, when all other
+  // fields match. It is called on the receiver, because for a witness only the terms count.
+  const wrong = loggedEntries.findIndex(
+    (entry, position) => !receiver.isLoggedAs(own(position), entry, "message"),
   );
   if (wrong < 0) return null;
   const expected = entryJson(commands.logged(own(wrong)));
-  return { part: `entry ${index + 1 + wrong}`, expected, actual: entryJson(shown[wrong] ?? {}) };
+  return { part: `entry ${index + 1 + wrong}`, expected, actual: entryJson(loggedEntries[wrong] ?? {}) };
 }
 
 /** The mismatch of a logged field. Null if it is as expected, or if the line leaves it out. */
@@ -97,12 +97,12 @@ export function routeOf(cluster: Cluster, { type, from, to, term }: LoggedMessag
   return cluster.server(to).inbox.route(type, cluster.idOf(from), term);
 }
 
-export function isRefusal({ success, voteGranted }: LoggedMessage): boolean {
+export function isRejection({ success, voteGranted }: LoggedMessage): boolean {
   return success === false || voteGranted === false;
 }
 
 /** A reply that may acknowledge entries, and does not say which. */
-export function isBareAck({ type, success, matchIndex }: LoggedMessage): boolean {
+export function isAckWithoutIndex({ type, success, matchIndex }: LoggedMessage): boolean {
   return type === "AppendEntriesResponse" && success !== false && matchIndex === undefined;
 }
 
@@ -116,23 +116,23 @@ export function isBareAck({ type, success, matchIndex }: LoggedMessage): boolean
 export function sentAs(cluster: Cluster, logged: LoggedMessage): Sent | undefined {
   // The spec lets nobody rely on a refusal, so it needs no sender. But its receiver may rely on a
   // committed entry that it names.
-  if (isRefusal(logged) && logged.commit === undefined) return NO_CLAIM;
+  if (isRejection(logged) && logged.commit === undefined) return NO_CLAIM;
   const route = routeOf(cluster, logged);
-  // The last case is a message that does not say yes or no. Its sender's line decides what it is.
+  // The last case is a message without a logged result. Its sender's line decides what it is.
   const mayClaimNothing =
-    isRefusal(logged) ||
+    isRejection(logged) ||
     logged.type === "PreVote" ||
     (logged.success ?? logged.voteGranted) === undefined;
   const matches = ({ message }: Sent) =>
     message === null
       ? mayClaimNothing
-      : !isRefusal(logged) && !firstMismatch(cluster, logged, message);
+      : !isRejection(logged) && !firstMismatch(cluster, logged, message);
   const exact = route.findExact(logged);
   // `send` has compared the same fields with the spec's message. Only the entries can still differ,
   // because a route knows only their number.
   if (exact !== undefined && (logged.entries === undefined || matches(exact))) return exact;
-  const bare = sentWithoutIndex(route, logged);
-  return [...route.findCompatible(logged), ...bare].find(matches);
+  const withoutIndex = sentWithoutIndex(route, logged);
+  return [...route.findCompatible(logged), ...withoutIndex].find(matches);
 }
 
 /**
@@ -140,9 +140,9 @@ export function sentAs(cluster: Cluster, logged: LoggedMessage): Sent | undefine
  * all look the same, so `findCompatible` finds only the highest of them.
  */
 function sentWithoutIndex(route: Route, { commit, matchIndex }: LoggedMessage): readonly Sent[] {
-  // `bareAcks` does not keep the committed entry that a reply named, so it cannot confirm one.
+  // `acksWithoutIndex` does not keep the committed entry that a reply named, so it cannot confirm one.
   if (commit !== undefined || matchIndex === undefined) return [];
-  const message = route.bareAcks?.get(matchIndex);
+  const message = route.acksWithoutIndex?.get(matchIndex);
   return message ? [{ message, commit: null }] : [];
 }
 
@@ -167,7 +167,7 @@ export function isUnloggedBallot(cluster: Cluster, logged: LoggedMessage): boole
  * null.
  */
 export function unloggedAck(cluster: Cluster, logged: LoggedMessage): number | null {
-  if (logged.type !== "AppendEntriesResponse" || isRefusal(logged)) return null;
+  if (logged.type !== "AppendEntriesResponse" || isRejection(logged)) return null;
   const sender = cluster.server(logged.from);
   const owed = owedBy(sender, logged.term, cluster.idOf(logged.to), NO_INDEX) ?? NO_INDEX;
   // A sender that owes no reply has NO_INDEX, and fails even for index 0. A reply without

@@ -13,7 +13,7 @@ export const NOTES = {
     "5.4.1",
     "recorded, but did not send, a vote for a candidate whose log is behind",
   ],
-  NeedlessVoteRefusal: ["5.2", "refused a vote that it could grant. This costs time"],
+  NeedlessVoteRefusal: ["5.2", "rejected a vote request that it could grant. This costs time"],
   RoleInLargerTerm: ["5.1", "stayed a candidate in a term in which it has not voted for itself"],
   LeaderVotedForItself: ["5.2", "began an election without voting for itself"],
   LeaderAsVote: ["5.2", "replaced its vote by the leader of the term, without granting it"],

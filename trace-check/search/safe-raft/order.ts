@@ -5,8 +5,8 @@ import { ANY_SERVER } from "../../read/files/causal-order.ts";
 import type { Call, LoggedMessage } from "../../read/handlers/call.ts";
 import type { Cluster, Server } from "./cluster.ts";
 import type { Sent } from "./inbox.ts";
-import { shownEnd } from "./logs.ts";
-import { isBareAck, isUnloggedBallot, unloggedAck } from "./matching.ts";
+import { loggedEnd } from "./logs.ts";
+import { isAckWithoutIndex, isUnloggedBallot, unloggedAck } from "./matching.ts";
 import { waitOfOther } from "./other-messages.ts";
 import type { Message } from "./state.ts";
 import { unloggedReceipts } from "./unlogged-calls.ts";
@@ -59,10 +59,10 @@ export function waitOf(
   const index = found === undefined ? unloggedAck(cluster, received) : (found.message?.index ?? 0);
   if (index === null) return waitAt(MESSAGE_REQUIRED);
   // A sender that logs its replies will probably log this one too.
-  if (found === undefined && sender.showsReplies) return waitAt(term);
+  if (found === undefined && sender.hasLoggedReplies) return waitAt(term);
   if (found?.message && mayBeLaterRequest(server, call, found.message))
     return waitAt(term + AFTER_REPLIES);
-  if (!isBareAck(received) || term !== server.term || server.role !== "Leader") return null;
+  if (!isAckWithoutIndex(received) || term !== server.term || server.role !== "Leader") return null;
   // A reply without an index may be one that its sender has not sent yet.
   // In the order of time, it waits only if the line relies on more than the reply that was found.
   // In separate files, any entry of the leader's log may have been acknowledged.
@@ -74,7 +74,7 @@ export function waitOf(
 function mayBeLaterRequest(server: Server, { state, received }: Call, request: Message): boolean {
   if (request.type !== "Entries" || request.term < server.term) return false;
   // In both cases the line shows more than this request can have brought.
-  const hasMoreEntries = !server.cluster.showsEntries && (shownEnd(state) ?? 0) > request.last;
+  const hasMoreEntries = !server.cluster.showsEntries && (loggedEnd(state) ?? 0) > request.last;
   const knowsMoreCommits =
     received?.leaderCommit === undefined &&
     (state.commitIndex ?? 0) > Math.max(request.leaderCommit, server.commitIndex);

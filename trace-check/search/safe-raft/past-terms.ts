@@ -20,33 +20,33 @@ export function pastOf({ past, term }: Server): PastTerm {
  * Remembers the first moment at which the server could vote for a candidate. A line without
  * votedFor received a request for a vote. The vote may be sent much later, once it is stored.
  */
-export function notePossibleVote(server: Server, candidate: number, ask: Message): void {
+export function notePossibleVote(server: Server, candidate: number, voteRequest: Message): void {
   if (
     server.vote !== NOBODY ||
     candidate === server.id ||
-    !server.holds("LogIsUpToDate", ask.value)
+    !server.holds("LogIsUpToDate", voteRequest.value)
   )
     return;
   const past = pastOf(server);
   past.asked ??= new Map();
-  if (!past.asked.has(candidate)) past.asked.set(candidate, { ...server.cluster.spec.now, ask });
+  if (!past.asked.has(candidate)) past.asked.set(candidate, { ...server.cluster.spec.now, voteRequest });
 }
 
 /**
  * Records a vote at the moment at which the server was asked for it, if no line showed one since.
  */
-export function recordHiddenVote(server: Server, vote: number, term: number): void {
+export function recordUnloggedVote(server: Server, vote: number, term: number): void {
   const past = server.past.get(term);
   const moment = past?.asked?.get(vote);
   if (past === undefined || moment === undefined) return;
   past.asked = undefined;
   const voted = server.cluster.spec.recordVoteAt(moment, server.id, vote);
-  past.asVoter = (past.asVoter ?? new Map()).set(vote, { ...voted, ask: moment.ask });
+  past.asVoter = (past.asVoter ?? new Map()).set(vote, { ...voted, voteRequest: moment.voteRequest });
 }
 
 /**
  * Sends a request for a vote, dated back to the moment when the server began that election.
- * Undefined if no such moment is kept, or if the spec refuses the step.
+ * Undefined if no such moment is kept, or if the step is not enabled.
  */
 export function voteRequestOf(server: Server, to: Server, term: number): Message | undefined {
   const route = to.inbox.route("RequestVoteRequest", server.id, term);
@@ -58,16 +58,16 @@ export function voteRequestOf(server: Server, to: Server, term: number): Message
 
 /**
  * Sends a vote, dated back to the moment when the server recorded it. Undefined if no such moment
- * is kept, or if the spec refuses the step.
+ * is kept, or if the step is not enabled.
  */
 export function grantedVoteOf(server: Server, to: Server, term: number): Message | undefined {
   const route = to.inbox.route("RequestVoteResponse", server.id, term);
-  recordHiddenVote(server, to.id, term);
+  recordUnloggedVote(server, to.id, term);
   const moment = server.past.get(term)?.asVoter?.get(to.id);
   if (route.ballot !== undefined || moment === undefined) return route.ballot;
-  const ask = moment.ask ?? voteRequestOf(server, server, term);
+  const voteRequest = moment.voteRequest ?? voteRequestOf(server, server, term);
   route.ballot =
-    (ask && server.cluster.spec.sendAt(moment, "GrantVote", server.id, [], ask)) ?? undefined;
+    (voteRequest && server.cluster.spec.sendAt(moment, "GrantVote", server.id, [], voteRequest)) ?? undefined;
   return route.ballot;
 }
 

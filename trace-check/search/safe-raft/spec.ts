@@ -21,7 +21,7 @@ export interface RecordedStep extends SpecStep {
 export interface RecordedCall {
   readonly file: string;
   readonly line: number;
-  /** For each sent message but refusals and pre-votes. Null if the spec has none for it. */
+  /** For each sent message except rejections and pre-votes. Null if the spec has none for it. */
   readonly sent: (Message | null)[];
   readonly commits: Message[];
   applied: readonly number[];
@@ -34,7 +34,10 @@ export interface CallMark {
   readonly time: number;
 }
 
-/** A state that was reached earlier, and its time as a number of steps. */
+/**
+ * A state of the spec that was reached earlier, and its time as a number of steps. A message that is
+ * logged late is sent at such a moment: see `SafeSpec.sendAt`.
+ */
 export interface Moment {
   readonly state: State;
   readonly time: number;
@@ -246,7 +249,7 @@ export class SafeSpec {
   }
 
   /**
-   * Copies a back-dated value of `shown` to the present state, unless the present value is newer.
+   * Copies a back-dated value of the spec's `shown` to the present state, unless the present value is newer.
    */
   #carryShown(server: number, earlier: Value): void {
     const ahead = termOf(earlier) - termOf(shownIn(this.state, server));
@@ -257,7 +260,7 @@ export class SafeSpec {
 
   /**
    * Replays, with a back-dated promise, the later steps that read or lower promises. Returns false
-   * if the spec then refuses one.
+   * if one of them is then not enabled.
    */
   #carryPromise(server: number, promise: number, since: number): boolean {
     const truncations = this.#truncations.get(server) ?? [];
@@ -324,7 +327,7 @@ export class SafeSpec {
   }
 
   /**
-   * Evaluates a step in a state, and changes nothing. Null if the spec refuses it. The compiled
+   * Evaluates a step in a state, without taking it. Null if it is not enabled. The compiled
    * action writes into `#next`, and calls `#keep` if it is enabled.
    */
   #after(now: State, { action, server, message, args }: SpecStep): State | null {

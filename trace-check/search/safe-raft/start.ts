@@ -65,8 +65,8 @@ export class Start {
       });
     }
     // A log without a snapshot shows what the snapshots of the others hide, also that of a witness.
-    const hiddenIn = ({ state }: Call) => state.snapshotIndex ?? 0;
-    for (const call of calls.toSorted((a, b) => hiddenIn(a) - hiddenIn(b))) {
+    const snapshotIndexOf = ({ state }: Call) => state.snapshotIndex ?? 0;
+    for (const call of calls.toSorted((a, b) => snapshotIndexOf(a) - snapshotIndexOf(b))) {
       const log = this.#wholeLogOf(call);
       this.#logs.set(call.server, log);
       const committed = initiallyCommitted(this.#states.get(call.server) as InitialState);
@@ -79,13 +79,13 @@ export class Start {
 
   /** The entries of an initial state as values of the spec, with those of its snapshot. */
   #wholeLogOf({ server, state }: Call): readonly Value[] {
-    const hidden = this.#snapshot(state.snapshotIndex ?? 0, state.snapshotTerm ?? 0);
-    const shown = (state.log?.entries ?? []).map((entry, position) =>
-      this.#entry(hidden.length + position, entry, this.#isWitness(server)),
+    const compacted = this.#snapshot(state.snapshotIndex ?? 0, state.snapshotTerm ?? 0);
+    const logged = (state.log?.entries ?? []).map((entry, position) =>
+      this.#entry(compacted.length + position, entry, this.#isWitness(server)),
     );
     // `concat` would copy a snapshot of millions of entries. `#snapshot` and `compressStart` also
     // walk a shared array only once.
-    return shown.length === 0 ? hidden : hidden.concat(shown);
+    return logged.length === 0 ? compacted : compacted.concat(logged);
   }
 
   /**
@@ -208,9 +208,9 @@ export class Start {
       if (end > known.length) known = prefix(log, end);
     }
     if (known.length === index) return known;
-    const hidden = record(ENTRY, [term, IN_SNAPSHOT, this.configuration]);
+    const compacted = record(ENTRY, [term, IN_SNAPSHOT, this.configuration]);
     // One object fills all indexes, so that `compressStart` sees them as one run.
-    return known.concat(new Array<Value>(index - known.length).fill(hidden));
+    return known.concat(new Array<Value>(index - known.length).fill(compacted));
   }
 
   /**
@@ -231,10 +231,10 @@ export class Start {
 
   /** A witness's entry as a server with commands shows it. Without such a server, it may be any. */
   #contentOf(position: number, { term, configuration }: LoggedEntry): LoggedEntry {
-    const shown = this.calls
+    const logged = this.calls
       .filter(({ server }) => !this.#isWitness(server))
       .map(({ state: { log } }) => log?.entries[position + 1 - log.from]);
-    return shown.find((entry) => entry !== undefined && entry.term === term) ?? { configuration };
+    return logged.find((entry) => entry !== undefined && entry.term === term) ?? { configuration };
   }
 }
 

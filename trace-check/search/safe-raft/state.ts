@@ -106,12 +106,15 @@ export class ServerView {
   get campaigned(): number {
     return this.#valueIn(this.#holder.state.campaigned);
   }
-  /** The last term that a message or an election has shown. No restart goes back before it. */
+  /**
+   * The term of the spec's variable `shown`: the last that a message or an election has revealed to
+   * other servers. No restart goes back before it.
+   */
   get shownTerm(): number {
     return termOf(this.#valueIn<Value>(this.#holder.state.shown));
   }
   /**
-   * Whether a message or an election has shown its vote in this term. No restart takes such a vote
+   * Whether a message or an election has revealed its vote in this term. No restart takes such a vote
    * back.
    */
   get isVoteShown(): boolean {

@@ -4,7 +4,7 @@ import type { Call } from "../../read/handlers/call.ts";
 import { ReceivedInTerm, type Server } from "./cluster.ts";
 import { commitUpTo } from "./commits.ts";
 import { hear } from "./hearing.ts";
-import { pastOf, recordHiddenVote } from "./past-terms.ts";
+import { pastOf, recordUnloggedVote } from "./past-terms.ts";
 import { NOBODY } from "./state.ts";
 
 /**
@@ -25,21 +25,21 @@ export function raiseTerm(server: Server, term: number): void {
 }
 
 /**
- * Makes the server a follower. A leader whose lines hide commitIndex first commits all that it may,
+ * Makes the server a follower. A leader whose lines omit commitIndex first commits all that it may,
  * because it cannot do so later.
  *
  * @param kept how much of its log it may have committed without logging that
  */
 export function stepDown(server: Server, kept = server.lastIndex): void {
-  if (server.hidesCommitIndex) commitUpTo(server, kept);
+  if (server.omitsCommitIndex) commitUpTo(server, kept);
   if (server.role === "Leader") pastOf(server).asLeader = server.cluster.spec.now;
   if (server.role !== "Follower") server.take("StepDown");
 }
 
-/** Makes `vote` the server's vote. The spec refuses a second vote in a term. */
+/** Makes `vote` the server's vote. The spec allows no second vote in a term. */
 export function recordVote(server: Server, vote: number): void {
-  if (vote !== server.vote) recordHiddenVote(server, vote, server.term);
-  // Compare again: `recordHiddenVote` may just have set the vote.
+  if (vote !== server.vote) recordUnloggedVote(server, vote, server.term);
+  // Compare again: `recordUnloggedVote` may just have set the vote.
   const isNew = vote !== server.vote;
   // Some programs write the leader of the term into votedFor. The vote itself stays.
   if (isNew && server.vote !== NOBODY && vote === server.heard.leader?.from) {
@@ -57,15 +57,15 @@ export function recordVote(server: Server, vote: number): void {
 
 /** Remembers the first moment at which a vote could be sent. A line may show it later, or never. */
 function noteGrantable(server: Server, vote: number, isNew: boolean): void {
-  const ask = server.heard.asks.get(vote);
+  const voteRequest = server.heard.voteRequests.get(vote);
   // A candidate's vote for itself needs no request. It is stored with `ask` undefined.
-  const isAsked = ask !== undefined || (vote === server.id && server.role === "Candidate");
+  const isAsked = voteRequest !== undefined || (vote === server.id && server.role === "Candidate");
   if (!isAsked || pastOf(server).asVoter?.has(vote)) return;
   // A vote for a log that is behind may be recorded, but not sent. So it gets a note, and no
   // moment.
-  if (ask === undefined || server.holds("LogIsUpToDate", ask.value)) {
+  if (voteRequest === undefined || server.holds("LogIsUpToDate", voteRequest.value)) {
     const past = pastOf(server);
-    past.asVoter = (past.asVoter ?? new Map()).set(vote, { ...server.cluster.spec.now, ask });
+    past.asVoter = (past.asVoter ?? new Map()).set(vote, { ...server.cluster.spec.now, voteRequest });
   } else if (isNew) server.cluster.notes.add("LogIsUpToDate");
 }
 

@@ -4,7 +4,7 @@
  */
 import { type Call, loggedLastTerm } from "../../read/handlers/call.ts";
 import type { Server } from "./cluster.ts";
-import { shownEnd } from "./logs.ts";
+import { loggedEnd } from "./logs.ts";
 import type { Moment } from "./spec.ts";
 import { type Message, ServerView } from "./state.ts";
 
@@ -20,7 +20,7 @@ export interface LastEntry {
  */
 export function unloggedEntry(server: Server, { state, received }: Call): LastEntry | null {
   const { log } = state;
-  let index = shownEnd(state) ?? 0;
+  let index = loggedEnd(state) ?? 0;
   const requestEnd = (received?.prevLogIndex ?? 0) + (received?.entries?.length ?? 0);
   // The snapshot of this call brings the whole log.
   if (received?.lastIncludedIndex === index) return null;
@@ -81,7 +81,7 @@ export function unloggedReceipts(server: Server, call: Call): readonly Message[]
 /**
  * The last moment, just before one of its recent truncations, at which a server had this entry. The
  * caller knows that the server lacks it now. A moment of a later term than the present one does not
- * count, because `ExtendsLog` in the spec would refuse that log.
+ * count, because `ExtendsLog` in the spec would be false for that log.
  */
 export function formerLog(
   server: Server,

@@ -5,7 +5,7 @@
  */
 import { type Call, type LoggedMessage, loggedLastTerm } from "../../read/handlers/call.ts";
 import type { Server } from "./cluster.ts";
-import { shownEnd } from "./logs.ts";
+import { loggedEnd } from "./logs.ts";
 import { MAX_PAST_TERMS, notePossibleVote } from "./past-terms.ts";
 import { campaign, raiseTerm } from "./terms.ts";
 
@@ -18,7 +18,7 @@ export function isTermUnknown(server: Server, call: Call): boolean {
   const { currentTerm, votedFor, role } = state;
   // A leader's term shows in its election.
   if (currentTerm !== undefined || role === "Leader") return false;
-  if (server.hidesTerm || (isRestart && server.term > server.shownTerm)) return true;
+  if (server.omitsTerm || (isRestart && server.term > server.shownTerm)) return true;
   // The server may have adopted the term of such a message, or ignored it.
   if (received?.type === "PreVote" || otherReceived !== undefined) return true;
   if (received?.type === "RequestVoteRequest" && received.term > server.term) return true;
@@ -45,7 +45,7 @@ export function lowestTerm(server: Server, { state, received, sent, isRestart }:
   for (const message of sent) if (message.type !== "PreVote") term = Math.max(term, message.term);
   // A log that has grown without a restart has no entry of a later term than its server's. After a
   // restart it may have one: entries can reach the disk before their term does.
-  if (!isRestart && (shownEnd(state) ?? 0) > server.lastIndex) {
+  if (!isRestart && (loggedEnd(state) ?? 0) > server.lastIndex) {
     term = Math.max(term, loggedLastTerm(state) ?? 0);
   }
   // The only voter wins an election without a message.
@@ -66,10 +66,10 @@ export function lowestStoredTerm(server: Server, { state }: Call): number {
  * Raises the term one by one up to `last`. In each term, the server may have voted or begun an
  * election, and a later line may show that message.
  */
-export function passHiddenTerms(server: Server, last: number): void {
+export function passUnloggedTerms(server: Server, last: number): void {
   for (let term = Math.max(server.term + 1, last - MAX_PAST_TERMS); term <= last; term++) {
     raiseTerm(server, term);
-    for (const [candidate, ask] of server.heard.asks) notePossibleVote(server, candidate, ask);
+    for (const [candidate, voteRequest] of server.heard.voteRequests) notePossibleVote(server, candidate, voteRequest);
     if (server.mayHaveCampaigned) campaign(server);
   }
 }

@@ -18,12 +18,12 @@ export interface CoverageCounts {
 }
 
 /**
- * Rules that never refuse in a valid trace.
- * - TakesCommands and NextIndexChoices: after a refusal nothing happens, so nothing is logged.
+ * Rules that are never false in a valid trace.
+ * - TakesCommands and NextIndexChoices: if they are false, nothing happens, so nothing is logged.
  * - MayBeOverwritten: Election Safety would have to be violated first.
  * - TermOfElection: the action has no other result.
  */
-const NEVER_REFUSING = ["TermOfElection", "TakesCommands", "MayBeOverwritten", "NextIndexChoices"];
+const NEVER_FALSE = ["TermOfElection", "TakesCommands", "MayBeOverwritten", "NextIndexChoices"];
 
 /**
  * The actions and rules with their counts, and those that were never seen. The extensions of Raft
@@ -43,18 +43,18 @@ export function coverageOf({ coverage, rules: counts }: CoverageCounts) {
     actions,
     rules,
     neverTaken: actions.flatMap(([action, count]) => (count === 0 ? action : [])),
-    neverGranting: never("granted"),
-    neverRefusing: never("refused").filter((rule) => !NEVER_REFUSING.includes(rule)),
+    neverTrue: never("granted"),
+    neverFalse: never("refused").filter((rule) => !NEVER_FALSE.includes(rule)),
   };
 }
 
 /** One line for each action, and each result of a rule, that the traces did not cover. */
 export function coverageGaps(counts: CoverageCounts): readonly string[] {
-  const { neverTaken, neverGranting, neverRefusing } = coverageOf(counts);
+  const { neverTaken, neverTrue, neverFalse } = coverageOf(counts);
   return [
     ...neverTaken.map((action) => `no trace has the action ${action}`),
-    ...neverGranting.map((rule) => `the rule ${rule} was never seen granting`),
-    ...neverRefusing.map((rule) => `the rule ${rule} was never seen refusing`),
+    ...neverTrue.map((rule) => `the rule ${rule} was never true`),
+    ...neverFalse.map((rule) => `the rule ${rule} was never false`),
   ];
 }
 

@@ -14,7 +14,7 @@ import { inTermsOfTrace } from "./plain-values.ts";
  * Why the spec rejects an event. For the rows, see `Guards`, `Comparisons`, `Broken` and
  * `Decisions`.
  */
-export interface Refusal {
+export interface Rejection {
   readonly kind: string;
   readonly findings: readonly (readonly Value[])[];
   readonly decisions: readonly (readonly Value[])[];
@@ -28,29 +28,29 @@ const KINDS: Readonly<Record<string, DivergenceKind>> = {
 };
 
 /**
- * Converts a refusal of the spec to a divergence. If no named guard is false, its one finding is
+ * Converts the spec's rejection of an event to a divergence. If no named guard is false, its one finding is
  * "enabled".
  *
  * @param position the position of the event, from 0
  * @throws EngineError if the kind of the refusal is unknown
  */
 export function divergenceOf(
-  refusal: Refusal,
+  rejection: Rejection,
   event: TraceEvent,
   position: number,
   names: Names,
 ): Divergence {
-  const kind = KINDS[refusal.kind];
-  if (kind === undefined) throw new EngineError(`TLC gave an unknown verdict, ${refusal.kind}`);
+  const kind = KINDS[rejection.kind];
+  if (kind === undefined) throw new EngineError(`TLC gave an unknown verdict, ${rejection.kind}`);
   const { server, seq, action, received = null } = event;
   const rows = {
     notSent: () => [{ name: "received", expected: null, actual: received }],
-    notEnabled: () => falseGuards(refusal.findings, names),
-    mismatch: () => refusal.findings.map((row) => findingOf(row, names)),
-    violated: () => refusal.findings.map((row) => findingOf(row.slice(0, 1), names)),
+    notEnabled: () => falseGuards(rejection.findings, names),
+    mismatch: () => rejection.findings.map((row) => findingOf(row, names)),
+    violated: () => rejection.findings.map((row) => findingOf(row.slice(0, 1), names)),
   }[kind]();
   const findings = rows.length > 0 ? rows : [findingOf(["enabled"], names)];
-  const decisions = refusal.decisions.map(([rule, holds]) => ({
+  const decisions = rejection.decisions.map(([rule, holds]) => ({
     rule: `${rule}`,
     holds: holds === true,
   }));
@@ -60,7 +60,7 @@ export function divergenceOf(
 /**
  * The false guards among the rows of `Guards`. A row has a name, whether it holds, and both sides.
  */
-export function falseGuards(rows: Refusal["findings"], names: Names): readonly Finding[] {
+export function falseGuards(rows: Rejection["findings"], names: Names): readonly Finding[] {
   return rows.flatMap(([name = null, holds, ...sides]) =>
     holds === false ? findingOf([name, ...sides], names) : [],
   );

@@ -17,7 +17,7 @@ import { type Names, NIL } from "../../read/steps/names.ts";
 import { EngineError } from "./engine.ts";
 import { initialVariables } from "./initial-state.ts";
 import { plainRows } from "./plain-values.ts";
-import type { Refusal } from "./verdict.ts";
+import type { Rejection } from "./verdict.ts";
 
 /** The operators that the compiled spec exports. See TARGETS in src/tla/compiler/targets.ts. */
 export interface Operators {
@@ -129,17 +129,17 @@ export class TraceWalk {
   }
 
   /** The state after an event, or why the spec rejects the event. */
-  step(now: State, event: Value): { readonly after: State } | Refusal {
-    if (field(event, NOT_SENT) === true) return refusal("NOT_SENT");
+  step(now: State, event: Value): { readonly after: State } | Rejection {
+    if (field(event, NOT_SENT) === true) return rejection("NOT_SENT");
     const spec = this.on(event);
     const server = field(event, SERVER);
     const after = this.take(now, event);
-    if (after === null) return refusal("NOT_ENABLED", spec.Guards(now, event, server));
+    if (after === null) return rejection("NOT_ENABLED", spec.Guards(now, event, server));
     const differences = spec.Differences(now, after, event, server);
     if (Len(differences) > 0)
-      return refusal("MISMATCH", differences, spec.Decisions(now, event, server));
+      return rejection("MISMATCH", differences, spec.Decisions(now, event, server));
     const broken = spec.Broken(now, after, server);
-    return Len(broken) > 0 ? refusal("VIOLATED", broken) : { after };
+    return Len(broken) > 0 ? rejection("VIOLATED", broken) : { after };
   }
 
   /** The state after the event's action. Null if the action is not enabled. */
@@ -171,7 +171,7 @@ export class TraceWalk {
   }
 }
 
-function refusal(kind: string, findings?: Value, decisions?: Value): Refusal {
+function rejection(kind: string, findings?: Value, decisions?: Value): Rejection {
   const rowsOf = (value?: Value) => (value === undefined ? [] : plainRows(value));
   return { kind, findings: rowsOf(findings), decisions: rowsOf(decisions) };
 }

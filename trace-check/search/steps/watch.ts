@@ -18,7 +18,7 @@ import {
   type Verdict,
 } from "./engine.ts";
 import { plainRows } from "./plain-values.ts";
-import { divergenceOf, type Refusal } from "./verdict.ts";
+import { divergenceOf, type Rejection } from "./verdict.ts";
 import { type SpecOptions, type TraceToWalk, TraceWalk } from "./walk.ts";
 
 interface WatchOptions extends SpecOptions, Pick<TraceToWalk, "loggedBy"> {
@@ -60,10 +60,10 @@ export class Watch {
    */
   take(event: TraceEvent): boolean {
     if (this.divergence !== null) return false;
-    const refusal = this.step(this.decode(event));
-    if (refusal !== null)
-      this.divergence = divergenceOf(refusal, event, this.events - 1, this.names);
-    return refusal === null;
+    const rejection = this.step(this.decode(event));
+    if (rejection !== null)
+      this.divergence = divergenceOf(rejection, event, this.events - 1, this.names);
+    return rejection === null;
   }
 
   decode(event: TraceEvent): DecodedEvent {
@@ -76,7 +76,7 @@ export class Watch {
    *
    * @throws EngineError
    */
-  step(event: DecodedEvent): Refusal | null {
+  step(event: DecodedEvent): Rejection | null {
     const { names, walk, now } = this;
     try {
       const record = eventRecord(event, this.network.take(event));

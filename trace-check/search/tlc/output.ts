@@ -2,7 +2,7 @@
 import { type PrintedValue, parseValue } from "../../../src/tla/engine/printed-value.ts";
 import { EngineError, type Value } from "../steps/engine.ts";
 import { list } from "../steps/plain-values.ts";
-import type { Refusal } from "../steps/verdict.ts";
+import type { Rejection } from "../steps/verdict.ts";
 
 /** A long value continues on lines that are indented. */
 const VERDICT = /^<<\s*"verdict".*(\r?\n .*)*/gm;
@@ -29,7 +29,7 @@ export function readOutput(text: string) {
 }
 
 /** Parses a verdict. It has the numbers of its trace and of its event, both from 1. */
-function verdictOf(text: string): Refusal & { readonly trace: number; readonly position: number } {
+function verdictOf(text: string): Rejection & { readonly trace: number; readonly position: number } {
   const [, trace, position, kind, found, decided] = list(parseTlaValue(text));
   if (typeof trace !== "number" || typeof position !== "number" || !Array.isArray(decided))
     throw new EngineError(`TLC printed a verdict of another form: ${text}`);

@@ -17,7 +17,7 @@ export interface PreparedTrace {
   readonly spec: readonly [module: string, configuration: string, fields: readonly string[]];
   /** All traces in one run of TLC must have the same constants. */
   readonly constants: string;
-  /** Rules of SafeRaft that some of its steps waive. */
+  /** Rules of SafeRaft that are false in some of its steps, and that `--allow` names. */
   readonly waived?: readonly string[];
   /** The record of what each server logs, and of what the trace begins with. */
   readonly header: string;
@@ -62,7 +62,7 @@ export function prepare(trace: TraceToCheck): PreparedTrace & { readonly names: 
   };
 }
 
-/** A run of SafeRaft in the same form: its steps are the events. */
+/** A behavior of SafeRaft in the same form: its steps are the events. */
 export function prepareRun({ name, servers, header, steps, waived }: SafeRun): PreparedTrace {
   // Each trace has its own dialect and start, so the two constants only have to be valid.
   const others =

@@ -56,7 +56,7 @@ export class Agenda {
   readonly #history: History;
   readonly #lowestTerms: number[];
 
-  /** @throws Stuck at a yes that answers no request */
+  /** @throws Stuck at a positive reply that answers no request */
   constructor(server: number, lines: readonly Line[], history: History) {
     this.server = server;
     this.lines = lines;

@@ -18,10 +18,13 @@ export interface Send {
   isDelivered: boolean;
   /** The number of its decision in the agenda of its sender, or -1. */
   decision: number;
-  /** For a yes: its term in the spec, and the most that its receiver may count. A vote is 1. */
+  /**
+   * For a positive reply (a granted vote or an acknowledgement): its term in the spec, and the most
+   * that its receiver may count. A vote is 1.
+   */
   term: number;
   promise: number;
-  /** The numbers of the steps that send it, and that tell the commit which it names. 0 for none. */
+  /** The numbers of the steps that send it, and that send the commit which it names. 0 for none. */
   step: number;
   commitStep: number;
 }
@@ -31,7 +34,7 @@ export interface Copies {
   readonly kind: Kind;
   readonly from: number;
   readonly to: number;
-  /** In a message that claims nothing, it is only a hint. */
+  /** In a message that claims nothing, it is only a clue. */
   readonly term: number;
   /** Its id, or the ids that a reply lists. */
   readonly ids: string | readonly string[] | undefined;
@@ -140,7 +143,7 @@ function newCopies(message: Message, term: number, ids: Copies["ids"]): Copies {
   };
 }
 
-/** The index up to which a yes to this request speaks. A part of a snapshot has none. */
+/** The highest index that a reply to this request acknowledges. A part of a snapshot has none. */
 export function endOf({ kind, index = 0, entries, isDone }: Copies): number {
   return kind === "Entries" || isDone ? index + entries.length : 0;
 }

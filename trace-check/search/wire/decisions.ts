@@ -29,7 +29,7 @@ export interface Decision {
   readonly holds: Entry | undefined;
 }
 
-/** An index that a yes may promise, once the request at this position has arrived. */
+/** An index that an acknowledgement may promise, once the request at this position has arrived. */
 export interface Reading {
   readonly index: number;
   readonly position: number;
@@ -40,13 +40,13 @@ interface Received extends Reading {
   readonly message: Copies;
 }
 
-/** A yes with neither an id nor a matchIndex is tried for this many of the latest requests. */
+/** An acknowledgement without an id or a matchIndex is tried for this many recent requests. */
 const RECENT_REQUESTS = 16;
 
 /**
  * The decisions of one server, in the order in which it takes them.
  *
- * @throws Stuck at a yes that answers no request
+ * @throws Stuck at a positive reply that answers no request
  */
 export function decisionsOf(lines: readonly Line[], history: History): readonly Decision[] {
   const decisions: Decision[] = [];
@@ -78,7 +78,7 @@ class Incarnation {
   readonly #number: number;
   readonly #history: History;
   /** By term: the first request of each candidate, also from before a restart. */
-  readonly #asks: Map<number, Received[]>;
+  readonly #voteRequests: Map<number, Received[]>;
   /** By sender, and then by id. */
   readonly #byId: Map<string, Received[]>[] = [];
   /** By sender, and then by term: its latest requests with different ends. */
@@ -86,21 +86,21 @@ class Incarnation {
   /** The sender and the term of each request without entries. */
   readonly #sentNoEntries = new Set<string>();
 
-  constructor(number: number, history: History, asks: Map<number, Received[]>) {
+  constructor(number: number, history: History, voteRequests: Map<number, Received[]>) {
     this.#number = number;
     this.#history = history;
-    this.#asks = asks;
+    this.#voteRequests = voteRequests;
   }
 
   next(): Incarnation {
-    return new Incarnation(this.#number + 1, this.#history, this.#asks);
+    return new Incarnation(this.#number + 1, this.#history, this.#voteRequests);
   }
 
   receive(received: Received): void {
     const { message } = received;
     const { kind, from, term, ids } = message;
-    if (kind === "Ask" && this.#askOf(from, term) === undefined)
-      this.#asks.set(term, [...(this.#asks.get(term) ?? []), received]);
+    if (kind === "Ask" && this.#voteRequestOf(from, term) === undefined)
+      this.#voteRequests.set(term, [...(this.#voteRequests.get(term) ?? []), received]);
     if (isFromLeader(message)) {
       if (message.entries.length === 0 && !message.isDone)
         this.#sentNoEntries.add(`${from} ${term}`);
@@ -147,8 +147,8 @@ class Incarnation {
     };
   }
 
-  #askOf(candidate: number, term: number): Received | undefined {
-    return this.#asks.get(term)?.find(({ message }) => message.from === candidate);
+  #voteRequestOf(candidate: number, term: number): Received | undefined {
+    return this.#voteRequests.get(term)?.find(({ message }) => message.from === candidate);
   }
 
   /** The requests that a reply names. Undefined if it has no id. */
@@ -161,14 +161,14 @@ class Incarnation {
   #vote(send: Send, position: number): Decision | undefined {
     const { message } = send;
     const named = this.#named(message);
-    const asks = named?.filter((it) => it.message.kind === "Ask");
-    const term = asks === undefined ? message.term : termAmong(asks, message);
+    const voteRequests = named?.filter((it) => it.message.kind === "Ask");
+    const term = voteRequests === undefined ? message.term : termAmong(voteRequests, message);
     const mayBePreVote = named?.some((it) => it.message.kind === "PreVote") === true;
-    const ask = term === undefined ? undefined : this.#askOf(message.to, term);
-    if (ask === undefined && mayBePreVote) return undefined;
-    if (ask === undefined) throw new Stuck(position, NO_REQUEST);
-    const decision = this.#plain(send, ask.message.term, ask.position, position);
-    decision.claim = ask.message;
+    const voteRequest = term === undefined ? undefined : this.#voteRequestOf(message.to, term);
+    if (voteRequest === undefined && mayBePreVote) return undefined;
+    if (voteRequest === undefined) throw new Stuck(position, NO_REQUEST);
+    const decision = this.#plain(send, voteRequest.message.term, voteRequest.position, position);
+    decision.claim = voteRequest.message;
     return decision;
   }
 
@@ -197,7 +197,7 @@ class Incarnation {
 
 type Mutable<Type> = { -readonly [Key in keyof Type]: Type[Key] };
 
-const NO_REQUEST = "a yes answers no request that its server has received";
+const NO_REQUEST = "a positive reply answers no request that its server has received";
 
 function byIndex(one: Reading, other: Reading): number {
   return other.index - one.index;

@@ -11,7 +11,7 @@ import type { Server } from "./server.ts";
 import { advanceTo, decideBefore, nextTerm } from "./terms.ts";
 import type { Line } from "./trace.ts";
 
-/** How many of the decisions before a yes are looked at. A retry finds any others. */
+/** How many of the decisions before a positive reply are looked at. A retry finds any others. */
 const LOOKBACK = 256;
 
 /** @throws Stuck */
@@ -22,13 +22,13 @@ export function explainLine(server: Server, line: Line): void {
   for (const send of line.sent) {
     if (send.decision >= state.decided && isWorthDeciding(server, send.decision))
       decideBefore(server, send.decision + 1);
-    tellCommits(server, send);
+    sendCommits(server, send);
   }
   const isWitness = server.history.header.witnesses.includes(server.id);
   if (!isWitness && !learnCommit(server, line.applied)) server.fail("Apply", "MayApply");
 }
 
-/** A yes that may promise nothing must not take the server out of a term that it still needs. */
+/** A reply that may promise nothing must not take the server out of a term that it still needs. */
 function isWorthDeciding({ state, agenda, choices, now }: Server, number: number): boolean {
   const { isOptional, term } = agenda.decisions[number] as Decision;
   if (!isOptional) return true;
@@ -42,18 +42,18 @@ function isWorthDeciding({ state, agenda, choices, now }: Server, number: number
 }
 
 /** Sends a snapshot, and the commit that any message may name. Both may be sent in a later term. */
-function tellCommits(server: Server, send: Send): void {
+function sendCommits(server: Server, send: Send): void {
   const { kind, to, term, index = 0, indexTerm, isDone, commit } = send.message;
-  const tell = (index: number, term: number, isWhole: boolean) => {
+  const sendCommit = (index: number, term: number, isWhole: boolean) => {
     if (!learnCommit(server, index) || server.state.log.upTo(index).term !== term)
       server.fail("SendSnapshot", "IsCommitted");
     return server.take("SendSnapshot", [to, index, isWhole]);
   };
   if (kind === "Commit") {
     if (term > server.state.term) advanceTo(server, term);
-    server.match(send, tell(index, indexTerm, isDone));
+    server.match(send, sendCommit(index, indexTerm, isDone));
   }
-  if (commit !== undefined) server.match(send, tell(...commit, false), true);
+  if (commit !== undefined) server.match(send, sendCommit(...commit, false), true);
 }
 
 /** Comes to know that an index is committed, in the earliest term in which it can. */

@@ -15,7 +15,7 @@ const RECENT_NEWS = 16;
 /** How many decisions ahead may show which log a server goes on with. */
 const LOOKAHEAD = 64;
 
-/** Sends a yes to entries or to a snapshot. An optional one promises as much as it safely can. */
+/** Acknowledges entries or a snapshot. An optional reply promises as much as it safely can. */
 export function acknowledge(server: Server, decision: Decision): void {
   const { state, choices } = server;
   const { send, readings, isOptional } = decision;
@@ -39,7 +39,7 @@ export function acknowledge(server: Server, decision: Decision): void {
 /**
  * Uses all that has arrived for the present term.
  *
- * @param mustTruncate whether a yes shows that the server has given up entries that conflict
+ * @param mustTruncate whether an acknowledgement shows that the server has given up entries that conflict
  */
 export function absorb(server: Server, mustTruncate = false): void {
   takeRequests(server, mustTruncate);
@@ -62,7 +62,7 @@ export function matchCommits(server: Server): void {
     }
 }
 
-/** The latest of these that have arrived and tell something new, the highest first. */
+/** The latest of these that have arrived and bring something new, the highest first. */
 function usable({ now, state }: Server, list: readonly News[]): readonly News[] {
   const end = countBefore(list, ({ position }) => position > now);
   if (end === 0) return NONE;

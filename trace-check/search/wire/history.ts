@@ -32,8 +32,8 @@ export class History {
     this.header = header;
     this.#mentions = new Mentions(order);
     const terms = [...this.#mentions.terms].sort(([a], [b]) => a - b);
-    const shown = terms.reduce((sum, [, { shown }]) => sum + shown.size, 0);
-    this.longestLog = MAX_UNSENT_ENTRIES + order.length + shown;
+    const logged = terms.reduce((sum, [, { logged }]) => sum + logged.size, 0);
+    this.longestLog = MAX_UNSENT_ENTRIES + order.length + logged;
     this.#entriesLeft = this.longestLog;
     this.start = this.#startOf(terms);
     let trunk = this.start;

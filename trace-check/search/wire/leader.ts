@@ -104,7 +104,7 @@ function append(server: Server, entry: Entry, voters: Voters | undefined): strin
   const next = entry.configuration;
   if (next === now) server.take("Propose");
   else {
-    if (!entry.isShown && !history.header.votersChange)
+    if (!entry.isLogged && !history.header.votersChange)
       throw new Stuck(server.now, `entry ${entry.index} ${NEEDS_VOTERS_CHANGE}`);
     if (!mayFollow(now, next)) return "MayFollow";
     // After the change, the configuration before the latest one commits nothing more.

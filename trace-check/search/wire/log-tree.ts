@@ -19,9 +19,9 @@ export class Entry {
   configuration: Configuration;
   /** The voters that a message shows in it, or that it must have for the run to make sense. */
   voters: Voters | undefined;
-  /** Whether a message carries it. The entries from before the trace count as shown. */
-  isShown = true;
-  /** Whether no other server than its leader can have it: it is neither shown nor committed. */
+  /** Whether a message carries it. The entries from before the trace count as logged. */
+  isLogged = true;
+  /** Whether no other server than its leader can have it: it is neither logged nor committed. */
   isPrivate = false;
   /** An ancestor. The distances are those of a skew-binary list, so any is a few jumps away. */
   readonly #jump: Entry;

@@ -16,7 +16,7 @@ export class TermMentions {
   /** By candidate: the end of its log. */
   readonly claims = new Map<number, Point>();
   /** By index: the entries that messages carry, with their voters. */
-  readonly shown = new Map<number, Voters | undefined>();
+  readonly logged = new Map<number, Voters | undefined>();
   /** By server: the highest entry of this term that it has received. */
   readonly received = new Map<number, number>();
 }
@@ -68,7 +68,7 @@ export class Mentions {
       const at = index + offset + 1;
       const mentions = this.#name(from, at, entry.term);
       // A witness may get an entry without its voters.
-      mentions.shown.set(at, entry.configuration ?? mentions.shown.get(at));
+      mentions.logged.set(at, entry.configuration ?? mentions.logged.get(at));
       if (entry.term !== termBefore) mentions.before ??= [at - 1, termBefore];
       termBefore = entry.term;
     }

@@ -21,7 +21,7 @@ import type { Server } from "./server.ts";
 import { Stuck } from "./stuck.ts";
 import { type Line, readTrace } from "./trace.ts";
 
-/** How often a leader is explained anew, because a yes promises less than it has counted. */
+/** How often a leader is explained anew, because a reply promises less than it has counted. */
 const MAX_ROUNDS = 8;
 
 /** How the rules have read a trace. Its indexes are as the trace numbers them. */

@@ -25,7 +25,7 @@ export interface Step {
 export interface Match {
   readonly send: Send;
   readonly step: Step;
-  /** Whether the step tells only the commit that the message names. */
+  /** Whether the step sends only the commit that the message names. */
   readonly isNamed: boolean;
 }
 

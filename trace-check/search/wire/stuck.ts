@@ -1,6 +1,6 @@
 import type { Entry } from "./log-tree.ts";
 
-/** The search cannot explain a line. It is no Error, because a stack trace would only cost time. */
+/** The search cannot explain a line. It is not an Error: a stack trace would only cost time. */
 export class Stuck {
   /** The position of the line. */
   readonly position: number;

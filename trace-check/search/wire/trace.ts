@@ -93,7 +93,7 @@ function lineOf(
   return { position, server, isRestart, received, sent, applied, delivered: NONE };
 }
 
-/** The yes to a pre-vote may look like a vote. Only its id shows the difference. */
+/** A granted pre-vote may look like a vote. Only its id shows the difference. */
 function matters(received: Message): boolean {
   return isEvidence(received) || (received.kind === "PreVote" && received.id !== undefined);
 }

@@ -19,12 +19,12 @@ export function assignVoters(
   committed: Entry,
 ): void {
   for (const { term, leader, base, last } of leaderships) {
-    const { shown } = mentions.terms.get(term) as TermMentions;
+    const { logged } = mentions.terms.get(term) as TermMentions;
     for (const entry of last.after(base)) {
-      entry.isShown = shown.has(entry.index);
-      entry.isPrivate = !entry.isShown && !committed.has(entry);
-      entry.voters = shown.get(entry.index);
-      if (entry.isShown) insertChangeBefore(entry, mentions);
+      entry.isLogged = logged.has(entry.index);
+      entry.isPrivate = !entry.isLogged && !committed.has(entry);
+      entry.voters = logged.get(entry.index);
+      if (entry.isLogged) insertChangeBefore(entry, mentions);
       else if (!entry.isPrivate && (header.votersChange || entry.parent.configuration.index > 0))
         entry.voters = votersAlone(entry, leader);
       entry.configure(entry.voters);
@@ -46,7 +46,7 @@ function insertChangeBefore({ voters, parent, term }: Entry, mentions: Mentions)
   const { configuration } = parent;
   if (voters === undefined || mayFollow(configuration, voters)) return;
   let unsent = parent;
-  while (unsent.index > configuration.index && unsent.isShown) unsent = unsent.parent;
+  while (unsent.index > configuration.index && unsent.isLogged) unsent = unsent.parent;
   if (unsent.index === configuration.index) return;
   // A server that leads or keeps up has more likely been a voter already.
   const { leader } = mentions.terms.get(term) as TermMentions;

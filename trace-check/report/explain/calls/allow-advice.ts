@@ -14,7 +14,7 @@ export const RULES_OF_SAFE_DESIGNS: readonly string[] = [...EXPLAINED_RULES]
  *
  * @param rule the name in the report
  */
-export function allowHint(
+export function allowAdvice(
   { cluster }: CallChecker,
   { fault }: Failure,
   rule: string,
@@ -22,7 +22,7 @@ export function allowHint(
   const { allowed } = cluster;
   const isGuard = fault.kind === "notEnabled" && isRule(fault.guard.name);
   // A rule may be allowed by its name in the report, or by that of the guard. The call has failed
-  // all the same, so the hint says why.
+  // all the same, so the advice explains why.
   if (allowed.has(rule) || (isGuard && allowed.has(fault.guard.name))) {
     const why = isGuard
       ? "the spec has no result for this step"

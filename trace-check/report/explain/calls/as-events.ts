@@ -15,7 +15,7 @@ import type { CallChecker, Failure } from "../../../search/calls/checker.ts";
 import type { CheckedCall } from "../../../search/calls/history.ts";
 import type { Cluster } from "../../../search/safe-raft/cluster.ts";
 import type { Fault } from "../../../search/safe-raft/faults.ts";
-import { shownEnd } from "../../../search/safe-raft/logs.ts";
+import { loggedEnd } from "../../../search/safe-raft/logs.ts";
 import type { ServerView } from "../../../search/safe-raft/state.ts";
 import { messageData } from "./call-json.ts";
 import { callText } from "./call-text.ts";
@@ -29,7 +29,7 @@ function actionOfFault(fault: Fault): TraceAction | undefined {
   return ACTIONS[fault.kind === "violated" ? fault.violation.property : fault.name];
 }
 
-/** The action of the paper that a refused step, or a differing field, belongs to. */
+/** The action of the paper for a step that is not enabled, or for a field that differs. */
 const ACTIONS: Readonly<Record<string, TraceAction>> = {
   Lead: "BecomeLeader",
   Commit: "AdvanceCommitIndex",
@@ -45,17 +45,17 @@ const ACTIONS: Readonly<Record<string, TraceAction>> = {
 };
 
 /** A label for a call that the coverage gives no action. The first that fits is taken. */
-function actionOf({ call, shown, kept }: CheckedCall): TraceAction {
+function actionOf({ call, lastLogged, kept }: CheckedCall): TraceAction {
   const { isRestart, received, sent, state } = call;
   if (isRestart) return "Restart";
   if (received !== null && received.type !== "PreVote") return `Handle${received.type}`;
   if (call.asked?.some(({ command }) => command === null)) return "ReadRequest";
-  if ((shownEnd(state) ?? 0) > kept || call.asked?.length) return "ClientRequest";
+  if ((loggedEnd(state) ?? 0) > kept || call.asked?.length) return "ClientRequest";
   if (sent.some(({ type }) => type === "AppendEntriesRequest")) return "SendAppendEntries";
   if (sent.some(({ type }) => type === "InstallSnapshotRequest")) return "SendInstallSnapshot";
-  if ((state.commitIndex ?? 0) > (shown.commitIndex ?? 0)) return "AdvanceCommitIndex";
+  if ((state.commitIndex ?? 0) > (lastLogged.commitIndex ?? 0)) return "AdvanceCommitIndex";
   if (call.answered?.length) return "AnswerRead";
-  return (state.snapshotIndex ?? 0) > (shown.snapshotIndex ?? 0) ? "CompactLog" : "Timeout";
+  return (state.snapshotIndex ?? 0) > (lastLogged.snapshotIndex ?? 0) ? "CompactLog" : "Timeout";
 }
 
 /**
@@ -75,7 +75,7 @@ function failedCall(
     number: calls,
     seq: server.calls,
     action,
-    shown: server.shown,
+    lastLogged: server.lastLogged,
     lastIndex,
     kept,
     after,
@@ -95,7 +95,7 @@ function unchangedUpTo({ commands }: Cluster, before: ServerView, state: LoggedS
     if (index > before.lastIndex || !commands.shows(before.entryAt(index), entry, "log"))
       return index - 1;
   }
-  return shownEnd(state) ?? before.lastIndex;
+  return loggedEnd(state) ?? before.lastIndex;
 }
 
 /** One event for each call. A receipt gets the id of the last sent message that looks the same. */
@@ -160,7 +160,7 @@ export function asEvents(checker: CallChecker): LoadedTrace {
         events,
       )
     : undefined;
-  const before = calls.map(({ shown }) => shown);
+  const before = calls.map(({ lastLogged }) => lastLogged);
   const summaries = calls.map(callText);
   const trace = { name: checker.name, header, events, summaries, causes, before };
   return { trace, locationOf: (event) => (calls[event] as CheckedCall).call };
@@ -180,19 +180,19 @@ export const INITIAL_VALUES = {
  * The field `changed` of a call's event: what differs from the lines before it. New entries have
  * only their terms. If you add a variable here, see that `asEvents` lists it in the header.
  */
-function changesOf({ call: { state }, shown, kept, lastIndex }: CheckedCall): object {
+function changesOf({ call: { state }, lastLogged, kept, lastIndex }: CheckedCall): object {
   const changed: Record<string, unknown> = {};
   for (const name of Object.keys(INITIAL_VALUES) as (keyof typeof INITIAL_VALUES)[]) {
     const value = state[name];
-    if (value !== undefined && value !== (shown[name] ?? INITIAL_VALUES[name]))
+    if (value !== undefined && value !== (lastLogged[name] ?? INITIAL_VALUES[name]))
       changed[name] = value;
   }
   const matches = [...(state.matchIndex ?? [])].filter(
-    ([peer, index]) => index !== (shown.matchIndex?.get(peer) ?? 0),
+    ([peer, index]) => index !== (lastLogged.matchIndex?.get(peer) ?? 0),
   );
   if (matches.length > 0) changed.matchIndex = Object.fromEntries(matches);
   // The log has changed if the call removed entries, or if it ends after those that it kept.
-  if (kept < Math.max(lastIndex, shownEnd(state) ?? 0)) {
+  if (kept < Math.max(lastIndex, loggedEnd(state) ?? 0)) {
     // The line may repeat old entries, or begin behind a snapshot. If it has no `log`, "…" is
     // shown.
     const from = Math.max(kept + 1, state.log?.from ?? 0);

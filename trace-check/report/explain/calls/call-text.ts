@@ -1,10 +1,10 @@
-/** What a call did, in words. It says only what the lines show. */
+/** What a call did, in words. It reports only what the lines log. */
 import { counted } from "../../../../src/support/counted.ts";
 import { joined } from "../../../../src/support/text.ts";
 import { describeValue } from "../../../../src/trace/shape.ts";
 import type { Answered, Call, LoggedMessage, OtherMessage } from "../../../read/handlers/call.ts";
 import type { CheckedCall } from "../../../search/calls/history.ts";
-import { shownEnd } from "../../../search/safe-raft/logs.ts";
+import { loggedEnd } from "../../../search/safe-raft/logs.ts";
 import { entriesText } from "../event-text.ts";
 
 /** A message in words, with its term. */
@@ -18,7 +18,7 @@ export function messageText(message: LoggedMessage): string {
       return `a request for a vote ${inTerm}`;
     case "RequestVoteResponse":
       if (message.voteGranted === undefined) return `a reply ${inTerm}`;
-      return `${message.voteGranted ? "a vote" : "a refusal of a vote"} ${inTerm}`;
+      return `${message.voteGranted ? "a vote" : "a vote rejection"} ${inTerm}`;
     case "AppendEntriesRequest": {
       const after = prevLogIndex ?? 0;
       if (entries.length > 0) return `${entriesText(after + 1, after + entries.length)} ${inTerm}`;
@@ -60,9 +60,9 @@ export function callText(checked: CheckedCall): string {
 }
 
 /** An older term, and the vote in it, can only come from the disk. */
-function hasTermFromDisk({ call, shown }: CheckedCall): boolean {
+function hasTermFromDisk({ call, lastLogged }: CheckedCall): boolean {
   const { currentTerm } = call.state;
-  return call.isRestart && currentTerm !== undefined && currentTerm < (shown.currentTerm ?? 0);
+  return call.isRestart && currentTerm !== undefined && currentTerm < (lastLogged.currentTerm ?? 0);
 }
 
 function voteText({ server, state }: Call): string {
@@ -95,45 +95,45 @@ function receivedParts({ received, otherReceived: other, asked = [] }: Call): re
  * The changes of the term, the vote and the role. `restartParts` has those that come from the disk.
  */
 function electionParts(checked: CheckedCall): readonly string[] {
-  const { call, shown } = checked;
+  const { call, lastLogged } = checked;
   const { currentTerm, votedFor, role } = call.state;
   const isFromDisk = hasTermFromDisk(checked);
   const parts: string[] = [];
-  const isNewTerm = currentTerm !== undefined && currentTerm !== (shown.currentTerm ?? 0);
+  const isNewTerm = currentTerm !== undefined && currentTerm !== (lastLogged.currentTerm ?? 0);
   if (isNewTerm && !isFromDisk) parts.push(`moved to term ${currentTerm}`);
   // A vote is null if the server has not voted, and undefined if the lines do not show it.
   // A new term begins without a vote, so even a vote for the same server is new there.
-  const voteBefore = isNewTerm ? null : (shown.votedFor ?? null);
+  const voteBefore = isNewTerm ? null : (lastLogged.votedFor ?? null);
   const isNewVote = !isFromDisk && votedFor !== voteBefore;
   // In a new term, a leader that shows its old vote has probably not voted again.
-  const keepsVoteAsLeader = votedFor === shown.votedFor && role === "Leader";
+  const keepsVoteAsLeader = votedFor === lastLogged.votedFor && role === "Leader";
   if (votedFor !== undefined && isNewVote) {
     if (votedFor === null) parts.push("forgot its vote");
     else parts.push(keepsVoteAsLeader ? "kept its vote" : `voted for ${voteText(call)}`);
   }
-  if (role !== undefined && role !== (shown.role ?? "Follower"))
+  if (role !== undefined && role !== (lastLogged.role ?? "Follower"))
     parts.push(`became ${role.toLowerCase()}`);
   else if (role === "Leader" && (isNewTerm || call.isRestart)) parts.push("stayed leader");
   return parts;
 }
 
 /** The changes of the log and of the indexes, and what was applied. */
-function logParts({ call, shown, lastIndex, kept }: CheckedCall): readonly string[] {
+function logParts({ call, lastLogged, lastIndex, kept }: CheckedCall): readonly string[] {
   const { state, applied = [] } = call;
   const parts: string[] = [];
   // `lastIndex` is the end of the log before the call. The first `kept` entries are unchanged.
-  const end = shownEnd(state) ?? lastIndex;
+  const end = loggedEnd(state) ?? lastIndex;
   if (kept < lastIndex) parts.push(`erased ${entriesText(kept + 1, lastIndex)}`);
   // Entries that came in a snapshot are not reported as written.
   const first = Math.max(kept, state.snapshotIndex ?? 0) + 1;
   if (first <= end) parts.push(`wrote ${entriesText(first, end)}`);
   for (const [peer, index] of state.role === "Leader" ? (state.matchIndex ?? []) : []) {
-    const isNew = peer !== call.server && index !== (shown.matchIndex?.get(peer) ?? 0);
+    const isNew = peer !== call.server && index !== (lastLogged.matchIndex?.get(peer) ?? 0);
     if (isNew) parts.push(`set matchIndex of ${peer} to ${index}`);
   }
   for (const name of ["commitIndex", "lastApplied", "snapshotIndex"] as const) {
     const index = state[name];
-    if (index !== undefined && index !== (shown[name] ?? 0)) parts.push(`set ${name} to ${index}`);
+    if (index !== undefined && index !== (lastLogged[name] ?? 0)) parts.push(`set ${name} to ${index}`);
   }
   if (applied.length > 0) parts.push(`applied ${counted(applied.length, "command")}`);
   return parts;

@@ -21,7 +21,7 @@ export function causesOfAnswer(
   events: readonly TraceEvent[],
 ): readonly number[] {
   const last = calls.length - 1;
-  const lines = [request?.asked, request?.refusal, basis?.leader];
+  const lines = [request?.asked, request?.rejection, basis?.leader];
   const positions = lines.map((at) =>
     calls.findIndex(({ file, line }) => file === at?.file && line === at.line),
   );

@@ -51,8 +51,8 @@ function notCommitted(context: CallContext): Diagnosis {
 function otherCommand(context: CallContext): Diagnosis {
   const { server } = context;
   const { request, index } = subjectOf(context);
-  const shown = commandAt(server, index);
-  const entry = `That entry is of term ${server.termAt(index)}${shown === undefined ? "" : `, with the command ${shortened(shown)}`}.`;
+  const logged = commandAt(server, index);
+  const entry = `That entry is of term ${server.termAt(index)}${logged === undefined ? "" : `, with the command ${shortened(logged)}`}.`;
   const found = index === 0 ? "No entry has index 0." : entry;
   const facts = `${answerText(context)} Its command is ${shortened(request.command ?? "")}. ${found}`;
   const should =
@@ -61,7 +61,7 @@ function otherCommand(context: CallContext): Diagnosis {
 }
 
 /** A command was refused, although an entry with it is committed or still may be. */
-function refusedTooEarly(context: CallContext): Diagnosis {
+function rejectedTooEarly(context: CallContext): Diagnosis {
   const { who, server } = context;
   const { request } = subjectOf(context);
   const isCommitted = ({ index, term }: Request["carriers"][number]) =>
@@ -80,10 +80,10 @@ function refusedTooEarly(context: CallContext): Diagnosis {
 }
 
 /** A leader has appended a command after its refusal. */
-function refusedAndAppended(context: CallContext): Diagnosis {
+function rejectedAndAppended(context: CallContext): Diagnosis {
   const { request, index } = subjectOf(context);
-  const refusal = request.refusal as NonNullable<Request["refusal"]>;
-  const facts = `${refusal.server} refused ${nameOf(request)} on ${lineOf(context, refusal)}. No client asked for it again, and ${context.who} has it at index ${index}.`;
+  const rejection = request.rejection as NonNullable<Request["refusal"]>;
+  const facts = `${rejection.server} refused ${nameOf(request)} on ${lineOf(context, rejection)}. No client asked for it again, and ${context.who} has it at index ${index}.`;
   return [
     "RefusedStaysOut",
     facts,
@@ -182,8 +182,8 @@ function belowEarlierTerms(context: CallContext): Diagnosis {
 export const CLIENT_DIAGNOSERS: Diagnosers = {
   AnswerIsCommitted: notCommitted,
   AnswerHoldsCommand: otherCommand,
-  RefusedCannotCommit: refusedTooEarly,
-  RefusedStaysOut: refusedAndAppended,
+  RefusedCannotCommit: rejectedTooEarly,
+  RefusedStaysOut: rejectedAndAppended,
   ReadHasLeader: noLeader,
   LeaderIsConfirmed: notConfirmed,
   ReadSeesCommitIndex: belowCommitIndex,

@@ -18,7 +18,7 @@ export interface CallContext extends Failure {
   readonly received: LoggedMessage | null;
   /** The server's name. */
   readonly who: string;
-  /** The step that was refused; null if a logged value differs instead. */
+  /** The step that is not enabled; null if a logged value differs instead. */
   readonly step: SpecStep | null;
   /**
    * Its parameters after the server and the message, in the order of its action in the spec. A

@@ -10,8 +10,8 @@ function termGoesBack(context: CallContext): Diagnosis {
     server.vote === NOBODY ? "" : `, where it had voted for ${namesOf(context, [server.vote])}`;
   const facts = `${who} was in term ${server.term}${vote}. Now it is in term ${newTerm}.`;
   const store = "store its term and vote before it sends a message, and read them at a restart";
-  const shown = `${facts} A message or an election had shown term ${server.shownTerm}.`;
-  if (context.call.isRestart) return ["RecoveredCurrentTerm", shown, store];
+  const withTerm = `${facts} A message or an election had shown term ${server.shownTerm}.`;
+  if (context.call.isRestart) return ["RecoveredCurrentTerm", withTerm, store];
   return ["TermGrows", facts, `stay in term ${server.term}`];
 }
 
@@ -41,7 +41,7 @@ export function requestOfOtherTerm({ who, server, received }: CallContext): Diag
 
 /** The server sent a vote that its votedFor does not have. */
 function voteNotRecorded(context: CallContext): Diagnosis {
-  if (context.server.vote !== NOBODY) return ["VoteIsFree", voteText(context), "refuse the vote"];
+  if (context.server.vote !== NOBODY) return ["VoteIsFree", voteText(context), "reject the request"];
   const facts = `${context.who} granted a vote, and its votedFor is still nobody.`;
   return ["VoteIsRecorded", facts, "store votedFor before it grants the vote"];
 }
@@ -55,7 +55,7 @@ function logIsBehind(context: CallContext): Diagnosis {
   const ask = context.step?.message;
   const facts = `The candidate's log ends at index ${ask?.index} in term ${ask?.indexTerm}. ${logEndText(context)}`;
   const compare = "compare the last terms first, and then the lengths";
-  return ["LogIsUpToDate", facts, `refuse the vote: ${compare}`];
+  return ["LogIsUpToDate", facts, `reject the request: ${compare}`];
 }
 
 /** The server asks for votes, or leads, without an election of its own in this term. */
@@ -73,7 +73,7 @@ function miscountedVote({ who, server, received }: CallContext): Diagnosis | nul
   if (received?.type !== "RequestVoteResponse") return null;
   const { from, term, voteGranted } = received;
   if (voteGranted === false)
-    return ["VoteIsGranted", `${from} refused its vote.`, "count only votes that are granted"];
+    return ["VoteIsGranted", `${from} did not grant its vote.`, "count only votes that are granted"];
   const facts = `The vote of ${from} is of term ${term}, and ${who} is in term ${server.term}.`;
   return term === server.term
     ? null
@@ -107,7 +107,7 @@ function tooFewVotes(context: CallContext): Diagnosis {
   return miscountedVote(context) ?? [rule, facts, "lead only when a majority has voted for it"];
 }
 
-/** Applies if a leader has moved to a later term, and is still shown as leader. */
+/** Applies if a leader has moved to a later term, and is still logged as leader. */
 function staysLeader({ who, server, before, call }: CallContext): Diagnosis | null {
   const stays =
     before.role === "Leader" && call.state.role === "Leader" && before.term !== server.term;

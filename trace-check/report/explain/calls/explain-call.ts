@@ -10,13 +10,13 @@ import { describeEvent } from "../event-text.ts";
 import { baseExplanation, type Explanation } from "../explain.ts";
 import type { Words } from "../meanings.ts";
 import { EXPLAINED_RULES } from "../rules/index.ts";
-import { allowHint } from "./allow-advice.ts";
+import { allowAdvice } from "./allow-advice.ts";
 import { messageData } from "./call-json.ts";
 import { diagnosisOf } from "./diagnosis.ts";
-import { hintsOf } from "./logging.ts";
+import { adviceFor } from "./logging.ts";
 
 /**
- * Puts the diagnosis of a failed call together with its causes and hints.
+ * Puts the diagnosis of a failed call together with its causes and advice.
  *
  * @param loaded the judge's calls as events
  */
@@ -43,8 +43,8 @@ export function explainCall(
   const { form = meaning ? "requires" : "value", isAmbiguous } = EXPLAINED_RULES.get(rule) ?? {};
   // Only a required guard is known to be false. With null, the report names no value for the rule.
   const holds = conjunct !== null && form === "requires" ? false : null;
-  // "Looks like" says that the rule is missing. That is not said of a safe difference, or of a rule
-  // whose failure other mistakes cause too.
+  // "Looks like" suggests that the rule is missing. It is left out for a safe difference, and for a
+  // rule whose failure other mistakes cause too.
   const sentence = fault.kind === "note" || isAmbiguous ? undefined : meaning?.forgotten;
   const { received } = call;
   return {
@@ -52,8 +52,8 @@ export function explainCall(
     findings,
     because: [{ name: rule, holds, meaning, facts }],
     instead,
-    hints: hintsOf(checker, failure, rule),
-    allow: allowHint(checker, failure, rule),
+    hints: adviceFor(checker, failure, rule),
+    allow: allowAdvice(checker, failure, rule),
     // The id that `asEvents` gave the message is not in the user's trace, so it is not shown.
     event: describeEvent(event, received && `${received.type} from ${received.from}`),
     received: received && (messageData(received) as unknown as TraceMessage),
@@ -81,22 +81,22 @@ function conjunctOf(conjunct: Conjunct): ExplainedConjunct {
 /** The server before the call, as the lines showed it. The spec fills in the missing values. */
 function stateBefore(
   { cluster }: CallChecker,
-  { server: { shown }, before }: Failure,
+  { server: { lastLogged }, before }: Failure,
 ): ServerState {
   return {
     currentTerm: before.term,
     votedFor: cluster.nameOf(before.vote),
-    role: shown.role ?? before.role,
+    role: lastLogged.role ?? before.role,
     logTerms: Array.from(
       { length: before.lastIndex },
       (_, position) => before.termAt(position + 1) ?? 0,
     ),
-    commitIndex: shown.commitIndex ?? before.commitIndex,
-    lastApplied: shown.lastApplied ?? before.lastApplied,
-    snapshotIndex: shown.snapshotIndex ?? 0,
+    commitIndex: lastLogged.commitIndex ?? before.commitIndex,
+    lastApplied: lastLogged.lastApplied ?? before.lastApplied,
+    snapshotIndex: lastLogged.snapshotIndex ?? 0,
     votesGranted: before.votes.flatMap((id) => cluster.nameOf(id) ?? []),
-    nextIndex: Object.fromEntries(shown.nextIndex ?? []),
-    matchIndex: Object.fromEntries(shown.matchIndex ?? []),
+    nextIndex: Object.fromEntries(lastLogged.nextIndex ?? []),
+    matchIndex: Object.fromEntries(lastLogged.matchIndex ?? []),
     // Only traces of steps have rounds of reads.
     round: 0,
     confirmedRound: {},

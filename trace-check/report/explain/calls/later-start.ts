@@ -27,12 +27,12 @@ export function* statesBefore(checker: CallChecker, count: number): Generator<re
   const lowestCommit = Math.min(
     ...views.map(({ view }) => view.commitIndex).filter((it) => it > 0),
   );
-  for (const hidden of [lowestCommit - ENTRIES_SHOWN, 0]) {
+  for (const compacted of [lowestCommit - ENTRIES_SHOWN, 0]) {
     yield views.map(({ name: server, view }) => {
       const own = earlier.findLast((it) => it.server === server && it.state.snapshotIndex);
       // The snapshot has only committed entries. Within those, it is no shorter than the server's
       // own.
-      const index = Math.min(view.commitIndex, Math.max(hidden, own?.state.snapshotIndex ?? 0));
+      const index = Math.min(view.commitIndex, Math.max(compacted, own?.state.snapshotIndex ?? 0));
       const state = stateOf(cluster, view, index);
       return {
         server,

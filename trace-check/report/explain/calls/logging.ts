@@ -3,7 +3,7 @@
 import type { LoggingMistake } from "../../../read/files/traces.ts";
 import type { Call, LoggedMessage } from "../../../read/handlers/call.ts";
 import type { CallChecker, Failure } from "../../../search/calls/checker.ts";
-import { shownEnd } from "../../../search/safe-raft/logs.ts";
+import { loggedEnd } from "../../../search/safe-raft/logs.ts";
 import { routeOf } from "../../../search/safe-raft/matching.ts";
 import { EXPLAINED_RULES } from "../rules/index.ts";
 import { hasSameFields, shortened } from "../text.ts";
@@ -65,29 +65,29 @@ export function neverSent(checker: CallChecker, call: Call): LoggingMistake {
   return [facts, LOG_UNCHANGED];
 }
 
-/** Hints at possible mistakes in the logger or the header. */
-export function hintsOf(checker: CallChecker, failure: Failure, rule: string): readonly string[] {
+/** Advice about possible mistakes in the logger or the header. */
+export function adviceFor(checker: CallChecker, failure: Failure, rule: string): readonly string[] {
   return [
-    ...restartHints(checker, failure, rule),
-    ...missingFieldHints(checker, failure, rule),
-    tooEarlyHint(checker, failure),
-    ...headerHints(checker, failure),
+    ...restartAdvice(checker, failure, rule),
+    ...missingFieldAdvice(checker, failure, rule),
+    tooEarlyAdvice(checker, failure),
+    ...headerAdvice(checker, failure),
     ...(EXPLAINED_RULES.get(rule)?.hints ?? []),
   ].filter((hint) => typeof hint === "string");
 }
 
-/** The text of a hint. False and undefined both mean that the hint does not apply. */
-type PossibleHint = string | false | undefined;
+/** One piece of advice. False and undefined both mean that it does not apply. */
+type PossibleAdvice = string | false | undefined;
 
 /** A server that restarts empty may be another run, or another server. */
-function restartHints(
+function restartAdvice(
   { cluster, order }: CallChecker,
   { call }: Failure,
   rule: string,
-): PossibleHint[] {
+): PossibleAdvice[] {
   const { server: who, state, isRestart } = call;
   // Term 1 counts as empty too, because the line may show the first election of a new run.
-  const isEmpty = (shownEnd(state) ?? 0) === 0 && (state.currentTerm ?? 0) <= 1;
+  const isEmpty = (loggedEnd(state) ?? 0) === 0 && (state.currentTerm ?? 0) <= 1;
   if (!isRestart || !isEmpty || EXPLAINED_RULES.get(rule)?.recovers === undefined) return [];
   // A new run would restart every server. So one that goes on without a restart rules that out.
   const othersContinue = cluster.servers.some(({ name }) => {
@@ -102,14 +102,14 @@ function restartHints(
 }
 
 /** What the lines leave out may make the mapping guess wrongly. */
-function missingFieldHints(
+function missingFieldAdvice(
   { cluster, initial }: CallChecker,
   { call, server, before, fault }: Failure,
   rule: string,
-): PossibleHint[] {
+): PossibleAdvice[] {
   const { server: who, state, received } = call;
   const { currentTerm } = state;
-  const end = shownEnd(state) ?? 0;
+  const end = loggedEnd(state) ?? 0;
   const hasInitial = initial.some((each) => each.server === who);
   // The log of a first call has more entries than its message can have brought.
   const beginsWithLog = server.calls === 1 && end > (received?.entries?.length ?? 0);
@@ -127,10 +127,10 @@ function missingFieldHints(
     beginsWithLog &&
       !hasInitial &&
       `This is the first call of ${who}. If it began with a term, a log or a snapshot, log that before: a line with "initial":true (docs/handler-traces.md).`,
-    !server.showsLog &&
+    !server.hasLoggedLog &&
       fault.kind !== "notSent" &&
       `No line shows the log of ${who}, so only the entries in messages are known. Log it, or its lastLogIndex.`,
-    (currentTerm ?? server.shown.currentTerm) === undefined &&
+    (currentTerm ?? server.lastLogged.currentTerm) === undefined &&
       `No line shows the term of ${who}, so it was taken from messages. That can be wrong: log currentTerm.`,
     received?.type.startsWith("AppendEntries") &&
       !cluster.showsEntries &&
@@ -144,7 +144,7 @@ function missingFieldHints(
 }
 
 /** A line without a message shows a commit that only the server's next message explains. */
-function tooEarlyHint({ order }: CallChecker, { call, before }: Failure): PossibleHint {
+function tooEarlyAdvice({ order }: CallChecker, { call, before }: Failure): PossibleAdvice {
   const { commitIndex = 0 } = call.state;
   const isUnprompted = call.received === null && call.sent.length === 0 && !call.isRestart;
   const [next] = order.waiting(call.server);
@@ -158,11 +158,11 @@ function tooEarlyHint({ order }: CallChecker, { call, before }: Failure): Possib
 }
 
 /** The failure fits a design that the header can declare. */
-function headerHints({ cluster }: CallChecker, { call, server, fault }: Failure): PossibleHint[] {
+function headerAdvice({ cluster }: CallChecker, { call, server, fault }: Failure): PossibleAdvice[] {
   const { server: who, state } = call;
   const { voters, commitQuorum } = cluster.header;
   const isCommit = fault.kind === "notEnabled" && fault.guard.name === "MayCommit";
-  // Any failure other than a refused commit has 0 holders, and so gets no hint about the quorum.
+  // Only a commit that is not enabled has holders. Other failures get no advice about the quorum.
   const index = isCommit ? Number(fault.step.args[0]) : 0;
   const holders = index > 0 ? server.matches.filter((match) => match >= index).length : 0;
   return [

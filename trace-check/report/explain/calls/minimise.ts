@@ -110,8 +110,8 @@ function searcher(checker: CallChecker, failure: Failure, effort: Effort) {
 
 /** The cost of judging an initial state, as an approximate number of calls. */
 function weightOf({ state: { log, snapshotIndex = 0 } }: Call): number {
-  const shown = Math.floor((log?.entries.length ?? 0) / PER_CALL.entries);
-  return 1 + shown + Math.floor(snapshotIndex / PER_CALL.entriesInSnapshot);
+  const logged = Math.floor((log?.entries.length ?? 0) / PER_CALL.entries);
+  return 1 + logged + Math.floor(snapshotIndex / PER_CALL.entriesInSnapshot);
 }
 
 /** Equal for calls of one server with the same kinds of messages: see `Search.kindOf`. */

@@ -49,7 +49,7 @@ const ERASED_BY: Readonly<Record<string, string>> = {
 /** The server has lost or erased entries that it had acknowledged. */
 function brokenPromise(context: CallContext): Diagnosis {
   const { who, server, call, args } = context;
-  // The refused step would keep this many entries. The server had promised to keep more.
+  // The failed step would keep this many entries. The server had promised to keep more.
   const [kept = 0] = args;
   const lost = entriesText(kept + 1, server.promised);
   const how = `${lost}, which it had acknowledged${server.commitIndex >= server.promised ? " or committed" : ""}`;
@@ -57,7 +57,7 @@ function brokenPromise(context: CallContext): Diagnosis {
     // A snapshot that has become shorter is the cause. A line without snapshotIndex blames the log.
     const { snapshotIndex = Number.POSITIVE_INFINITY } = call.state;
     const rule =
-      snapshotIndex < (server.shown.snapshotIndex ?? 0) ? "RecoveredSnapshotIndex" : "RecoveredLog";
+      snapshotIndex < (server.lastLogged.snapshotIndex ?? 0) ? "RecoveredSnapshotIndex" : "RecoveredLog";
     const should = "store entries before it acknowledges them or counts itself for them";
     return [rule, `${who} lost ${how}.`, should];
   }

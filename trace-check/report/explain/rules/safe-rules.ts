@@ -146,7 +146,7 @@ export const CLIENT_RULES: Readonly<Record<string, DescribedRule>> = {
     form: "requires",
     facts: null,
     hints: [
-      'If the client is only told that the outcome is unknown, do not log "refused". A request may stay unanswered.',
+      'If the client only learns that the outcome is unknown, do not log "refused". A request may stay unanswered.',
     ],
   },
   RefusedStaysOut: {

@@ -10,7 +10,7 @@ import { stepDown } from "../terms.ts";
 
 /** Applies entries, compares the ends of the log, and lets a leader step down. @throws LineFails */
 export function apply(server: Server, call: Call): void {
-  applyShown(server, call);
+  applyLogged(server, call);
   const recorded = server.cluster.spec.call;
   if (recorded !== null && call.applied?.length) recorded.applied = indexesOf(server, call);
   compareEnds(server, call.state);
@@ -19,12 +19,12 @@ export function apply(server: Server, call: Call): void {
 }
 
 /** Raises lastApplied as far as the line shows it, by lastApplied or by a list of commands. */
-function applyShown(server: Server, { state: { lastApplied }, applied }: Call): void {
+function applyLogged(server: Server, { state: { lastApplied }, applied }: Call): void {
   applyUpTo(server, lastApplied ?? 0);
   if (applied === undefined || applied.length === 0) return;
   // A list may be ahead of lastApplied, which then must not seem to go back.
-  const showsIndex = (lastApplied ?? server.shown.lastApplied) !== undefined;
-  if (!showsIndex || server.listedUpTo > server.commitIndex) applyUpTo(server, server.listedUpTo);
+  const isIndexLogged = (lastApplied ?? server.lastLogged.lastApplied) !== undefined;
+  if (!isIndexLogged || server.listedUpTo > server.commitIndex) applyUpTo(server, server.listedUpTo);
 }
 
 /** The index of each applied value, for a certificate. They are found from the last one back. */

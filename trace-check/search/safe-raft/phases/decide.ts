@@ -1,6 +1,6 @@
 /**
  * Phase 5: what the server decides itself. It votes, becomes leader, appends entries and commits. A
- * step Claim… changes nothing: it lets the spec check a logged value.
+ * step Claim… is a stuttering step: it lets the spec check a logged value.
  */
 import type { Call, LoggedEntry, LoggedMessage, LoggedState } from "../../../read/handlers/call.ts";
 import type { Server } from "../cluster.ts";
@@ -55,11 +55,11 @@ function claimVotes(server: Server, { role, votesGranted }: LoggedState): void {
 
 /** A leader must have received an acknowledgement for each matchIndex that the line shows. */
 function claimMatches(server: Server, { role = "Leader", matchIndex }: LoggedState): void {
-  const shown = role === "Leader" ? matchIndex : undefined;
-  countBareAcks(server, shown);
-  shown?.forEach((index, name) => {
+  const loggedIndexes = role === "Leader" ? matchIndex : undefined;
+  countAcksWithoutIndex(server, loggedIndexes);
+  loggedIndexes?.forEach((index, name) => {
     const { id } = server.cluster.server(name);
-    const isRepeated = index === server.shown.matchIndex?.get(name) && index <= server.matchOf(id);
+    const isRepeated = index === server.lastLogged.matchIndex?.get(name) && index <= server.matchOf(id);
     if (id !== server.id && index > 0 && !isRepeated) server.take("ClaimMatch", id, index);
   });
 }
@@ -67,14 +67,14 @@ function claimMatches(server: Server, { role = "Leader", matchIndex }: LoggedSta
 /**
  * Counts the replies without an index. The logged matchIndex shows which acknowledgement each was.
  */
-function countBareAcks(server: Server, shown: LoggedState["matchIndex"]): void {
-  server.heard.bareAcks.forEach((highest, peer) => {
-    const index = shown?.get(server.cluster.nameOf(peer) ?? "") ?? highest.index;
+function countAcksWithoutIndex(server: Server, loggedIndexes: LoggedState["matchIndex"]): void {
+  server.heard.acksWithoutIndex.forEach((highest, peer) => {
+    const index = loggedIndexes?.get(server.cluster.nameOf(peer) ?? "") ?? highest.index;
     if (index <= server.matchOf(peer)) return;
-    const { bareAcks } = server.inbox.route("AppendEntriesResponse", peer, server.term);
+    const { acksWithoutIndex } = server.inbox.route("AppendEntriesResponse", peer, server.term);
     // Use the reply that has exactly the logged index, so that the leader is credited with no more.
     // If the index is above `highest`, that one is counted, and ClaimMatch then refuses the line.
-    const exact = index < highest.index && bareAcks !== undefined ? bareAcks.get(index) : highest;
+    const exact = index < highest.index && acksWithoutIndex !== undefined ? acksWithoutIndex.get(index) : highest;
     if (exact === undefined) server.cluster.notes.add("MatchIndexOfNoReply");
     server.use("CountAck", exact ?? highest);
   });
@@ -88,15 +88,15 @@ function claimCommit(server: Server, call: Call): void {
   const { state, sent } = call;
   const { commitIndex, snapshotIndex = 0 } = state;
   // An idle line without commitIndex does not undo what the lines before it have shown.
-  const isOnlyLeftOut = isIdle(call) && server.shown.commitIndex !== undefined && !call.isRestart;
+  const isOnlyLeftOut = isIdle(call) && server.lastLogged.commitIndex !== undefined && !call.isRestart;
   if (commitIndex !== undefined || !isOnlyLeftOut)
-    server.hidesCommitIndex = commitIndex === undefined;
-  // Three cases follow. A hidden index rises only for a message that hides it too. A higher index
-  // than the spec's needs steps. Any other is only checked, unless the last line showed the same.
+    server.omitsCommitIndex = commitIndex === undefined;
+  // Three cases follow. An unlogged index rises only for a message that omits it too. A higher
+  // index than the spec's needs steps. Any other is only checked, unless the last line had the same.
   if (commitIndex === undefined) {
-    if (sent.some(hidesCommit)) commitUpTo(server, server.lastIndex);
+    if (sent.some(omitsCommit)) commitUpTo(server, server.lastIndex);
   } else if (commitIndex > server.commitIndex) reachCommit(server, commitIndex);
-  else if (commitIndex !== server.shown.commitIndex) server.take("ClaimCommit", commitIndex);
+  else if (commitIndex !== server.lastLogged.commitIndex) server.take("ClaimCommit", commitIndex);
   if (snapshotIndex <= server.commitIndex) return;
   // A leader may have committed its snapshot without showing that. If it cannot, ClaimCommit fails.
   commitThrough(server, snapshotIndex);
@@ -104,7 +104,7 @@ function claimCommit(server: Server, call: Call): void {
 }
 
 /** Whether the receiver is credited with all that the sender may have committed. */
-function hidesCommit({ type, leaderCommit, lastIncludedIndex }: LoggedMessage): boolean {
+function omitsCommit({ type, leaderCommit, lastIncludedIndex }: LoggedMessage): boolean {
   if (type === "InstallSnapshotRequest") return lastIncludedIndex === undefined;
   return type === "AppendEntriesRequest" && leaderCommit === undefined;
 }
@@ -130,7 +130,7 @@ function voteOf(server: Server, call: Call): number {
 function leads(server: Server, { state, sent }: Call, ownEntries: readonly LoggedEntry[]): boolean {
   if (state.role !== undefined) return state.role === "Leader";
   // It has led this term and still has that log. That is guessed only if no line has shown a role.
-  const mayResume = server.shown.role === undefined && server.hasLed && server.holds("HasWholeLog");
+  const mayResume = server.lastLogged.role === undefined && server.hasLed && server.holds("HasWholeLog");
   if (server.role !== "Candidate" && !mayResume) return false;
   const replicates = sent.some(
     (it) => it.type === "AppendEntriesRequest" && it.term === server.term,

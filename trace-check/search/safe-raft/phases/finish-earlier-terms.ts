@@ -5,7 +5,7 @@ import { commitUpTo, learnCommits } from "../commits.ts";
 import { followLog, propose } from "../logs.ts";
 import type { Message } from "../state.ts";
 import { raiseTerm, recordVote, voteInMessages } from "../terms.ts";
-import { passHiddenTerms } from "../unlogged-terms.ts";
+import { passUnloggedTerms } from "../unlogged-terms.ts";
 
 /** After a restart, the state machine begins again. */
 const NOTHING_APPLIED = 0;
@@ -23,8 +23,8 @@ export function finishEarlierTerms(
 ): void {
   unapply(server, call);
   if (term > server.term && server.role === "Leader") finishLeading(server, call, request);
-  // The hidden terms stop at that of the request, so that it can still be handled in its term.
-  if (server.hidesTerm) passHiddenTerms(server, Math.min(term, request?.term ?? term));
+  // The unlogged terms stop at that of the request, so that it can still be handled in its term.
+  if (server.omitsTerm) passUnloggedTerms(server, Math.min(term, request?.term ?? term));
   // A request of the line's own term is left to the later phases.
   if (request !== null && request.term >= server.term && request.term < term)
     handleInItsTerm(server, call, request);

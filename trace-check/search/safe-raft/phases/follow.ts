@@ -5,13 +5,13 @@ import { learnCommits } from "../commits.ts";
 import { followLog } from "../logs.ts";
 import type { Message } from "../state.ts";
 import { raiseTerm } from "../terms.ts";
-import { passHiddenTerms } from "../unlogged-terms.ts";
+import { passUnloggedTerms } from "../unlogged-terms.ts";
 
 /** The term of a server after a call. */
 interface LastTerm {
   readonly term: number;
   /** Whether `term` is only the lowest possible one, because the line lacks currentTerm. */
-  readonly hidesTerm: boolean;
+  readonly omitsTerm: boolean;
 }
 
 /**
@@ -24,14 +24,14 @@ export function follow(
   server: Server,
   call: Call,
   request: Message | null,
-  { term, hidesTerm }: LastTerm,
+  { term, omitsTerm }: LastTerm,
 ): readonly LoggedEntry[] {
-  // `server.hidesTerm` is still about the line before this one.
-  if (server.hidesTerm) passHiddenTerms(server, term);
+  // `server.omitsTerm` is still about the line before this one.
+  if (server.omitsTerm) passUnloggedTerms(server, term);
   raiseTerm(server, term);
   const mayBeCandidate = (call.state.role ?? "Candidate") === "Candidate";
-  server.hidesTerm = hidesTerm;
-  server.mayHaveCampaigned = hidesTerm && (server.mayHaveCampaigned || mayBeCandidate);
+  server.omitsTerm = omitsTerm;
+  server.mayHaveCampaigned = omitsTerm && (server.mayHaveCampaigned || mayBeCandidate);
 
   // Entering the term has delivered the messages that waited for it. They may commit entries that
   // the server has. `followLog` needs that, to know where the entries of a request begin.

@@ -4,7 +4,7 @@ import type { Cluster, Server } from "../cluster.ts";
 import { LineFails, mismatch } from "../faults.ts";
 import { hear } from "../hearing.ts";
 import type { Sent } from "../inbox.ts";
-import { firstMismatch, isBareAck, isUnloggedBallot, sentAs, unloggedAck } from "../matching.ts";
+import { firstMismatch, isAckWithoutIndex, isUnloggedBallot, sentAs, unloggedAck } from "../matching.ts";
 import { namedCommit } from "../other-messages.ts";
 import { grantedVoteOf, sendAck, voteRequestOf } from "../past-terms.ts";
 import type { Message } from "../state.ts";
@@ -39,14 +39,14 @@ function receiveKnown(
   if (message === null) return null;
   // The line's matchIndex will show which of several equal-looking replies this was.
   if (
-    isBareAck(logged) &&
+    isAckWithoutIndex(logged) &&
     message.term === server.term &&
     call.state.matchIndex?.has(logged.from)
   ) {
-    // It is not counted yet. `countBareAcks` does that in phase 5.
-    const known = server.heard.bareAcks.get(sender.id);
+    // It is not counted yet. `countAcksWithoutIndex` does that in phase 5.
+    const known = server.heard.acksWithoutIndex.get(sender.id);
     if (known === undefined || message.index > known.index)
-      server.heard.bareAcks.set(sender.id, message);
+      server.heard.acksWithoutIndex.set(sender.id, message);
   } else hear(server, message, sender.id);
   return message;
 }

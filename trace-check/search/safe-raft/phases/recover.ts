@@ -8,7 +8,7 @@ import type { Server } from "../cluster.ts";
 import { ReceivedInTerm } from "../cluster.ts";
 import { learnCommits } from "../commits.ts";
 import { hear } from "../hearing.ts";
-import { followLog, propose, shownEnd } from "../logs.ts";
+import { followLog, propose, loggedEnd } from "../logs.ts";
 import type { Moment } from "../spec.ts";
 import { type Message, NOBODY, ServerView } from "../state.ts";
 import { lead, raiseTerm, stepDown } from "../terms.ts";
@@ -33,7 +33,7 @@ export function recover(server: Server, call: Call): void {
 function restart(server: Server, call: Call): void {
   const entry = unloggedEntry(server, call);
   if (entry !== null) explainEntry(server, call, entry);
-  if (server.role === "Leader") stepDown(server, shownEnd(call.state));
+  if (server.role === "Leader") stepDown(server, loggedEnd(call.state));
   server.recovery = { term: server.term, isTermKnown: false, isVoteKnown: false };
   rollBack(server, call);
   server.heard.owed.clear();
@@ -115,11 +115,11 @@ function rollBack(server: Server, call: Call): void {
     server.recovery = null;
     return;
   }
-  const shown =
+  const loggedTerm =
     call.state.currentTerm ?? (call.isRestart ? lowestStoredTerm(server, call) : server.term);
   // Only the first line with currentTerm can show a lost term. `recover` gives a later decrease,
   // and one below `shownTerm`, to `loseTerm`.
-  const term = recovery.isTermKnown ? server.term : shown;
+  const term = recovery.isTermKnown ? server.term : loggedTerm;
   if (term < server.term && term >= server.shownTerm) rollBackTerm(server, call, term);
   else if (term === server.term && !recovery.isVoteKnown && hasLostVote(server, call)) {
     // The term stays, and the step takes back only the vote.
@@ -143,7 +143,7 @@ function hasLostVote(server: Server, { state, sent }: Call): boolean {
   const name = state.votedFor === undefined ? granted?.to : state.votedFor;
   if (name === undefined) return false;
   const vote = name === null ? NOBODY : server.cluster.idOf(name);
-  // Some programs write the leader of the term into votedFor. That is no new vote.
+  // Some programs write the leader of the term into votedFor. That is not a new vote.
   return vote !== server.vote && vote !== server.heard.leader?.from;
 }
 
@@ -157,8 +157,8 @@ function rollBackTerm(server: Server, { state, sent }: Call, term: number): void
   const lastTerm = loggedLastTerm(state) ?? 0;
   // Otherwise the entries reached the disk before their term did, and they stay.
   if (state.currentTerm !== undefined && lastTerm <= stored) {
-    const isHidden = shownEnd(state) === undefined;
-    if (isHidden && past?.end !== undefined && hasRemovedEntries(server, past.end))
+    const isLogOmitted = loggedEnd(state) === undefined;
+    if (isLogOmitted && past?.end !== undefined && hasRemovedEntries(server, past.end))
       recoverLog(server, past.end);
     dropLaterEntries(server, stored);
   }
@@ -168,7 +168,7 @@ function rollBackTerm(server: Server, { state, sent }: Call, term: number): void
 }
 
 /**
- * Lowers a term that no restart may take back. The spec refuses that, unless the rule is allowed.
+ * Lowers a term that no restart may take back. That fails, unless the rule is allowed.
  * Later lines are then judged as after any other lost term.
  *
  * @throws LineFails

@@ -12,7 +12,7 @@ import {
   differs,
   firstMismatch,
   inTerm,
-  isRefusal,
+  isRejection,
   owedBy,
   requireNoMismatch,
 } from "../matching.ts";
@@ -56,10 +56,10 @@ function sendKnown(
   if (type === "AppendEntriesRequest") message = sendEntries(sending);
   else if (type === "InstallSnapshotRequest") message = sendSnapshot(sending);
   else if (type === "RequestVoteResponse") message = sendVote(sending, request);
-  else if (type === "RequestVoteRequest") message = ask(sending);
+  else if (type === "RequestVoteRequest") message = requestVote(sending);
   else if (type === "AppendEntriesResponse") message = sendReply(sending, call, request);
   requireNoMismatch(logged, message && firstMismatch(server.cluster, logged, message));
-  if (type !== "PreVote" && !isRefusal(logged)) server.cluster.spec.call?.sent.push(message);
+  if (type !== "PreVote" && !isRejection(logged)) server.cluster.spec.call?.sent.push(message);
   sending.route.add(logged, { message, commit: sendCommittedEntry(server, logged, to) });
 }
 
@@ -73,7 +73,7 @@ function sendReply(sending: Sending, { received }: Call, request: Message | null
   const hasOtherTerm = received?.term !== logged.term;
   const { owed } = server.heard;
   // From now on, `waitOf` lets a receiver wait for this server's replies to be logged.
-  server.showsReplies = true;
+  server.hasLoggedReplies = true;
   const message = logged.success === false ? null : acknowledge(sending, answered, hasOtherTerm);
   // A reply to an earlier, shorter request leaves the reply to the longer one owed.
   if ((answered?.last ?? message?.index ?? 0) >= (owed.get(to) ?? 0)) owed.delete(to);
@@ -84,7 +84,7 @@ function sendReply(sending: Sending, { received }: Call, request: Message | null
  * Sends a request for a vote. It may claim another log than the candidate has, and the spec allows
  * an older one.
  */
-function ask({ server, logged, to }: Sending): Message {
+function requestVote({ server, logged, to }: Sending): Message {
   const exact =
     voteRequestOf(server, server.cluster.server(logged.to), logged.term) ??
     inTerm(server, logged).take("AskForVote", to);
@@ -103,14 +103,14 @@ function sendVote({ server, logged, to }: Sending, request: Message | null): Mes
     return null;
   const recorded = grantedVoteOf(server, server.cluster.server(logged.to), logged.term);
   if (recorded !== undefined || logged.voteGranted === undefined) return recorded ?? null;
-  // With a request of another term, the spec refuses the step and names the rule.
+  // With a request of another term, the step is not enabled, and its guard names the rule.
   const isOfOtherTerm = request?.type === "Ask" && request.term !== server.term;
-  const ask = server.heard.asks.get(to) ?? (isOfOtherTerm ? request : undefined);
-  if (ask === undefined) {
+  const voteRequest = server.heard.voteRequests.get(to) ?? (isOfOtherTerm ? request : undefined);
+  if (voteRequest === undefined) {
     const part = "the request that it answers";
     mismatch({ name: "sent", message: logged, part, expected: null, actual: "a vote" });
   }
-  const granted = server.use("GrantVote", ask);
+  const granted = server.use("GrantVote", voteRequest);
   // This only compares the term. It comes after the step, so that a false rule is reported first.
   inTerm(server, logged);
   return granted;
@@ -172,7 +172,7 @@ function repeatedRequest(route: Route, logged: LoggedMessage, count: number | un
  * Sends a snapshot, or a part of one. Null for an empty one. Any server may send what is committed.
  */
 function sendSnapshot({ server, logged, to }: Sending): Message | null {
-  const index = logged.lastIncludedIndex ?? server.shown.snapshotIndex ?? server.commitIndex;
+  const index = logged.lastIncludedIndex ?? server.lastLogged.snapshotIndex ?? server.commitIndex;
   if (index === 0) return null;
   const args = [to, index, logged.done !== false];
   if (server.role !== "Leader" || server.term !== logged.term)
@@ -220,12 +220,12 @@ function acknowledge(
     index = impliedIndex(server, logged, answered, hasOtherTerm);
   // A reply in a later line acknowledges everything that the server has accepted.
   index ??= owedBy(server, logged.term, to, server.agreed) ?? 0;
-  const isBare = logged.matchIndex === undefined;
+  const omitsIndex = logged.matchIndex === undefined;
   // Without an index, different acknowledgements look the same. `findExact` has only the highest.
-  const sentBefore = isBare ? route.bareAcks?.get(index) : route.findExact(logged)?.message;
+  const sentBefore = omitsIndex ? route.acksWithoutIndex?.get(index) : route.findExact(logged)?.message;
   if (sentBefore) return sentBefore;
   const message = sendAck(server, logged, index);
-  if (isBare) route.bareAcks = (route.bareAcks ?? new Map()).set(index, message);
+  if (omitsIndex) route.acksWithoutIndex = (route.acksWithoutIndex ?? new Map()).set(index, message);
   return message;
 }
 
@@ -243,8 +243,8 @@ function impliedIndex(
 ): number {
   // Only the last part of a snapshot has entries in the spec. Success for another part claims none.
   const claimsRequest = reply.success === true && (request.type === "Entries" || request.count > 0);
-  // Success says that the server accepted entries of another term than that of its reply. The spec
-  // refuses this step unless the server is in the request's term, and so names the rule.
+  // Success means that the server accepted entries of another term than that of its reply. This
+  // step is enabled only if the server is in the request's term. Otherwise its guard names the rule.
   if (claimsRequest && hasOtherTerm && request.type === "Entries")
     server.use("Agree", request, request.last);
   if (hasOtherTerm) return 0;

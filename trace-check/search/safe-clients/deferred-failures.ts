@@ -1,12 +1,12 @@
 /**
- * Separate files are judged in one of many possible orders. A line that fails in this order may be
- * right in the true one, because of a line that is not read yet. Such a line is a suspect. If no
- * later line clears it, the trace is judged again, and the line then fails.
+ * Separate files are checked in one of many possible orders. A line that fails in this order may be
+ * right in the true one, because of a line that is not read yet. So its failure is deferred. If no
+ * later line clears the failure, the trace is checked again, and the line then fails.
  */
 import type { Call } from "../../read/handlers/call.ts";
 import type { Undecided } from "../../read/handlers/undecided.ts";
 
-interface Suspect<Clue> {
+interface DeferredFailure<Clue> {
   readonly place: string;
   readonly id: string;
   readonly isClearedBy: (clue: Clue) => boolean;
@@ -17,15 +17,15 @@ function placeOf({ server, line }: Call, id: string): string {
   return `${line} ${JSON.stringify([server, id])}`;
 }
 
-/** The suspects of one kind. A clue is a later line, and a key says which suspects it may clear. */
-export class Suspects<Clue> {
-  readonly #byKey = new Map<string, Suspect<Clue>[]>();
-  readonly #convicted: ReadonlySet<string>;
+/** The deferred failures of one kind. A clue is a later line. A key selects those it may clear. */
+export class DeferredFailures<Clue> {
+  readonly #byKey = new Map<string, DeferredFailure<Clue>[]>();
+  readonly #confirmedFailures: ReadonlySet<string>;
   readonly #undecided: Undecided;
 
-  /** @param convicted the places that an earlier judging of the same trace has left uncleared */
-  constructor(convicted: ReadonlySet<string>, undecided: Undecided) {
-    this.#convicted = convicted;
+  /** @param convicted the places whose failures an earlier check of this trace did not clear */
+  constructor(confirmedFailures: ReadonlySet<string>, undecided: Undecided) {
+    this.#confirmedFailures = confirmedFailures;
     this.#undecided = undecided;
   }
 
@@ -40,7 +40,7 @@ export class Suspects<Clue> {
   /** Returns false if the line is known to fail. */
   add(call: Call, id: string, key: string, isClearedBy: (clue: Clue) => boolean): boolean {
     const place = placeOf(call, id);
-    if (this.#convicted.has(place)) return false;
+    if (this.#confirmedFailures.has(place)) return false;
     const all = this.#byKey.get(key) ?? [];
     all.push({ place, id, isClearedBy });
     this.#byKey.set(key, all);
@@ -48,8 +48,8 @@ export class Suspects<Clue> {
   }
 
   /**
-   * Removes the suspects of a key that this clue clears. The request of a suspect that is cleared
-   * counts as undecided.
+   * Removes the failures of a key that this clue clears. The request of a cleared failure counts as
+   * undecided.
    */
   clear(key: string, clue: Clue): void {
     const all = this.#byKey.get(key);
