@@ -123,7 +123,7 @@ export interface TraceHeader {
   readonly seed?: number;
   /** The command that makes the same trace again. */
   readonly replay?: string;
-  /** A text for readers, such as a time or a version. It is never judged. */
+  /** A text for readers, such as a time or a version. It is never checked. */
   readonly note?: string;
 }
 
@@ -159,6 +159,6 @@ export interface TraceEvent {
   readonly sent?: readonly TraceMessage[];
   /** Absent if nothing changed. A Restart carries currentTerm, votedFor and the whole log. */
   readonly changed?: TraceChanges;
-  /** A text for readers, such as a time. It is never judged, and does not order the events. */
+  /** A text for readers, such as a time. It is never checked, and does not order the events. */
   readonly note?: string;
 }

@@ -136,7 +136,7 @@ function checkVoters({ version, servers, voters }: TraceHeader): void {
   );
 }
 
-/** The error for a trace by handler whose first line is a call. */
+/** The error for a handler trace whose first line is a call. */
 export function callsWithoutHeader(): FormatError {
   return new FormatError(
     "format",
@@ -159,7 +159,7 @@ function checkFormat(header: Readonly<Record<string, unknown>>): void {
   if (header.format === "lockstep-raft-handlers") {
     throw new FormatError(
       "format",
-      "this is a trace by handler, which only lockstep check reads",
+      "this is a handler trace, which only lockstep check reads",
       "Run lockstep check on it; with --open it shows the divergence in the explorer, with --minimise it writes the steps that lead there",
     );
   }

@@ -260,7 +260,7 @@ describe("lockstep check, by the compiled spec", () => {
 });
 
 describe("lockstep check --lint", () => {
-  test("judges the form alone", async () => {
+  test("checks the form alone", async () => {
     const file = await write("lint.ndjson", damaged().trace);
     const { exitCode, stdout } = await check(["--lint", file]);
     expect(exitCode).toBe(0);

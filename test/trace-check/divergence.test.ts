@@ -312,7 +312,7 @@ function plant(
   throw new Error(`no trace has an event to plant ${damage.what} in`);
 }
 
-describe.each(["tlc", "compiled"])("damage to one event, judged by %s", (name) => {
+describe.each(["tlc", "compiled"])("damage to one event, checked by %s", (name) => {
   test("is found at that event, and named", { timeout: TLC_MILLISECONDS }, async () => {
     const engine = name === "tlc" ? tlc() : createCompiledEngine();
     // TLC takes ten times as long.

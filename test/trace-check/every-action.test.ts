@@ -55,7 +55,7 @@ describe.each(ACTIONS)("%s", (action) => {
   const { trace, position } = eventOf(action);
   const event = trace.events[position] as TraceEvent;
 
-  test("is explained where it is refused", () => {
+  test("is explained where it is not enabled", () => {
     const { server, seq } = event;
     const findings = [{ name: "role", expected: null, actual: null }];
     const divergence = { event: position, server, seq, action, findings, decisions: [] };

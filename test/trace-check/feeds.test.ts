@@ -10,7 +10,7 @@ const isOnRecord = recordBeside(import.meta.filename);
 
 const tlc = tlcForTests();
 
-/** SANY needs longer to read the literals than TLC needs to judge them. */
+/** SANY needs longer to read the literals than TLC needs to check them. */
 const EVENTS = isLong ? 70 : 30;
 
 /** The trace without the event at a position. Its server's later events are renumbered. */

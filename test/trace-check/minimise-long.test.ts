@@ -29,7 +29,7 @@ function commitsAloneAtLast(): readonly object[] {
   return lines;
 }
 
-test("a long trace by handler begins later, and fails for the same reason", async () => {
+test("a long handler trace begins later, and fails for the same reason", async () => {
   const file = join(folder, "long.ndjson");
   writeFileSync(
     file,

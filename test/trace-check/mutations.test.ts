@@ -25,7 +25,7 @@ import { TLC_MILLISECONDS, tlcForTests } from "./tlc.ts";
  * `LOCKSTEP_MUTATIONS=20000 npx vitest run test/trace-check/mutations.test.ts` checks more.
  */
 const MOST_MUTATIONS = Number(process.env.LOCKSTEP_MUTATIONS ?? (isLong ? 3000 : 250));
-/** TLC takes ten times as long, so it judges fewer in `npm test`. */
+/** TLC takes ten times as long, so it checks fewer in `npm test`. */
 const MOST_FOR_TLC = Number(process.env.LOCKSTEP_MUTATIONS ?? (isLong ? 3000 : 25));
 
 const tlc = tlcForTests();
@@ -39,14 +39,14 @@ function recorded(
 ): Trace {
   const ids = Array.from({ length: servers }, (_, position) => `s${position + 1}`);
   const { header, events } = recordRandomExecution(seed, steps ?? 60, ids, steps !== undefined);
-  const shown = events.map(({ changed = {}, ...event }) => {
+  const logged = events.map(({ changed = {}, ...event }) => {
     const logged = Object.entries(changed).filter(
       ([name]) => variables === undefined || variables.some((each) => each === name),
     );
     return { ...event, changed: Object.fromEntries(logged) };
   });
   const fields = { ...header, variables: variables ?? header.variables };
-  return parseTrace(traceText(fields, shown), `seed ${seed}`);
+  return parseTrace(traceText(fields, logged), `seed ${seed}`);
 }
 
 function bases(): readonly Trace[] {
@@ -217,10 +217,10 @@ describe("damage to a valid trace", () => {
     const verdicts = await forgetful.check(
       some.map(({ mutation, read }) => ({ ...read, name: mutation.what })),
     );
-    const isShown = some.some(
+    const isLogged = some.some(
       ({ read }, number) =>
         verdicts[number]?.divergence?.event !== replay(read.header, read.events)?.event,
     );
-    expect(isShown).toBe(true);
+    expect(isLogged).toBe(true);
   });
 });

@@ -61,7 +61,7 @@ test("an error of TLC is reported with the name of a trace", options, async () =
   expect(output).toContain("Error:");
 });
 
-test("a trace without events is refused", async () => {
+test("a trace without events is invalid", async () => {
   const empty = { ...record({ seed: 1, events: 10 }), events: [] };
   await expect(tlc().check([empty])).rejects.toThrow("there is nothing to check");
 });

@@ -15,7 +15,7 @@ describe("a value that TLC prints", () => {
     expect(parseTlaValue(text)).toEqual(value);
   });
 
-  test.each(["<<1", "[a 1]", "1 2", "$"])("%s is refused", (text) => {
+  test.each(["<<1", "[a 1]", "1 2", "$"])("%s is invalid", (text) => {
     expect(() => parseTlaValue(text)).toThrow("TLC printed");
   });
 });

@@ -67,7 +67,7 @@ test.each([
   });
 });
 
-nightly("too many entries that no line shows are refused", async () => {
+nightly("too many entries that no line logs are an error", async () => {
   expect(await checkWithHeap(2048, appending(MAX_UNLOGGED_ENTRIES))).toMatchObject({
     exitCode: 2,
     malformed: [{ field: "state.lastLogIndex", line: 13 }],

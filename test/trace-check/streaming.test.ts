@@ -68,7 +68,7 @@ test.each(
       "utf16le",
     ),
   }),
-)("a trace %s is judged while it is read", async (_, content) => {
+)("a trace %s is checked while it is read", async (_, content) => {
   expect(await checkSteps(await sectionsIn(content), null)).toMatchObject({ events: 2500 });
 });
 

@@ -76,18 +76,18 @@ describe("damage never crashes the reader", () => {
   });
 
   test("one part of one line replaced by another value", () => {
-    let refused = 0;
+    let invalid = 0;
     const position = fc.nat({ max: lines.length - 1 });
     const path = fc.array(fc.nat({ max: 20 }), { minLength: 1, maxLength: 5 });
     fc.assert(
       fc.property(position, path, nearby, (at, steps, part) => {
         const line: unknown = JSON.parse(lines[at] ?? "");
         const damaged = lines.with(at, JSON.stringify(withPart(line, steps, part)));
-        if (!isTrace(damaged.join("\n"))) refused++;
+        if (!isTrace(damaged.join("\n"))) invalid++;
       }),
       { numRuns: CASES },
     );
-    expect(refused).toBeGreaterThan(CASES / 3);
+    expect(invalid).toBeGreaterThan(CASES / 3);
   });
 
   test("one byte changed, dropped or inserted", () => {

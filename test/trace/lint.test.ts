@@ -267,7 +267,7 @@ describe("warnings about well-formed traces", () => {
     );
   });
 
-  test("a server's own file is not judged by the messages of others", async () => {
+  test("a server's own file is not checked against the messages of others", async () => {
     const own = { ...fields, server: "s1", execution: "e" };
     const report = await lint(
       traceText(

@@ -28,7 +28,7 @@ function errorOf(read: () => unknown): TraceFormatError {
     if (error instanceof TraceFormatError) return error;
     throw error;
   }
-  throw new Error("the trace was not refused");
+  throw new Error("reading did not throw");
 }
 
 async function* chunksOf(bytes: Uint8Array, size: number): AsyncGenerator<Uint8Array> {
@@ -156,7 +156,7 @@ describe("a line has a stated maximum length", () => {
     return JSON.stringify({ ...event, command: "x".repeat(length - JSON.stringify(event).length) });
   };
 
-  test("a line of just that length is read, one byte more is refused", () => {
+  test("a line of just that length is read, one byte more is an error", () => {
     const fits = `${JSON.stringify(header)}\n${long(MAX_LINE_BYTES)}\n`;
     expect(parseTrace(fits, "long").events).toHaveLength(1);
     const exceeds = `${JSON.stringify(header)}\n${long(MAX_LINE_BYTES + 1)}\n`;

@@ -40,7 +40,7 @@ function election(): RecordedCluster {
 }
 
 /**
- * A leader takes commands. One follower misses a request, refuses the next one, which no
+ * A leader takes commands. One follower misses a request, rejects the next one, which no
  * longer fits its log, and is brought up to date; a request that comes twice does no harm.
  */
 function replication(): RecordedCluster {

@@ -34,7 +34,7 @@ export interface Certification {
 /** The kernel keeps the text of a trace, and records of its messages, entries and steps. */
 const HEAP_PER_CHARACTER = 6;
 
-/** Certifies a handler trace, or one of etcd's raft. The judge must have recorded its steps. */
+/** Certifies a handler trace, or one of etcd's raft. The checker must have recorded its steps. */
 export async function certifyCalls(
   sections: readonly Section[],
   checker: CallChecker,

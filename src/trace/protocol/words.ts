@@ -230,7 +230,7 @@ export const MESSAGE_WORDS: {
     noun: (message) =>
       message.success
         ? `acknowledgement of index ${message.matchIndex} in term ${message.term}`
-        : `refusal of entries after index ${message.prevLogIndex} in term ${message.term}`,
+        : `rejection of entries after index ${message.prevLogIndex} in term ${message.term}`,
     label: (message) => (message.success ? `✓ ${message.matchIndex}` : "✗"),
     sentence: (message) => {
       const { from, to, term } = message;

@@ -101,10 +101,10 @@ export const SAFE: readonly Case[] = [
   ["a follower that acknowledges a command", () => written().round("n1", "n2").answer("n2", "c1", 1)],
   ["two commands in one entry", () => batched().answer("n1", "a", 2).answer("n1", "b", 2).reject("n1", "c")],
   ["two requests with one command", () => written().write("n1", "a", "x").write("n1", "b", "x").commit("n1", "n2").answer("n1", "a", 2).answer("n1", "b", 3)],
-  ["a refusal after another entry is committed", () => interrupted().append("n2", "other").commit("n2", "n1").round("n2", "n1").reject("n1", "c2")],
-  ["a refusal after an entry of a later term is committed before it", () => written().append("n1", "x").write("n1", "c2").elect("n2", "n3").append("n2", "other").commit("n2", "n1").round("n2", "n1").reject("n1", "c2")],
-  ["a refused command that is asked again", () => written().call("n2", { asked: [{ id: "c2", command: "c2" }] }).reject("n2", "c2").write("n1", "c2").commit("n1", "n2").answer("n1", "c2", 2)],
-  ["the refusal of one of two attempts", () => written().write("n1", "c2").call("n2", { asked: [{ id: "c2", command: "c2" }] }).reject("n2", "c2").commit("n1", "n2").answer("n1", "c2", 2)],
+  ["a rejection after another entry is committed", () => interrupted().append("n2", "other").commit("n2", "n1").round("n2", "n1").reject("n1", "c2")],
+  ["a rejection after an entry of a later term is committed before it", () => written().append("n1", "x").write("n1", "c2").elect("n2", "n3").append("n2", "other").commit("n2", "n1").round("n2", "n1").reject("n1", "c2")],
+  ["a rejected command that is asked again", () => written().call("n2", { asked: [{ id: "c2", command: "c2" }] }).reject("n2", "c2").write("n1", "c2").commit("n1", "n2").answer("n1", "c2", 2)],
+  ["the rejection of one of two attempts", () => written().write("n1", "c2").call("n2", { asked: [{ id: "c2", command: "c2" }] }).reject("n2", "c2").commit("n1", "n2").answer("n1", "c2", 2)],
 ];
 
 // biome-ignore format: one run a line
@@ -128,9 +128,9 @@ export const UNSAFE: readonly (readonly [rule: string, ...Case])[] = [
   ["AnswerIsCommitted", "an acknowledgement before the commit", () => written().write("n1", "c2").answer("n1", "c2", 2)],
   ["AnswerIsCommitted", "the same, where the request is not logged", () => written().append("n1", "x").answer("n1", "c2", 2)],
   ["AnswerHoldsCommand", "an acknowledgement of a replaced entry", () => interrupted().append("n2", "other").commit("n2", "n1").round("n2", "n1").answer("n1", "c2", 2)],
-  ["RefusedCannotCommit", "a refusal after the entry is overwritten", () => interrupted().append("n2", "other").round("n2", "n1").reject("n1", "c2")],
-  ["RefusedCannotCommit", "a refusal of a committed command", () => written().write("n1", "c2").commit("n1", "n2").reject("n1", "c2")],
+  ["RefusedCannotCommit", "a rejection after the entry is overwritten", () => interrupted().append("n2", "other").round("n2", "n1").reject("n1", "c2")],
+  ["RefusedCannotCommit", "a rejection of a committed command", () => written().write("n1", "c2").commit("n1", "n2").reject("n1", "c2")],
   ["AnswerHoldsCommand", "a command that is not in its batch", () => batched().answer("n1", "c", 2)],
-  ["RefusedCannotCommit", "a refusal of a command in a batch", () => batched().reject("n1", "b")],
-  ["RefusedStaysOut", "a refused command that is appended", () => written().call("n1", { asked: [{ id: "c2", command: "c2" }] }).reject("n1", "c2").append("n1", "c2")],
+  ["RefusedCannotCommit", "a rejection of a command in a batch", () => batched().reject("n1", "b")],
+  ["RefusedStaysOut", "a rejected command that is appended", () => written().call("n1", { asked: [{ id: "c2", command: "c2" }] }).reject("n1", "c2").append("n1", "c2")],
 ];

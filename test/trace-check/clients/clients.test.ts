@@ -1,4 +1,4 @@
-/** Reads and answers in traces by handler. */
+/** Reads and answers in handler traces. */
 import { describe, expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
 import { fieldsOf } from "../../../trace-check/read/files/fields.ts";
@@ -67,7 +67,7 @@ test.each([
       ],
     },
   ],
-])("a wrong %s is refused", async (field, fields) => {
+])("a wrong %s is invalid", async (field, fields) => {
   const { malformed } = await check(written().call("n1", fields).lines);
   expect(malformed).toMatchObject([{ field }]);
 });

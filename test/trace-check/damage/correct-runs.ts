@@ -109,7 +109,7 @@ export function addApplied(calls: readonly Line[], log: readonly Line[]): void {
   }
 }
 
-/** Leaders take commands and answer them, and followers refuse others. Reads go through the log or a lease. */
+/** Leaders take commands and answer them, and followers reject others. Reads go through the log or a lease. */
 function addClients(calls: readonly Line[], reads: string, random: Random): void {
   const asked = new Set<string>();
   let waiting: Line[] = [];
@@ -129,7 +129,7 @@ function addClients(calls: readonly Line[], reads: string, random: Random): void
       add("asked", { id: `c${position}`, command: last.command });
       waiting.push({ server, id: `c${position}`, index, term: last.term, isRead: false });
     } else if (!isLeader && random(12) === 0) {
-      add("asked", { id: `c${position}`, command: `refused ${position}` });
+      add("asked", { id: `c${position}`, command: `rejected ${position}` });
       add("answered", { id: `c${position}`, refused: true });
     } else if (random(4) === 0 && (isLeader || reads === "lease")) {
       add("asked", { id: `r${position}`, read: true });

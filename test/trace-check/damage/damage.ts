@@ -134,7 +134,7 @@ class Damage {
     );
   }
 
-  /** An entry has another term, another command, a refused one or none: everywhere, or only in the log. */
+  /** An entry has another term, another command, a rejected one or none: everywhere, or only in the log. */
   #entry(): Calls {
     const line = this.#choose(({ state }) => listOf(state?.log).length > 0);
     const entry = JSON.stringify(this.#pick(listOf(line.state?.log)) ?? "none").slice(0, -1);
@@ -177,7 +177,7 @@ class Damage {
     });
   }
 
-  /** An answer has another index or id, is a refusal, or comes at once. */
+  /** An answer has another index or id, is a rejection, or comes at once. */
   #answer(): Calls {
     if (this.#random(3) === 0) {
       const { asked, answered, state } = this.#choose((line) => line.asked);

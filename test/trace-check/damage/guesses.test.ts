@@ -11,7 +11,7 @@ async function expectVerdict(calls: readonly object[], verdict: RegExp): Promise
 }
 
 const PASSES = /^passes$/;
-const NEEDS_INDEX = /lastIncludedIndex: this call cannot be judged/;
+const NEEDS_INDEX = /lastIncludedIndex: this call cannot be checked/;
 
 test.each([
   { before: 1, after: 2, installed: 1, verdict: PASSES },
@@ -63,7 +63,7 @@ test.each([
 test.each([
   { end: 4, verdict: PASSES },
   { end: 3, verdict: /^ClaimsOwnLog$/ },
-  { end: undefined, verdict: /cannot be judged: no line shows which entries n1 appended/ },
+  { end: undefined, verdict: /cannot be checked: no line shows which entries n1 appended/ },
 ])(
   "a former leader asks for votes with an entry 4 that it never sent, after a lastLogIndex of $end",
   async ({ end, verdict }) => {

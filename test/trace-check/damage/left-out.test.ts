@@ -63,7 +63,7 @@ test.each([...OMISSIONS.keys()])(
   },
 );
 
-/** Without these, some calls of the samples cannot be judged. The error then names the field. */
+/** Without these, some calls of the samples cannot be checked. The error then names the field. */
 const NEEDED_AT_TIMES = /state\.log|lastIncludedIndex/;
 
 /** Both libraries reply to a stale request with success and the index 0. Without the index, that is a fault. */
@@ -77,7 +77,7 @@ sampled(["etcd-raft-1", "etcd-raft-2", "raft-rs"], (name) => name !== "etcd-raft
       for (const extent of extentsOf(field)) {
         const report = await checkTraces({ lines: leftOut(run, field, extent, randomFrom(1)) });
         const right = NEEDED_AT_TIMES.test(field)
-          ? /^passes|cannot be judged|did not show/
+          ? /^passes|cannot be checked|did not show/
           : /^passes/;
         expect.soft(verdictOf(report), `${field}, ${extent}`).toMatch(right);
       }

@@ -10,7 +10,7 @@ export const HARMS = [
   "two entries",
   "applied",
   "acknowledged",
-  "refused",
+  "rejected",
   "stale read",
 ] as const;
 export type Harm = (typeof HARMS)[number];
@@ -71,7 +71,7 @@ function hasTwoLeaders(calls: readonly Line[]): boolean {
 function committedIn(calls: readonly Line[]) {
   const commands: Commands = new Map();
   const terms = new Map<number, unknown>();
-  const bareInLog = new Set<number>();
+  const withoutCommandInLog = new Set<number>();
   const commandInLog = new Set<number>();
   let differ = false;
   const see = (seen: Map<number, unknown>, index: number, value: unknown) => {
@@ -89,7 +89,7 @@ function committedIn(calls: readonly Line[]) {
     const log = listOf(state.log).every(isObject) ? listOf(state.log) : [];
     log.slice(0, Math.max(0, last + 1 - first)).forEach((entry, position) => {
       show(first + position, entry);
-      if (commandOf(entry) === undefined) bareInLog.add(first + position);
+      if (commandOf(entry) === undefined) withoutCommandInLog.add(first + position);
       if (isCommand(commandOf(entry))) commandInLog.add(first + position);
     });
     if (first > 1 && state.snapshotTerm > 0) see(terms, first - 1, numberOf(state.snapshotTerm));
@@ -102,7 +102,7 @@ function committedIn(calls: readonly Line[]) {
       });
     }
   }
-  return { commands, differ: differ || [...bareInLog].some((index) => commandInLog.has(index)) };
+  return { commands, differ: differ || [...withoutCommandInLog].some((index) => commandInLog.has(index)) };
 }
 
 /** The commands that a line gave to its state machine. */
@@ -144,21 +144,21 @@ function walk(calls: readonly Line[], commands: Commands) {
   let lastApplied = 0;
   for (const call of calls) {
     const { state, received, restarted, initial } = call;
-    const shown = numberOf(state.lastApplied);
+    const logged = numberOf(state.lastApplied);
     if (isSnapshot(received)) starts.push(numberOf(received.lastIncludedIndex) ?? Number.NaN);
     if (restarted || initial) {
       const limit = Math.max(
         ...starts,
         lastApplied,
-        shown ?? (initial ? state.commitIndex : 0),
+        logged ?? (initial ? state.commitIndex : 0),
         numberOf(state.snapshotIndex) ?? Number.NaN,
       );
       starts = limit < 100 ? Array.from({ length: limit + 1 }, (_, index) => index) : [Number.NaN];
       lastApplied = 0;
       result.owes = false;
     }
-    if (shown !== undefined && (shown < lastApplied || !Array.isArray(call.applied)))
-      starts.push(shown);
+    if (logged !== undefined && (logged < lastApplied || !Array.isArray(call.applied)))
+      starts.push(logged);
     const values = listed(call);
     result.listsLate ||= result.owes && listOf(call.applied).length > 0;
     if (listOf(call.applied).length > 0) result.owes = false;
@@ -169,16 +169,16 @@ function walk(calls: readonly Line[], commands: Commands) {
       // A snapshot that is further on may still be loaded later.
       starts = [...new Set([...fits, ...starts.filter((start) => start > Math.min(...fits))])];
     }
-    if (shown !== undefined && shown > lastApplied) {
-      const isBehind = (start: number) => (next(start) ?? Number.POSITIVE_INFINITY) <= shown;
-      if (values.length > 0 && starts.every((start) => start > shown || isBehind(start)))
+    if (logged !== undefined && logged > lastApplied) {
+      const isBehind = (start: number) => (next(start) ?? Number.POSITIVE_INFINITY) <= logged;
+      if (values.length > 0 && starts.every((start) => start > logged || isBehind(start)))
         return { ...result, isWrong: true };
       result.owes ||= Array.isArray(call.applied) && starts.every(isBehind);
     }
     result.owes &&= starts.every(
-      (start) => (next(start) ?? Number.POSITIVE_INFINITY) <= (shown ?? lastApplied),
+      (start) => (next(start) ?? Number.POSITIVE_INFINITY) <= (logged ?? lastApplied),
     );
-    lastApplied = shown ?? lastApplied;
+    lastApplied = logged ?? lastApplied;
   }
   return result;
 }
@@ -189,40 +189,40 @@ function harmsToClients(calls: readonly Line[], commands: Commands) {
   const asks = all("asked");
   const answers = all("answered").flatMap((answer): Line[] => {
     const own = asks.filter(({ id }) => id === answer.id);
-    const [ask] = own;
-    const isClear = own.length === 1 && ask !== undefined && ask.line <= answer.line;
-    return isClear ? [{ ...answer, ask }] : [];
+    const [request] = own;
+    const isClear = own.length === 1 && request !== undefined && request.line <= answer.line;
+    return isClear ? [{ ...answer, request }] : [];
   });
   const served = answers.filter(
     ({ refused, index }) => refused !== true && numberOf(index) !== undefined,
   );
-  const acknowledged = served.filter(({ ask }) => ask.read !== true && isCommand(ask.command));
-  const isAlone = ({ command }: Line) => asks.filter((ask) => ask.command === command).length === 1;
+  const acknowledged = served.filter(({ request }) => request.read !== true && isCommand(request.command));
+  const isAlone = ({ command }: Line) => asks.filter((request) => request.command === command).length === 1;
   const hasCommand = (after: number, last: number) =>
     [...commands].some(
       ([index, command]) => index > after && index <= last && isCommand(command),
     ) || acknowledged.some(({ index }) => index > after && index <= last);
   return {
     acknowledged: acknowledged.some(
-      ({ ask, index, id }) =>
-        (commands.has(index) && commands.get(index) !== ask.command) ||
+      ({ request, index, id }) =>
+        (commands.has(index) && commands.get(index) !== request.command) ||
         acknowledged.some((other) => other.index === index && other.id !== id),
     ),
-    refused: answers.some(({ refused, ask }) => {
-      if (refused !== true || ask.read === true || !isCommand(ask.command) || !isAlone(ask))
+    rejected: answers.some(({ refused, request }) => {
+      if (refused !== true || request.read === true || !isCommand(request.command) || !isAlone(request))
         return false;
-      const before = committedIn(calls.slice(0, ask.line)).commands;
+      const before = committedIn(calls.slice(0, request.line)).commands;
       const count = (some: Commands) =>
-        [...some.values()].filter((it) => it === ask.command).length;
+        [...some.values()].filter((it) => it === request.command).length;
       return (
         (count(commands) === 1 && count(before) === 0) ||
-        acknowledged.some(({ id }) => id === ask.id)
+        acknowledged.some(({ id }) => id === request.id)
       );
     }),
     "stale read": served.some(
-      ({ ask, index }) =>
-        ask.read === true &&
-        served.some((other) => other.line < ask.line && hasCommand(index, other.index)),
+      ({ request, index }) =>
+        request.read === true &&
+        served.some((other) => other.line < request.line && hasCommand(index, other.index)),
     ),
   };
 }

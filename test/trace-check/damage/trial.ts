@@ -32,7 +32,7 @@ async function tried(lines: readonly Line[], copy: number, harms: readonly strin
   if (harms.length > 0 && verdict.startsWith("passes")) throw new Error(`${verdict}: ${harms}`);
   if (copy % 5 === 1) equal(checked(lines, []) === "passes", verdict === "passes");
   if (copy % 10 !== 0) return verdict;
-  // Reading costs more than judging, so only every tenth copy is read from one file or several.
+  // Reading costs more than checking, so only every tenth copy is read from one file or several.
   const isOneFile = copy % 20 === 0;
   const { passed, malformed } = await checkTraces(isOneFile ? { lines } : filesOf(lines), {
     allow,
@@ -42,9 +42,9 @@ async function tried(lines: readonly Line[], copy: number, harms: readonly strin
     [],
   );
   // The oracle has the order in time, and several files do not.
-  const shown = harms.filter((harm) => isOneFile || !/read|acknowledged|refused/.test(harm));
-  if (passed && shown.length > 0)
-    throw new Error(`passes in ${isOneFile ? "a file" : "files"}: ${shown}`);
+  const visible = harms.filter((harm) => isOneFile || !/read|acknowledged|rejected/.test(harm));
+  if (passed && visible.length > 0)
+    throw new Error(`passes in ${isOneFile ? "a file" : "files"}: ${visible}`);
   return verdict;
 }
 

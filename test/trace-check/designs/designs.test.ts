@@ -36,7 +36,7 @@ test.each(TWINS)("%s; its twin fails by %s", async (_, rule, write) => {
     const { lines } = write(isSafe);
     const verdict = isSafe ? "passes" : rule;
     expect(verdictOf(await checkTraces({ lines }))).toBe(verdict);
-    // In separate files, either of two leaders that leave a joint phase may be judged first.
+    // In separate files, either of two leaders that leave a joint phase may be checked first.
     const inAnyOrder = verdict.replace(/^MayGo.*/, "MayGo(On|Back)");
     expect(verdictOf(await checkTraces(filesOf(lines)))).toMatch(new RegExp(`^${inAnyOrder}$`));
   }

@@ -42,7 +42,7 @@ const RESTARTS: readonly Twins[] = [
     },
   ],
   [
-    "a term is lost after a refusal that names a committed entry",
+    "a term is lost after a rejection that names a committed entry",
     "RecoveredCurrentTerm",
     (isSafe) => {
       const run = committed().replicate("n1", "n2").campaign("n1", 2).ask("n1", "n2", false);

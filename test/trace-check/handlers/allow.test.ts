@@ -75,7 +75,7 @@ test("a rule that is never false leaves the verdict proved", async () => {
   });
 });
 
-test("with every rule allowed, the second judge still finds the harm", async () => {
+test("with every rule allowed, the invariant check still finds the harm", async () => {
   const allow = allowableRules();
   const leads = [
     ...election(["n2"]),
@@ -94,9 +94,9 @@ test("with every rule allowed, the second judge still finds the harm", async () 
 
 test("the name in any report can be allowed, and the line then passes or says why not", async () => {
   const files = ["variants", "verdicts", "corners"].flatMap(samplesIn);
-  const refused = (await checkTraces(files)).divergences.filter((it) => it.kind === "notEnabled");
+  const notEnabled = (await checkTraces(files)).divergences.filter((it) => it.kind === "notEnabled");
   let passed = 0;
-  for (const { file, line, property } of refused) {
+  for (const { file, line, property } of notEnabled) {
     if (!allowableRules().includes(property ?? "")) continue;
     const report = await checkTraces(file, { allow: [property ?? ""] });
     const [next] = report.divergences;
@@ -105,8 +105,8 @@ test("the name in any report can be allowed, and the line then passes or says wh
     else expect(report.allowed[0]?.first?.line, file).toBe(line);
     passed += Number(report.passed);
   }
-  expect(refused.filter(({ property }) => !allowableRules().includes(property ?? ""))).toEqual([]);
-  expect(passed).toBeGreaterThan(refused.length / 3);
+  expect(notEnabled.filter(({ property }) => !allowableRules().includes(property ?? ""))).toEqual([]);
+  expect(passed).toBeGreaterThan(notEnabled.length / 3);
 });
 
 test.each(["text", "json", "junit", "sarif", "github", "html", "shiviz", "itf"])(

@@ -14,7 +14,7 @@ async function unreadIn(lines: readonly object[]): Promise<readonly string[]> {
 }
 
 test.each([
-  ["refusals", { server: "n1", received: denial, state: {} }],
+  ["rejections", { server: "n1", received: denial, state: {} }],
   ["uncertified", { server: "n3", received: vote, state: {} }],
   [
     "votesGranted outside a campaign",

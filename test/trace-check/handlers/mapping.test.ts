@@ -178,7 +178,7 @@ test.each([
   ]);
 });
 
-test("the error for a trace by handler without a header shows how to begin", async () => {
+test("the error for a handler trace without a header shows how to begin", async () => {
   const hint = /a:1: format: .* without a header.*"lockstep-raft-handlers"/;
   const call = Buffer.from(JSON.stringify({ server: "n1", state: { currentTerm: 0 } }));
   expect(verdictOf(await reportOn(String(call)))).toMatch(hint);

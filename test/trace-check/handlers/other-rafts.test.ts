@@ -99,7 +99,7 @@ describe("groups", () => {
   const inGroups = (calls: readonly object[], groups: readonly unknown[]) =>
     calls.flatMap((call) => groups.map((group) => ({ ...call, group })));
 
-  test("are judged separately", async () => {
+  test("are checked separately", async () => {
     expect(await checkTraces(path("two-groups"))).toMatchObject({ passed: true, traces: 2 });
     const asOne = linesOf("two-groups", (name, value) => (name === "group" ? 1 : value));
     expect(verdictOf(await checkTraces({ lines: asOne }))).toBe("VoteIsFree");

@@ -1,4 +1,4 @@
-/** What the judge accepts, each beside an unsafe twin that it rejects. */
+/** What the checker accepts, each beside an unsafe twin that it rejects. */
 import { expect, test } from "vitest";
 import { checkTraces, HandlerChecker } from "../../../src/check.ts";
 import { filesOf, HEADER, leading, reportOn, verdictOf } from "./lines.ts";

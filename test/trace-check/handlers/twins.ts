@@ -1,4 +1,4 @@
-/** What the judge accepts, each beside an unsafe twin and the rule by which that fails. */
+/** What the checker accepts, each beside an unsafe twin and the rule by which that fails. */
 import {
   acknowledge,
   append,

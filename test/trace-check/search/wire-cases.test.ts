@@ -104,8 +104,8 @@ const FOLLOWERS: readonly Case[] = [
     /MayApply/,
     (isSafe) =>
       and(begun(), (it) => {
-        const refusal = { type: "RequestVoteResponse", term: 1, voteGranted: false };
-        it.receive(it.send(1, 2, { ...refusal, ...(isSafe && { commit: 1, commitTerm: 1 }) }));
+        const rejection = { type: "RequestVoteResponse", term: 1, voteGranted: false };
+        it.receive(it.send(1, 2, { ...rejection, ...(isSafe && { commit: 1, commitTerm: 1 }) }));
         it.apply(2, 1, "set 1");
       }),
   ],

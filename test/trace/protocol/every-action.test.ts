@@ -66,7 +66,7 @@ describe.each(ACTIONS)("%s", (action) => {
   });
 });
 
-test("Guards in spec/traces/TraceRaft.tla has every action that can be refused", () => {
+test("Guards in spec/traces/TraceRaft.tla has every action that can be rejected", () => {
   const module = readFileSync(specFile("TraceRaft.tla"), "utf8");
   const guards = /^Guards\(e, s\) ==.*?OTHER/ms.exec(module)?.[0] ?? "";
   const without = ACTIONS.filter((action) => !guards.includes(`e.action = "${action}"`));

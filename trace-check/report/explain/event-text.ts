@@ -67,7 +67,7 @@ function answerText(
   if (answer?.type === "AppendEntriesResponse")
     return answer.success
       ? `acknowledged index ${answer.matchIndex} to ${request}`
-      : `refused ${request}`;
+      : `rejected ${request}`;
   if (type === "AppendEntriesResponse") return `did not answer ${request}`;
   return `gave ${received?.from ?? "the candidate"} no answer to its request for a vote`;
 }

@@ -111,7 +111,7 @@ function unsentIdAdvice(id: string, position: number, { events, header }: TraceT
     .slice(position)
     .find(({ sent }) => sent?.some((message) => message.id === id));
   const sending = `${id} is sent by ${later?.server} #${later?.seq}`;
-  // One file is judged in the order of its lines. The files of an execution are merged so that a
+  // One file is checked in the order of its lines. The files of an execution are merged so that a
   // send comes first, and that fails only if servers wait for each other.
   if (later && header.execution === undefined)
     return `${sending}, later in the trace: the order of the events is not that of the steps.`;

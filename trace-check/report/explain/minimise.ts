@@ -20,7 +20,7 @@ type Positions = readonly number[];
 /** With more causes than these, there is little to gain over the causal past. */
 const MAX_CAUSES = 2_000;
 /**
- * The search for causes judges at most this many events. The rest of the effort is for removing.
+ * The search for causes checks at most this many events. The rest of the effort is for removing.
  */
 const MAX_WORK_FOR_CAUSES = 50_000;
 
@@ -76,7 +76,7 @@ interface Obstacle {
 }
 
 /**
- * Judges the events at some positions, and returns the one that keeps them from diverging as
+ * Checks the events at some positions, and returns the one that keeps them from diverging as
  * wanted. Null if these events diverge like the whole trace.
  */
 async function obstacleIn(
@@ -87,7 +87,7 @@ async function obstacleIn(
 ): Promise<Obstacle | null> {
   const part = partOf(trace, positions);
   const watch = watchOf(part);
-  // Renumbering an event costs about a quarter of judging it.
+  // Renumbering an event costs about a quarter of checking it.
   await effort.spend(1 + Math.floor(positions.length / 4));
   for (const event of part.events) {
     if (!watch.take(event)) break;

@@ -1,14 +1,14 @@
 /** Shrinks a failing trace. Step traces and handler traces share this search. */
 import { setImmediate as nextTurn } from "node:timers/promises";
 
-/** The search gives up after it has judged this many lines. Other work is counted as lines too. */
+/** The search gives up after it has checked this many lines. Other work is counted as lines too. */
 const MAX_WORK = 500_000;
 /** After this many lines, the search yields to the event loop, so that signals are handled. */
 const WORK_PER_YIELD = 2_000;
 /** A trace with fewer lines is cheap to search without grouping them by kind. */
 const FEW_LINES = 100;
 
-/** Counts the lines that one search has judged. */
+/** Counts the lines that one search has checked. */
 export class Effort {
   /** Whether the search has stopped early, so that fewer lines may fail too. */
   gaveUp = false;
@@ -22,7 +22,7 @@ export class Effort {
   }
 
   /**
-   * Counts lines as judged.
+   * Counts lines as checked.
    *
    * @returns a promise to await if it is time to yield to the event loop
    */

@@ -76,7 +76,7 @@ function voteNotGiven(
   { event, received, state }: StepContext,
   { name, expected, actual }: Finding,
 ) {
-  // Each is undefined if there is no reply. A missing reply is not a refusal.
+  // Each is undefined if there is no reply. A missing reply is not a rejection.
   const [specGrants, serverGrants] = [expected, actual].map(
     (sent) => recordOf(list(sent)[0]).voteGranted,
   );

@@ -37,7 +37,7 @@ function keyOf({ message }: MessageEvent): string {
   return [message.type, message.from, message.to, message.term, ...partsOf(message)].join(" ");
 }
 
-/** The judge keeps only the numbers of events, so this reads the trace again. */
+/** The checker keeps only the numbers of events, so this reads the trace again. */
 export async function eventsAt(reader: WireReader, all: readonly At[]): Promise<WireEvent[]> {
   const wanted = new Set(all);
   const events: WireEvent[] = [];
@@ -178,7 +178,7 @@ function shownBy(event: WireEvent): TraceEvent["changed"] {
   return !isRequest && isPositiveReply(event.message) ? { role } : {};
 }
 
-/** Converts events to steps, for diagrams. These steps are never judged. */
+/** Converts events to steps, for diagrams. These steps are never checked. */
 export function pictureOf(name: string, header: WireHeader, all: readonly WireEvent[]): Picture {
   const sends = new Map<string, WireEvent>();
   for (const event of all) if (event.kind === "sent") obtain(sends, keyOf(event), () => event);

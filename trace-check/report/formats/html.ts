@@ -24,7 +24,7 @@ export interface PicturedDivergence {
   readonly divergence: Explanation;
   readonly timeline: Timeline;
   /**
-   * For a trace by handler: the result of `lastLogsHtml`, which may be empty. If it is absent, the
+   * For a handler trace: the result of `lastLogsHtml`, which may be empty. If it is absent, the
    * logs come from the findings.
    */
   readonly logs?: string;

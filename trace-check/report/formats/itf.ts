@@ -14,7 +14,7 @@ import { describeEvent } from "../explain/event-text.ts";
 
 /** Variables that belong to the checker, and not to Raft. */
 const CHECKER_VARIABLES = ["trace", "position", "sent"];
-/** The variables of SafeRaft that are written for a trace by handler. */
+/** The variables of SafeRaft that are written for a handler trace. */
 const HANDLER_VARIABLES =
   "currentTerm votedFor role log commitIndex lastApplied agreed promised".split(" ");
 
@@ -26,7 +26,7 @@ const integer = (value = 0) => ({ "#bigint": String(value) });
 /**
  * Yields the document in pieces, because a long trace has many states.
  *
- * @param calls the judge, for a trace by handler
+ * @param calls the checker, for a handler trace
  */
 export function* itfText(trace: TraceToCheck, { divergence }: Verdict, calls?: CallChecker) {
   const [vars, states] = statesOf(trace, divergence?.event, calls);

@@ -1,4 +1,4 @@
-/** A judged trace by handler as plain data, for the explorer and the HTML report. */
+/** A checked handler trace as plain data, for the explorer and the HTML report. */
 
 import type { TraceEvent, TraceMessage } from "../../../src/trace/format.ts";
 import { MESSAGE } from "../../../src/trace/protocol/index.ts";
@@ -53,7 +53,7 @@ export function shownCall(call: Call): ServerChange & { readonly sent: readonly 
   return { ...asLogged(call), sent: messages.filter(({ type }) => type in MESSAGE).map(completed) };
 }
 
-/** The calls that the judge kept. */
+/** The calls that the checker kept. */
 export function recordingOf(
   { trace }: LoadedTrace,
   checker: CallChecker,

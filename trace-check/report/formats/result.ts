@@ -15,12 +15,12 @@ export interface CheckResult extends CoverageCounts, CertificateCounts {
   readonly engine: string;
   readonly traces: number;
   /**
-   * How many events were judged, up to a divergence. A call counts once for each of its actions.
+   * How many events were checked, up to a divergence. A call counts once for each of its actions.
    */
   readonly events: number;
   readonly valid: number;
   readonly invalid: number;
-  /** Over the whole check, including reading. It is 0 if nothing was judged. */
+  /** Over the whole check, including reading. It is 0 if nothing was checked. */
   readonly eventsPerSecond: number;
   /** The first divergence of each trace that has one. */
   readonly divergences: readonly Explanation[];

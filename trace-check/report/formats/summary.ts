@@ -92,7 +92,7 @@ export function seenLine({ basis, traces }: CheckResult): string {
   return `seen: ${[seen.join(", "), ...limits].join("; ")}`;
 }
 
-/** Which rules for messages had something to judge. It lists the shorter of the two sets. */
+/** Which rules for messages had something to check. It lists the shorter of the two sets. */
 export function testedLines({ basis: { tested = {} } }: CheckResult): readonly string[] {
   const all = Object.keys(tested);
   if (all.length === 0) return [];

@@ -57,7 +57,7 @@ export interface CheckReport extends Omit<CheckResult, "rules"> {
   /** Whether it has passed, and each trace has a certificate. Only then is the verdict PASSED. */
   readonly certified: boolean;
   /**
-   * False if an allowed rule was false. Also false if a trace was judged by its messages alone,
+   * False if an allowed rule was false. Also false if a trace was checked by its messages alone,
    * unless `certified` is true.
    */
   readonly coveredByProof: boolean;

@@ -65,7 +65,7 @@ export class CallChecker {
   readonly rules: RuleCounts | null;
   readonly cluster: Cluster;
   readonly clients: Clients;
-  /** The second judge. */
+  /** The invariant check. */
   readonly invariants: InvariantChecker;
   readonly undecided = new Undecided();
   readonly indexing: Indexing;
@@ -85,7 +85,7 @@ export class CallChecker {
   readonly #firstCalls = new Map<string, Call>();
   /** The calls that fail at the end, unless a later one clears them. */
   readonly #pendingFailures = new WeakMap<Violation, Failure & { readonly checked: CheckedCall }>();
-  /** The call that is being judged. */
+  /** The call that is being checked. */
   #current: Omit<Failure, "fault"> | null = null;
   #initialCallsTaken = 0;
   /** Whether the lines so far may be in the order of time. Once false, it stays false. */
@@ -119,7 +119,7 @@ export class CallChecker {
     return this.#history.calls;
   }
 
-  /** The lines of a server that were read and not judged, with indexes from 1. */
+  /** The lines of a server that were read and not checked, with indexes from 1. */
   waiting(server: string): readonly Call[] {
     return this.order.waiting(server).map((call) => this.indexing.fromOne(call));
   }
@@ -166,7 +166,7 @@ export class CallChecker {
     }
   }
 
-  /** Judges the next call. False if it fails. @throws TraceFormatError */
+  /** Checks the next call. False if it fails. @throws TraceFormatError */
   take(read: Call): boolean {
     this.begin();
     const found = this.#lookedUpCall === read ? this.#found : undefined;
@@ -175,7 +175,7 @@ export class CallChecker {
   }
 
   /**
-   * Ends the execution. A call whose violation no later line has cleared fails now, and the judge
+   * Ends the execution. A call whose violation no later line has cleared fails now, and the checker
    * goes back to that call for the report.
    */
   end(): void {
@@ -211,7 +211,7 @@ export class CallChecker {
   }
 
   /**
-   * What a call must wait for; null if it can be judged now. If a message comes before its send,
+   * What a call must wait for; null if it can be checked now. If a message comes before its send,
    * the lines are not in the order of time.
    */
   #waitOf(read: Call): Wait | null {
@@ -232,7 +232,7 @@ export class CallChecker {
     const server = this.cluster.server(call.server);
     const before = server.frozen();
     this.#beginCall(server, call);
-    // The second judge goes first, because the mapping needs to know how far the lists of applied
+    // The invariant check goes first, because the mapping needs to know how far the lists of applied
     // commands reach. Its violation is thrown later: a false rule explains the harm better.
     const violation = this.invariants.take(call, this.#isInOrder);
     // With 0, the mapping applies no entry for a list in a call that has a violation.
@@ -294,7 +294,7 @@ export class CallChecker {
   /**
    * Records the failure, unless the trace is at fault and not the program.
    *
-   * @param violation the harm that the second judge found in this call. It rests on no guess.
+   * @param violation the harm that the invariant check found in this call. It rests on no guess.
    * @throws TraceFormatError if the failure may come from what the trace leaves out
    */
   #fail(failure: Failure, violation: Violation | null): void {

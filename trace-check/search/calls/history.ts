@@ -5,7 +5,7 @@ import type { Call, LoggedState } from "../../read/handlers/call.ts";
 import type { Server } from "../safe-raft/cluster.ts";
 import type { TakenCall } from "../safe-raft/differences.ts";
 
-/** A call that was judged. */
+/** A call that was checked. */
 export interface CheckedCall {
   /** Its log has only the entries that changed. */
   readonly call: Call;

@@ -44,7 +44,7 @@ export function basisOf(checker: CallChecker): Basis {
 }
 
 /**
- * Ends an execution, and returns the notices of its readers together with the judge's notes.
+ * Ends an execution, and returns the notices of its readers together with the checker's notes.
  *
  * @throws TraceFormatError if the execution shows nothing to compare
  */

@@ -101,7 +101,7 @@ export class Clients {
     if (asked?.some(({ command }) => command === null) === true) this.#trackMessages();
   }
 
-  /** The send that a call must wait for. Null if it can be judged now. */
+  /** The send that a call must wait for. Null if it can be checked now. */
   waitOf(call: Call): Wait | null {
     return this.#isInOrder ? null : this.#trackMessages().waitOf(call);
   }
@@ -113,7 +113,7 @@ export class Clients {
    */
   beginCall(server: Server, call: Call): void {
     this.#calls++;
-    // A line that is judged after a later one had to wait. So the file is not in the order of time.
+    // A line that is checked after a later one had to wait. So the file is not in the order of time.
     if (this.#isInOrder && call.line <= this.#lastLine) this.leaveOrder();
     this.#lastLine = call.line;
     if (this.#isInOrder) this.#earlyReceipts.take(call);
@@ -197,7 +197,7 @@ export class Clients {
       this.#writes.ask(line, request);
       // The rest collects evidence for a read. A read under a lease needs none.
       if (command !== null || this.#cluster.header.reads === "lease") continue;
-      // A read that is asked again at one server is judged by its first attempt there. After
+      // A read that is asked again at one server is checked by its first attempt there. After
       // an answer, the id may also name a new read.
       const isAgain = reads.some(({ start }) => start.server === server.id);
       if (isAgain && (this.#isInOrder || !wasAnswered)) continue;
@@ -221,7 +221,7 @@ export class Clients {
   }
 
   /**
-   * Judges one answer: a refusal if it has no index, or else a served read or an acknowledged
+   * Checks one answer: a rejection if it has no index, or else a served read or an acknowledged
    * command.
    *
    * @throws LineFails
@@ -240,7 +240,7 @@ export class Clients {
     }
     this.#subject = { id, request, index: index ?? 0 };
     if (index === null) {
-      // False means that the request stays open: another attempt may run, or this refusal is a
+      // False means that the request stays open: another attempt may run, or this rejection is a
       // copy.
       if (!this.#writes.reject(line, request)) return;
     } else {
@@ -263,7 +263,7 @@ export class Clients {
   }
 
   /**
-   * Judges the answer to a read. It passes if some evidence allows it, or if another order of the
+   * Checks the answer to a read. It passes if some evidence allows it, or if another order of the
    * files may give it some.
    *
    * @throws LineFails

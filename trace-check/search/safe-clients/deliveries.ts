@@ -196,7 +196,7 @@ export class Deliveries {
       message,
     );
     // A channel forgets messages, and `sentAs` does not. But `sentAs` knows no other types, and it
-    // accepts a refusal without a sender.
+    // accepts a rejection without a sender.
     const canLookUp = !("isOther" in message || isRejection(message));
     const isSent = canLookUp && sentAs(this.#cluster, message) !== undefined;
     const isSentWithId = isSent && message.id !== undefined;

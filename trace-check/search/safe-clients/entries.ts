@@ -17,7 +17,7 @@ export function appendedBy(server: Server, before: ServerView): readonly number[
   return indexes;
 }
 
-/** The command of an entry as JSON; undefined if no line has shown it. */
+/** The command of an entry as JSON; undefined if no line has logged it. */
 export function commandAt(server: Server, index: number): string | undefined {
   if (index < 1 || index > server.lastIndex) return undefined;
   return server.cluster.commands.logged(server.entryAt(index)).command;
@@ -54,7 +54,7 @@ export function numberAt(server: Server, index: number): number {
  * Takes the step that answers a client at an index.
  *
  * @param command the client's command, by its number in the spec. By default that of the entry, so
- * that only the index is judged.
+ * that only the index is checked.
  * @throws LineFails
  */
 export function answerAt(

@@ -34,7 +34,7 @@ export class Likeness {
   }
 
   /**
-   * Compares an acknowledged command with its entry. If no line has shown the entry's content
+   * Compares an acknowledged command with its entry. If no line has logged the entry's content
    * yet, the comparison is repeated at the end, or when too many are waiting.
    */
   take(acknowledgement: Acknowledgement): void {
@@ -55,7 +55,7 @@ export class Likeness {
 
   /**
    * Counts the request as undecided unless its entry is exactly its command, or a true batch.
-   * Returns false if no line has shown the entry's content.
+   * Returns false if no line has logged the entry's content.
    */
   #compare({ request, index, entry }: Acknowledgement): boolean {
     const logged = this.#commands.logged(entry);

@@ -35,13 +35,13 @@ export interface Attempts {
   readonly line: number;
   /** The line of the last attempt that came while none was open. */
   openSince: number;
-  /** How many are not refused. */
+  /** How many are not rejected. */
   open: number;
 }
 
 export interface Request extends Asked {
   /**
-   * In SafeClients, the name of its next entry. Each entry has its own, so each is refused alone.
+   * In SafeClients, the name of its next entry. Each entry has its own, so each is rejected alone.
    */
   number: number;
   /** Where it was first asked. */
@@ -50,11 +50,11 @@ export interface Request extends Asked {
   readonly lastEntry: number;
   /** One for each server that was asked. */
   readonly attempts: Attempts[];
-  /** Where its last attempt was refused; null unless all were. */
+  /** Where its last attempt was rejected; null unless all were. */
   rejection: Pick<Call, "server" | "file" | "line"> | null;
   /** Only for a command in separate files. */
   relayed?: RelayedRejections;
-  /** Whether any attempt was refused. */
+  /** Whether any attempt was rejected. */
   wasRejected: boolean;
   /** The entries with its command, except those that a rejection has proved to be lost. */
   carriers: Carrier[];
@@ -146,7 +146,7 @@ export class Requests {
       request = undefined;
     }
     request ??= this.#add(asked, { server, file, line }, lastEntry);
-    // A command that was refused may be sent again, and may then run.
+    // A command that was rejected may be sent again, and may then run.
     if (request.rejection !== null) request.number = this.nextNumber();
     request.rejection = null;
     this.#answered.delete(id);

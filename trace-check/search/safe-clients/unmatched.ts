@@ -1,6 +1,6 @@
 /**
  * A program may change a command before it appends it, as by adding a time. So an entry that no
- * request has may be a refused command. Each refusal that such an entry may contradict is counted.
+ * request has may be a rejected command. Each rejection that such an entry may contradict is counted.
  */
 import { wordsOf } from "../../read/handlers/entries.ts";
 import type { Undecided } from "../../read/handlers/undecided.ts";
@@ -10,12 +10,12 @@ import { REMEMBERED_REQUESTS, type Request } from "./requests.ts";
 
 const ABOUT_MEMBERS = /voter|learner|member|peer|conf|server|node/i;
 
-/** Compares the entries that no request has with the refusals. */
+/** Compares the entries that no request has with the rejections. */
 export class UnmatchedEntries {
   readonly #undecided: Undecided;
   /** The number of the last such entry. */
   #lastNumber = 0;
-  /** The ids of the last refused requests that are not counted. */
+  /** The ids of the last rejected requests that are not counted. */
   readonly #rejected = new Set<string>();
   /** The commands of the last such entries. A line may log a request after its entry. */
   readonly #commands = new RecentSet<string>();
@@ -25,7 +25,7 @@ export class UnmatchedEntries {
   }
 
   /**
-   * Records a new entry that no request has. It may be any command that was refused before.
+   * Records a new entry that no request has. It may be any command that was rejected before.
    *
    * @param number the number of its command in the spec
    */
@@ -37,14 +37,14 @@ export class UnmatchedEntries {
     this.#rejected.clear();
   }
 
-  /** A refused request is asked again, so it may run. */
+  /** A rejected request is asked again, so it may run. */
   ask({ id }: Request): void {
     if (this.#rejected.size > 0) this.#rejected.delete(id);
   }
 
   /**
-   * Counts a refusal as undecided if such an entry may be its command. Otherwise a later entry
-   * still may be. Call it when the last attempt is refused.
+   * Counts a rejection as undecided if such an entry may be its command. Otherwise a later entry
+   * still may be. Call it when the last attempt is rejected.
    */
   reject({ id, command, lastEntry }: Request, isInTimeOrder: boolean): void {
     const rejected = this.#rejected;

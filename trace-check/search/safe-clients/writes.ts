@@ -1,5 +1,5 @@
 /**
- * The commands of clients: which entries hold them, and their acknowledgements and refusals. If the
+ * The commands of clients: which entries hold them, and their acknowledgements and rejections. If the
  * lines are not in the order of time, a verdict rests only on the order that messages show.
  */
 import { setOf } from "../../../src/tla/engine/runtime.ts";
@@ -24,7 +24,7 @@ import type { ClientSpec, ClientStep } from "./spec.ts";
 import { DeferredFailures } from "./deferred-failures.ts";
 import { mayChangeMembers, UnmatchedEntries } from "./unmatched.ts";
 
-/** A line that is being judged. */
+/** A line that is being checked. */
 export interface ClientLine {
   readonly server: Server;
   readonly call: Call;
@@ -35,7 +35,7 @@ export interface ClientLine {
 /** In place of a moment: the command was appended more than once. */
 const SEVERAL = "several";
 
-/** Finds the entries of each request, and judges its acknowledgement or refusal. */
+/** Finds the entries of each request, and checks its acknowledgement or rejection. */
 export class Writes {
   /** A clue is the moment at which the same command is asked. */
   readonly deferred: DeferredFailures<CausalMoment>;
@@ -107,7 +107,7 @@ export class Writes {
       isInferred && at !== null && !precedes(at, moment);
     for (const other of equals) {
       if (other === request || !other.carriers.some(isOpenToDoubt)) continue;
-      // Neither request owns the entry now. So it makes a refusal of either undecided, and not
+      // Neither request owns the entry now. So it makes a rejection of either undecided, and not
       // wrong.
       other.carriers = other.carriers.filter((each) => !isOpenToDoubt(each));
       other.mayBeCarried = true;
@@ -156,7 +156,7 @@ export class Writes {
       return;
     }
     if (isFlat) this.#assign(line, index, flat, { fitsNoOtherCommand: !isAsked });
-    // Whether requests explain the whole entry. If not, it may be a refused command, reworded.
+    // Whether requests explain the whole entry. If not, it may be a rejected command, reworded.
     const isMatched =
       isFlat || (isAsked ? !hasMoreThanCommand(entry.fields) : this.#hasAskedParts(command));
     // `#unmatchedChanges` is for changes of the members. One counts here if it may hide a command.
@@ -170,7 +170,7 @@ export class Writes {
   }
 
   /**
-   * Judges an acknowledgement. The client learns that its command is committed at an index.
+   * Checks an acknowledgement. The client learns that its command is committed at an index.
    *
    * @claim AnswersAreTrue
    * @throws LineFails
@@ -197,7 +197,7 @@ export class Writes {
   }
 
   /**
-   * Judges a refusal. The client learns that one attempt will never run. Another attempt may still
+   * Checks a rejection. The client learns that one attempt will never run. Another attempt may still
    * run.
    *
    * @claim AnswersAreTrue
@@ -214,8 +214,8 @@ export class Writes {
     const { id, command } = request;
     if (command === null) return isLast;
     request.wasRejected = true;
-    // Drop each entry that this server knows to be lost. The server that refuses the last attempt
-    // need not know that, so the step is tried at each refusal.
+    // Drop each entry that this server knows to be lost. The server that rejects the last attempt
+    // need not know that, so the step is tried at each rejection.
     request.carriers = request.carriers.filter(
       (each) => !this.#spec.tryStep(rejection(server, each)),
     );
@@ -230,7 +230,7 @@ export class Writes {
   }
 
   /**
-   * All attempts of a command are refused. So none of its entries may ever be committed.
+   * All attempts of a command are rejected. So none of its entries may ever be committed.
    *
    * @throws LineFails
    */
@@ -246,7 +246,7 @@ export class Writes {
     if (mayChangeMembers(command, server.cluster))
       this.#unmatchedChanges.reject(request, moment === null);
     // In separate files, an attempt that is not read yet may explain the entries. The request then
-    // does not count as refused.
+    // does not count as rejected.
     const moments = [moment, ...request.carriers.map(({ appended }) => appended)];
     if (request.carriers.length > 0 && this.#deferFailure(line, request, moments)) return;
     // `reject` has dropped the entries that are known to be lost. So the step is not enabled for any
@@ -279,7 +279,7 @@ export class Writes {
       rival === undefined &&
       wasAsked(request, moment)
     ) {
-      // It was refused and then asked again, but no message shows that the retry came before the
+      // It was rejected and then asked again, but no message shows that the retry came before the
       // entry.
       if (request.wasRejected && request.rejection === null && !hasOpenAttempt(request, moment))
         this.#undecided.add(request.id);
@@ -289,7 +289,7 @@ export class Writes {
       this.#carry(line, request, index, { isInferred });
       return;
     }
-    // No request gets the entry. If it were given to the wrong one, a correct refusal could fail.
+    // No request gets the entry. If it were given to the wrong one, a correct rejection could fail.
     // In separate files its request may still come. `#doubtEarlierEntries` then looks here.
     if (moment !== null)
       this.#unassigned.set(command, this.#unassigned.has(command) ? SEVERAL : moment);
@@ -297,7 +297,7 @@ export class Writes {
   }
 
   /**
-   * An entry may be that of any request with this command. So a refusal of one of them is
+   * An entry may be that of any request with this command. So a rejection of one of them is
    * undecided.
    */
   #leaveUnassigned({ moment }: ClientLine, command: string): void {
@@ -328,7 +328,7 @@ export class Writes {
   /**
    * Takes the step Carry: an entry holds the command of a request.
    *
-   * @throws LineFails if all attempts of the request were refused (RefusedStaysOut)
+   * @throws LineFails if all attempts of the request were rejected (RefusedStaysOut)
    */
   #carry(
     line: ClientLine,
@@ -353,15 +353,15 @@ export class Writes {
     const value = (this.#spec.requireStep(step).carriers as SetValue).list()[0] as Value;
     const appended = this.#appended[numberAt(server, index)] ?? null;
     request.carriers.push({ value, number, index, term, appended, isInferred });
-    // The next entry gets a number of its own, so that a refusal can be about this entry alone. A
-    // refused request gets here only by `--allow`. It keeps its refused number until a retry.
+    // The next entry gets a number of its own, so that a rejection can be about this entry alone. A
+    // rejected request gets here only by `--allow`. It keeps its rejected number until a retry.
     if (rejection === null) request.number = this.#requests.nextNumber();
   }
 
   /**
    * In separate files, lets a line pass for now, because a later line may show another attempt.
    * That attempt clears it, unless it certainly came after all of these moments. Returns false if
-   * the line must be judged now.
+   * the line must be checked now.
    */
   #deferFailure(
     { call, moment }: ClientLine,
@@ -392,7 +392,7 @@ function isOpen({ open }: Attempts): boolean {
   return open > 0;
 }
 
-/** The step that refuses one entry of a request, or the request itself if there is no `value`. */
+/** The step that rejects one entry of a request, or the request itself if there is no `value`. */
 function rejection(server: Server, { number, value }: { number: number; value?: Value }): ClientStep {
   const members = { carriers: setOf(value === undefined ? [] : [value]) };
   return { action: "Refuse", server: server.id, operands: [number], members };
@@ -403,7 +403,7 @@ function wasAsked({ attempts }: Request, moment: CausalMoment | null): boolean {
   return moment === null || attempts.some((each) => precedes(each, moment));
 }
 
-/** Whether an attempt that is not refused certainly came before a moment. */
+/** Whether an attempt that is not rejected certainly came before a moment. */
 function hasOpenAttempt({ attempts }: Request, moment: CausalMoment | null): boolean {
   if (moment === null) return true;
   return attempts.some(

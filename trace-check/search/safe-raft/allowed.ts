@@ -53,7 +53,7 @@ export class Allowed {
     return [...this.#rules.values()];
   }
 
-  /** Whether an allowed rule was false in the line that is being judged. */
+  /** Whether an allowed rule was false in the line that is being checked. */
   get isLineWaived(): boolean {
     return this.#inCurrentLine.size > 0;
   }

@@ -2,7 +2,7 @@
  * Maps a call to steps of SafeRaft. A line shows only the end of a call, so the steps between are
  * chosen here, always in the same order. No step is undone.
  *
- * The spec judges each step. So a wrong choice here cannot hide an unsafe step, but it can accuse a
+ * The spec checks each step. So a wrong choice here cannot hide an unsafe step, but it can accuse a
  * correct program. A logged value is checked only if some phase compares it with the spec.
  */
 import type { Call } from "../../read/handlers/call.ts";

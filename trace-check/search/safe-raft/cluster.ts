@@ -20,7 +20,7 @@ import { Start } from "./start.ts";
 import { configurationOf, type Message, ServerView, termOf } from "./state.ts";
 
 /**
- * The most servers in one execution of a trace by handler.
+ * The most servers in one execution of a handler trace.
  * @limit traces
  */
 export const MAX_TRACED_SERVERS = 1000;
@@ -203,7 +203,7 @@ export class Server extends ServerView {
   }
 }
 
-/** A change of members must be judged at the line that appended it. That line is already past. */
+/** A change of members must be checked at the line that appended it. That line is already past. */
 function unsupportedLateChange(): never {
   const problem = "an entry changes the members, and the call that appended it did not show it";
   throw new FormatError(

@@ -9,7 +9,7 @@ import { joinedTypes } from "../../read/handlers/entry-types.ts";
 import { commandOf, termOf } from "./state.ts";
 
 /**
- * The command of the entries that exist only in an initial snapshot. The second judge compares
+ * The command of the entries that exist only in an initial snapshot. The invariant check compares
  * them.
  */
 export const IN_SNAPSHOT = 0;
@@ -25,7 +25,7 @@ interface EntryContent {
    * a log.
    */
   fieldsInLog: number;
-  /** Whether any line has shown the entry. */
+  /** Whether any line has logged the entry. */
   isSeen: boolean;
 }
 
@@ -45,7 +45,7 @@ export class Commands {
     return this.#contents.length - 1;
   }
 
-  /** An entry of the spec, as far as lines have shown it. */
+  /** An entry of the spec, as far as lines have logged it. */
   logged(entry: Value): LoggedEntry {
     const term = termOf(entry);
     const content = this.#contents[commandOf(entry)];
@@ -63,7 +63,7 @@ export class Commands {
     const content = this.#contents[commandOf(entry)];
     // The entry is IN_SNAPSHOT, and has no content to compare.
     if (content === undefined) return true;
-    // An entry without a term may be one that the mapping has inferred, and that no line has shown.
+    // An entry without a term may be one that the mapping has inferred, and that no line has logged.
     content.isSeen ||= logged.term !== undefined;
     const isInLog = place === "log";
     if (isInLog && !hasFieldsOfFirstLog(logged, content)) return false;
@@ -80,7 +80,7 @@ export class Commands {
     return content !== undefined && !content.isSeen && addsMembers(logged, content);
   }
 
-  /** Whether an entry is empty, or no line has shown its command. */
+  /** Whether an entry is empty, or no line has logged its command. */
   maySkip(entry: Value): boolean {
     return maySkip(this.#contents[commandOf(entry)] ?? {});
   }

@@ -92,7 +92,7 @@ export function answersOf(action: TraceAction, taken: TakenCall): RuleResults {
 
 /**
  * The results of the rules that Raft.tla evaluates for a received request, up to the first that
- * refuses it.
+ * rejects it.
  */
 function requestAnswers({ cluster, call, server, before, request, kept }: TakenCall): RuleResults {
   if (request === null) return {};
@@ -138,7 +138,7 @@ function responseAnswers({
   before,
   request,
 }: TakenCall): RuleResults {
-  // `request` is the reply as a message of the spec. It is null for a refusal.
+  // `request` is the reply as a message of the spec. It is null for a rejection.
   const isOfThisTerm = received?.term === before.term;
   if (received?.type === "RequestVoteResponse") {
     if (before.role !== "Candidate") return {};

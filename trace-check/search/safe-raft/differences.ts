@@ -57,7 +57,7 @@ function noteElectionDifferences({ cluster, call, server, before }: TakenCall): 
 function noteReplyDifferences({ cluster, call, server, request }: TakenCall): void {
   const { notes } = cluster;
   const { received, sent, state } = call;
-  // A request of another term is a reason to refuse it, and to stay a candidate.
+  // A request of another term is a reason to reject it, and to stay a candidate.
   if (request === null || request.term !== server.term) return;
   if (request.type === "Entries" && state.role === "Candidate" && sent.length > 0)
     notes.add("RoleUnderLeader");
@@ -89,7 +89,7 @@ function noteReplicationDifferences({
   }
   if (!isRequest || call.isRestart) return;
   const reply = call.sent.find(({ type }) => type === "AppendEntriesResponse");
-  // A server cannot compare an entry that it has compacted, so that refusal has a reason.
+  // A server cannot compare an entry that it has compacted, so that rejection has a reason.
   if (
     reply?.success === false &&
     followsOnLog &&

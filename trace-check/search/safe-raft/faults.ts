@@ -44,7 +44,7 @@ export interface StrictNote {
   readonly name: string;
 }
 
-/** The second judge finds that the line contradicts other lines. */
+/** The invariant check finds that the line contradicts other lines. */
 export interface InvariantFault {
   readonly kind: "violated";
   readonly violation: Violation;

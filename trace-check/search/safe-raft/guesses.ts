@@ -6,13 +6,13 @@ import { FormatError } from "../../../src/trace/error.ts";
 import type { Call, LoggedMessage } from "../../read/handlers/call.ts";
 import type { Server } from "./cluster.ts";
 import type { Fault } from "./faults.ts";
-import { loggedEnd } from "./logs.ts";
+import { loggedLastIndex } from "./logs.ts";
 
 /** After a call has passed, records what its missing fields leave unknown. */
 export function noteGuesses(server: Server, { state, received, sent, isRestart }: Call): void {
   const { guesses } = server;
   // A line that shows the end of the log ends both guesses about the log.
-  const omitsLog = loggedEnd(state) === undefined;
+  const omitsLog = loggedLastIndex(state) === undefined;
   // A crash may lose entries that were not acknowledged, or undo a truncation.
   const crashMayChangeLog = () =>
     server.promised < server.lastIndex ||
@@ -43,7 +43,7 @@ const LOG_END_SUBJECTS = ["LogIsUpToDate", "ClaimsOwnLog", "lastLogIndex", "last
  */
 const LOG_CHANGE_SUBJECTS = ["TakesCommands", "IsCandidate"];
 
-/** These fail if a server leads, and no line has shown that. */
+/** These fail if a server leads, and no line has logged that. */
 const LEADER_SUBJECTS = ["TakesCommands", "ReadHasLeader"];
 
 /** A sole voter asks nobody for a vote. */
@@ -54,7 +54,7 @@ function mayLeadUnseen({ cluster: { header }, name, role, lastLogged }: Server, 
 }
 
 function unknownLog(server: Server, which: string): never {
-  const problem = `this call cannot be judged: no line shows which entries ${server.name} ${which}`;
+  const problem = `this call cannot be checked: no line shows which entries ${server.name} ${which}`;
   throw new FormatError("state", problem, "Log its log, or lastLogIndex and lastLogTerm");
 }
 
@@ -80,13 +80,13 @@ export function requireNoGuess({
   const claimsMore = sent.some(({ lastLogIndex = 0 }) => lastLogIndex > server.lastIndex);
   if (server.guesses.mayHaveAppended && claimsMore) unknownLog(server, "appended as a leader");
 
-  const showsChange = loggedEnd(state) !== undefined && LOG_CHANGE_SUBJECTS.includes(subject);
+  const showsChange = loggedLastIndex(state) !== undefined && LOG_CHANGE_SUBJECTS.includes(subject);
   if (server.guesses.mayHaveOtherLog && (showsChange || LOG_END_SUBJECTS.includes(subject))) {
     unknownLog(server, "had");
   }
 
   if (LEADER_SUBJECTS.includes(subject) && mayLeadUnseen(server, call)) {
-    const problem = `this call cannot be judged: no message shows whether the sole voter ${server.name} leads`;
+    const problem = `this call cannot be checked: no message shows whether the sole voter ${server.name} leads`;
     throw new FormatError("state", problem, "Log its role");
   }
 
@@ -97,7 +97,7 @@ export function requireNoGuess({
     received?.type === "InstallSnapshotRequest" &&
     server.cluster.server(received.from).guesses.hasOmittedSnapshotIndex;
   if (isOfSnapshot && (isFromOmittedIndex || sent.some(omitsSnapshotIndex))) {
-    const problem = "this call cannot be judged: its snapshot was sent without this field";
+    const problem = "this call cannot be checked: its snapshot was sent without this field";
     throw new FormatError("lastIncludedIndex", problem, "Log it for each snapshot");
   }
 }

@@ -8,7 +8,7 @@ import type { Message } from "./state.ts";
 
 /** What a logged message is in the spec. */
 export interface Sent {
-  /** Null if it claims nothing, such as a refusal or a pre-vote. The spec has no such message. */
+  /** Null if it claims nothing, such as a rejection or a pre-vote. The spec has no such message. */
   readonly message: Message | null;
   /** The committed entry that the message also names, as a Commit message. Otherwise null. */
   readonly commit: Message | null;

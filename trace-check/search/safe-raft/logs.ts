@@ -36,7 +36,7 @@ export const MAX_UNLOGGED_IN_TRACE = 1_000_000;
 export const MORE_UNLOGGED_PER_CALL = 10_000;
 
 /** The last index of the log that a line shows; undefined if it shows none. */
-export function loggedEnd(state: LoggedState): number | undefined {
+export function loggedLastIndex(state: LoggedState): number | undefined {
   const { snapshotIndex = 0 } = state;
   const end = loggedEnd(state);
   return end === undefined ? undefined : Math.max(end, snapshotIndex);
@@ -51,7 +51,7 @@ export function loggedEnd(state: LoggedState): number | undefined {
  */
 export function followLog(server: Server, call: Call, request: Message | null): Entries {
   const { log, snapshotIndex = 0 } = call.state;
-  const end = loggedEnd(call.state);
+  const end = loggedLastIndex(call.state);
   const editor = new LogEditor(server, call);
   let own = NONE;
   if (log !== undefined) {
@@ -294,7 +294,7 @@ class LogEditor {
 
   /**
    * A server that accepts or drops entries is a follower. A leader that the line still shows as one
-   * keeps its role, so that the spec judges the change as a leader's.
+   * keeps its role, so that the spec checks the change as a leader's.
    */
   #stepDownUnlessLoggedAsLeader(): void {
     const server = this.#server;

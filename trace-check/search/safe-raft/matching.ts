@@ -114,7 +114,7 @@ export function isAckWithoutIndex({ type, success, matchIndex }: LoggedMessage):
  * A result whose `message` is null is a match: that message enables no step of the spec.
  */
 export function sentAs(cluster: Cluster, logged: LoggedMessage): Sent | undefined {
-  // The spec lets nobody rely on a refusal, so it needs no sender. But its receiver may rely on a
+  // The spec lets nobody rely on a rejection, so it needs no sender. But its receiver may rely on a
   // committed entry that it names.
   if (isRejection(logged) && logged.commit === undefined) return NO_CLAIM;
   const route = routeOf(cluster, logged);
@@ -152,7 +152,7 @@ function sentWithoutIndex(route: Route, { commit, matchIndex }: LoggedMessage): 
  */
 export function isUnloggedBallot(cluster: Cluster, logged: LoggedMessage): boolean {
   const { type, term, commit } = logged;
-  // Only the sender's own line sends a committed entry. This also keeps out each refusal, because
+  // Only the sender's own line sends a committed entry. This also keeps out each rejection, because
   // `sentAs` accepts one that names no such entry.
   if (commit !== undefined) return false;
   // The sender does log such messages to this receiver in this term, and none of them matches.

@@ -19,9 +19,9 @@ export const NOTES = {
   LeaderAsVote: ["5.2", "replaced its vote by the leader of the term, without granting it"],
   ClaimsOwnLog: ["5.4.1", "asked for votes with an older log than it has. This costs time"],
   RoleUnderLeader: ["5.2", "stayed a candidate after it heard the leader of its term"],
-  NeedlessRefusal: ["5.3", "refused entries that follow on its log. This costs time"],
+  NeedlessRefusal: ["5.3", "rejected entries that follow on its log. This costs time"],
   EntriesAgree: ["5.3", "removed entries without a conflict. It had not acknowledged them"],
-  CutsAtRefusal: ["5.3", "removed conflicting entries when it refused a request"],
+  CutsAtRefusal: ["5.3", "removed conflicting entries when it rejected a request"],
   AcknowledgedIndex: [
     "5.3",
     "acknowledged another index than the end of the request. It was shown to have the leader's log up to there",

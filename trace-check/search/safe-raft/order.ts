@@ -1,11 +1,11 @@
-/** Decides when a call can be judged: after the call that sent its message. */
+/** Decides when a call can be checked: after the call that sent its message. */
 
 import type { Wait } from "../../read/files/causal-order.ts";
 import { ANY_SERVER } from "../../read/files/causal-order.ts";
 import type { Call, LoggedMessage } from "../../read/handlers/call.ts";
 import type { Cluster, Server } from "./cluster.ts";
 import type { Sent } from "./inbox.ts";
-import { loggedEnd } from "./logs.ts";
+import { loggedLastIndex } from "./logs.ts";
 import { isAckWithoutIndex, isUnloggedBallot, unloggedAck } from "./matching.ts";
 import { waitOfOther } from "./other-messages.ts";
 import type { Message } from "./state.ts";
@@ -26,7 +26,7 @@ const AFTER_REPLIES = 0.5;
 const MAX_TERMS_AHEAD = 64;
 
 /**
- * What a call must wait for. Null if it can be judged now.
+ * What a call must wait for. Null if it can be checked now.
  *
  * @param found the result of `sentAs`. Undefined if the call receives nothing, or if no line has
  * sent its message so far.
@@ -46,7 +46,7 @@ export function waitOf(
   if (received === null) return waitOfOther(server, call);
   const sender = cluster.server(received.from);
   const waitAt = (waitPriority: number): Wait => ({ server: sender.name, waitPriority });
-  // A wait is not final. If lines wait for each other, the one with the lowest priority is judged
+  // A wait is not final. If lines wait for each other, the one with the lowest priority is checked
   // all the same. So a call that only may need a later line waits with a low one: its term.
   const { term } = received;
   if (found === undefined && isUnloggedBallot(cluster, received)) {
@@ -74,7 +74,7 @@ export function waitOf(
 function mayBeLaterRequest(server: Server, { state, received }: Call, request: Message): boolean {
   if (request.type !== "Entries" || request.term < server.term) return false;
   // In both cases the line shows more than this request can have brought.
-  const hasMoreEntries = !server.cluster.showsEntries && (loggedEnd(state) ?? 0) > request.last;
+  const hasMoreEntries = !server.cluster.showsEntries && (loggedLastIndex(state) ?? 0) > request.last;
   const knowsMoreCommits =
     received?.leaderCommit === undefined &&
     (state.commitIndex ?? 0) > Math.max(request.leaderCommit, server.commitIndex);

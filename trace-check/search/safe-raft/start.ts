@@ -14,7 +14,7 @@ import { requireSettledVoters } from "./start-voters.ts";
 import { termOf } from "./state.ts";
 
 /**
- * The most entries in an initial snapshot of a trace by handler. The spec holds an entry for each
+ * The most entries in an initial snapshot of a handler trace. The spec holds an entry for each
  * index of a snapshot.
  * @limit traces
  */

@@ -1,10 +1,10 @@
 /**
- * Where a restarted server may have got an entry that no line has shown. Both the order of the
+ * Where a restarted server may have got an entry that no line has logged. Both the order of the
  * lines and the phase `recover` depend on that.
  */
 import { type Call, loggedLastTerm } from "../../read/handlers/call.ts";
 import type { Server } from "./cluster.ts";
-import { loggedEnd } from "./logs.ts";
+import { loggedLastIndex } from "./logs.ts";
 import type { Moment } from "./spec.ts";
 import { type Message, ServerView } from "./state.ts";
 
@@ -20,7 +20,7 @@ export interface LastEntry {
  */
 export function unloggedEntry(server: Server, { state, received }: Call): LastEntry | null {
   const { log } = state;
-  let index = loggedEnd(state) ?? 0;
+  let index = loggedLastIndex(state) ?? 0;
   const requestEnd = (received?.prevLogIndex ?? 0) + (received?.entries?.length ?? 0);
   // The snapshot of this call brings the whole log.
   if (received?.lastIncludedIndex === index) return null;

@@ -5,7 +5,7 @@
  */
 import { type Call, type LoggedMessage, loggedLastTerm } from "../../read/handlers/call.ts";
 import type { Server } from "./cluster.ts";
-import { loggedEnd } from "./logs.ts";
+import { loggedLastIndex } from "./logs.ts";
 import { MAX_PAST_TERMS, notePossibleVote } from "./past-terms.ts";
 import { campaign, raiseTerm } from "./terms.ts";
 
@@ -45,7 +45,7 @@ export function lowestTerm(server: Server, { state, received, sent, isRestart }:
   for (const message of sent) if (message.type !== "PreVote") term = Math.max(term, message.term);
   // A log that has grown without a restart has no entry of a later term than its server's. After a
   // restart it may have one: entries can reach the disk before their term does.
-  if (!isRestart && (loggedEnd(state) ?? 0) > server.lastIndex) {
+  if (!isRestart && (loggedLastIndex(state) ?? 0) > server.lastIndex) {
     term = Math.max(term, loggedLastTerm(state) ?? 0);
   }
   // The only voter wins an election without a message.

@@ -1,4 +1,4 @@
-/** The interface of an engine that judges traces, and the types of its verdicts. */
+/** The interface of an engine that checks traces, and the types of its verdicts. */
 
 import { EnvironmentError } from "../../../src/support/environment-error.ts";
 import type { Value as SpecValue } from "../../../src/tla/engine/values.ts";
@@ -68,7 +68,7 @@ export const STEP_FIELDS = ["action", "server", "arguments", "uses", "isLast", "
 export interface Engine {
   readonly name: string;
   /**
-   * Only the compiled engine has it. Files are then judged while they are read, in this many
+   * Only the compiled engine has it. Files are then checked while they are read, in this many
    * threads.
    */
   readonly workers?: number;

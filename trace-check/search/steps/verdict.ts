@@ -32,7 +32,7 @@ const KINDS: Readonly<Record<string, DivergenceKind>> = {
  * "enabled".
  *
  * @param position the position of the event, from 0
- * @throws EngineError if the kind of the refusal is unknown
+ * @throws EngineError if the kind of the rejection is unknown
  */
 export function divergenceOf(
   rejection: Rejection,

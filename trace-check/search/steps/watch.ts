@@ -72,7 +72,7 @@ export class Watch {
 
   /**
    * The same as `take`, but it only says why the spec rejects the event. Null if it does not. After a
-   * refusal, do not use the watch again.
+   * rejection, do not use the watch again.
    *
    * @throws EngineError
    */
@@ -112,7 +112,7 @@ export function checkLoadedTrace(trace: TraceToCheck, options: WatchOptions = {}
   return { trace: trace.name, eventsChecked: watch.events, divergence: watch.divergence };
 }
 
-/** The engine that judges traces with the compiled spec. It needs no Java. */
+/** The engine that checks traces with the compiled spec. It needs no Java. */
 export function createCompiledEngine(options: SpecOptions = {}): Engine {
   return {
     name: "compiled",
@@ -120,7 +120,7 @@ export function createCompiledEngine(options: SpecOptions = {}): Engine {
   };
 }
 
-/** The same engine for files. They are judged while they are read, in `workers` threads. */
+/** The same engine for files. They are checked while they are read, in `workers` threads. */
 export function createFileEngine(workers: number): Engine {
   return { ...createCompiledEngine(), workers };
 }

@@ -1,4 +1,4 @@
-/** The engine that judges traces with TLC and `spec/traces/TraceRaft.tla`. */
+/** The engine that checks traces with TLC and `spec/traces/TraceRaft.tla`. */
 
 import type { TraceToCheck } from "../../read/files/traces.ts";
 import { type Engine, EngineError, type Verdict } from "../steps/engine.ts";
@@ -31,7 +31,7 @@ const LIMITS = {
 const PARALLEL_RUNS = 2;
 
 /**
- * The engine that starts TLC. It judges traces of steps, and confirms the steps that calls were
+ * The engine that starts TLC. It checks traces of steps, and confirms the steps that calls were
  * mapped to.
  */
 export function createTlcEngine(

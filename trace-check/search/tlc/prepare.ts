@@ -13,7 +13,7 @@ import { loggedNames } from "../steps/walk.ts";
 /** A trace in the terms of `spec/traces/TraceData.tla`. */
 export interface PreparedTrace {
   readonly name: string;
-  /** The module that judges it, the configuration of all its traces, and the fields of an event. */
+  /** The module that checks it, the configuration of all its traces, and the fields of an event. */
   readonly spec: readonly [module: string, configuration: string, fields: readonly string[]];
   /** All traces in one run of TLC must have the same constants. */
   readonly constants: string;

@@ -1,6 +1,6 @@
 /**
  * Converts each call to one event, for diagrams and for the search for causes. These events are
- * never judged.
+ * never checked.
  */
 import {
   TRACE_FORMAT,
@@ -15,7 +15,7 @@ import type { CallChecker, Failure } from "../../../search/calls/checker.ts";
 import type { CheckedCall } from "../../../search/calls/history.ts";
 import type { Cluster } from "../../../search/safe-raft/cluster.ts";
 import type { Fault } from "../../../search/safe-raft/faults.ts";
-import { loggedEnd } from "../../../search/safe-raft/logs.ts";
+import { loggedLastIndex } from "../../../search/safe-raft/logs.ts";
 import type { ServerView } from "../../../search/safe-raft/state.ts";
 import { messageData } from "./call-json.ts";
 import { callText } from "./call-text.ts";
@@ -50,7 +50,7 @@ function actionOf({ call, lastLogged, kept }: CheckedCall): TraceAction {
   if (isRestart) return "Restart";
   if (received !== null && received.type !== "PreVote") return `Handle${received.type}`;
   if (call.asked?.some(({ command }) => command === null)) return "ReadRequest";
-  if ((loggedEnd(state) ?? 0) > kept || call.asked?.length) return "ClientRequest";
+  if ((loggedLastIndex(state) ?? 0) > kept || call.asked?.length) return "ClientRequest";
   if (sent.some(({ type }) => type === "AppendEntriesRequest")) return "SendAppendEntries";
   if (sent.some(({ type }) => type === "InstallSnapshotRequest")) return "SendInstallSnapshot";
   if ((state.commitIndex ?? 0) > (lastLogged.commitIndex ?? 0)) return "AdvanceCommitIndex";
@@ -95,7 +95,7 @@ function unchangedUpTo({ commands }: Cluster, before: ServerView, state: LoggedS
     if (index > before.lastIndex || !commands.shows(before.entryAt(index), entry, "log"))
       return index - 1;
   }
-  return loggedEnd(state) ?? before.lastIndex;
+  return loggedLastIndex(state) ?? before.lastIndex;
 }
 
 /** One event for each call. A receipt gets the id of the last sent message that looks the same. */
@@ -129,7 +129,7 @@ function eventsOf(calls: readonly CheckedCall[]): readonly TraceEvent[] {
   });
 }
 
-/** The calls that the judge has kept, followed by the one that failed. */
+/** The calls that the checker has kept, followed by the one that failed. */
 export function asEvents(checker: CallChecker): LoadedTrace {
   const calls = [
     ...checker.history,
@@ -192,7 +192,7 @@ function changesOf({ call: { state }, lastLogged, kept, lastIndex }: CheckedCall
   );
   if (matches.length > 0) changed.matchIndex = Object.fromEntries(matches);
   // The log has changed if the call removed entries, or if it ends after those that it kept.
-  if (kept < Math.max(lastIndex, loggedEnd(state) ?? 0)) {
+  if (kept < Math.max(lastIndex, loggedLastIndex(state) ?? 0)) {
     // The line may repeat old entries, or begin behind a snapshot. If it has no `log`, "…" is
     // shown.
     const from = Math.max(kept + 1, state.log?.from ?? 0);

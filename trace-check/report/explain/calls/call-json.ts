@@ -49,7 +49,7 @@ function answeredJson({ id, index }: Answered): string {
 }
 
 /**
- * One line of a trace by handler. Commands are JSON already, and are copied, so that large integers
+ * One line of a handler trace. Commands are JSON already, and are copied, so that large integers
  * stay exact.
  */
 function callJson(call: Call): string {

@@ -4,7 +4,7 @@ import { joined } from "../../../../src/support/text.ts";
 import { describeValue } from "../../../../src/trace/shape.ts";
 import type { Answered, Call, LoggedMessage, OtherMessage } from "../../../read/handlers/call.ts";
 import type { CheckedCall } from "../../../search/calls/history.ts";
-import { loggedEnd } from "../../../search/safe-raft/logs.ts";
+import { loggedLastIndex } from "../../../search/safe-raft/logs.ts";
 import { entriesText } from "../event-text.ts";
 
 /** A message in words, with its term. */
@@ -27,7 +27,7 @@ export function messageText(message: LoggedMessage): string {
     case "AppendEntriesResponse":
       if (matchIndex !== undefined) return `an acknowledgement of index ${matchIndex} ${inTerm}`;
       if (message.success === undefined) return `a reply ${inTerm}`;
-      return `${message.success ? "an acknowledgement" : "a refusal"} ${inTerm}`;
+      return `${message.success ? "an acknowledgement" : "a rejection"} ${inTerm}`;
     case "InstallSnapshotRequest":
       return `${message.done === false ? "a part of " : ""}a snapshot${lastIncludedIndex === undefined ? "" : ` up to index ${lastIncludedIndex}`} ${inTerm}`;
   }
@@ -122,7 +122,7 @@ function logParts({ call, lastLogged, lastIndex, kept }: CheckedCall): readonly 
   const { state, applied = [] } = call;
   const parts: string[] = [];
   // `lastIndex` is the end of the log before the call. The first `kept` entries are unchanged.
-  const end = loggedEnd(state) ?? lastIndex;
+  const end = loggedLastIndex(state) ?? lastIndex;
   if (kept < lastIndex) parts.push(`erased ${entriesText(kept + 1, lastIndex)}`);
   // Entries that came in a snapshot are not reported as written.
   const first = Math.max(kept, state.snapshotIndex ?? 0) + 1;
@@ -149,7 +149,7 @@ function sentParts({ sent, otherSent = [], answered = [] }: Call): readonly stri
   const parts = [...receivers].map(([text, all]) => `sent ${text} to ${[...all].join(", ")}`);
   const answerText = ({ id, index }: Answered) =>
     index === null
-      ? `refused ${describeValue(id)}`
+      ? `rejected ${describeValue(id)}`
       : `answered ${describeValue(id)} at index ${index}`;
   return [...parts, ...listOrCount(answered.map(answerText), "answered")];
 }

@@ -60,7 +60,7 @@ function otherCommand(context: CallContext): Diagnosis {
   return ["AnswerHoldsCommand", facts, should];
 }
 
-/** A command was refused, although an entry with it is committed or still may be. */
+/** A command was rejected, although an entry with it is committed or still may be. */
 function rejectedTooEarly(context: CallContext): Diagnosis {
   const { who, server } = context;
   const { request } = subjectOf(context);
@@ -73,21 +73,21 @@ function rejectedTooEarly(context: CallContext): Diagnosis {
     entry && isCommitted(entry)
       ? "That entry is committed."
       : `${who} knows only index ${server.commitIndex} to be committed, so a leader with a copy of that entry may still commit it.`;
-  const facts = `${who} refused ${nameOf(request)}. It was appended at index ${entry?.index} in term ${entry?.term}. ${fate}`;
+  const facts = `${who} rejected ${nameOf(request)}. It was appended at index ${entry?.index} in term ${entry?.term}. ${fate}`;
   const should =
     "tell the client that the outcome is unknown, or wait until another entry is committed at that index";
   return ["RefusedCannotCommit", facts, should];
 }
 
-/** A leader has appended a command after its refusal. */
+/** A leader has appended a command after its rejection. */
 function rejectedAndAppended(context: CallContext): Diagnosis {
   const { request, index } = subjectOf(context);
-  const rejection = request.rejection as NonNullable<Request["refusal"]>;
-  const facts = `${rejection.server} refused ${nameOf(request)} on ${lineOf(context, rejection)}. No client asked for it again, and ${context.who} has it at index ${index}.`;
+  const rejection = request.rejection as NonNullable<Request["rejection"]>;
+  const facts = `${rejection.server} rejected ${nameOf(request)} on ${lineOf(context, rejection)}. No client asked for it again, and ${context.who} has it at index ${index}.`;
   return [
     "RefusedStaysOut",
     facts,
-    "not append a command that was refused, or not refuse one that is on its way",
+    "not append a command that was rejected, or not reject one that is on its way",
   ];
 }
 
@@ -103,7 +103,7 @@ function knownStatuses(
 /** No leader has heard of the read. */
 function noLeader(context: CallContext): Diagnosis {
   const facts = `${answerText(context)} No server that has heard of the read since then was a leader, as far as ${context.who} can know.`;
-  const should = "ask the leader for a read index after the read arrives, or refuse the read";
+  const should = "ask the leader for a read index after the read arrives, or reject the read";
   return ["ReadHasLeader", facts, should];
 }
 

@@ -63,7 +63,7 @@ const REMEDIES: Readonly<Record<OutcomeProperty, string>> = {
   ReadsAreApplied:
     "It should wait until its state machine has applied the read's index. A witness should pass the read on.",
   RefusedNeverRuns:
-    "A server should refuse a command only if no entry with it can be committed. Otherwise it should not answer.",
+    "A server should reject a command only if no entry with it can be committed. Otherwise it should not answer.",
   ReadsAreFresh:
     "It should confirm with a quorum that the leader still leads, and apply that leader's commit index, before it serves a read.",
 };

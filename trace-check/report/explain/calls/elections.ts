@@ -27,7 +27,7 @@ function voteChanges(context: CallContext): Diagnosis {
   if (call.state.votedFor === who)
     return ["TermOfElection", voteText(context), `begin term ${server.term + 1} for an election`];
   const keep = `keep its vote for ${namesOf(context, [server.vote])} until a larger term`;
-  return ["VoteIsFree", voteText(context), `${keep}, and refuse other candidates`];
+  return ["VoteIsFree", voteText(context), `${keep}, and reject other candidates`];
 }
 
 /** Applies if the server accepted a request whose term is not the server's term. */
@@ -35,7 +35,7 @@ export function requestOfOtherTerm({ who, server, received }: CallContext): Diag
   if (!received?.type.endsWith("Request") || received.term === server.term) return null;
   const facts = `The request is of term ${received.term}, and ${who} is in term ${server.term}.`;
   if (received.term < server.term)
-    return ["TermIsStale", facts, "refuse the request, and change nothing"];
+    return ["TermIsStale", facts, "reject the request, and change nothing"];
   return ["TermIsLarger", facts, `adopt term ${received.term} before it accepts the request`];
 }
 

@@ -18,7 +18,7 @@ import { adviceFor } from "./logging.ts";
 /**
  * Puts the diagnosis of a failed call together with its causes and advice.
  *
- * @param loaded the judge's calls as events
+ * @param loaded the checker's calls as events
  */
 export function explainCall(
   checker: CallChecker,

@@ -10,7 +10,7 @@ const ENTRIES_SHOWN = 3;
 
 /**
  * The states of all servers after `count` calls, as initial lines. It yields two versions: first
- * with most of each log in a snapshot, then with the logs as they were. The judge must have kept
+ * with most of each log in a snapshot, then with the logs as they were. The checker must have kept
  * all calls.
  */
 export function* statesBefore(checker: CallChecker, count: number): Generator<readonly Call[]> {

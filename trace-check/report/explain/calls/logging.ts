@@ -3,7 +3,7 @@
 import type { LoggingMistake } from "../../../read/files/traces.ts";
 import type { Call, LoggedMessage } from "../../../read/handlers/call.ts";
 import type { CallChecker, Failure } from "../../../search/calls/checker.ts";
-import { loggedEnd } from "../../../search/safe-raft/logs.ts";
+import { loggedLastIndex } from "../../../search/safe-raft/logs.ts";
 import { routeOf } from "../../../search/safe-raft/matching.ts";
 import { EXPLAINED_RULES } from "../rules/index.ts";
 import { hasSameFields, shortened } from "../text.ts";
@@ -27,7 +27,7 @@ const LOG_UNCHANGED =
 export function neverSent(checker: CallChecker, call: Call): LoggingMistake {
   const received = call.received as LoggedMessage;
   const { from, to, type } = received;
-  // The sender's calls that were read, and are not judged yet.
+  // The sender's calls that were read, and are not checked yet.
   const later = checker.waiting(from);
   if (later.length === 0 && checker.cluster.server(from).calls === 0) {
     const remedy = `Log the calls of every server. If each server writes a file of its own, give all files of a run the same "execution" in their headers, and check them together.`;
@@ -49,7 +49,7 @@ export function neverSent(checker: CallChecker, call: Call): LoggingMistake {
     return [`No call of ${from} sends it.`, remedy];
   }
   const fields = differing(nearest?.sent ?? {});
-  // No line can be named: none is kept, or a judged one differs in no field that both lines have.
+  // No line can be named: none is kept, or a checked one differs in no field that both lines have.
   if (nearest === undefined || (fields.length === 0 && !later.includes(nearest.sender)))
     return [`${from} sent no message with these fields.`, LOG_UNCHANGED];
   const { sender, sent } = nearest;
@@ -87,7 +87,7 @@ function restartAdvice(
 ): PossibleAdvice[] {
   const { server: who, state, isRestart } = call;
   // Term 1 counts as empty too, because the line may show the first election of a new run.
-  const isEmpty = (loggedEnd(state) ?? 0) === 0 && (state.currentTerm ?? 0) <= 1;
+  const isEmpty = (loggedLastIndex(state) ?? 0) === 0 && (state.currentTerm ?? 0) <= 1;
   if (!isRestart || !isEmpty || EXPLAINED_RULES.get(rule)?.recovers === undefined) return [];
   // A new run would restart every server. So one that goes on without a restart rules that out.
   const othersContinue = cluster.servers.some(({ name }) => {
@@ -109,7 +109,7 @@ function missingFieldAdvice(
 ): PossibleAdvice[] {
   const { server: who, state, received } = call;
   const { currentTerm } = state;
-  const end = loggedEnd(state) ?? 0;
+  const end = loggedLastIndex(state) ?? 0;
   const hasInitial = initial.some((each) => each.server === who);
   // The log of a first call has more entries than its message can have brought.
   const beginsWithLog = server.calls === 1 && end > (received?.entries?.length ?? 0);

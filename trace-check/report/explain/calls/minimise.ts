@@ -1,4 +1,4 @@
-/** Shrinks a trace by handler to a few calls that still fail in the same way. */
+/** Shrinks a handler trace to a few calls that still fail in the same way. */
 import { TraceFormatError } from "../../../../src/trace/error.ts";
 import type { Call } from "../../../read/handlers/call.ts";
 import { CallChecker, type Failure } from "../../../search/calls/checker.ts";
@@ -17,11 +17,11 @@ const MAX_CALLS_FROM_START = 400;
 /** A later start is abandoned if more than this many calls depend on earlier ones. */
 const MAX_ORPHANS = 30;
 
-/** The effort is counted in calls. This many of each cost about as much as judging one call. */
+/** The effort is counted in calls. This many of each cost about as much as checking one call. */
 const PER_CALL = { steps: 8, copiedCalls: 64, entries: 4, entriesInSnapshot: 1024 };
 
 /**
- * Finds a short trace that fails with the same diagnosis, and returns its text. The judge must have
+ * Finds a short trace that fails with the same diagnosis, and returns its text. The checker must have
  * kept all calls.
  */
 export async function minimiseCalls(checker: CallChecker, failure: Failure) {
@@ -108,7 +108,7 @@ function searcher(checker: CallChecker, failure: Failure, effort: Effort) {
   });
 }
 
-/** The cost of judging an initial state, as an approximate number of calls. */
+/** The cost of checking an initial state, as an approximate number of calls. */
 function weightOf({ state: { log, snapshotIndex = 0 } }: Call): number {
   const logged = Math.floor((log?.entries.length ?? 0) / PER_CALL.entries);
   return 1 + logged + Math.floor(snapshotIndex / PER_CALL.entriesInSnapshot);

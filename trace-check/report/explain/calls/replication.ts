@@ -6,20 +6,20 @@ import { entriesText } from "../event-text.ts";
 import { type CallContext, type Diagnosers, type Diagnosis, namesOf, votersOf } from "./context.ts";
 import { requestOfOtherTerm } from "./elections.ts";
 
-/** Applies if the server accepted a request that it had to refuse. */
+/** Applies if the server accepted a request that it had to reject. */
 export function wronglyAccepted(context: CallContext): Diagnosis | null {
   const { who, before, call } = context;
   const { type, prevLogIndex = 0, prevLogTerm } = call.received ?? {};
-  // The server has refused the request.
+  // The server has rejected the request.
   if (call.sent.some(({ success }) => success === false)) return null;
   const stale = type === "RequestVoteRequest" ? null : requestOfOtherTerm(context);
   if (stale !== null || type !== "AppendEntriesRequest") return stale;
   const own = before.termAt(prevLogIndex);
   const ended = `The request follows on index ${prevLogIndex}, and ${who}'s log ended at index ${before.lastIndex}.`;
-  if (own === undefined) return ["PreviousEntryExists", ended, "refuse the request"];
+  if (own === undefined) return ["PreviousEntryExists", ended, "reject the request"];
   const facts = `${who}'s entry ${prevLogIndex} is of term ${own}, and prevLogTerm is ${prevLogTerm}.`;
   // A request that does not show its prevLogTerm counts as matching.
-  return own === (prevLogTerm ?? own) ? null : ["PreviousTermMatches", facts, "refuse the request"];
+  return own === (prevLogTerm ?? own) ? null : ["PreviousTermMatches", facts, "reject the request"];
 }
 
 /** Applies if the server kept an entry that conflicts with the request of this call. */
@@ -110,7 +110,7 @@ function entryNeverReceived({ who, server, received }: CallContext): Diagnosis {
 function miscountedReply({ who, server, received }: CallContext): Diagnosis | null {
   if (received?.type !== "AppendEntriesResponse") return null;
   if (received.success === false)
-    return ["IsAcknowledgement", `${received.from} refused the request.`, "not count a refusal"];
+    return ["IsAcknowledgement", `${received.from} rejected the request.`, "not count a rejection"];
   if (received.term === server.term) return null;
   const facts = `The reply of ${received.from} is of term ${received.term}, and ${who} is in term ${server.term}.`;
   return ["ResponseIsOfThisTerm", facts, "count only replies of its own term"];
@@ -173,7 +173,7 @@ function notCommitted(context: CallContext): Diagnosis {
   if (index !== commitIndex)
     return ["IsCommitted", sent, `send at most index ${server.commitIndex}`];
   const instead = `Its commit index should be at most ${server.commitIndex}.`;
-  // If the server should have refused the request, that is the cause, and the commit only follows.
+  // If the server should have rejected the request, that is the cause, and the commit only follows.
   const wrong = wronglyAccepted(context);
   const leaderCommit = received?.leaderCommit;
   if (received?.type !== "AppendEntriesRequest" || leaderCommit === undefined)
@@ -247,7 +247,7 @@ function leaderErases({ who, server }: CallContext): Diagnosis {
 }
 
 /**
- * Applies if a snapshot carries an earlier term than its sender had. Such a snapshot is judged where
+ * Applies if a snapshot carries an earlier term than its sender had. Such a snapshot is checked where
  * it is installed, but the mistake is the sender's.
  */
 function snapshotUnderOldTerm({ who, received, step }: CallContext): Diagnosis | null {

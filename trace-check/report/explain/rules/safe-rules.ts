@@ -1,10 +1,10 @@
-/** The rules that only the specs of traces by handler have. */
+/** The rules that only the specs of handler traces have. */
 import { COMMITS_ITSELF, type DescribedRule, OTHER_CHANGES } from "./rule.ts";
 
 const LOG_ALL =
   'Log a read as "asked" before the server sends anything for it. Log every message that serves it, of any type, with "from" and "to".';
 const LEASE =
-  'If reads rest on a lease by design, write "reads":"lease" in the header. Then only their outcome is judged, and for that all servers must write one file.';
+  'If reads rest on a lease by design, write "reads":"lease" in the header. Then only their outcome is checked, and for that all servers must write one file.';
 
 /** The rules of SafeRaft. The last two are properties of Raft.tla too. */
 export const SAFE_RULES: Readonly<Record<string, DescribedRule>> = {
@@ -142,7 +142,7 @@ export const CLIENT_RULES: Readonly<Record<string, DescribedRule>> = {
   },
   RefusedCannotCommit: {
     section: "8",
-    sentence: "A command is refused only if no entry that holds it can be committed.",
+    sentence: "A command is rejected only if no entry that holds it can be committed.",
     form: "requires",
     facts: null,
     hints: [
@@ -151,7 +151,7 @@ export const CLIENT_RULES: Readonly<Record<string, DescribedRule>> = {
   },
   RefusedStaysOut: {
     section: "8",
-    sentence: "No leader appends a command that was refused.",
+    sentence: "No leader appends a command that was rejected.",
     form: "requires",
     facts: null,
   },

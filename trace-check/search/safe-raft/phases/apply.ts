@@ -1,5 +1,5 @@
 /**
- * Phase 7: the end of a call. The second judge, and not this phase, compares the applied commands.
+ * Phase 7: the end of a call. The invariant check, and not this phase, compares the applied commands.
  */
 import type { AppliedValue, Call, LoggedState } from "../../../read/handlers/call.ts";
 import { carries } from "../../../read/handlers/entries.ts";

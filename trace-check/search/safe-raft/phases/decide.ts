@@ -73,7 +73,7 @@ function countAcksWithoutIndex(server: Server, loggedIndexes: LoggedState["match
     if (index <= server.matchOf(peer)) return;
     const { acksWithoutIndex } = server.inbox.route("AppendEntriesResponse", peer, server.term);
     // Use the reply that has exactly the logged index, so that the leader is credited with no more.
-    // If the index is above `highest`, that one is counted, and ClaimMatch then refuses the line.
+    // If the index is above `highest`, that one is counted, and ClaimMatch then rejects the line.
     const exact = index < highest.index && acksWithoutIndex !== undefined ? acksWithoutIndex.get(index) : highest;
     if (exact === undefined) server.cluster.notes.add("MatchIndexOfNoReply");
     server.use("CountAck", exact ?? highest);
@@ -87,7 +87,7 @@ function countAcksWithoutIndex(server: Server, loggedIndexes: LoggedState["match
 function claimCommit(server: Server, call: Call): void {
   const { state, sent } = call;
   const { commitIndex, snapshotIndex = 0 } = state;
-  // An idle line without commitIndex does not undo what the lines before it have shown.
+  // An idle line without commitIndex does not undo what the lines before it have logged.
   const isOnlyLeftOut = isIdle(call) && server.lastLogged.commitIndex !== undefined && !call.isRestart;
   if (commitIndex !== undefined || !isOnlyLeftOut)
     server.omitsCommitIndex = commitIndex === undefined;
@@ -129,7 +129,7 @@ function voteOf(server: Server, call: Call): number {
  */
 function leads(server: Server, { state, sent }: Call, ownEntries: readonly LoggedEntry[]): boolean {
   if (state.role !== undefined) return state.role === "Leader";
-  // It has led this term and still has that log. That is guessed only if no line has shown a role.
+  // It has led this term and still has that log. That is guessed only if no line has logged a role.
   const mayResume = server.lastLogged.role === undefined && server.hasLed && server.holds("HasWholeLog");
   if (server.role !== "Candidate" && !mayResume) return false;
   const replicates = sent.some(

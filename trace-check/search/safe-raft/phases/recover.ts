@@ -8,7 +8,7 @@ import type { Server } from "../cluster.ts";
 import { ReceivedInTerm } from "../cluster.ts";
 import { learnCommits } from "../commits.ts";
 import { hear } from "../hearing.ts";
-import { followLog, propose, loggedEnd } from "../logs.ts";
+import { followLog, propose, loggedLastIndex } from "../logs.ts";
 import type { Moment } from "../spec.ts";
 import { type Message, NOBODY, ServerView } from "../state.ts";
 import { lead, raiseTerm, stepDown } from "../terms.ts";
@@ -33,7 +33,7 @@ export function recover(server: Server, call: Call): void {
 function restart(server: Server, call: Call): void {
   const entry = unloggedEntry(server, call);
   if (entry !== null) explainEntry(server, call, entry);
-  if (server.role === "Leader") stepDown(server, loggedEnd(call.state));
+  if (server.role === "Leader") stepDown(server, loggedLastIndex(call.state));
   server.recovery = { term: server.term, isTermKnown: false, isVoteKnown: false };
   rollBack(server, call);
   server.heard.owed.clear();
@@ -157,7 +157,7 @@ function rollBackTerm(server: Server, { state, sent }: Call, term: number): void
   const lastTerm = loggedLastTerm(state) ?? 0;
   // Otherwise the entries reached the disk before their term did, and they stay.
   if (state.currentTerm !== undefined && lastTerm <= stored) {
-    const isLogOmitted = loggedEnd(state) === undefined;
+    const isLogOmitted = loggedLastIndex(state) === undefined;
     if (isLogOmitted && past?.end !== undefined && hasRemovedEntries(server, past.end))
       recoverLog(server, past.end);
     dropLaterEntries(server, stored);
@@ -169,7 +169,7 @@ function rollBackTerm(server: Server, { state, sent }: Call, term: number): void
 
 /**
  * Lowers a term that no restart may take back. That fails, unless the rule is allowed.
- * Later lines are then judged as after any other lost term.
+ * Later lines are then checked as after any other lost term.
  *
  * @throws LineFails
  */

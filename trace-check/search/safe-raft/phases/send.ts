@@ -51,7 +51,7 @@ function sendKnown(
   requireNoMismatch(logged, differs("from", server.name, logged.from));
   const { id: to, inbox } = server.cluster.server(logged.to);
   const sending = { server, logged, to, route: inbox.route(type, server.id, logged.term) };
-  // It stays null for a message that claims nothing, such as a refusal or a pre-vote.
+  // It stays null for a message that claims nothing, such as a rejection or a pre-vote.
   let message: Message | null = null;
   if (type === "AppendEntriesRequest") message = sendEntries(sending);
   else if (type === "InstallSnapshotRequest") message = sendSnapshot(sending);
@@ -185,7 +185,7 @@ function sendSnapshot({ server, logged, to }: Sending): Message | null {
   );
   if (late) return late;
   reachCommit(server, index);
-  // A snapshot with an old term is judged where it is used, by CommitIsNotAhead.
+  // A snapshot with an old term is checked where it is used, by CommitIsNotAhead.
   return (logged.term < server.term ? server : inTerm(server, logged)).take(
     "SendSnapshot",
     ...args,
