@@ -191,8 +191,8 @@ function isUnchangedLeader(
 }
 
 /**
- * A server without an index is skipped, as in `indexesChange`: the leader itself, or one that is not a
- * member.
+ * A server without an index is skipped, as in `indexesChange`: the leader itself, or one that is
+ * not a member.
  */
 function areSameIndexes(
   indexes: ReadonlyMap<string, number> | undefined,

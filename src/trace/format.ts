@@ -151,7 +151,10 @@ export interface TraceEvent {
   readonly index?: number;
   /** The round that the read of a ReadRequest or an AnswerRead waits for. */
   readonly round?: number;
-  /** The commands that an Apply gave to the state machine, one for each index; null for empty entries. */
+  /**
+   * The commands that an Apply gave to the state machine, one for each index; null for empty
+   * entries.
+   */
   readonly applied?: readonly (string | null)[];
   /** The id of the message that a Handle... action handles. */
   readonly received?: string;

@@ -39,14 +39,14 @@ function recorded(
 ): Trace {
   const ids = Array.from({ length: servers }, (_, position) => `s${position + 1}`);
   const { header, events } = recordRandomExecution(seed, steps ?? 60, ids, steps !== undefined);
-  const logged = events.map(({ changed = {}, ...event }) => {
+  const loggedEvents = events.map(({ changed = {}, ...event }) => {
     const logged = Object.entries(changed).filter(
       ([name]) => variables === undefined || variables.some((each) => each === name),
     );
     return { ...event, changed: Object.fromEntries(logged) };
   });
   const fields = { ...header, variables: variables ?? header.variables };
-  return parseTrace(traceText(fields, logged), `seed ${seed}`);
+  return parseTrace(traceText(fields, loggedEvents), `seed ${seed}`);
 }
 
 function bases(): readonly Trace[] {

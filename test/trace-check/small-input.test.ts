@@ -1,4 +1,6 @@
-/** A few lines can stand for millions of entries. They get a verdict or a message, never an abort. */
+/**
+ * A few lines can stand for millions of entries. They get a verdict or a message, never an abort.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -110,7 +110,9 @@ describe("the schema of a trace's lines", () => {
         const readerError = errorOf(at === 0 ? [...content, lines[1] ?? ""] : content);
         const byReader = readerError !== null && readerError.line === at + 1;
         const bySchema = !isLineBySchema(line);
-        const isBeyondTheLine = CONTEXT_ERRORS.some((words) => words.test(readerError?.problem ?? ""));
+        const isBeyondTheLine = CONTEXT_ERRORS.some((words) =>
+          words.test(readerError?.problem ?? ""),
+        );
         if (bySchema) expect(byReader, JSON.stringify(line)).toBe(true);
         if (byReader && !isBeyondTheLine) expect(bySchema, readerError.message).toBe(true);
         if (bySchema && byReader) invalidForBoth++;

@@ -14,7 +14,8 @@ const succeeded = () => written().elect("n2", "n3");
 const interrupted = () => written().write("n1", "c2").elect("n2", "n3");
 
 /** The follower n3 has asked n1 for the read r. */
-const forwarded = () => written().round("n1", "n3").read("n3", "r").deliver("ReadIndex", "n3", "n1");
+const forwarded = () =>
+  written().round("n1", "n3").read("n3", "r").deliver("ReadIndex", "n3", "n1");
 
 /** n1 has appended a change that adds n4 to three voters. */
 const growing = (header: object = {}) =>

@@ -109,7 +109,10 @@ export function addApplied(calls: readonly Line[], log: readonly Line[]): void {
   }
 }
 
-/** Leaders take commands and answer them, and followers reject others. Reads go through the log or a lease. */
+/**
+ * Leaders take commands and answer them, and followers reject others. Reads go through the log or a
+ * lease.
+ */
 function addClients(calls: readonly Line[], reads: string, random: Random): void {
   const asked = new Set<string>();
   let waiting: Line[] = [];

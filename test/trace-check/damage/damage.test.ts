@@ -48,7 +48,7 @@ test.each([
 });
 
 // A search through every index below it would take minutes.
-test("a snapshotIndex in the billions is rejected", async () => {
+test("a snapshotIndex in the billions is invalid", async () => {
   const state = { log: LOG, commitIndex: 3, lastApplied: 3 };
   const applied = LOG.map(({ command }) => command);
   const calls = [

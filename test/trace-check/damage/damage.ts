@@ -134,7 +134,10 @@ class Damage {
     );
   }
 
-  /** An entry has another term, another command, a rejected one or none: everywhere, or only in the log. */
+  /**
+   * An entry has another term, another command, a rejected one or none: everywhere, or only in the
+   * log.
+   */
   #entry(): Calls {
     const line = this.#choose(({ state }) => listOf(state?.log).length > 0);
     const entry = JSON.stringify(this.#pick(listOf(line.state?.log)) ?? "none").slice(0, -1);

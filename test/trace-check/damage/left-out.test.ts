@@ -27,7 +27,10 @@ function asksWithUnsentEntry(run: readonly Line[]): boolean {
   return false;
 }
 
-/** Whether a call sends a snapshot that it has made itself. The manual says that its index is needed. */
+/**
+ * Whether a call sends a snapshot that it has made itself. The manual says that its index is
+ * needed.
+ */
 function sendsNewSnapshot(run: readonly Line[]): boolean {
   const snapshots = new Map<string, number>();
   for (const { server, state, sent = [] } of run) {
@@ -66,7 +69,10 @@ test.each([...OMISSIONS.keys()])(
 /** Without these, some calls of the samples cannot be checked. The error then names the field. */
 const NEEDED_AT_TIMES = /state\.log|lastIncludedIndex/;
 
-/** Both libraries reply to a stale request with success and the index 0. Without the index, that is a fault. */
+/**
+ * Both libraries reply to a stale request with success and the index 0. Without the index, that is
+ * a fault.
+ */
 const NEEDED = "message.matchIndex";
 
 sampled(["etcd-raft-1", "etcd-raft-2", "raft-rs"], (name) => name !== "etcd-raft-2")(

@@ -1,7 +1,7 @@
 /**
  * Whether the values of a trace show harm. It shares no code with the checker, and works in another
- * way: it has the whole trace at once, and finds a command by its text, which is unique in a correct run.
- * Where the lines leave a doubt, it finds nothing.
+ * way: it has the whole trace at once, and finds a command by its text, which is unique in a
+ * correct run. Where the lines leave a doubt, it finds nothing.
  */
 import type { Line } from "./correct-runs.ts";
 
@@ -102,7 +102,10 @@ function committedIn(calls: readonly Line[]) {
       });
     }
   }
-  return { commands, differ: differ || [...withoutCommandInLog].some((index) => commandInLog.has(index)) };
+  return {
+    commands,
+    differ: differ || [...withoutCommandInLog].some((index) => commandInLog.has(index)),
+  };
 }
 
 /** The commands that a line gave to its state machine. */
@@ -196,8 +199,11 @@ function harmsToClients(calls: readonly Line[], commands: Commands) {
   const served = answers.filter(
     ({ refused, index }) => refused !== true && numberOf(index) !== undefined,
   );
-  const acknowledged = served.filter(({ request }) => request.read !== true && isCommand(request.command));
-  const isAlone = ({ command }: Line) => asks.filter((request) => request.command === command).length === 1;
+  const acknowledged = served.filter(
+    ({ request }) => request.read !== true && isCommand(request.command),
+  );
+  const isAlone = ({ command }: Line) =>
+    asks.filter((request) => request.command === command).length === 1;
   const hasCommand = (after: number, last: number) =>
     [...commands].some(
       ([index, command]) => index > after && index <= last && isCommand(command),
@@ -209,7 +215,12 @@ function harmsToClients(calls: readonly Line[], commands: Commands) {
         acknowledged.some((other) => other.index === index && other.id !== id),
     ),
     rejected: answers.some(({ refused, request }) => {
-      if (refused !== true || request.read === true || !isCommand(request.command) || !isAlone(request))
+      if (
+        refused !== true ||
+        request.read === true ||
+        !isCommand(request.command) ||
+        !isAlone(request)
+      )
         return false;
       const before = committedIn(calls.slice(0, request.line)).commands;
       const count = (some: Commands) =>

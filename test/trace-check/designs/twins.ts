@@ -1,4 +1,7 @@
-/** Safe designs that differ from the paper. Each has an unsafe twin, and the rule by which that fails. */
+/**
+ * Safe designs that differ from the paper. Each has an unsafe twin, and the rule by which that
+ * fails.
+ */
 import { Script } from "./script.ts";
 
 type Twins = readonly [design: string, rule: string, write: (isSafe: boolean) => Script];
@@ -239,7 +242,9 @@ function inJointPhase(old: string[], next: string[]): Script {
   return run.commit("n1", "n2", "n3").replicate("n1", "n2").replicate("n1", "n3");
 }
 
-/** n1 leaves the joint phase for all three. n3 does not hear of it, and leaves it for itself alone. */
+/**
+ * n1 leaves the joint phase for all three. n3 does not hear of it, and leaves it for itself alone.
+ */
 function leaveBothWays(run: Script, isSafe: boolean): Script {
   run.change("n1", THREE).elect("n3", 2, "n2");
   if (isSafe) run.propose("n3", "a").commit("n3", "n2");

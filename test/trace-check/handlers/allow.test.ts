@@ -94,7 +94,9 @@ test("with every rule allowed, the invariant check still finds the harm", async 
 
 test("the name in any report can be allowed, and the line then passes or says why not", async () => {
   const files = ["variants", "verdicts", "corners"].flatMap(samplesIn);
-  const notEnabled = (await checkTraces(files)).divergences.filter((it) => it.kind === "notEnabled");
+  const notEnabled = (await checkTraces(files)).divergences.filter(
+    (it) => it.kind === "notEnabled",
+  );
   let passed = 0;
   for (const { file, line, property } of notEnabled) {
     if (!allowableRules().includes(property ?? "")) continue;
@@ -105,7 +107,9 @@ test("the name in any report can be allowed, and the line then passes or says wh
     else expect(report.allowed[0]?.first?.line, file).toBe(line);
     passed += Number(report.passed);
   }
-  expect(notEnabled.filter(({ property }) => !allowableRules().includes(property ?? ""))).toEqual([]);
+  expect(notEnabled.filter(({ property }) => !allowableRules().includes(property ?? ""))).toEqual(
+    [],
+  );
   expect(passed).toBeGreaterThan(notEnabled.length / 3);
 });
 

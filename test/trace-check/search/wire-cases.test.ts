@@ -1,4 +1,6 @@
-/** Short runs that need a rare step or a second try. Each has an unsafe twin that is not certified. */
+/**
+ * Short runs that need a rare step or a second try. Each has an unsafe twin that is not certified.
+ */
 import { expect, test } from "vitest";
 import { change, EMPTY, entry, names, Script } from "../wire/script.ts";
 import { TWINS } from "../wire/twins.ts";

@@ -103,7 +103,8 @@ export function baseExplanation(
   state: ServerState | null,
   meaningOf: (name: string) => Meaning | undefined,
 ): Explanation {
-  // The number in the user's file, if the location has one, and otherwise that of the checked event.
+  // The number in the user's file, if the location has one, and otherwise that of the checked
+  // event.
   const { file, line, seq = own } = locationOf(position);
   const { name: property = null, expected = null, actual = null } = findings[0] ?? {};
   const causes =

@@ -98,7 +98,8 @@ function rulesAgainst(
 ) {
   const { kind, findings, decisions } = divergence;
   const answerOf = (name: string) => decisions.find(({ rule }) => rule === name)?.holds ?? null;
-  // `falseGuards` gives the name "enabled" if the event is not enabled, and no named guard is false.
+  // `falseGuards` gives the name "enabled" if the event is not enabled, and no named guard is
+  // false.
   const guards = kind === "mismatch" ? [] : findings.filter(({ name }) => name !== "enabled");
   // A rule in a set may have allowed the event by itself. For example, a vote is free in a larger
   // term.

@@ -145,7 +145,9 @@ function eventText(event: WireEvent): string {
   return `${server} ${event.kind} ${messageText(message)} ${peer}${log || commit || ""}`;
 }
 
-/** The fields of a message that the program calls by other names than the format, with their values. */
+/**
+ * The fields of a message that the program calls by other names than the format, with their values.
+ */
 function ownFieldsText(event: WireEvent, names: FieldNames): string {
   if (!isMessage(event)) return "";
   const values = Object.entries(event.message).flatMap(([field, value]) => {
@@ -155,7 +157,9 @@ function ownFieldsText(event: WireEvent, names: FieldNames): string {
   return values.length === 0 ? "" : `: ${values.join(", ")}`;
 }
 
-/** A sentence with the program's names of fields. Words such as "term" are plain English, and stay. */
+/**
+ * A sentence with the program's names of fields. Words such as "term" are plain English, and stay.
+ */
 function withOwnNames(text: string, names: FieldNames): string {
   return text.replace(
     /\b[a-z]+[A-Z]\w+/g,
@@ -174,7 +178,8 @@ function shownBy(event: WireEvent): TraceEvent["changed"] {
   const isRequest = type.endsWith("Request");
   const role = type.startsWith("RequestVote") ? "Candidate" : "Leader";
   if (event.kind === "sent") return { currentTerm: term, role: isRequest ? role : "Follower" };
-  // A positive reply goes to a candidate or a leader. It may be of an old term, so it shows no term.
+  // A positive reply goes to a candidate or a leader. It may be of an old term, so it shows no
+  // term.
   return !isRequest && isPositiveReply(event.message) ? { role } : {};
 }
 

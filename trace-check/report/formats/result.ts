@@ -37,7 +37,9 @@ export interface CheckResult extends CoverageCounts, CertificateCounts {
 
 /** Why a check fails, although no single trace is at fault. */
 export interface OtherFailure {
-  /** The required coverage or a required certificate is missing, or an error has stopped the check. */
+  /**
+   * The required coverage or a required certificate is missing, or an error has stopped the check.
+   */
   readonly kind: "coverage" | "certificate" | "stopped";
   /** The first path that was named, for reports that need a file. */
   readonly file: string;

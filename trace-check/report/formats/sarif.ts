@@ -126,8 +126,8 @@ function messageOf(text: string) {
 }
 
 /**
- * A file outside of a repository has a file URI. A line of 0 is the file as a whole. GitHub requires
- * a line, so it gets the first.
+ * A file outside of a repository has a file URI. A line of 0 is the file as a whole. GitHub
+ * requires a line, so it gets the first.
  */
 function locationOf({ file, line }: FileLocation) {
   const path = pathInRepository(file).split(/[/\\]/).map(encodeURIComponent).join("/");

@@ -52,7 +52,8 @@ export function passText(result: CheckResult, options: TextOptions): string {
 }
 
 /**
- * What follows the failures and the errors. The verdict comes last, where a terminal still shows it.
+ * What follows the failures and the errors. The verdict comes last, where a terminal still shows
+ * it.
  *
  * @param rules the rule of each divergence
  */

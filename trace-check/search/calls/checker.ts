@@ -232,8 +232,8 @@ export class CallChecker {
     const server = this.cluster.server(call.server);
     const before = server.frozen();
     this.#beginCall(server, call);
-    // The invariant check goes first, because the mapping needs to know how far the lists of applied
-    // commands reach. Its violation is thrown later: a false rule explains the harm better.
+    // The invariant check goes first, because the mapping needs to know how far the lists of
+    // applied commands reach. Its violation is thrown later: a false rule explains the harm better.
     const violation = this.invariants.take(call, this.#isInOrder);
     // With 0, the mapping applies no entry for a list in a call that has a violation.
     if (call.applied !== undefined)

@@ -40,7 +40,9 @@ export class History {
     return [...all].sort((a, b) => a.number - b.number);
   }
 
-  /** Adds a call that has passed. Call it before `server.lastLogged` gets the values of that call. */
+  /**
+   * Adds a call that has passed. Call it before `server.lastLogged` gets the values of that call.
+   */
   add(taken: TakenCall, number: number, action: TraceAction | undefined): CheckedCall {
     const { cluster, call, server, before, kept } = taken;
     const checked: CheckedCall = {

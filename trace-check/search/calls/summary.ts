@@ -26,9 +26,9 @@ export function countsOf(checker: CallChecker) {
 
 /** What the verdict rests on: what the trace logs, and for a pass what it does not log. */
 export function basisOf(checker: CallChecker): Basis {
-  const { cluster, outcome, undecided, coverage, failure } = checker;
+  const { cluster, invariants, undecided, coverage, failure } = checker;
   const active = cluster.servers.filter(({ calls }) => calls > 0);
-  const { undecidedEntries } = outcome;
+  const { undecidedEntries } = invariants;
   const unlogged = CORE_VARIABLES.filter((name) => !active.every((server) => shows(server, name)));
   return {
     servers: active.map(({ name }) => name),
@@ -105,7 +105,8 @@ export function runOf({ name, cluster: { spec, servers }, failure }: CallChecker
       ? [{ ...failure.fault.step, waived: failure.fault.waived ?? [], sent: null }]
       : [];
   const all = [...taken, ...notEnabled];
-  // A step names its message by the number of the step that sent it. TLC drops it after its last use.
+  // A step names its message by the number of the step that sent it. TLC drops it after its last
+  // use.
   const sentAt = new Map<Message | null, number>(
     all.map(({ sent }, position) => [sent, position + 1]),
   );

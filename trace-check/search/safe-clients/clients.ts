@@ -70,7 +70,13 @@ export class Clients {
     this.#evidence = new Evidence(this.spec);
     this.#requests = new Requests((read) => this.#evidence.release(read));
     this.#likeness = new Likeness(cluster.commands, this.#requests, undecided);
-    this.#writes = new Writes(this.spec, this.#requests, this.#likeness, undecided, confirmedFailures);
+    this.#writes = new Writes(
+      this.spec,
+      this.#requests,
+      this.#likeness,
+      undecided,
+      confirmedFailures,
+    );
     this.#reordering = new Reordering(this.spec, undecided, confirmedFailures);
     this.#earlyReceipts = new EarlyReceipts(cluster.header.servers);
     if (isMerged === true) this.leaveOrder();
@@ -87,7 +93,9 @@ export class Clients {
     return [...this.#writes.deferred.places, ...this.#reordering.deferred.places];
   }
 
-  /** Records that the lines are not in the order of time. From now on only messages show an order. */
+  /**
+   * Records that the lines are not in the order of time. From now on only messages show an order.
+   */
   leaveOrder(): void {
     if (!this.#isInOrder) return;
     this.#isInOrder = false;
@@ -113,7 +121,8 @@ export class Clients {
    */
   beginCall(server: Server, call: Call): void {
     this.#calls++;
-    // A line that is checked after a later one had to wait. So the file is not in the order of time.
+    // A line that is checked after a later one had to wait. So the file is not in the order of
+    // time.
     if (this.#isInOrder && call.line <= this.#lastLine) this.leaveOrder();
     this.#lastLine = call.line;
     if (this.#isInOrder) this.#earlyReceipts.take(call);

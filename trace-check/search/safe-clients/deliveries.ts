@@ -21,8 +21,8 @@ import type { Clock } from "./spec.ts";
 type Lines = readonly number[];
 
 /**
- * A line, and the lines of other servers that certainly came before it: a vector clock. It takes the
- * place of a time if the lines are in separate files.
+ * A line, and the lines of other servers that certainly came before it: a vector clock. It takes
+ * the place of a time if the lines are in separate files.
  */
 export interface CausalMoment {
   readonly server: number;
@@ -140,7 +140,8 @@ export class Deliveries {
       // The sender had come at least as far as the first line that may have sent the message.
       const certain = isSenderKnown ? sources.first : undefined;
       const known = this.#knownBy(server.id);
-      // The spec gets the latest clock that the message may carry. If that is not certain, it is a guess.
+      // The spec gets the latest clock that the message may carry. If that is not certain, it is a
+      // guess.
       if (last !== undefined && hear(last.clock) && certain?.clock !== last.clock)
         known.guess = number;
       // This receipt adds no guess, but the sender's clock may rest on one.

@@ -5,12 +5,12 @@
 import type { Call } from "../../read/handlers/call.ts";
 import type { Undecided } from "../../read/handlers/undecided.ts";
 import type { Server } from "../safe-raft/cluster.ts";
+import { DeferredFailures } from "./deferred-failures.ts";
 import { type CausalMoment, type Deliveries, precedes } from "./deliveries.ts";
 import { type Read, statusesOf } from "./evidence.ts";
 import { hasQuorum, lastOfSameState } from "./reads.ts";
 import type { Request } from "./requests.ts";
 import type { ClientSpec } from "./spec.ts";
-import { DeferredFailures } from "./deferred-failures.ts";
 
 export class Reordering {
   /** A clue is the moment at which a replier hears from a further server. */

@@ -1,6 +1,7 @@
 /**
  * A program may change a command before it appends it, as by adding a time. So an entry that no
- * request has may be a rejected command. Each rejection that such an entry may contradict is counted.
+ * request has may be a rejected command. Each rejection that such an entry may contradict is
+ * counted.
  */
 import { wordsOf } from "../../read/handlers/entries.ts";
 import type { Undecided } from "../../read/handlers/undecided.ts";

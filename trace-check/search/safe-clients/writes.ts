@@ -1,6 +1,6 @@
 /**
- * The commands of clients: which entries hold them, and their acknowledgements and rejections. If the
- * lines are not in the order of time, a verdict rests only on the order that messages show.
+ * The commands of clients: which entries hold them, and their acknowledgements and rejections. If
+ * the lines are not in the order of time, a verdict rests only on the order that messages show.
  */
 import { setOf } from "../../../src/tla/engine/runtime.ts";
 import type { SetValue, Value } from "../../../src/tla/engine/values.ts";
@@ -10,6 +10,7 @@ import { isEmptyEntry, mayHideCommand, maySkip } from "../../read/handlers/entri
 import { RelayedRejections } from "../../read/handlers/relayed-rejections.ts";
 import type { Undecided } from "../../read/handlers/undecided.ts";
 import type { Server } from "../safe-raft/cluster.ts";
+import { DeferredFailures } from "./deferred-failures.ts";
 import { type CausalMoment, precedes, type ServerLine } from "./deliveries.ts";
 import { answerAt, commandAt, hasCommand, numberAt, partsOf } from "./entries.ts";
 import type { Likeness } from "./likeness.ts";
@@ -21,7 +22,6 @@ import {
   type Requests,
 } from "./requests.ts";
 import type { ClientSpec, ClientStep } from "./spec.ts";
-import { DeferredFailures } from "./deferred-failures.ts";
 import { mayChangeMembers, UnmatchedEntries } from "./unmatched.ts";
 
 /** A line that is being checked. */
@@ -98,11 +98,13 @@ export class Writes {
     // These include the new request.
     const equals = this.#requests.withCommand(command);
     const appended = this.#unassigned.get(command);
-    // An entry that certainly came before the request is not its own. Of several, no moment is kept.
+    // An entry that certainly came before the request is not its own. Of several, no moment is
+    // kept.
     if (appended === SEVERAL || (appended !== undefined && !precedes(appended, moment)))
       request.mayBeCarried = true;
     if (equals.size !== 2) return;
-    // This is the second request with the command. An entry that was given to the first may be its own.
+    // This is the second request with the command. An entry that was given to the first may be its
+    // own.
     const isOpenToDoubt = ({ isInferred, appended: at }: Carrier) =>
       isInferred && at !== null && !precedes(at, moment);
     for (const other of equals) {
@@ -131,7 +133,8 @@ export class Writes {
 
   /**
    * A leader has appended an entry. It is given to the request that has its command: as a whole, as
-   * fields beside the term (a flat entry), or as a part of a batch. If no request fits, it is unmatched.
+   * fields beside the term (a flat entry), or as a part of a batch. If no request fits, it is
+   * unmatched.
    *
    * @throws LineFails
    */
@@ -197,8 +200,8 @@ export class Writes {
   }
 
   /**
-   * Checks a rejection. The client learns that one attempt will never run. Another attempt may still
-   * run.
+   * Checks a rejection. The client learns that one attempt will never run. Another attempt may
+   * still run.
    *
    * @claim AnswersAreTrue
    * @returns whether it was the last one
@@ -249,8 +252,8 @@ export class Writes {
     // does not count as rejected.
     const moments = [moment, ...request.carriers.map(({ appended }) => appended)];
     if (request.carriers.length > 0 && this.#deferFailure(line, request, moments)) return;
-    // `reject` has dropped the entries that are known to be lost. So the step is not enabled for any
-    // entry that is left, unless `--allow` names the rule.
+    // `reject` has dropped the entries that are known to be lost. So the step is not enabled for
+    // any entry that is left, unless `--allow` names the rule.
     for (const each of request.carriers) this.#spec.requireStep(rejection(server, each));
     this.#spec.requireStep(rejection(server, request));
     request.carriers = [];
@@ -393,7 +396,10 @@ function isOpen({ open }: Attempts): boolean {
 }
 
 /** The step that rejects one entry of a request, or the request itself if there is no `value`. */
-function rejection(server: Server, { number, value }: { number: number; value?: Value }): ClientStep {
+function rejection(
+  server: Server,
+  { number, value }: { number: number; value?: Value },
+): ClientStep {
   const members = { carriers: setOf(value === undefined ? [] : [value]) };
   return { action: "Refuse", server: server.id, operands: [number], members };
 }

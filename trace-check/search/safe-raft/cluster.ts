@@ -52,8 +52,8 @@ export interface PastTerm {
   /** The moment after it began its election. */
   asCandidate?: Moment;
   /**
-   * By candidate. Only an allowed rule leads to a second one. Without `voteRequest`, the vote is for
-   * itself.
+   * By candidate. Only an allowed rule leads to a second one. Without `voteRequest`, the vote is
+   * for itself.
    */
   asVoter?: Map<number, Moment & { readonly voteRequest: Message | undefined }> | undefined;
   /** By candidate, while the lines show no vote: when the server may have voted for it. */

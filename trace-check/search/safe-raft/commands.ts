@@ -63,7 +63,8 @@ export class Commands {
     const content = this.#contents[commandOf(entry)];
     // The entry is IN_SNAPSHOT, and has no content to compare.
     if (content === undefined) return true;
-    // An entry without a term may be one that the mapping has inferred, and that no line has logged.
+    // An entry without a term may be one that the mapping has inferred, and that no line has
+    // logged.
     content.isSeen ||= logged.term !== undefined;
     const isInLog = place === "log";
     if (isInLog && !hasFieldsOfFirstLog(logged, content)) return false;

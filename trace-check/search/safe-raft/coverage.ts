@@ -39,7 +39,8 @@ export function actionsOf({
     if (type === "InstallSnapshotRequest") actions.push("SendInstallSnapshot");
   }
   if (server.lastApplied > before.lastApplied) actions.push("Apply");
-  // `lastLogged` still has the earlier lines. A snapshot that the server has installed is no compaction.
+  // `lastLogged` still has the earlier lines. A snapshot that the server has installed is no
+  // compaction.
   const compacted = Math.max(server.lastLogged.snapshotIndex ?? 0, server.snapshotInstalled);
   if ((state.snapshotIndex ?? 0) > compacted) actions.push("CompactLog");
   return actions;

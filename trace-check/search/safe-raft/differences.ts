@@ -53,7 +53,9 @@ function noteElectionDifferences({ cluster, call, server, before }: TakenCall): 
   if (isAdopted && server.vote === server.id) notes.add("VoteInLargerTerm");
 }
 
-/** Notes a candidate that ignores its leader, and a vote request that is rejected without a reason. */
+/**
+ * Notes a candidate that ignores its leader, and a vote request that is rejected without a reason.
+ */
 function noteReplyDifferences({ cluster, call, server, request }: TakenCall): void {
   const { notes } = cluster;
   const { received, sent, state } = call;
@@ -122,7 +124,8 @@ function noteIndexDifferences(taken: TakenCall): void {
   if (commitIndex !== undefined && commitIndex < (lastLogged.commitIndex ?? 0))
     notes.add("CommitIndexAfter");
   // A received snapshot may be ahead of the state machine. Only one that the server made is noted.
-  const isCompacted = snapshotIndex > Math.max(lastLogged.snapshotIndex ?? 0, server.snapshotReceived);
+  const isCompacted =
+    snapshotIndex > Math.max(lastLogged.snapshotIndex ?? 0, server.snapshotReceived);
   if (isCompacted && snapshotIndex > (lastApplied ?? snapshotIndex)) notes.add("MayCompact");
   if (server.role === "Leader") noteLeaderDifferences(taken);
 }

@@ -50,7 +50,12 @@ export interface InvariantFault {
   readonly violation: Violation;
 }
 
-export type Fault = NotEnabled | Mismatch | StrictNote | InvariantFault | { readonly kind: "notSent" };
+export type Fault =
+  | NotEnabled
+  | Mismatch
+  | StrictNote
+  | InvariantFault
+  | { readonly kind: "notSent" };
 
 /** Ends the check of a line. */
 export class LineFails extends Error {

@@ -47,7 +47,10 @@ const LOG_CHANGE_SUBJECTS = ["TakesCommands", "IsCandidate"];
 const LEADER_SUBJECTS = ["TakesCommands", "ReadHasLeader"];
 
 /** A sole voter asks nobody for a vote. */
-function mayLeadUnseen({ cluster: { header }, name, role, lastLogged }: Server, call: Call): boolean {
+function mayLeadUnseen(
+  { cluster: { header }, name, role, lastLogged }: Server,
+  call: Call,
+): boolean {
   const voters = header.voters ?? header.servers;
   const isSole = voters.length === 1 && voters[0] === name;
   return isSole && role !== "Leader" && (call.state.role ?? lastLogged.role) === undefined;

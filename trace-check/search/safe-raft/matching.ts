@@ -27,10 +27,15 @@ export function firstMismatch(cluster: Cluster, logged: LoggedMessage, message: 
     differs(indexName, index, logged[indexName]) ?? differs(termName, indexTerm, logged[termName]);
   if (wrongPosition !== null || type !== "Entries") return wrongPosition;
   const { entries: loggedEntries = [], leaderCommit } = logged;
-  // A line may show a lower leaderCommit and fewer entries than the spec's message has, but not more.
+  // A line may show a lower leaderCommit and fewer entries than the spec's message has, but not
+  // more.
   const tooMuch =
     differs("leaderCommit", Math.min(message.leaderCommit, leaderCommit ?? 0), leaderCommit) ??
-    differs("the number of entries", Math.min(message.count, loggedEntries.length), loggedEntries.length);
+    differs(
+      "the number of entries",
+      Math.min(message.count, loggedEntries.length),
+      loggedEntries.length,
+    );
   if (tooMuch !== null) return tooMuch;
   const own = (position: number) => message.entryAt(index + 1 + position);
   const receiver = cluster.server(logged.to);
@@ -41,7 +46,11 @@ export function firstMismatch(cluster: Cluster, logged: LoggedMessage, message: 
   );
   if (wrong < 0) return null;
   const expected = entryJson(commands.logged(own(wrong)));
-  return { part: `entry ${index + 1 + wrong}`, expected, actual: entryJson(loggedEntries[wrong] ?? {}) };
+  return {
+    part: `entry ${index + 1 + wrong}`,
+    expected,
+    actual: entryJson(loggedEntries[wrong] ?? {}),
+  };
 }
 
 /** The mismatch of a logged field. Null if it is as expected, or if the line leaves it out. */
@@ -140,7 +149,8 @@ export function sentAs(cluster: Cluster, logged: LoggedMessage): Sent | undefine
  * all look the same, so `findCompatible` finds only the highest of them.
  */
 function sentWithoutIndex(route: Route, { commit, matchIndex }: LoggedMessage): readonly Sent[] {
-  // `acksWithoutIndex` does not keep the committed entry that a reply named, so it cannot confirm one.
+  // `acksWithoutIndex` does not keep the committed entry that a reply named, so it cannot confirm
+  // one.
   if (commit !== undefined || matchIndex === undefined) return [];
   const message = route.acksWithoutIndex?.get(matchIndex);
   return message ? [{ message, commit: null }] : [];

@@ -74,7 +74,8 @@ export function waitOf(
 function mayBeLaterRequest(server: Server, { state, received }: Call, request: Message): boolean {
   if (request.type !== "Entries" || request.term < server.term) return false;
   // In both cases the line shows more than this request can have brought.
-  const hasMoreEntries = !server.cluster.showsEntries && (loggedLastIndex(state) ?? 0) > request.last;
+  const hasMoreEntries =
+    !server.cluster.showsEntries && (loggedLastIndex(state) ?? 0) > request.last;
   const knowsMoreCommits =
     received?.leaderCommit === undefined &&
     (state.commitIndex ?? 0) > Math.max(request.leaderCommit, server.commitIndex);

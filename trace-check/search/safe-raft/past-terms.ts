@@ -29,7 +29,8 @@ export function notePossibleVote(server: Server, candidate: number, voteRequest:
     return;
   const past = pastOf(server);
   past.asked ??= new Map();
-  if (!past.asked.has(candidate)) past.asked.set(candidate, { ...server.cluster.spec.now, voteRequest });
+  if (!past.asked.has(candidate))
+    past.asked.set(candidate, { ...server.cluster.spec.now, voteRequest });
 }
 
 /**
@@ -41,7 +42,10 @@ export function recordUnloggedVote(server: Server, vote: number, term: number): 
   if (past === undefined || moment === undefined) return;
   past.asked = undefined;
   const voted = server.cluster.spec.recordVoteAt(moment, server.id, vote);
-  past.asVoter = (past.asVoter ?? new Map()).set(vote, { ...voted, voteRequest: moment.voteRequest });
+  past.asVoter = (past.asVoter ?? new Map()).set(vote, {
+    ...voted,
+    voteRequest: moment.voteRequest,
+  });
 }
 
 /**
@@ -67,7 +71,8 @@ export function grantedVoteOf(server: Server, to: Server, term: number): Message
   if (route.ballot !== undefined || moment === undefined) return route.ballot;
   const voteRequest = moment.voteRequest ?? voteRequestOf(server, server, term);
   route.ballot =
-    (voteRequest && server.cluster.spec.sendAt(moment, "GrantVote", server.id, [], voteRequest)) ?? undefined;
+    (voteRequest && server.cluster.spec.sendAt(moment, "GrantVote", server.id, [], voteRequest)) ??
+    undefined;
   return route.ballot;
 }
 

@@ -35,8 +35,8 @@ export interface CallMark {
 }
 
 /**
- * A state of the spec that was reached earlier, and its time as a number of steps. A message that is
- * logged late is sent at such a moment: see `SafeSpec.sendAt`.
+ * A state of the spec that was reached earlier, and its time as a number of steps. A message that
+ * is logged late is sent at such a moment: see `SafeSpec.sendAt`.
  */
 export interface Moment {
   readonly state: State;
@@ -249,7 +249,8 @@ export class SafeSpec {
   }
 
   /**
-   * Copies a back-dated value of the spec's `shown` to the present state, unless the present value is newer.
+   * Copies a back-dated value of the spec's `shown` to the present state, unless the present value
+   * is newer.
    */
   #carryShown(server: number, earlier: Value): void {
     const ahead = termOf(earlier) - termOf(shownIn(this.state, server));

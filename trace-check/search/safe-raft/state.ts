@@ -114,8 +114,8 @@ export class ServerView {
     return termOf(this.#valueIn<Value>(this.#holder.state.shown));
   }
   /**
-   * Whether a message or an election has revealed its vote in this term. No restart takes such a vote
-   * back.
+   * Whether a message or an election has revealed its vote in this term. No restart takes such a
+   * vote back.
    */
   get isVoteShown(): boolean {
     return (

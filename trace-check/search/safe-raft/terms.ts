@@ -65,7 +65,10 @@ function noteGrantable(server: Server, vote: number, isNew: boolean): void {
   // moment.
   if (voteRequest === undefined || server.holds("LogIsUpToDate", voteRequest.value)) {
     const past = pastOf(server);
-    past.asVoter = (past.asVoter ?? new Map()).set(vote, { ...server.cluster.spec.now, voteRequest });
+    past.asVoter = (past.asVoter ?? new Map()).set(vote, {
+      ...server.cluster.spec.now,
+      voteRequest,
+    });
   } else if (isNew) server.cluster.notes.add("LogIsUpToDate");
 }
 

@@ -69,7 +69,8 @@ export function lowestStoredTerm(server: Server, { state }: Call): number {
 export function passUnloggedTerms(server: Server, last: number): void {
   for (let term = Math.max(server.term + 1, last - MAX_PAST_TERMS); term <= last; term++) {
     raiseTerm(server, term);
-    for (const [candidate, voteRequest] of server.heard.voteRequests) notePossibleVote(server, candidate, voteRequest);
+    for (const [candidate, voteRequest] of server.heard.voteRequests)
+      notePossibleVote(server, candidate, voteRequest);
     if (server.mayHaveCampaigned) campaign(server);
   }
 }

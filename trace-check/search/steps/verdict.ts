@@ -28,8 +28,8 @@ const KINDS: Readonly<Record<string, DivergenceKind>> = {
 };
 
 /**
- * Converts the spec's rejection of an event to a divergence. If no named guard is false, its one finding is
- * "enabled".
+ * Converts the spec's rejection of an event to a divergence. If no named guard is false, its one
+ * finding is "enabled".
  *
  * @param position the position of the event, from 0
  * @throws EngineError if the kind of the rejection is unknown

@@ -71,8 +71,8 @@ export class Watch {
   }
 
   /**
-   * The same as `take`, but it only says why the spec rejects the event. Null if it does not. After a
-   * rejection, do not use the watch again.
+   * The same as `take`, but it only says why the spec rejects the event. Null if it does not. After
+   * a rejection, do not use the watch again.
    *
    * @throws EngineError
    */

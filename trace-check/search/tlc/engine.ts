@@ -60,7 +60,8 @@ export function createTlcEngine(
           all.set(batch[position], answer);
       }
     };
-    // A worker that ends empties the queue. The other one still finishes its run, so no JVM is left.
+    // A worker that ends empties the queue. The other one still finishes its run, so no JVM is
+    // left.
     const ends = await Promise.allSettled(
       Array.from({ length: options.inOneJvm ? 1 : PARALLEL_RUNS }, () =>
         work().finally(() => waiting.splice(0)),

@@ -29,7 +29,9 @@ export function readOutput(text: string) {
 }
 
 /** Parses a verdict. It has the numbers of its trace and of its event, both from 1. */
-function verdictOf(text: string): Rejection & { readonly trace: number; readonly position: number } {
+function verdictOf(
+  text: string,
+): Rejection & { readonly trace: number; readonly position: number } {
   const [, trace, position, kind, found, decided] = list(parseTlaValue(text));
   if (typeof trace !== "number" || typeof position !== "number" || !Array.isArray(decided))
     throw new EngineError(`TLC printed a verdict of another form: ${text}`);

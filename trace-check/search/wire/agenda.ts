@@ -83,7 +83,9 @@ export class Agenda {
     return this.#lowestTerms[incarnation] ?? Number.POSITIVE_INFINITY;
   }
 
-  /** Sorts what the server receives. All agendas must exist, because they give replies their terms. */
+  /**
+   * Sorts what the server receives. All agendas must exist, because they give replies their terms.
+   */
   fillInboxes(): void {
     for (const { position, received, delivered } of this.lines) {
       for (const message of received) this.#receive(message, position);

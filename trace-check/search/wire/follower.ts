@@ -9,7 +9,9 @@ import type { Decision } from "./decisions.ts";
 import type { Entry } from "./log-tree.ts";
 import type { Server } from "./server.ts";
 
-/** How many of the latest requests that did not fit, and of the latest snapshots, are tried again. */
+/**
+ * How many of the latest requests that did not fit, and of the latest snapshots, are tried again.
+ */
 const RECENT_REQUESTS = 64;
 const RECENT_NEWS = 16;
 /** How many decisions ahead may show which log a server goes on with. */
@@ -39,7 +41,8 @@ export function acknowledge(server: Server, decision: Decision): void {
 /**
  * Uses all that has arrived for the present term.
  *
- * @param mustTruncate whether an acknowledgement shows that the server has given up entries that conflict
+ * @param mustTruncate whether an acknowledgement shows that the server has given up entries that
+ * conflict
  */
 export function absorb(server: Server, mustTruncate = false): void {
   takeRequests(server, mustTruncate);

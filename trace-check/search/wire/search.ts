@@ -82,8 +82,8 @@ function numberingsOf(execution: Execution): readonly Numbering[] {
 }
 
 /**
- * The values to try for `startIndex`. If a single voter's first request follows some entries, it has
- * written them alone, or all servers have begun with them.
+ * The values to try for `startIndex`. If a single voter's first request follows some entries, it
+ * has written them alone, or all servers have begun with them.
  */
 function startsOf({ startIndex, voters }: Header, order: readonly Line[]) {
   if (startIndex !== undefined || voters.length > 1) return [startIndex];

@@ -8,7 +8,10 @@ import type { Entry, Leadership } from "./log-tree.ts";
 import type { Counting } from "./quorums.ts";
 import { Stuck } from "./stuck.ts";
 
-/** The message that a step uses: a logged one, the commit that it names, or one to the server itself. */
+/**
+ * The message that a step uses: a logged one, the commit that it names, or one to the server
+ * itself.
+ */
 export type Source = Send | { readonly namedBy: Send } | Step;
 
 export interface Step {

@@ -133,7 +133,8 @@ function logParts({ call, lastLogged, lastIndex, kept }: CheckedCall): readonly 
   }
   for (const name of ["commitIndex", "lastApplied", "snapshotIndex"] as const) {
     const index = state[name];
-    if (index !== undefined && index !== (lastLogged[name] ?? 0)) parts.push(`set ${name} to ${index}`);
+    if (index !== undefined && index !== (lastLogged[name] ?? 0))
+      parts.push(`set ${name} to ${index}`);
   }
   if (applied.length > 0) parts.push(`applied ${counted(applied.length, "command")}`);
   return parts;

@@ -41,7 +41,8 @@ export function requestOfOtherTerm({ who, server, received }: CallContext): Diag
 
 /** The server sent a vote that its votedFor does not have. */
 function voteNotRecorded(context: CallContext): Diagnosis {
-  if (context.server.vote !== NOBODY) return ["VoteIsFree", voteText(context), "reject the request"];
+  if (context.server.vote !== NOBODY)
+    return ["VoteIsFree", voteText(context), "reject the request"];
   const facts = `${context.who} granted a vote, and its votedFor is still nobody.`;
   return ["VoteIsRecorded", facts, "store votedFor before it grants the vote"];
 }
@@ -73,7 +74,11 @@ function miscountedVote({ who, server, received }: CallContext): Diagnosis | nul
   if (received?.type !== "RequestVoteResponse") return null;
   const { from, term, voteGranted } = received;
   if (voteGranted === false)
-    return ["VoteIsGranted", `${from} did not grant its vote.`, "count only votes that are granted"];
+    return [
+      "VoteIsGranted",
+      `${from} did not grant its vote.`,
+      "count only votes that are granted",
+    ];
   const facts = `The vote of ${from} is of term ${term}, and ${who} is in term ${server.term}.`;
   return term === server.term
     ? null

@@ -158,7 +158,10 @@ function tooEarlyAdvice({ order }: CallChecker, { call, before }: Failure): Poss
 }
 
 /** The failure fits a design that the header can declare. */
-function headerAdvice({ cluster }: CallChecker, { call, server, fault }: Failure): PossibleAdvice[] {
+function headerAdvice(
+  { cluster }: CallChecker,
+  { call, server, fault }: Failure,
+): PossibleAdvice[] {
   const { server: who, state } = call;
   const { voters, commitQuorum } = cluster.header;
   const isCommit = fault.kind === "notEnabled" && fault.guard.name === "MayCommit";

@@ -21,8 +21,8 @@ const MAX_ORPHANS = 30;
 const PER_CALL = { steps: 8, copiedCalls: 64, entries: 4, entriesInSnapshot: 1024 };
 
 /**
- * Finds a short trace that fails with the same diagnosis, and returns its text. The checker must have
- * kept all calls.
+ * Finds a short trace that fails with the same diagnosis, and returns its text. The checker must
+ * have kept all calls.
  */
 export async function minimiseCalls(checker: CallChecker, failure: Failure) {
   const history = checker.history.map(({ call }) => call);

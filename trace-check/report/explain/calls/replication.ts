@@ -57,7 +57,9 @@ function brokenPromise(context: CallContext): Diagnosis {
     // A snapshot that has become shorter is the cause. A line without snapshotIndex blames the log.
     const { snapshotIndex = Number.POSITIVE_INFINITY } = call.state;
     const rule =
-      snapshotIndex < (server.lastLogged.snapshotIndex ?? 0) ? "RecoveredSnapshotIndex" : "RecoveredLog";
+      snapshotIndex < (server.lastLogged.snapshotIndex ?? 0)
+        ? "RecoveredSnapshotIndex"
+        : "RecoveredLog";
     const should = "store entries before it acknowledges them or counts itself for them";
     return [rule, `${who} lost ${how}.`, should];
   }
@@ -247,8 +249,8 @@ function leaderErases({ who, server }: CallContext): Diagnosis {
 }
 
 /**
- * Applies if a snapshot carries an earlier term than its sender had. Such a snapshot is checked where
- * it is installed, but the mistake is the sender's.
+ * Applies if a snapshot carries an earlier term than its sender had. Such a snapshot is checked
+ * where it is installed, but the mistake is the sender's.
  */
 function snapshotUnderOldTerm({ who, received, step }: CallContext): Diagnosis | null {
   const senderTerm = step?.message?.term ?? 0;

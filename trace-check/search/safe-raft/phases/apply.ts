@@ -1,5 +1,6 @@
 /**
- * Phase 7: the end of a call. The invariant check, and not this phase, compares the applied commands.
+ * Phase 7: the end of a call. The invariant check, and not this phase, compares the applied
+ * commands.
  */
 import type { AppliedValue, Call, LoggedState } from "../../../read/handlers/call.ts";
 import { carries } from "../../../read/handlers/entries.ts";
@@ -24,7 +25,8 @@ function applyLogged(server: Server, { state: { lastApplied }, applied }: Call):
   if (applied === undefined || applied.length === 0) return;
   // A list may be ahead of lastApplied, which then must not seem to go back.
   const isIndexLogged = (lastApplied ?? server.lastLogged.lastApplied) !== undefined;
-  if (!isIndexLogged || server.listedUpTo > server.commitIndex) applyUpTo(server, server.listedUpTo);
+  if (!isIndexLogged || server.listedUpTo > server.commitIndex)
+    applyUpTo(server, server.listedUpTo);
 }
 
 /** The index of each applied value, for a certificate. They are found from the last one back. */

@@ -59,7 +59,8 @@ function claimMatches(server: Server, { role = "Leader", matchIndex }: LoggedSta
   countAcksWithoutIndex(server, loggedIndexes);
   loggedIndexes?.forEach((index, name) => {
     const { id } = server.cluster.server(name);
-    const isRepeated = index === server.lastLogged.matchIndex?.get(name) && index <= server.matchOf(id);
+    const isRepeated =
+      index === server.lastLogged.matchIndex?.get(name) && index <= server.matchOf(id);
     if (id !== server.id && index > 0 && !isRepeated) server.take("ClaimMatch", id, index);
   });
 }
@@ -74,7 +75,10 @@ function countAcksWithoutIndex(server: Server, loggedIndexes: LoggedState["match
     const { acksWithoutIndex } = server.inbox.route("AppendEntriesResponse", peer, server.term);
     // Use the reply that has exactly the logged index, so that the leader is credited with no more.
     // If the index is above `highest`, that one is counted, and ClaimMatch then rejects the line.
-    const exact = index < highest.index && acksWithoutIndex !== undefined ? acksWithoutIndex.get(index) : highest;
+    const exact =
+      index < highest.index && acksWithoutIndex !== undefined
+        ? acksWithoutIndex.get(index)
+        : highest;
     if (exact === undefined) server.cluster.notes.add("MatchIndexOfNoReply");
     server.use("CountAck", exact ?? highest);
   });
@@ -88,11 +92,13 @@ function claimCommit(server: Server, call: Call): void {
   const { state, sent } = call;
   const { commitIndex, snapshotIndex = 0 } = state;
   // An idle line without commitIndex does not undo what the lines before it have logged.
-  const isOnlyLeftOut = isIdle(call) && server.lastLogged.commitIndex !== undefined && !call.isRestart;
+  const isOnlyLeftOut =
+    isIdle(call) && server.lastLogged.commitIndex !== undefined && !call.isRestart;
   if (commitIndex !== undefined || !isOnlyLeftOut)
     server.omitsCommitIndex = commitIndex === undefined;
   // Three cases follow. An unlogged index rises only for a message that omits it too. A higher
-  // index than the spec's needs steps. Any other is only checked, unless the last line had the same.
+  // index than the spec's needs steps. Any other is only checked, unless the last line had the
+  // same.
   if (commitIndex === undefined) {
     if (sent.some(omitsCommit)) commitUpTo(server, server.lastIndex);
   } else if (commitIndex > server.commitIndex) reachCommit(server, commitIndex);
@@ -130,7 +136,8 @@ function voteOf(server: Server, call: Call): number {
 function leads(server: Server, { state, sent }: Call, ownEntries: readonly LoggedEntry[]): boolean {
   if (state.role !== undefined) return state.role === "Leader";
   // It has led this term and still has that log. That is guessed only if no line has logged a role.
-  const mayResume = server.lastLogged.role === undefined && server.hasLed && server.holds("HasWholeLog");
+  const mayResume =
+    server.lastLogged.role === undefined && server.hasLed && server.holds("HasWholeLog");
   if (server.role !== "Candidate" && !mayResume) return false;
   const replicates = sent.some(
     (it) => it.type === "AppendEntriesRequest" && it.term === server.term,

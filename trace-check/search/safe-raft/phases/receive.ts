@@ -4,7 +4,13 @@ import type { Cluster, Server } from "../cluster.ts";
 import { LineFails, mismatch } from "../faults.ts";
 import { hear } from "../hearing.ts";
 import type { Sent } from "../inbox.ts";
-import { firstMismatch, isAckWithoutIndex, isUnloggedBallot, sentAs, unloggedAck } from "../matching.ts";
+import {
+  firstMismatch,
+  isAckWithoutIndex,
+  isUnloggedBallot,
+  sentAs,
+  unloggedAck,
+} from "../matching.ts";
 import { namedCommit } from "../other-messages.ts";
 import { grantedVoteOf, sendAck, voteRequestOf } from "../past-terms.ts";
 import type { Message } from "../state.ts";

@@ -8,7 +8,7 @@ import type { Server } from "../cluster.ts";
 import { ReceivedInTerm } from "../cluster.ts";
 import { learnCommits } from "../commits.ts";
 import { hear } from "../hearing.ts";
-import { followLog, propose, loggedLastIndex } from "../logs.ts";
+import { followLog, loggedLastIndex, propose } from "../logs.ts";
 import type { Moment } from "../spec.ts";
 import { type Message, NOBODY, ServerView } from "../state.ts";
 import { lead, raiseTerm, stepDown } from "../terms.ts";

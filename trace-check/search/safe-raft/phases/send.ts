@@ -222,10 +222,13 @@ function acknowledge(
   index ??= owedBy(server, logged.term, to, server.agreed) ?? 0;
   const omitsIndex = logged.matchIndex === undefined;
   // Without an index, different acknowledgements look the same. `findExact` has only the highest.
-  const sentBefore = omitsIndex ? route.acksWithoutIndex?.get(index) : route.findExact(logged)?.message;
+  const sentBefore = omitsIndex
+    ? route.acksWithoutIndex?.get(index)
+    : route.findExact(logged)?.message;
   if (sentBefore) return sentBefore;
   const message = sendAck(server, logged, index);
-  if (omitsIndex) route.acksWithoutIndex = (route.acksWithoutIndex ?? new Map()).set(index, message);
+  if (omitsIndex)
+    route.acksWithoutIndex = (route.acksWithoutIndex ?? new Map()).set(index, message);
   return message;
 }
 
@@ -244,7 +247,8 @@ function impliedIndex(
   // Only the last part of a snapshot has entries in the spec. Success for another part claims none.
   const claimsRequest = reply.success === true && (request.type === "Entries" || request.count > 0);
   // Success means that the server accepted entries of another term than that of its reply. This
-  // step is enabled only if the server is in the request's term. Otherwise its guard names the rule.
+  // step is enabled only if the server is in the request's term. Otherwise its guard names the
+  // rule.
   if (claimsRequest && hasOtherTerm && request.type === "Entries")
     server.use("Agree", request, request.last);
   if (hasOtherTerm) return 0;
