@@ -35,15 +35,15 @@ inputs:
 outputs:
   exit-code:
     description: 0 if it passed, 1 for a divergence or a missing certificate that is required, 2 for bad input, 3 if the machine lacks something.
-    value: ${{ steps.judge.outputs.exit-code }}
+    value: ${{ steps.check.outputs.exit-code }}
   reports:
     description: The absolute path of the folder with the reports.
-    value: ${{ steps.judge.outputs.reports }}
+    value: ${{ steps.check.outputs.reports }}
 
 runs:
   using: composite
   steps:
-    - id: judge
+    - id: check
       name: Run Lockstep
       shell: bash
       working-directory: ${{ inputs.working-directory }}
@@ -77,17 +77,17 @@ runs:
 
     - id: keep
       name: Keep the reports of a failure
-      if: ${{ failure() && steps.judge.outputs.reports != '' && steps.judge.outputs.artifact != '' }}
+      if: ${{ failure() && steps.check.outputs.reports != '' && steps.check.outputs.artifact != '' }}
       continue-on-error: true
       uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
       with:
-        name: ${{ steps.judge.outputs.artifact }}
-        path: ${{ steps.judge.outputs.reports }}
+        name: ${{ steps.check.outputs.artifact }}
+        path: ${{ steps.check.outputs.reports }}
 
     # Another job may have taken the name, as when a matrix calls a reusable workflow.
     - name: Keep them under another name
       if: ${{ failure() && steps.keep.outcome == 'failure' }}
       uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
       with:
-        name: ${{ steps.judge.outputs.spare-artifact }}
-        path: ${{ steps.judge.outputs.reports }}
+        name: ${{ steps.check.outputs.spare-artifact }}
+        path: ${{ steps.check.outputs.reports }}

@@ -101,11 +101,11 @@ function unknownCommand(name: string, commands: readonly ListedCommand[], io: Co
   const known = commands.map((command) => command.name);
   const closest = closestName(name, known);
   const kind = name.startsWith("-") ? "option" : "command";
-  const hint =
+  const suggestion =
     closest === null
       ? `Commands are: ${known.join(", ")}.`
       : `Did you mean \`lockstep ${closest}\`?`;
-  io.stderr(`lockstep: there is no ${kind} ${name}. ${hint} See lockstep --help.\n`);
+  io.stderr(`lockstep: there is no ${kind} ${name}. ${suggestion} See lockstep --help.\n`);
   return EXIT.badInput;
 }
 
@@ -192,8 +192,8 @@ function usageMessage(command: Command, args: readonly string[], message: string
   const options = [...optionsIn(command.options).map(({ name }) => `--${name}`), "--help"];
   // If the option exists, the mistake is in its value, and no other option is suggested.
   const closest = options.includes(name) ? null : closestName(name, options);
-  const hint =
+  const suggestion =
     closest === null ? valueHint(command, args, name, message) : ` Did you mean ${closest}?`;
   const [sentence] = message.split(/\. To specify|\n/);
-  return `${sentence?.replace(/\.$/, "")}.${hint} See lockstep ${command.name} --help.`;
+  return `${sentence?.replace(/\.$/, "")}.${suggestion} See lockstep ${command.name} --help.`;
 }

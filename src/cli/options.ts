@@ -42,13 +42,13 @@ export function oneOf<T extends string>(option: string, value: string, known: re
 }
 
 /** An empty path is probably a mistake, such as a shell variable that is not set. */
-export function refuseEmpty(option: string, path: string | undefined): void {
+export function requireNonEmpty(option: string, path: string | undefined): void {
   if (path !== "") return;
   throw badInput(`${option} is empty: name a path, or leave the option out.`);
 }
 
-/** Like `refuseEmpty`, for the paths that a command reads. */
-export function refuseEmptyPaths(paths: readonly string[]): void {
+/** Like `requireNonEmpty`, for the paths that a command reads. */
+export function requireNonEmptyPaths(paths: readonly string[]): void {
   if (!paths.includes("")) return;
   throw badInput("a path is empty: name a file or a folder, or leave it out.");
 }

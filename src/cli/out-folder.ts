@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { makeFolder } from "../support/folders.ts";
 import { isExhaustion, reasonOf } from "../support/system-error.ts";
 import { CommandError, EXIT } from "./command.ts";
-import { refuseEmpty } from "./options.ts";
+import { requireNonEmpty } from "./options.ts";
 
 /**
  * Creates the folder of `--out` or another option, and checks that it is writable.
@@ -11,7 +11,7 @@ import { refuseEmpty } from "./options.ts";
  * @throws CommandError so that the command fails before it does any work
  */
 export function outFolder(folder: string, option = "--out"): void {
-  refuseEmpty(option, folder);
+  requireNonEmpty(option, folder);
   const subject = `${option} ${folder}`;
   try {
     makeFolder(folder);

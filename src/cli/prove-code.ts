@@ -126,8 +126,8 @@ export function exitCodeOfCode(proof: CodeResult & Pick<CodeProof, "explanations
   if (explanations.some(({ counterexample }) => counterexample !== null)) return EXIT.violated;
   // A refusal drops its paths, so other obligations of that function are lost with it.
   const unproved = proof.functions.filter(({ lost }) => lost.length > 0);
-  const areAllRefused = unproved.every(({ lost }) => lost.some(({ isRefusal }) => isRefusal));
-  return unproved.length > 0 && areAllRefused ? EXIT.badInput : EXIT.violated;
+  const areAllUnsupported = unproved.every(({ lost }) => lost.some(({ isRefusal }) => isRefusal));
+  return unproved.length > 0 && areAllUnsupported ? EXIT.badInput : EXIT.violated;
 }
 
 /**

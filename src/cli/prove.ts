@@ -17,7 +17,7 @@ import { locateModelChecker } from "../tla/model-check/check-model.ts";
 import { badInput, type Command, type CommandIo, EXIT, type ExitCode } from "./command.ts";
 import { jsonText } from "./io.ts";
 import { JSON_OPTION, type OptionValues, optionsHelp, parseWords } from "./option-table.ts";
-import { integerOption, refuseEmpty } from "./options.ts";
+import { integerOption, requireNonEmpty } from "./options.ts";
 import { writeOut } from "./out-folder.ts";
 import { counted, progressReporter } from "./progress.ts";
 import {
@@ -187,7 +187,7 @@ async function proveTheCode(names: readonly string[], flags: Flags, io: CommandI
   if (names.length > 1 || other !== undefined) {
     throw badInput(`Prove ${CODE} without ${other === undefined ? "other names" : `--${other}`}.`);
   }
-  refuseEmpty("--core", flags.core);
+  requireNonEmpty("--core", flags.core);
   const { z3, workers, seed, only, attempts } = await optionsOf(flags, io);
   const options = {
     z3,
@@ -233,7 +233,7 @@ function unknownRule(rule: string, where: string, rules: readonly string[]): Err
 }
 
 async function optionsOf(flags: Flags, io: CommandIo) {
-  for (const name of ["z3", "cache", "dump"] as const) refuseEmpty(`--${name}`, flags[name]);
+  for (const name of ["z3", "cache", "dump"] as const) requireNonEmpty(`--${name}`, flags[name]);
   const env = { ...io.env, LOCKSTEP_Z3: flags.z3 ?? io.env.LOCKSTEP_Z3 };
   const read = <T>(name: "only" | "cache", parse: (text: string) => T) => {
     const text = flags[name];

@@ -26,7 +26,7 @@ import { FormatError, TraceFormatError } from "../trace/error.ts";
 import { badInput, type Command, type CommandIo, EXIT } from "./command.ts";
 import { jsonText, styled } from "./io.ts";
 import { optionsHelp, parseWords } from "./option-table.ts";
-import { refuseEmptyPaths } from "./options.ts";
+import { requireNonEmptyPaths } from "./options.ts";
 import { counted, progressReporter, table, withCommas } from "./progress.ts";
 
 const OPTIONS = {
@@ -72,7 +72,7 @@ export const replayCommand: Command = {
   choices: () => ({ options: { forget: RULE_NAMES } }),
   run: async (args, io) => {
     const { values, positionals: paths } = parseWords(args, OPTIONS);
-    refuseEmptyPaths(paths);
+    requireNonEmptyPaths(paths);
     if (paths.length === 0) {
       throw badInput(
         "name a behaviour, a trace, or a folder of them: lockstep replay PATH... (see --help).",
@@ -92,8 +92,8 @@ function rulesWithout(name: string | undefined): Rules {
   const rules = forgetRule(name);
   if (rules !== null) return rules;
   const closest = closestName(name, RULE_NAMES);
-  const hint = closest === null ? "" : ` Did you mean ${closest}?`;
-  throw badInput(`there is no rule ${name}.${hint} lockstep fuzz --list-rules lists them.`);
+  const suggestion = closest === null ? "" : ` Did you mean ${closest}?`;
+  throw badInput(`there is no rule ${name}.${suggestion} lockstep fuzz --list-rules lists them.`);
 }
 
 async function replayAll(paths: readonly string[], rules: Rules, io: CommandIo) {
@@ -141,17 +141,17 @@ async function orMalformed(tally: ReplayTally, replay: () => Promise<void>): Pro
 /** Reads as `lockstep check` does: as a stream, and whole only if the stream does not pass. */
 async function replayTrace(sections: readonly Section[], rules: Rules): Promise<Replayed> {
   const { file, header } = sections[0] as Section;
-  const refusal = (field: string, problem: string, remedy: string) =>
+  const unsupported = (field: string, problem: string, remedy: string) =>
     new TraceFormatError(file, header.line, new FormatError(field, problem, remedy));
   if (hasCalls(sections, {})) {
     const problem = "a trace by handler does not name the core's steps";
-    throw refusal("format", problem, "Use lockstep check");
+    throw unsupported("format", problem, "Use lockstep check");
   }
   const { trace, read, references } = openSteps(sections);
   if (trace.header.initial !== undefined) {
     const remedy =
       "Trace the servers from their first start on; lockstep check reads this trace as it is";
-    throw refusal("initial", "the core begins with empty logs", remedy);
+    throw unsupported("initial", "the core begins with empty logs", remedy);
   }
   const options = { rules, ...("loggedBy" in trace && { loggedBy: trace.loggedBy }) };
   const streamed = new TraceReplay(trace.header, options);

@@ -6,7 +6,7 @@ import { engineNamed } from "./check/engine.ts";
 import { badInput, type Command, type CommandIo, EXIT } from "./command.ts";
 import { jsonText, styled } from "./io.ts";
 import { optionsHelp, parseWords } from "./option-table.ts";
-import { oneOf, refuseEmptyPaths } from "./options.ts";
+import { oneOf, requireNonEmptyPaths } from "./options.ts";
 import { counted, withCommas } from "./progress.ts";
 
 const OPTIONS = {
@@ -40,7 +40,7 @@ export const verifyCommand: Command = {
   options: OPTIONS,
   run: async (args, io) => {
     const { values, positionals: paths } = parseWords(args, OPTIONS);
-    refuseEmptyPaths(paths);
+    requireNonEmptyPaths(paths);
     const certificate = paths.at(-1);
     if (certificate === undefined || paths.length < 2)
       throw badInput(

@@ -18,7 +18,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-async function refusal(...args: readonly string[]): Promise<string> {
+async function errorOf(...args: readonly string[]): Promise<string> {
   const error = await check(...args).catch((thrown: unknown) => thrown);
   expect(readFileSync(trace, "utf8")).toBe(before);
   return error instanceof CommandError ? error.message : `no refusal: ${JSON.stringify(error)}`;
@@ -30,7 +30,7 @@ describe("lockstep check refuses", () => {
     async (by) => {
       const report = join(folder, by, "a.ndjson");
       for (const path of [trace, join(folder, "traces")]) {
-        const message = await refusal("--report", `json=${report}`, path);
+        const message = await errorOf("--report", `json=${report}`, path);
         expect(message).toMatch(
           /^--report .*a\.ndjson would overwrite a trace that is checked: name another file\.$/,
         );
@@ -40,7 +40,7 @@ describe("lockstep check refuses", () => {
 
   test.each(["traces", "link"])("minimal traces in the folder of a trace: %s", async (by) => {
     for (const path of [trace, join(folder, "traces")]) {
-      const message = await refusal("--minimise", "--out", join(folder, by), path);
+      const message = await errorOf("--minimise", "--out", join(folder, by), path);
       expect(message).toMatch(
         /^--out .* is the folder of .*a\.ndjson, a trace that is checked and would be/,
       );
@@ -49,7 +49,7 @@ describe("lockstep check refuses", () => {
 
   test("two reports into one file", async () => {
     const file = join(folder, "report");
-    const message = await refusal("--report", `json=${file}`, "--report", `html=${file}`, trace);
+    const message = await errorOf("--report", `json=${file}`, "--report", `html=${file}`, trace);
     expect(message).toBe(`--report names ${file} twice: name another file.`);
   });
 

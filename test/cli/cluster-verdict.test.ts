@@ -11,14 +11,14 @@ import {
 } from "../../src/cli/cluster/summary.ts";
 import type { CommandIo } from "../../src/cli/command.ts";
 import { noChaos } from "../../src/fuzz/cluster/chaos/injector.ts";
-import { type HicounterexampleVerdict, History } from "../../src/fuzz/cluster/workload/history.ts";
+import { type HistoryVerdict, History } from "../../src/fuzz/cluster/workload/history.ts";
 import { ACTIONS } from "../../src/trace/format.ts";
 import { emptyBasis, Tally } from "../../trace-check/index.ts";
 
 const io: CommandIo = { stdout: () => {}, stderr: () => {}, env: {}, color: false };
 
 /** A run in which everything but the history is correct. */
-function runWith(history: HicounterexampleVerdict): CheckedRun {
+function runWith(history: HistoryVerdict): CheckedRun {
   return {
     options: parseClusterArguments(["--seed", "1", "--out", "nowhere-that-exists"]),
     seconds: 1,
@@ -58,7 +58,7 @@ function runWith(history: HicounterexampleVerdict): CheckedRun {
 }
 
 /** The history of a client that reads a key which nobody has written. */
-function historyOfRead(value: string | null): HicounterexampleVerdict {
+function historyOfRead(value: string | null): HistoryVerdict {
   const history = new History(() => {});
   history.answer(history.invoke(1, { type: "get", key: "k" }), { status: "done", value });
   return history.finish();

@@ -97,8 +97,8 @@ describe.each(WITH_OUTPUT)("every command that %s shows prints what it says", (p
         return;
       }
       const isSame = command === "npm start" ? isAlike : isExact;
-      const hint = "to take over what is printed: UPDATE_README=1 npx vitest run test/docs";
-      expect(firstNotPrinted(block.output, lines, isSame), hint).toBeNull();
+      const advice = "to take over what is printed: UPDATE_README=1 npx vitest run test/docs";
+      expect(firstNotPrinted(block.output, lines, isSame), advice).toBeNull();
     },
   );
 });

@@ -9,8 +9,8 @@ const PAGE = "docs/sizes.md";
 test("docs/sizes.md has the limits of the source", () => {
   const page = sizesPage();
   if (process.env.UPDATE_README === "1") writeFileSync(join(ROOT, PAGE), page);
-  const hint = "to write it anew: UPDATE_README=1 npx vitest run test/docs/sizes";
-  expect(readDocument(PAGE), hint).toBe(page);
+  const advice = "to write it anew: UPDATE_README=1 npx vitest run test/docs/sizes";
+  expect(readDocument(PAGE), advice).toBe(page);
 });
 
 test("a tag that cannot be read is an error, so that no limit is left out", () => {

@@ -5,7 +5,7 @@ import { resolve } from "node:path";
 import { parseCorrections } from "../../../trace-check/index.ts";
 import { badInput } from "../command.ts";
 import { parseWords } from "../option-table.ts";
-import { ENGINES, given, integerOption, oneOf, refuseEmpty, refuseEmptyPaths } from "../options.ts";
+import { ENGINES, given, integerOption, oneOf, requireNonEmpty, requireNonEmptyPaths } from "../options.ts";
 import { type FileReport, reportOptions } from "../report-files.ts";
 import { allowOption } from "./allow.ts";
 
@@ -64,7 +64,7 @@ export type CheckArguments = Readonly<ReturnType<typeof parseCheckArguments>>;
 /** @throws CommandError for invalid options */
 export function parseCheckArguments(args: readonly string[]) {
   const { values, positionals } = parseWords(args, CHECK_OPTIONS);
-  refuseEmptyPaths(positionals);
+  requireNonEmptyPaths(positionals);
   if (positionals.length === 0) {
     throw badInput(
       "name a trace or a folder of traces: lockstep check PATH... (lockstep fuzz --out DIR writes some).",
@@ -75,9 +75,9 @@ export function parseCheckArguments(args: readonly string[]) {
       "--out names the folder of --minimise: add --minimise, or name a report's file with --report FORMAT=FILE.",
     );
   }
-  refuseEmpty("--out", values.out);
-  refuseEmpty("--resume", values.resume);
-  refuseEmpty("--certificate", values.certificate);
+  requireNonEmpty("--out", values.out);
+  requireNonEmpty("--resume", values.resume);
+  requireNonEmpty("--certificate", values.certificate);
   const from = values.from === undefined ? null : oneOf("--from", values.from, SOURCES);
   const { format, fileReports } = reportOptions(values, FORMATS);
   const [unsupported] = given(values, ["lint", "resume"]);
@@ -89,10 +89,10 @@ export function parseCheckArguments(args: readonly string[]) {
   const read = values.read ?? [];
   const corrections = parseCorrections(read);
   if (typeof corrections === "string") throw badInput(`--read ${corrections}.`);
-  if (values.lint) refuseWithLint(format, values);
-  if (values.resume !== undefined) refuseWithResume(format, fileReports);
+  if (values.lint) requireCompatibleWithLint(format, values);
+  if (values.resume !== undefined) requireCompatibleWithResume(format, fileReports);
   if (values.certificate !== undefined)
-    refuseWithCertificate(values.certificate, values.resume, fileReports);
+    requireCompatibleWithCertificate(values.certificate, values.resume, fileReports);
   return {
     paths: positionals,
     engine: oneOf("--engine", values.engine ?? "compiled", ENGINES),
@@ -123,7 +123,7 @@ export function parseCheckArguments(args: readonly string[]) {
 }
 
 /** --lint checks no step, so there is nothing to minimise, to open or to count. */
-function refuseWithLint(format: Format, values: Readonly<Record<string, unknown>>): void {
+function requireCompatibleWithLint(format: Format, values: Readonly<Record<string, unknown>>): void {
   if (format !== "text" && format !== "json") {
     throw badInput("--lint reports as --format text or json.");
   }
@@ -145,7 +145,7 @@ function refuseWithLint(format: Format, values: Readonly<Record<string, unknown>
   throw badInput(`--lint checks no step, and --${other} needs it: leave one out.`);
 }
 
-function refuseWithCertificate(
+function requireCompatibleWithCertificate(
   file: string,
   journal: string | undefined,
   fileReports: readonly FileReport<Format>[],
@@ -157,7 +157,7 @@ function refuseWithCertificate(
 }
 
 /** The journal does not keep the events, which these reports consist of. */
-function refuseWithResume(format: Format, fileReports: readonly FileReport<Format>[]): void {
+function requireCompatibleWithResume(format: Format, fileReports: readonly FileReport<Format>[]): void {
   for (const each of [format, ...fileReports.map((report) => report.format)]) {
     if (each !== "shiviz" && each !== "itf") continue;
     throw badInput(

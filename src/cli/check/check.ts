@@ -36,10 +36,10 @@ import {
 } from "./arguments.ts";
 import { certificateWriter } from "./certificate.ts";
 import { engineNamed, styleOf } from "./engine.ts";
-import { checkHicounterexampleFile, HISTORY_OPTION, namesHistory } from "./history.ts";
+import { checkHistoryFile, HISTORY_OPTION, namesHistory } from "./history.ts";
 import { minimalWriter } from "./minimal.ts";
 import { explorerReport, openAddress, temporaryReportPath } from "./open.ts";
-import { refuseOverwriting } from "./overwriting.ts";
+import { requireNoOverwriting } from "./overwriting.ts";
 import { type Report, reportTo } from "./reports.ts";
 import { checkResumably, filesOf, type ResumedResult, specDigest } from "./resumable.ts";
 
@@ -89,10 +89,10 @@ export const checkCommand: Command = {
   options: OPTIONS,
   choices: () => ({ options: { ...reportChoices(FORMATS), allow: allowableRules() } }),
   run: async (args, io) => {
-    if (namesHistory(args)) return await checkHicounterexampleFile(args, io);
+    if (namesHistory(args)) return await checkHistoryFile(args, io);
     const options = parseCheckArguments(args);
     if (options.lint) return await lint(options, io);
-    await refuseOverwriting(options);
+    await requireNoOverwriting(options);
     const files = new ReportFiles("check", io);
     try {
       const exitCode = await checkAndReport(options, files, io);

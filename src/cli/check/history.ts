@@ -12,7 +12,7 @@ import {
 } from "../command.ts";
 import { jsonText, verdictWord } from "../io.ts";
 import { JSON_OPTION, parseFlags } from "../option-table.ts";
-import { refuseEmpty } from "../options.ts";
+import { requireNonEmpty } from "../options.ts";
 import { counted } from "../progress.ts";
 
 export const HISTORY_OPTION = {
@@ -26,13 +26,13 @@ export function namesHistory(args: readonly string[]): boolean {
 }
 
 /** Checks whether the history is linearizable. */
-export async function checkHicounterexampleFile(
+export async function checkHistoryFile(
   args: readonly string[],
   io: CommandIo,
 ): Promise<ExitCode> {
   const values = parseFlags(args, { ...HISTORY_OPTION, ...JSON_OPTION });
   const file = values.history ?? "";
-  refuseEmpty("--history", file);
+  requireNonEmpty("--history", file);
   const operations = await readHistory(file);
   const { fault, undecided } = checkLinearizability(operations);
   const verdict = runVerdict(fault === null, undecided);

@@ -11,7 +11,7 @@ import type { CheckArguments } from "./arguments.ts";
  *
  * @throws CommandError if one would, before anything is written
  */
-export async function refuseOverwriting(
+export async function requireNoOverwriting(
   options: Pick<CheckArguments, "paths" | "fileReports" | "minimiseInto" | "certificateFile">,
 ): Promise<void> {
   const { paths, fileReports, minimiseInto, certificateFile } = options;

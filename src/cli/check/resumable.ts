@@ -59,7 +59,7 @@ export async function checkResumably(
   const doneFiles = new Set(done.flatMap((part) => Object.keys(part.files)));
   options.onProgress?.(doneFiles.size, files.length);
   const parts = [...done];
-  let checked = doneFiles.size;
+  let checkedFiles = doneFiles.size;
   let canWriteJournal = true;
   for (const group of groupsOf(units.filter((unit) => !unit.some((file) => doneFiles.has(file))))) {
     const part = await checkPart(group, digests, options.check);
@@ -70,8 +70,8 @@ export async function checkResumably(
       options.onUnwritten?.(error);
     }
     parts.push(part);
-    checked += group.length;
-    options.onProgress?.(checked, files.length);
+    checkedFiles += group.length;
+    options.onProgress?.(checkedFiles, files.length);
   }
   // Reused parts come before new ones, so the results are sorted back into the order of the files.
   const indexOfFile = new Map(files.map((file, number) => [file, number]));

@@ -12,7 +12,7 @@ import { identityOf, statsOf } from "../../support/folders.ts";
 import { openAddress } from "../check/open.ts";
 import { badInput, type Command, CommandError, type CommandIo, EXIT } from "../command.ts";
 import { optionsHelp, parseWords } from "../option-table.ts";
-import { integerOption, oneOf, refuseEmpty, refuseEmptyPaths } from "../options.ts";
+import { integerOption, oneOf, requireNonEmpty, requireNonEmptyPaths } from "../options.ts";
 import { writeOut } from "../out-folder.ts";
 import { stopSignal } from "../signals.ts";
 import { type PageOfTraces, readPage, readPicture } from "./page.ts";
@@ -66,10 +66,10 @@ export const exploreCommand: Command = {
   options: OPTIONS,
   run: async (args, io) => {
     const { values, positionals } = parseWords(withLastOfOpposites(args), OPTIONS);
-    refuseEmpty("--out", values.out);
-    refuseEmptyPaths(positionals);
+    requireNonEmpty("--out", values.out);
+    requireNonEmptyPaths(positionals);
     const output = values.out === undefined ? null : outputOf(values.out);
-    if (output !== null) await refuseOverwriting(output.file, positionals);
+    if (output !== null) await requireNoOverwriting(output.file, positionals);
     const port = portOf(values.port, values.out);
     const from =
       values.from === undefined ? undefined : oneOf("--from", values.from, ["etcd-raft"]);
@@ -121,7 +121,7 @@ function isPicture({ file }: Output): boolean {
   return /\.svg$/i.test(file);
 }
 
-async function refuseOverwriting(file: string, paths: readonly string[]): Promise<void> {
+async function requireNoOverwriting(file: string, paths: readonly string[]): Promise<void> {
   const traces = [...paths, ...(await listTraces(paths)).sources.map((source) => source.file)];
   const written = identityOf(file);
   if (written === null || !traces.map(identityOf).includes(written)) return;

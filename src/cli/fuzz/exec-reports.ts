@@ -141,14 +141,14 @@ function outlineOf(result: ExecResult): Outline {
   const [counterexample] = report.failures;
   const runs = counted(report.runs, "run");
   const passed = passedRuns(result);
-  const checked = `${runs}, judged by compiled`;
+  const checkedRuns = `${runs}, judged by compiled`;
   const outcome =
     counterexample && saved
       ? {
-          verdict: `FAILED: ${counterexample.property}, in ${checked}`,
+          verdict: `FAILED: ${counterexample.property}, in ${checkedRuns}`,
           failures: [failureOf(counterexample, saved)],
         }
-      : passOutline(passed, checked);
+      : passOutline(passed, checkedRuns);
   const notes = [...coverageLines(report), ...(counterexample ? [] : certificateLines(passed))];
   return fuzzOutline(outcome, counterexample === undefined ? runs : null, notes, report.allowed);
 }

@@ -89,7 +89,7 @@ export function coreFindOf(
     property: violation?.property ?? `a wrong step of ${divergence?.action}`,
     schedule: whole === undefined ? null : formatSchedule(whole),
     repeat: async () => {
-      if (failure !== null) return { failure, tell: counterexampleOf };
+      if (failure !== null) return { failure, counterexampleFor: counterexampleOf };
       if (whole !== undefined) return { counterexample: await counterexampleOf(whole) };
       const run = { violation, undecided: [], applied: [], events: eventsOf(found, forgotten) };
       const trace = traceTextOf({ parameters, forgotten }, run, seed);

@@ -48,7 +48,7 @@ const PASS_NOTE =
  * The section "or logged" of a failure, as trace-check/report/formats lays it out. The user has written
  * no logger, so `otherCauses` takes its place.
  */
-const HINT_FOR_LOGGERS = /^ {2}or logged .*(?:\n {13}.*)*/m;
+const ADVICE_FOR_LOGGERS = /^ {2}or logged .*(?:\n {13}.*)*/m;
 
 /** The report in one format. @param io decides whether it has colours */
 export function maelstromReport(
@@ -157,7 +157,7 @@ function failuresOf({
       const { title, text, line } = messages.failure;
       const whole = [
         `The messages of ${folder} break a rule:`,
-        text.replace(HINT_FOR_LOGGERS, () => otherCauses(run, lab !== null)).trimEnd(),
+        text.replace(ADVICE_FOR_LOGGERS, () => otherCauses(run, lab !== null)).trimEnd(),
         `timeline  ${check.messages} --open`,
       ].join("\n");
       add(messages.rule ?? "messages", title, traceFile, whole, line);

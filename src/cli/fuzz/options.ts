@@ -11,7 +11,7 @@ import { suggestion } from "../../support/suggest.ts";
 import { allowOption } from "../check/allow.ts";
 import { badInput, type Choices } from "../command.ts";
 import { JSON_OPTION, parseFlags } from "../option-table.ts";
-import { ENGINES, given, integerOption, oneOf, refuseEmpty } from "../options.ts";
+import { ENGINES, given, integerOption, oneOf, requireNonEmpty } from "../options.ts";
 import { LOCKSTEP } from "../quoted.ts";
 import { reportChoices, reportOptions } from "../report-files.ts";
 import {
@@ -95,8 +95,8 @@ export function fuzzChoices(): Choices {
 /** @throws CommandError, or an error of `parseArgs`, for bad usage */
 export function parseOptions(args: readonly string[]) {
   const values = parseFlags(args, FUZZ_OPTIONS);
-  refuseEmpty("--out", values.out);
-  refuseEmpty("--corpus", values.corpus);
+  requireNonEmpty("--out", values.out);
+  requireNonEmpty("--corpus", values.corpus);
   checkMaelstrom(values);
   const [conflicting] = given(values, [
     ...SEARCH_OPTIONS,

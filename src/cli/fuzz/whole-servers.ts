@@ -46,7 +46,7 @@ interface Summary {
 }
 
 const PROGRESS_RUNS = 50;
-const MAX_COUNTEREXAMPLE_LINES = 60;
+const MAX_TIMELINE_LINES = 60;
 
 /** Runs seed after seed, up to the first failure. */
 export async function fuzzWholeServers(options: Options, io: CommandIo): Promise<ExitCode> {
@@ -108,7 +108,7 @@ async function runNext(simulator: Simulator, options: Options, traces: string, s
   const replay = `npx lockstep fuzz --whole-servers --seed ${seed} --runs 1${servers}`;
   // The scratch folder will be removed, so the message must name the saved traces.
   const what = violation.what.replaceAll(traces, join(folder, "traces"));
-  summary.failure = { ...violation, what, seed, story: result.counterexample, log, replay };
+  summary.failure = { ...violation, what, seed, story: result.timeline, log, replay };
 }
 
 function addCounts(sums: Record<string, number>, counts: Readonly<Record<string, number>>): void {
@@ -144,8 +144,8 @@ function textOf(summary: Summary): string {
     const { property, what, seed, story, log, replay } = failure;
     return [
       `${property} is violated with seed ${seed}: ${what}\n`,
-      ...story.slice(0, MAX_COUNTEREXAMPLE_LINES),
-      ...(story.length > MAX_COUNTEREXAMPLE_LINES ? ["…"] : []),
+      ...story.slice(0, MAX_TIMELINE_LINES),
+      ...(story.length > MAX_TIMELINE_LINES ? ["…"] : []),
       `\nThe whole story, with the logs of the servers: ${log}\nTo repeat it: ${replay}`,
     ].join("\n");
   }

@@ -19,7 +19,7 @@ export type Job =
   | {
       readonly kind: "adapter";
       readonly child: ChildOptions;
-      readonly checker: Omit<Subject, "adapter" | "offers">;
+      readonly checkOptions: Omit<Subject, "adapter" | "offers">;
       readonly runner: RunnerOptions;
     };
 
@@ -40,8 +40,8 @@ async function runnerOf(job: Job): Promise<Runner<unknown>> {
     });
   }
   adapter = new ChildAdapter(job.child, await BlockingPipe.open());
-  const subject = await connectAdapter(adapter, job.checker.checkMode);
-  const run = adapterRunner({ ...subject, ...job.checker }, job.runner);
+  const subject = await connectAdapter(adapter, job.checkOptions.checkMode);
+  const run = adapterRunner({ ...subject, ...job.checkOptions }, job.runner);
   return (plan) => run(plan).finally(collectYoungGarbage);
 }
 

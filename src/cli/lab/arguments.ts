@@ -6,7 +6,7 @@ import { STAGES, type Stage } from "../../teach/lab/stages.ts";
 import { badInput } from "../command.ts";
 import { answerSeconds } from "../fuzz/options.ts";
 import { JSON_OPTION, parseWords } from "../option-table.ts";
-import { integerOption, oneOf, refuseEmpty } from "../options.ts";
+import { integerOption, oneOf, requireNonEmpty } from "../options.ts";
 import { readSettings, SETTINGS_FILE } from "./settings.ts";
 
 const RUNS = STAGES.map(({ runs }) => runs);
@@ -34,7 +34,7 @@ export function parseTest(args: readonly string[]) {
   const { values, positionals } = parseWords(args, OPTIONS);
   const [folder = ".", ...others] = positionals;
   if (others.length > 0) throw badInput("Name one folder.");
-  for (const name of ["junit", "exec", "replay"] as const) refuseEmpty(`--${name}`, values[name]);
+  for (const name of ["junit", "exec", "replay"] as const) requireNonEmpty(`--${name}`, values[name]);
   const found = Object.values<Language>(LANGUAGES).find(({ file }) =>
     existsSync(join(folder, file)),
   );

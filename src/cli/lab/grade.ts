@@ -17,7 +17,7 @@ import { LANGUAGES } from "../../teach/lab/languages.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode, messageOf } from "../command.ts";
 import { jsonText } from "../io.ts";
 import { parseWords } from "../option-table.ts";
-import { refuseEmpty } from "../options.ts";
+import { requireNonEmpty } from "../options.ts";
 import { cannotWrite, outFolder, writeOut } from "../out-folder.ts";
 import { tuneV8 } from "../tune-v8.ts";
 import { type Grading, resultsOf, withFileNotes, withoutProgram } from "./grade-one.ts";
@@ -56,8 +56,8 @@ function parseGrade(args: readonly string[], io: CommandIo) {
   if (!isArchive && !statsOf(folder)?.isDirectory())
     throw badInput(`${folder} is not a folder. Name the folder of the submissions.`);
   const { packages, out = "grades" } = values;
-  refuseEmpty("--out", out);
-  refuseEmpty("--user", values.user);
+  requireNonEmpty("--out", out);
+  requireNonEmpty("--user", values.user);
   if (packages !== undefined && !existsSync(join(packages, "node_modules")))
     throw badInput(`--packages ${packages} has no node_modules. Run npm install there first.`);
   const { settings, grading } = parseGrading(values, STAGE_SECONDS, io);

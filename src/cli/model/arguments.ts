@@ -9,7 +9,7 @@ import { LOOPBACK } from "../../tla/model-check/distributed.ts";
 import { type Model, readManifest, SIZES } from "../../tla/model-check/manifest.ts";
 import { badInput } from "../command.ts";
 import { parseWords } from "../option-table.ts";
-import { ENGINES, given, integerOption, oneOf, refuseEmpty } from "../options.ts";
+import { ENGINES, given, integerOption, oneOf, requireNonEmpty } from "../options.ts";
 
 /** The parsed options of `lockstep model`. */
 export type ModelArguments = Readonly<ReturnType<typeof parseModelArguments>>;
@@ -56,31 +56,31 @@ export const MODEL_OPTIONS = { ...CUSTOM_MODEL_OPTIONS, ...COMMON_OPTIONS };
 /** @throws CommandError for invalid options */
 export function parseModelArguments(args: readonly string[]) {
   const { values, positionals } = parseWords(args, MODEL_OPTIONS);
-  const refuse = (names: readonly string[], why: string): void => {
+  const requireNone = (names: readonly string[], why: string): void => {
     const [first] = given(values, names);
     if (first !== undefined) throw badInput(`--${first} ${why}.`);
   };
   const engine = oneOf("--engine", values.engine ?? "tlc", ENGINES);
   if (engine !== "tlc") {
     const why = "needs TLC: the compiled engine explores a model in one process, in memory";
-    refuse([...LONG_RUN_OPTIONS, "simulate"], why);
+    requireNone([...LONG_RUN_OPTIONS, "simulate"], why);
   } else {
-    refuse(["memory"], "needs --engine compiled: TLC keeps its states on disk");
+    requireNone(["memory"], "needs --engine compiled: TLC keeps its states on disk");
   }
   if (values.format !== undefined) oneOf("--format", values.format, ["itf"]);
   if (positionals.some(isModelFile)) {
-    refuse(["size", "list", ...LONG_RUN_OPTIONS, "new"], "does not go with a model's file");
+    requireNone(["size", "list", ...LONG_RUN_OPTIONS, "new"], "does not go with a model's file");
   } else {
-    refuse(
+    requireNone(
       ["expect", "format", "out", "simulate", "library"],
       "needs a model's file, such as MyModel.cfg",
     );
     if (engine === "both") {
-      refuse(["engine"], "both needs a model's file: name one engine for models of the manifest");
+      requireNone(["engine"], "both needs a model's file: name one engine for models of the manifest");
     }
   }
   for (const name of ["checkpoints", "resume", "join", "listen"] as const) {
-    refuseEmpty(`--${name}`, values[name]);
+    requireNonEmpty(`--${name}`, values[name]);
   }
   // These modes exclude each other. --listen is a form of --distributed.
   const distributed = values.listen === undefined ? "distributed" : "listen";
@@ -173,9 +173,9 @@ export function selectModels({ names, size, list }: ModelArguments): readonly Mo
   for (const name of names) {
     if (known.includes(name)) continue;
     const closest = closestName(name, known);
-    const hint = closest === null ? "" : ` Did you mean ${closest}?`;
+    const suggestion = closest === null ? "" : ` Did you mean ${closest}?`;
     throw badInput(
-      `there is no model ${name}.${hint} lockstep model --list lists them; a model of your own is named by its file, such as ${name}.cfg.`,
+      `there is no model ${name}.${suggestion} lockstep model --list lists them; a model of your own is named by its file, such as ${name}.cfg.`,
     );
   }
   if (names.length > 0) {

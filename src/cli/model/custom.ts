@@ -114,7 +114,7 @@ async function verdictOf(
   // so all such actions are declared as expected.
   const modelWithExpectation = { ...model, expected: expected ?? "pass", notTaken: neverTaken };
   const counterexample = await withNamedSteps(custom, report, io);
-  const checked = verdictOnModel(modelWithExpectation, {
+  const verdict = verdictOnModel(modelWithExpectation, {
     report: { ...report, counterexample },
     seconds,
     workers,
@@ -122,7 +122,7 @@ async function verdictOf(
     engine: engine === "tlc" ? "TLC" : "the compiled engine",
   });
   const advice = report.problem === null ? null : adviceOn(report.problem, custom);
-  const problems = [...checked.problems, ...(advice === null ? [] : [advice])];
+  const problems = [...verdict.problems, ...(advice === null ? [] : [advice])];
   // An unexpected violation ends the search early, so its count of states says nothing.
   const hasEndedEarly = report.result === "fail" && modelWithExpectation.expected === "pass";
   if (expectedStates !== null && report.distinctStates !== expectedStates && !hasEndedEarly) {
@@ -131,10 +131,10 @@ async function verdictOf(
   }
   const isFirstFailure = report.result === "fail" && isFirst;
   const trace = isFirstFailure
-    ? traceOfCounterexample(custom, checked.violated, counterexample)
+    ? traceOfCounterexample(custom, verdict.violated, counterexample)
     : null;
   return {
-    ...checked,
+    ...verdict,
     problems,
     ok: problems.length === 0,
     engine,
@@ -142,7 +142,7 @@ async function verdictOf(
     // A search that stopped early may not have reached an action yet.
     neverTaken: report.result === "pass" ? neverTaken : [],
     overrides: configuration.overrides.map(({ name: from, target }) => `${from} <- ${target}`),
-    why: reasonOf(custom, checked.violated, report),
+    why: reasonOf(custom, verdict.violated, report),
     // This is a second search, so it is made only for a violation that was not expected.
     without:
       isFirstFailure && expected === null

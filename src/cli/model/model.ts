@@ -94,7 +94,7 @@ export const modelCommand: Command = {
     if (options.checkpoints !== null) {
       const { folder, resume } = options.checkpoints;
       outFolder(folder, resume === null ? "--checkpoints" : "--resume");
-      if (resume !== null) refuseOtherRun(resume, models, options.workers);
+      if (resume !== null) requireSameRun(resume, models, options.workers);
     }
     const checker = await locateChecker(io);
     if (options.join !== null) return await join(options.join, options.workers ?? 1, checker, io);
@@ -113,7 +113,7 @@ export const modelCommand: Command = {
  * A checkpoint belongs to one model and one number of workers. With others, TLC gives wrong
  * results.
  */
-function refuseOtherRun(run: string, [model]: readonly Model[], workers: number | undefined): void {
+function requireSameRun(run: string, [model]: readonly Model[], workers: number | undefined): void {
   if (model !== undefined && !isCheckpointOf(run, model.module)) {
     throw badInput(`${run} was not saved by the model ${model.name}.`);
   }

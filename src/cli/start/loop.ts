@@ -164,8 +164,8 @@ async function fuzz(options: LoopOptions) {
     checkEvery: 1,
   });
   const engines = tallies.map(({ result }) => result);
-  const checkMode = engines.reduce((sum, { seconds }) => sum + seconds, 0);
-  return { campaign, fuzzSeconds: (performance.now() - begin) / 1000 - checkMode, engines };
+  const checkingSeconds = engines.reduce((sum, { seconds }) => sum + seconds, 0);
+  return { campaign, fuzzSeconds: (performance.now() - begin) / 1000 - checkingSeconds, engines };
 }
 
 /** Gives each trace with its divergence, and adds what the engine did to `sum`. */

@@ -346,12 +346,12 @@ function endingLines(
 export function counterexampleText(counterexample: Counterexample): string {
   const { servers, moves, ending, warning } = counterexample;
   // A scenario often fails because a handler is not written yet. Then the moves add little.
-  const isHintFirst = counterexample.property === "Scenario";
+  const isAdviceFirst = counterexample.property === "Scenario";
   return failureText({
     verdict: [
       titleOf(counterexample),
       ...consequenceLines(counterexample),
-      ...(isHintFirst ? reasonLines(counterexample) : []),
+      ...(isAdviceFirst ? reasonLines(counterexample) : []),
     ],
     start: startLines(counterexample),
     servers,
@@ -359,7 +359,7 @@ export function counterexampleText(counterexample: Counterexample): string {
     moves: foldedLines(moves),
     paragraphs: [
       ending === null ? [] : endingLines(ending, moves.length),
-      isHintFirst ? [] : reasonLines(counterexample),
+      isAdviceFirst ? [] : reasonLines(counterexample),
       warning === null ? [] : [warning],
     ],
   });

@@ -78,7 +78,7 @@ async function shrinkable(subject: Subject, world: AdapterWorld): Repeated {
     return { counterexample: await counterexampleOf(world) };
   const warning = await differenceOnRepeat(subject, world);
   if (warning !== null) return { counterexample: { ...(await counterexampleOf(world)), warning } };
-  const tell = async (short: Schedule) => {
+  const counterexampleFor = async (short: Schedule) => {
     for (const schedule of [short, scheduleOf(world)]) {
       await subject.adapter.takeOutput();
       const replayed = await replay({ ...subject, keepsOutput: true }, schedule);
@@ -86,5 +86,5 @@ async function shrinkable(subject: Subject, world: AdapterWorld): Repeated {
     }
     return { ...(await counterexampleOf(world)), warning: DID_NOT_REPEAT };
   };
-  return { failure: failureOf(subject, world), tell };
+  return { failure: failureOf(subject, world), counterexampleFor };
 }

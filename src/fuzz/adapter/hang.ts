@@ -22,7 +22,7 @@ export async function shrinkableHang(
 ): ReturnType<Find<Counterexample>["repeat"]> {
   const { adapter } = subject;
   const long = parseSchedule(unshrunk.schedule);
-  const tell = async (short: Schedule) => {
+  const counterexampleFor = async (short: Schedule) => {
     adapter.hurry?.(null);
     await adapter.takeOutput();
     const world = await replay({ ...subject, keepsOutput: true }, short);
@@ -33,7 +33,7 @@ export async function shrinkableHang(
     const world = await replay(subject, long);
     if (!hangs(world)) break;
     if (scheduleOf(world).moves.length === long.moves.length)
-      return { failure: failureOf(subject, world, seconds), tell };
+      return { failure: failureOf(subject, world, seconds), counterexampleFor };
   }
   adapter.hurry?.(null);
   return { counterexample: unshrunk };

@@ -59,8 +59,8 @@ async function askLeader(phase: Phase, number: number): Promise<string | null> {
         if (isPrompted && state?.role === "Candidate" && state.term === term + 1) candidate = host;
       }
       recordsSeen = world.records.length;
-      const isRefused = asked.length > 0 && !hasBegun;
-      return hasNewLeader() || isRefused
+      const isRejected = asked.length > 0 && !hasBegun;
+      return hasNewLeader() || isRejected
         ? null
         : "the leader begins transfers, but none leads to an election";
     },

@@ -16,7 +16,7 @@ import {
   type WorkloadClient,
   type WorkloadOptions,
 } from "./workload/clients.ts";
-import { type HicounterexampleVerdict, History } from "./workload/history.ts";
+import { type HistoryVerdict, History } from "./workload/history.ts";
 
 export interface ClusterOptions {
   readonly servers: number;
@@ -51,7 +51,7 @@ export interface ClusterResult {
   readonly chaos: ChaosCounts;
   /** Null if the members did not change. */
   readonly memberChanges: MemberChangeCounts | null;
-  readonly history: HicounterexampleVerdict;
+  readonly history: HistoryVerdict;
   readonly historyFile: string;
   /** Writes that were acknowledged. */
   readonly acknowledged: number;
@@ -182,7 +182,7 @@ class Run {
     const ids = voters.length === 0 ? cluster.everybody : voters;
     const disks = await readDisks(cluster, ids, (reason) => this.#failures.push(reason));
     const difference = findDifference(disks, this.#acknowledged.highestIndex);
-    const executedAfterAll = this.#acknowledged.findRefused(disks);
+    const executedAfterAll = this.#acknowledged.findRejected(disks);
     this.#failures.push(...[difference, executedAfterAll].filter((one) => one !== null));
     return {
       traces: cluster.everybody.map((id) => cluster.traceFile(id)),
@@ -214,7 +214,7 @@ class Run {
       connect: (name) => connectClient(cluster, name),
       history: this.#history,
       onExecuted: (operation, index) => this.#acknowledged.add(index, operation),
-      onRefused: (operation) => this.#acknowledged.refuse(operation),
+      onRejected: (operation) => this.#acknowledged.reject(operation),
     };
   }
 

@@ -13,11 +13,11 @@ export function isCampaign({ event, kind }: Moment): boolean {
 }
 
 /** A granted vote is sent or received. */
-export function isVote({ kind, isYes }: Moment): boolean {
-  return kind === "RequestVoteResponse" && isYes;
+export function isVote({ kind, isPositive }: Moment): boolean {
+  return kind === "RequestVoteResponse" && isPositive;
 }
 
 /** A follower says yes to an AppendEntries. */
-export function isAcknowledgement({ event, kind, isYes }: Moment): boolean {
-  return event === "sent" && kind === "AppendEntriesResponse" && isYes;
+export function isAcknowledgement({ event, kind, isPositive }: Moment): boolean {
+  return event === "sent" && kind === "AppendEntriesResponse" && isPositive;
 }

@@ -233,7 +233,7 @@ export class FaultScenarios {
     if (first && second) {
       // Only the two requests and the voter's grants can pass. The next line releases the first.
       const asks = [first.id, second.id];
-      this.#block(({ from, id, gist }) => !asks.includes(id) && (from !== voter || !gist?.isYes));
+      this.#block(({ from, id, gist }) => !asks.includes(id) && (from !== voter || !gist?.isPositive));
       network.hold(({ gist, id }) => gist?.kind === "RequestVoteRequest" && id !== first.id);
       const vote = await this.#next((moment) => isVote(moment) && moment.from === voter, {
         withinTimeouts: 1,

@@ -27,7 +27,7 @@ export interface Moment extends Gist {
 }
 
 /** What a server's messages have shown. */
-interface Shown {
+interface Observed {
   term: number;
   /**
    * The AppendEntries request that reached furthest in the newest term. `end` is its last index.
@@ -53,7 +53,7 @@ export class Observer {
   /** The milliseconds after which a reply is slow. */
   slowAfter = Number.POSITIVE_INFINITY;
   readonly #timers: Timers;
-  readonly #shown = new Map<string, Shown>();
+  readonly #observed = new Map<string, Observed>();
   /** By server: when it got the first request since its last reply. */
   readonly #askedAt = new Map<string, number>();
   /** For each follower, the least `prevLogIndex` that the leader has sent it. */
@@ -85,11 +85,11 @@ export class Observer {
     });
   }
 
-  #shownBy(server: string): Shown {
+  #observedOf(server: string): Observed {
     const first = { term: 0, heard: { term: 0, end: 0, id: 0 }, asked: { term: -1, by: "" } };
-    const shown = this.#shown.get(server) ?? first;
-    this.#shown.set(server, shown);
-    return shown;
+    const observed = this.#observed.get(server) ?? first;
+    this.#observed.set(server, observed);
+    return observed;
   }
 
   /**
@@ -97,8 +97,8 @@ export class Observer {
    * back in its log.
    */
   #sent({ kind, term, from, to, index }: Moment): void {
-    const shown = this.#shownBy(from);
-    shown.term = Math.max(shown.term, term);
+    const observed = this.#observedOf(from);
+    observed.term = Math.max(observed.term, term);
     const askedAt = this.#askedAt.get(from);
     if (kind.endsWith("Response") && askedAt !== undefined) {
       this.replies[this.#timers.now - askedAt > this.slowAfter ? "slow" : "quick"]++;
@@ -120,22 +120,22 @@ export class Observer {
   }
 
   /** Counts the hard cases that the arrival of this message is. */
-  #received({ kind, term, from, to, id, index, entries, isYes }: Moment): void {
-    const shown = this.#shownBy(to);
-    const { heard, asked } = shown;
+  #received({ kind, term, from, to, id, index, entries, isPositive }: Moment): void {
+    const observed = this.#observedOf(to);
+    const { heard, asked } = observed;
     if (kind.endsWith("Request") && !this.#askedAt.has(to)) this.#askedAt.set(to, this.#timers.now);
-    // `shown.term` is the highest term in which the receiver has sent a message.
-    if (kind === "RequestVoteResponse" && isYes && term < shown.term) this.cases.lateVote++;
-    if (kind === "RequestVoteRequest" && term >= shown.term) {
+    // `observed.term` is the highest term in which the receiver has sent a message.
+    if (kind === "RequestVoteResponse" && isPositive && term < observed.term) this.cases.lateVote++;
+    if (kind === "RequestVoteRequest" && term >= observed.term) {
       if (term === asked.term && from !== asked.by) this.cases.rivals++;
       if (index < heard.end) this.cases.shortLog++;
-      shown.asked = { term, by: from };
+      observed.asked = { term, by: from };
     }
     if (kind !== "AppendEntriesRequest") return;
     const end = index + entries;
     // A heartbeat of an old term has no entries, and does not count.
-    if (term < shown.term) this.cases.oldTerm += Math.min(1, entries);
-    else if (term > heard.term || end >= heard.end) shown.heard = { term, end, id };
+    if (term < observed.term) this.cases.oldTerm += Math.min(1, entries);
+    else if (term > heard.term || end >= heard.end) observed.heard = { term, end, id };
     // It ends before a request that has arrived already, and it was sent before that one.
     else if (id < heard.id) this.cases.overtaken++;
   }

@@ -100,9 +100,9 @@ export class ReplayCluster {
     const read = step.action === "ReadRequest" ? readDifference(server, step) : [];
     const after =
       step.action === "Restart" ? restart(this.#optionsOf(server.id), storedOf(server)) : server;
-    const refused =
+    const whyNotEnabled =
       step.action === "Restart" ? null : takeStep(server, step, configuration, this.#servers);
-    if (refused !== null) return notEnabled(step, refused);
+    if (whyNotEnabled !== null) return notEnabled(step, whyNotEnabled);
     // This may set nextIndex, so it comes before `#keep` copies the state.
     const choice = peer === null ? null : chooseNextIndex(after, peer, recorded);
     const { messages } = takeOutput(after);

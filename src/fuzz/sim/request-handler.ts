@@ -47,7 +47,7 @@ export class RequestHandler {
         return;
       }
       if (request.query !== null)
-        this.#report(this.#service.checkRefusedRead(host.serverIndex, server));
+        this.#report(this.#service.checkRejectedRead(host.serverIndex, server));
       const command = this.#clients.commandOf(client);
       // This is the index that the command will get, because `submit` appends them in this order.
       host.waiting.set(first + commands.length, { client, request: request.number, command });
@@ -62,6 +62,6 @@ export class RequestHandler {
     if (readers.length === 0) return;
     const read = requestRead(server);
     if (read !== null) host.readers.set(read, [...(host.readers.get(read) ?? []), ...readers]);
-    else this.#report(this.#service.checkRefusedRead(host.serverIndex, server));
+    else this.#report(this.#service.checkRejectedRead(host.serverIndex, server));
   }
 }

@@ -93,9 +93,9 @@ export class Computer {
 
   /** Starts the server, which must succeed. */
   async start(): Promise<void> {
-    const refusal = await this.tryToStart();
-    if (refusal !== null)
-      this.#world.fail("ServersKeepRunning", `${this.id} does not start: ${refusal}`);
+    const startError = await this.tryToStart();
+    if (startError !== null)
+      this.#world.fail("ServersKeepRunning", `${this.id} does not start: ${startError}`);
   }
 
   /**

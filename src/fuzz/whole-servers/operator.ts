@@ -166,7 +166,7 @@ export class Operator {
   async expectService(members: readonly Computer[] = this.members): Promise<void> {
     const { world, clients, strangers } = this;
     const earlier = [...clients.acknowledged];
-    const key = `check-${world.counterexample.length}`;
+    const key = `check-${world.timeline.length}`;
     await world.retry("no write is acknowledged", () =>
       this.command(`put ${key}`, (client) => client.put(key, key)),
     );

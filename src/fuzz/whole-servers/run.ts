@@ -39,7 +39,7 @@ export interface RunResult {
   readonly outside: Readonly<Record<string, number>>;
   /** The clients' requests that were answered. */
   readonly answered: number;
-  readonly counterexample: readonly string[];
+  readonly timeline: readonly string[];
   readonly log: readonly string[];
 }
 
@@ -64,7 +64,7 @@ const MAX_RUN_MILLISECONDS = 600_000;
 /** Takes over the thread: see `platform.ts`. */
 export async function run({ seed, sizes, traces }: RunRequest): Promise<RunResult> {
   const world = new World(seed);
-  const { random, clock, network, kernel, counterexample, log, faults, outcomes } = world;
+  const { random, clock, network, kernel, timeline, log, faults, outcomes } = world;
   enter(network, kernel);
   tap(world.monitor);
   kernel.hasFlock = random.happens(800);
@@ -88,7 +88,7 @@ export async function run({ seed, sizes, traces }: RunRequest): Promise<RunResul
   const { violation } = world;
   const { hardCases, outside } = world.monitor;
   const counts = { faults, outcomes, hardCases, outside, answered };
-  return { violation, isUndecided, isTraced, tasks, ...counts, counterexample, log };
+  return { violation, isUndecided, isTraced, tasks, ...counts, timeline, log };
 }
 
 /** @param names gets the name of each task before it runs, so a failed task is the last one */

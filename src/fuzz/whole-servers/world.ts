@@ -44,7 +44,7 @@ export class World {
   /** The text of every snapshot that a state machine has given. */
   readonly snapshots = new Set<string>();
   /** What the operator did, and the faults. */
-  readonly counterexample: string[] = [];
+  readonly timeline: string[] = [];
   /** The story, with the logs of the servers. */
   readonly log: string[] = [];
   violation: Violation | null = null;
@@ -59,7 +59,7 @@ export class World {
 
   /** Adds a line to the story and to the log. Tasks use the story's length to make new keys. */
   narrate(text: string): void {
-    this.counterexample.push(this.note(text));
+    this.timeline.push(this.note(text));
   }
 
   /** Adds a line to the log only. @returns the line, with its time */

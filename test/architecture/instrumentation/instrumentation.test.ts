@@ -7,7 +7,7 @@ import {
   emittersWithoutAction,
 } from "./paths.ts";
 import { type Planted, Source } from "./source.ts";
-import { eventsFromElsewhere, observersToldElsewhere } from "./trace-writers.ts";
+import { eventsFromElsewhere, observerCallsElsewhere } from "./trace-writers.ts";
 import { mutatorsOf, writersAmongHosts, writersOutsideOfActions } from "./writes.ts";
 
 const CORE = ["src/core"];
@@ -22,7 +22,7 @@ type Proof = (source: Source) => readonly string[];
 interface Bug {
   readonly does: string;
   readonly planted: Planted;
-  readonly told: RegExp;
+  readonly expected: RegExp;
 }
 
 function inFile(file: string, find: string, by: string): Planted {
@@ -47,12 +47,12 @@ const PROOFS: readonly {
           "  timeout(server);\n",
           "  server.commitIndex = 0;\n  timeout(server);\n",
         ),
-        told: /in electionTimeout: server\.commitIndex = 0/,
+        expected: /in electionTimeout: server\.commitIndex = 0/,
       },
       {
         does: "a count up",
         planted: inFile("src/core/step.ts", "  timeout(server);\n", "  server.currentTerm++;\n"),
-        told: /in electionTimeout: server\.currentTerm\+\+/,
+        expected: /in electionTimeout: server\.currentTerm\+\+/,
       },
       {
         does: "a change of what a variable holds, by another name",
@@ -61,7 +61,7 @@ const PROOFS: readonly {
           "  timeout(server);\n",
           "  const { log: entries } = server;\n  entries.truncateAfter(0);\n",
         ),
-        told: /in electionTimeout: entries\.truncateAfter/,
+        expected: /in electionTimeout: entries\.truncateAfter/,
       },
       {
         does: "a container that is handed on",
@@ -70,7 +70,7 @@ const PROOFS: readonly {
           "  timeout(server);\n",
           "  forget(server.votesGranted);\n",
         ),
-        told: /in electionTimeout: forget/,
+        expected: /in electionTimeout: forget/,
       },
       {
         does: "a call of what only actions may call",
@@ -79,7 +79,7 @@ const PROOFS: readonly {
           "  timeout(server);\n",
           '  setRole(server, "Follower");\n  timeout(server);\n',
         ),
-        told: /in setRole: server\.role = role/,
+        expected: /in setRole: server\.role = role/,
       },
     ],
   },
@@ -95,7 +95,7 @@ const PROOFS: readonly {
           "this.#callCore(serverIndex, held, () => leaderTimeout(server));",
           "server.votedFor = null;\n    this.#callCore(serverIndex, held, () => leaderTimeout(server));",
         ),
-        told: /src\/fuzz\/sim\/world\.ts:\d+: server\.votedFor = null/,
+        expected: /src\/fuzz\/sim\/world\.ts:\d+: server\.votedFor = null/,
       },
     ],
   },
@@ -111,7 +111,7 @@ const PROOFS: readonly {
           "    adoptTerm(server, message);\n",
           "    adoptTerm(server, message);\n    return;\n",
         ),
-        told: /handleRequestVoteResponse emits 0, or 1 events/,
+        expected: /handleRequestVoteResponse emits 0, or 1 events/,
       },
       {
         does: "a second event on one branch",
@@ -120,7 +120,7 @@ const PROOFS: readonly {
           "    server.votesGranted.add(message.from);\n",
           '    server.votesGranted.add(message.from);\n    completeStep(server, "HandleRequestVoteResponse", {});\n',
         ),
-        told: /handleRequestVoteResponse emits 1, or 2 or more events/,
+        expected: /handleRequestVoteResponse emits 1, or 2 or more events/,
       },
       {
         does: "an event a peer",
@@ -129,7 +129,7 @@ const PROOFS: readonly {
           "  for (const peer of server.peers) {\n",
           '  for (const peer of server.peers) {\n    completeStep(server, "Timeout", {});\n',
         ),
-        told: /timeout emits 1, or 2 or more events/,
+        expected: /timeout emits 1, or 2 or more events/,
       },
       {
         does: "an event in what an action calls",
@@ -138,7 +138,7 @@ const PROOFS: readonly {
           "  server.knownLeader = null;\n",
           '  server.knownLeader = null;\n  completeStep(server, "Timeout", {});\n',
         ),
-        told: /handleRequestVoteResponse emits 1, or 2 or more events/,
+        expected: /handleRequestVoteResponse emits 1, or 2 or more events/,
       },
       {
         does: "an event only where the log is not empty",
@@ -147,7 +147,7 @@ const PROOFS: readonly {
           '  completeStep(server, "BecomeLeader", {});\n',
           '  if (server.log.lastIndex > 0) completeStep(server, "BecomeLeader", {});\n',
         ),
-        told: /becomeLeader emits 0, or 1 events/,
+        expected: /becomeLeader emits 0, or 1 events/,
       },
       {
         does: "an event of another action",
@@ -156,7 +156,7 @@ const PROOFS: readonly {
           '  completeStep(server, "BecomeLeader", {});\n',
           '  completeStep(server, "Timeout", {});\n',
         ),
-        told: /in becomeLeader emits "Timeout"/,
+        expected: /in becomeLeader emits "Timeout"/,
       },
     ],
   },
@@ -172,7 +172,7 @@ const PROOFS: readonly {
           "  timeout(server);\n",
           '  completeStep(server, "Timeout", {});\n',
         ),
-        told: /in electionTimeout: completeStep/,
+        expected: /in electionTimeout: completeStep/,
       },
       {
         does: "an event that may come later",
@@ -181,7 +181,7 @@ const PROOFS: readonly {
           '  completeStep(server, "BecomeLeader", {});\n',
           '  server.peers.forEach(() => completeStep(server, "BecomeLeader", {}));\n',
         ),
-        told: /in becomeLeader: completeStep/,
+        expected: /in becomeLeader: completeStep/,
       },
     ],
   },
@@ -197,7 +197,7 @@ const PROOFS: readonly {
           '  completeStep(server, "AdvanceCommitIndex", { index });\n',
           '  completeStep(server, "AdvanceCommitIndex", { index });\n  server.commitIndex = index;\n',
         ),
-        told: /in advanceCommitIndex: server\.commitIndex = index/,
+        expected: /in advanceCommitIndex: server\.commitIndex = index/,
       },
     ],
   },
@@ -213,7 +213,7 @@ const PROOFS: readonly {
           "export type Message =\n",
           'interface Ping {\n  readonly type: "Ping";\n}\n\nexport type Message =\n  | Ping\n',
         ),
-        told: /Ping has no action HandlePing/,
+        expected: /Ping has no action HandlePing/,
       },
       {
         does: "a message that is given to another action",
@@ -222,7 +222,7 @@ const PROOFS: readonly {
           "      handleRequestVoteRequest(server, message);\n",
           "      handleRequestVoteResponse(server, message);\n",
         ),
-        told: /receive gives RequestVoteRequest to handleRequestVoteResponse/,
+        expected: /receive gives RequestVoteRequest to handleRequestVoteResponse/,
       },
     ],
   },
@@ -238,14 +238,14 @@ const PROOFS: readonly {
           "  timeout(server);\n",
           "  timeout(server);\n  server.output.messages.push(again);\n",
         ),
-        told: /in electionTimeout/,
+        expected: /in electionTimeout/,
       },
     ],
   },
   {
     proves: "the observer is told of a step where it is completed, and nowhere else",
     folders: CORE,
-    proof: observersToldElsewhere,
+    proof: observerCallsElsewhere,
     bugs: [
       {
         does: "an observer told by what hosts call",
@@ -254,7 +254,7 @@ const PROOFS: readonly {
           "  timeout(server);\n",
           "  server.observer(server, step);\n",
         ),
-        told: /in electionTimeout/,
+        expected: /in electionTimeout/,
       },
     ],
   },
@@ -270,7 +270,7 @@ const PROOFS: readonly {
           "    host.disk.write(record);\n",
           '    host.disk.write(record);\n    this.#trace?.({ server: host.id, seq: 1, action: "Timeout" });\n',
         ),
-        told: /src\/fuzz\/sim\/world\.ts/,
+        expected: /src\/fuzz\/sim\/world\.ts/,
       },
       {
         does: "a step that nobody took",
@@ -279,7 +279,7 @@ const PROOFS: readonly {
           "    host.disk.write(record);\n",
           "    host.disk.write(record);\n    this.recorder.observe(host.server, made);\n",
         ),
-        told: /src\/fuzz\/sim\/world\.ts/,
+        expected: /src\/fuzz\/sim\/world\.ts/,
       },
     ],
   },
@@ -290,8 +290,8 @@ describe.each(PROOFS)("$proves", ({ folders, proof, bugs }) => {
     expect(proof(new Source(folders))).toEqual([]);
   });
 
-  test.each(bugs)("fails on $does", ({ planted, told }) => {
-    expect(proof(new Source(folders, [planted])).join("\n")).toMatch(told);
+  test.each(bugs)("fails on $does", ({ planted, expected }) => {
+    expect(proof(new Source(folders, [planted])).join("\n")).toMatch(expected);
   });
 });
 

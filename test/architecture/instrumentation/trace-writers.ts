@@ -2,7 +2,7 @@ import { Node, SyntaxKind } from "ts-morph";
 import { functionAround, placeOf, type Source } from "./source.ts";
 
 /** In the core, the observer is told of a step where the step is completed, and nowhere else. */
-export function observersToldElsewhere(source: Source): readonly string[] {
+export function observerCallsElsewhere(source: Source): readonly string[] {
   return source.files
     .filter((file) => file.getFilePath().startsWith("/src/core/"))
     .flatMap((file) => file.getDescendantsOfKind(SyntaxKind.CallExpression))
@@ -23,12 +23,12 @@ export function eventsFromElsewhere(source: Source): readonly string[] {
     .filter((literal) =>
       ["server", "seq", "action"].every((name) => literal.getProperty(name) !== undefined),
     );
-  const told = source.files
+  const calls = source.files
     .flatMap((file) => file.getDescendantsOfKind(SyntaxKind.CallExpression))
     .filter((call) => /\.observe$/.test(call.getExpression().getText()))
     .filter((call) => call.getArguments().length === 2)
     .filter((call) => !call.getAncestors().some(isObserver));
-  return [...made, ...told].map((node) => placeOf(node));
+  return [...made, ...calls].map((node) => placeOf(node));
 }
 
 /** A function of a server and a step, or a method that is one: what the core calls, or hands on. */

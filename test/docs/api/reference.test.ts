@@ -11,8 +11,8 @@ const entries = readExports();
 test("docs/api-reference.md has the signature of every export, and its doc comment", () => {
   const reference = apiReference(entries);
   if (process.env.UPDATE_README === "1") writeFileSync(join(ROOT, PAGE), reference);
-  const hint = "to write it anew: UPDATE_README=1 npx vitest run test/docs/api";
-  expect(readDocument(PAGE), hint).toBe(reference);
+  const advice = "to write it anew: UPDATE_README=1 npx vitest run test/docs/api";
+  expect(readDocument(PAGE), advice).toBe(reference);
   const silent = [...entries.values()].flat().filter((each) => descriptionOf(each) === "");
   expect(silent.map(({ name }) => name)).toEqual([]);
   expect(reference).toMatch(/^function startServer\(\w+: NodeServerOptions\): Promise</m);

@@ -45,8 +45,8 @@ test("every action and every rule is on both sides, and a model forgets each rul
 test("spec/CLAIMS.md has the table of the claims", () => {
   const table = claimsTable(rows);
   if (IS_UPDATING) updatePage(table);
-  const hint = "to write it anew: UPDATE_README=1 npx vitest run test/docs/claims";
-  expect(tableInPage(), hint).toBe(table);
+  const advice = "to write it anew: UPDATE_README=1 npx vitest run test/docs/claims";
+  expect(tableInPage(), advice).toBe(table);
 });
 
 describe("a hole in the table is seen", () => {

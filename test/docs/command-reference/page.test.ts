@@ -18,8 +18,8 @@ function commandsOfSingleFile(): readonly string[] {
 test("docs/commands.md is what the help of the commands says", async () => {
   const reference = await commandReference(COMMANDS, commandsOfSingleFile());
   if (process.env.UPDATE_README === "1") writeFileSync(join(ROOT, PAGE), reference);
-  const hint = "to write it anew: UPDATE_README=1 npx vitest run test/docs/command-reference";
-  expect(readDocument(PAGE), hint).toBe(reference);
+  const advice = "to write it anew: UPDATE_README=1 npx vitest run test/docs/command-reference";
+  expect(readDocument(PAGE), advice).toBe(reference);
 });
 
 test("docs/commands.md has a row for each option, under the heading of its command", async () => {

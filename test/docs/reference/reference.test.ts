@@ -14,8 +14,8 @@ test.each([
   ["docs/host-contract.md", contractPage],
 ])("%s is what its sources say", (name, generate) => {
   if (process.env.UPDATE_README === "1") writeFileSync(join(ROOT, name), generate());
-  const hint = "to write it anew: UPDATE_README=1 npx vitest run test/docs/reference";
-  expect(readDocument(name), hint).toBe(generate());
+  const advice = "to write it anew: UPDATE_README=1 npx vitest run test/docs/reference";
+  expect(readDocument(name), advice).toBe(generate());
 });
 
 test("docs/simulator.md has the properties of progress, in their order", () => {

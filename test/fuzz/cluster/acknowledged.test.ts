@@ -55,16 +55,16 @@ const disks = (...states: readonly (StoredState | null)[]): Disks =>
 describe("refused writes", () => {
   it("are on no disk", () => {
     const reported = new Acknowledged();
-    reported.refuse(put("b"));
-    expect(reported.findRefused(disks(disk(0, "a"), null))).toBe(null);
-    expect(reported.findRefused(disks(disk(0, "a"), disk(2, "a", "b")))).toContain(
+    reported.reject(put("b"));
+    expect(reported.findRejected(disks(disk(0, "a"), null))).toBe(null);
+    expect(reported.findRejected(disks(disk(0, "a"), disk(2, "a", "b")))).toContain(
       "is not executed, and s2 has it at index 4",
     );
   });
 
   it("are seen by nobody", () => {
     const history = new History(() => {});
-    history.refuse(history.invoke(1, put("b")));
+    history.reject(history.invoke(1, put("b")));
     expect(history.finish().fault).toBe(null);
     const read = history.invoke(2, { type: "get", key: "x" });
     history.answer(read, { status: "done", value: "b" });

@@ -45,7 +45,7 @@ async function runOn(store: KeyValueStore, atTheEnd: (keys: readonly string[]) =
     connect: () => client,
     history,
     onExecuted: () => {},
-    onRefused: () => {},
+    onRejected: () => {},
   });
   workload.start();
   while (history.answered < OPERATIONS) await turn();

@@ -212,13 +212,13 @@ test("a reply to a bare heartbeat that may acknowledge entries is no ground to a
     file.close();
     return await checkMessages(file.path, reading, []);
   };
-  const told = "matchIndex=acked";
+  const correction = "matchIndex=acked";
   expect(await checked({ ...ACK, acked: 1 })).toMatchObject({
     isUnread: true,
-    explanation: expect.stringContaining(`--read ${told}`),
+    explanation: expect.stringContaining(`--read ${correction}`),
   });
-  expect(await checked({ ...ACK, acked: 1 }, told)).toMatchObject({ verdict: "holds" });
-  expect(await checked({ ...ACK, acked: 0 }, told)).toMatchObject({ rule: "IsCommitted" });
+  expect(await checked({ ...ACK, acked: 1 }, correction)).toMatchObject({ verdict: "holds" });
+  expect(await checked({ ...ACK, acked: 0 }, correction)).toMatchObject({ rule: "IsCommitted" });
   expect(await checked(ACK)).toMatchObject({ rule: "IsCommitted" });
 });
 

@@ -27,7 +27,7 @@ afterAll(() => {
   rmSync(scratch, { recursive: true, force: true });
 });
 
-interface Told {
+interface Report {
   readonly behaviours: number;
   readonly steps: number;
   readonly invalid: number;
@@ -43,7 +43,7 @@ interface Told {
   readonly malformed: readonly { readonly message: string }[];
 }
 
-async function replay(...args: string[]): Promise<{ exitCode: number; told: Told }> {
+async function replay(...args: string[]): Promise<{ exitCode: number; reported: Report }> {
   let stdout = "";
   const io: CommandIo = {
     stdout: (text) => {
@@ -54,7 +54,7 @@ async function replay(...args: string[]): Promise<{ exitCode: number; told: Told
     color: false,
   };
   const exitCode = await replayCommand.run(["--json", ...args], io);
-  return { exitCode, told: JSON.parse(stdout) };
+  return { exitCode, reported: JSON.parse(stdout) };
 }
 
 describe.skipIf(typeof checker === "string")("what TLC generates", () => {
@@ -67,7 +67,7 @@ describe.skipIf(typeof checker === "string")("what TLC generates", () => {
       for (let seed = 1; behaviours < WANTED; seed++) {
         const next = Math.min(BATCH, WANTED - behaviours);
         const folder = await generateBehaviours(checker, scratch, { behaviours: next, seed });
-        const { exitCode, told: reported } = await replay(folder);
+        const { exitCode, reported } = await replay(folder);
         expect(reported.divergences).toEqual([]);
         expect({ exitCode, behaviours: reported.behaviours }).toEqual({
           exitCode: 0,
@@ -90,7 +90,7 @@ describe.skipIf(typeof checker === "string")("what TLC generates", () => {
   sampled(forgotten, (_, position) => position === 0)(
     "distinguishes a core without %s from the spec",
     async (rule) => {
-      const { exitCode, told: reported } = await replay("--forget", rule, join(scratch, "seed-1"));
+      const { exitCode, reported } = await replay("--forget", rule, join(scratch, "seed-1"));
       const isCaught = rule !== "MayApply";
       // A core that may apply more than the spec agrees with a behaviour that applies less.
       expect({ exitCode, isCaught: reported.invalid > 0 }).toEqual({
@@ -107,7 +107,7 @@ describe.skipIf(typeof checker === "string")("what TLC generates", () => {
     altered[line - 1] = (altered[line - 1] ?? "").replace('"Candidate"', '"Leader"');
     const file = join(scratch, "altered");
     writeFileSync(file, altered.join("\n"));
-    const { exitCode, told: reported } = await replay(file);
+    const { exitCode, reported } = await replay(file);
     expect(exitCode).toBe(1);
     const [divergence] = reported.divergences;
     expect(divergence).toMatchObject({ behaviour: 1, kind: "mismatch" });
@@ -125,7 +125,7 @@ describe.skipIf(typeof checker === "string")("what TLC generates", () => {
     const { text } = firstOf(join(scratch, "seed-1"), /^STATE_3/);
     const file = join(scratch, "cut");
     writeFileSync(file, text.slice(0, text.lastIndexOf("STATE_")));
-    const { exitCode, told: reported } = await replay(file);
+    const { exitCode, reported } = await replay(file);
     expect(exitCode).toBe(2);
     expect(reported.malformed[0]?.message).toContain("the behaviour is cut off");
   });

@@ -72,17 +72,17 @@ static char *copyOfString(const char *value)
     return memcpy(raft_malloc(stringLength(value) + 1), value, stringLength(value));
 }
 
-static void tell(const char *id, bool isRefused, raft_index index)
+static void answerClient(const char *id, bool isRejected, raft_index index)
 {
     putItem(&answered, "{\"id\":");
-    if (isRefused) put(&answered, "%s,\"refused\":true}", id);
+    if (isRejected) put(&answered, "%s,\"refused\":true}", id);
     else put(&answered, "%s,\"index\":%llu}", id, index);
 }
 
 /* After an error here, a command may still be committed. */
 static void commandEnded(struct raft_apply *request, int status, void *result)
 {
-    if (status == 0) tell(request->data, false, request->index);
+    if (status == 0) answerClient(request->data, false, request->index);
 }
 
 static void propose(const char *call)
@@ -91,12 +91,12 @@ static void propose(const char *call)
     char *command = copyOfString(field(call, "command"));
     request->data = copyOfString(field(call, "id"));
     if (raft_apply(&self->raft, request, &(struct raft_buffer){command, strlen(command)}, 1, commandEnded) != 0)
-        tell(request->data, true, 0);
+        answerClient(request->data, true, 0);
 }
 
 static void barrierEnded(struct raft_barrier *request, int status)
 {
-    tell(request->data, status != 0, raft_last_applied(&self->raft));
+    answerClient(request->data, status != 0, raft_last_applied(&self->raft));
 }
 
 /* The library's only way to a fresh read is a barrier in the log. */
@@ -104,7 +104,7 @@ static void serveRead(const char *call)
 {
     struct raft_barrier *request = raft_malloc(sizeof *request);
     request->data = copyOfString(field(call, "id"));
-    if (raft_barrier(&self->raft, request, barrierEnded) != 0) tell(request->data, true, 0);
+    if (raft_barrier(&self->raft, request, barrierEnded) != 0) answerClient(request->data, true, 0);
 }
 
 static void joined(struct raft_change *request, int status)

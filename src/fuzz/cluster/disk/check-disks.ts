@@ -118,7 +118,7 @@ export class Acknowledged {
   /** Only a checksum of each operation is kept, to save memory. */
   readonly #writes = new Map<number, number>();
   /** The writes that were refused, by checksum. They must be in no log. */
-  readonly #refused = new Map<number, Operation>();
+  readonly #rejected = new Map<number, Operation>();
   #conflict: LostWrite | null = null;
 
   get count(): number {
@@ -145,21 +145,21 @@ export class Acknowledged {
   }
 
   /** Records a refusal: the cluster says that the operation will never be executed. */
-  refuse(operation: Operation): void {
+  reject(operation: Operation): void {
     // Only these have a value that no other operation has. An equal delete may rightly be in a log.
     if (operation.type === "put" || operation.type === "compareAndSet") {
-      this.#refused.set(checksum(operation), operation);
+      this.#rejected.set(checksum(operation), operation);
     }
   }
 
   /** Describes a refused write that is in a log; null if there is none. */
-  findRefused(disks: Disks): string | null {
-    if (this.#refused.size === 0) return null;
+  findRejected(disks: Disks): string | null {
+    if (this.#rejected.size === 0) return null;
     for (const [id, state] of disks) {
       const sums = state === null ? [] : sumsOf(state);
-      const offset = sums.findIndex((sum) => this.#refused.has(sum));
+      const offset = sums.findIndex((sum) => this.#rejected.has(sum));
       // If none was found, `offset` is -1, and no checksum is -1.
-      const operation = this.#refused.get(sums[offset] ?? -1);
+      const operation = this.#rejected.get(sums[offset] ?? -1);
       if (operation === undefined) continue;
       const index = (state?.snapshot?.lastIncludedIndex ?? 0) + offset + 1;
       return `a client was told that ${JSON.stringify(operation)} is not executed, and ${id} has it at index ${index}`;

@@ -45,10 +45,10 @@ export interface WorkloadOptions {
   /** Called for each answered operation that has a log entry, with that entry's index. */
   onExecuted(operation: Operation, index: number): void;
   /** The cluster says that the operation was not executed and never will be. */
-  onRefused(operation: Operation): void;
+  onRejected(operation: Operation): void;
 }
 
-function isRefusal(error: unknown): boolean {
+function isRejection(error: unknown): boolean {
   return error instanceof ClientError && !error.mayHaveBeenExecuted;
 }
 
@@ -136,7 +136,7 @@ export class Workload {
     incarnation: number,
     random: Random,
   ): Promise<void> {
-    const { history, pauseMilliseconds, onExecuted, onRefused } = this.#options;
+    const { history, pauseMilliseconds, onExecuted, onRejected } = this.#options;
     for (let number = 1; !this.#isStopped; number++) {
       // Each value is unique, so that an answer or a log shows which write it came from.
       const operation = this.#next(random, `${clientIndex + 1}.${incarnation}.${number}`);
@@ -152,9 +152,9 @@ export class Workload {
       } catch (error) {
         // A refused write must never take effect, and the checks verify that. After any other error
         // of a write, its outcome is unknown.
-        if (isRefusal(error) && operation.type !== "get") {
-          history.refuse(entry);
-          onRefused(operation);
+        if (isRejection(error) && operation.type !== "get") {
+          history.reject(entry);
+          onRejected(operation);
         } else history.giveUp(entry);
         throw error;
       }

@@ -7,7 +7,7 @@ import {
 } from "../../history/linearizability.ts";
 
 /** The result of checking the history. */
-export interface HicounterexampleVerdict {
+export interface HistoryVerdict {
   /** Operations that were answered, and those whose outcome no client knows. */
   readonly answered: number;
   readonly unknown: number;
@@ -94,7 +94,7 @@ export class History {
    * The cluster says that the operation will never be executed. It is removed from the history, so
    * an answer that shows its value is a violation.
    */
-  refuse(entry: HistoryOperation): void {
+  reject(entry: HistoryOperation): void {
     const history = this.#historyOf(entry.operation.key);
     history.operations = history.operations.filter((other) => other !== entry);
     this.#ended(entry);
@@ -108,7 +108,7 @@ export class History {
   }
 
   /** Checks the remaining operations. */
-  finish(): HicounterexampleVerdict {
+  finish(): HistoryVerdict {
     for (const history of this.#keys.values()) this.#check(history);
     return {
       answered: this.#answered,

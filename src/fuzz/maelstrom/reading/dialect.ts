@@ -20,7 +20,7 @@ export interface Gist {
   readonly kind: Kind;
   readonly term: number;
   /** Whether it is a reply that says yes. */
-  readonly isYes: boolean;
+  readonly isPositive: boolean;
   /** `prevLogIndex` or `lastLogIndex`. */
   readonly index: number;
   /** `prevLogTerm` or `lastLogTerm`. */
@@ -80,9 +80,9 @@ export class Dialect {
     if (followsEmptyLog && this.entries.beginsWithPlaceholder(value("entries")))
       type.skipFirstEntry();
     this.entries.learn(value("entries"), logTerm, term);
-    const isYes = (value("success") ?? value("voteGranted")) === true;
+    const isPositive = (value("success") ?? value("voteGranted")) === true;
     const entries = listOf(value("entries")).length;
-    return { type: name, gist: { kind, term, isYes, index: Number(index ?? 0), logTerm, entries } };
+    return { type: name, gist: { kind, term, isPositive, index: Number(index ?? 0), logTerm, entries } };
   }
 
   /** Finds or makes a type. Beyond MAX_TYPES, all new names share one type, to bound the memory. */

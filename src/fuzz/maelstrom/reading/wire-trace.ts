@@ -145,8 +145,8 @@ class Translation {
       return { id, ...fields, term };
     }
     if (event === "sent") {
-      const isYes = (fields.success ?? fields.voteGranted) === true;
-      if (isYes && pairing.isStray(channel, body)) this.typesWithOtherIds.add(type.name);
+      const isPositive = (fields.success ?? fields.voteGranted) === true;
+      if (isPositive && pairing.isStray(channel, body)) this.typesWithOtherIds.add(type.name);
       // An empty body has no `in_reply_to`, so the reply is paired with all open requests.
       const ids = this.typesWithOtherIds.has(type.name) ? {} : body;
       this.#pair(type, id, fields, pairing.replied(channel, ids));
@@ -170,28 +170,28 @@ class Translation {
     const hasNoVerdict = type.kind === "InstallSnapshotResponse" && !type.sources.has("success");
     // A pre-vote or a bare heartbeat is not judged. Its term is not read, so it fits any reply.
     const ofItsTerm = open.filter(({ term, isChecked }) => !isChecked || term === fields.term);
-    const isYes = hasNoVerdict
+    const isPositive = hasNoVerdict
       ? ofItsTerm.length > 0
       : (fields.success ?? fields.voteGranted) === true;
-    if (isYes && ofItsTerm.length === 0) this.typesWithOtherTerms.add(type.name);
-    const possible = isYes && !this.typesWithOtherTerms.has(type.name) ? ofItsTerm : open;
+    if (isPositive && ofItsTerm.length === 0) this.typesWithOtherTerms.add(type.name);
+    const possible = isPositive && !this.typesWithOtherTerms.has(type.name) ? ofItsTerm : open;
     const requests = possible.filter(({ isChecked }) => isChecked);
-    if (isYes) this.#checkPairing(type, possible, requests);
+    if (isPositive) this.#checkPairing(type, possible, requests);
     const last = requests.at(-1);
     // It answers no request of the trace. Without an item in `#replies`, it is left out too.
     if (last === undefined) {
-      if (isYes && type.kind === "AppendEntriesResponse") this.#takeReplyToHeartbeat(type, id);
+      if (isPositive && type.kind === "AppendEntriesResponse") this.#takeReplyToHeartbeat(type, id);
       return;
     }
     const paired = this.paired.get(type.name) ?? { byId: 0, byOrder: 0, amongSeveral: 0 };
     this.paired.set(type.name, paired);
     // A refusal claims nothing, so its list would only make the trace longer.
-    const isList = requests.length > 1 && isYes;
+    const isList = requests.length > 1 && isPositive;
     paired[requests.length > 1 ? "amongSeveral" : isById ? "byId" : "byOrder"]++;
     this.#replies.set(id, {
       id: isList ? requests.map((request) => request.id) : last.id,
       term: fields.term ?? Math.min(...requests.map(({ term }) => term)),
-      ...(hasNoVerdict && { success: isYes }),
+      ...(hasNoVerdict && { success: isPositive }),
     });
   }
 

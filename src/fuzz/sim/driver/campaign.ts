@@ -40,7 +40,7 @@ export interface Find<Counterexample> {
 /** A failure that repeats. */
 export interface Shrinkable<Counterexample> {
   readonly failure: Failure;
-  tell(short: Schedule): Promise<Counterexample>;
+  counterexampleFor(short: Schedule): Promise<Counterexample>;
   /** Goes on from a broken rule until a second judge fails. */
   seekHarm?(
     counterexample: Counterexample,
@@ -80,7 +80,7 @@ export async function explain<Counterexample>(
   try {
     const repeated = await find.repeat();
     if ("counterexample" in repeated) return repeated.counterexample;
-    const counterexample = await repeated.tell(await shortestFailure(repeated.failure, clusterOf));
+    const counterexample = await repeated.counterexampleFor(await shortestFailure(repeated.failure, clusterOf));
     return repeated.seekHarm
       ? await explain(repeated.seekHarm(counterexample, clusterOf))
       : counterexample;

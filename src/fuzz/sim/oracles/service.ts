@@ -15,7 +15,7 @@ export class Service {
    * A leader that has committed in its term must serve reads without a log entry (§8). No other
    * oracle would see a refusal: the read then goes through the log, and is only slower.
    */
-  checkRefusedRead(serverIndex: number, server: Server): Violation | null {
+  checkRejectedRead(serverIndex: number, server: Server): Violation | null {
     const { currentTerm: term, role, id } = server;
     if (role !== "Leader" || this.#committedIn.get(serverIndex) !== term) return null;
     return {

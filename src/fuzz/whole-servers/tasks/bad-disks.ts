@@ -66,9 +66,9 @@ async function serveBeside(
   world: World,
   { first, second }: { first: Computer; second: Computer },
 ): Promise<boolean> {
-  const refusal = await second.tryToStart();
-  if (refusal?.includes("is in use") === true) return false;
-  if (refusal !== null) world.fail("ServersKeepRunning", `${second.id} does not start: ${refusal}`);
+  const startError = await second.tryToStart();
+  if (startError?.includes("is in use") === true) return false;
+  if (startError !== null) world.fail("ServersKeepRunning", `${second.id} does not start: ${startError}`);
   first.thaw();
   await world.pause(500, 2500);
   await second.stop();

@@ -39,7 +39,7 @@ async function crowd(world: World, { id, address }: Computer, limit: number): Pr
 /** Writes enough for new log files and a snapshot, each of which needs a descriptor. */
 async function writeMuch({ world, clients }: Operator, client: StoreClient): Promise<void> {
   for (let round = 0; round < 4; round++) {
-    const key = `crowded-${world.counterexample.length}-${round}`;
+    const key = `crowded-${world.timeline.length}-${round}`;
     await world.retry("a client that was there before the crowd is not served", async () => {
       await client.put("long", "x".repeat(3000));
       return await client.put(key, key);
@@ -118,7 +118,7 @@ async function silenceConnections(operator: Operator): Promise<void> {
   const ending = world.pause(500, 8000).then(() => {
     if (!isForEver) for (const socket of silent) socket.silence = null;
   });
-  const key = `silent-${world.counterexample.length}`;
+  const key = `silent-${world.timeline.length}`;
   await world.retry("a client whose connections went silent is not served", () =>
     client.put(key, key),
   );

@@ -109,8 +109,8 @@ async function copyForeignFiles(operator: Operator): Promise<void> {
   copyFiles(world, { donor, victim });
   const fault = `files of another ${isOfOtherCluster ? "cluster" : "server of the cluster"}`;
   world.countFault(fault);
-  const refusal = await victim.tryToStart();
-  if (refusal === null) {
+  const startError = await victim.tryToStart();
+  if (startError === null) {
     // If the files have done harm, that is the better report.
     await operator.expectService();
     world.fail("DiskFaultsAreNoticed", `${victim.id} starts with ${fault}`);

@@ -45,9 +45,9 @@ async function damageAndStart(world: World, computer: Computer): Promise<void> {
   const after = fieldsOf(stored.fileAt(identity)?.now);
   const changed = Object.keys(before).find((key) => !isDeepStrictEqual(before[key], after[key]));
   const hasFlushMark = stored.fileAt(flushMark) !== undefined;
-  const refusal = await computer.tryToStart();
+  const startError = await computer.tryToStart();
   // A refusal is always right. The file is repaired, so that the next round begins intact.
-  if (refusal !== null) {
+  if (startError !== null) {
     world.narrate(`the operator puts the intact ${path} back`);
     stored.corrupt(path, () => intact);
     return;
