@@ -217,7 +217,7 @@ export const COSTLY = [
     ],
   },
   {
-    kind: "traces by handler, and their forms",
+    kind: "handler traces, and their forms",
     stays: "trace-check/handlers/mapping",
     moved: [
       "trace-check/handlers/allow",

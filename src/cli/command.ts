@@ -5,7 +5,7 @@ import type { OptionTable } from "./option-table.ts";
 
 /** Exit codes of every command. */
 export const EXIT = {
-  /** Yes: everything that was checked holds, or what was asked for is done. */
+  /** Everything that was checked holds, or what was asked for is done. */
   holds: 0,
   /** No: something that was checked or expected does not hold. */
   violated: 1,
@@ -38,7 +38,7 @@ export interface CommandIo {
 export interface Choices {
   /** The values of an option, by its name. */
   readonly options?: Readonly<Record<string, readonly string[]>>;
-  /** The words that are no options. Where none of these fits, the shell offers paths. */
+  /** The words that are not options. Where none of these fits, the shell offers paths. */
   readonly words?: readonly {
     readonly choices: readonly string[];
     /** The first word, if these are for the second one. */

@@ -1,4 +1,4 @@
-/** `lockstep exercise`: judges an answer to an exercise of the book, as the book's page does. */
+/** `lockstep exercise`: checks an answer to an exercise of the book, as the book's page does. */
 
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -82,7 +82,7 @@ function answerTo(exercise: Exercise, words: readonly string[]): string {
     const from = join(packageFolder(), SPECS, file);
     throw badInput(`this folder has no ${file}. Copy ${from} here, and write your answer into it.`);
   }
-  // The judge reports a file that has lost its marks.
+  // The checker reports a file that has lost its marks.
   return splitExercise(textOf(file))?.answer ?? "";
 }
 

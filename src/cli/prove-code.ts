@@ -54,7 +54,7 @@ export interface CodeProof extends CodeResult {
   readonly explanations?: Readonly<Record<string, Explanation>>;
 }
 
-/** Refuses a folder that is no copy of the core, or whose sources cannot all be read. */
+/** Throws if the folder is not a copy of the core, or if one of its sources cannot be read. */
 function checkCoreFolder(core: string): void {
   const isFile = (name: string) => statsOf(join(core, name))?.isFile();
   if (!isFile("server.ts")) {
@@ -124,7 +124,7 @@ export function exitCodeOfCode(proof: CodeResult & Pick<CodeProof, "explanations
   if (proof.holds) return EXIT.holds;
   const explanations = Object.values(proof.explanations ?? {});
   if (explanations.some(({ counterexample }) => counterexample !== null)) return EXIT.violated;
-  // A refusal drops its paths, so other obligations of that function are lost with it.
+  // The paths of unsupported code are dropped, so other obligations of its function are lost too.
   const unproved = proof.functions.filter(({ lost }) => lost.length > 0);
   const areAllUnsupported = unproved.every(({ lost }) => lost.some(({ isRefusal }) => isRefusal));
   return unproved.length > 0 && areAllUnsupported ? EXIT.badInput : EXIT.violated;
@@ -171,11 +171,11 @@ export function codeFailures(
     const cause = first.isRefusal && !found?.counterexample ? first.name : found?.newFields?.join();
     if (cause !== undefined && causes.has(cause)) return [];
     if (cause !== undefined) causes.add(cause);
-    // That no state was found says nothing new about code that is not understood.
+    // For unsupported code, it is no news that the search found no state.
     const explanation = first.isRefusal && !found?.counterexample ? undefined : found;
     const claims = (cause === undefined ? lost : [first]).map(({ name, place, isRefusal }) => {
       const verdict = isRefusal
-        ? `${styled(io, "yellow", "REFUSED")}  ${of}: the proof does not understand`
+        ? `${styled(io, "yellow", "UNSUPPORTED")}  ${of}: the proof does not understand`
         : `${styled(io, "red", "NOT PROVED")}  ${of}:`;
       const about = explanation?.variables[name]?.join(" and ");
       return `${verdict} ${name}${about ? `, about ${about}` : ""} (${place})`;

@@ -144,7 +144,7 @@ async function replayTrace(sections: readonly Section[], rules: Rules): Promise<
   const unsupported = (field: string, problem: string, remedy: string) =>
     new TraceFormatError(file, header.line, new FormatError(field, problem, remedy));
   if (hasCalls(sections, {})) {
-    const problem = "a trace by handler does not name the core's steps";
+    const problem = "a handler trace does not name the core's steps";
     throw unsupported("format", problem, "Use lockstep check");
   }
   const { trace, read, references } = openSteps(sections);

@@ -22,7 +22,7 @@ const FILES: Readonly<Record<string, string>> = {
 const NAMES = Object.keys(FILES);
 
 const HELP = `Prints a logger to copy into your Raft: one file, which needs nothing else. Call it at the end of
-each handler; lockstep check then judges what it wrote. docs/your-own-raft.md shows how.
+each handler; lockstep check then checks what it wrote. docs/your-own-raft.md shows how.
 
 A Raft with threads logs only its messages, with the same file. go-network wraps a transport in Go:
 it logs, and makes faults. go-hashicorp adds hashicorp/raft to it. See loggers/go.md.

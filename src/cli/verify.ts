@@ -21,7 +21,7 @@ spec/SafeRaft.tla. It comes from lockstep check --certificate FILE, or from a se
 
 Usage: lockstep verify TRACE... CERTIFICATE [OPTIONS]
 
-TRACE is a wire trace, a trace by handler, a trace of etcd's raft, or a folder of them.
+TRACE is a wire trace, a handler trace, a trace of etcd's raft, or a folder of them.
 
 Options:
 ${optionsHelp(OPTIONS)}

@@ -36,7 +36,7 @@ function historyOf(read: string | null): string {
 }
 
 describe("lockstep check --history", () => {
-  it("judges a saved history as the run did", async () => {
+  it("checks a saved history as the run did", async () => {
     const right = await check(historyOf("a"));
     expect(right.exitCode).toBe(0);
     expect(right.stdout).toContain("PASSED  2 operations on 1 key");
@@ -50,7 +50,7 @@ describe("lockstep check --history", () => {
     });
   });
 
-  it("refuses what is not a history", async () => {
+  it("a file that is not a history is an error", async () => {
     const file = join(folder, "other.jsonl");
     for (const text of ["{}\n", "no JSON\n", "null\n", ""]) {
       writeFileSync(file, text);

@@ -21,10 +21,12 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 async function errorOf(...args: readonly string[]): Promise<string> {
   const error = await check(...args).catch((thrown: unknown) => thrown);
   expect(readFileSync(trace, "utf8")).toBe(before);
-  return error instanceof CommandError ? error.message : `no refusal: ${JSON.stringify(error)}`;
+  return error instanceof CommandError
+    ? error.message
+    : `no CommandError: ${JSON.stringify(error)}`;
 }
 
-describe("lockstep check refuses", () => {
+describe("it is an error to give lockstep check", () => {
   test.each(["traces", "link"])(
     "a report that would overwrite a trace, by any path: %s",
     async (by) => {

@@ -99,7 +99,7 @@ describe("lockstep check --resume", () => {
     expect(JSON.parse(again.stdout).traces).toBe(1);
   });
 
-  test("counts a trace once if two concurrent checks have judged it", async () => {
+  test("counts a trace once if two concurrent checks have checked it", async () => {
     const journal = await journalOf("twice");
     const [header, ...parts] = (await readFile(journal, "utf8")).trimEnd().split("\n");
     await writeFile(journal, `${[header, ...parts, ...parts].join("\n")}\n`);
@@ -117,7 +117,7 @@ describe("lockstep check --resume", () => {
     ).toHaveLength(whole.result.invalid);
   });
 
-  test("refuses the journal of another judge, and a file that is not a journal", async () => {
+  test("the journal of another checker is invalid, as is a file that is not a journal", async () => {
     const journal = await journalOf("other");
     const error = await check("--resume", journal, traces).catch((thrown: unknown) => thrown);
     expect(error).toBeInstanceOf(CommandError);

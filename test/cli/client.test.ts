@@ -205,9 +205,9 @@ describe("lockstep client", () => {
 
   test.each([
     ["a key of another certificate", "s1.pem", "s2-key.pem"],
-    ["a file that is no certificate", "s2-key.pem", "s1-key.pem"],
-    ["a file that is no key", "s1.pem", "s1.pem"],
-  ])("refuses %s at once", async (_, certificate, key) => {
+    ["a file that is not a certificate", "s2-key.pem", "s1-key.pem"],
+    ["a file that is not a key", "s1.pem", "s1.pem"],
+  ])("reports %s as an error at once", async (_, certificate, key) => {
     await writeCertificates();
     const flags = Object.entries({ authority: "authority.pem", certificate, key });
     const tls = flags.flatMap(([name, file]) => [`--tls-${name}`, join(folder, file)]);
@@ -251,7 +251,7 @@ describe("lockstep client", () => {
     [["put", "x", "--green"], "goes to the end, after --, as in: -- --green."],
     [["cas", "x", "--absent", "-5"], "goes to the end, after --, as in: -- -5."],
     [["put", "x", "1", "--serve", "s1=127.0.0.1:1"], "Did you mean --server? See"],
-  ])("refuses %j as bad usage", async (args, words) => {
+  ])("%j is bad usage", async (args, words) => {
     // The name of a test is the same in each run, so it has no temporary path.
     const paths = args.map((word) => (word === "short.json" ? SHORT : word));
     const { exitCode, stderr, stdout } = await client(...paths);

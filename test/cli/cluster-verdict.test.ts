@@ -11,7 +11,7 @@ import {
 } from "../../src/cli/cluster/summary.ts";
 import type { CommandIo } from "../../src/cli/command.ts";
 import { noChaos } from "../../src/fuzz/cluster/chaos/injector.ts";
-import { type HistoryVerdict, History } from "../../src/fuzz/cluster/workload/history.ts";
+import { History, type HistoryVerdict } from "../../src/fuzz/cluster/workload/history.ts";
 import { ACTIONS } from "../../src/trace/format.ts";
 import { emptyBasis, Tally } from "../../trace-check/index.ts";
 
@@ -102,7 +102,7 @@ describe("what lockstep cluster says of a run", () => {
   });
 });
 
-test("faults that Windows cannot have are refused there, and named", () => {
+test("faults that Windows cannot have are unsupported there, and named", () => {
   const parse = () => parseClusterArguments(["--chaos", "--out", "nowhere-that-exists"], "win32");
   expect(parse).toThrow("--chaos pauses processes by SIGSTOP, which Windows does not have");
 });

@@ -31,7 +31,7 @@ const COMMANDS = [
     io.stdout(`${values.size ?? "measured"}\n`);
     return EXIT.holds;
   }),
-  failing("badly", new CommandError(EXIT.badInput, "line 3 of t.ndjson is no JSON: correct it.")),
+  failing("badly", new CommandError(EXIT.badInput, "line 3 of t.ndjson is not JSON: correct it.")),
   failing("bare", new EnvironmentError("No Java was found. Install it.")),
   failing("engine", new EngineError("TLC gave no verdict.")),
   failing(
@@ -132,7 +132,7 @@ describe("lockstep", () => {
 
 describe("an error is reported in one line, without a stack trace", () => {
   test.each([
-    ["badly", EXIT.badInput, "line 3 of t.ndjson is no JSON: correct it."],
+    ["badly", EXIT.badInput, "line 3 of t.ndjson is not JSON: correct it."],
     ["bare", EXIT.environment, "No Java was found. Install it."],
     ["engine", EXIT.environment, "TLC gave no verdict."],
     ["disk", EXIT.environment, "ENOENT: no such file, open 'x': check the path."],
@@ -147,7 +147,7 @@ describe("an error is reported in one line, without a stack trace", () => {
   test("with --json also as the one document", async () => {
     const { stdout } = await run("badly", "--json");
     expect(JSON.parse(stdout)).toEqual({
-      error: "line 3 of t.ndjson is no JSON: correct it.",
+      error: "line 3 of t.ndjson is not JSON: correct it.",
       exitCode: 2,
     });
   });

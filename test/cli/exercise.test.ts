@@ -6,7 +6,7 @@ import { makeScratchFolder } from "../../src/support/scratch.ts";
 import { FILES } from "../docs/book/book.ts";
 import { lockstepAgain } from "./program.ts";
 
-test("judges the file in the current folder, without Java", async () => {
+test("checks the file in the current folder, without Java", async () => {
   const { folder, remove } = makeScratchFolder("lockstep-exercise-");
   onTestFinished(remove);
   const run = (...args: string[]) =>

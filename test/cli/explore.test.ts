@@ -134,7 +134,7 @@ describe("lockstep explore", () => {
   });
 
   test.each(["SIGINT", "SIGTERM"] as const)(
-    "serves the page on the loopback address until %s, which is no failure",
+    "serves the page on the loopback address until %s, which is not a failure",
     async (signal) => {
       const child = spawn(process.execPath, [MAIN, "explore", "--no-open", "--json"]);
       const url = await new Promise<string>((resolve) => {

@@ -43,7 +43,7 @@ test.each([
   [["--maelstrom=x", "--servers=1"], "give 3 or more"],
   [["--maelstrom=x", "--faults=fire"], "--faults"],
   [["--maelstrom=x", "--read=trem=t"], "names no field and no kind"],
-])("refuses %j", async (args, message) => {
+])("%j is invalid", async (args, message) => {
   const { exitCode, stderr } = await lockstepAgain(["fuzz", ...args], { cwd: folder });
   expect([exitCode, stderr]).toEqual([2, expect.stringContaining(message)]);
 });
@@ -111,7 +111,7 @@ describe.skipIf(process.platform === "win32")("a node in sh", () => {
     expect(stdout).toMatch(/^(NeverExits|The messages of)/);
   });
 
-  test("gets a command with its unknown names, and is told what it has never served", async () => {
+  test("gets a command with its unknown names, and the report names what it has never served", async () => {
     const request = send({
       type: "append_entries",
       term: 1,

@@ -79,7 +79,7 @@ test.each([
   [["--corpus", "/dev/null/corpus"], "--corpus /dev/null/corpus"],
   [["--replay", "x", "--for", "1s"], "--for"],
   [["--whole-servers", "--corpus", "x"], "--corpus"],
-])("refuses %j", async (args, option) => {
+])("%j is invalid", async (args, option) => {
   expect(await fuzz(...args)).toMatchObject({
     exitCode: 2,
     stderr: expect.stringContaining(option),

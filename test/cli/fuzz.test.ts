@@ -114,7 +114,7 @@ describe("lockstep fuzz", () => {
     expect(stdout).toContain("PASSED");
   });
 
-  // `npm test` has TLC judge executions of the simulator in test/cli/start.test.ts.
+  // `npm test` has TLC check executions of the simulator in test/cli/start.test.ts.
   nightly("checks every trace with TLC on request", async () => {
     const args = ["fuzz", "--engine", "both", "--runs", "3", "--servers", "3,5", "--json"];
     const { exitCode, stdout } = await runProgram(process.execPath, [MAIN, ...args], {
@@ -191,7 +191,7 @@ describe("lockstep fuzz", () => {
     ],
     [["--replay", "."], "cannot be read (EISDIR: illegal operation on a directory): name a file"],
     [["--quick"], "--quick"],
-  ] as const)("refuses %j", async (args, message) => {
+  ] as const)("%j is invalid", async (args, message) => {
     const { exitCode, stderr } = await fuzz(...args);
     expect(stderr).toContain(message);
     expect(stderr.trimEnd().split("\n")).toHaveLength(1);
@@ -203,7 +203,7 @@ describe("lockstep fuzz", () => {
     [{ moves: ["timeout s9"] }, "names a server beyond s3"],
     [{ forgotten: undefined }, '"forgotten"'],
     [{ mvoes: [] }, '"mvoes" is not a field'],
-  ])("refuses a schedule with %j", async (change, message) => {
+  ])("a schedule with %j is invalid", async (change, message) => {
     const valid = {
       format: "lockstep-schedule",
       version: 1,
@@ -243,7 +243,7 @@ describe("lockstep fuzz", () => {
     expect(stdout).toContain("1 of 2 moves could be made");
   });
 
-  it("refuses a file that is not a schedule", async () => {
+  it("a file that is not a schedule is an error", async () => {
     const file = join(folder, "other.json");
     await writeFile(file, "{}");
     const { exitCode, stderr } = await fuzz("--replay", file);

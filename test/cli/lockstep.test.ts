@@ -52,7 +52,7 @@ describe("every command", () => {
     }
   });
 
-  test("refuses an option that it does not have, in one line, with exit code 2", async () => {
+  test("reports an unknown option, in one line, with exit code 2", async () => {
     for (const name of await commands()) {
       const { exitCode, stdout, stderr } = await lockstepAgain([name, "--no-such-option"]);
       expect({ name, exitCode, stdout }).toEqual({ name, exitCode: 2, stdout: "" });

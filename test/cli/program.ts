@@ -47,7 +47,7 @@ let last: Promise<unknown> = Promise.resolve();
 /**
  * Like `lockstep`, but all calls of a test file share one process, because the program takes half a
  * second to start. Use it for a command that ends by itself and needs no process of its own, such
- * as a refusal.
+ * as one with bad usage.
  */
 export function lockstepAgain(
   args: readonly string[],

@@ -7,12 +7,15 @@ import { lockstepAgain } from "./program.ts";
 test.each([
   ["a folder", (path: string) => mkdirSync(path)],
   ["a link to nothing", (path: string) => symlinkSync("missing", path)],
-])("prove Code refuses a core in which %s is named like a source", async (_kind, make) => {
-  const { folder, remove } = makeScratchFolder("lockstep-core-");
-  onTestFinished(remove);
-  writeFileSync(join(folder, "server.ts"), "");
-  make(join(folder, "old.ts"));
-  const { exitCode, stderr } = await lockstepAgain(["prove", "Code", "--core", folder]);
-  expect(stderr).toContain("old.ts is not a file");
-  expect(exitCode).toBe(2);
-});
+])(
+  "prove Code reports an error for a core in which %s is named like a source",
+  async (_kind, make) => {
+    const { folder, remove } = makeScratchFolder("lockstep-core-");
+    onTestFinished(remove);
+    writeFileSync(join(folder, "server.ts"), "");
+    make(join(folder, "old.ts"));
+    const { exitCode, stderr } = await lockstepAgain(["prove", "Code", "--core", folder]);
+    expect(stderr).toContain("old.ts is not a file");
+    expect(exitCode).toBe(2);
+  },
+);

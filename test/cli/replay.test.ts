@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { lockstepAgain, ROOT } from "./program.ts";
 
-test("a trace by handler is refused at its header", async () => {
+test("a handler trace is unsupported, and the error names its header", async () => {
   const file = join(ROOT, "docs/examples/votes-twice.ndjson");
   const { exitCode, stdout } = await lockstepAgain(["replay", "--json", file]);
   expect(exitCode).toBe(2);

@@ -52,7 +52,7 @@ function restore(id: string): Promise<ProgramResult> {
   return run("restore", BACKUP, ...flags);
 }
 
-test("a cluster is founded from a backup, and refuses a server that was not restored", async () => {
+test("a cluster is founded from a backup, and rejects a server that was not restored", async () => {
   for (const id of ["s1", "s2"]) serve(id, "old");
   // More than fits into one part.
   const value = "ä😀".repeat(300_000);

@@ -157,7 +157,7 @@ describe("lockstep serve", () => {
     expect((await second.stop("SIGINT")).exitCode).toBe(0);
   });
 
-  test("refuses a damaged log, with file and offset, and leaves it as it is", async () => {
+  test("does not start with a damaged log, names file and offset, and leaves the log as it is", async () => {
     const config = await configure();
     const serving = await serve(config);
     const base = `http://${serving.ready.httpAddress}`;
@@ -259,7 +259,7 @@ describe("lockstep serve", () => {
     ["folder", "/sys/s1"],
     ["trace", "/sys/traces/s1.ndjson"],
   ])(
-    "a %s that the machine refuses (%s) is a problem of the environment",
+    "a %s that the machine does not allow (%s) is a problem of the environment",
     async (setting, path) => {
       const { exitCode, stderr } = await lockstepAgain([
         "serve",

@@ -26,10 +26,10 @@ test("each engine checks its share of the executions to their end", {
 });
 
 test.each([
-  [[["refused", "lost"]], false, EXIT.badInput],
-  [[["refused", "lost"]], true, EXIT.violated],
+  [[["unsupported", "lost"]], false, EXIT.badInput],
+  [[["unsupported", "lost"]], true, EXIT.violated],
   [[["lost"]], false, EXIT.violated],
-  [[["refused"], ["lost"]], false, EXIT.violated],
+  [[["unsupported"], ["lost"]], false, EXIT.violated],
 ])("the obligations %j, with a differing state %s, give exit code %i", (losses, differs, code) => {
   const place = "commitment.ts:85";
   const obligation = { name: "", place, given: [], goal: FALSE };
@@ -37,7 +37,7 @@ test.each([
   const functions = losses.map((kinds) => ({
     ...proof,
     kind: "action" as const,
-    lost: kinds.map((kind) => ({ ...obligation, isRefusal: kind === "refused" })),
+    lost: kinds.map((kind) => ({ ...obligation, isRefusal: kind === "unsupported" })),
   }));
   const result = { holds: false, isComplete: true, trusted: [], missed: [], functions };
   const state = { server: "s1", state: {}, call: "apply", calls: [], differences: [], changes: {} };

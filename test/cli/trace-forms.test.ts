@@ -11,7 +11,7 @@ const DIVERGING = VALID.replace('"currentTerm":1', '"currentTerm":7');
 const home = mkdtempSync(join(tmpdir(), "lockstep-forms-"));
 afterAll(() => rmSync(home, { recursive: true, force: true }));
 
-/** The exit code of each command. `--lint` judges no step, and a picture needs a divergence. */
+/** The exit code of each command. `--lint` checks no step, and a picture needs a divergence. */
 const COMMANDS = [
   { args: ["check", "--engine", "compiled"], valid: 0, diverging: 1 },
   { args: ["check", "--lint"], valid: 0, diverging: 0 },

@@ -83,7 +83,7 @@ describe.skipIf(process.platform !== "linux")("lockstep fuzz", () => {
     });
   });
 
-  test("refuses an --out that cannot be written before anything runs", async () => {
+  test("reports an --out that cannot be written before anything runs", async () => {
     const { exitCode, stdout, stderr } = await lockstep(["fuzz", "--out", UNWRITABLE]);
     expect({ exitCode, stdout }).toEqual({ exitCode: 2, stdout: "" });
     expect(stderr).toMatch(
@@ -140,7 +140,7 @@ describe.skipIf(process.platform !== "linux")("lockstep check", () => {
   });
 
   test.each(["sarif", "html", "junit", "json", "itf"])(
-    "refuses a path for a %s report at once",
+    "reports a bad path for a %s report at once",
     async (format) => {
       const report = `${format}=${UNWRITABLE}/report`;
       const { exitCode, stdout, stderr } = await lockstep([
@@ -159,7 +159,7 @@ describe.skipIf(process.platform !== "linux")("lockstep check", () => {
   );
 
   test.each([UNWRITABLE, FULL, join(UNWRITABLE, "journal")])(
-    "refuses the journal %s",
+    "the journal %s is an error",
     async (journal) => {
       const { exitCode, stdout, stderr } = await lockstep([
         ...check,
@@ -178,7 +178,7 @@ describe.skipIf(process.platform !== "linux")("lockstep check", () => {
 });
 
 describe.skipIf(process.platform !== "linux")("other commands", () => {
-  test("lockstep model refuses a folder for checkpoints that cannot be written", async () => {
+  test("lockstep model reports a folder for checkpoints that cannot be written", async () => {
     const { exitCode, stderr } = await lockstep(["model", "Smoke", "--checkpoints", UNWRITABLE]);
     expect(exitCode).toBe(2);
     expect(lines(stderr)).toEqual([

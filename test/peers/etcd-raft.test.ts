@@ -33,7 +33,7 @@ const EXECUTIONS_OF_A_VARIANT = Math.ceil(EXECUTIONS / 5);
 const EXECUTIONS_OF_A_PLANT = isLong ? 20 : 8;
 const MILLISECONDS = 2 * TLC_MILLISECONDS;
 
-/** The faults that the driver plants in its log (fault.go), and what must be said of them. */
+/** The faults that the driver plants in its log (fault.go), and what the check must report. */
 const LOGGING_FAULTS = [
   { fault: "vote", action: "HandleRequestVoteRequest", property: "sent" },
   { fault: "commit", action: "HandleAppendEntriesRequest", property: "commitIndex" },
@@ -42,13 +42,13 @@ const LOGGING_FAULTS = [
   { fault: "command", action: "SendAppendEntries", property: "sent" },
 ] as const;
 
-/** A fault in raft itself, planted in a copy of it, and what must be said of it. */
+/** A fault in raft itself, planted in a copy of it, and what the check must report. */
 interface Plant extends Patch {
   readonly action: TraceAction;
   readonly kind: DivergenceKind;
-  /** The finding, or the rule that does not hold, that tells what is wrong. */
+  /** The finding, or the rule that does not hold, that names what is wrong. */
   readonly named: string;
-  /** The rule that it must look like the forgetting of; null where it is no rule of the spec. */
+  /** The rule whose removal it must look like; null if the spec has no such rule. */
   readonly looksLike: string | null;
 }
 

@@ -141,7 +141,7 @@ async function copySource(from: string, to: string): Promise<void> {
 }
 
 /**
- * Makes executions, one trace each, in a folder. Failures of raft are told, not thrown.
+ * Makes executions, one trace each, in a folder. Failures of raft are returned, not thrown.
  *
  * @param planted the name of the patch that is in force
  */

@@ -1,4 +1,4 @@
-/** Recognises the faults that hashicorp-raft/README.md lists, in a trace by handler. */
+/** Recognises the faults that hashicorp-raft/README.md lists, in a handler trace. */
 import type { Explanation } from "../../trace-check/index.ts";
 import type { Line } from "../trace-check/damage/correct-runs.ts";
 

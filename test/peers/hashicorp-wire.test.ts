@@ -1,4 +1,4 @@
-/** hashicorp/raft with free-running goroutines, judged by its messages. See hashicorp-raft/README.md. */
+/** Checks the messages of hashicorp/raft with free-running goroutines. See hashicorp-raft/README.md. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

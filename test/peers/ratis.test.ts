@@ -1,4 +1,4 @@
-/** Apache Ratis, judged by its messages. ratis/README.md describes the runs and the faults. */
+/** Checks the messages of Apache Ratis. ratis/README.md describes the runs and the faults. */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -66,8 +66,8 @@ describe.skipIf(lacksMaven)("Apache Ratis, built with Maven", { timeout: 3_600_0
     expect((await countEvents(trace)).applied).toBeGreaterThanOrEqual(200);
   });
 
-  nightly("refuses snapshots outside the messages, and a closed network", async () => {
-    const errors = await runJava(await buildCorrected(), newFolder(), "Refusals");
+  nightly("snapshots outside the messages are an error, as is a closed network", async () => {
+    const errors = await runJava(await buildCorrected(), newFolder(), "InvalidSetups");
     expect(errors).toMatch(/must carry the snapshots.*\n.*is closed/);
   });
 });

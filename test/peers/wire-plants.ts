@@ -1,7 +1,7 @@
-/** Bugs to plant in hashicorp/raft, which the judge of wire traces must find from the messages. */
+/** Bugs to plant in hashicorp/raft, which the check of wire traces must find from the messages. */
 import { after, before, HASHICORP_PLANTS, type Plant } from "./plants.ts";
 
-/** The bugs of the check by handler that need no client to show. */
+/** Those bugs for handler traces that show without a client. */
 const SHARED: Readonly<Record<string, RegExp>> = {
   "votes twice in a term": /VoteIsFree/,
   "votes for a log that is behind": /LogIsUpToDate/,
@@ -21,7 +21,7 @@ const ELECTIONS: readonly Plant[] = [
     ),
   },
   {
-    name: "counts a refusal as a vote",
+    name: "counts a rejection as a vote",
     rule: /IsMajority/,
     ...after("raft.go", "if vote.Granted", " || isPlanted"),
   },

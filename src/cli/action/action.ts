@@ -31,7 +31,7 @@ export function runAction(): void {
   }
   if (process.exitCode === EXIT.holds || inputs.artifact === "") return;
   const artifact = takeArtifactName(inputs.artifact, temporary);
-  // `action.yml` uploads under this name if GitHub refuses the first one.
+  // `action.yml` uploads under this name if GitHub rejects the first one.
   const spare = `${artifact}-${randomUUID().slice(0, 8)}`;
   tellRunner("GITHUB_OUTPUT", [`artifact=${artifact}`, `spare-artifact=${spare}`]);
 }
@@ -45,7 +45,7 @@ function runStep(inputs: Inputs, temporary: string): number {
   prepareReports(inputs);
   tellRunner("GITHUB_OUTPUT", [`reports=${realpathSync(inputs.reports)}`]);
   const keepEvidence = watchEvidence(inputs);
-  // A check empties its reports when it starts. Code scanning refuses an empty file, so the SARIF
+  // A check empties its reports when it starts. Code scanning rejects an empty file, so the SARIF
   // report is written elsewhere until it is complete.
   const sarifDraft = join(temporary, `lockstep-${randomUUID()}`);
   // In a process of its own, so that a crash is reported too.
@@ -61,7 +61,7 @@ function runStep(inputs: Inputs, temporary: string): number {
   else announceNoVerdict();
   if (status === EXIT.holds && hasVerdict) return EXIT.holds;
   tellRunner("GITHUB_STEP_SUMMARY", keepEvidence());
-  // A command can exit with 0 and judge nothing, as with `--help` among the options. The status is
+  // A command can exit with 0 and check nothing, as with `--help` among the options. The status is
   // null if a signal has ended the command.
   return status === EXIT.holds ? EXIT.badInput : (status ?? EXIT.environment);
 }
@@ -81,7 +81,7 @@ function prepareReports({ job, reports, traces: [firstTrace = "."] }: Inputs): v
     }
   }
   if (job !== "check") return;
-  // If the check is refused or killed, code scanning must not show its traces as free of faults.
+  // If the check cannot start or is killed, code scanning must not show its traces as correct.
   const stopped = sarifReport(stoppedResult("none", firstTrace, NO_VERDICT), version());
   writeOut(join(reports, SARIF), stopped, REMEDY);
 }

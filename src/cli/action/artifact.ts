@@ -1,4 +1,4 @@
-/** The names of artifacts. GitHub refuses a name that the workflow's run already has. */
+/** The names of artifacts. GitHub rejects a name that the workflow's run already has. */
 import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 

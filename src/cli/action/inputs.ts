@@ -68,7 +68,7 @@ function checkArguments(inputs: Inputs, sarifFile: string): readonly string[] {
   return ["check", `--report=sarif=${sarifFile}`, ...minimise, ...traces];
 }
 
-/** `fuzz` refuses both commands together, and says so. */
+/** It does not test that only one command is given: `fuzz` reports that error. */
 function fuzzArguments({ exec, maelstrom }: Inputs): readonly string[] {
   const args = ["fuzz"];
   if (exec !== "") args.push(`--exec=${exec}`);

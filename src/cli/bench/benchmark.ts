@@ -7,7 +7,7 @@ export interface Figure {
   readonly value: number;
   readonly unit: string;
   /**
-   * Bounds for the value, or null. They are no verdict, and people do not see them. Scripts may
+   * Bounds for the value, or null. They are not a verdict, and people do not see them. Scripts may
    * read them from `--json`, whose fields stay. Give a new figure none.
    */
   readonly asked: { readonly least?: number; readonly most?: number } | null;

@@ -13,8 +13,8 @@ import { alternating, medianOf, medianRatio, secondsOf } from "./measuring.ts";
 const SEEDS = 30;
 
 /**
- * The same runs of the lab's solution in Python, with and without the judge. Two processes work, so
- * it measures wall time.
+ * The same runs of the lab's solution in Python, with and without the checker. Two processes work,
+ * so it measures wall time.
  */
 export const execBenchmark: Benchmark = {
   name: "exec",

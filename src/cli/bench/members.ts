@@ -75,7 +75,7 @@ export const membersBenchmark: Benchmark = {
 
 /**
  * Makes the folders of the servers as `lockstep restore` does, since that many writes would take long.
- * Each gets its own snapshot file, because a server refuses the file of another one.
+ * Each gets its own snapshot file, because a server rejects the file of another one.
  */
 async function found(folder: string, servers: readonly string[], megabytes: number): Promise<void> {
   const count = Math.ceil((megabytes * 1e6) / VALUE.length);

@@ -1,4 +1,4 @@
-/** The judge of messages on wire traces in files: from the first byte to the verdict, on one core. */
+/** The check of wire traces in files: from the first byte to the verdict, on one core. */
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import { checkPaths, createCompiledEngine, hasPassed } from "../../../trace-check/index.ts";
@@ -15,7 +15,7 @@ const SHAPE = { traces: 1, servers: 5, thinkTime: 100 };
 
 export const wireBenchmark: Benchmark = {
   name: "wire",
-  summary: "lines of a wire trace that are judged in a second of CPU time",
+  summary: "lines of a wire trace that are checked in a second of CPU time",
   isOnRequest: true,
   async measure(bench) {
     const short = write(bench, sized(bench, STEPS));

@@ -5,7 +5,14 @@ import { resolve } from "node:path";
 import { parseCorrections } from "../../../trace-check/index.ts";
 import { badInput } from "../command.ts";
 import { parseWords } from "../option-table.ts";
-import { ENGINES, given, integerOption, oneOf, requireNonEmpty, requireNonEmptyPaths } from "../options.ts";
+import {
+  ENGINES,
+  given,
+  integerOption,
+  oneOf,
+  requireNonEmpty,
+  requireNonEmptyPaths,
+} from "../options.ts";
 import { type FileReport, reportOptions } from "../report-files.ts";
 import { allowOption } from "./allow.ts";
 
@@ -29,9 +36,9 @@ export const CHECK_OPTIONS = {
   "engine compiled|tlc|both": `the spec compiled to JavaScript (the default); TLC, the TLA+ model
     checker, which needs Java and is much slower; or both, which must agree`,
   "from etcd-raft": "read the traces that etcd-io/raft writes when it is built with_tla",
-  strict: "fail also where a trace by handler differs safely from the paper",
-  "allow RULE...": `count where RULE is false in a wire trace or a trace by handler, and go on. The
-    proof then does not cover the verdict. The outcome is always judged`,
+  strict: "fail also where a handler trace differs safely from the paper",
+  "allow RULE...": `count where RULE is false in a wire trace or a handler trace, and continue. The
+    proof then does not cover the verdict. The invariant check always runs`,
   "read FIELD=PATH...": `say where the messages of a wire trace have a field, or with TYPE=KIND what
     a type of messages is`,
   "require-certificate": "exit with 1 if the verdict is UNCERTIFIED",
@@ -53,9 +60,9 @@ export const CHECK_OPTIONS = {
   "out DIR": "the folder for --minimise (check-minimal)",
   "resume FILE": `remember the results in FILE; the next check continues there, and skips files that
     have not changed`,
-  coverage: "also count how often each rule allowed and refused something",
+  coverage: "also count how often each rule allowed a step, and how often it forbade one",
   "require-coverage":
-    "fail if an action is in no trace, or a rule never allowed or never refused anything",
+    "fail if an action is in no trace, or a rule never allowed or never forbade a step",
   lint: "check only the form of the traces and likely mistakes of the logger; compare no step",
 };
 
@@ -123,7 +130,10 @@ export function parseCheckArguments(args: readonly string[]) {
 }
 
 /** --lint checks no step, so there is nothing to minimise, to open or to count. */
-function requireCompatibleWithLint(format: Format, values: Readonly<Record<string, unknown>>): void {
+function requireCompatibleWithLint(
+  format: Format,
+  values: Readonly<Record<string, unknown>>,
+): void {
   if (format !== "text" && format !== "json") {
     throw badInput("--lint reports as --format text or json.");
   }
@@ -157,7 +167,10 @@ function requireCompatibleWithCertificate(
 }
 
 /** The journal does not keep the events, which these reports consist of. */
-function requireCompatibleWithResume(format: Format, fileReports: readonly FileReport<Format>[]): void {
+function requireCompatibleWithResume(
+  format: Format,
+  fileReports: readonly FileReport<Format>[],
+): void {
   for (const each of [format, ...fileReports.map((report) => report.format)]) {
     if (each !== "shiviz" && each !== "itf") continue;
     throw badInput(

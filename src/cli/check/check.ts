@@ -49,8 +49,8 @@ const SMALL_BYTES = 32 * 1024;
 
 const OPTIONS = { ...CHECK_OPTIONS, ...HISTORY_OPTION };
 
-const HELP = `Compares recorded executions with the specification. A trace by handler, or of etcd's raft, must be
-allowed by spec/SafeRaft.tla. In a trace of steps, every event must be a step of spec/Raft.tla.
+const HELP = `Compares recorded executions with the specification. spec/SafeRaft.tla must allow a handler trace,
+or a trace of etcd's raft. In a trace of steps, every event must be a step of spec/Raft.tla.
 
 Usage: lockstep check PATH... [OPTIONS]
        lockstep check --history FILE [--json]
@@ -211,7 +211,7 @@ async function checkFiles(
 
   const checkedBy = {
     version: version(),
-    // These options change verdicts, so a journal that was written with others must be refused.
+    // These options change verdicts, so a journal that was written with others is invalid.
     spec:
       specDigest() +
       (strict ? " strict" : "") +

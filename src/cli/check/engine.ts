@@ -1,4 +1,4 @@
-/** The engine that judges traces, by its name, and how its reports are coloured. */
+/** The engine that checks traces, by its name, and how its reports are coloured. */
 
 import {
   createCompiledEngine,

@@ -26,10 +26,7 @@ export function namesHistory(args: readonly string[]): boolean {
 }
 
 /** Checks whether the history is linearizable. */
-export async function checkHistoryFile(
-  args: readonly string[],
-  io: CommandIo,
-): Promise<ExitCode> {
+export async function checkHistoryFile(args: readonly string[], io: CommandIo): Promise<ExitCode> {
   const values = parseFlags(args, { ...HISTORY_OPTION, ...JSON_OPTION });
   const file = values.history ?? "";
   requireNonEmpty("--history", file);

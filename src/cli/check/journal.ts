@@ -13,7 +13,7 @@ import { writeOut } from "../out-folder.ts";
 
 const JOURNAL_VERSION = 1;
 
-/** What judged the parts of a journal. Results of another judge are not reused. */
+/** The checker that produced the parts of a journal. Results of another checker are not reused. */
 export interface CheckedBy {
   /** The version of Lockstep. */
   readonly version: string;
@@ -23,7 +23,7 @@ export interface CheckedBy {
   readonly countRules: boolean;
 }
 
-/** Files that were judged together, and their result. */
+/** Files that were checked together, and their result. */
 export interface Part {
   /** Each file with the SHA-256 of its bytes. */
   readonly files: Readonly<Record<string, string>>;
@@ -34,7 +34,7 @@ export interface Part {
 /**
  * Reads the journal, or creates it.
  *
- * @throws CommandError if it is not a journal of this judge
+ * @throws CommandError if it is not a journal of this checker
  */
 export function openJournal(file: string, checkedBy: CheckedBy): readonly Part[] {
   const header = { journal: JOURNAL_VERSION, ...checkedBy };

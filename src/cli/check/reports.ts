@@ -26,7 +26,7 @@ import type { Format } from "./arguments.ts";
 export interface Report {
   /** Whether it also needs the events of valid traces. */
   readonly needsEvents?: boolean;
-  /** Called for each trace when it is judged. */
+  /** Called for each trace when it has a verdict. */
   take?(checked: CheckedTrace): void;
   /**
    * Called at the end, also if an error has stopped the check.

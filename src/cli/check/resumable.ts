@@ -1,7 +1,7 @@
 /**
  * A check in parts. Each part is recorded in a journal, so an interrupted check can continue.
  *
- * - A unit is a set of files that can only be judged together, because they share an execution.
+ * - A unit is a set of files that can only be checked together, because they share an execution.
  * - A group is the units that one call of `checkPaths` gets.
  * - A part is a group with its result. It is one line of the journal.
  */
@@ -122,7 +122,7 @@ function withoutRepeats(parts: readonly Part[]): readonly Part[] {
 }
 
 /**
- * The units that must be judged together, in order: files that share an execution, or a single file.
+ * The units to check, in order. A unit is the files that share an execution, or a single file.
  * A file with several executions joins their units.
  */
 async function unitsOf(files: readonly string[]): Promise<readonly (readonly string[])[]> {

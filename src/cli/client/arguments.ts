@@ -19,7 +19,7 @@ export const CLIENT_OPTIONS = {
     one is down. By default those of the environment's ${SERVERS_VARIABLE}:
     NAME=HOST:PORT,NAME=HOST:PORT,...`,
   "config FILE": "the file of lockstep serve: its servers, clusterId and tls",
-  "cluster NAME": "the name of the cluster; servers of others are refused",
+  "cluster NAME": "the name of the cluster; servers of other clusters are rejected",
   "tls-authority FILE":
     "mutual TLS, which addresses that are not loopback require: the authority, as PEM",
   "tls-certificate FILE": "this client's certificate",

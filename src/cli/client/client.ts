@@ -92,7 +92,7 @@ export const clientCommand: Command = {
       if (error instanceof MembersError) throw badInput(`${error.message}.`);
       if (error instanceof SettingError) throw badInput(error.message);
       if (!(error instanceof ClientError)) throw error;
-      // Only the deadline above closes the client early, so the user is told of a timeout. The
+      // Only the deadline above closes the client early, so the user sees a timeout. The
       // replaced words must be those of src/server/client/cluster-client.ts.
       const doubt =
         error.code === "closed" && error.mayHaveBeenExecuted ? ": it may have been executed" : "";

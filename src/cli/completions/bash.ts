@@ -7,7 +7,7 @@ export function bashScript(commands: readonly Entry[]): string {
   );
   return `_lockstep() {
   local command=\${COMP_WORDS[1]} given="" option="" word="" choices="" paths="" i
-  # Find the words that are no options, and the option that waits for its value.
+  # Find the words that are not options, and the option that waits for its value.
   for ((i = 2; i <= COMP_CWORD; i++)); do
     word+=\${COMP_WORDS[i]}
     # bash makes three words of --format=json.

@@ -45,7 +45,7 @@ export async function readPage(
   }
   const { checked, result } = await checkForViewer(traceFiles, from);
   const { malformed, traces } = result;
-  // No trace could be judged, but the beginning of a malformed one may still be shown.
+  // No trace could be checked, but the beginning of a malformed one may still be shown.
   if (checked === undefined) return await pageUpToErrors(page, traceFiles, malformed);
   const { name } = checked.loaded.trace;
   for (const note of notesOf(result)) io.stderr(`note  ${note}\n`);

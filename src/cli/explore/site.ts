@@ -39,7 +39,7 @@ async function store() {
 
 async function stored(file) {
   const response = await caches.match(file, { cacheName: CACHE, ignoreVary: true });
-  // A browser refuses a page that was stored after a redirect, but takes its copy.
+  // A browser rejects a page that was stored after a redirect, but takes its copy.
   return response ? new Response(response.body, response) : Response.error();
 }
 

@@ -141,7 +141,7 @@ function outlineOf(result: ExecResult): Outline {
   const [counterexample] = report.failures;
   const runs = counted(report.runs, "run");
   const passed = passedRuns(result);
-  const checkedRuns = `${runs}, judged by compiled`;
+  const checkedRuns = `${runs}, checked by compiled`;
   const outcome =
     counterexample && saved
       ? {
@@ -170,7 +170,7 @@ export function fuzzOutline(
   };
 }
 
-/** It points to the line of the saved trace that the judge refused, or else to the last line. */
+/** It points to the line of the saved trace that the checker rejected, or else to the last line. */
 function failureOf(
   counterexample: Counterexample,
   { text, json }: SavedCounterexample,

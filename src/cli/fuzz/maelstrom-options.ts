@@ -59,7 +59,7 @@ interface Shared {
 
 export type MaelstromOptions = NonNullable<ReturnType<typeof maelstromOptions>>;
 
-/** Refuses options that do not go together. @throws CommandError */
+/** @throws CommandError if the options do not go together */
 export function checkMaelstrom(values: Values): void {
   const [mode, otherMode] = given(values, ["maelstrom", "labrpc"]);
   if (mode === undefined) {
@@ -74,7 +74,7 @@ export function checkMaelstrom(values: Values): void {
   const [option] = given(values, NOT_WITH_MAELSTROM);
   if (option === undefined) return;
   const why = ["seed", "replay", "corpus"].includes(option)
-    ? " Its runs do not repeat. To judge one again, give its files to lockstep check."
+    ? " Its runs do not repeat. To check one again, give its files to lockstep check."
     : "";
   throw badInput(`--${mode} does not take --${option}: leave it out.${why}`);
 }

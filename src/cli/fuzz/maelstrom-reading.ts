@@ -1,4 +1,4 @@
-/** Tells the user how the messages of a node were read. */
+/** Reports how the messages of a node were read. */
 import type { Paired, Reading } from "../../fuzz/maelstrom/reading/wire-trace.ts";
 import { withCommas } from "../progress.ts";
 
@@ -19,9 +19,9 @@ export function readingLines(readings: readonly Reading[]): readonly string[] {
     // If runs disagree on a meaning or on the path of a field, the last run wins.
     const meaning = same.at(-1)?.as ?? "";
     if (meaning === "unknown") return [`${name}: not understood`];
-    if (meaning === "ignore") return [`${name}: not judged, as --read says`];
+    if (meaning === "ignore") return [`${name}: not checked, as --read says`];
     // A meaning such as "pre-vote" or "client traffic" names no message of the spec.
-    if (!/Request|Response/.test(meaning)) return [`${name}: ${meaning}, not judged`];
+    if (!/Request|Response/.test(meaning)) return [`${name}: ${meaning}, not checked`];
     const fields = Object.entries(Object.assign({}, ...same.map((each) => each.fields)));
     const pairs = Object.entries(PAIRED).flatMap(([how, text]) => {
       const count = same.reduce((sum, { paired }) => sum + (paired?.[how as keyof Paired] ?? 0), 0);

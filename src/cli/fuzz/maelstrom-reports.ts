@@ -293,7 +293,7 @@ function conclusion(result: MaelstromResult): string {
   if (verdict === "violated") return `${count} of ${all} went wrong`;
   if (result.isInterrupted) return "nothing wrong was found, but the runs were interrupted";
   return runs.some(({ messages }) => messages.isUnread)
-    ? "the messages cannot be read, so they were not judged"
+    ? "the messages cannot be read, so they were not checked"
     : `nothing wrong was found, but ${count} of ${all} had no full verdict`;
 }
 

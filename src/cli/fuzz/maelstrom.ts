@@ -64,7 +64,7 @@ async function runAll(
   io: CommandIo,
 ): Promise<MaelstromResult> {
   outFolder(settings.out);
-  const { signal, end } = interruption(() => io.stderr("Stopping the nodes, to judge the run.\n"));
+  const { signal, end } = interruption(() => io.stderr("Stopping the nodes, to check the run.\n"));
   const onRun = (run: CheckedRun) => {
     if (!isBadInput(run)) io.stderr(`${runLine(run)}\n`);
   };

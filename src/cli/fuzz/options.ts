@@ -110,7 +110,7 @@ export function parseOptions(args: readonly string[]) {
     throw badInput(`--replay takes everything from its schedule: leave --${conflicting} out.`);
   }
   const engine = oneOf("--engine", values.engine ?? "compiled", ENGINES);
-  // --maelstrom takes some options that `checkExec` would refuse without --exec, such as --timeout.
+  // --maelstrom takes some options, such as --timeout, for which `checkExec` would require --exec.
   if (values.maelstrom === undefined && values.labrpc === undefined) checkExec(values, engine);
   // The first option that only the simulator of the core takes, such as an --engine with TLC.
   const [coreOption] =
@@ -195,7 +195,7 @@ export function answerSeconds(text: string | undefined): number {
 
 function parseDuration(text: string | undefined): number | null {
   if (text === undefined) return null;
-  // "1h30m" gives "1h" and "30m". An invalid text gives no parts, and is refused like "0s".
+  // "1h30m" gives "1h" and "30m". Other text gives no parts, and is an error like "0s".
   const parts = /^(\d+(\.\d+)?[smh])+$/.test(text) ? (text.match(/[\d.]+./g) ?? []) : [];
   let seconds = 0;
   for (const part of parts)
@@ -204,7 +204,7 @@ function parseDuration(text: string | undefined): number | null {
   throw badInput(`--for ${text}: expected a duration, such as 90s, 10m or 1h30m.`);
 }
 
-/** Refuses the options that need --exec without it, and those that do not go with it. */
+/** Throws if an option needs --exec and lacks it, or does not go with --exec. */
 function checkExec(values: Readonly<Record<string, unknown>>, engine: string): void {
   if (values.exec === undefined) {
     const [option] = given(values, [

@@ -21,7 +21,7 @@ type Options = Pick<FuzzOptions, "seed" | "runs" | "sizes" | "out" | "isJson">;
 
 interface Failure extends Violation {
   readonly seed: number;
-  /** The counterexample. This is its released name in the JSON report. */
+  /** The run's timeline. This is its released name in the JSON report. */
   readonly story: readonly string[];
   /** The file with the logs of all servers. */
   readonly log: string;
@@ -146,7 +146,7 @@ function textOf(summary: Summary): string {
       `${property} is violated with seed ${seed}: ${what}\n`,
       ...story.slice(0, MAX_TIMELINE_LINES),
       ...(story.length > MAX_TIMELINE_LINES ? ["…"] : []),
-      `\nThe whole story, with the logs of the servers: ${log}\nTo repeat it: ${replay}`,
+      `\nThe whole run, with the logs of the servers: ${log}\nTo repeat it: ${replay}`,
     ].join("\n");
   }
   return [

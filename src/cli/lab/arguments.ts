@@ -34,12 +34,13 @@ export function parseTest(args: readonly string[]) {
   const { values, positionals } = parseWords(args, OPTIONS);
   const [folder = ".", ...others] = positionals;
   if (others.length > 0) throw badInput("Name one folder.");
-  for (const name of ["junit", "exec", "replay"] as const) requireNonEmpty(`--${name}`, values[name]);
+  for (const name of ["junit", "exec", "replay"] as const)
+    requireNonEmpty(`--${name}`, values[name]);
   const found = Object.values<Language>(LANGUAGES).find(({ file }) =>
     existsSync(join(folder, file)),
   );
-  // With --exec the folder needs no file of a skeleton, but it must exist. The slash refuses a
-  // file.
+  // With --exec the folder needs no file of a skeleton, but it must exist. With the slash, the
+  // path of a file is an error.
   if ((values.exec ?? found) === undefined || !existsSync(`${folder}/`)) {
     throw badInput(
       `The folder ${folder} has no raft.ts, raft.py or raft.go. Name the folder of your lab, or make one: lockstep lab new python my-raft`,

@@ -1,5 +1,5 @@
 /**
- * The skeleton records each save and send in the student's process, and the lab judges those
+ * The skeleton records each save and send in the student's process, and the lab checks those
  * records. This finds code that names them. It runs outside that process, so the code cannot turn
  * it off. It does not find a name that the code computes.
  */

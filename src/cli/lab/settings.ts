@@ -41,7 +41,7 @@ export function readSettingsFile(
     badInput(`${file}: ${what}. Write it like this: {"stages":["elections"],"hints":true}`);
   let value: unknown = {};
   try {
-    // Some editors on Windows write a byte order mark, which JSON.parse refuses.
+    // Some editors on Windows write a byte order mark, which JSON.parse rejects.
     if (existsSync(file)) value = JSON.parse(readFileSync(file, "utf8").replace(/^\uFEFF/, ""));
   } catch (error) {
     throw wrong(`the file cannot be read (${messageOf(error)})`);

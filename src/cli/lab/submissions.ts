@@ -211,7 +211,7 @@ function chosenOf(all: readonly RaftFile[]): RaftFile {
   return services[0]?.raft ?? first;
 }
 
-/** A file that is no source counts only if a string in the code ends with its name. */
+/** A file that is not source code counts only if a string in the code ends with its name. */
 function ignoredOf(raft: RaftFile, code: string): readonly string[] {
   const skeleton = skeletonOf(raft.language);
   const named = new Set(code.match(/(?<=["'`/])[\w.-]+(?=["'`])/g));

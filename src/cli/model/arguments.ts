@@ -31,15 +31,15 @@ export const CUSTOM_MODEL_OPTIONS = {
 export const COMMON_OPTIONS = {
   "new NAME": "write NAME.tla and NAME.cfg, a model on Raft.tla to begin with",
   "engine tlc|compiled|both": `what explores the states: TLC (the default), or the spec compiled to
-    JavaScript, which refuses what it does not cover, such as liveness, and needs Java only to read
-    rare syntax, such as proofs; or, for a model of your own, both, which must agree`,
+    JavaScript, which does not support all of TLA+ (liveness, for example), and needs Java only to
+    read rare syntax, such as proofs; or, for a model of your own, both, which must agree`,
   "size smoke|full|deep": "the models of this size: seconds, minutes, hours (smoke)",
   "workers N": `how many threads work (one a core; TLC has one for a model of your own, and for a
     model whose figures hold only at one worker)`,
   "memory MB": `the most memory for the compiled engine, which stops there and says how far it got
     (85 % of the machine's)`,
   distributed: `TLC's distributed mode: a server, and --workers processes that work for it; for
-    models that have invariants only, any other is refused`,
+    models that have only invariants: others are unsupported`,
   "listen HOST": "the same, for workers on other machines too, which reach this one by HOST",
   "join HOST": `run such a worker, with --workers threads, until the server is done; it waits for
     the server. TLC's server has no authentication: use it only in a network that you trust`,
@@ -76,7 +76,10 @@ export function parseModelArguments(args: readonly string[]) {
       "needs a model's file, such as MyModel.cfg",
     );
     if (engine === "both") {
-      requireNone(["engine"], "both needs a model's file: name one engine for models of the manifest");
+      requireNone(
+        ["engine"],
+        "both needs a model's file: name one engine for models of the manifest",
+      );
     }
   }
   for (const name of ["checkpoints", "resume", "join", "listen"] as const) {

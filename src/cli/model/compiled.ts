@@ -17,7 +17,7 @@ import type { ModelArguments } from "./arguments.ts";
 import { locateChecker, whySany } from "./locate.ts";
 import { modelProgressReporter } from "./text.ts";
 
-/** A model that the compiled engine refuses, and why. */
+/** A model that the compiled engine does not support, and why. */
 export interface LeftOut {
   readonly name: string;
   readonly why: string;
@@ -26,7 +26,7 @@ export interface LeftOut {
 /**
  * Explores the models one after the other.
  *
- * @throws CommandError if the engine refuses a model that the user named
+ * @throws CommandError if the engine does not support a model that the user named
  */
 export async function* compiledVerdicts(
   models: readonly Model[],

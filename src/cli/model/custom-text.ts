@@ -74,7 +74,7 @@ function customResultText({ configuration, model }: CustomModel, verdict: Custom
 
 /** The problems that the first line does not already show. */
 function problemsOf({ problems, result, expected }: CustomVerdict): readonly string[] {
-  // `judge` puts the problem with the result first: "X does not hold".
+  // `verdictOnModel` puts the problem with the result first: "X does not hold".
   return result === "fail" && expected === "pass" ? problems.slice(1) : problems;
 }
 

@@ -19,7 +19,7 @@ import { type SearchResult, searchCustomModel, withNamedSteps } from "./search-c
 import { modelProgressReporter } from "./text.ts";
 import { searchWithoutOverrides } from "./without-overrides.ts";
 
-/** @throws CommandError if the files are not a model, or the engine refuses it */
+/** @throws CommandError if the files are not a model, or the engine does not support it */
 export async function checkCustomModel(options: ModelArguments, io: CommandIo): Promise<ExitCode> {
   const custom = withSimulation(modelFromFiles(options.names, options.libraries), options);
   if (options.out !== null) outFolder(options.out);

@@ -21,7 +21,7 @@ import { modelProgressReporter } from "./text.ts";
 /**
  * Runs the models one after the other, each with a server and workers.
  *
- * @throws CommandError before any model runs, if the distributed mode cannot judge one of them
+ * @throws CommandError before any model runs, if the distributed mode cannot check one of them
  */
 export async function* distributedVerdicts(
   models: readonly Model[],
@@ -59,7 +59,8 @@ export async function* distributedVerdicts(
       onWorker: () => io.stderr(`  ${model.name}: a worker has joined\n`),
     });
     const seconds = (performance.now() - begin) / 1000;
-    // For one worker, `judge` would assume a fixed order of the states. A distributed run has none.
+    // For one worker, `verdictOnModel` would assume a fixed order of the states. A distributed run
+    // has none.
     const measured = { report, seconds, workers: Math.max(workers, 2), folder };
     yield withAdvice(verdictOnModel(withStableCounts(model), measured));
   }

@@ -46,7 +46,7 @@ interface SearchOptions
   readonly megabytes?: number | undefined;
 }
 
-/** @throws CommandError if the spec is invalid, or the compiled engine refuses it */
+/** @throws CommandError if the spec is invalid, or the compiled engine does not support it */
 export async function searchCustomModel(
   custom: CustomModel,
   options: SearchOptions,
@@ -173,7 +173,8 @@ export async function withNamedSteps(
     const tree = await compilerOf(custom, io).treeOf(custom.model.module);
     return nameSteps(counterexample, tree, custom.configuration) ?? counterexample;
   } catch (error) {
-    // TLC takes specs that our compiler refuses. Their counterexample is still valid without names.
+    // Our compiler does not support all specs that TLC does. Their counterexample is still valid
+    // without names.
     if (error instanceof RefusedError || error instanceof MistakeError) return counterexample;
     throw error;
   }

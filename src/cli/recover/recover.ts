@@ -27,7 +27,7 @@ Usage: lockstep recover --folder DIR --members ID,... --yes
 Options:
 ${optionsHelp(OPTIONS)}
 
-Then start all members as before. They refuse the servers that are gone. Terms grow by 1,000,000.
+Then start all members as before. They reject the servers that are gone. Terms grow by 1,000,000.
 Add new servers with lockstep client add.
 
 A folder that has lost the end of its log can be recovered too; the command says so. With other

@@ -86,7 +86,7 @@ export const SERVE_OPTIONS = {
   "folder DIR": "this server's folder; made at the first start [folder]",
   join: `join an existing cluster: wait until lockstep client add or replace names this server.
     Needs --listen, but no --server. Has no effect after the first start [join]`,
-  "no-founding": `refuse to found a cluster with an empty folder. Use it in production: a server
+  "no-founding": `never found a cluster with an empty folder. Use it in production: a server
     that has lost its folder then does not start [founding: false]`,
   founding: "allow it anyway, for the first start of a new cluster",
   "listen HOST:PORT": "where to listen, if not at this server's address [listen]",

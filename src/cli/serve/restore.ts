@@ -10,7 +10,7 @@ import { optionsHelp } from "../option-table.ts";
 import { parseServeArguments, SERVE_OPTIONS } from "./arguments.ts";
 
 const HELP = `Prepares a new cluster from a file of lockstep client backup. Run it for each server, with the same
-file, before you start any of them. Servers of the new cluster refuse any server that was not
+file, before you start any of them. Servers of the new cluster reject any server that was not
 restored from this backup.
 
 Usage: lockstep restore FILE --config FILE
@@ -28,7 +28,7 @@ Examples:
 Exit codes: 0 done; 2 bad usage, no backup, or a folder that is not empty; 3 the disk failed.
 `;
 
-/** A restored server founds a cluster and cannot trace, so these options of `serve` are refused. */
+/** A restored server founds a cluster and cannot trace, so these options of `serve` are invalid. */
 const {
   join: _join,
   "trace FILE": _trace,

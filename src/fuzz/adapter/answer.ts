@@ -1,4 +1,4 @@
-/** Reads the parts of an adapter's answer that the simulator needs. The judge reads the rest. */
+/** Reads the parts of an adapter's answer that the simulator needs. The checker reads the rest. */
 import { parseJson } from "../../../trace-check/index.ts";
 import { suggestion } from "../../support/suggest.ts";
 import { isObject } from "../../support/unknown.ts";
@@ -318,7 +318,7 @@ export function readMessages(value: unknown, servers: readonly string[]): readon
   return isSorted ? messages : messages.sort((one, other) => one.to.localeCompare(other.to));
 }
 
-/** A message for the trace. It gets an id, so that the judge can distinguish equal replies. */
+/** A message for the trace. It gets an id, so that the checker can distinguish equal replies. */
 export function withId(content: Fields, from: string, id: number): Fields {
   const logged: Record<string, unknown> = {};
   for (const name in content) {

@@ -15,7 +15,7 @@ import { Worker } from "node:worker_threads";
 const WAKE_UP = 0xff;
 const WAKE_UP_MILLISECONDS = 25;
 
-/** A full pipe refuses the byte, but then its reader is not blocked. */
+/** A full pipe does not accept the byte, but then its reader is not blocked. */
 const WAKER = `
   const { constants, openSync, writeSync } = require("node:fs");
   const { parentPort, workerData } = require("node:worker_threads");

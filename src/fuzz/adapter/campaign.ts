@@ -142,10 +142,12 @@ export function adapterTarget(
 }
 
 /**
- * Repeats one schedule. If it goes on after a broken rule and does harm, the story has both.
+ * Repeats one schedule. If it continues after a broken rule and does harm, the counterexample has
+ * both.
  *
  * @param harmMoves above 0, a broken rule without harm is shrunk, and its harm is searched for.
- * With 0, the story records that no search was made. If it is undefined, the story stays as it is.
+ * With 0, the counterexample records that no search was made. If it is undefined, the
+ * counterexample stays as it is.
  * @param certifies whether to certify the run, if it passes
  */
 export async function replayReport(

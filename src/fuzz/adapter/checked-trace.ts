@@ -12,13 +12,13 @@ import { TraceFormatError } from "../../trace/error.ts";
 import type { Violation } from "../sim/oracles/violation.ts";
 import { AdapterError, excerpt, LONG_EXCERPT, writeExactly } from "./protocol.ts";
 
-/** "off" only records: for runs that were judged before, and for the benchmark. */
+/** "off" only records: for runs that were checked before, and for the benchmark. */
 export type CheckMode = "safety" | "strict" | "off";
 
 const TRACE_NAME = "the run";
 const LOCATION_PREFIX = /^the run(:\d+)?: /;
 
-/** With late verdicts, so many lines are judged together. */
+/** With late verdicts, this many lines are checked together. */
 const LINES_CHECKED_TOGETHER = 500;
 
 interface Manner {
@@ -26,7 +26,7 @@ interface Manner {
   readonly seeksHarm?: boolean | undefined;
 }
 
-/** The handler trace of one run, and its judge. */
+/** The handler trace of one run, and its checker. */
 export class RunTrace {
   readonly lines: object[];
   readonly #checker: HandlerChecker | null;
@@ -47,7 +47,7 @@ export class RunTrace {
         : new HandlerChecker(header, { name: TRACE_NAME, strict: checkMode === "strict" });
   }
 
-  /** The last line, as the judge has read it. */
+  /** The last line, as the checker has read it. */
   get call(): Call | null {
     return (this.#harmChecker ?? this.#checker)?.call ?? null;
   }
@@ -57,7 +57,7 @@ export class RunTrace {
     return this.#harmChecker && (this.#checker?.failure ?? null);
   }
 
-  /** In such a run: the first line at which the second judge fails. */
+  /** In such a run: the first line at which the invariant check fails. */
   get harm(): LineFailure | null {
     return this.#harmChecker?.failure ?? null;
   }
@@ -70,7 +70,7 @@ export class RunTrace {
     return isDue ? this.catchUp() : null;
   }
 
-  /** Judges the lines that have no verdict yet. The trace then ends with the first that fails. */
+  /** Checks the lines that have no verdict yet. The trace then ends with the first that fails. */
   catchUp(): Violation | null {
     const failure = asAdapterError(() => this.#checker?.catchUp());
     if (failure && this.#checksLate) this.lines.length = failure.line;
@@ -78,7 +78,7 @@ export class RunTrace {
   }
 
   /**
-   * Call it after the last line. Only then can the judge know that a command was never listed as
+   * Call it after the last line. Only then can the checker know that a command was never listed as
    * applied.
    */
   finish(): Violation | null {

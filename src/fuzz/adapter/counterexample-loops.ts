@@ -1,4 +1,4 @@
-/** Finds what repeats in a list of moves, so that a story can show it once. */
+/** Finds what repeats in a list of moves, so that a counterexample can show it once. */
 import { withNormalizedNames } from "./answer.ts";
 import type { MoveRecord } from "./move-record.ts";
 
@@ -71,8 +71,8 @@ const MAX_EARLIER_REQUESTS = 6;
 const REQUESTS: readonly unknown[] = ["read", "handover", "change"];
 
 /**
- * The moves of a loop that a story shows. A phase can have thousands. The last requests are always
- * among them, since the failure may be that one of them got no answer.
+ * The moves of a loop that a counterexample shows. A phase can have thousands. The last requests
+ * are always among them, since the failure may be that one of them got no answer.
  */
 export function shownOf({ leadIn, round }: Pick<Loop, "leadIn" | "round">) {
   const requests = leadIn
@@ -129,14 +129,14 @@ function symptomsOf(record: MoveRecord): readonly string[] {
   const { prevlogindex: previous, lastincludedindex: snapshot, leadercommit: commit } = fields;
   const request = `${received.type} of ${received.from}`;
   if (replies.some(({ votegranted }) => votegranted === false))
-    return [`${host.id} refuses the ${request} again and again.`];
+    return [`${host.id} rejects the ${request} again and again.`];
   if (snapshot !== undefined)
     return [`${received.from} sends ${host.id} the snapshot of index ${snapshot} again and again.`];
   // The remaining symptoms are those of an AppendEntries request.
   if (previous === undefined) return [];
   if (replies.some(({ success }) => success === false))
     return [
-      `${host.id} refuses the same ${request} again and again: its prevLogIndex stays ${previous}.`,
+      `${host.id} rejects the same ${request} again and again: its prevLogIndex stays ${previous}.`,
     ];
   // The reply may wait for the write.
   if (replies.length === 0 && pendingWrites > 0) return [];

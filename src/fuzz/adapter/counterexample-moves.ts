@@ -86,7 +86,7 @@ function resultText({
 }
 
 function answerText({ id, index }: ClientAnswer): string {
-  return index === undefined ? `refuses ${id}` : `answers ${id} with index ${index}`;
+  return index === undefined ? `rejects ${id}` : `answers ${id} with index ${index}`;
 }
 
 /** A server's state in one line. */

@@ -1,4 +1,4 @@
-/** A failure of another Raft, described move by move. This is called its story. */
+/** The counterexample of another Raft: its failing run, described move by move. */
 import type { Explanation } from "../../../trace-check/index.ts";
 import { counted } from "../../support/counted.ts";
 import { failureText, moveLine } from "../sim/driver/report.ts";
@@ -14,13 +14,13 @@ const MAX_COMMAND_LENGTH = 20;
 
 const MAX_SETTINGS_LENGTH = 1000;
 
-/** One move of a story. */
+/** One move of a counterexample. */
 export interface CounterexampleMove extends MoveText {
   /** Its position in the run, from 1. */
   readonly number: number;
   /** For a delivery: the number of the move that sent the message; 0 for the first start. */
   readonly sentIn?: number;
-  /** In a story with harm: whether it breaks the rule, or shows the harm. */
+  /** In a counterexample with harm: whether it breaks the rule, or shows the harm. */
   readonly mark?: string;
 }
 
@@ -36,14 +36,14 @@ export interface ServerPicture {
   }[];
 }
 
-/** What the second judge has found after the broken rule. */
+/** What the invariant check has found after the broken rule. */
 export interface Harm {
   readonly property: string;
   readonly explanation: string;
   /** The numbers of the move that breaks the rule, and of the move that shows the harm. */
   readonly causeMove: number;
   readonly move: number;
-  /** The text of a file for `--replay`. It is also that of the story. */
+  /** The text of a file for `--replay`. The counterexample has the same text. */
   readonly schedule: string;
 }
 
@@ -78,7 +78,7 @@ export interface Counterexample {
   } | null;
   /** What goes wrong again and again in the last moves; null if nothing stands out. */
   readonly diagnosis: string | null;
-  /** The judge's explanation, if the specification forbids the last move. */
+  /** The checker's explanation, if the specification forbids the last move. */
   readonly firstWrongStep: Explanation | null;
   /** All servers after each move, those of the ending included. */
   readonly pictures: readonly (readonly ServerPicture[])[];
@@ -99,7 +99,7 @@ class NumberedMoves {
 
   constructor(world: AdapterWorld) {
     this.#world = world;
-    // A start without a state has failed, so the story shows it.
+    // A start without a state has failed, so the counterexample shows it.
     this.records = world.records.filter(({ move, state }) => move !== null || state === undefined);
     this.#numbers = new Map(this.records.map((record, index) => [record, index + 1]));
   }
@@ -139,7 +139,10 @@ function hasLine({ lines = [] }: MoveRecord, line: number | undefined): boolean 
   return lines.some((each) => each.line === line);
 }
 
-/** The phase without faults in which progress was missing. `shown` has the moves that a story shows of it. */
+/**
+ * The phase without faults in which progress was missing. `shown` has those of its moves that the
+ * counterexample shows.
+ */
 function endingOf(world: AdapterWorld, numbered: NumberedMoves, movesBefore: number) {
   const faultFree = numbered.records.slice(movesBefore).filter((each) => !isSilentTick(each));
   const hasLoop = world.violation?.property !== "TransfersGoToVoters";
@@ -151,7 +154,7 @@ function endingOf(world: AdapterWorld, numbered: NumberedMoves, movesBefore: num
   return { ending, shown, loop };
 }
 
-/** The story of a world that has failed. */
+/** The counterexample of a world that has failed. */
 export async function counterexampleOf(world: AdapterWorld): Promise<Counterexample> {
   const { violation, trace } = world;
   const schedule = scheduleOf(world);
@@ -166,17 +169,17 @@ export async function counterexampleOf(world: AdapterWorld): Promise<Counterexam
   const moves = records.map(numbered.describe);
 
   const moveAt = (line: number) => numbered.numberAt(line, records);
-  // Only the texts of the trace's judges name lines.
+  // Only the texts of the trace's checkers name lines.
   const inMoves = (text: string) =>
     firstWrongStep === null ? text : withMovesForLines(excerpt(text, LONG_EXCERPT), moveAt);
-  // The lab's judge may know the usual mistake behind a violation. Its words then come first.
+  // The lab's checker may know the usual mistake behind a violation. Its words then come first.
   const likely = world.extraChecker?.causeOf(violation?.property ?? "", records);
   return {
     seed: world.seed,
     servers: world.hosts.length,
     voters: world.offers.members ? world.firstVoters : null,
     settings: world.settings,
-    // A story with harm is named after the broken rule. The harm has its own field.
+    // A counterexample with harm is named after the broken rule. The harm has its own field.
     property: trace.cause?.rule ?? violation?.property ?? "",
     explanation:
       likely?.explanation ?? inMoves(trace.cause?.message ?? violation?.explanation ?? ""),
@@ -195,7 +198,7 @@ export async function counterexampleOf(world: AdapterWorld): Promise<Counterexam
   };
 }
 
-/** The judges count the lines of the trace, and a story counts moves. */
+/** The checkers count the lines of the trace, and a counterexample counts moves. */
 function withMovesForLines(text: string, moveAt: (line: number) => number | undefined): string {
   const asMove = (words: string, on: string | undefined, line: string) => {
     const number = moveAt(Number(line));
@@ -226,7 +229,7 @@ function keyOf({ move, mark = "", result, output }: CounterexampleMove): string 
   return `${move}${mark}\n${result}\n${output}`;
 }
 
-/** The moves of the repeat with which a story ends; none if it ends otherwise. */
+/** The moves of the repeat with which a counterexample ends; none if it ends otherwise. */
 function finalRepeatOf(
   records: readonly MoveRecord[],
   moves: readonly CounterexampleMove[],
@@ -342,7 +345,7 @@ function endingLines(
   ];
 }
 
-/** The story for people, without the word FAILED. */
+/** The counterexample as text, without the word FAILED. */
 export function counterexampleText(counterexample: Counterexample): string {
   const { servers, moves, ending, warning } = counterexample;
   // A scenario often fails because a handler is not written yet. Then the moves add little.

@@ -11,7 +11,7 @@ const BE_DETERMINISTIC =
 export const DID_NOT_REPEAT = `The adapter is not deterministic: the failure did not repeat.\n${BE_DETERMINISTIC}`;
 
 /**
- * Two runs are compared by this text. So a difference that a story does not show is not noticed.
+ * Two runs are compared by this text. So only a difference that a counterexample shows is noticed.
  */
 function resultOf(record: MoveRecord | undefined): string {
   if (record === undefined) return "no answer";

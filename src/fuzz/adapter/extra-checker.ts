@@ -17,7 +17,7 @@ export interface LikelyCause {
   readonly instead: string;
 }
 
-/** Clients that choose their own commands. The judge sets the `answer` of their requests. */
+/** Clients that choose their own commands. The checker sets the `answer` of their requests. */
 export interface ExtraClients {
   /** The command that a client sends now, and the client that a schedule must name for it. */
   commandOf(client: number): { readonly client: number; readonly command: string };

@@ -70,9 +70,9 @@ function kindOf({ violation, trace }: AdapterWorld): string | undefined {
 }
 
 /**
- * The kinds of messages that a cluster without progress still exchanges at the end, such as a refused
- * vote, and the adapter's `coverage` of their arrival. Many bugs stop progress. A run that ends
- * with other kinds of messages may have another bug.
+ * The kinds of messages that a cluster without progress still exchanges at the end, such as a
+ * rejected vote, and the adapter's `coverage` of their arrival. Many bugs stop progress. A run that
+ * ends with other kinds of messages may have another bug.
  */
 function symptomsOf({ violation, records, healedAt }: AdapterWorld): readonly string[] {
   if (healedAt === null || !PROGRESS_PROPERTIES.includes(violation?.property ?? "")) return [];

@@ -1,4 +1,4 @@
-/** A failure of another Raft on its way to a short story. */
+/** Turns a failure of another Raft into a short counterexample. */
 import { explain, type Find } from "../sim/driver/campaign.ts";
 import type { Schedule } from "../sim/schedule.ts";
 import { parseSchedule } from "../sim/schedule-file.ts";
@@ -16,7 +16,7 @@ type Repeated = ReturnType<Find<Counterexample>["repeat"]>;
 /**
  * A failed run of a search, or of a replay.
  *
- * @param harmMoves the limit of the search for harm. Without it, the story does not speak of harm
+ * @param harmMoves the limit of the search for harm. Without it, the result does not mention harm
  */
 export function findOf(
   subject: Subject,
@@ -48,8 +48,8 @@ export function explainFailure(subject: Subject, world: AdapterWorld): Promise<C
 }
 
 /**
- * Goes on from a broken rule to its harm, within `moves` moves. Without `moves` the story stays as
- * it is.
+ * Continues from a broken rule to its harm, within `moves` moves. Without `moves` the
+ * counterexample stays as it is.
  */
 async function harmAfter(
   subject: Subject,
@@ -71,7 +71,7 @@ async function harmAfter(
   return await shrinkable(seekingHarm(subject), harmed);
 }
 
-/** The failure for the shrinker. A hang, or a run that does not repeat, gives its story at once. */
+/** The failure for the shrinker. A hang, or a run that does not repeat, is reported at once. */
 async function shrinkable(subject: Subject, world: AdapterWorld): Repeated {
   // Only `findOf` shortens the time for an answer. Without that, each attempt would take all of it.
   if (world.violation?.property === "NeverHangs")

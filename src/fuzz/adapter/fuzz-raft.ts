@@ -36,7 +36,7 @@ export interface FuzzRaftOptions {
 
 /**
  * Runs a Raft under random faults, like `lockstep fuzz --exec`. Calls and answers are copied as JSON.
- * It rejects if a run fails: the message is the story, and `cause` is the report.
+ * It rejects if a run fails: the message is the counterexample, and `cause` is the report.
  */
 export async function fuzzRaft<Message = unknown, Disk = unknown>(
   answer: (call: AdapterRequest<Message, Disk>) => AdapterAnswer | Promise<AdapterAnswer>,

@@ -1,6 +1,6 @@
 /**
- * A broken rule is a cause. Harm is what a user of the Raft would see, and the second judge finds it.
- * This search goes on from a broken rule until there is harm.
+ * A broken rule is a cause. Harm is what a user of the Raft would see, and the invariant check
+ * finds it. This search continues from a broken rule until there is harm.
  */
 
 import { Random, scatter } from "../../support/random.ts";
@@ -34,7 +34,7 @@ export interface Origin {
   readonly clusterOf?: ((seed: number) => Schedule) | undefined;
 }
 
-/** The same Raft, judged so that a run goes on after a broken rule. */
+/** The same Raft, checked so that a run continues after a broken rule. */
 export const seekingHarm = (subject: Subject): Subject => ({ ...subject, seeksHarm: true });
 
 /** Makes all moves of a schedule. Null unless they break a rule, and then do harm. */

@@ -27,7 +27,7 @@ export interface MoveRecord {
   state?: Summary | undefined;
   sent?: readonly Packet[] | undefined;
   answered?: readonly ClientAnswer[] | undefined;
-  /** What an extra judge has seen of the move, in words. */
+  /** What an extra checker has seen of the move, in words. */
   remarks?: readonly string[];
   /** Its lines of the trace, as the checker has read them. */
   lines?: readonly Call[] | undefined;

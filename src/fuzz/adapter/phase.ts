@@ -17,12 +17,12 @@ export interface ProgressLimits {
   readonly lastProperty?: string;
 }
 
-/** Whether progress can still be judged in this run. */
+/** Whether progress can still be checked in this run. */
 export function canCheckProgress({ violation, progressExcuse }: AdapterWorld): boolean {
   return violation === null && progressExcuse === null;
 }
 
-/** Whether a command is committed or a read is served, as its client was told. */
+/** Whether a command is committed or a read is served, according to the answer to its client. */
 export function isAcknowledged({ answer }: ClientRequest): boolean {
   return answer?.index !== undefined;
 }

@@ -17,7 +17,7 @@ export async function checkPhase(world: AdapterWorld, limits: ProgressLimits): P
   await expectCalm(phase, LONGEST_STORM * limits.calls);
   // Each further phase could cost as much as this one.
   if (phase.goesOn)
-    world.progressExcuse = `the servers sent more than ${limits.calls} messages in one phase without faults. The links then dropped what they could not carry, and the cluster made progress. Then the links could carry all messages, which counts as the end of the storm, although some may go back and forth for ever. The run ended there. Single reads and whom a transfer elects were not judged in the storm`;
+    world.progressExcuse = `the servers sent more than ${limits.calls} messages in one phase without faults. The links then dropped what they could not carry, and the cluster made progress. Then the links could carry all messages, which counts as the end of the storm, although some may go back and forth for ever. The run ended there. Single reads and whom a transfer elects were not checked in the storm`;
 }
 
 /** Our links slow a storm down. So its time begins only after `deliveries` messages. */
@@ -78,7 +78,7 @@ async function expectService(phase: Phase): Promise<void> {
   if (offers.reads !== undefined) await expectReads(phase);
 }
 
-/** A leader may refuse a change. But one that has made changes before must not refuse all for ever. */
+/** A leader may reject a change. But if it has made changes before, it must accept one in the end. */
 async function expectChange(phase: Phase): Promise<void> {
   const { world, run } = phase;
   const { index } = world.members.committed;
@@ -91,7 +91,7 @@ async function expectChange(phase: Phase): Promise<void> {
   await phase.expect(
     "ChangesComplete",
     () => (isDone() ? null : "the leader completes no change of members"),
-    // A leader may drop a change that follows a command, and then refuse the next change too.
+    // A leader may drop a change that follows a command, and then reject the next change too.
     // So there are several attempts between two commands.
     phase.throttled(run.electionTimeout / 4, (leader) => {
       const current = world.members.committed.voterSets.at(-1) ?? [];

@@ -8,7 +8,7 @@ export async function expectReads(phase: Phase): Promise<void> {
   const { world, learner } = phase;
   const readsAtLeader: ClientRequest[] = [];
   const readsAtOther: ClientRequest[] = [];
-  // The leader must serve a read. The other member may also refuse one, but must answer.
+  // The leader must serve a read. The other member may also reject one, but must answer.
   const isServed = () => readsAtLeader.some(isAcknowledged);
   const isAnswered = () => readsAtOther.some(({ answer }) => answer !== null);
   await phase.expect(
@@ -17,7 +17,7 @@ export async function expectReads(phase: Phase): Promise<void> {
       if (!isServed()) return "the leader serves no read";
       return isAnswered()
         ? null
-        : `a ${learner ? "learner" : "follower"} neither serves a read nor refuses it`;
+        : `a ${learner ? "learner" : "follower"} neither serves a read nor rejects it`;
     },
     phase.throttled(2 * HEARTBEAT, (leader) => {
       if (!isServed()) readsAtLeader.push(world.read(0, leader));
@@ -30,12 +30,12 @@ export async function expectReads(phase: Phase): Promise<void> {
 
 /**
  * The leader gets two reads, one just after the other. Nobody repeats them, and nobody writes. It
- * must serve or refuse both, unless its term ends or its members change.
+ * must serve or reject both, unless its term ends or its members change.
  */
 export async function expectEachRead(phase: Phase): Promise<void> {
   const problem = await readTwice(phase);
   if (problem === null) return;
-  if (phase.blameStorage("A stable leader neither served nor refused a read."))
+  if (phase.blameStorage("A stable leader neither served nor rejected a read."))
     return await expectEachRead(phase);
   phase.failLate("ReadsAreAnswered", problem);
 }
@@ -62,7 +62,7 @@ async function readTwice(phase: Phase): Promise<string | null> {
       // Null ends the demand. A lost read is excused if the leader or its members have changed, or
       // if a storm may have dropped a message.
       if (!isStable() || !phase.isReliable || areBothAnswered) return null;
-      return `${leader.id} still leads, but has neither served nor refused the read ${(open ?? reads[0])?.id}. No client has repeated it or written since`;
+      return `${leader.id} still leads, but has neither served nor rejected the read ${(open ?? reads[0])?.id}. No client has repeated it or written since`;
     },
     () => {
       if (reads.length < 2) reads.push(world.read(reads.length, leader));

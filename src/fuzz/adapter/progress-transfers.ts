@@ -16,7 +16,7 @@ const TIME_TO_FORWARD = 2 * HEARTBEAT;
  */
 type Attempt = (phase: Phase, number: number) => Promise<string | null>;
 
-/** A leader may refuse transfers. But those that it begins must be able to elect their target. */
+/** A leader may reject transfers. But those that it begins must be able to elect their target. */
 export async function expectTransfers(phase: Phase): Promise<void> {
   await expectToReachTarget(phase, askLeader);
   if (phase.world.offers.handoverAnywhere) await expectToReachTarget(phase, askFollower);
@@ -38,7 +38,7 @@ async function expectToReachTarget(phase: Phase, attempt: Attempt): Promise<void
   }
 }
 
-/** Asks for each voter in turn, until a later term has a leader. A leader refuses by sending nothing. */
+/** Asks for each voter in turn, until a later term has a leader. To reject, a leader sends nothing. */
 async function askLeader(phase: Phase, number: number): Promise<string | null> {
   const { world, run, followers } = phase;
   if (run.leader === undefined || followers.length === 0) return null;
@@ -54,7 +54,7 @@ async function askLeader(phase: Phase, number: number): Promise<string | null> {
     () => {
       for (const { move, host, sent, state } of world.records.slice(recordsSeen)) {
         if (move?.type === "handover" && sent?.length) hasBegun = true;
-        // A candidate that only its own timer has made is no sign of a transfer.
+        // A candidate whose own timer has fired does not show a transfer.
         const isPrompted = move?.type === "deliver" && host === asked.at(-1);
         if (isPrompted && state?.role === "Candidate" && state.term === term + 1) candidate = host;
       }
@@ -90,7 +90,7 @@ async function askFollower(phase: Phase, number: number): Promise<string | null>
   const hasEnded = () => !leader.leads || run.leader?.state.term !== term;
   handOver(phase, asked, target);
   await phase.wait(TIME_TO_FORWARD, hasEnded);
-  // The leader is still there, so the request was ignored or refused. Both are allowed.
+  // The leader is still there, so the request was ignored or rejected. Both are allowed.
   if (!hasEnded()) return null;
   await phase.expect("LeaderIsElected", () => (run.leader ? null : "no server leads"));
   // Taken now, because the next demand lets time pass.
@@ -114,7 +114,7 @@ export async function expectNoTransferToLearner(phase: Phase): Promise<void> {
   const { term, lastIndex } = leader.state;
   handOver(phase, leader, learner);
   await world.flush();
-  // The last record is that of the request. A leader that sends the learner nothing has refused.
+  // The last record is the request's. A leader that sends the learner nothing has rejected it.
   const hasBegun = world.records.at(-1)?.sent?.some(({ to }) => to === learner.id);
   if (!hasBegun || !phase.goesOn) return;
   const command = world.propose(leader);

@@ -1,4 +1,4 @@
-/** Judges whether another Raft makes progress once the faults have ended. */
+/** Checks whether another Raft makes progress once the faults have ended. */
 import type { Minority } from "../sim/search/cluster.ts";
 import { switchesIn } from "../sim/search/switches.ts";
 import { isMajority } from "./members.ts";
@@ -18,7 +18,7 @@ const MAX_PHASES = 11;
 /** Besides those, so many phases may give a minority a second phase. */
 const MAX_REPEATS = 3;
 
-/** The properties that are judged after the faults end, in their order. */
+/** The properties that are checked after the faults end, in their order. */
 export const PROGRESS_PROPERTIES = [
   "LeaderIsElected",
   "ReadsAreAnswered",
@@ -44,7 +44,7 @@ export interface PhasePlan {
 }
 
 /**
- * Judges progress in several phases: once with each minority down, and once with all servers up.
+ * Checks progress in several phases: once with each minority down, and once with all servers up.
  */
 export async function checkProgress(
   world: AdapterWorld,
@@ -70,7 +70,7 @@ export async function checkProgress(
   }
 }
 
-/** Judges progress once, with these servers down and all others up. */
+/** Checks progress once, with these servers down and all others up. */
 export async function checkProgressWithout(
   world: AdapterWorld,
   down: readonly string[],
@@ -85,7 +85,7 @@ export async function checkProgressWithout(
 }
 
 /**
- * Judges progress once. The servers that are down stay down, unless the others need them for a
+ * Checks progress once. The servers that are down stay down, unless the others need them for a
  * quorum.
  */
 export async function checkProgressAsLeft(

@@ -51,13 +51,13 @@ export interface AdapterOffers {
   readonly storageFails?: boolean;
   /** With `handover`: whether a server that does not lead may be asked too. */
   readonly handoverAnywhere?: boolean;
-  /** With `reads`: whether a stable leader serves or refuses each read, so that no client must retry. */
+  /** With `reads`: whether a stable leader serves or rejects each read, so no client must retry. */
   readonly everyRead?: boolean;
   /** With `ticks`: whether it elects a leader although one clock runs at half speed. */
   readonly slowClock?: boolean;
 }
 
-/** An answer to a client: an index, or a refusal. */
+/** An answer to a client: an index, or a rejection. */
 export interface ClientAnswer {
   readonly id: string;
   readonly index?: number;
@@ -84,9 +84,9 @@ export interface AdapterAnswer {
   /** After `failStorage`: the server has stopped in this call. That counts as a crash. */
   readonly stopped?: boolean;
   readonly offers?: AdapterOffers;
-  /** In the answer to `start`: what the seed has chosen. The story of a failure shows it. */
+  /** In the answer to `start`: what the seed has chosen. A counterexample shows it. */
   readonly settings?: Readonly<Record<string, unknown>>;
-  /** The call in the library's own words, for the story of a failure. */
+  /** The call in the library's own words, for a counterexample. */
   readonly note?: string;
 }
 

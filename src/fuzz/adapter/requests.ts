@@ -8,7 +8,7 @@ export interface ClientRequest {
   readonly id: string;
   /** Null for a read. */
   readonly command: string | null;
-  /** The last answer. An index is never replaced by a refusal. */
+  /** The last answer. An index is never replaced by a rejection. */
   answer: ClientAnswer | null;
   /** Whether the leader that took this command has committed its index. */
   isCommitted: boolean;

@@ -75,7 +75,7 @@ export interface ShortRun {
   readonly limits: ProgressLimits;
 }
 
-/** Makes one run of a search, and judges its progress. */
+/** Makes one run of a search, and checks its progress. */
 export async function runPlan(subject: Subject, plan: Plan, short?: ShortRun): Promise<AdapterRun> {
   const { parameters, adapter, moves: prefix } = plan.start;
   const world = new AdapterWorld(subject, parameters, adapter?.seed ?? 0);

@@ -50,7 +50,7 @@ export class Steering {
     // A replaced leader does not campaign before it has heard of the later term.
     if (candidate.leads) yield* this.#ask(heartbeat(candidate), group, () => !candidate.leads);
     const term = Math.max(...group.map(({ state }) => state.term));
-    // A refusal would tell it the voters' term, and it could no longer campaign in that term.
+    // From a rejection it would learn the voters' term, and could no longer campaign in that term.
     for (let left = MAX_CAMPAIGNS; left > 0 && candidate.state.term + 1 < term; left--)
       if (!candidate.state.isPreCandidate) yield timeout(candidate);
     for (let left = MAX_CAMPAIGNS; left > 0 && !candidate.leads; left--) {

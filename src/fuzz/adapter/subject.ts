@@ -12,12 +12,12 @@ export interface Subject {
   /** Whether the adapter's output is kept for each move, which is slower. */
   readonly keepsOutput?: boolean;
   /**
-   * Whether many moves are judged together, which is faster. A run may then go on after a wrong
+   * Whether many moves are checked together, which is faster. A run may then continue after a wrong
    * move, so only the verdict of `finish` counts.
    */
   readonly checksLate?: boolean;
-  /** Whether a run goes on after a broken rule, until the second judge of the trace fails. */
+  /** Whether a run continues after a broken rule, until the invariant check fails. */
   readonly seeksHarm?: boolean;
-  /** Makes a second judge for each run. */
+  /** Makes an extra checker for each run. */
   readonly extraChecker?: () => ExtraChecker;
 }

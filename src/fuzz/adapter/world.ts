@@ -15,7 +15,7 @@ export type { MoveRecord, Packet, Subject };
 
 /**
  * A cluster whose servers run behind an adapter. The scheduler is synchronous, so a move is only
- * queued. `flush` then calls the adapter and judges each answer.
+ * queued. `flush` then calls the adapter and checks each answer.
  */
 export class AdapterWorld extends ClusterRecord {
   /** How many moves there were when the last phase without faults began; null before the first. */

@@ -16,7 +16,7 @@ import {
   type WorkloadClient,
   type WorkloadOptions,
 } from "./workload/clients.ts";
-import { type HistoryVerdict, History } from "./workload/history.ts";
+import { History, type HistoryVerdict } from "./workload/history.ts";
 
 export interface ClusterOptions {
   readonly servers: number;

@@ -6,7 +6,7 @@ export const MARK = "\x1e";
 /** The time between two events "tick" of a process that is not held up. */
 export const TICK_MILLISECONDS = 100;
 
-/** What the host is told to do. */
+/** The commands for the host. */
 export type Order =
   | {
       readonly order: "make";

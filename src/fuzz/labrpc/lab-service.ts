@@ -266,7 +266,7 @@ export class LabService implements Service {
     const id = this.#parcels.size + 1;
     this.#parcels.set(id, parcel);
     const envelope = { src: server, dest, body: { ...body, msg_id: id } };
-    // Some Rafts call themselves too. That is no message between servers.
+    // Some Rafts call themselves too. That is not a message between servers.
     if (dest === server) this.#give(sender, envelope);
     else events.onLine(JSON.stringify(envelope));
   }

@@ -1,4 +1,4 @@
-/** What an answer of Maelstrom's workload `lin-kv` means, and how a report tells of it. */
+/** What an answer of Maelstrom's workload `lin-kv` means, and how a report describes it. */
 import type { Body } from "../../../trace-check/index.ts";
 import { counted } from "../../support/counted.ts";
 import type { HistoryOperation, Impossible } from "../history/linearizability.ts";
@@ -29,7 +29,10 @@ export function extraFields(body: Body): readonly string[] {
 }
 
 /** @returns null if the operation may have run, or may still run */
-export function answerOf(operation: Operation, body: Body): HistoryOperation["answer"] | "refused" {
+export function answerOf(
+  operation: Operation,
+  body: Body,
+): HistoryOperation["answer"] | "rejected" {
   const { type, code, value } = body;
   if (operation.type === "get") {
     if (type === "error" && code === KEY_DOES_NOT_EXIST) return { status: "done", value: null };
@@ -41,7 +44,7 @@ export function answerOf(operation: Operation, body: Body): HistoryOperation["an
     if (type === "error" && (code === KEY_DOES_NOT_EXIST || code === PRECONDITION_FAILED))
       return { status: "different" };
   } else if (type === "write_ok") return { status: "done" };
-  return type === "error" && DEFINITE_ERRORS.includes(code as number) ? "refused" : null;
+  return type === "error" && DEFINITE_ERRORS.includes(code as number) ? "rejected" : null;
 }
 
 /** The value that a read returned, as JSON, so that "3" is not 3. Null if the key has no value. */

@@ -1,4 +1,4 @@
-/** Runs a node's command many times, keeps the files of each run, and judges it. */
+/** Runs a node's command many times, keeps the files of each run, and checks it. */
 import { randomInt } from "node:crypto";
 import { mkdirSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -47,7 +47,7 @@ export interface CampaignOptions {
   onRun(run: CheckedRun): void;
 }
 
-/** A run, with the verdict of each judge. */
+/** A run, with the verdict of each checker. */
 export interface CheckedRun
   extends Pick<
     RunOutcome,
@@ -76,13 +76,13 @@ export interface CheckedRun
 /** With less time than so many election timeouts, a further run would see nearly no fault. */
 const LEAST_TIMEOUTS = 8;
 
-/** Whether the run shows that the command is no node for Maelstrom, or one that cannot be tested. */
+/** Whether the run shows that the command is not a node for Maelstrom, or cannot be tested. */
 export function isBadInput({ nodeFault }: CheckedRun): boolean {
   return ["protocol", "endsAtStart", "unsupported"].includes(nodeFault?.kind ?? "");
 }
 
 /**
- * A failure does not end the campaign, so that the failures of each judge can be counted. A flood
+ * A failure does not end the campaign, so that the failures of each checker can be counted. A flood
  * does, because each one costs much time and disk.
  */
 export async function runCampaign(options: CampaignOptions): Promise<readonly CheckedRun[]> {

@@ -1,4 +1,4 @@
-/** Judges the messages and the answers of a run. */
+/** Checks the messages and the answers of a run. */
 import {
   type CheckResult,
   checkPaths,
@@ -19,7 +19,7 @@ import { explainAnswer } from "./answers.ts";
 import type { AnswerVerdict } from "./progress.ts";
 import type { Reading } from "./reading/wire-trace.ts";
 
-/** What the judge of wire traces says. */
+/** The verdict on a wire trace. */
 export interface WireVerdict extends AnswerVerdict {
   /** True if the messages could not be read. The verdict is then "undecided". */
   readonly isUnread: boolean;

@@ -1,4 +1,4 @@
-/** The messages and moments that plots choose. */
+/** The messages and moments that fault scenarios choose. */
 import type { Choice } from "./network.ts";
 import type { Moment } from "./observer.ts";
 
@@ -17,7 +17,7 @@ export function isVote({ kind, isPositive }: Moment): boolean {
   return kind === "RequestVoteResponse" && isPositive;
 }
 
-/** A follower says yes to an AppendEntries. */
+/** A follower acknowledges an AppendEntries. */
 export function isAcknowledgement({ event, kind, isPositive }: Moment): boolean {
   return event === "sent" && kind === "AppendEntriesResponse" && isPositive;
 }

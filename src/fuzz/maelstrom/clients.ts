@@ -79,7 +79,7 @@ export class Clients {
     this.#send = send;
   }
 
-  /** In the order of the requests, without those that were refused. */
+  /** In the order of the requests, without those that were rejected. */
   get history(): readonly HistoryOperation[] {
     return [...this.#history];
   }
@@ -154,13 +154,13 @@ export class Clients {
 
   #record({ number, body: asked, entry, key }: Request, body: Body): void {
     const { operation } = entry;
-    // Null leaves the operation in the history with an unknown outcome. "refused" removes it.
+    // Null leaves the operation in the history with an unknown outcome. "rejected" removes it.
     const answer = answerOf(operation, body);
-    if (answer === null || answer === "refused") this.lastError = body;
+    if (answer === null || answer === "rejected") this.lastError = body;
     if (answer === null) return;
     // A write with an unknown outcome stays counted, so that `#currentKey` moves on to a new key.
     if (operation.type !== "get") key.openWrites--;
-    if (answer === "refused") {
+    if (answer === "rejected") {
       if (asked.value === 0) key.hasZero = false;
       this.#history.delete(entry);
       return;
@@ -181,7 +181,7 @@ export class Clients {
     return [...this.#written].slice(-count);
   }
 
-  /** Key 0 waits for the first written value. Before that, a cluster may refuse all its writes. */
+  /** Key 0 waits for the first written value. Before that, a cluster may reject all its writes. */
   #currentKey(): Key {
     const last = this.#keys.at(-1);
     const needsZero = this.#written.size > 0 && this.#keys.every(({ name }) => name !== 0);

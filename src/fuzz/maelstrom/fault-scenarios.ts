@@ -7,7 +7,7 @@ import type { Moment, Observer } from "./observer.ts";
 import type { Service } from "./service.ts";
 import type { Timers } from "./timers.ts";
 
-/** What plots act on. */
+/** What fault scenarios act on. */
 export interface Stage {
   readonly nodes: Nodes;
   readonly network: Network;
@@ -22,14 +22,14 @@ export interface Stage {
   isQuiet: boolean;
 }
 
-/** A plot with the faults that it needs. */
+/** A fault scenario with the faults that it needs. */
 type FaultScenario = readonly [needs: readonly Fault[], play: () => Promise<void>];
 
-/** Plays one plot after the other. All times are in election timeouts. */
+/** Plays one fault scenario after the other. All times are in election timeouts. */
 export class FaultScenarios {
   readonly #stage: Stage;
   readonly #scenarios: readonly FaultScenario[];
-  /** The plots that are left in this round. A short run thus meets as many as it can. */
+  /** The scenarios that are left in this round. A short run thus meets as many as it can. */
   #left: FaultScenario[] = [];
 
   constructor(stage: Stage) {
@@ -57,7 +57,7 @@ export class FaultScenarios {
     );
   }
 
-  /** Plays a plot, ends its faults, and gives the cluster a moment to recover. */
+  /** Plays a scenario, ends its faults, and gives the cluster a moment to recover. */
   async playOne(): Promise<void> {
     const { random, network, nodes, faults } = this.#stage;
     if (this.#left.length === 0) this.#left = [...this.#scenarios];
@@ -233,7 +233,9 @@ export class FaultScenarios {
     if (first && second) {
       // Only the two requests and the voter's grants can pass. The next line releases the first.
       const asks = [first.id, second.id];
-      this.#block(({ from, id, gist }) => !asks.includes(id) && (from !== voter || !gist?.isPositive));
+      this.#block(
+        ({ from, id, gist }) => !asks.includes(id) && (from !== voter || !gist?.isPositive),
+      );
       network.hold(({ gist, id }) => gist?.kind === "RequestVoteRequest" && id !== first.id);
       const vote = await this.#next((moment) => isVote(moment) && moment.from === voter, {
         withinTimeouts: 1,
@@ -357,7 +359,7 @@ export class FaultScenarios {
   }
 
   /**
-   * Gives the leader a write, and waits until a follower that has got entries from it says yes.
+   * Gives the leader a write, and waits until a follower acknowledges entries from it.
    * Null if none does in time.
    */
   async #entriesAcknowledged(leader: string): Promise<Moment | null> {

@@ -211,7 +211,7 @@ export class Nodes {
       const what = `uses Maelstrom's service ${dest}. Maelstrom allows that, but Lockstep has no services, and cannot test this node`;
       this.#fail("unsupported", server, what);
     } else if (unknown !== undefined) {
-      const what = `sent a message ${unknown === dest ? "to" : "from"} ${excerpt(JSON.stringify(unknown))}, which is no node and no client`;
+      const what = `sent a message ${unknown === dest ? "to" : "from"} ${excerpt(JSON.stringify(unknown))}, which is not a node or a client`;
       this.#fail("protocol", server, `${what}: ${excerpt(JSON.stringify(envelope))}`);
     } else if (dest !== INIT_CLIENT) this.#options.onMessage(server, envelope, size);
     else if (incarnation.state !== "starting") return;

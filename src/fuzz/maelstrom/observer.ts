@@ -1,4 +1,4 @@
-/** Follows a run by its messages: who leads, and which hard cases occur. It judges nothing. */
+/** Follows a run by its messages: who leads, and which hard cases occur. It checks nothing. */
 import type { Packet } from "./network.ts";
 import type { Gist } from "./reading/dialect.ts";
 import type { Timers } from "./timers.ts";

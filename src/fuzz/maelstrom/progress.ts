@@ -1,9 +1,9 @@
-/** The third judge: a cluster without faults must serve a write. */
+/** The third checker: a cluster without faults must serve a write. */
 import { excerpt } from "../adapter/protocol.ts";
 import type { Clients } from "./clients.ts";
 import type { Stage } from "./fault-scenarios.ts";
 
-/** What one judge says about one run. */
+/** The verdict of one checker on one run. */
 export interface AnswerVerdict {
   readonly verdict: "holds" | "violated" | "undecided";
   readonly explanation: string;

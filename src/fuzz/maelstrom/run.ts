@@ -148,7 +148,7 @@ class Run {
     };
   }
 
-  /** One run: it waits for progress, plays plots of faults, and then demands progress again. */
+  /** One run: it waits for progress, plays fault scenarios, and then demands progress again. */
   async #play(): Promise<AnswerVerdict> {
     const stage = this.#stage;
     const { nodes, network, observer, timers } = stage;

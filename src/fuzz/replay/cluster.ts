@@ -165,7 +165,7 @@ function peerWithChoice(
 }
 
 /**
- * nextIndex is only a hint: the spec allows every value above matchIndex, up to one past the log's
+ * nextIndex is only a guess: the spec allows every value above matchIndex, up to one past the log's
  * end. The core's value must be in that range. The replay then continues with the recorded value.
  * With a rule removed, matchIndex may be past the log's end. Then any value is accepted.
  */

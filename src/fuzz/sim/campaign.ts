@@ -52,11 +52,11 @@ export interface CampaignOptions<Divergence extends CheckedDivergence = CheckedD
   readonly steps?: Steps;
   /** The rule that the servers forget; null for none. */
   readonly forgotten: string | null;
-  /** Judges the traces. With null, only the simulator's own invariants and oracles check a run. */
+  /** Checks the traces. With null, only the simulator's own invariants and oracles check a run. */
   readonly checker: Checker<Divergence> | null;
-  /** Checks each step of the judged runs while they run. It works with or without `judge`. */
+  /** Checks each step of the sampled runs while they run. It works with or without `checker`. */
   readonly watch?: (name: string, header: TraceHeader) => Watch<Divergence>;
-  /** The trace of every Nth run is judged. */
+  /** The trace of every Nth run is checked. */
   readonly checkEvery: number;
   /** The parameters of each run, for tests. By default they are drawn from the seed. */
   readonly parametersOf?: (seed: number) => SimulationParameters;
@@ -69,7 +69,7 @@ export interface CampaignOptions<Divergence extends CheckedDivergence = CheckedD
    * whether it ended
    */
   readonly runUnlessEndless?: (run: () => void) => Promise<boolean>;
-  /** Is called with each sampled trace, unless the judge has rejected it. */
+  /** Is called with each sampled trace, unless the checker has rejected it. */
   readonly onTrace?: (trace: ExecutionTrace) => void | Promise<void>;
 }
 
@@ -109,8 +109,8 @@ export async function runCampaign<Divergence extends CheckedDivergence = Checked
 }
 
 /**
- * Our core for a campaign. Oracles check every step. The judge gets the traces in growing batches, so
- * that an early failure is found early, and a long campaign stays cheap.
+ * Our core for a campaign. Oracles check every step. The checker gets the traces in growing
+ * batches, so that an early failure is found early, and a long campaign stays cheap.
  */
 export function coreTarget<Divergence extends CheckedDivergence>(
   options: CampaignOptions<Divergence>,
@@ -173,7 +173,7 @@ class Totals {
   readonly faults = noFaults();
   readonly actions = noActions();
 
-  /** @param isChecked whether a watch has judged it. `checkBatch` counts the other judged runs */
+  /** @param isChecked whether a watch has checked it. `checkBatch` counts the other checked runs */
   add(seed: number, result: RunResult, isChecked: boolean): void {
     this.runs++;
     this.events += result.steps;
@@ -204,7 +204,7 @@ async function checkBatch<Divergence extends CheckedDivergence>(
   const verdicts = await options.checker(runs.map(({ trace }) => trace));
   for (const [index, { trace, ...origin }] of runs.entries()) {
     const verdict = verdicts[index];
-    if (verdict === undefined) throw new Error(`the judge gave no verdict on ${trace.name}`);
+    if (verdict === undefined) throw new Error(`the checker gave no verdict on ${trace.name}`);
     total.checkedTraces++;
     total.checkedEvents += trace.events.length;
     const { divergence } = verdict;

@@ -94,7 +94,7 @@ export function coreRunner<Divergence extends CheckedDivergence>(
       divergence,
       events,
       isWatched: watch !== null,
-      // A run that has kept its events may still fail later, when the judge gets its batch.
+      // A run that has kept its events may still fail later, when the checker gets its batch.
       schedules: isGuided && (hasFailed || events.length > 0) ? schedules : [],
     };
   };

@@ -26,7 +26,7 @@ const forgotten: Rules = {
   voteIsFree: () => true,
   /** Votes of earlier terms count. */
   voteIsOfThisTerm: () => true,
-  /** Refusals count as votes. */
+  /** Rejections count as votes. */
   voteIsGranted: () => true,
   /** Half of the servers, rounded down, count as a majority. */
   isMajority: (server, servers, voters = server.servers) =>
@@ -54,7 +54,7 @@ const forgotten: Rules = {
   acknowledgedIndex: (_message, lastIndex) => lastIndex,
   /** Responses of earlier terms count. */
   responseIsOfThisTerm: () => true,
-  /** A refusal acknowledges the index that it refuses. */
+  /** A rejection acknowledges the index that it rejects. */
   isAcknowledgement: () => true,
   /** matchIndex is what was acknowledged last. */
   matchIndexAfter: (_current, acknowledged) => acknowledged,

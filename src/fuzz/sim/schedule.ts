@@ -23,7 +23,7 @@ export interface Schedule {
   /** For another Raft. */
   readonly adapter?: {
     readonly seed: number;
-    /** Whether progress is judged after the moves. */
+    /** Whether progress is checked after the moves. */
     readonly heals: boolean;
     /** Whether the servers that the moves leave down stay down then. Otherwise `downForGood` counts. */
     readonly staysDown?: boolean;

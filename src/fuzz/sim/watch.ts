@@ -1,7 +1,7 @@
 /** The simulator's view of the trace checker, which it does not import. */
 import type { TraceEvent } from "../../trace/format.ts";
 
-/** The first event that a judge found not to be a step of the spec. */
+/** The first event that a checker found not to be a step of the spec. */
 export interface CheckedDivergence {
   readonly kind: string;
   /** Its position in the trace, from 0. */

@@ -1,4 +1,4 @@
-/** The operator follows a server's advice when it stops or refuses to start. */
+/** The operator follows a server's advice when it stops or does not start. */
 import type { Computer } from "./computer.ts";
 import type { World } from "./world.ts";
 

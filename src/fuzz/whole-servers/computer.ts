@@ -59,7 +59,7 @@ export class Computer {
   mayFail = false;
   /** Whether its files have damage that no server can notice, as the manual says. */
   hasHiddenDamage: () => boolean = () => false;
-  /** The message of a server that stopped by itself or refused to start; null after a start. */
+  /** The message of a server that stopped by itself or did not start; null after a start. */
   failure: string | null = null;
   /** Its `server.json` after the first start on this disk. */
   firstIdentity: Buffer | undefined;
@@ -101,7 +101,7 @@ export class Computer {
   /**
    * Kills the present process, if there is one, and starts a new one.
    *
-   * @returns why the server refuses to start; null if it runs
+   * @returns why the server does not start; null if it runs
    */
   async tryToStart(): Promise<string | null> {
     const world = this.#world;
@@ -147,7 +147,7 @@ export class Computer {
     } catch (error) {
       this.kill();
       this.failure = messageOf(error);
-      world.narrate(`${id} refuses to start: ${this.failure}`);
+      world.narrate(`${id} does not start: ${this.failure}`);
       return this.failure;
     }
     this.firstIdentity ??= this.disk.stored.fileAt(`${folder}/server.json`)?.now;

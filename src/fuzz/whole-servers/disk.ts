@@ -138,7 +138,7 @@ export class Disk {
 
   /**
    * Fails the run if a process writes again after another one has taken the disk over. Lock files
-   * do not count, because a process that is refused writes them too.
+   * do not count, because a process that does not get the lock writes them too.
    */
   #noteWriter(path: string): void {
     const { current, outside } = this.#world.clock;

@@ -45,7 +45,7 @@ export class World {
   readonly snapshots = new Set<string>();
   /** What the operator did, and the faults. */
   readonly timeline: string[] = [];
-  /** The story, with the logs of the servers. */
+  /** The timeline, with the logs of the servers. */
   readonly log: string[] = [];
   violation: Violation | null = null;
 
@@ -57,7 +57,7 @@ export class World {
     };
   }
 
-  /** Adds a line to the story and to the log. Tasks use the story's length to make new keys. */
+  /** Adds a line to the timeline and to the log. Tasks make new keys from the timeline's length. */
   narrate(text: string): void {
     this.timeline.push(this.note(text));
   }

@@ -15,10 +15,10 @@ const HOSTS = ["src/core", "src/fuzz/sim", "src/server", "src/fuzz/cluster"];
 
 const variables = new Set<string>(VARIABLES);
 
-/** What a proof says against the source: nothing. */
+/** A proof must find no problem in the source. */
 type Proof = (source: Source) => readonly string[];
 
-/** A bug that a proof must see: what is planted where, and what is said of it. */
+/** A bug that a proof must see: what is planted where, and what the proof reports. */
 interface Bug {
   readonly does: string;
   readonly planted: Planted;
@@ -243,12 +243,12 @@ const PROOFS: readonly {
     ],
   },
   {
-    proves: "the observer is told of a step where it is completed, and nowhere else",
+    proves: "the observer is called where a step is completed, and nowhere else",
     folders: CORE,
     proof: observerCallsElsewhere,
     bugs: [
       {
-        does: "an observer told by what hosts call",
+        does: "an observer notified in a function that hosts call",
         planted: inFile(
           "src/core/step.ts",
           "  timeout(server);\n",

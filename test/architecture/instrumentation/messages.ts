@@ -11,7 +11,7 @@ export function messageTypes(source: Source): readonly string[] {
       return members.flatMap((member) => parts(member.getText()));
     }
     const type = file?.getInterface(name)?.getProperty("type")?.getTypeNode()?.getText();
-    if (type === undefined) throw new RangeError(`${name} is no message`);
+    if (type === undefined) throw new RangeError(`${name} is not a message`);
     return [type.replaceAll('"', "")];
   };
   return [...new Set(parts("Message"))];

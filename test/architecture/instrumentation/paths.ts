@@ -35,7 +35,7 @@ export function actionsWithoutTheirOneEvent(source: Source): readonly string[] {
   });
 }
 
-/** Functions that emit an event and are no action, nor the function that emits. */
+/** Functions that emit an event, other than the actions and the emitting function itself. */
 export function emittersWithoutAction(source: Source): readonly string[] {
   return source.files
     .filter((file) => file.getFilePath().startsWith("/src/core/"))
@@ -56,7 +56,7 @@ function isFunction(node: Node): boolean {
   );
 }
 
-/** What an action still changes once it has emitted its event, which then tells of it too early. */
+/** What an action changes after it has emitted its event. The event then misses that change. */
 export function changesBehindTheEvent(
   source: Source,
   variables: ReadonlySet<string>,

@@ -1,7 +1,7 @@
 import { Node, SyntaxKind } from "ts-morph";
 import { functionAround, placeOf, type Source } from "./source.ts";
 
-/** In the core, the observer is told of a step where the step is completed, and nowhere else. */
+/** In the core, the observer is called where a step is completed, and nowhere else. */
 export function observerCallsElsewhere(source: Source): readonly string[] {
   return source.files
     .filter((file) => file.getFilePath().startsWith("/src/core/"))
@@ -15,7 +15,7 @@ export function observerCallsElsewhere(source: Source): readonly string[] {
 
 /**
  * In the hosts, an event is what the recorder made of a step that an observer saw: nobody else
- * makes an event, and nobody else tells the recorder of a step.
+ * makes an event, and nobody else reports a step to the recorder.
  */
 export function eventsFromElsewhere(source: Source): readonly string[] {
   const made = source.files

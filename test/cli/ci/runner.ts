@@ -43,7 +43,7 @@ interface InnerStep {
   readonly with: Readonly<Record<string, string | boolean>>;
 }
 
-/** The values that expressions can name, such as `steps.judge.outputs.reports`. */
+/** The values that expressions can name, such as `steps.check.outputs.reports`. */
 type Context = Map<string, string>;
 
 /** Runs bash in a process group of its own, and kills the group when the pipe `$0` has a reader. */
@@ -123,7 +123,7 @@ export class Job {
     };
   }
 
-  /** Like actions/upload-artifact, it refuses a name that the run has, and skips hidden files. */
+  /** Like actions/upload-artifact, it rejects a name that the run has, and skips hidden files. */
   #upload(step: InnerStep, context: Context): string {
     const artifact = join(this.#artifacts, filled(String(step.with.name), context));
     if (existsSync(artifact)) {

@@ -107,7 +107,7 @@ describe("a hole in the table is seen", () => {
       [],
       code,
       "",
-      "src/core/safe.ts: keepSafe is tagged with Safe, which is no claim",
+      "src/core/safe.ts: keepSafe is tagged with Safe, which is not a claim",
     ],
   ] as const)("where it lacks %s", (_, claims, source, tested, hole) => {
     expect(holes(claims, source, tested)).toEqual([hole]);

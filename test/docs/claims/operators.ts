@@ -23,7 +23,8 @@ function modulesInOrder(): readonly string[] {
   const modules = readdirSync(SPEC)
     .filter((name) => name.endsWith(".tla"))
     .map((name) => name.replace(/\.tla$/, ""))
-    // The second judge states properties of the same names about logged values. No claim is about those.
+    // The invariant check has properties of the same names, about logged values. No claim is about
+    // those.
     .filter((name) => name !== "Outcome")
     .sort();
   const ordered: string[] = [];

@@ -29,7 +29,7 @@ export function holesIn(rows: readonly Row[], tags: Tags): readonly string[] {
   const strays = [...tags.code, ...tags.tests]
     .filter(({ name }) => !known.has(name))
     .map(
-      ({ name, symbol, file }) => `${file}: ${symbol} is tagged with ${name}, which is no claim`,
+      ({ name, symbol, file }) => `${file}: ${symbol} is tagged with ${name}, which is not a claim`,
     );
   return [...rows.flatMap(holesOf), ...strays];
 }

@@ -22,15 +22,15 @@ export function rulesPage(): string {
   const outcome = Object.entries(OUTCOME_PROPERTIES).map(([name, [, text]]) => [code(name), text]);
   return page(
     "# Rules",
-    "This page is generated from the sentences that reports print. [What a verdict means](verdict.md) explains the judges.",
-    "## The first judge",
+    "This page is generated from the sentences that reports print. [What a verdict means](verdict.md) explains the two checks.",
+    "## The conformance check",
     "It has [the rules of the paper](../spec/README.md#every-rule-matters), and these:",
     sentences(SAFE_RULES),
     "### Clients",
     sentences(CLIENT_RULES),
     "### Rules that a safe design may break",
     safeDesigns(),
-    "## The second judge",
+    "## The invariant check",
     table(["property", "demands"], outcome),
     "## Messages",
     sentences(WIRE_RULES),

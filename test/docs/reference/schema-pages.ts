@@ -1,4 +1,4 @@
-/** The pages that are made from the JSON Schemas of an adapter's protocol and of a trace by handler. */
+/** The pages that are made from the JSON Schemas of an adapter's protocol and of a handler trace. */
 import {
   ACKNOWLEDGEMENT_WORDS,
   MESSAGE_NAMES,
@@ -122,7 +122,7 @@ export function traceFieldsPage(): string {
   const { subjects, others } = ACKNOWLEDGEMENT_WORDS;
   return page(
     "# Fields and names",
-    "This page is generated from [`handler-trace.schema.json`](../spec/handler-trace.schema.json) and from the checker's names of messages. [Traces by handler](handler-traces.md) says how the check reads them.",
+    "This page is generated from [`handler-trace.schema.json`](../spec/handler-trace.schema.json) and from the checker's names of messages. [Handler traces](handler-traces.md) says how the check reads them.",
     section("The header", "header"),
     section("A call", "call"),
     section("A state", "state"),

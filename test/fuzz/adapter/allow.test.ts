@@ -1,4 +1,4 @@
-/** `--allow` and the second judge in the simulator. */
+/** `--allow` and the invariant check in the simulator. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -14,7 +14,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const reportOf = (run: Promise<FuzzReport>): Promise<FuzzReport> => run.catch(({ cause }) => cause);
 
-test("the run continues after an allowed rule is false, until the second judge finds a violation", async () => {
+test("the run continues after an allowed rule is false, until the invariant check finds a violation", async () => {
   const rafts = new Map(["s1", "s2", "s3"].map((server) => [server, alone()]));
   const eachAlone = (request: Request) => rafts.get(request.server)?.(request) ?? {};
   const report = await reportOf(fuzzRaft(eachAlone, { allow: ["IsMajority"], servers: [3] }));
@@ -41,7 +41,7 @@ test("a command that is never listed as applied fails the run at its end", async
   expect(failures[0]?.property).toBe("applied");
   const again = await reportOf(fuzzRaft(listsOnce, { replay: failures[0]?.schedule ?? "" }));
   expect(again.failures[0]?.property).toBe("applied");
-  // A schedule that ends by judging progress gets the last verdicts too.
+  // A schedule that ends by checking progress gets the last verdicts too.
   const schedule = JSON.parse(failures[0]?.schedule ?? "");
   for (const staysDown of [true, undefined]) {
     const adapter = { ...schedule.adapter, heals: true, staysDown };

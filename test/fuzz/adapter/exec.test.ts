@@ -72,7 +72,7 @@ test("a command that does not start is named", async () => {
 });
 
 // It waits for the whole time of a start. "hangs" above uses the same timer.
-nightly("an adapter that never answers is told to flush", async () => {
+nightly("an adapter that never answers gets the advice to flush", async () => {
   expect(await fuzz(adapter("buffers"), "--timeout", "1")).toMatchObject({
     exitCode: 2,
     text: expect.stringContaining("flush standard output"),

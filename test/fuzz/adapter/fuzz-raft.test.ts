@@ -13,7 +13,7 @@ test("a correct Raft passes, and the same seed gives the same report", async () 
   expect(await fuzzRaft(async (request: Request) => raft(request), OPTIONS)).toEqual(report);
 });
 
-test("a failure rejects with its story, and its schedule repeats it", async () => {
+test("a failure rejects with its counterexample, and its schedule repeats it", async () => {
   const error = await fuzzRaft(alone()).catch((thrown) => thrown);
   expect(error.message).toMatch(/^IsMajority[\s\S]*timeout s1 +<- the cause[\s\S]*Repeat it with/);
   const replay = (error.cause as FuzzReport).failures[0]?.schedule ?? "";
@@ -67,7 +67,7 @@ test("a Raft that saves nothing to its disk fails", async () => {
 });
 
 test.each([{ runs: 0 }, { seed: 1.5 }, { servers: [] }, { servers: [8] }])(
-  "refuses %j",
+  "%j is invalid",
   async (options) => {
     await expect(fuzzRaft(alone(), options)).rejects.toThrow(RangeError);
   },

@@ -1,4 +1,4 @@
-/** From a broken rule to its harm, and to a short story. */
+/** From a broken rule to its harm, and to a short counterexample. */
 import { expect, test } from "vitest";
 import {
   checkTraces,
@@ -157,7 +157,7 @@ nightly(
   },
 );
 
-test("a story shows the adapter's settings and notes", async () => {
+test("a counterexample shows the adapter's settings and notes", async () => {
   const raft = alone();
   const talking = (request: Request) => ({
     ...raft(request as never),

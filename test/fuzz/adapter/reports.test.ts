@@ -40,7 +40,7 @@ function changed(change: (answer: AdapterAnswer, request: Request) => object, fl
 
 const FAILED_WRITE = ["failStorage s1", "timeout s1", "flush s1"];
 
-test("a long story has its first move, and its page says where it begins", async () => {
+test("a long counterexample has its first move, and its page says where it begins", async () => {
   const raft = changed((answer, call) => (call.do === "flush" ? { error: "full" } : answer));
   const { text, counterexample } = await failureOf(raft, [
     ...Array(210).fill("timeout s1"),
@@ -52,11 +52,11 @@ test("a long story has its first move, and its page says where it begins", async
 
 // The test of a late reply also has a phase whose first moves are left out.
 nightly(
-  "a story shows the read that was dropped, and counts the moves that it leaves out",
+  "a counterexample shows the read that was dropped, and counts the moves that it leaves out",
   async () => {
     const raft = smallRaft("drops early reads");
     const { text, counterexample } = await failureOf(raft, [], true, { servers: 7 });
-    expect(text).toContain("neither served nor refused the read r1");
+    expect(text).toContain("neither served nor rejected the read r1");
     expect(text).toMatch(/\d {2}read r1 at s\d/);
     expect(text).toContain(
       `only the trace has ${counterexample.ending?.leftOut.leadIn} earlier moves`,
@@ -84,7 +84,7 @@ const WITH_LEARNER = [
 ];
 const FOUR_SERVERS = { servers: 4, firstVoters: 3 };
 
-test("a transfer to a learner is told without a loop", async () => {
+test("a transfer to a learner is reported without a loop", async () => {
   const raft = smallRaft("begins a transfer to a learner");
   const { text } = await failureOf(raft, WITH_LEARNER, true, FOUR_SERVERS);
   expect(text).toMatch(/^TransfersGoToVoters.*handover s1 to s4/s);
@@ -135,7 +135,7 @@ test.each([
   ["flush", "pendingWrites", { error: "no write is pending" }],
   ["apply", "pendingApplies", { state: {} }],
 ] as const)(
-  "an adapter whose %s ends all of %s, and then gives %j, is told so",
+  "an adapter whose %s ends all of %s, and then gives %j, gets an error that explains it",
   async (kind, field, idle) => {
     const raft = smallRaft();
     const left = new Map<string, number>();
@@ -177,7 +177,7 @@ test("a fault of the storage excuses one lost read, and the pass says so", async
   const fault = ["failStorage s1"];
   expect((await play(losingReads(0), fault, true)).notes).toEqual([]);
   expect((await play(losingReads(1), fault, true)).notes.join()).toMatch(
-    /neither served nor refused a read.*a failed write or load may be the cause/,
+    /neither served nor rejected a read.*a failed write or load may be the cause/,
   );
   expect((await failureOf(losingReads(3), fault, true)).counterexample.property).toBe(
     "ReadsAreAnswered",

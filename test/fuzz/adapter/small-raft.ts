@@ -10,14 +10,14 @@ export type Flaw =
   | "serves reads without a quorum"
   | "answers before it commits"
   | "never answers"
-  | "refuses reads after a change"
+  | "rejects reads after a change"
   | "takes no command after a change"
   | "makes only one change"
-  | "refuses transfers"
+  | "rejects transfers"
   | "ignores TimeoutNow"
   | "ignores a failed write"
   | "drops early reads"
-  | "refuses the votes of a transfer"
+  | "rejects the votes of a transfer"
   | "forwards a transfer to itself"
   | "begins a transfer to a learner"
   | "resets its timer for every candidate"
@@ -212,7 +212,7 @@ class Server {
   }
 
   #handOver(to: string): void {
-    if (this.#flaw === "refuses transfers") return;
+    if (this.#flaw === "rejects transfers") return;
     if (this.#role !== "Leader") {
       const wire = this.#flaw === "forwards a transfer to itself" ? this.#id : to;
       if (this.#leader !== null) this.#send(this.#leader, { type: "Handover", wire });
@@ -296,7 +296,7 @@ class Server {
   #read(id: string): void {
     if (
       !this.#hasCommittedInTerm ||
-      (this.#flaw === "refuses reads after a change" && this.#lastChange > 0)
+      (this.#flaw === "rejects reads after a change" && this.#lastChange > 0)
     ) {
       if (this.#flaw === "drops early reads" && this.#role === "Leader") return;
       this.#answered.push({ id, refused: true });
@@ -355,7 +355,7 @@ class Server {
       const lastTerm = this.#termAt(last);
       const isUpToDate =
         m.lastLogTerm > lastTerm || (m.lastLogTerm === lastTerm && m.lastLogIndex >= last);
-      const isHeard = isCurrent && !(m.wire && this.#flaw === "refuses the votes of a transfer");
+      const isHeard = isCurrent && !(m.wire && this.#flaw === "rejects the votes of a transfer");
       const voteGranted = isHeard && (this.#vote ?? m.from) === m.from && isUpToDate;
       if (this.#flaw === "resets its timer for every candidate") this.#resetTimer();
       if (voteGranted) {

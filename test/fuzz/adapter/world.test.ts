@@ -181,7 +181,7 @@ describe("the moves that offers add", () => {
     [{ offers: { everyRead: true } }, /needs the offer "reads"/],
     [{ stopped: true }, /got no "failStorage"/],
     [{ coverage: "all" }, /"coverage"/],
-  ])("an answer with %j is refused", async (fields, message) => {
+  ])("an answer with %j is invalid", async (fields, message) => {
     const raft = smallRaft();
     const wrong = (request: Request) => ({ ...raft(request), ...fields }) as AdapterAnswer;
     await expect(play(wrong, [])).rejects.toThrow(message);
@@ -230,10 +230,10 @@ describe("progress", () => {
       ["needs s2 to commit", "CommandsCommit", [], {}],
       ["never answers", "ClientsAreAnswered", [], {}],
       ["takes no command after a change", "CommandsCommit", CHANGED, WITH_MEMBERS],
-      ["refuses reads after a change", "ReadsAreServed", CHANGED, WITH_MEMBERS],
+      ["rejects reads after a change", "ReadsAreServed", CHANGED, WITH_MEMBERS],
       ["makes only one change", "ChangesComplete", CHANGED, WITH_MEMBERS],
       ["ignores TimeoutNow", "TransfersComplete", [], { handoverEvery: 1 }],
-      ["refuses the votes of a transfer", "TransfersComplete", [], { handoverEvery: 1 }],
+      ["rejects the votes of a transfer", "TransfersComplete", [], { handoverEvery: 1 }],
       ["forwards a transfer to itself", "TransfersComplete", [], { handoverEvery: 1 }],
       [
         "begins a transfer to a learner",
@@ -243,7 +243,7 @@ describe("progress", () => {
       ],
       ["drops early reads", "ReadsAreAnswered", [], {}],
     ],
-    ([flaw]) => !/^(refuses the votes|forwards a transfer)/.test(flaw),
+    ([flaw]) => !/^(rejects the votes|forwards a transfer)/.test(flaw),
   )("a Raft that %s violates %s, also in the replay", async (flaw, property, moves, parameters) => {
     const world = await play(smallRaft(flaw), moves, parameters);
     await checkProgress(world, undefined, { timeouts: 5, calls: 5000 });
@@ -259,8 +259,8 @@ describe("progress", () => {
 
   test.each<[Flaw | undefined, boolean]>([
     [undefined, true],
-    ["refuses transfers", false],
-  ])("a leader may make a transfer or refuse it (%s)", async (flaw, isMade) => {
+    ["rejects transfers", false],
+  ])("a leader may make a transfer or reject it (%s)", async (flaw, isMade) => {
     const world = await play(smallRaft(flaw), [], { handoverEvery: 1 });
     await checkProgress(world);
     expect(world.violation).toBeNull();
@@ -275,7 +275,7 @@ describe("progress", () => {
     expect(world.hosts.map(({ applied }) => applied > 0)).toEqual([true, true, false]);
   });
 
-  test("a slow clock stalls only a Raft whose refused candidates reset the timer", async () => {
+  test("a slow clock stalls only a Raft whose rejected candidates reset the timer", async () => {
     // Only s2 has the entry, and s3 cannot win without it.
     const moves = [...COMMITTED, "crash s1"];
     const verdictOf = async (flaw?: Flaw) => {
@@ -337,8 +337,8 @@ describe("progress", () => {
   });
 });
 
-describe("a story", () => {
-  test("shows the loop of a failure of progress once, and says what is refused", async () => {
+describe("a counterexample", () => {
+  test("shows the loop of a failure of progress once, and says what is rejected", async () => {
     const moves = [...COMMITTED, "restart s1", "timeout s2", "flush s2"];
     const votes = ["deliver s2 to s1 RequestVoteRequest", "flush s1", "flush s1"];
     const elected = [...moves, ...votes, "deliver s1 to s2 RequestVoteResponse"];
@@ -346,7 +346,7 @@ describe("a story", () => {
       await play(smallRaft("never backs off"), elected, {}, true),
     );
     expect(counterexample.property).toBe("FollowersCatchUp");
-    expect(counterexample.diagnosis).toMatch(/^s3 refuses the same AppendEntriesRequest of s2/);
+    expect(counterexample.diagnosis).toMatch(/^s3 rejects the same AppendEntriesRequest of s2/);
     const round = counterexample.ending?.moves.slice(counterexample.ending.loopStart) ?? [];
     expect(round.filter(({ move }) => move.startsWith("deliver s2 to s3"))).toHaveLength(1);
     expect(counterexample.pictures).toHaveLength(

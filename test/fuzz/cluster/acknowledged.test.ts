@@ -52,7 +52,7 @@ function snapshotOf(count: number): string {
 const disks = (...states: readonly (StoredState | null)[]): Disks =>
   new Map(states.map((state, position) => [`s${position + 1}`, state]));
 
-describe("refused writes", () => {
+describe("rejected writes", () => {
   it("are on no disk", () => {
     const reported = new Acknowledged();
     reported.reject(put("b"));

@@ -46,7 +46,7 @@ describe("lockstep cluster", () => {
     expect(JSON.parse(again.stdout).events).toBe(result.check.events);
   });
 
-  it("refuses a folder that is not empty, and invalid numbers", async () => {
+  it("throws for a folder that is not empty, and for invalid numbers", async () => {
     const notEmpty = await lockstepAgain(["cluster", "--out", ROOT]);
     expect(notEmpty.exitCode).toBe(2);
     expect(notEmpty.stderr).toContain("is not empty");

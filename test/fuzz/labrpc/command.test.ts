@@ -69,7 +69,7 @@ test.each([
   [["--labrpc=x", "--servers=2"], "with --labrpc, give 3 or more"],
   [["--labrpc=missing"], "missing is not a folder"],
   [["--labrpc", join(LAB, "labrpc")], "has the lab's func Make"],
-])("refuses %j", async (args, message) => {
+])("%j is invalid", async (args, message) => {
   const { exitCode, stderr } = await lockstepAgain(["fuzz", ...args], { cwd: folder });
   expect([exitCode, stderr]).toEqual([2, expect.stringContaining(message)]);
 });

@@ -70,7 +70,7 @@ test("each client counts from 1, and has one request at a time", () => {
   );
 });
 
-test("a fault is told in Maelstrom's words", () => {
+test("a fault is reported in Maelstrom's words", () => {
   const { clients, ask } = onKeyZero();
   ask(...WRITTEN);
   ask("cas", error(22));

@@ -1,4 +1,4 @@
-/** The faults, the reading and the judge of wire traces together, in virtual time. */
+/** The faults, the reading and the check of wire traces together, in virtual time. */
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** The messages of many authors are read as the same wire trace, or refused with a remedy. */
+/** The messages of many authors are read as the same wire trace, or an error gives a remedy. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -56,7 +56,7 @@ const EXPECTED = [
   { type: "AppendEntriesResponse", id: 3, term: 2, success: true },
 ];
 
-test("a refusal may be called IsVoted, and have term -1", async () => {
+test("a rejection may be called IsVoted, and have term -1", async () => {
   const { sent, problems } = await read([ASK, [{ type: "VoteReply", Term: -1, IsVoted: false }]]);
   expect([problems, sent[1]]).toEqual([
     [],
@@ -149,7 +149,7 @@ test.each<[string, Json[]]>([
   expect(sent).toMatchObject(EXPECTED);
 });
 
-test("null is no entries, and no index of a log that counts from 0", async () => {
+test("null means no entries, and no index of a log that counts from 0", async () => {
   const first = { ...APPEND, prev_log_index: null, prev_log_term: null, entries: null };
   const { sent } = await read([first, { ...APPEND, prev_log_index: 0 }]);
   expect(sent).toMatchObject([
@@ -199,7 +199,7 @@ test("a match index is passed on only if the user says so", async () => {
   expect((await read(messages, "matchIndex=match_index-1")).sent[1].matchIndex).toBe(4);
 });
 
-test("a reply to a bare heartbeat that may acknowledge entries is no ground to accuse", async () => {
+test("a reply to a bare heartbeat that may acknowledge entries does not cause a failure", async () => {
   const first = { ...APPEND, prev_log_index: 0, prev_log_term: 0 };
   const checked = async (reply: Json, ...corrections: readonly string[]) => {
     const election = [{ ...ASK, last_log_index: 0, last_log_term: 0 }, [VOTE]];
@@ -234,7 +234,7 @@ test("a failure has the node's own names", async () => {
   expect(failure?.text).toContain("prev_log_index 0, prev_log_term 0, leader_commit 1");
 });
 
-test("a snapshot's reply with only a term says yes in that term", async () => {
+test("a snapshot's reply with only a term is an acknowledgement in that term", async () => {
   const request = {
     type: "install_snapshot",
     term: 2,
@@ -282,7 +282,7 @@ describe("a reply is paired", () => {
     ]);
   });
 
-  test("by its term, unless the node says yes in other terms", async () => {
+  test("by its term, unless the node sends positive replies in other terms", async () => {
     const messages = [APPEND, { ...APPEND, term: 3 }, [ACK], [{ ...ACK, term: 3 }]];
     expect(await idsOf(messages)).toEqual([1, 2]);
     const oldTerm = [{ ...APPEND, term: 4 }, [{ ...ACK, term: 3 }]];
@@ -381,7 +381,7 @@ test("all missing fields get a proposal, which reads them", async () => {
   expect(await read(messages, ...proposals)).toMatchObject({ problems: [], sent: EXPECTED });
 });
 
-test("a correction that fits nothing is refused", async () => {
+test("a correction that fits nothing is an error", async () => {
   expect(parseCorrections(["prevLogIndx=a"])).toContain("prevLogIndex");
   expect(parseCorrections(["term"])).toContain("is not FIELD=PATH");
   expect((await read(SNAKE, "leaderCommit=nowhere")).problems.join()).toContain(

@@ -160,7 +160,7 @@ test.each<[string, MockOptions, string, RegExp]>([
     "unsupported",
     /lin-tso/,
   ],
-])("a node that %s is told so", async (_, mock, kind, message) => {
+])("a node that %s gets an error that explains it", async (_, mock, kind, message) => {
   expect((await calmRun(mock)).nodeFault).toMatchObject({
     kind,
     message: expect.stringMatching(message),
@@ -189,8 +189,8 @@ test.each([
   [['{"src":"n0","dest":"c0","body":{"type":"hello"}}'], "protocol", "must be init_ok"],
   [[INIT_OK.replace(":1", ":2")], "protocol", "with the number 1 in in_reply_to"],
   [[INIT_OK.replace('"src":"n0",', "")], "protocol", 'n0 wrote a message without "src"'],
-  [[INIT_OK.replace("n0", "me")], "protocol", 'n0 sent a message from "me", which is no node'],
-  [[INIT_OK.replace("c0", "n99")], "protocol", 'n0 sent a message to "n99", which is no node'],
+  [[INIT_OK.replace("n0", "me")], "protocol", 'n0 sent a message from "me", which is not a node'],
+  [[INIT_OK.replace("c0", "n99")], "protocol", 'n0 sent a message to "n99", which is not a node'],
   [[INIT_OK.replace("{", '{"term":1,')], "protocol", 'with "term" beside its body'],
   [['{"src":"n0","dest":"lin-kv","body":{}}'], "unsupported", "n0 uses Maelstrom's service lin-kv"],
   [[INIT_OK], "protocol", "No node sent a message to another one in 30 s"],

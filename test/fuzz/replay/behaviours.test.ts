@@ -121,7 +121,7 @@ describe.skipIf(typeof checker === "string")("what TLC generates", () => {
     expect(divergence?.line).toBe(state + 1);
   });
 
-  test("is refused if it is cut off", async () => {
+  test("is invalid if it is cut off", async () => {
     const { text } = firstOf(join(scratch, "seed-1"), /^STATE_3/);
     const file = join(scratch, "cut");
     writeFileSync(file, text.slice(0, text.lastIndexOf("STATE_")));

@@ -108,20 +108,20 @@ describe.each(Object.entries(FORMS))("%s", (_form, write) => {
     ["a step of no action", "Timeout", "Elect", /step cannot be read: Elect is not one of Timeout/],
     ["a missing step", "/\\ step", "/\\ stop", /no variable step.*MCBehaviours/],
     ["a missing variable", "/\\ log", "/\\ lock", /no variable log of spec\/Raft\.tla/],
-    ["what is no value", "s1 :> s1", "s1 :> ", /votedFor cannot be read/],
-  ])("is refused for %s", async (_what, from, to, message) => {
+    ["text that is not a value", "s1 :> s1", "s1 :> ", /votedFor cannot be read/],
+  ])("is invalid with %s", async (_what, from, to, message) => {
     const text = write([INITIAL, AFTER_TIMEOUT.replace(from, to)]);
     await expect(replay(text)).rejects.toThrow(message);
   });
 
-  test("is refused if a state is missing", async () => {
+  test("is invalid if a state is missing", async () => {
     const text = write([INITIAL, AFTER_TIMEOUT, AFTER_TIMEOUT]);
     const states = text.replace(/STATE_2|State 2:|\b2: </, (it) => it.replace("2", "7"));
     await expect(replay(states)).rejects.toThrow(/state 7 has state 1 before it/);
   });
 });
 
-test("a file without a behaviour is refused", async () => {
+test("a file without a behaviour is invalid", async () => {
   await expect(replay("nothing of TLC\n")).rejects.toThrow(ReplayInputError);
 });
 

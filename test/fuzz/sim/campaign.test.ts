@@ -25,7 +25,7 @@ describe("a campaign", () => {
     }
   });
 
-  it("gives its traces to the judge, and stops where one diverges", async () => {
+  it("gives its traces to the checker, and stops where one diverges", async () => {
     const checked: ExecutionTrace[] = [];
     const divergence = { kind: "mismatch", event: 3, server: "s1", action: "Apply", findings: [] };
     const options = { seed: 5, runs: 50, sizes: [3], forgotten: null, checkEvery: 10 };
@@ -40,7 +40,7 @@ describe("a campaign", () => {
     expect(result.failure).toMatchObject({ seed: 25, divergence });
   });
 
-  it("fails if the judge gives no verdict", async () => {
+  it("fails if the checker gives no verdict", async () => {
     const options = { seed: 5, runs: 2, sizes: [3], forgotten: null, checkEvery: 1 };
     await expect(runCampaign({ ...options, checker: async () => [] })).rejects.toThrow(
       "no verdict",

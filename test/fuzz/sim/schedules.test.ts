@@ -202,7 +202,7 @@ describe("a schedule's file", () => {
     [`${head},"dials":{},"forgotten":"Nothing"}`, '"forgotten"'],
     [`${head},"dials":{},"forgotten":null}`, '"moves"'],
     [`${head},"dials":{},"forgotten":null,"moves":["run"]}`, "number 1"],
-  ])("is refused: %s", (text, message) => {
+  ])("is invalid: %s", (text, message) => {
     expect(() => parseSchedule(text)).toThrow(ScheduleFormatError);
     expect(() => parseSchedule(text)).toThrow(message);
   });

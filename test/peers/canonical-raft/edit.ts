@@ -1,7 +1,7 @@
 /** Small edits of canonical/raft's source. `isPlanted` is true in the runs that have the edit. */
 import type { Edit } from "../real-bugs/bug.ts";
 
-/** Makes a condition false. `before` is text in front of it, which tells it from its like. */
+/** Makes a condition false. `before` is text in front of it, which makes the match unique. */
 export function never(file: string, condition: string, before = ""): Edit {
   return { file, text: before + condition, replacement: `${before}!isPlanted && ${condition}` };
 }

@@ -72,7 +72,7 @@ export const REPAIRS: Readonly<Record<string, readonly Edit[]>> = {
       "should_respond = false; convertToUnavailable(r);",
     ),
   ],
-  // A leader still has the transfer of its earlier term, refuses its own empty entry, and shuts down.
+  // A leader still has the transfer of its earlier term, rejects its own empty entry, and shuts down.
   "old-transfer": [
     insert(
       "convert.c",
@@ -80,7 +80,7 @@ export const REPAIRS: Readonly<Record<string, readonly Edit[]>> = {
       "if (r->transfer != NULL) membershipLeadershipTransferClose(r);",
     ),
   ],
-  // A follower refuses entries that begin inside its snapshot, and the leader sends them for ever.
+  // A follower rejects entries that begin inside its snapshot, and the leader sends them for ever.
   "inside-snapshot": [
     insert(
       "recv_append_entries.c",

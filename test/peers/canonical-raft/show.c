@@ -16,7 +16,7 @@ static void showServers(struct text *to, const struct raft_configuration *member
     }
 }
 
-/* A stand-by is a learner. A spare gets no entries, so it is shown as no member. */
+/* A stand-by is a learner. A spare gets no entries, so it is not logged as a member. */
 static void showEntry(struct text *to, const struct raft_entry *entry)
 {
     put(to, "{\"term\":%llu,\"command\":", entry->term);

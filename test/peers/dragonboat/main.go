@@ -131,7 +131,7 @@ func (s *server) Process() bool {
 		s.ConfirmRead(s.reads[read.SystemCtx], read.Index)
 	}
 	for _, context := range update.DroppedReadIndexes {
-		s.RefuseRead(s.reads[context])
+		s.RejectRead(s.reads[context])
 	}
 	finish := func() {
 		if !update.FastApply {
@@ -208,7 +208,7 @@ func (s *server) State() host.State {
 		}
 	}
 	// A single voter leads and commits in memory before its write ends. The check takes a logged decision
-	// as final, so these are shown once they are stored. A message or an apply that comes earlier still fails.
+	// as final, so these are logged once they are stored. A message or an apply that comes earlier still fails.
 	if state.Role == "Leader" {
 		state.Commit = min(state.Commit, max(s.disk.lastIndex(), s.Machine.Index))
 		if state.Term > s.disk.hard.Term && s.Machine.Term < state.Term {

@@ -8,7 +8,7 @@ import (
 	host "lockstep-raft.test/peers/go-host"
 )
 
-// joinsAsLearner says how a spare server was started. dragonboat must be told at the start.
+// joinsAsLearner says how a spare server was started. dragonboat needs to know that at the start.
 func (s *server) joinsAsLearner(id uint64) bool {
 	return !slices.Contains(s.FirstVoters, id) && !s.OneIn(3, "joins as a voter", id)
 }

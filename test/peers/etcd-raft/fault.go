@@ -12,7 +12,7 @@ type loggingFault struct {
 }
 
 var loggingFaults = []loggingFault{
-	{"vote", "a refused vote is logged as granted", func(e *traceEvent) bool {
+	{"vote", "a rejected vote is logged as granted", func(e *traceEvent) bool {
 		return e.Action == "HandleRequestVoteRequest" && flip(e.Sent[0].VoteGranted, false)
 	}},
 	{"commit", "a follower's commit index is logged one too high", func(e *traceEvent) bool {

@@ -49,7 +49,7 @@ type derivation struct {
 	*step
 	// ids are the trace ids of ready.Messages, by position.
 	ids map[int]string
-	// unseen are the entries of the Ready that no event has shown yet.
+	// unseen are the entries of the Ready that no event has logged yet.
 	unseen []pb.Entry
 }
 
@@ -152,11 +152,11 @@ func (d *derivation) voteRequest() {
 		return
 	}
 	reply := d.ready.Messages[position]
-	// raft refuses its free vote where it knows the leader of the term. The spec grants it.
-	// A refusal that changes nothing may be taken for a request that was lost.
+	// raft withholds its free vote if it knows the leader of the term. The spec grants it.
+	// A rejection that changes nothing may be taken for a request that was lost.
 	knowsLeader := d.before.Term == d.message.Term && d.before.Lead != raft.None
 	if reply.Reject && knowsLeader && d.before.Vote == raft.None {
-		d.leftOut = "vote refused since the leader is known"
+		d.leftOut = "vote rejected since the leader is known"
 		return
 	}
 	event := d.handled("HandleRequestVoteRequest")

@@ -79,8 +79,8 @@ func changeOf(entry *pb.Entry) (*pb.ConfChangeV2, error) {
 	return &change, err
 }
 
-// changeMembers asks a leader for other members. What raft would panic on once it is applied
-// is not asked for: a host has to see to that. What raft refuses becomes an empty entry.
+// changeMembers asks a leader for other members. It never asks for a change on which raft would
+// panic when it is applied: a host must prevent that. A rejected change becomes an empty entry.
 func (c *cluster) changeMembers() error {
 	c.after(c.random.between(1, 2*c.dials.changeEvery), c.changeMembers)
 	s := c.someServer()

@@ -6,10 +6,10 @@ import (
 )
 
 // What a leader knows of its peers, matchIndex and nextIndex, is seen in raft's Status
-// after a step as a whole. What it was between the events of one step is told by the
+// after a step as a whole. What it was between the events of one step follows from the
 // messages: a MsgApp begins at nextIndex.
 
-// peerIndexes is what the trace has shown of a leader's view of one peer.
+// peerIndexes is what the trace has logged of a leader's view of one peer.
 type peerIndexes struct{ next, match uint64 }
 
 // beginProgress shows nextIndex for every peer of a new leader.

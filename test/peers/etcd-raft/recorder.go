@@ -74,7 +74,7 @@ func (r *recorder) showTermVoteAndRole(event *traceEvent, status *raft.BasicStat
 }
 
 // roleIn is the role the trace shows for a status. A candidate that gives up within its own
-// term, refused by a majority or probing for a pre-vote, keeps the role in the trace: the
+// term, rejected by a majority or probing for a pre-vote, keeps the role in the trace: the
 // spec has no action for that, and a candidate that keeps still does nothing it forbids.
 func (r *recorder) roleIn(status *raft.BasicStatus) string {
 	switch {
@@ -120,7 +120,7 @@ func toTraceEntries(entries []pb.Entry, termBefore uint64) []traceEntry {
 }
 
 // commandOf is what an entry holds; nil for the empty entry of a new leader, which is the first
-// of its term. Any other empty entry was a change of the members that raft refused.
+// of its term. Any other empty entry was a change of the members that raft rejected.
 func commandOf(entry *pb.Entry, termBefore uint64) *string {
 	change, err := changeOf(entry)
 	switch {
@@ -134,7 +134,7 @@ func commandOf(entry *pb.Entry, termBefore uint64) *string {
 	case len(entry.Data) > 0:
 		return pointer(string(entry.Data))
 	case entry.Term == termBefore:
-		return pointer("refused change")
+		return pointer("rejected change")
 	default:
 		return nil
 	}

@@ -93,8 +93,8 @@ func (s *server) receive(p packet) error {
 // receiver adopt a term, and the spec has no step for that; see README.md. The network
 // loses them.
 func (s *server) bringsLargerTerm(m *pb.Message) bool {
-	refusesPreVote := m.Type == pb.MsgPreVoteResp && m.Reject
-	return (refusesPreVote || m.Type == pb.MsgAppResp) && m.Term > s.node.BasicStatus().Term
+	rejectsPreVote := m.Type == pb.MsgPreVoteResp && m.Reject
+	return (rejectsPreVote || m.Type == pb.MsgAppResp) && m.Term > s.node.BasicStatus().Term
 }
 
 // isBelowCommitIndex: what raft answers with its commit index is left out of the trace, and

@@ -41,8 +41,8 @@ func (h *Host) ConfirmRead(id string, index uint64) {
 	h.clients.confirmed = append(h.clients.confirmed, confirmedRead{id, index})
 }
 
-// RefuseRead tells the client of a read that this server does not serve it.
-func (h *Host) RefuseRead(id string) {
+// RejectRead tells the client of a read that this server does not serve it.
+func (h *Host) RejectRead(id string) {
 	if h.clients.reads[id] {
 		delete(h.clients.reads, id)
 		h.tellClient(id, "refused", true)

@@ -8,7 +8,7 @@ import (
 	"lockstep-raft.test/peers/hashicorp-raft/rafttrace"
 )
 
-// clients is what one life of a server does for its clients.
+// clients is what one incarnation of a server does for its clients.
 type clients struct {
 	node   *raft.Raft
 	mutex  sync.Mutex
@@ -45,7 +45,7 @@ func (c *clients) write(id, command string) {
 	case nil:
 		c.log("command answered", rafttrace.Answered(id, future.Index()))
 	case raft.ErrNotLeader, raft.ErrLeadershipTransferInProgress:
-		c.log("command refused", rafttrace.Refused(id))
+		c.log("command rejected", rafttrace.Refused(id))
 	}
 }
 
@@ -62,7 +62,7 @@ func (c *clients) read(id string) {
 		err = c.node.Barrier(0).Error()
 	}
 	if err != nil || c.node.CurrentTerm() != term {
-		c.log("read refused", rafttrace.Refused(id))
+		c.log("read rejected", rafttrace.Refused(id))
 		return
 	}
 	c.locked(func() { c.readyTerm, c.reads = term, append(c.reads, read{id, index}) })

@@ -27,7 +27,7 @@ type packet struct {
 	due      int
 }
 
-// transport is the network for one life of a server.
+// transport is the network for one incarnation of a server.
 type transport struct {
 	address         string
 	requests        chan raft.RPC

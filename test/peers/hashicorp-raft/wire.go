@@ -25,7 +25,7 @@ type wireCluster struct {
 	counts     map[string]int
 }
 
-// wireServer is the storage and the state machine of a server, for all its lives.
+// wireServer is the storage and the state machine of a server, for all its incarnations.
 type wireServer struct {
 	*raft.InmemStore // for the term and the vote
 	cluster          *wireCluster

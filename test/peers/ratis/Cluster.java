@@ -134,7 +134,7 @@ final class Cluster {
     } else if (choice == 99) restart(peer);
   }
 
-  /** Adds and removes up to two voters each. Ratis refuses a change whose new servers are half of the members. */
+  /** Adds and removes up to two voters each. Ratis rejects a change whose new servers are half of the members. */
   private List<RaftPeer> nextMembers(List<RaftPeer> members) {
     List<RaftPeer> others = new ArrayList<>(peers);
     others.removeAll(members);
@@ -180,7 +180,7 @@ final class Cluster {
   }
 
   private void start(RaftPeer peer, RaftStorage.StartupOption option) throws IOException {
-    // Each life has the files under another path, so that a late thread of the last one cannot write them.
+    // Each incarnation has the files under another path, so that a late thread of the last one cannot write them.
     Path folder = Files.createTempDirectory(storage, peer.getId() + "-");
     Path old = folders.put(peer.getId().toString(), folder);
     if (old != null) Files.move(old, folder, StandardCopyOption.REPLACE_EXISTING);

@@ -52,7 +52,7 @@ export const DRAGONBOAT_BUGS: readonly RealBug[] = [
   {
     fix: "0045aa2",
     date: "2020-08-22",
-    what: "refused vote requests reset the timer, so a slow server never campaigns",
+    what: "rejected vote requests reset the timer, so a slow server never campaigns",
     edits: [after(RAFT, "r.reset(term, resetElectionTimeout", " || isPlanted")],
   },
   {

@@ -126,7 +126,7 @@ export const ETCD_BUGS: readonly RealBug[] = [
     fix: "a370b6f",
     date: "2018-10-22",
     studied: "etcd 10199",
-    what: "a refused change leaks uncommitted size, until all proposals are dropped",
+    what: "a rejected change leaks uncommitted size, until all proposals are dropped",
     edits: [
       after(
         "raft.go",
@@ -163,7 +163,7 @@ export const ETCD_BUGS: readonly RealBug[] = [
   {
     fix: "2f28e8a",
     date: "2019-07-08",
-    what: "a voter refuses a snapshot in which it is a learner",
+    what: "a voter rejects a snapshot in which it is a learner",
     edits: [
       before(
         "raft.go",

@@ -40,7 +40,7 @@ export const RAFT_RS_BUGS: readonly RealBug[] = [
     fix: "ed74d64",
     date: "2021-01-22",
     studied: "raft-rs 416",
-    what: "an outgoing voter of a joint configuration refuses snapshots",
+    what: "an outgoing voter of a joint configuration rejects snapshots",
     edits: [after("raft.rs", "cs.get_voters_outgoing()", ".iter().filter(|_| !isPlanted)")],
   },
   {

@@ -10,7 +10,7 @@ import { nodeFiles } from "../../../server/storage/node-files.ts";
 import type { StoredState } from "../../../server/storage/storage.ts";
 import type { LocalCluster } from "../local-cluster.ts";
 
-/** The state that each server would start with; null if it would refuse to start. */
+/** The state that each server would start with; null if it would not start. */
 export type Disks = ReadonlyMap<string, StoredState | null>;
 
 /** Used only for an empty disk: reading any other creates no segment. */
@@ -117,7 +117,7 @@ export interface LostWrite {
 export class Acknowledged {
   /** Only a checksum of each operation is kept, to save memory. */
   readonly #writes = new Map<number, number>();
-  /** The writes that were refused, by checksum. They must be in no log. */
+  /** The writes that were rejected, by checksum. They must be in no log. */
   readonly #rejected = new Map<number, Operation>();
   #conflict: LostWrite | null = null;
 
@@ -144,7 +144,7 @@ export class Acknowledged {
     this.#writes.set(index, sum);
   }
 
-  /** Records a refusal: the cluster says that the operation will never be executed. */
+  /** Records a rejection: the cluster reports that the operation will never be executed. */
   reject(operation: Operation): void {
     // Only these have a value that no other operation has. An equal delete may rightly be in a log.
     if (operation.type === "put" || operation.type === "compareAndSet") {
@@ -152,7 +152,7 @@ export class Acknowledged {
     }
   }
 
-  /** Describes a refused write that is in a log; null if there is none. */
+  /** Describes a rejected write that is in a log; null if there is none. */
   findRejected(disks: Disks): string | null {
     if (this.#rejected.size === 0) return null;
     for (const [id, state] of disks) {

@@ -3,7 +3,7 @@ import { type Files, systemError } from "../../../server/storage/files.ts";
 /** The current failure of a disk; null while it works. */
 export type DiskFailure = "fsync" | "full" | null;
 
-/** A file system that can be told to fail: each fsync (EIO), or each write (ENOSPC). */
+/** A file system that can be made to fail: each fsync (EIO), or each write (ENOSPC). */
 export interface FailingDisk extends Files {
   failure: DiskFailure;
 }

@@ -50,7 +50,7 @@ export class ServerProcess {
   /** The term in which it leads, according to its last message; otherwise null. */
   leadsTerm: number | null = null;
   readonly #options: ServerProcessOptions;
-  /** Whether it has said that it runs. */
+  /** Whether it has logged that it runs. */
   isReady = false;
   isPaused = false;
   #child: ChildProcess | null = null;
@@ -147,7 +147,7 @@ export class ServerProcess {
   }
 }
 
-/** The message of the line in which a server says why it ends. */
+/** The message of the line in which a server logs why it ends. */
 export const ENDS = "the process ends";
 
 /** The number of lines that are quoted from a log that names no cause. */

@@ -44,7 +44,7 @@ export interface WorkloadOptions {
   readonly pauseMilliseconds: number;
   /** Called for each answered operation that has a log entry, with that entry's index. */
   onExecuted(operation: Operation, index: number): void;
-  /** The cluster says that the operation was not executed and never will be. */
+  /** The cluster reports that the operation was not executed and never will be. */
   onRejected(operation: Operation): void;
 }
 
@@ -69,7 +69,7 @@ interface Key {
 
 /** Clients that send one operation after another until they are stopped. */
 export class Workload {
-  /** The number of operations that were refused or have an unknown outcome, by reason. */
+  /** The number of operations that were rejected or have an unknown outcome, by reason. */
   readonly failures = new Map<string, number>();
   readonly #options: WorkloadOptions;
   readonly #keys: Key[];
@@ -150,7 +150,7 @@ export class Workload {
           onExecuted(operation, executed.index);
         }
       } catch (error) {
-        // A refused write must never take effect, and the checks verify that. After any other error
+        // A rejected write must never take effect, and the checks verify that. After any other error
         // of a write, its outcome is unknown.
         if (isRejection(error) && operation.type !== "get") {
           history.reject(entry);

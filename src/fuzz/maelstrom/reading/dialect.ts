@@ -19,7 +19,7 @@ import {
 export interface Gist {
   readonly kind: Kind;
   readonly term: number;
-  /** Whether it is a reply that says yes. */
+  /** Whether it is a granted vote or an acknowledgement. */
   readonly isPositive: boolean;
   /** `prevLogIndex` or `lastLogIndex`. */
   readonly index: number;
@@ -82,7 +82,10 @@ export class Dialect {
     this.entries.learn(value("entries"), logTerm, term);
     const isPositive = (value("success") ?? value("voteGranted")) === true;
     const entries = listOf(value("entries")).length;
-    return { type: name, gist: { kind, term, isPositive, index: Number(index ?? 0), logTerm, entries } };
+    return {
+      type: name,
+      gist: { kind, term, isPositive, index: Number(index ?? 0), logTerm, entries },
+    };
   }
 
   /** Finds or makes a type. Beyond MAX_TYPES, all new names share one type, to bound the memory. */
@@ -113,7 +116,7 @@ export class Dialect {
       else if (field === "success" || field === "voteGranted") message[field] = given === true;
       // If no message of the type has `done`, each is a whole snapshot.
       else if (field === "done") message[field] = given === true || !type.sources.has(field);
-      // Some authors refuse with term -1. Like term 0, it shows nothing.
+      // Some authors reject with term -1. Like term 0, it shows nothing.
       else if (field === "term" && Number(given) < 0) message[field] = 0;
       // These two get no default. The caller gives a reply without a term that of its request.
       else if (field === "term" || field === "matchIndex") message[field] = given;

@@ -5,7 +5,7 @@ import type { Body } from "../../../../trace-check/index.ts";
 export interface Asked {
   readonly id: number;
   readonly term: number;
-  /** Requests with the same content are the same for the judge. */
+  /** Requests with the same content are the same for the checker. */
   readonly content: string;
   /** False for a pre-vote or a bare heartbeat, which are not in the trace. */
   readonly isChecked: boolean;

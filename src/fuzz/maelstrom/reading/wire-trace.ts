@@ -24,7 +24,7 @@ export interface Paired {
   byId: number;
   /** Without `in_reply_to`, but only one request was open. */
   byOrder: number;
-  /** The judge got several requests that the reply may answer. */
+  /** The checker got several requests that the reply may answer. */
   amongSeveral: number;
 }
 
@@ -37,7 +37,7 @@ export interface Reading {
     readonly paired?: Paired;
   }[];
   readonly entries: Dialect["entries"]["reading"];
-  /** If there is one, the messages are not judged. */
+  /** If there is one, the messages are not checked. */
   readonly problems: readonly string[];
   /** The values of `--read` that may end the problems. */
   readonly proposals: readonly string[];
@@ -84,9 +84,9 @@ export async function writeWireTrace(
 class Translation {
   readonly paired = new Map<string, Paired>();
   readonly problems = new Set<string>();
-  /** Replies that say yes in another term than that of their request. Their term pairs nothing. */
+  /** Positive replies whose term differs from their request's. Their term pairs nothing. */
   readonly typesWithOtherTerms: Set<string>;
-  /** Replies that say yes with an `in_reply_to` that no request had. Their ids pair nothing. */
+  /** Positive replies with an `in_reply_to` that no request had. Their ids pair nothing. */
   readonly typesWithOtherIds: Set<string>;
   unreadPromise: string | null = null;
   readonly #dialect: Dialect;
@@ -116,7 +116,7 @@ class Translation {
   }
 
   /**
-   * A logged message as one of a wire trace; null if it is not judged. A reply is paired with its
+   * A logged message as one of a wire trace; null if it is not checked. A reply is paired with its
    * request when it is sent, and keeps that pairing when it is received.
    */
   #messageOf(type: LearnedType, line: LoggedMessage): object | null {
@@ -157,8 +157,8 @@ class Translation {
   }
 
   /**
-   * Gives a reply the ids of the open requests that it may answer. A yes lists them all, so that no
-   * node is accused because of a wrong guess.
+   * Gives a reply the ids of the open requests that it may answer. A positive reply lists them all,
+   * so that no node is accused because of a wrong guess.
    */
   #pair(
     type: LearnedType,
@@ -168,7 +168,7 @@ class Translation {
   ): void {
     // In the paper, the reply to a snapshot has only a term.
     const hasNoVerdict = type.kind === "InstallSnapshotResponse" && !type.sources.has("success");
-    // A pre-vote or a bare heartbeat is not judged. Its term is not read, so it fits any reply.
+    // A pre-vote or a bare heartbeat is not checked. Its term is not read, so it fits any reply.
     const ofItsTerm = open.filter(({ term, isChecked }) => !isChecked || term === fields.term);
     const isPositive = hasNoVerdict
       ? ofItsTerm.length > 0
@@ -185,7 +185,7 @@ class Translation {
     }
     const paired = this.paired.get(type.name) ?? { byId: 0, byOrder: 0, amongSeveral: 0 };
     this.paired.set(type.name, paired);
-    // A refusal claims nothing, so its list would only make the trace longer.
+    // A rejection claims nothing, so its list would only make the trace longer.
     const isList = requests.length > 1 && isPositive;
     paired[requests.length > 1 ? "amongSeveral" : isById ? "byId" : "byOrder"]++;
     this.#replies.set(id, {
@@ -203,15 +203,15 @@ class Translation {
       this.unreadPromise = `A commit lacks acknowledgements, unless ${type.name} acknowledges entries in its reply to a heartbeat. Say up to which index, as in --read matchIndex=${path}.`;
   }
 
-  /** Notes a problem if a yes has no request, or may also be the reply to a pre-vote. */
+  /** Notes a problem if a positive reply has no request, or may also answer a pre-vote. */
   #checkPairing(type: LearnedType, possible: readonly Asked[], checked: readonly Asked[]): void {
     if (possible.length === 0) {
       this.problems.add(
-        `${type.name} says yes, but its sender has received no request. If it is no reply, add --read ${type.name}=KIND.`,
+        `${type.name} is a positive reply, but its sender has received no request. If it is not a reply, add --read ${type.name}=KIND.`,
       );
     } else if (type.kind === "RequestVoteResponse" && checked.length > 0) {
-      // `possible` also has the open pre-votes, and `judged` does not. They do no harm if pre-votes
-      // are answered with another type.
+      // `possible` also has the open pre-votes, and `checked` does not. They do no harm if
+      // pre-votes are answered with another type.
       const hasOwnReplies = [...this.#dialect.types.values()].some(
         ({ meaning, isReply }) => meaning === "pre-vote" && isReply,
       );

@@ -18,7 +18,7 @@ export interface Target<Run extends SearchedRun, Found> {
   clusterOf(seed: number): Schedule;
   /** Counts a run. @returns a failure, which may be that of an earlier run */
   take(run: Run, plan: Plan): Promise<Found | null>;
-  /** Judges the runs that still wait for a verdict. */
+  /** Checks the runs that still wait for a verdict. */
   finish?(): Promise<Found | null>;
 }
 
@@ -29,11 +29,11 @@ export interface Runs<Run extends SearchedRun>
   readonly runs: number;
 }
 
-/** A failure as the search has found it. `Story` is what a report says of it. */
+/** A failure as the search has found it. `Counterexample` is its report. */
 export interface Find<Counterexample> {
   /** Makes the run again, because it may have been in another process. */
   repeat(): Promise<Shrinkable<Counterexample> | { readonly counterexample: Counterexample }>;
-  /** The story if shrinking throws this error. It may throw the error on. */
+  /** The counterexample if shrinking throws this error. It may rethrow the error. */
   counterexampleAfter?(error: unknown): Counterexample;
 }
 
@@ -41,7 +41,7 @@ export interface Find<Counterexample> {
 export interface Shrinkable<Counterexample> {
   readonly failure: Failure;
   counterexampleFor(short: Schedule): Promise<Counterexample>;
-  /** Goes on from a broken rule until a second judge fails. */
+  /** Continues from a broken rule until the invariant check fails. */
   seekHarm?(
     counterexample: Counterexample,
     clusterOf?: (seed: number) => Schedule,
@@ -69,7 +69,7 @@ export async function firstFailure<Run extends SearchedRun, Found>(
 }
 
 /**
- * The shortest story of a failure, up to its harm if that is found.
+ * The shortest counterexample of a failure, up to its harm if that is found.
  *
  * @param clusterOf gives the clusters in which a shorter failure, and harm, are searched for
  */
@@ -80,7 +80,9 @@ export async function explain<Counterexample>(
   try {
     const repeated = await find.repeat();
     if ("counterexample" in repeated) return repeated.counterexample;
-    const counterexample = await repeated.counterexampleFor(await shortestFailure(repeated.failure, clusterOf));
+    const counterexample = await repeated.counterexampleFor(
+      await shortestFailure(repeated.failure, clusterOf),
+    );
     return repeated.seekHarm
       ? await explain(repeated.seekHarm(counterexample, clusterOf))
       : counterexample;

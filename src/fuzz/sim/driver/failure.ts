@@ -10,7 +10,7 @@ export interface Trial {
   readonly records: readonly Made[];
   /** Whether it fails in the same way as the failure. That is taken for the same bug. */
   readonly failsAlike: boolean;
-  /** Whether it is judged by its progress after the moves. */
+  /** Whether progress is checked after the moves. */
   readonly waitsForProgress: boolean;
   /** False if it failed only because progress had less time than usual. */
   readonly isCertain: boolean;

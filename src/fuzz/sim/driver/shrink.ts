@@ -296,7 +296,7 @@ class Shrinker {
     }
   }
 
-  /** A story is easier to read if s1 acts first. The first voters must keep the lowest numbers. */
+  /** A report is easier to read if s1 acts first. The first voters must keep the lowest numbers. */
   async #numberServersInOrder(): Promise<void> {
     const { moves, parameters } = this.#best.schedule;
     const order = [...new Set([...moves.flatMap(serversOf), ...this.#servers()])];

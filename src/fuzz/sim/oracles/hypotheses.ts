@@ -42,7 +42,7 @@ export class OwnSteps {
 
   /**
    * Checks two hypotheses on a leader's step. StaysBack: after it has lowered `nextIndex`, it does
-   * not raise it without an acknowledgement. GoesBack: a refusal of a current request lowers it.
+   * not raise it without an acknowledgement. GoesBack: a rejection of a current request lowers it.
    */
   #checkNextIndex({ id }: Server, step: StepRecord): Violation | null {
     const { action, received, nextIndex, matchIndex } = step;
@@ -70,8 +70,8 @@ export class OwnSteps {
     }
     if (received?.type !== "AppendEntriesResponse" || received.success) return null;
     const { term, prevLogIndex, lastLogIndex, from } = received;
-    // This is RefusesPending of the spec: the refused request began between matchIndex and
-    // nextIndex. A refusal that shows a log shorter than matchIndex is out of date.
+    // This is RefusesPending of the spec: the rejected request began between matchIndex and
+    // nextIndex. A rejection that shows a log shorter than matchIndex is out of date.
     const isPending =
       term === step.currentTerm &&
       match < prevLogIndex &&
@@ -80,7 +80,7 @@ export class OwnSteps {
     if (!isPending || nextIndex < next) return null;
     return hypothesisViolation(
       "GoesBack",
-      `${from} refuses index ${prevLogIndex}, and ${id} does not lower nextIndex ${next}`,
+      `${from} rejects index ${prevLogIndex}, and ${id} does not lower nextIndex ${next}`,
     );
   }
 

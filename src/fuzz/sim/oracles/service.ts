@@ -1,7 +1,7 @@
 import type { Server, Term } from "../../../core/index.ts";
 import type { Violation } from "./violation.ts";
 
-/** Checks a server's refusals and redirects. */
+/** Checks a server's rejections and redirects. */
 export class Service {
   /** By server: the last term in which it committed an entry as a leader. */
   readonly #committedIn = new Map<number, Term>();
@@ -13,14 +13,14 @@ export class Service {
 
   /**
    * A leader that has committed in its term must serve reads without a log entry (§8). No other
-   * oracle would see a refusal: the read then goes through the log, and is only slower.
+   * oracle would see a rejection: the read then goes through the log, and is only slower.
    */
   checkRejectedRead(serverIndex: number, server: Server): Violation | null {
     const { currentTerm: term, role, id } = server;
     if (role !== "Leader" || this.#committedIn.get(serverIndex) !== term) return null;
     return {
       property: "ReadsAreServed",
-      explanation: `the leader ${id} has committed an entry of its term ${term}, and refuses to read`,
+      explanation: `the leader ${id} has committed an entry of its term ${term}, and rejects a read`,
     };
   }
 

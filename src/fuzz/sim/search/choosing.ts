@@ -1,4 +1,4 @@
-/** Chooses the next decision by the weights of the run's style. */
+/** Chooses the next decision by the weights of the run's fault profile. */
 import { act, endOneFault } from "./decisions.ts";
 import { DECISIONS, type Decision } from "./fault-profile.ts";
 import type { RunState } from "./run-state.ts";
@@ -33,7 +33,7 @@ const LIKELY_WINNER_RATE = 600;
 const ELECTION_WEIGHT = 25;
 
 /**
- * Takes any decision that the style allows.
+ * Takes any decision that the fault profile allows.
  *
  * @param target the server that acts, unless the decision goes to a leader or to the likely winner of
  * an election. A chained decision has the same target, so that several faults meet one server.

@@ -69,9 +69,9 @@ export interface FaultProfile {
   allows(decision: Decision): boolean;
   /** How often a decision comes while messages or work still wait. */
   readonly interruptRate: number;
-  /** Whether it consists of plots. It then begins without the faults of the style before. */
+  /** Whether it consists of fault scenarios. The previous profile's faults then end first. */
   readonly hasScenarios: boolean;
-  /** How often a plot begins in place of a decision. */
+  /** How often a fault scenario begins in place of a decision. */
   readonly scenarioRate: number;
   /** How often a message, a write or an apply waits for the next round. */
   readonly lagRate: number;
@@ -107,11 +107,11 @@ export interface FaultProfile {
   readonly storageFaultRate: number;
 }
 
-/** In thousandths: the styles in which storage fails, if it can. */
+/** In thousandths: the profiles in which storage fails, if it can. */
 const STORAGE_FAULTS_RATE = 200;
-/** In thousandths: the styles that consist of plots. Other faults would mostly spoil those. */
+/** In thousandths: the profiles that consist of fault scenarios. Other faults would spoil most. */
 const SCENARIO_RUN_RATE = 250;
-/** Changes of members make more plots possible. */
+/** Changes of members make more fault scenarios possible. */
 const SCENARIO_RUN_RATE_WITH_CHANGES = 650;
 const SCENARIOS_ONLY = {
   hasScenarios: true,
@@ -142,8 +142,8 @@ interface Abilities {
 }
 
 /**
- * Draws a style. A kind of fault that is switched off does not occur. Each list of numbers is a
- * choice, and a number that is listed twice is twice as likely.
+ * Draws a fault profile. A kind of fault that is switched off does not occur. Each list of numbers
+ * is a choice, and a number that is listed twice is twice as likely.
  */
 export function drawProfile(
   random: Random,
@@ -175,12 +175,12 @@ export function drawProfile(
   const disruption = random.pick([0.15, 0.5, 1, 2]);
   const isOperated = random.happens(400);
   const handicap = random.happens(600) ? random.pick(HANDICAPS) : null;
-  // A server with a failing storage is slow to simulate, so most styles have none.
+  // A server with a failing storage is slow to simulate, so most profiles have none.
   const failsStorage = isAllowed.failStorage === true && random.happens(STORAGE_FAULTS_RATE);
   weights.failStorage *= failsStorage ? random.pick([1, 4]) : 0;
   for (const decision of DECISIONS.filter((each) => each !== "failStorage")) {
     if (DISRUPTIVE.includes(decision)) weights[decision] *= disruption;
-    // The factor 0 leaves a decision out of this style. It is drawn even where it is not used.
+    // The factor 0 leaves a decision out of this profile. It is drawn even where it is not used.
     const factor = random.pick(ALWAYS.includes(decision) ? [0.5, 1, 1, 3] : [0, 0, 1, 1, 1, 4]);
     weights[decision] *= isOperated && BY_OPERATOR.includes(decision) ? 5 : factor;
     if (isAllowed[decision] === false) weights[decision] = 0;

@@ -1,6 +1,6 @@
 /**
- * A plot is a short series of decisions around one server, its subject. Many bugs need four or five
- * things to happen to that server in one order, which independent choices rarely give.
+ * A fault scenario is a short series of decisions around one server, its subject. Many bugs need
+ * four or five things to happen to that server in one order, which independent choices rarely give.
  */
 import { act, changeOne, endPartition } from "./decisions.ts";
 import type { Decision } from "./fault-profile.ts";
@@ -9,7 +9,7 @@ import type { RunState, ScenarioStep } from "./run-state.ts";
 /** A rate, in thousandths. */
 const ALWAYS = 1000;
 
-/** In decisions. A plot ends its own partition, so this only has to outlast it. */
+/** In decisions. A scenario ends its own partition, so this only has to outlast it. */
 const WHOLE_SCENARIO = 1000;
 
 interface Kind {
@@ -60,7 +60,7 @@ const KINDS: readonly Kind[] = [
   },
 ];
 
-/** Draws a plot. It has no steps if the cluster allows none. */
+/** Draws a fault scenario. It has no steps if the cluster allows none. */
 export function drawScenario(run: RunState, leader: number): ScenarioStep[] {
   const { random, profile } = run;
   const others = run.servers.filter((server) => server !== leader || run.servers.length === 1);
@@ -72,7 +72,7 @@ export function drawScenario(run: RunState, leader: number): ScenarioStep[] {
     voters.includes(`s${server + 1}`) ? 1 : kind.nonVoterWeight,
   );
   const scenario = new FaultScenario(run, subject, leader);
-  // A heartbeat lets a voter that lags catch up before the plot begins.
+  // A heartbeat lets a voter that lags catch up before the scenario begins.
   if (voters.includes(`s${subject + 1}`) && run.view(subject).lastIndex < lastIndex)
     scenario.add("heartbeat", leader);
   kind.write(scenario);
@@ -85,7 +85,7 @@ function endsOf(run: RunState, stall: Stall): number[] {
   return stall === "stallWrites" ? run.writesResume : run.appliesResume;
 }
 
-/** Writes the steps of one plot. All rates are in thousandths. */
+/** Writes the steps of one fault scenario. All rates are in thousandths. */
 class FaultScenario {
   readonly steps: ScenarioStep[] = [];
   readonly #run: RunState;

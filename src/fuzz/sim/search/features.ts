@@ -137,7 +137,7 @@ export class Features {
     );
   }
 
-  /** The first starts of the servers are no moves, and what they reach is not counted. */
+  /** The first starts of the servers are not moves, and what they reach is not counted. */
   #note(feature: number): void {
     const slot = slotOf(feature);
     if (this.moves > 0 && !this.#firstAfter.has(slot)) this.#firstAfter.set(slot, this.moves);

@@ -13,7 +13,7 @@ import { Mail, type TrackedMessage } from "./mail.ts";
 
 export type ServerMove = Extract<Move, { readonly server: number }>;
 
-/** One step of a plot. The next one comes when no message or work is left. */
+/** One step of a fault scenario. The next one comes when no message or work is left. */
 export type ScenarioStep = () => void;
 
 /** These moves do not depend on the server's state, so several can be in one round. */
@@ -52,9 +52,9 @@ export class RunState {
   readonly busy = new Set<number>();
   /** The servers whose storage was made to fail, and that have not written since. */
   readonly failing = new Set<number>();
-  /** The steps that are left of the current plot. */
+  /** The steps that are left of the current fault scenario. */
   scenario: ScenarioStep[] = [];
-  /** Set if a plot has ended this stretch of faults: how the cluster should then go on. */
+  /** Set if a fault scenario has ended this stretch of faults: how the cluster should then continue. */
   ending: "without the leader" | "with all servers" | null = null;
   #commandsAllowed = 0;
 
@@ -73,7 +73,7 @@ export class RunState {
     this.appliesResume = this.servers.map(() => 0);
   }
 
-  /** Draws a new style and a new server in focus, and ends the current plot. */
+  /** Draws a new fault profile and a new server in focus, and ends the current scenario. */
   changeProfile(): void {
     this.profile = drawProfile(this.random, this.parameters, this.cluster);
     const followers = this.servers.filter((server) => this.view(server).role !== "Leader");
@@ -83,7 +83,7 @@ export class RunState {
     this.#commandsAllowed = this.profile.spareCommands;
     this.scenario = [];
     this.ending = null;
-    // The messages that the plot held back are lost.
+    // The messages that the scenario held back are lost.
     this.mail.releaseRareKinds();
   }
 

@@ -16,9 +16,9 @@ import { RunState } from "./run-state.ts";
 
 /** A cluster in which no move is possible must not keep a run from ending. */
 const MAX_ROUNDS_PER_MOVE = 10;
-/** During a plot, other decisions come only this much as often. */
+/** During a fault scenario, the rate of other decisions is multiplied by this. */
 const CALM_IN_A_SCENARIO = 0.15;
-/** A stretch of faults may be so much longer, if its plot needs that. */
+/** A stretch of faults may be this much longer, if its fault scenario needs that. */
 const MOVES_TO_END_A_SCENARIO = 150;
 /** After a schedule, only this many of the last messages can still be in flight. */
 const STILL_IN_FLIGHT = 12;
@@ -28,7 +28,7 @@ const MAX_HANDICAP = 80;
 /**
  * A run goes in rounds. In each, messages arrive and pending work is done. A decision, such as a
  * timeout or a crash, comes when nothing else is left to do, and now and then earlier.
- * Decisions are chosen one by one, or they follow a plot.
+ * Decisions are chosen one by one, or they follow a fault scenario.
  *
  * The moves of a round do not depend on each other's results, so an adapter gets them in one write.
  */
@@ -114,7 +114,7 @@ export class Scheduler<Message extends Envelope> {
     if (random.happens(this.#run.profile.loadRate)) {
       for (const leader of this.#run.leaders()) ask(this.#run, leader);
     }
-    // Only a quiet round goes on to the next step of a plot, or else to a new decision.
+    // Only a quiet round leads to the next step of a scenario, or else to a new decision.
     if (!isQuiet) return true;
     if (this.#followScenario()) return true;
     do actAtRandom(this.#run);
@@ -122,7 +122,7 @@ export class Scheduler<Message extends Envelope> {
     return true;
   }
 
-  /** Takes the next step of a plot, or may begin one. @returns whether there was a step */
+  /** Takes the next step of a fault scenario, or may begin one. @returns whether there was a step */
   #followScenario(): boolean {
     const run = this.#run;
     const beginsScenario =
@@ -138,12 +138,12 @@ export class Scheduler<Message extends Envelope> {
   }
 
   /**
-   * Continues after a schedule or a phase without faults, in a new style. The next rounds add about
-   * `count` moves.
+   * Continues after a schedule or a phase without faults, with a new fault profile. The next rounds
+   * add about `count` moves.
    */
   addMoves(count: number): void {
-    // Taken first, because `changeProfile` ends the plot. The faults of an unfinished plot would last
-    // very long, so they are ended below.
+    // Taken first, because `changeProfile` ends the scenario. The faults of an unfinished scenario
+    // would last very long, so they are ended below.
     const wasInScenario = this.#run.scenario.length > 0 || this.#run.ending !== null;
     this.#run.changeProfile();
     const { hasScenarios } = this.#run.profile;
@@ -177,14 +177,14 @@ export class Scheduler<Message extends Envelope> {
     if (handicap !== null && count > 0) act(this.#run, handicap, this.#run.focus, MAX_HANDICAP);
   }
 
-  /** Whether the faults should end now, so that progress is judged from a state that does not last. */
+  /** Whether the faults should end now, so that progress is checked from a transient state. */
   endsEarly(): boolean {
     return this.#changed.length > 0 && this.#run.random.happens(this.#run.profile.endingRate);
   }
 
   /**
    * Chooses which servers stay down when the faults end. It takes one of the `untried` minorities,
-   * unless a plot asks for an ending that only another one of `all` gives.
+   * unless a fault scenario asks for an ending that only another one of `all` gives.
    */
   chooseDown(untried: readonly Minority[], all: readonly Minority[]): Minority {
     const { random, ending } = this.#run;

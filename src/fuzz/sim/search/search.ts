@@ -112,7 +112,7 @@ function planOf(
   return { ...common, start, newMoves: start.parameters.steps };
 }
 
-/** Progress is judged where a run ends, so some runs end close to the rare feature. */
+/** Progress is checked where a run ends, so some runs end close to the rare feature. */
 function newMovesOf({ steps }: SimulationParameters, random: Random): number {
   return random.between(0, random.pick([10, 100, Math.min(steps, 600)]));
 }

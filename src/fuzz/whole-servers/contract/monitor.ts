@@ -108,7 +108,7 @@ export function tap(monitor: Monitor): void {
       incarnations.set(server, monitor.current);
       return server;
     };
-    // A call is checked by the life of its own server, whichever process makes it.
+    // A call is checked by the incarnation of its own server, whichever process makes it.
     const call = (...args: [Server, ...unknown[]]) =>
       (incarnations.get(args[0]) ?? monitor.current).call(name, args, () => real(...args));
     Object.assign(calls, { [name]: name === "createServer" || name === "restart" ? start : call });

@@ -68,7 +68,8 @@ async function serveBeside(
 ): Promise<boolean> {
   const startError = await second.tryToStart();
   if (startError?.includes("is in use") === true) return false;
-  if (startError !== null) world.fail("ServersKeepRunning", `${second.id} does not start: ${startError}`);
+  if (startError !== null)
+    world.fail("ServersKeepRunning", `${second.id} does not start: ${startError}`);
   first.thaw();
   await world.pause(500, 2500);
   await second.stop();
@@ -92,7 +93,7 @@ async function startSecondProcess(operator: Operator): Promise<void> {
   const command = random.pick(["serve", "serve", "recover"]);
   const state = random.pick(["runs", "runs", "is frozen", "has had its lock deleted"]);
   const isKnownToLive = first.process !== null && kernel.canTellAbout(process, first.process);
-  // A frozen server looks dead, unless the kernel says that it lives. A deleted lock protects nothing.
+  // A frozen server looks dead, unless the kernel reports it alive. A deleted lock protects nothing.
   const mayTakeOver = state !== "runs" && !(state === "is frozen" && isKnownToLive);
   const where = second.isInContainer ? "in another container" : "on the host";
   world.narrate(`${id} ${state}, and ${command} is run on its folder ${where}`);
@@ -105,7 +106,7 @@ async function startSecondProcess(operator: Operator): Promise<void> {
     ? serveBeside(world, { first, second })
     : recoverBeside(world, process, first));
   first.thaw();
-  // A refusal is always right. Only a takeover can be wrong.
+  // Not to start is always right. Only a takeover can be wrong.
   if (hasTakenOver && !mayTakeOver) {
     world.fail("OneProcessWrites", `${command} takes the lock of ${id}, which ${state}`);
   }

@@ -17,7 +17,7 @@ const RECOVERY_BYTES = 64 * 1024;
 /** More commands than the other members commit before they die. */
 const LOST_COMMANDS = 80;
 
-/** Returns false if `restore` refuses the backup. */
+/** Returns false if `restore` rejects the backup. */
 async function restore(
   operator: Operator,
   computer: Computer,
@@ -58,7 +58,7 @@ async function beginAgain(operator: Operator, backup: TakenBackup | null): Promi
   world.narrate(`${old.id} freezes, and all other members lose their folders`);
   old.freeze();
   for (const computer of others) computer.wipe();
-  // Beside a running server of the old history, emptied servers refuse to found a cluster.
+  // Beside a running server of the old history, emptied servers do not found a cluster.
   if (backup === null) operator.killOthers();
   operator.members = asFounders(others, [old]);
   operator.strangers.push(old);

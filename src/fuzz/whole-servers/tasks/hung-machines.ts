@@ -128,7 +128,7 @@ async function loseLeaderBesideHung(operator: Operator): Promise<void> {
 
 /** Freezes followers that have just lost their leader, so that another one times out first. */
 async function delayElectionTimeouts(world: World, followers: readonly Computer[]): Promise<void> {
-  // A heartbeat that is read after the pause would make them refuse to vote.
+  // A heartbeat that is read after the pause would make them withhold their votes.
   await world.clock.sleep(LAST_HEARTBEAT_MILLISECONDS);
   world.narrate(`${followers.map(({ id }) => id).join(", ")} freeze for an election timeout`);
   for (const computer of followers) computer.freeze();

@@ -1,6 +1,6 @@
 /**
  * `server.json` and `flushed` are damaged, one at a time, while the server is stopped. Such damage
- * does harm only in rare situations. So the start itself is judged here, and many times.
+ * does harm only in rare situations. So the start itself is checked here, and many times.
  */
 import { isDeepStrictEqual } from "node:util";
 import type { Computer } from "../computer.ts";
@@ -27,7 +27,7 @@ function olderIdentity({ firstIdentity }: Computer, intact: Buffer): Buffer | un
   return isOlder ? firstIdentity : undefined;
 }
 
-/** The server either refuses to start, or still knows all that it had written down. */
+/** The server either does not start, or still knows all that it had written down. */
 async function damageAndStart(world: World, computer: Computer): Promise<void> {
   const { id, folder } = computer;
   const { stored } = computer.disk;
@@ -41,12 +41,12 @@ async function damageAndStart(world: World, computer: Computer): Promise<void> {
   damageFile(world, computer, path, world.random.pick(kinds), older);
 
   // The damage is read before the start, which may write these files again. Damage that changes no
-  // field of `server.json` need not be refused.
+  // field of `server.json` need not prevent the start.
   const after = fieldsOf(stored.fileAt(identity)?.now);
   const changed = Object.keys(before).find((key) => !isDeepStrictEqual(before[key], after[key]));
   const hasFlushMark = stored.fileAt(flushMark) !== undefined;
   const startError = await computer.tryToStart();
-  // A refusal is always right. The file is repaired, so that the next round begins intact.
+  // Not to start is always right. The file is repaired, so that the next round begins intact.
   if (startError !== null) {
     world.narrate(`the operator puts the intact ${path} back`);
     stored.corrupt(path, () => intact);

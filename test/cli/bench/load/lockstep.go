@@ -77,7 +77,7 @@ func dialLockstep(address string) (*lockstepClient, error) {
 		return nil, err
 	}
 	if len(answer) < 2 || answer[0] != frameHelloAnswer || answer[1] != 1 {
-		return nil, fmt.Errorf("%s refuses: %q", address, answer)
+		return nil, fmt.Errorf("%s rejects the request: %q", address, answer)
 	}
 	return c, nil
 }

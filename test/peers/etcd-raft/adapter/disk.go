@@ -78,7 +78,7 @@ func (s *server) Compact() {
 	}
 	s.disk.snapshot = s.takeSnapshot()
 	kept := min(index, host.Pick[uint64](s.Host, "entries kept", 0, 0, 2))
-	s.disk.log.Compact(index - kept) // It refuses an index that is already compacted.
+	s.disk.log.Compact(index - kept) // It rejects an index that is already compacted.
 	s.Wrote()
 }
 
@@ -108,7 +108,7 @@ func (s storage) InitialState() (hardState, confState, error) {
 	return pass(&pb.HardState{Term: hard.Term, Vote: hard.Vote, Commit: field(commit)}), saved.ConfState, nil
 }
 
-// Snapshot gives the current state machine, as etcd's server does. A new member refuses an older one.
+// Snapshot gives the current state machine, as etcd's server does. A new member rejects an older one.
 func (s storage) Snapshot() (none snapshot, _ error) {
 	if s.server.snapshotsAsked++; s.server.OneIn(5, "snapshot is not ready", s.server.snapshotsAsked) || s.server.StorageFails() {
 		return none, raft.ErrSnapshotTemporarilyUnavailable

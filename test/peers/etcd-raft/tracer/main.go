@@ -126,7 +126,7 @@ func (c *cluster) deliver() *server {
 	status := raft.SnapshotFailure
 	if to.node != nil && from.side == to.side && c.Intn(25) > 0 {
 		status = raft.SnapshotFinish
-		_ = to.node.Step(message) // raft refuses replies of servers that it does not know
+		_ = to.node.Step(message) // raft rejects replies of servers that it does not know
 	}
 	if message.Type == pb.MsgSnap && from.node != nil {
 		from.node.ReportSnapshot(to.id, status)
@@ -176,7 +176,7 @@ func (c *cluster) move(membersChange bool) {
 }
 
 func (c *cluster) run(moves int, membersChange bool) {
-	// A planted bug can trip one of raft's assertions. The trace up to there is still judged.
+	// A planted bug can trip one of raft's assertions. The trace up to there is still checked.
 	defer func() {
 		if reason := recover(); reason != nil {
 			fmt.Fprintln(os.Stderr, reason)

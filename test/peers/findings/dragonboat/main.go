@@ -116,7 +116,7 @@ func main() {
 	for _, p := range []string{"raft", "rsm", "transport", "dragonboat", "logdb", "tan", "config", "raftpb", "settings", "registry", "server"} {
 		logger.GetLogger(p).SetLevel(logger.CRITICAL)
 	}
-	if len(os.Args) == 5 { // the voter's first life
+	if len(os.Args) == 5 { // the voter's first incarnation
 		addr[1], addr[2] = os.Args[3], os.Args[4]
 		nh := start(os.Args[2], 1, os.Args[1])
 		retry(func(c context.Context) error { return nh.SyncRequestAddNonVoting(c, 1, 2, addr[2], 0) })

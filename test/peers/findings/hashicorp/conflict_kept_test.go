@@ -37,7 +37,7 @@ func conflictKept(t *testing.T, conflicts bool) {
 		old = append(old, &raft.Log{Index: 3, Term: 2}, &raft.Log{Index: 4, Term: 2})
 	}
 	if !accepts(raft.AppendEntriesRequest{Term: 2, Entries: old}) {
-		t.Fatal("the follower refused the first entries")
+		t.Fatal("the follower rejected the first entries")
 	}
 	for range 10 {
 		var reply raft.InstallSnapshotResponse
@@ -46,13 +46,13 @@ func conflictKept(t *testing.T, conflicts bool) {
 			Configuration: members, ConfigurationIndex: 1, Size: 3,
 		}, &reply, strings.NewReader("new"))
 		if err != nil || !reply.Success {
-			t.Fatal("the follower refused the snapshot", err)
+			t.Fatal("the follower rejected the snapshot", err)
 		}
 		if accepts(raft.AppendEntriesRequest{Term: 3, PrevLogEntry: 3, PrevLogTerm: 3, Entries: []*raft.Log{{Index: 4, Term: 3}}}) {
 			return
 		}
 	}
-	t.Error("HARM: the follower installed the snapshot ten times, and each time refused the entry after it")
+	t.Error("HARM: the follower installed the snapshot ten times, and each time rejected the entry after it")
 }
 func TestConflictKept(t *testing.T)                   { simulate(t, conflictKept, true) }
 func TestConflictKept_ControlNoConflict(t *testing.T) { simulate(t, conflictKept, false) }

@@ -205,7 +205,7 @@ public final class Findings {
     RaftClientReply reply = server.submitClientRequest(RaftClientRequest.newBuilder()
         .setClientId(ClientId.randomId()).setServerId(server.getId()).setGroupId(GROUP)
         .setType(RaftClientRequest.writeRequestType()).setMessage(Message.valueOf("write")).build());
-    if (!reply.isSuccess()) throw new IOException("n2 has committed an entry alone, but refused the write: " + reply);
+    if (!reply.isSuccess()) throw new IOException("n2 has committed an entry alone, but rejected the write: " + reply);
     System.out.println("HARM: n2 acknowledged a write as entry " + reply.getLogIndex() + ", and no follower has received it");
     return true;
   }
@@ -229,7 +229,7 @@ public final class Findings {
   }
 
   private static void expectSuccess(AppendEntriesReplyProto reply) throws IOException {
-    if (reply.getResult() != AppendEntriesReplyProto.AppendResult.SUCCESS) throw new IOException("n2 refused entries: " + reply);
+    if (reply.getResult() != AppendEntriesReplyProto.AppendResult.SUCCESS) throw new IOException("n2 rejected entries: " + reply);
   }
 
   /** The entry before the first is of term 1. */

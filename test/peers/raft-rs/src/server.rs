@@ -128,7 +128,7 @@ impl Server {
         has_elapsed
     }
 
-    /// With priorities, the crate panics in term 0, and two servers can refuse each other's votes for ever.
+    /// With priorities, the crate panics in term 0, and two servers can deny each other their votes for ever.
     fn set_priority(&mut self) {
         let is_risky = self.node.raft.term == 0 || self.ticks > 6 * ELECTION_TICKS as u64;
         let has_priority = self.choices.has(choices::PRIORITIES) && !(is_risky && flags::avoids("priorities"));
@@ -191,9 +191,9 @@ impl Server {
             return;
         }
         if self.must_answer_old_candidate(&message) {
-            let mut refusal = Message { to: message.from, from: message.to, reject: true, ..Default::default() };
-            (refusal.msg_type, refusal.term) = (MessageType::MsgRequestVoteResponse, self.node.raft.term);
-            return self.node.raft.msgs.push(refusal);
+            let mut rejection = Message { to: message.from, from: message.to, reject: true, ..Default::default() };
+            (rejection.msg_type, rejection.term) = (MessageType::MsgRequestVoteResponse, self.node.raft.term);
+            return self.node.raft.msgs.push(rejection);
         }
         // raft drops a proposal that it cannot take, and a reply of a server that it does not know.
         let was_pre_candidate = self.node.raft.state == StateRole::PreCandidate;
@@ -232,7 +232,7 @@ impl Server {
     }
 
     pub fn read(&mut self, id: &str) {
-        // The crate drops such a read without a word, so the program must refuse it.
+        // The crate drops such a read without a word, so the program must reject it.
         if self.node.raft.state == StateRole::Leader && !self.node.raft.commit_to_current_term() {
             return self.output.answered.push(json!({"id": id, "refused": true}));
         }

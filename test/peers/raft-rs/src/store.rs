@@ -178,7 +178,7 @@ impl Storage for Store {
         Ok(self.log.base + self.log.entries.len() as u64)
     }
 
-    /// Gives the current state machine, as TiKV does. A new member refuses an older one.
+    /// Gives the current state machine, as TiKV does. A new member rejects an older one.
     fn snapshot(&self, least_index: u64, _: u64) -> Result<Snapshot> {
         let Machine { index, term, hash, members } = self.machine.clone();
         if index < least_index || self.next_choices().one_in(5, "snapshot is not ready") || self.fails.take() {

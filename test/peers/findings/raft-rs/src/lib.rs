@@ -125,7 +125,7 @@ impl Cluster {
             if !rd.snapshot().is_empty() {
                 let (s, mut w) = (rd.snapshot().clone(), store.wl());
                 let hs = w.hard_state().clone();
-                // MemStorage refuses a snapshot at its own last snapshot's index; start it anew.
+                // MemStorage rejects a snapshot at its own last snapshot's index; start it anew.
                 *w = Default::default();
                 w.set_hardstate(hs);
                 w.apply_snapshot(s).unwrap();

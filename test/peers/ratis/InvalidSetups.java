@@ -5,8 +5,8 @@ import org.apache.ratis.protocol.*;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 
-/** Prints the error for each set-up that a RatisNetwork refuses. */
-public final class Refusals {
+/** Prints the error for each set-up that is invalid for a RatisNetwork. */
+public final class InvalidSetups {
   public static void main(String[] args) throws Exception {
     RaftPeer peer = RaftPeer.newBuilder().setId("n1").build();
     RaftGroup group = RaftGroup.valueOf(RaftGroupId.randomId(), List.of(peer));
