@@ -27,7 +27,7 @@ export async function sharedChromium(): Promise<Browser> {
   return await shared;
 }
 
-/** Collects what the page says on its console, throws, or cannot load. */
+/** Collects what the page prints on its console, throws, or cannot load. */
 export function faultsOf(page: Page): readonly string[] {
   const faults: string[] = [];
   page.on("console", (message) => faults.push(`console: ${message.text()}`));

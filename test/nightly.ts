@@ -39,7 +39,7 @@ export function sampled<const Case>(
   };
 }
 
-/** By this word in its name, the summary tells a nightly test from one whose tool is missing. */
+/** By this word in its name, the summary distinguishes a nightly test from one whose tool is missing. */
 function marked<Define extends (name: string, ...rest: never[]) => unknown>(
   define: Define,
 ): Define {

@@ -1,6 +1,6 @@
 /**
- * Spares TLC, SANY and z3 what they have said before. They say the same of the same input, so a test
- * that has passed needs no second run until something changes that its result rests on.
+ * Avoids repeated runs of TLC, SANY and z3. They give the same result for the same input, so a test
+ * that has passed needs no second run until one of its inputs changes.
  */
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";

@@ -179,7 +179,7 @@ describe("lockstep client", () => {
     expect(stderr).toContain("this looks like a server's HTTP API");
   });
 
-  test("says whether a command may have been executed", async () => {
+  test("reports whether a command may have been executed", async () => {
     let requests = 0;
     // The session is opened; only the command itself is in doubt.
     cluster.behaviour = () => (++requests === 1 ? "answers" : "loses");
@@ -193,7 +193,7 @@ describe("lockstep client", () => {
     expect((await client("put", "x", "1", "--timeout", "0.3")).stderr).toMatch(/not executed/);
   });
 
-  test("says that no session could be opened, and not that the command may have been executed", async () => {
+  test("reports that no session could be opened, and not that the command may have been executed", async () => {
     cluster.behaviour = () => "loses";
     const { exitCode, stderr } = await client("put", "x", "1", "--timeout", "0.3");
     expect(exitCode).toBe(3);

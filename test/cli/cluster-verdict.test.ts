@@ -1,4 +1,4 @@
-/** What `lockstep cluster` says of a run, and how it exits. */
+/** What `lockstep cluster` reports about a run, and how it exits. */
 
 import { describe, expect, test } from "vitest";
 import { parseClusterArguments } from "../../src/cli/cluster/arguments.ts";
@@ -64,7 +64,7 @@ function historyOfRead(value: string | null): HistoryVerdict {
   return history.finish();
 }
 
-describe("what lockstep cluster says of a run", () => {
+describe("what lockstep cluster reports about a run", () => {
   test("uses singular and plural correctly", () => {
     const text = summaryText(runWith(historyOfRead(null)), io);
     expect(text).toContain("1 operation on 1 key, as one store could have answered it");

@@ -167,7 +167,7 @@ describe("lockstep explore", () => {
     [["--out", "/dev/null/page.html"], 2, "--out /dev/null/page.html cannot be written (ENOTDIR"],
     [["--out="], 2, "--out is empty"],
     [["--out", "page.html", "--port", "5"], 2, "--port goes not with --out"],
-  ])("%j exits with %i and says what is wrong", async (args, code, words) => {
+  ])("%j exits with %i and reports what is wrong", async (args, code, words) => {
     const { exitCode, stderr } = await lockstepAgain(["explore", ...args]);
     expect(stderr).toContain(words);
     expect(stderr).not.toContain("    at ");

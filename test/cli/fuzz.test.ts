@@ -89,7 +89,7 @@ describe("lockstep fuzz", () => {
     expect(stdout).toMatch(/^replay +npx lockstep fuzz --replay \S+$/m);
   });
 
-  it("says when a forgotten rule was not caught", async () => {
+  it("reports when a forgotten rule was not caught", async () => {
     const { exitCode, stdout } = await fuzz("--forget", "MayBeOverwritten", "--runs", "2");
     expect(exitCode).toBe(0);
     expect(stdout).toContain("2 runs without MayBeOverwritten show nothing wrong");
@@ -233,7 +233,7 @@ describe("lockstep fuzz", () => {
     },
   );
 
-  it("says how many moves of a schedule could be made", async () => {
+  it("reports how many moves of a schedule could be made", async () => {
     const moves = ["timeout s1", "deliver s2 to s3 RequestVoteRequest"];
     const schedule = { format: "lockstep-schedule", version: 1, forgotten: null, dials: {}, moves };
     const file = join(folder, "skipped.schedule.json");

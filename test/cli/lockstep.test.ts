@@ -118,7 +118,7 @@ describe("lockstep doctor", () => {
     expect(findings).toContainEqual(expect.objectContaining({ name: "TLC", state: "here" }));
   });
 
-  test("says what is missing and how to get it, with exit code 3", async () => {
+  test("reports what is missing and how to get it, with exit code 3", async () => {
     const text = await lockstepAgain(["doctor"], { env: withoutJava() });
     expect(text.exitCode).toBe(3);
     expect(text.stdout).toMatch(/✗ Java .*\n.*Install|✗ Java .*\n.*install/);
@@ -150,7 +150,7 @@ describe("without Java", () => {
   });
 
   // `npm test` runs the loop with Java: test/docs/readme.test.ts.
-  nightly("lockstep start runs the whole loop, and says what TLC would have added", async () => {
+  nightly("lockstep start runs the whole loop, and reports what TLC would have added", async () => {
     const { exitCode, stdout } = await lockstep(["start", "--runs", "200"], { env: withoutJava() });
     expect(stdout).toMatch(/✓ the implementation .*200 executions/);
     expect(stdout).toMatch(/✓ checked, compiled .*200 executions are steps/);

@@ -86,8 +86,8 @@ test("the cluster of the manual: a value survives the leader that took it", asyn
   const added = await lockstepAgain(add.split(" ").slice(2), { cwd: folder, env: environment() });
   expect(added).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/^s4 .* voter /m) });
   const status = await lockstepAgain(["client", "status", "--json"], { env: environment() });
-  const servers: readonly { id: string; role: string }[] = JSON.parse(status.stdout).servers;
-  const leader = servers.find(({ role }) => role === "Leader")?.id ?? "";
+  const statuses: readonly { id: string; role: string }[] = JSON.parse(status.stdout).servers;
+  const leader = statuses.find(({ role }) => role === "Leader")?.id ?? "";
   expect(servers.get(leader)?.kill("SIGKILL")).toBe(true);
   await runSession(1);
   expect(await runExample()).toEqual({ exitCode: 0, stdout: "round\n", stderr: "" });

@@ -202,7 +202,7 @@ describe("the documents", () => {
     );
   });
 
-  test("tell the mutation test's result as its page has it", () => {
+  test("give the mutation test's result as its page has it", () => {
     const [, planted = "", found = ""] =
       /^\| safety \| (\d+) \| (\d+) \|/m.exec(readDocument("test/mutants/README.md")) ?? [];
     expect(readDocument("docs/measurements.md")).toContain(`${found} of the ${planted} that`);

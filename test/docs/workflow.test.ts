@@ -1,4 +1,4 @@
-/** This project's own workflows for GitHub Actions, which no test can run: what can be said of them without. */
+/** Static checks of this project's own workflows for GitHub Actions, which no test can run. */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -26,7 +26,7 @@ function stepOf(action: string): Step | undefined {
 }
 
 test.each(readdirSync(WORKFLOWS))(
-  "%s names each action by a commit, and says of which release it is",
+  "%s names each action by a commit, and gives its release",
   (name) => {
     const uses = [...readFileSync(join(WORKFLOWS, name), "utf8").matchAll(/uses: (.*)/g)];
     expect(uses.length).toBeGreaterThan(3);

@@ -1,4 +1,4 @@
-/** Checks the messages of hashicorp/raft with free-running goroutines. See hashicorp-raft/README.md. */
+/** The messages of hashicorp/raft, whose goroutines run freely. See hashicorp-raft/README.md. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -26,7 +26,7 @@ export function readProgram(): Buffer {
   }
 }
 
-/** Tells a page that the file is beside it. src/teach/explorer/page/book/download.tsx reads this. */
+/** Signals to a page that the file is beside it. src/teach/explorer/page/book/download.tsx reads this. */
 export function offeringProgram(page: string): string {
   return page.replace("<head>", `<head>\n<meta name="lockstep-program" content="${PROGRAM}">`);
 }

@@ -20,7 +20,7 @@ import { WorkerProcess } from "./worker-process.ts";
 /** What the command needs of a Raft, besides its target. */
 export interface Setup<Run extends SearchedRun, Found, Counterexample> {
   readonly target: Target<Run, Found>;
-  /** Tells another process how to make the same runs. */
+  /** What another process needs to make the same runs. */
   readonly job: Job;
   /** Whether a schedule of the corpus is for this kind of Raft. */
   fits(schedule: Schedule): boolean;

@@ -80,7 +80,7 @@ export function coreFindOf(
   });
   const whole = failure?.found.schedule ?? schedules[0];
   const origin = { seed, movesBefore: whole?.moves.length ?? 0 };
-  const counterexampleOf = async (short: Schedule) => ({
+  const counterexampleFor = async (short: Schedule) => ({
     ...origin,
     ...coreCounterexampleOf(short),
   });
@@ -89,8 +89,8 @@ export function coreFindOf(
     property: violation?.property ?? `a wrong step of ${divergence?.action}`,
     schedule: whole === undefined ? null : formatSchedule(whole),
     repeat: async () => {
-      if (failure !== null) return { failure, counterexampleFor: counterexampleOf };
-      if (whole !== undefined) return { counterexample: await counterexampleOf(whole) };
+      if (failure !== null) return { failure, counterexampleFor };
+      if (whole !== undefined) return { counterexample: await counterexampleFor(whole) };
       const run = { violation, undecided: [], applied: [], events: eventsOf(found, forgotten) };
       const trace = traceTextOf({ parameters, forgotten }, run, seed);
       return {

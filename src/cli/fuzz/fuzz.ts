@@ -171,7 +171,7 @@ function undecidedKeys({ undecided }: ReplayedFailure): string {
 }
 
 /**
- * Says how many moves of a schedule could be made. A message that was never sent cannot be
+ * Reports how many moves of a schedule could be made. A message that was never sent cannot be
  * delivered.
  */
 function madeText(made: number, all: number): string {

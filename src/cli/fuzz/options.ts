@@ -31,7 +31,7 @@ const DEFAULT_RUNS = 200;
 /** More runs with a forgotten rule, because the failure may be rare. */
 const DEFAULT_RUNS_WITH_FORGET = 500;
 /**
- * All sizes, the usual ones more often. whole-servers.ts tells by the identity of this array that
+ * All sizes, the usual ones more often. whole-servers.ts knows by the identity of this array that
  * --servers was not given.
  */
 export const DEFAULT_SIZES: readonly number[] = [1, 2, 3, 3, 3, 3, 4, 4, 5, 5, 5, 6, 7];

@@ -26,7 +26,7 @@ export const AUTOGRADER_OPTIONS = {
 
 const ALL_OPTIONS = { ...GRADING_OPTIONS, ...AUTOGRADER_OPTIONS, "out FILE": "the archive" };
 
-/** Writes the archive, and says what to set on Gradescope. */
+/** Writes the archive, and prints what to set on Gradescope. */
 export function writeAutograder(args: readonly string[], io: CommandIo): ExitCode {
   const values = parseFlags(args, ALL_OPTIONS);
   const { out = "" } = values;

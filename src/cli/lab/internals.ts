@@ -21,7 +21,7 @@ const INTERNALS: Readonly<Record<LanguageName, RegExp>> = {
   go: /\.((?:Node\.)?(?:effects|serviceHost|savedState|savedText))\b|(SentBeforeSave|\brunningServer\b)/g,
 };
 
-/** Says where a student's file uses the skeleton's records; null if it does not. */
+/** Describes where a student's file uses the skeleton's records; null if it does not. */
 export function useOfInternals(
   language: LanguageName,
   file: string,

@@ -36,7 +36,7 @@ export const COMMON_OPTIONS = {
   "size smoke|full|deep": "the models of this size: seconds, minutes, hours (smoke)",
   "workers N": `how many threads work (one a core; TLC has one for a model of your own, and for a
     model whose figures hold only at one worker)`,
-  "memory MB": `the most memory for the compiled engine, which stops there and says how far it got
+  "memory MB": `the most memory for the compiled engine, which stops there and reports how far it got
     (85 % of the machine's)`,
   distributed: `TLC's distributed mode: a server, and --workers processes that work for it; for
     models that have only invariants: others are unsupported`,
@@ -90,7 +90,7 @@ export function parseModelArguments(args: readonly string[]) {
   const [mode, other] = given(values, ["join", distributed, "checkpoints", "resume", "list"]);
   if (other !== undefined) throw badInput(`--${mode} and --${other} do not go together.`);
   if (values.join !== undefined && positionals.length > 0) {
-    throw badInput("--join takes no NAME: the server says which model it is.");
+    throw badInput("--join takes no NAME: the server chooses the model.");
   }
   return {
     names: positionals,

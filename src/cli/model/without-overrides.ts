@@ -40,7 +40,7 @@ export async function searchWithoutOverrides(
     const model = { ...custom.model, config: relative(custom.folder, file) };
     const { report, seconds } = await searchCustomModel({ ...custom, model }, options, io);
     const { violated, distinctStates } = report;
-    // An engine reports a timeout as an error, so only the time tells the two apart.
+    // An engine reports a timeout as an error, so only the time distinguishes the two.
     const isUnfinished = report.result === "error" && seconds >= MAX_SECONDS;
     const result = isUnfinished ? "unfinished" : report.result;
     return { overrides, result, violated, distinctStates };

@@ -30,7 +30,7 @@ ${optionsHelp(OPTIONS)}
 Then start all members as before. They reject the servers that are gone. Terms grow by 1,000,000.
 Add new servers with lockstep client add.
 
-A folder that has lost the end of its log can be recovered too; the command says so. With other
+A folder that has lost the end of its log can be recovered too; the command reports it. With other
 damage, leave that server out. If no folder is left, use lockstep restore.
 
 Examples:

@@ -57,7 +57,7 @@ export interface Counterexample {
   readonly advice?: string;
   /** The first voters, if the adapter can change its members. */
   readonly voters: readonly string[] | null;
-  /** What the adapter says that the seed has chosen; null if it says nothing. */
+  /** What the seed has chosen, as the adapter reports it; null if it reports nothing. */
   readonly settings: unknown;
   /** Null if none is known. */
   readonly harm: Harm | null;

@@ -8,7 +8,7 @@ export class LogView {
   readonly #world: AdapterWorld;
   /** By server: the term of each entry, by index. */
   readonly #terms: number[][];
-  /** The last entry that any server has shown as committed. */
+  /** The last entry that any server has reported as committed. */
   #committed = { index: 0, term: 0 };
   #recordsSeen = 0;
 

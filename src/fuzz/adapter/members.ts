@@ -21,7 +21,7 @@ export class Members {
   /** In the order of the log. */
   readonly #committed: Configuration[];
   #lastCommitted: Configuration;
-  /** The highest commit index that any server has shown. */
+  /** The highest commit index that any server has reported. */
   #commitIndex = 0;
   #hasSeenChange = false;
   /** By server: the changes in its log above its own commit index, after its last call. */

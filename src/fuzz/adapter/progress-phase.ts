@@ -78,7 +78,7 @@ async function expectService(phase: Phase): Promise<void> {
   if (offers.reads !== undefined) await expectReads(phase);
 }
 
-/** A leader may reject a change. But if it has made changes before, it must accept one in the end. */
+/** A leader may reject a change. But one that has made changes must accept another in the end. */
 async function expectChange(phase: Phase): Promise<void> {
   const { world, run } = phase;
   const { index } = world.members.committed;

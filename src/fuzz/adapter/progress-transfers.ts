@@ -38,7 +38,7 @@ async function expectToReachTarget(phase: Phase, attempt: Attempt): Promise<void
   }
 }
 
-/** Asks for each voter in turn, until a later term has a leader. To reject, a leader sends nothing. */
+/** Asks for each voter in turn, until a later term has a leader. No message means a rejection. */
 async function askLeader(phase: Phase, number: number): Promise<string | null> {
   const { world, run, followers } = phase;
   if (run.leader === undefined || followers.length === 0) return null;

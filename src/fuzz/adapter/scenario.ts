@@ -147,7 +147,7 @@ export class Scenario {
     const host = this.#world.hosts[original?.serverIndex ?? -1];
     if (state?.role !== "Leader" || earlier?.state?.role === "Leader" || host === undefined) return;
     if (host.leads) return;
-    // The election should tell as few servers as possible what they had not heard in the failure.
+    // In the election, as few servers as possible should learn more than in the failure.
     const heard = records.slice(0, id + 1).flatMap(({ received }) => received ?? []);
     const reluctance = (voter: AdapterHost) => {
       if (voter === host) return 0;

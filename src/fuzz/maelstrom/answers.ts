@@ -52,7 +52,7 @@ function textOf(value: unknown): string | null {
   return value === undefined || value === null ? null : JSON.stringify(value).slice(0, 200);
 }
 
-/** Says in Maelstrom's words why no order of the operations gives an answer. */
+/** Explains in Maelstrom's words why no order of the operations gives an answer. */
 export function explainAnswer({ failing, values, concurrent, all }: Impossible): string {
   const { client, operation, answer } = failing;
   const read = answer !== null && "value" in answer ? answer.value : null;

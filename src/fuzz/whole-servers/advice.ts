@@ -16,7 +16,7 @@ const START_AGAIN = /start (it|the server|this server) again/i;
  * Starts a server that does not run, and follows its advice until it runs. The run fails if a message
  * does not say what to do, or if that does not help.
  *
- * @returns false if the server says that it must be replaced
+ * @returns false if the server reports that it must be replaced
  */
 export async function startAsAdvised(world: World, computer: Computer): Promise<boolean> {
   const { id, disk } = computer;
@@ -47,7 +47,7 @@ export async function expectStartAsAdvised(world: World, computer: Computer): Pr
   world.fail("ServersKeepRunning", `${computer.id} does not start: ${computer.failure}`);
 }
 
-/** Whether a running server says that it must be replaced, or has had its vote taken away. */
+/** Whether a running server reports that it must be replaced, or has lost its vote. */
 export function asksToBeReplaced({ id, server, remedy }: Computer): boolean {
   const own = server?.members().members.find((member) => member.id === id);
   const { notReady = "" } = server?.status() ?? {};

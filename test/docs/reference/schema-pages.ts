@@ -1,4 +1,4 @@
-/** The pages that are made from the JSON Schemas of an adapter's protocol and of a handler trace. */
+/** The pages made from the JSON Schemas of an adapter's protocol and of a handler trace. */
 import {
   ACKNOWLEDGEMENT_WORDS,
   MESSAGE_NAMES,

@@ -91,7 +91,7 @@ test("a transfer to a learner is reported without a loop", async () => {
   expect(text).not.toMatch(/loop|no server sends/);
 });
 
-test("a server that replies after its write is not said to ignore the request", async () => {
+test("a server that replies after its write is not accused of ignoring the request", async () => {
   const { text, counterexample } = await failureOf(
     smallRaft("forwards a transfer to itself"),
     [],
@@ -203,7 +203,7 @@ test.each([
 });
 
 // world.test.ts has both storms with smaller limits.
-nightly("a replay says whether a storm has ended", async () => {
+nightly("a replay reports whether a storm has ended", async () => {
   const dials = { handoverEvery: 0 };
   const { notes } = await play(withNoise(smallRaft(), 74_487), [], true, dials);
   expect(notes.join()).toMatch(/more than 40000 messages.*end of the storm/);

@@ -338,7 +338,7 @@ describe("progress", () => {
 });
 
 describe("a counterexample", () => {
-  test("shows the loop of a failure of progress once, and says what is rejected", async () => {
+  test("shows the loop of a failure of progress once, and reports what is rejected", async () => {
     const moves = [...COMMITTED, "restart s1", "timeout s2", "flush s2"];
     const votes = ["deliver s2 to s1 RequestVoteRequest", "flush s1", "flush s1"];
     const elected = [...moves, ...votes, "deliver s1 to s2 RequestVoteResponse"];
@@ -383,7 +383,7 @@ test("a pass names the offers that are lacking, and the situations that never oc
   expect(situations).not.toHaveProperty("snapshotDuringChange");
 });
 
-test("a pass says whether the last runs still reached new features", async () => {
+test("a pass reports whether the last runs still reached new features", async () => {
   const { situations, hasDisk, progressExcuse, seed } = await play(smallRaft(), []);
   const textAfter = (runs: readonly number[][]) => {
     const counter = new ReachCounter({});

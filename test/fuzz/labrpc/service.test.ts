@@ -87,7 +87,7 @@ describe("a call", () => {
   });
 });
 
-test("what a crashed Raft has said does not count for the next one", async () => {
+test("what a crashed Raft has reported does not count for the next one", async () => {
   const { failures, nodes, say, make } = cluster();
   await nodes[0]?.kill();
   make("n0");

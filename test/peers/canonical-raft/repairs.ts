@@ -72,7 +72,7 @@ export const REPAIRS: Readonly<Record<string, readonly Edit[]>> = {
       "should_respond = false; convertToUnavailable(r);",
     ),
   ],
-  // A leader still has the transfer of its earlier term, rejects its own empty entry, and shuts down.
+  // A leader keeps the transfer of its earlier term, rejects its own empty entry, and shuts down.
   "old-transfer": [
     insert(
       "convert.c",

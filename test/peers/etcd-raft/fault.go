@@ -3,11 +3,11 @@ package main
 import "slices"
 
 // A fault of the logging, planted once in an execution: raft itself does all as it should,
-// and the trace says something else of it. The checker must notice.
+// and the trace logs something else. The checker must notice.
 type loggingFault struct {
 	name  string
 	about string
-	// plant changes an event and says that it did.
+	// plant changes an event and reports whether it did.
 	plant func(event *traceEvent) bool
 }
 

@@ -113,7 +113,7 @@ func (c *cluster) someChange(s *server) pb.ConfChangeV2 {
 	return change
 }
 
-// applyChanges tells the node of the changes among the entries that the host has applied.
+// applyChanges gives the node the changes among the entries that the host has applied.
 func (s *server) applyChanges(entries []pb.Entry) error {
 	for i := range entries {
 		change, err := changeOf(&entries[i])

@@ -41,7 +41,7 @@ func (h *Host) ConfirmRead(id string, index uint64) {
 	h.clients.confirmed = append(h.clients.confirmed, confirmedRead{id, index})
 }
 
-// RejectRead tells the client of a read that this server does not serve it.
+// RejectRead answers the client of a read that this server does not serve.
 func (h *Host) RejectRead(id string) {
 	if h.clients.reads[id] {
 		delete(h.clients.reads, id)

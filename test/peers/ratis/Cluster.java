@@ -180,7 +180,8 @@ final class Cluster {
   }
 
   private void start(RaftPeer peer, RaftStorage.StartupOption option) throws IOException {
-    // Each incarnation has the files under another path, so that a late thread of the last one cannot write them.
+    // Each incarnation has the files under another path.
+    // So a late thread of the last one cannot write them.
     Path folder = Files.createTempDirectory(storage, peer.getId() + "-");
     Path old = folders.put(peer.getId().toString(), folder);
     if (old != null) Files.move(old, folder, StandardCopyOption.REPLACE_EXISTING);

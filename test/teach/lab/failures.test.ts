@@ -67,7 +67,7 @@ describe.runIf(IS_HERE.python)("a failure", LONG, () => {
       "--stage",
       "replication",
     );
-    expect(stdout).toContain("s3 refuses the same AppendEntriesRequest of s2 again and again");
+    expect(stdout).toContain("s3 rejects the same AppendEntriesRequest of s2 again and again");
     expect(stdout).toMatch(/^ {3}1 {2}timeout s1/m);
     expect(stdout).toMatch(/^Hint: +See on_heartbeat_timeout.*chapter 6b[\s\S]*^It takes/m);
   });

@@ -150,7 +150,7 @@ export class Workload {
           onExecuted(operation, executed.index);
         }
       } catch (error) {
-        // A rejected write must never take effect, and the checks verify that. After any other error
+        // A rejected write must never take effect, which the checks verify. After any other error
         // of a write, its outcome is unknown.
         if (isRejection(error) && operation.type !== "get") {
           history.reject(entry);

@@ -91,7 +91,7 @@ export class History {
   }
 
   /**
-   * The cluster says that the operation will never be executed. It is removed from the history, so
+   * The cluster has rejected the operation, so it never runs. It is removed from the history, so
    * an answer that shows its value is a violation.
    */
   reject(entry: HistoryOperation): void {

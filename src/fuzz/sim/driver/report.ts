@@ -1,7 +1,7 @@
 /** The text of a failure, in our own core or in another Raft. */
 import { counted } from "../../../support/counted.ts";
 
-/** What a report says of a failure. Each list has lines, and may be empty. */
+/** The parts of a failure's report. Each list has lines, and may be empty. */
 export interface FailureParts {
   /** What is violated, and what follows from that. */
   readonly verdict: readonly string[];

@@ -104,7 +104,7 @@ export class Features {
 
   /**
    * The coarse class, together with how the server stands to the others. A new flag makes the
-   * search tell more states apart, and changes the runs of each seed.
+   * search distinguish more states, and changes the runs of each seed.
    */
   #fineClass(view: ServerView, coarse: number): number {
     let term = 0;

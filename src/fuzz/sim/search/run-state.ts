@@ -54,7 +54,7 @@ export class RunState {
   readonly failing = new Set<number>();
   /** The steps that are left of the current fault scenario. */
   scenario: ScenarioStep[] = [];
-  /** Set if a fault scenario has ended this stretch of faults: how the cluster should then continue. */
+  /** Set if a fault scenario has ended this stretch of faults: how the cluster then continues. */
   ending: "without the leader" | "with all servers" | null = null;
   #commandsAllowed = 0;
 

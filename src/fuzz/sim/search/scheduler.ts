@@ -122,7 +122,7 @@ export class Scheduler<Message extends Envelope> {
     return true;
   }
 
-  /** Takes the next step of a fault scenario, or may begin one. @returns whether there was a step */
+  /** Takes the next step of a scenario, or may begin one. @returns whether there was a step */
   #followScenario(): boolean {
     const run = this.#run;
     const beginsScenario =

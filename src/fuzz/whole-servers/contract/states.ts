@@ -8,7 +8,7 @@ interface Link extends Entry {
   readonly previous: Link | null;
 }
 
-/** What tells the states of one server apart. */
+/** What distinguishes the states of one server. */
 export interface Summary {
   readonly currentTerm: Term;
   readonly votedFor: string | null;

@@ -93,7 +93,8 @@ async function startSecondProcess(operator: Operator): Promise<void> {
   const command = random.pick(["serve", "serve", "recover"]);
   const state = random.pick(["runs", "runs", "is frozen", "has had its lock deleted"]);
   const isKnownToLive = first.process !== null && kernel.canTellAbout(process, first.process);
-  // A frozen server looks dead, unless the kernel reports it alive. A deleted lock protects nothing.
+  // A frozen server looks dead, unless the kernel reports it alive.
+  // A deleted lock protects nothing.
   const mayTakeOver = state !== "runs" && !(state === "is frozen" && isKnownToLive);
   const where = second.isInContainer ? "in another container" : "on the host";
   world.narrate(`${id} ${state}, and ${command} is run on its folder ${where}`);

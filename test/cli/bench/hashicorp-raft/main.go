@@ -86,7 +86,7 @@ func start(id, servers, folder string, entries int, election time.Duration) (*ra
 	return raft.NewRaft(config, store, log, log, snapshots, transport)
 }
 
-// cluster reads id=host:port,... and says where this server listens.
+// cluster reads id=host:port,... and returns where this server listens.
 func cluster(id, servers string) (raft.Configuration, string, error) {
 	var configuration raft.Configuration
 	var own string

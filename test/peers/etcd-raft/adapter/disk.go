@@ -108,7 +108,8 @@ func (s storage) InitialState() (hardState, confState, error) {
 	return pass(&pb.HardState{Term: hard.Term, Vote: hard.Vote, Commit: field(commit)}), saved.ConfState, nil
 }
 
-// Snapshot gives the current state machine, as etcd's server does. A new member rejects an older one.
+// Snapshot gives the current state machine, as etcd's server does.
+// A new member rejects an older one.
 func (s storage) Snapshot() (none snapshot, _ error) {
 	if s.server.snapshotsAsked++; s.server.OneIn(5, "snapshot is not ready", s.server.snapshotsAsked) || s.server.StorageFails() {
 		return none, raft.ErrSnapshotTemporarilyUnavailable
