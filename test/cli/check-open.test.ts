@@ -37,7 +37,7 @@ describe.skipIf(process.platform === "win32")("lockstep check --open", () => {
     return fileURLToPath(readFileSync(opened(), "utf8"));
   }
 
-  test("opens the explorer at the one divergence, and reports where the report is", async () => {
+  test("opens the explorer at the one divergence, and prints where the report is", async () => {
     rmSync(opened(), { force: true });
     const { exitCode, stdout, stderr } = await open(browser, trace);
     expect(exitCode).toBe(1);
