@@ -72,7 +72,7 @@ async function expectService(phase: Phase): Promise<void> {
     await phase.expect("ClientsAreAnswered", () =>
       phase.commands.some(isAcknowledged)
         ? null
-        : "commands are committed, but no client is told so",
+        : "commands are committed, but no client learns that",
     );
   }
   if (offers.reads !== undefined) await expectReads(phase);
