@@ -190,8 +190,8 @@ function demandOfOutput(
   if (makesServer) {
     demand("OutputIsEmpty", implies(returns, spec.holds("OutputIsEmpty", [serverAfter])));
   }
-  // Only an action on an existing server may refuse. It must then take no step, send nothing and
-  // answer no read.
+  // Only an action on an existing server may throw ActionNotEnabled. It must then take no step,
+  // send nothing and answer no read.
   if (!isOfSpec || makesServer) demand("never throws ActionNotEnabled", not(notEnabled));
   else if (notEnabled !== FALSE) {
     const goals = [...goalsOfNoStep, ...answersNoRead];
@@ -200,7 +200,7 @@ function demandOfOutput(
       notEnabled,
     );
   }
-  // `ends` includes a refusal, because the host goes on to use the output after one.
+  // `ends` includes ActionNotEnabled, because the host still uses the output after that error.
   demandNew(tellsHost, ends);
   demandReported(spec, reports, {
     action: isOfSpec ? action : undefined,

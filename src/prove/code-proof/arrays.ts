@@ -25,7 +25,7 @@ import {
   variable,
   ZERO,
 } from "./logic.ts";
-import { branch, here, merge, never, refuse, run, split, termOf, unknown } from "./machine.ts";
+import { branch, here, merge, never, run, split, termOf, unknown, unsupported } from "./machine.ts";
 import { search, selection } from "./searches.ts";
 import { allNumbers, append, applyPushes, callBack, joined, pureTerm } from "./turns.ts";
 import {
@@ -102,7 +102,7 @@ function positionOf(array: ArrayRef, test: Test, direction: Direction): Term {
 function forEach(array: ArrayRef, callback: Value | undefined): Value {
   const range = positionsOf(reading(array));
   if (array.length.literal === 0) return UNDEFINED;
-  // The array is read in the turn, so a callback that changes it is refused.
+  // The array is read in the turn, so a callback that changes it is unsupported.
   const turn = () => callBack(callback, reading(array).at(range.i), range.i);
   applyPushes(allNumbers(range, turn), range);
   return UNDEFINED;
@@ -191,7 +191,7 @@ function splice(array: ArrayRef, start?: Value, count?: Value): Value {
   return newArray(part(old, from, to));
 }
 
-/** The methods of an array. Any other one is refused. */
+/** The methods of an array. Any other one is unsupported. */
 export const ARRAY: Methods<ArrayRef> = {
   at: [
     1,
@@ -208,7 +208,7 @@ export const ARRAY: Methods<ArrayRef> = {
   splice: [2, splice],
   push: [
     1,
-    (array, value = refuse("a push of nothing")) => {
+    (array, value = unsupported("a push of nothing")) => {
       if (isOuter(array)) effect({ kind: "push", target: array, value });
       else append(array, elementsOf([value]));
       return opaque("the result of push");
@@ -217,11 +217,11 @@ export const ARRAY: Methods<ArrayRef> = {
   find: [1, (array, callback) => elementAt(array, positionOf(array, testOf(callback), "up"))],
   concat: [
     1,
-    (array, more = refuse("a concat of nothing")) =>
+    (array, more = unsupported("a concat of nothing")) =>
       split(more, (each) =>
         each.kind === "array"
           ? newArray(joined({ ...reading(array) }, reading(each)))
-          : refuse("a concat of anything but an array"),
+          : unsupported("a concat of anything but an array"),
       ),
   ],
   forEach: [1, forEach],
@@ -246,7 +246,8 @@ export const ARRAY: Methods<ArrayRef> = {
     1,
     (array, callback) => {
       const known =
-        knownElements(array) ?? refuse("map on an array of unknown length: push in a for … of");
+        knownElements(array) ??
+        unsupported("map on an array of unknown length: push in a for … of");
       return newArray(elementsOf(pure(() => known.map((each) => callBack(callback, each)))));
     },
   ],
@@ -256,7 +257,7 @@ export const ARRAY: Methods<ArrayRef> = {
 export const BAG: Methods<BagRef> = {
   push: [
     1,
-    (bag, value = refuse("a push of nothing")) => {
+    (bag, value = unsupported("a push of nothing")) => {
       if (isOuter(bag)) effect({ kind: "push", target: bag, value });
       else {
         writing(bag).added.push({ vars: [], guard: run.paths, value });

@@ -1,4 +1,4 @@
-/** The properties of all values, and the global names. What is not listed here is refused. */
+/** The properties of all values, and the global names. What is not listed here is unsupported. */
 import { apply } from "../prover/terms.ts";
 import { NIL, NO_OP } from "../prover/values.ts";
 import { ARRAY, BAG, elementAt, knownElements, type Methods } from "./arrays.ts";
@@ -18,7 +18,7 @@ import {
   TRUE,
   ZERO,
 } from "./logic.ts";
-import { cases, fail, invoke, never, refuse, split, termOf, unknown } from "./machine.ts";
+import { cases, fail, invoke, never, split, termOf, unknown, unsupported } from "./machine.ts";
 import { asList, firstOf, LIST, lengthOfList, MAP, SET } from "./tables.ts";
 import { lengthOf } from "./turns.ts";
 import {
@@ -49,7 +49,7 @@ function seenIn({ fields }: ObjectRef, name: string, value: Value): Value {
 /**
  * `object[name]`: its own field, or a member of its class. A missing field is undefined only in an
  * object literal of this very execution, whose fields are all known. Any other object may have more
- * fields than the proof knows, so the read is refused.
+ * fields than the proof knows, so the read is unsupported.
  */
 function fieldOf(object: ObjectRef, name: string): Value {
   const own = reading(object).fields.get(name);
@@ -58,10 +58,12 @@ function fieldOf(object: ObjectRef, name: string): Value {
   if (member !== undefined) return member.isGetter ? invoke(member.f, [], object) : member.f;
   if (object.isPartial) {
     const known = [...object.fields.keys()].join(", ");
-    refuse(`the property ${name}${known === "" ? "" : `: use ${known}`}`);
+    unsupported(`the property ${name}${known === "" ? "" : `: use ${known}`}`);
   }
   if (object.isTyped || object.of || name in Object.prototype || name.startsWith("#")) {
-    refuse(`a read of ${name} from an object whose type lacks it: declare the field in that type`);
+    unsupported(
+      `a read of ${name} from an object whose type lacks it: declare the field in that type`,
+    );
   }
   return UNDEFINED;
 }
@@ -90,7 +92,7 @@ function builtIn(value: Value, name: string): Value {
       never(eq(value, NO_OP), `throws a TypeError: ${name} of null`);
       return isLength ? lengthOfCommand() : method(COMMAND, value, name);
     default:
-      // An empty table refuses every name.
+      // With an empty table, every name is unsupported.
       return method({}, value, name);
   }
 }
@@ -104,9 +106,10 @@ function method<T extends Value>(methods: Methods<T>, value: T, name: string): V
   const known = Object.keys(methods).join(", ");
   const advice =
     known === "" ? "" : `: use ${value.kind === "term" ? "" : "for … of, or "}${known}`;
-  const [maxArguments, implementation] = found ?? refuse(`${name} of ${describe(value)}${advice}`);
+  const [maxArguments, implementation] =
+    found ?? unsupported(`${name} of ${describe(value)}${advice}`);
   return native((args, self) => {
-    if (self !== value || args.length > maxArguments) refuse(`this call of ${name}`);
+    if (self !== value || args.length > maxArguments) unsupported(`this call of ${name}`);
     // No method can forget these. A loop collects `push` as an effect, and reads a table by keys.
     if (isRef(value)) (value.kind === "table" || name === "push" ? current : reading)(value);
     return implementation(value, ...args);
@@ -118,7 +121,7 @@ export function element(base: Value, i: Term): Value {
   return split(base, (each) => {
     if (each.kind === "array") return elementAt(each, i);
     if (each.kind === "list" && i.literal === 0) return firstOf(each);
-    return refuse(`this element of ${describe(each)}: use for … of, find, filter or some`);
+    return unsupported(`this element of ${describe(each)}: use for … of, find, filter or some`);
   });
 }
 
@@ -129,7 +132,7 @@ export function ownFields(value: Value): (readonly [string, Value])[] {
   if (value.kind === "object" && !value.of && !value.isPartial) {
     return [...reading(value).fields].map(([name, part]) => [name, seenIn(value, name, part)]);
   }
-  return refuse(`a spread of ${describe(value)}`);
+  return unsupported(`a spread of ${describe(value)}`);
 }
 
 /** The fields that replace older ones. An absent field is modelled as undefined, but replaces none. */
@@ -140,7 +143,7 @@ export function replacingFields(
   const fields = ownFields(value);
   for (const [name, part] of fields) {
     if (isThere(name) && cases(part).some(([, each]) => each === UNDEFINED)) {
-      refuse(`a copy of ${name}, which may be absent, over another value: use ??`);
+      unsupported(`a copy of ${name}, which may be absent, over another value: use ??`);
     }
   }
   return fields;
@@ -149,7 +152,7 @@ export function replacingFields(
 /** `a / b` or `a % b`. A quotient may only be rounded or compared. */
 export function divided(operator: "div" | "mod", a: Term, b: Term): Term {
   if (typeof b.literal !== "number" || b.literal <= 0)
-    refuse("a division by this number: divide by a positive constant");
+    unsupported("a division by this number: divide by a positive constant");
   return apply(operator, operator === "div" ? "Quotient" : "Int", a, b);
 }
 
@@ -169,7 +172,7 @@ export function fractionOf(value: Value): readonly [Term, Term] {
 }
 
 /**
- * An object such as `Math`. A name that is not listed is refused, and is not taken for undefined.
+ * An object such as `Math`. A name that is not listed is unsupported. It is not read as undefined.
  */
 function namespace(fields: Readonly<Record<string, Value>>): ObjectRef {
   return { ...newObject(Object.entries(fields)), isPartial: true };
@@ -194,7 +197,7 @@ function ofNumbers(combine: (a: Term, b: Term) => Term): Value {
 /** A function that takes exactly one argument. */
 function ofOne(compute: (value: Value) => Value): Value {
   return native(([value, other]) =>
-    value && !other ? split(value, compute) : refuse("this number of arguments"),
+    value && !other ? split(value, compute) : unsupported("this number of arguments"),
   );
 }
 
@@ -203,7 +206,7 @@ function membersIn(array: Value): (server: Term) => Term {
   const list = asList(array);
   if (list !== undefined) return list.has;
   const known = array.kind === "array" ? knownElements(array) : undefined;
-  if (!known) refuse(`a Set of ${describe(array)}: write new Set(), and add each server`);
+  if (!known) unsupported(`a Set of ${describe(array)}: write new Set(), and add each server`);
   const servers = known.map((each) => termOf("Node", each));
   for (const each of servers) never(eq(each, NIL), "uses null as a key");
   return (server) => or(...servers.map((each) => eq(server, each)));
@@ -218,7 +221,7 @@ export function globals(): Record<string, Value> {
     Number: namespace({
       MAX_SAFE_INTEGER: int(Number.MAX_SAFE_INTEGER),
       isInteger: ofOne((value) => {
-        // This refuses all but a whole number.
+        // Only a whole number is supported.
         termOf("Int", value);
         return TRUE;
       }),
@@ -231,8 +234,9 @@ export function globals(): Record<string, Value> {
     JSON: namespace({ parse: ofOne(parse), stringify: ofOne(stringify) }),
     Object: namespace({
       assign: native(([target, source, ...more]) => {
-        if (!target || !source || more.length > 0) refuse("this Object.assign");
-        // The target may have any of the fields, so `() => true` refuses each that may be absent.
+        if (!target || !source || more.length > 0) unsupported("this Object.assign");
+        // The target may have any of the fields, so `() => true` makes each optional one
+        // unsupported.
         for (const [name, value] of replacingFields(source, () => true))
           setField(target, name, value);
         return target;
@@ -251,7 +255,7 @@ export function globals(): Record<string, Value> {
         );
       return pairs.kind === "pairs"
         ? newTable(pairs.has, pairs.get)
-        : refuse("this new Map: give it servers.map((server) => [server, number])");
+        : unsupported("this new Map: give it servers.map((server) => [server, number])");
     }),
   };
 }

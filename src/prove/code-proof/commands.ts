@@ -8,12 +8,12 @@ import { bool, int, ite, max, type Term, ZERO } from "./logic.ts";
 import {
   type Commands,
   merge,
-  refuse,
-  refuseUnless,
   run,
   split,
   termOf,
   unknown,
+  unsupported,
+  unsupportedUnless,
 } from "./machine.ts";
 import { listOf, serversOf } from "./tables.ts";
 import { describe, type Opaque, opaque, UNDEFINED, type Value } from "./values.ts";
@@ -31,13 +31,13 @@ export const HOST_FIELDS = ["addresses", "left"];
 export const HOST_DATA: Opaque = { kind: "opaque", what: "the host's data", isObject: true };
 
 function commands(): Commands {
-  return run.hooks.commands ?? refuse("a command outside of a function");
+  return run.hooks.commands ?? unsupported("a command outside of a function");
 }
 
-/** The text of a string that is written in the source. Any other string is refused. */
+/** The text of a string that is written in the source. Any other string is unsupported. */
 function literalOf(value: Value | undefined): string {
   const { literal } = termOf("Str", value);
-  return typeof literal === "string" ? literal : refuse("a string that is not known");
+  return typeof literal === "string" ? literal : unsupported("a string that is not known");
 }
 
 /** The length of a command. Two texts of one command may differ in it. */
@@ -50,7 +50,7 @@ export const COMMAND: Methods<Term> = {
   charCodeAt: [
     1,
     (command, i) => {
-      if (termOf("Int", i).literal !== 0) refuse("a character of a command, except the first");
+      if (termOf("Int", i).literal !== 0) unsupported("a character of a command, except the first");
       // For the empty command it is NaN, which no term stands for. But NaN differs from each
       // constant, as some whole number does. So `===` with a constant is its only use.
       const code = ite(commands().hasMembers(command), int(PREFIX.charCodeAt(0)), unknown("Int"));
@@ -60,13 +60,13 @@ export const COMMAND: Methods<Term> = {
   startsWith: [
     1,
     (command, prefix) =>
-      literalOf(prefix) === PREFIX ? commands().hasMembers(command) : refuse("this prefix"),
+      literalOf(prefix) === PREFIX ? commands().hasMembers(command) : unsupported("this prefix"),
   ],
   slice: [
     1,
     (command, begin) => {
-      if (termOf("Int", begin).literal !== PREFIX.length) refuse("this part of a command");
-      refuseUnless(commands().hasMembers(command), "a part of a client's command");
+      if (termOf("Int", begin).literal !== PREFIX.length) unsupported("this part of a command");
+      unsupportedUnless(commands().hasMembers(command), "a part of a client's command");
       return { kind: "members", command };
     },
   ],
@@ -79,7 +79,7 @@ export const STRING: Methods<Term> = {
 
 /** `JSON.parse(text)`. */
 export function parse(text: Value): Value {
-  if (text.kind !== "members") refuse(`JSON.parse of ${describe(text)}`);
+  if (text.kind !== "members") unsupported(`JSON.parse of ${describe(text)}`);
   const members = commands().membersIn(text.command);
   const object = newObject([
     ...SETS.map((name) => [name, listOf(members[name])] as const),
@@ -88,31 +88,32 @@ export function parse(text: Value): Value {
   return { ...object, isFrozen: true, isTyped: true };
 }
 
-function refuseObjects(value: Value): void {
+function requireNoObjects(value: Value): void {
   split(value, (each) =>
     ["term", "list", "null", "undefined"].includes(each.kind) || each === HOST_DATA
       ? UNDEFINED
-      : refuse(`JSON of ${describe(each)} inside another value`),
+      : unsupported(`JSON of ${describe(each)} inside another value`),
   );
 }
 
 /** The command of a configuration. */
 export function commandOfConfiguration(configuration: Value): Term {
   const command = split(configuration, (each) => {
-    if (each.kind !== "object" || each.of || each.isPartial) refuse(`JSON of ${describe(each)}`);
+    if (each.kind !== "object" || each.of || each.isPartial)
+      unsupported(`JSON of ${describe(each)}`);
     const { fields } = reading(each);
     const other = [...fields.keys()].find((name) => ![...SETS, ...HOST_FIELDS].includes(name));
-    if (other !== undefined) refuse(`the field ${other} in a configuration`);
+    if (other !== undefined) unsupported(`the field ${other} in a configuration`);
     for (const name of HOST_FIELDS) {
       // `parse` gives back only these two.
       split(fields.get(name) ?? UNDEFINED, (data) =>
         data === HOST_DATA || data === UNDEFINED
           ? UNDEFINED
-          : refuse(`JSON of ${describe(data)} as ${name}: pass on what the host gave`),
+          : unsupported(`JSON of ${describe(data)} as ${name}: pass on what the host gave`),
       );
     }
     const set = (name: string) =>
-      serversOf(fields.get(name) ?? refuse(`a configuration without ${name}`));
+      serversOf(fields.get(name) ?? unsupported(`a configuration without ${name}`));
     const members = {
       voters: set("voters"),
       newVoters: set("newVoters"),
@@ -127,8 +128,8 @@ export function commandOfConfiguration(configuration: Value): Term {
 export function stringify(value: Value): Value {
   if (value.kind === "array") {
     // An object in it could have a circle, for which JSON.stringify throws.
-    const elements = knownElements(value) ?? refuse("JSON of an array of unknown length");
-    for (const each of elements) refuseObjects(each);
+    const elements = knownElements(value) ?? unsupported("JSON of an array of unknown length");
+    for (const each of elements) requireNoObjects(each);
     return unknown("Str");
   }
   return { kind: "members", command: commandOfConfiguration(value) };

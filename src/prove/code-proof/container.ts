@@ -48,16 +48,16 @@ import {
   demand,
   invoke,
   merge,
-  refuse,
-  refuseUnless,
   run,
   termOf,
+  unsupported,
+  unsupportedUnless,
 } from "./machine.ts";
 import { type Contents, exportsOfPages, numberOf, PAGE, PageMemory } from "./page-memory.ts";
 import { load, type Program } from "./program.ts";
 import { placeOf, type Sources } from "./source.ts";
 import { ENTRY_ARRAY } from "./special-layouts.ts";
-import { refusing, type Target } from "./targets.ts";
+import { reportingUnsupported, type Target } from "./targets.ts";
 import { type Elements, NULL, UNDEFINED, type Value } from "./values.ts";
 
 const PACKED = ["packed-entries.ts", "PackedEntries"] as const;
@@ -118,7 +118,7 @@ function entriesOf(state: State): Elements {
 /** The elements that an array has now. Of several arrays, each counts where it is the one. */
 function elementsIn(value: Value): Elements {
   if (value.kind === "array") return { length: value.length, at: value.at };
-  if (value.kind !== "either") refuse("a field of the container that is not an array");
+  if (value.kind !== "either") unsupported("a field of the container that is not an array");
   const [a, b] = [elementsIn(value.whenTrue), elementsIn(value.whenFalse)];
   const length = termOf("Int", merge(value.condition, a.length, b.length));
   return { length, at: (i) => merge(value.condition, a.at(i), b.at(i)) };
@@ -201,10 +201,13 @@ function asReference(body: () => Value): Value {
   run.obligations = [];
   const result = body();
   const { paths: returns, obligations: all } = run;
-  // A refusal stays: the same code may be understood for the arguments that the core gives it.
+  // Obligations for unsupported code stay: it may be supported with the core's own arguments.
   run.obligations = [...obligations, ...all.filter(({ isRefusal }) => isRefusal)];
   run.paths = TRUE;
-  refuseUnless(bool(run.given === given), "an @invariant or @ensures in EntryArray: remove it");
+  unsupportedUnless(
+    bool(run.given === given),
+    "an @invariant or @ensures in EntryArray: remove it",
+  );
   // The proof of the core has these at each call, such as that `truncate` makes no holes. So here
   // they become hypotheses. One with a free variable is about a turn of a loop, and is left out.
   const ofCaller = all.filter(({ goal, isRefusal }) => !isRefusal && goal.free.length === 0);
@@ -233,7 +236,7 @@ export class Container {
     this.#subject = subject;
     this.program = load(sources, {
       "../../core/index.ts": { countWithin: subject.program.find(ENTRY_ARRAY[0], "countWithin") },
-      "./pages.ts": exportsOfPages(() => this.#pages ?? refuse("a page outside of a method")),
+      "./pages.ts": exportsOfPages(() => this.#pages ?? unsupported("a page outside of a method")),
     });
     const layouts = new Layouts([...this.program.files, ...subject.program.files], { Page: PAGE });
     this.#layout = layouts.ofClass(classIn(this.program, PACKED));
@@ -247,7 +250,7 @@ export class Container {
       name: `${PACKED[1]}.${name}`,
       kind: "container",
       place: placeOf(packed.members.find((each) => each.name?.getText() === name) ?? packed),
-      execute: () => refusing(() => [execute()]),
+      execute: () => reportingUnsupported(() => [execute()]),
     });
     return [
       target("constructor", () => this.#executeConstructor()),
@@ -324,7 +327,7 @@ export class Container {
     const names = method.parameters.map(({ name }) => name.getText());
     const body = method.body?.statements.map((each) => each.getText().replace(/\s/g, "")).join("");
     if (!node || !isSummarized(node) || body !== `returncountWithin(this.#entries,${names});`) {
-      refuse("an EntryArray.countWithin that does more than call countWithin by its contract");
+      unsupported("an EntryArray.countWithin that does more than call countWithin by its contract");
     }
     contracts.demandEnsured({ node, args }, result);
   }
@@ -361,9 +364,9 @@ export class Container {
   /** The fields of a PackedEntries as they are now. */
   #stateOf(packed: Value): State {
     const size = termOf("Int", this.program.find(PACKED[0], "PAGE_ENTRIES"));
-    if (typeof size.literal !== "number" || size.literal <= 0) refuse("this PAGE_ENTRIES");
+    if (typeof size.literal !== "number" || size.literal <= 0) unsupported("this PAGE_ENTRIES");
     return {
-      ...(this.#pages ?? refuse("a page outside of a method")).contents,
+      ...(this.#pages ?? unsupported("a page outside of a method")).contents,
       pages: elementsIn(fieldOf(packed, "#pages")),
       dropped: termOf("Int", fieldOf(packed, "#dropped")),
       unpacked: elementsIn(fieldOf(packed, "#unpacked")),
@@ -376,10 +379,10 @@ export class Container {
 /** `new Class()`. */
 function construct(program: Program, [file, name]: readonly [string, string]): Value {
   const of = program.find(file, name);
-  return of.kind === "class" ? of.construct([]) : refuse(`this ${name}`);
+  return of.kind === "class" ? of.construct([]) : unsupported(`this ${name}`);
 }
 
 function fieldOf(value: Value, name: string): Value {
   const found = value.kind === "object" ? value.fields.get(name) : undefined;
-  return found ?? refuse(`a container without ${name}`);
+  return found ?? unsupported(`a container without ${name}`);
 }

@@ -13,7 +13,15 @@ import { changingOnly, copyOf, partsOf } from "./heap.ts";
 import type { BeginLoop } from "./invariants.ts";
 import { type Layout, Memory, number } from "./layout.ts";
 import { FALSE, not, type Term } from "./logic.ts";
-import { assume, attempt, demand, type Hooks, refuse, refuseUnless, run } from "./machine.ts";
+import {
+  assume,
+  attempt,
+  demand,
+  type Hooks,
+  run,
+  unsupported,
+  unsupportedUnless,
+} from "./machine.ts";
 import type { Program } from "./program.ts";
 import type { Scope } from "./scope.ts";
 import { tagsOf } from "./source.ts";
@@ -60,7 +68,7 @@ export function resultOf(program: Program, node: ts.SignatureDeclaration): Layou
 
 /** Demands that the values which a memory has viewed fit their layouts. */
 export function demandFit({ misfits }: Memory): void {
-  for (const { guard, what } of misfits) refuseUnless(not(guard), `a state where ${what}`);
+  for (const { guard, what } of misfits) unsupportedUnless(not(guard), `a state where ${what}`);
 }
 
 /** One call of a function. */
@@ -94,7 +102,7 @@ function withoutEffects(hooks: Pick<Hooks, "hidesIdentity">, evaluate: () => Ter
   const value = attempt(() => changingOnly([], "a contract that changes something", evaluate));
   const { paths, obligations, unknowns } = run;
   Object.assign(run, before, { obligations, unknowns });
-  if (paths !== run.paths) refuseUnless(FALSE, "a contract that throws");
+  if (paths !== run.paths) unsupportedUnless(FALSE, "a contract that throws");
   return value.kind === "term" ? value : FALSE;
 }
 
@@ -126,7 +134,7 @@ export class Contracts {
 
   /** Any value of a layout. No other value of the execution may have this name. */
   any(layout: Layout, name: string): Value {
-    if (this.#names.has(name)) refuse(`two values with the name ${name}`);
+    if (this.#names.has(name)) unsupported(`two values with the name ${name}`);
     this.#names.add(name);
     return this.twin(layout, name);
   }
@@ -163,7 +171,7 @@ export class Contracts {
     const hidesIdentity = more.old !== undefined || more.result !== undefined;
     return withoutEffects({ hidesIdentity }, () => {
       const expression = parseContract(text);
-      if (typeof expression === "string") refuse(expression);
+      if (typeof expression === "string") unsupported(expression);
       const scope = (typeof outer === "function" ? outer() : outer).inner();
       for (const [name, each] of Object.entries(more)) if (each) scope.declareConstant(name, each);
       // A call of a name with a capital letter is a call of an operator of Code.tla.
@@ -182,13 +190,13 @@ export class Contracts {
     const { spec, program } = this.#subject;
     const view = (value: Value) => {
       if (value.kind === "term") return value;
-      const layout = this.#layouts.get(value) ?? refuse(`${describe(value)} given to ${name}`);
+      const layout = this.#layouts.get(value) ?? unsupported(`${describe(value)} given to ${name}`);
       return new Memory(program).view(layout, value, "argument");
     };
     return native((args) => {
-      if (!spec.syntax.byName.has(name)) refuse(`${name}, which Code.tla does not define`);
+      if (!spec.syntax.byName.has(name)) unsupported(`${name}, which Code.tla does not define`);
       const value = spec.value(name, args.map(view), this.state);
-      return value.kind === "term" ? value : refuse(`the value of ${name}`);
+      return value.kind === "term" ? value : unsupported(`the value of ${name}`);
     });
   }
 
@@ -246,8 +254,9 @@ export class Contracts {
   callPlain(call: Call, inline: () => Value): Value {
     this.demandRequired(call);
     if (!isSummarized(call.node)) return inline();
-    if (run.loop !== null) refuse("a call of a function with @ensures in this loop");
-    if (this.usesNoContract) refuse("a function with @ensures that calls one: remove one @ensures");
+    if (run.loop !== null) unsupported("a call of a function with @ensures in this loop");
+    if (this.usesNoContract)
+      unsupported("a function with @ensures that calls one: remove one @ensures");
     for (const [index, { layout, name }] of parametersOf(this.program, call.node).entries()) {
       // The function is proved for arguments that it cannot change, so they may be shared.
       this.view(layout, call.args[index] ?? UNDEFINED, `the-${name}`);

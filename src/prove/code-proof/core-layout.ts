@@ -58,7 +58,9 @@ export class Layouts {
   readonly #files: readonly ts.SourceFile[];
   readonly #types: Types;
   readonly #simple: Readonly<Record<string, L.Layout>>;
-  /** The objects whose layout is being derived, so that a type that contains itself is refused. */
+  /**
+   * The objects whose layout is being derived, so that a type that contains itself is unsupported.
+   */
   readonly #open = new Set<ts.Node>();
 
   /** @param more the layouts of names that the files do not declare */

@@ -1,14 +1,14 @@
 /** `===`, and what counts as true. */
 import { current, isShared } from "./heap.ts";
 import { and, bool, eq, FALSE, forall, or, type Term, TRUE, variable } from "./logic.ts";
-import { nullLike, refuse, run, split, termOf, unknown } from "./machine.ts";
+import { nullLike, run, split, termOf, unknown, unsupported } from "./machine.ts";
 import { describe, NULL, type ObjectRef, UNDEFINED, type Value } from "./values.ts";
 
-/** Whether a condition holds. A number or a string as a condition is refused. */
+/** Whether a condition holds. A number or a string as a condition is unsupported. */
 export function isTruthy(value: Value): Term {
   const truth = (each: Value) => {
     if (each.kind === "opaque" && each.isObject) return TRUE;
-    // `termOf` refuses all of these but a boolean. The others may be 0, "" or null, which count as
+    // `termOf` supports only a boolean here. The others may be 0, "" or null, which count as
     // false.
     if (each.kind === "term" || each.kind === "opaque" || each.kind === "members") {
       return termOf("Bool", each);
@@ -35,7 +35,7 @@ export function isSame(left: Value, right: Value): Term {
 const COMPARED = ["Int", "Bool", "Str", "Node"];
 
 /**
- * `a === b` for two values without alternatives. A pair that is not listed is refused: a guess
+ * `a === b` for two values without alternatives. A pair that is not listed is unsupported: a guess
  * could make the proof skip a branch that real code takes.
  */
 function compare(a: Value, b: Value): Term {
@@ -54,7 +54,7 @@ function compare(a: Value, b: Value): Term {
   if (a.kind === "opaque" && a.code && b.kind === "term" && typeof b.literal === "number") {
     return eq(a.code, b);
   }
-  return refuse(
+  return unsupported(
     `a comparison of ${describe(a)} with ${describe(b)}: compare numbers, booleans, strings, names of servers or objects`,
   );
 }
@@ -65,9 +65,9 @@ function compare(a: Value, b: Value): Term {
  */
 function compareObjects(a: ObjectRef, b: ObjectRef): Term {
   if (run.hooks.hidesIdentity)
-    refuse("a comparison of objects in a contract: compare their fields");
+    unsupported("a comparison of objects in a contract: compare their fields");
   if (a.isStored || b.isStored)
-    refuse("a comparison of entries, which the log may copy: compare their terms");
+    unsupported("a comparison of entries, which the log may copy: compare their terms");
   if (a === b) return TRUE;
   const { key } = b;
   if (a.key && key) return and(...a.key.map((part, index) => eq(part, key[index] ?? part)));

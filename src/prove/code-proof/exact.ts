@@ -10,7 +10,7 @@
  * That all numbers stay below 2^53 is trusted.
  */
 import { type Term, times } from "./logic.ts";
-import { refuse } from "./machine.ts";
+import { unsupported } from "./machine.ts";
 
 const COUNT = 2 ** 32;
 /** It is above `NO_LIMIT`, and a sum of seven such numbers is exact. */
@@ -73,7 +73,7 @@ function computed({ op, args, facts, search, selects }: Term): number {
   return args.length === 0 ? COUNT : Math.max(a, b);
 }
 
-/** An unknown that is no count. */
+/** An unknown that is not a count. */
 export function asLarge(unknown: Term): Term {
   return { ...unknown, magnitude: LARGE };
 }
@@ -99,7 +99,7 @@ export function mayBeKept(number: Term, name: string): boolean {
   return !isKept || magnitudeOf(number) <= bound + 8 * COUNT;
 }
 
-/** A sum, a difference or a product of the code. It is refused if it may be rounded. */
+/** A sum, a difference or a product of the code. It is unsupported if it may be rounded. */
 export function exact(operator: (a: Term, b: Term) => Term, a: Term, b: Term): Term {
   // Two constants give an exact one, or one that is too large by itself.
   const areKnown = typeof a.literal === "number" && typeof b.literal === "number";
@@ -107,7 +107,7 @@ export function exact(operator: (a: Term, b: Term) => Term, a: Term, b: Term): T
     areKnown ? Math.abs(Number(each.literal)) : magnitudeOf(each),
   );
   if ((operator === times ? left * right : left + right) > Number.MAX_SAFE_INTEGER) {
-    refuse("a number that may exceed 2^53, where JavaScript rounds: use smaller numbers");
+    unsupported("a number that may exceed 2^53, where JavaScript rounds: use smaller numbers");
   }
   return operator(a, b);
 }

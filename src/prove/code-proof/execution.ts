@@ -141,7 +141,7 @@ export function runOnAnyArguments(
   const { paths: returns, notEnabled } = run;
   run.trail.push(
     markOf("returns", args, { result }),
-    markOf("refuses", args, { paths: notEnabled }),
+    markOf("notEnabled", args, { paths: notEnabled }),
   );
   return { call, parameters, result, server: given ?? result, outbox, returns, notEnabled };
 }

@@ -1,4 +1,4 @@
-/** The value of an expression. Syntax that is not listed here is refused by name. */
+/** The value of an expression. Syntax that is not listed here is reported as unsupported. */
 import { ts } from "ts-morph";
 import { elementsOf, setLength } from "./arrays.ts";
 import { divided, element, fractionOf, property, replacingFields } from "./builtins.ts";
@@ -29,11 +29,11 @@ import {
   branchAt,
   invoke,
   merge,
-  refuse,
-  refuseUnless,
   run,
   split,
   termOf,
+  unsupported,
+  unsupportedUnless,
 } from "./machine.ts";
 import type { Scope } from "./scope.ts";
 import { memberNameOf } from "./source.ts";
@@ -64,7 +64,7 @@ export function evaluate(node: ts.Expression, scope: Scope): Value {
     return string(node.text);
   if (ts.isNumericLiteral(node)) {
     const number = Number(node.text);
-    return Number.isSafeInteger(number) ? int(number) : refuse(`the number ${node.text}`);
+    return Number.isSafeInteger(number) ? int(number) : unsupported(`the number ${node.text}`);
   }
   if (node.kind === K.TrueKeyword) return TRUE;
   if (node.kind === K.FalseKeyword) return FALSE;
@@ -81,7 +81,7 @@ export function evaluate(node: ts.Expression, scope: Scope): Value {
   }
   if (ts.isNewExpression(node)) {
     const of = scope.evaluate(node.expression);
-    if (of.kind !== "class") refuse(`new of ${describe(of)}`);
+    if (of.kind !== "class") unsupported(`new of ${describe(of)}`);
     return of.construct((node.arguments ?? []).map((each) => scope.evaluate(each)));
   }
   if (ts.isObjectLiteralExpression(node)) return objectLiteral([...node.properties], [], scope);
@@ -97,7 +97,7 @@ export function evaluate(node: ts.Expression, scope: Scope): Value {
   if (ts.isPrefixUnaryExpression(node) || ts.isPostfixUnaryExpression(node)) {
     return unary(node, scope);
   }
-  return refuse(`the syntax ${K[node.kind]}: write it with plain calls, fields and operators`);
+  return unsupported(`the syntax ${K[node.kind]}: write it with plain calls, fields and operators`);
 }
 
 /** Whether an expression is only its inner one: in brackets, or with a type. */
@@ -150,7 +150,7 @@ function call(node: ts.CallExpression, scope: Scope): Value {
 
 /** `array.push(...more)`. */
 function pushAll(array: Value, more: Value): Value {
-  if (array.kind !== "array" || more.kind !== "array") refuse("this spread in a call");
+  if (array.kind !== "array" || more.kind !== "array") unsupported("this spread in a call");
   append(array, { ...reading(more) });
   return opaque("the result of push");
 }
@@ -183,7 +183,7 @@ function objectLiteral(
       ),
     );
   }
-  if (ts.isFunctionLike(first)) refuse("a method outside of a class");
+  if (ts.isFunctionLike(first)) unsupported("a method outside of a class");
   const value = scope.evaluate(ts.isPropertyAssignment(first) ? first.initializer : first.name);
   return objectLiteral(rest, [...fields, [nameOf(first.name), value]], scope, isTyped);
 }
@@ -209,17 +209,17 @@ function arrayLiteral({ elements }: ts.ArrayLiteralExpression, scope: Scope): Va
 function followedBy(all: Elements | List, more: Value): Elements | List {
   // Only a `List` has `has`. Two plain arrays keep their order. All other cases give a `List`.
   if (!("has" in all) && more.kind === "array") return joined(all, reading(more));
-  // A spread of a Map gives pairs and not servers, so it is refused.
+  // A spread of a Map gives pairs and not servers, so it is unsupported.
   const isSet = more.kind === "table" && more.get === undefined;
   const list: List | undefined = isSet ? { kind: "list", has: reading(more).has } : asList(more);
-  if (list === undefined) refuse(`a spread of ${describe(more)}: use for … of`);
+  if (list === undefined) unsupported(`a spread of ${describe(more)}: use for … of`);
   // A `List` has no positions, so it cannot follow plain elements.
   if (!("has" in all))
     return all.length.literal === 0
       ? list
-      : refuse("this array of servers: use a Set, or count the one server apart");
+      : unsupported("this array of servers: use a Set, or count the one server apart");
   // Both parts may have the same server. With `mayRepeat`, the uses that need each server once are
-  // refused.
+  // unsupported.
   return { kind: "list", has: (server) => or(all.has(server), list.has(server)), mayRepeat: true };
 }
 
@@ -229,7 +229,7 @@ function unary(node: ts.PrefixUnaryExpression | ts.PostfixUnaryExpression, scope
   if (operator === K.ExclamationToken) return not(isTruthy(scope.evaluate(operand)));
   if (operator === K.MinusToken) return minus(ZERO, termOf("Int", scope.evaluate(operand)));
   if (operator !== K.PlusPlusToken && operator !== K.MinusMinusToken) {
-    refuse(`the operator ${ts.tokenToString(operator)}`);
+    unsupported(`the operator ${ts.tokenToString(operator)}`);
   }
   return increase(operand, operator === K.PlusPlusToken ? "+" : "-", () => ONE, scope);
 }
@@ -240,7 +240,7 @@ function increase(target: ts.Expression, sign: string, amount: () => Value, scop
   if (counter === undefined || !isOuter(counter)) {
     return assign(target, scope, (old) => strict(sign, old(), amount()));
   }
-  // Only `+= 1` is counted. For any other change, `writing` refuses the loop.
+  // Only `+= 1` is counted. For any other change, `writing` reports the loop as unsupported.
   if (sign !== "+" || termOf("Int", amount()).literal !== 1) writing(counter);
   effect({ kind: "count", target: counter });
   return opaque("the value of an assignment");
@@ -260,7 +260,7 @@ function assign(target: ts.Expression, scope: Scope, compute: (old: () => Value)
       else setField(each, name, value);
       return UNDEFINED;
     });
-  } else refuse(`an assignment to the syntax ${K[target.kind]}`);
+  } else unsupported(`an assignment to the syntax ${K[target.kind]}`);
   return opaque("the value of an assignment");
 }
 
@@ -303,7 +303,8 @@ const ORDERS: Readonly<Record<string, (a: Term, b: Term) => Term>> = {
  */
 function ordered(compare: (a: Term, b: Term) => Term, a: Value, b: Value): Term {
   const [[left, underLeft], [right, underRight]] = [fractionOf(a), fractionOf(b)];
-  if (underLeft !== ONE && underRight !== ONE) refuse("a comparison of two quotients: multiply");
+  if (underLeft !== ONE && underRight !== ONE)
+    unsupported("a comparison of two quotients: multiply");
   const scaled = (term: Term, factor: Term) => (factor === ONE ? term : exact(times, factor, term));
   return compare(scaled(left, underRight), scaled(right, underLeft));
 }
@@ -314,7 +315,7 @@ const ARITHMETIC: Readonly<Record<string, (a: Term, b: Term) => Term>> = {
   "*": (a, b) => exact(times, a, b),
   "%": (a, b) => {
     // For a negative number, JavaScript's % differs from z3's mod.
-    refuseUnless(le(ZERO, a), "the remainder of a negative number");
+    unsupportedUnless(le(ZERO, a), "the remainder of a negative number");
     return divided("mod", a, b);
   },
 };
@@ -323,7 +324,7 @@ const ARITHMETIC: Readonly<Record<string, (a: Term, b: Term) => Term>> = {
 function strict(operator: string, a: Value, b: Value): Value {
   if (operator === "===") return isSame(a, b);
   if (operator === "!==") return not(isSame(a, b));
-  // A quotient has a sort of its own, so `termOf("Int", …)` refuses it until `Math.floor` rounds
+  // A quotient has a sort of its own, so `termOf("Int", …)` rejects it until `Math.floor` rounds
   // it.
   if (operator === "/") return divided("div", termOf("Int", a), termOf("Int", b));
   // The only `+` of strings that is understood makes the command of a configuration.
@@ -333,6 +334,6 @@ function strict(operator: string, a: Value, b: Value): Value {
   if (order !== undefined) return named(ordered(order, a, b));
   const compute =
     ARITHMETIC[operator] ??
-    refuse(`the operator ${operator}: use +, -, *, /, %, ===, <, &&, ||, ?? or an if`);
+    unsupported(`the operator ${operator}: use +, -, *, /, %, ===, <, &&, ||, ?? or an if`);
   return named(compute(termOf("Int", a), termOf("Int", b)));
 }

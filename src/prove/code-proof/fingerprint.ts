@@ -1,4 +1,4 @@
-/** Tells when two values of TLA+ are the same, so that a definition is translated only once for both. */
+/** Recognises equal values of TLA+, so that a definition is translated only once for them. */
 import { scriptOf } from "../prover/script.ts";
 import type { State } from "../prover/states.ts";
 import { digest } from "../prover/terms.ts";

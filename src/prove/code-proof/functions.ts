@@ -4,14 +4,16 @@ import { element, ownFields, property } from "./builtins.ts";
 import { checkContainerCall } from "./container-calls.ts";
 import { newObject } from "./heap.ts";
 import { int, string } from "./logic.ts";
-import { attempt, invoke, merge, noteTaken, refuse, rejoin, run, split } from "./machine.ts";
+import { attempt, invoke, merge, noteTaken, rejoin, run, split, unsupported } from "./machine.ts";
 import type { Frame, Scope } from "./scope.ts";
 import { memberNameOf, placeOf } from "./source.ts";
 import { type ClassValue, type FunctionValue, native, UNDEFINED, type Value } from "./values.ts";
 
 /** The name of a property or a variable, which must be written out. */
 export function nameOf(name: ts.Node | undefined): string {
-  return name && ts.isMemberName(name) ? memberNameOf(name) : refuse("a name that is not plain");
+  return name && ts.isMemberName(name)
+    ? memberNameOf(name)
+    : unsupported("a name that is not plain");
 }
 
 type Binding = ts.ParameterDeclaration | ts.VariableDeclaration | ts.BindingElement;
@@ -20,18 +22,18 @@ type Binding = ts.ParameterDeclaration | ts.VariableDeclaration | ts.BindingElem
 export function bind(node: Binding, given: Value, scope: Scope, { isConstant = false } = {}): void {
   const { name } = node;
   const isVariable = ts.isVariableDeclaration(node);
-  if (!isVariable && node.dotDotDotToken) refuse("the rest of an array: use slice");
-  // The initializer of a variable is no default: the caller has evaluated it, and it is `given`.
+  if (!isVariable && node.dotDotDotToken) unsupported("the rest of an array: use slice");
+  // The initializer of a variable is not a default: the caller has evaluated it, and it is `given`.
   const byDefault = isVariable ? undefined : node.initializer;
   const value = byDefault
     ? split(given, (each) => (each === UNDEFINED ? scope.evaluate(byDefault) : each))
     : given;
-  // A pattern without a plain part is refused. In JavaScript it throws for null and undefined, and here only the
-  // read of a part demands that the value is neither.
+  // A pattern without a plain part is unsupported. In JavaScript it throws for null and undefined,
+  // and here only the read of a part demands that the value is neither.
   if (ts.isIdentifier(name)) {
     scope.declare(name.text, value, { isConstant });
   } else if (![...name.elements].some((each) => ts.isBindingElement(each) && !each.dotDotDotToken))
-    refuse("a pattern without a plain part");
+    unsupported("a pattern without a plain part");
   else if (ts.isArrayBindingPattern(name)) {
     for (const [index, part] of name.elements.entries()) {
       if (ts.isBindingElement(part)) bind(part, element(value, int(index)), scope, { isConstant });
@@ -59,7 +61,7 @@ export function namesIn({ name }: Binding): string[] {
 /** A name hides the outer one from the start of its block, and cannot be used before it is bound. */
 export function reserve(declarations: readonly Binding[], scope: Scope): void {
   for (const name of declarations.flatMap(namesIn)) {
-    scope.declareLazily(name, () => refuse(`${name} before its declaration`));
+    scope.declareLazily(name, () => unsupported(`${name} before its declaration`));
   }
 }
 
@@ -84,7 +86,7 @@ const scopes = new WeakMap<ts.Node, Scope>();
 
 /** The scope around a function of a file or of a class. */
 export function scopeAround(node: ts.Node): Scope {
-  return scopes.get(node) ?? refuse("a contract on an inner function");
+  return scopes.get(node) ?? unsupported("a contract on an inner function");
 }
 
 /**
@@ -94,7 +96,7 @@ export function scopeAround(node: ts.Node): Scope {
 export function closure(node: ts.FunctionLikeDeclaration, outer: Scope): FunctionValue {
   if (!ts.isArrowFunction(node)) scopes.set(node, outer);
   const inline = (args: readonly Value[], self: Value) => {
-    const body = node.body ?? refuse("a function without a body");
+    const body = node.body ?? unsupported("a function without a body");
     const { paths, exits, place } = run;
     // `called` decides which functions the proof has missed, and leaves out calls in contracts.
     // `bodiesRun` is for footprints, and has those too.
@@ -157,12 +159,13 @@ export function classOf(node: ts.ClassDeclaration, outer: Scope): ClassValue {
     const f = native((args, self) =>
       self.kind === "object" && self.of === of
         ? apply(args, self)
-        : refuse("a method without its object: call it with a dot"),
+        : unsupported("a method without its object: call it with a dot"),
     );
     members.set(nameOf(member.name), { f, isGetter });
   }
   const construct = (args: readonly Value[]) => {
-    // An error has more fields than `name`, such as `stack`. So a read of another one is refused.
+    // An error has more fields than `name`, such as `stack`. So a read of another one is
+    // unsupported.
     const self = base
       ? { ...newObject([["name", string("Error")]], of), isPartial: true }
       : newObject([], of);
@@ -180,7 +183,9 @@ export function classOf(node: ts.ClassDeclaration, outer: Scope): ClassValue {
     const body = node.members.find(ts.isConstructorDeclaration);
     const result = body ? invoke(closure(body, scope), args, self) : UNDEFINED;
     // In JavaScript, an object that a constructor returns would replace `this`.
-    return split(result, (each) => (each === UNDEFINED ? self : refuse("a constructor's result")));
+    return split(result, (each) =>
+      each === UNDEFINED ? self : unsupported("a constructor's result"),
+    );
   };
   const of: ClassValue = { kind: "class", name, members, construct };
   return of;

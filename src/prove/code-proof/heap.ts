@@ -1,6 +1,6 @@
 /** What may change: objects, arrays, tables and variables. */
 import { substitute, type Term, variable } from "./logic.ts";
-import { cases, merge, refuse, run } from "./machine.ts";
+import { cases, merge, run, unsupported } from "./machine.ts";
 import {
   type Allocated,
   type ArrayRef,
@@ -45,7 +45,7 @@ export function freezeAll(): void {
   lastConstant = serial;
 }
 
-/** Whether a change of it is refused. */
+/** Whether a change of it is unsupported. */
 export function isFrozen(ref: Ref): boolean {
   return ref.isFrozen === true || ref.serial <= lastConstant;
 }
@@ -63,10 +63,10 @@ export function isOuter(ref: Allocated): boolean {
   return run.loop !== null && ref.madeIn !== run.loop;
 }
 
-/** Call this before any look at `ref`. It refuses one that is stale. */
+/** Call this before any look at `ref`. A stale one is unsupported. */
 export function current<T extends Ref>(ref: T): T {
   if (!ref.isStale) return ref;
-  return refuse(
+  return unsupported(
     "a part of the server that was taken before an action: read it again from the server",
   );
 }
@@ -77,9 +77,9 @@ export function reading<T extends Ref>(ref: T): T {
   return current(ref);
 }
 
-/** Refuses a change of what is frozen or stale. The hook `write` may refuse more. */
+/** A change of a frozen or stale value is unsupported. The hook `write` may exclude more. */
 function changeable<T extends Ref>(ref: T): T {
-  if (isFrozen(ref)) refuse("a change of a constant, an argument or an element of an array");
+  if (isFrozen(ref)) unsupported("a change of a constant, an argument or an element of an array");
   run.hooks.write?.(ref);
   return current(ref);
 }
@@ -87,7 +87,7 @@ function changeable<T extends Ref>(ref: T): T {
 /** Call this before `ref` is changed. */
 export function writing<T extends Ref>(ref: T): T {
   if (isOuter(ref)) {
-    refuse(
+    unsupported(
       "a loop whose turns may depend on each other: use find, filter or some, or give it an @invariant",
     );
   }
@@ -102,13 +102,13 @@ export function effect(change: Change): void {
 
 /**
  * Runs `body`, which may change only `allowed` and what it makes itself. Any other change is
- * refused as `what`.
+ * reported as unsupported, with the text `what`.
  */
 export function changingOnly<T>(allowed: readonly Ref[], what: string, body: () => T): T {
   const { write } = run.hooks;
   const newestBefore = serial;
   run.hooks.write = (ref) =>
-    ref.serial > newestBefore || allowed.includes(ref) ? write?.(ref) : refuse(what);
+    ref.serial > newestBefore || allowed.includes(ref) ? write?.(ref) : unsupported(what);
   try {
     return body();
   } finally {
@@ -118,10 +118,10 @@ export function changingOnly<T>(allowed: readonly Ref[], what: string, body: () 
 
 /** `object[name] = value`. The field must be there already. */
 export function setField(object: Value, name: string, value: Value): void {
-  if (object.kind !== "object") refuse(`a new ${name} of ${describe(object)}`);
+  if (object.kind !== "object") unsupported(`a new ${name} of ${describe(object)}`);
   const old =
     writing(object).fields.get(name) ??
-    refuse(`the new field ${name}: give it a first value where the object is made`);
+    unsupported(`the new field ${name}: give it a first value where the object is made`);
   object.fields.set(name, merge(run.paths, value, old));
 }
 
@@ -173,7 +173,7 @@ export function inTurn(loop: Loop, value: Value, turn: Term): Value {
       return { ...value, isCopy: false, has: (each) => substitute(has, server, each), term };
     }
     case "opaque":
-      if (value.start) refuse("earlier messages that leave a loop");
+      if (value.start) unsupported("earlier messages that leave a loop");
       return value.code ? { ...value, code: termAt(value.code) } : value;
     case "null":
     case "undefined":
@@ -186,7 +186,8 @@ export function inTurn(loop: Loop, value: Value, turn: Term): Value {
     (value.kind === "object" && value.isElement) ||
     (value.kind === "array" && value.length.free.includes(loop.turn));
   if (isRef(value) && value.madeIn !== loop && !isOfElement) return value;
-  if (value.kind !== "object") refuse(`${describe(value)} that leaves a loop: use find or filter`);
+  if (value.kind !== "object")
+    unsupported(`${describe(value)} that leaves a loop: use find or filter`);
   const fields = [...value.fields].map(([name, part]) => [name, at(part)] as const);
   const copy = { ...value, ...newObject(fields, value.of), madeIn: null };
   // The key decides `===`, and may depend on the turn like a field.

@@ -15,7 +15,7 @@ import {
 import { assumeConstants, assumeRepresents } from "./hypotheses.ts";
 import { array, command, type Layout, Memory } from "./layout.ts";
 import { eq, TRUE } from "./logic.ts";
-import { assume, begin, demand, refuse, run } from "./machine.ts";
+import { assume, begin, demand, run, unsupported } from "./machine.ts";
 import { without } from "./messages.ts";
 
 /** Executes a function that changes nothing, and has `@ensures`. */
@@ -65,7 +65,8 @@ export function executeLemmas(subject: Subject): Execution {
     assume(formula);
   }
   const later = new Map(spec.anyState("w"));
-  for (const name of OF_LOG) later.set(name, state.get(name) ?? refuse(`a spec without ${name}`));
+  for (const name of OF_LOG)
+    later.set(name, state.get(name) ?? unsupported(`a spec without ${name}`));
   const after = new Memory(program).view(
     layouts.server,
     contracts.any(layouts.server, "after"),

@@ -42,7 +42,7 @@ export const HOST_CONTRACT: readonly string[] = [
 
 /**
  * The functions that a host may call, each with its action or `@step`, and its contract with the
- * parameters that it names. The proof refuses a core that has other ones.
+ * parameters that it names. The proof rejects a core that has other ones.
  */
 export const HOST_CALLS: Readonly<Record<string, readonly string[]>> = {
   changeMembers: [

@@ -8,7 +8,7 @@ import { HOST_CLEARS, HOST_WRITES } from "./host-contract.ts";
 import { assumeConstants, assumeRepresents, demandNew, withNetwork } from "./hypotheses.ts";
 import { Memory } from "./layout.ts";
 import { and, call, implies, le, type Term, TRUE } from "./logic.ts";
-import { assume, begin, demand, merge, refuse, run, unknown } from "./machine.ts";
+import { assume, begin, demand, merge, run, unknown, unsupported } from "./machine.ts";
 import { type SpecArguments, specArguments } from "./messages.ts";
 import { actionOf } from "./source.ts";
 import type { Spec } from "./spec.ts";
@@ -23,7 +23,7 @@ function beginLemma(subject: Subject): Contracts {
 }
 
 function fieldsOf(value: Value | undefined): Map<string, Value> {
-  return value?.kind === "object" ? value.fields : refuse("a field that the host writes");
+  return value?.kind === "object" ? value.fields : unsupported("a field that the host writes");
 }
 
 /** Rule 2: whatever a host writes to the fields of HOST_WRITES, the server stands for the same state. */
@@ -43,11 +43,11 @@ export function executeHostWrites(subject: Subject, written = HOST_WRITES): Exec
     const [to, from] = [server, other].map((each) =>
       inner === undefined ? fieldsOf(each) : fieldsOf(fieldsOf(each).get(name)),
     );
-    to?.set(inner ?? name, from?.get(inner ?? name) ?? refuse(`the field ${path}`));
+    to?.set(inner ?? name, from?.get(inner ?? name) ?? unsupported(`the field ${path}`));
   }
   // A host may only set these to null, or leave them as they are.
   for (const name of HOST_CLEARS) {
-    const old = fieldsOf(server).get(name) ?? refuse(`the field ${name}`);
+    const old = fieldsOf(server).get(name) ?? unsupported(`the field ${name}`);
     fieldsOf(server).set(name, merge(unknown("Bool"), NULL, old));
   }
   const serverAfter = new Memory(program).view(layout, server, "server");
@@ -121,7 +121,7 @@ function executeAgain(subject: Subject, action: string): Execution {
   const whole = spec.anyState("v");
   const cut = new Map(spec.anyState("w"));
   for (const name of ["role", "currentTerm", "matchIndex", "commitIndex"]) {
-    cut.set(name, whole.get(name) ?? refuse(`a spec without ${name}`));
+    cut.set(name, whole.get(name) ?? unsupported(`a spec without ${name}`));
   }
   const args = argumentsOf(subject, contracts, action);
   const isEnabled = (state: State) => spec.isEnabled(action, args.values, withNetwork(state, args));

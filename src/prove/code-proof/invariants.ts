@@ -16,10 +16,10 @@ import {
   demand,
   end,
   merge,
-  refuse,
   run,
   split,
   unknown,
+  unsupported,
 } from "./machine.ts";
 import type { Scope } from "./scope.ts";
 import { tagsOf } from "./source.ts";
@@ -43,7 +43,7 @@ export interface Turns {
 /** Begins a loop. Undefined: this execution does not get there. */
 export type BeginLoop = (node: ts.IterationStatement, scope: Scope) => Turns | undefined;
 
-/** The local variables that a loop assigns. A change of any other one is refused. */
+/** The local variables that a loop assigns. A change of any other one is unsupported. */
 function assignedIn(loop: ts.IterationStatement, scope: Scope): Cell[] {
   const [assigned, declared] = [new Set<string>(), new Set<string>()];
   const walk = (node: ts.Node): void => {
@@ -62,7 +62,7 @@ function assignedIn(loop: ts.IterationStatement, scope: Scope): Cell[] {
     if (!ts.isForStatement(loop) || part !== loop.initializer) walk(part);
   });
   // This goes by names, so it misses an outer variable that has a namesake in the loop, or that
-  // only a called function assigns. That is safe: `changingOnly` in `byInvariant` refuses the
+  // only a called function assigns. That is safe: `changingOnly` in `byInvariant` rejects the
   // write.
   return [...assigned].filter((name) => !declared.has(name)).map((name) => scope.find(name));
 }
@@ -70,7 +70,7 @@ function assignedIn(loop: ts.IterationStatement, scope: Scope): Cell[] {
 function sortOf({ value }: Cell): string {
   return value.kind === "term"
     ? value.sort
-    : refuse(
+    : unsupported(
         `a loop that changes a variable with ${describe(value)}: keep only numbers and booleans there`,
       );
 }
@@ -78,7 +78,7 @@ function sortOf({ value }: Cell): string {
 /** The next turn takes a number in a variable for a large one, so it must not be larger. */
 function checkSize({ value }: Cell): void {
   const isNumber = value.kind === "term" && value.sort === "Int";
-  if (isNumber && !mayBeKept(value, "turn.variable")) refuse(TOO_LARGE);
+  if (isNumber && !mayBeKept(value, "turn.variable")) unsupported(TOO_LARGE);
 }
 
 /**
@@ -93,7 +93,9 @@ function anyElement(collection: Value, turns: Turns, since: number): Value {
     if (isSteady || isFrozen(collection)) assume(and(le(ZERO, i), lt(i, collection.length)));
     // An array of the server may change meanwhile, so its element is any at all.
     else if (!collection.isArbitrary)
-      refuse("a loop of actions over this array: loop over an argument or a field of the server");
+      unsupported(
+        "a loop of actions over this array: loop over an argument or a field of the server",
+      );
     return collection.at(i);
   }
   const key = unknown("Node");
@@ -103,7 +105,7 @@ function anyElement(collection: Value, turns: Turns, since: number): Value {
   }
   const isMap = collection.kind === "table" && collection.get !== undefined;
   if (!(collection.kind === "iterator" || isMap) || !isSteady) {
-    refuse(`this loop over ${describe(collection)}: loop over an array`);
+    unsupported(`this loop over ${describe(collection)}: loop over an array`);
   }
   const items =
     collection.kind === "table"
@@ -115,30 +117,30 @@ function anyElement(collection: Value, turns: Turns, since: number): Value {
 
 /**
  * The scope of `for (let i = …; …; …)`. JavaScript copies the variable for each turn. Only a function
- * in the head could tell, because no other one outlives its turn.
+ * in the head could see the difference, because no other one outlives its turn.
  */
 function withCounter(node: ts.ForStatement, outer: Scope): Scope {
   const { initializer: list, incrementor } = node;
   const hasFunction = (part: ts.Node): boolean =>
     ts.isFunctionLike(part) || part.forEachChild(hasFunction) === true;
   const advice = "the head of this loop: write for (let i = …; …; i++)";
-  if ([list, incrementor].some((part) => part && hasFunction(part))) refuse(advice);
+  if ([list, incrementor].some((part) => part && hasFunction(part))) unsupported(advice);
   const scope = outer.inner();
   if (list === undefined) return scope;
-  if (!ts.isVariableDeclarationList(list) || !(list.flags & ts.NodeFlags.Let)) refuse(advice);
+  if (!ts.isVariableDeclarationList(list) || !(list.flags & ts.NodeFlags.Let)) unsupported(advice);
   reserve(list.declarations, scope);
   for (const each of list.declarations) {
-    bind(each, scope.evaluate(each.initializer ?? refuse(advice)), scope);
+    bind(each, scope.evaluate(each.initializer ?? unsupported(advice)), scope);
   }
   return scope;
 }
 
 /** Runs a loop by its invariants. */
 export function byInvariant(node: ts.IterationStatement, outer: Scope, begin: BeginLoop): void {
-  if (run.loop !== null) refuse("a loop in a loop without an @invariant");
-  if (run.hooks.isContract) refuse("a loop with an @invariant in a contract: it may not end");
+  if (run.loop !== null) unsupported("a loop in a loop without an @invariant");
+  if (run.hooks.isContract) unsupported("a loop with an @invariant in a contract: it may not end");
   if (!(ts.isForStatement(node) || ts.isWhileStatement(node) || ts.isForOfStatement(node))) {
-    refuse("an @invariant on this loop: use while, for, or for … of");
+    unsupported("an @invariant on this loop: use while, for, or for … of");
   }
   const scope = ts.isForStatement(node) ? withCounter(node, outer) : outer;
   const { place } = run;
@@ -184,7 +186,7 @@ export function byInvariant(node: ts.IterationStatement, outer: Scope, begin: Be
     if (ts.isForStatement(node) && node.incrementor) scope.evaluate(node.incrementor);
     // The unknown above has the first sort, so it would not cover a next turn with another one.
     if (variables.some((cell, index) => sortOf(cell) !== sorts[index]))
-      refuse("a variable's new type");
+      unsupported("a variable's new type");
     for (const cell of variables) checkSize(cell);
     turns.end();
     check("a turn keeps the invariant", plus(count, ONE));

@@ -215,7 +215,7 @@ export function maybe(layout: Layout, nones: readonly Value[] = [NULL]): Layout 
       const isSet = !nones.includes(value);
       return V.record([
         ["isSet", bool(isSet)],
-        // With the guard FALSE, a missing value is no misfit, and `value` is any of the layout.
+        // With the guard FALSE, a missing value is not a misfit, and `value` is any of the layout.
         ["value", memory.view(layout, value, path, isSet ? guard : FALSE)],
       ]);
     },

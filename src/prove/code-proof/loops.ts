@@ -20,7 +20,7 @@ import {
   TRUE,
   variable,
 } from "./logic.ts";
-import { noteTaken, refuse, rejoin, run, split, termOf } from "./machine.ts";
+import { noteTaken, rejoin, run, split, termOf, unsupported } from "./machine.ts";
 import type { Frame, Scope, Turn } from "./scope.ts";
 import { search } from "./searches.ts";
 import { itemOf } from "./tables.ts";
@@ -30,7 +30,9 @@ import { type ArrayRef, describe, type MapIterator, UNDEFINED, type Value } from
 /** The variable of `for (const … of …)`. */
 function variableOf({ awaitModifier, initializer }: ts.ForOfStatement): ts.VariableDeclaration {
   const declaresVariable = !awaitModifier && ts.isVariableDeclarationList(initializer);
-  return (declaresVariable ? initializer.declarations[0] : undefined) ?? refuse("this for loop");
+  return (
+    (declaresVariable ? initializer.declarations[0] : undefined) ?? unsupported("this for loop")
+  );
 }
 
 /** What `for (const … of …)` goes through. */
@@ -57,11 +59,13 @@ export function oneTurn(node: ts.IterationStatement, outer: Scope, element?: Val
 
 /**
  * One turn of a loop without an `@invariant`. A `break` would make later turns depend on this one,
- * so it is refused.
+ * so it is unsupported.
  */
 function withoutBreak(node: ts.IterationStatement, scope: Scope, element?: Value): Value {
   if (oneTurn(node, scope, element).length === 0) return UNDEFINED;
-  return refuse("a break from a loop without an @invariant: use find, or return from a function");
+  return unsupported(
+    "a break from a loop without an @invariant: use find, or return from a function",
+  );
 }
 
 /**
@@ -69,7 +73,7 @@ function withoutBreak(node: ts.IterationStatement, scope: Scope, element?: Value
  * used up.
  */
 export function use(iterator: MapIterator, since: number): MapIterator {
-  if (iterator.isUsed || iterator.serial <= since) refuse("an iterator that is not new");
+  if (iterator.isUsed || iterator.serial <= since) unsupported("an iterator that is not new");
   iterator.isUsed = true;
   return iterator;
 }
@@ -80,19 +84,20 @@ export function forOf(node: ts.ForOfStatement, scope: Scope): void {
   const { serial } = allocate();
   split(collectionOf(node, scope), (each) => {
     const body = (element: Value) => withoutBreak(node, scope, element);
-    // An array of unknown length is read again in the turn. So a body that changes it is refused.
+    // An array of unknown length is read again in the turn. So a body that changes it is
+    // unsupported.
     if (each.kind === "array" && each.length.literal !== undefined) turnByTurn(node, scope, each);
     else if (each.kind === "array")
       overRange(node, scope, positionsOf(reading(each)), "up", (i) => reading(each).at(i));
     // `forEachServer` gives each server one turn, which would be wrong for a list with repeats. It
-    // gets a table as its last argument to refuse a turn that deletes from that table.
+    // gets a table as its last argument to reject a turn that deletes from that table.
     else if (each.kind === "list" && !each.mayRepeat) forEachServer(each.has, body);
     else if (each.kind === "table" && !each.get) forEachServer(current(each).has, body, each);
     else if (each.kind === "iterator" || each.kind === "table") {
       const items =
         each.kind === "table" ? ({ table: each, of: "entries" } as const) : use(each, serial);
       forEachServer(current(items.table).has, (key) => body(itemOf(items, key)), items.table);
-    } else refuse(`a loop over ${describe(each)}`);
+    } else unsupported(`a loop over ${describe(each)}`);
     return UNDEFINED;
   });
 }
@@ -104,7 +109,7 @@ function turnByTurn(node: ts.ForOfStatement, scope: Scope, array: ArrayRef): voi
     withoutBreak(node, scope, at(int(index)));
     // A step may have changed an array of the server unseen.
     if (array.at === at && array.length === length && !array.isStale) continue;
-    refuse("a loop that changes its array");
+    unsupported("a loop that changes its array");
   }
 }
 
@@ -115,7 +120,7 @@ export function counting(node: ts.ForStatement, outer: Scope): void {
   const list = initializer && ts.isVariableDeclarationList(initializer) ? initializer : undefined;
   const [counter, other] = list?.declarations ?? [];
   if (!counter?.initializer || other || !condition || !ts.isBinaryExpression(condition))
-    refuse(advice);
+    unsupported(advice);
   const name = nameOf(counter.name);
   // The header without its start and its bound: `i < n; i++` gives "i < i++".
   const step = incrementor
@@ -127,7 +132,7 @@ export function counting(node: ts.ForStatement, outer: Scope): void {
   const isInclusive = form === `${name} <= ${name}++`;
   const isKnown = direction === "down" || isInclusive || form === `${name} < ${name}++`;
   // With `const`, the real loop would throw at its first `++` or `--`.
-  if (!isKnown || !((list?.flags ?? 0) & ts.NodeFlags.Let)) refuse(advice);
+  if (!isKnown || !((list?.flags ?? 0) & ts.NodeFlags.Let)) unsupported(advice);
 
   const scope = outer.inner();
   reserve([counter], scope);
@@ -137,7 +142,7 @@ export function counting(node: ts.ForStatement, outer: Scope): void {
   const { loop, result } = allTurns(any, TRUE, () => scope.evaluate(condition.right));
   const bound = termOf("Int", result);
   // A bound with a free variable has an unknown that may be another one in each turn.
-  if (loop.effects.length > 0 || bound.free.length > 0) refuse(advice);
+  if (loop.effects.length > 0 || bound.free.length > 0) unsupported(advice);
   const i = variable("Int");
   // A range leaves out `high`, and has `low` as its smaller end in both directions.
   const range: Range =
@@ -148,7 +153,7 @@ export function counting(node: ts.ForStatement, outer: Scope): void {
   // As a constant, the counter cannot be changed by the body.
   scope.declareConstant(name, i);
   overRange(node, scope, range, direction, () => {
-    // What the bound reads counts as read by the body. So a body that changes it is refused.
+    // What the bound reads counts as read by the body. So a body that changes it is unsupported.
     for (const ref of loop.reads) reading(ref);
     return UNDEFINED;
   });
@@ -172,7 +177,7 @@ function overRange(
   const loop = allNumbers(range, () => withoutBreak(node, scope, elementAt(range.i)), returns);
   if (loop.effects.length > 0) {
     // `applyPushes` appends for all turns, upwards. A `return` would skip the later ones.
-    if (returns.length > 0 || direction === "down") refuse("this loop: give it an @invariant");
+    if (returns.length > 0 || direction === "down") unsupported("this loop: give it an @invariant");
     applyPushes(loop, range);
   }
   if (returns.length === 0) return;
@@ -182,6 +187,6 @@ function overRange(
     value: inTurn(loop, value, found),
   }));
   // The function gets one entry for each `exit` of the body, because `rejoin` counts them.
-  (outer.frame ?? refuse("this return")).returns.push(...taken);
+  (outer.frame ?? unsupported("this return")).returns.push(...taken);
   run.paths = named(and(run.paths, ...taken.map(({ guard }) => not(guard))));
 }

@@ -55,12 +55,12 @@ export function markOf(kind: Mark["kind"], args: readonly Value[], more: Partial
   return { kind, paths: run.paths, given: run.given.length, args, ...more };
 }
 
-/** The execution has met something that it does not understand. */
-export class Refusal extends Error {}
+/** The execution has met unsupported code. */
+export class UnsupportedCode extends Error {}
 
-/** Throws a `Refusal`. */
-export function refuse(what: string): never {
-  throw new Refusal(what);
+/** Throws `UnsupportedCode`. */
+export function unsupported(what: string): never {
+  throw new UnsupportedCode(what);
 }
 
 /** Demands a proof that `goal` holds here. */
@@ -68,8 +68,8 @@ export function demand(name: string, goal: Term): void {
   addObligation(goal, { name, isRefusal: false });
 }
 
-/** The execution understands this code only where the condition holds. So that must be proved. */
-export function refuseUnless(condition: Term, what: string): void {
+/** This code is supported only where the condition holds. So that must be proved. */
+export function unsupportedUnless(condition: Term, what: string): void {
   addObligation(condition, { name: what, isRefusal: true });
 }
 
@@ -165,14 +165,14 @@ export function attempt(body: () => Value): Value {
     const value = body();
     return run.paths === FALSE ? DEAD : value;
   } catch (error) {
-    if (!(error instanceof Refusal)) throw error;
+    if (!(error instanceof UnsupportedCode)) throw error;
     if (run.paths === FALSE) {
       // Nothing was left out if all paths had ended. But some may only wait to be put back.
       demandConserved(entry, [], error.message);
       return DEAD;
     }
     run.paths = entry;
-    refuseUnless(FALSE, error.message);
+    unsupportedUnless(FALSE, error.message);
     run.ended = named(or(run.ended, entry));
     run.paths = FALSE;
     return DEAD;
@@ -278,22 +278,22 @@ export function cases(value: Value, guard: Term = TRUE): (readonly [Term, Value]
 }
 
 /**
- * The value as one term of this sort. JavaScript's conversions are refused. `undefined` is an
+ * The value as one term of this sort. JavaScript's conversions are unsupported. `undefined` is an
  * argument that the call has left out.
  */
 export function termOf(sort: Sort, value: Value | undefined): Term {
   const wanted = describeSort(sort);
-  const term = split(value ?? refuse(`a call without ${wanted}`), (each) =>
+  const term = split(value ?? unsupported(`a call without ${wanted}`), (each) =>
     each.kind === "term" && each.sort === sort
       ? each
-      : refuse(`${describe(each)} in place of ${wanted}`),
+      : unsupported(`${describe(each)} in place of ${wanted}`),
   );
-  return term.kind === "term" ? term : refuse(`nothing in place of ${wanted}`);
+  return term.kind === "term" ? term : unsupported(`nothing in place of ${wanted}`);
 }
 
 /** Calls a function. */
 export function invoke(callee: Value, args: readonly Value[], self: Value): Value {
   return split(callee, (each) =>
-    each.kind === "function" ? each.apply(args, self) : refuse(`a call of ${describe(each)}`),
+    each.kind === "function" ? each.apply(args, self) : unsupported(`a call of ${describe(each)}`),
   );
 }

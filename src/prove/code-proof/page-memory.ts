@@ -10,7 +10,7 @@ import { layoutsOf } from "./core-layout.ts";
 import { newObject, reading, writing } from "./heap.ts";
 import { type Layout, Memory } from "./layout.ts";
 import { and, call, eq, int, ite, le, lt, max, named, not, type Term, ZERO } from "./logic.ts";
-import { fail, merge, never, refuse, run, split, termOf, unknown } from "./machine.ts";
+import { fail, merge, never, run, split, termOf, unknown, unsupported } from "./machine.ts";
 import type { Program } from "./program.ts";
 import { digestOfSources } from "./source.ts";
 import { describe, native, UNDEFINED, type Value } from "./values.ts";
@@ -40,8 +40,8 @@ function pageWith(number: Term): Value {
 export function numberOf(page: Value): Term | undefined {
   if (page.kind === "either") {
     const [a, b] = [numberOf(page.whenTrue), numberOf(page.whenFalse)];
-    // An alternative that is no page is ignored. So a number does not show that a page is there on
-    // all paths. A caller that needs that must split the value first, as `#numberOf` does.
+    // An alternative that is not a page is ignored. So a number does not show that a page is there
+    // on all paths. A caller that needs that must split the value first, as `#numberOf` does.
     return a && b ? ite(page.condition, a, b) : (a ?? b);
   }
   const number = page.kind === "object" ? page.fields.get(NUMBER) : undefined;
@@ -85,7 +85,7 @@ export class PageMemory {
    * `pack` of pages.ts. It may reuse the spare page or make a new one, and the proof covers both.
    */
   pack(entries: Value, spare: Value): Value {
-    if (entries.kind !== "array") refuse(`a page of ${describe(entries)}`);
+    if (entries.kind !== "array") unsupported(`a page of ${describe(entries)}`);
     writing(this.#all);
     const fresh = int(-++this.#newPages);
     const reused = split(spare, (each) => (each === UNDEFINED ? fresh : this.#numberOf(each)));
@@ -113,7 +113,7 @@ export class PageMemory {
 
   /** Sizes decide nothing that is proved, so they are left open. */
   bytesIn(page: Value, position: Value): Term {
-    // This refuses a position that is not a number.
+    // A position that is not a number is unsupported.
     termOf("Int", position);
     return this.capacityOf(page);
   }

@@ -5,7 +5,7 @@ import { globals } from "./builtins.ts";
 import { evaluate } from "./expressions.ts";
 import { classOf, closure, nameOf } from "./functions.ts";
 import { allocate, freezeAll } from "./heap.ts";
-import { begin, Refusal, refuse, run } from "./machine.ts";
+import { begin, run, UnsupportedCode, unsupported } from "./machine.ts";
 import { Scope } from "./scope.ts";
 import { checkSignature } from "./signatures.ts";
 import { notUnderstood, parseFile, placeOf, type Sources, syntaxErrorOf } from "./source.ts";
@@ -39,10 +39,12 @@ export function load(sources: Sources, outside: Outside = {}): Program {
   freezeAll();
   const files = [...sources].map(([name, text]) => parseFile(name, text));
   const scopes = new Map(files.map(({ fileName }) => [fileName, root.inner()]));
-  const scopeOf = (file: string) => scopes.get(file) ?? refuse(`the file ${file}`);
+  const scopeOf = (file: string) => scopes.get(file) ?? unsupported(`the file ${file}`);
   const moduleAt = (path: string) => {
     if (!Object.hasOwn(outside, path)) {
-      return path.startsWith("./") ? scopeOf(path.slice(2)) : refuse(`the import of "${path}"`);
+      return path.startsWith("./")
+        ? scopeOf(path.slice(2))
+        : unsupported(`the import of "${path}"`);
     }
     const scope = new Scope({ evaluate, execute });
     for (const [name, value] of Object.entries(outside[path] ?? {}))
@@ -83,7 +85,7 @@ function at(node: ts.Node, body: () => void): void {
   try {
     body();
   } catch (error) {
-    throw error instanceof Refusal ? notUnderstood(error.message, placeOf(node)) : error;
+    throw error instanceof UnsupportedCode ? notUnderstood(error.message, placeOf(node)) : error;
   }
   const [open] = run.obligations;
   if (open !== undefined) throw notUnderstood(open.name, open.place);
@@ -98,7 +100,7 @@ function once(compute: () => Value): () => Cell {
   let isBegun = false;
   return () => {
     if (cell !== undefined) return cell;
-    if (isBegun) refuse("a constant that depends on itself");
+    if (isBegun) unsupported("a constant that depends on itself");
     isBegun = true;
     cell = { kind: "variable", value: compute(), ...allocate() };
     freezeAll();
@@ -110,7 +112,7 @@ type Declared = readonly [name: string, compute: () => Value];
 
 /**
  * The names that a statement at the top of a file declares, each with the way to compute its value.
- * A statement that does anything else is refused.
+ * A statement that does anything else is unsupported.
  */
 function declarationsOf(
   node: ts.Statement,
@@ -118,12 +120,12 @@ function declarationsOf(
   moduleAt: (path: string) => Scope,
 ): Declared[] {
   const imported = (path: ts.Expression) =>
-    ts.isStringLiteral(path) ? moduleAt(path.text) : refuse(`the import of ${path.getText()}`);
+    ts.isStringLiteral(path) ? moduleAt(path.text) : unsupported(`the import of ${path.getText()}`);
   if (ts.isImportDeclaration(node)) {
-    // This comes first, so that an unknown module is refused even in an import of types.
+    // This comes first, so that an unknown module is an error even in an import of types.
     const from = imported(node.moduleSpecifier);
-    const { namedBindings, phaseModifier } = node.importClause ?? refuse("this import");
-    if (!namedBindings || !ts.isNamedImports(namedBindings)) refuse("this import");
+    const { namedBindings, phaseModifier } = node.importClause ?? unsupported("this import");
+    if (!namedBindings || !ts.isNamedImports(namedBindings)) unsupported("this import");
     if (phaseModifier === ts.SyntaxKind.TypeKeyword) return [];
     return namedBindings.elements
       .filter(({ isTypeOnly }) => !isTypeOnly)
@@ -131,7 +133,7 @@ function declarationsOf(
   }
   if (ts.isExportDeclaration(node)) {
     // This only checks the module. Only a host imports through such an export.
-    imported(node.moduleSpecifier ?? refuse("this export"));
+    imported(node.moduleSpecifier ?? unsupported("this export"));
     return [];
   }
   if (ts.isFunctionDeclaration(node)) return [[nameOf(node.name), () => closure(node, scope)]];
@@ -139,9 +141,9 @@ function declarationsOf(
   if (ts.isVariableStatement(node) && node.declarationList.flags & ts.NodeFlags.Const) {
     return node.declarationList.declarations.map(({ name, initializer }) => [
       nameOf(name),
-      () => scope.evaluate(initializer ?? refuse("a constant without a value")),
+      () => scope.evaluate(initializer ?? unsupported("a constant without a value")),
     ]);
   }
   if (ts.isInterfaceDeclaration(node) || ts.isTypeAliasDeclaration(node)) return [];
-  return refuse(`the syntax ${ts.SyntaxKind[node.kind]} outside of a function`);
+  return unsupported(`the syntax ${ts.SyntaxKind[node.kind]} outside of a function`);
 }

@@ -143,7 +143,8 @@ export async function proveCode(
   try {
     const running = options.solver ? [options.solver] : solvers;
     await Promise.all(running.map(work));
-    // Only all targets together reach all branches. A refusal ends its paths, and so hides some.
+    // Only all targets together reach all branches. Unsupported code ends its paths, and hides
+    // some.
     if (only === undefined && !isLost() && running[0]) {
       const isImpossible = impossibilityBy(running[0], options.seed ?? 0);
       branches = await deadBranches(branchesOf(files), visits, isImpossible);
@@ -170,7 +171,7 @@ export async function proveCode(
     holds,
     isComplete,
     trusted: [],
-    // A refusal ends its paths, so a function behind one may look missed although the code calls it.
+    // Unsupported code ends its paths, so a function that is called after it may look missed.
     missed: isComplete && !isLost() ? missed : [],
     deadBranches: branches.dead,
     unneededExcuses: branches.unneeded,

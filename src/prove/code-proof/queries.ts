@@ -22,7 +22,7 @@ function functionOf({ given, returns, call }: Query) {
   const file = parseFile(PLACE, `(${given}): ${returns} => ${call}`);
   const [node] = file.statements.filter(ts.isExpressionStatement).map((each) => each.expression);
   if (!node || !ts.isArrowFunction(node) || !node.type || ts.isBlock(node.body)) {
-    throw new Error(`The query ${call} is no expression.`);
+    throw new Error(`The query ${call} is not an expression.`);
   }
   return { node, result: node.type, body: node.body };
 }
@@ -41,7 +41,7 @@ export function executeQuery(subject: Subject, name: string, query: Query): Exec
   const layouts = layoutsOf(program);
   const index = program.files.find(({ fileName }) => fileName === INDEX);
   const contracts = beginPlain(subject, node);
-  run.hooks.refusesWith = "RangeError";
+  run.hooks.notEnabledError = "RangeError";
   const scope = program.globals.inner();
   // The name of a member has a dot. Any other name is that of an export.
   if (!name.includes(".")) scope.declareConstant(name, imported(program, name));

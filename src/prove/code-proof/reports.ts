@@ -6,7 +6,7 @@ import * as V from "../prover/values.ts";
 import { property } from "./builtins.ts";
 import { isNullish } from "./equality.ts";
 import { and, eq, FALSE, implies, le, not, or, string, type Term, TRUE, ZERO } from "./logic.ts";
-import { cases, demand, refuse, run, termOf } from "./machine.ts";
+import { cases, demand, run, termOf, unsupported } from "./machine.ts";
 import type { Spec } from "./spec.ts";
 import { NULL, UNDEFINED, type Value } from "./values.ts";
 
@@ -23,7 +23,7 @@ export interface Report {
 export function watchReports(): readonly Report[] {
   const reports: Report[] = [];
   run.hooks.observe = ([, step = UNDEFINED]) => {
-    if (run.loop !== null) refuse("a call of the observer in a loop");
+    if (run.loop !== null) unsupported("a call of the observer in a loop");
     reports.push({
       guard: run.paths,
       action: termOf("Str", property(step, "action")),

@@ -10,7 +10,7 @@ export interface Obligation {
   readonly name: string;
   /** The file and the line. */
   readonly place: string;
-  /** It claims that code which the proof does not understand is never reached. */
+  /** It claims that unsupported code is never reached. `prove Code --json` prints this name. */
   readonly isRefusal: boolean;
   readonly given: readonly Term[];
   readonly goal: Term;
@@ -37,7 +37,7 @@ export interface Hooks {
     self: Value,
     inline: () => Value,
   ) => Value;
-  /** Is called before a change, and may refuse it. */
+  /** Is called before a change, and may report it as unsupported. */
   write?: ((ref: Ref) => void) | undefined;
   /** Gets the arguments of each call of the server's observer. Only an action may call it. */
   observe?: (args: readonly Value[]) => void;
@@ -49,14 +49,14 @@ export interface Hooks {
   isContract?: boolean;
   /** `old` and `result` are copies in one proof and not in another, so their identity means nothing. */
   hidesIdentity?: boolean;
-  /** The class of the error with which the function may refuse. By default ActionNotEnabled. */
-  refusesWith?: string;
+  /** The class of the error that the function may throw. By default ActionNotEnabled. */
+  notEnabledError?: string;
 }
 
 /** A point that an execution gets to. */
 export interface Mark {
   /** A call of an action or a step function, a loop, the end of its turn, or an end of the function. */
-  readonly kind: "call" | "loop" | "turn" | "returns" | "refuses";
+  readonly kind: "call" | "loop" | "turn" | "returns" | "notEnabled";
   /** The name of the function that is called, or the place of the loop. */
   readonly name?: string;
   readonly paths: Term;
@@ -87,7 +87,7 @@ export interface Run {
    */
   given: readonly Term[];
   obligations: Obligation[];
-  /** The paths that throw ActionNotEnabled, or the error of `hooks.refusesWith`. */
+  /** The paths that throw ActionNotEnabled, or the error of `hooks.notEnabledError`. */
   notEnabled: Term;
   /**
    * The paths that have ended for good. They throw, end a turn of an induction, belong to another

@@ -2,7 +2,7 @@
 import type { ts } from "ts-morph";
 import { allocate } from "./heap.ts";
 import type { Term } from "./logic.ts";
-import { refuse } from "./machine.ts";
+import { unsupported } from "./machine.ts";
 import type { Cell, Loop, Value } from "./values.ts";
 
 /** One call of a function. */
@@ -10,9 +10,9 @@ export interface Frame {
   /** Each `return` that has run, with the paths that it has taken out. */
   readonly returns: { readonly guard: Term; readonly value: Value }[];
   /**
-   * `run.loop` at the call. A `return` under another `run.loop` is refused, because it would have
-   * to end the later turns. `any` allows it: `overRange` makes such a frame, and searches for the
-   * first turn that returns.
+   * `run.loop` at the call. A `return` under another `run.loop` is unsupported, because it would
+   * have to end the later turns. `any` allows it: `overRange` makes such a frame, and searches for
+   * the first turn that returns.
    */
   readonly loop: Loop | null | "any";
 }
@@ -81,7 +81,7 @@ export class Scope {
     return (
       this.#names.get(name)?.() ??
       this.#outer?.find(name) ??
-      refuse(`the name ${name}: use the core's own names, Math, Set or Map`)
+      unsupported(`the name ${name}: use the core's own names, Math, Set or Map`)
     );
   }
 

@@ -32,7 +32,7 @@ const OTHER_RESULTS = new Map([
 
 /**
  * A contract replaces a call by its result. That is sound only if the function's own proof has
- * covered these arguments, and the result shares nothing with the server. This refuses the other
+ * covered these arguments, and the result shares nothing with the server. This rejects the other
  * signatures.
  *
  * @throws RefusedError

@@ -1,4 +1,4 @@
-/** What z3 is told about the sets of servers that an obligation counts or compares. */
+/** The facts for z3 about the sets of servers that an obligation counts or compares. */
 import { servers } from "../prover/values.ts";
 import { eq, implies, type Term, visitSubterms } from "./logic.ts";
 import type { Spec } from "./spec.ts";

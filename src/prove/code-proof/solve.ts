@@ -133,8 +133,8 @@ export function groupsOf(obligations: readonly Obligation[]): Obligation[][] {
 }
 
 /**
- * Whether further obligations are left out. A refusal drops its paths, so later obligations would be
- * lost with it, and would say nothing about the code.
+ * Whether further obligations are left out. Unsupported code drops its paths, so later obligations
+ * would be lost with it, and would say nothing about the code.
  */
 export function isDecided(lost: readonly Obligation[], stopsEarly = false): boolean {
   return lost.some(({ isRefusal }) => isRefusal || stopsEarly);

@@ -6,10 +6,10 @@ import {
   bind,
   binders,
   bodyOf,
+  invalid,
   operand,
   operands,
   type ProofTree,
-  refuse,
   type ScopedExpr,
   Syntax,
 } from "../prover/syntax.ts";
@@ -18,7 +18,7 @@ import { Translator } from "../prover/translator.ts";
 import * as V from "../prover/values.ts";
 import { fingerprintOf } from "./fingerprint.ts";
 import { and, call, FALSE, implies, or, type Term, TRUE } from "./logic.ts";
-import { type Commands, type Members, refuse as refuseCode } from "./machine.ts";
+import { type Commands, type Members, unsupported } from "./machine.ts";
 
 /** The server of the spec that takes the step. */
 export const SELF = call("self", "Node");
@@ -70,30 +70,31 @@ export class Spec {
       // Several disjuncts may call one action, each with its own sets. `isInNext` accepts any of
       // them.
       this.#calls.set(action, [...(this.#calls.get(action) ?? []), { call: expr, around }]);
-      this.#refuseReadsOfNetwork(expr);
+      this.#requireNoReadsOfNetwork(expr);
     } else if (operator === "\\lor")
       for (const each of operands(expr)) this.#findCalls(each, around);
     else if (operator === "$BoundedExists") {
       this.#findCalls(operand(expr, 0), [...around, ...binders(expr)]);
     } else {
       // Anything else must be a name for more disjuncts. A guard beside a call would be ignored, so
-      // a conjunction is refused.
-      const inner = this.syntax.unfold(expr) ?? refuse("This is no action DoX", expr.node.place);
+      // a conjunction is unsupported.
+      const inner =
+        this.syntax.unfold(expr) ?? invalid("This is not an action DoX", expr.node.place);
       this.#findCalls(inner, around);
     }
   }
 
   /** The network is cut down to the received message. That is exact if only two operators use it. */
-  #refuseReadsOfNetwork(expr: ScopedExpr): void {
+  #requireNoReadsOfNetwork(expr: ScopedExpr): void {
     const isAllowed = ["Send", "CanReceive"].includes(this.syntax.named(expr)?.name ?? "");
     // The bodies of these two are skipped. Their operands are still searched below.
     const inner = isAllowed ? undefined : this.syntax.unfold(expr);
     if (inner === undefined && this.syntax.declared(expr)?.name === "messages") {
-      refuse("An action must use messages only by Send and CanReceive", expr.node.place);
+      invalid("An action must use messages only by Send and CanReceive", expr.node.place);
     }
     const domains = binders(expr).map(({ domain }) => domain);
     for (const each of inner ? [inner] : [...operands(expr), ...domains]) {
-      this.#refuseReadsOfNetwork(each);
+      this.#requireNoReadsOfNetwork(each);
     }
   }
 
@@ -132,7 +133,7 @@ export class Spec {
     const values =
       first !== undefined && this.syntax.boundName(first) === "s" ? [SELF, ...args] : args;
     if (values.length !== definition.parameters.length) {
-      refuse(`${name} is used with ${args.length} arguments`, definition.place);
+      invalid(`${name} is used with ${args.length} arguments`, definition.place);
     }
     const names = new Map(
       definition.parameters.map((id, index) => [id, values[index] ?? V.NOTHING]),
@@ -164,7 +165,9 @@ export class Spec {
     return known;
   }
 
-  /** Translates each conjunct. One that is no call of a definition gets the name of the whole. */
+  /**
+   * Translates each conjunct. One that is not a call of a definition gets the name of the whole.
+   */
   #translateConjuncts(name: string, args: readonly V.Value[], now?: State): Conjunct[] {
     const flat = (expr: ScopedExpr): ScopedExpr[] =>
       this.syntax.operator(expr) === "\\land" ? operands(expr).flatMap(flat) : [expr];
@@ -199,7 +202,7 @@ export class Spec {
       around.reduce((inner, { id }) => bind(inner, id, values.get(id) ?? V.NOTHING), expr);
     return and(
       ...around.map(({ id, domain }) => {
-        const value = values.get(id) ?? refuse("This action lacks a parameter", taken.node.place);
+        const value = values.get(id) ?? invalid("This action lacks a parameter", taken.node.place);
         return V.as("set", this.#translator.value(bound(domain), { now })).has(value);
       }),
     );
@@ -209,14 +212,14 @@ export class Spec {
   #boundIn(expr: ScopedExpr): number {
     const { node: inner } = this.syntax.resolved(expr);
     if (inner.kind === "apply" && inner.operator.kind !== "builtin") return inner.operator.id;
-    return refuse("An argument in CompleteNext must be a bound variable", inner.place);
+    return invalid("An argument in CompleteNext must be a bound variable", inner.place);
   }
 
   /** Whether a record is in the set that defines Configurations. The prover knows only its name. */
   isInConfigurations(record: V.Value): Term {
     const set = bodyOf(this.syntax.definition("Configurations"));
     const [binder] = this.syntax.operator(set) === "$SubsetOf" ? binders(set) : [];
-    if (binder === undefined) refuse("Configurations must be {x \\in S : P}", set.node.place);
+    if (binder === undefined) invalid("Configurations must be {x \\in S : P}", set.node.place);
     return and(
       V.as("set", this.#translator.value(binder.domain, {})).has(record),
       this.#translator.truth(bind(operand(set, 0), binder.id, record), {}),
@@ -236,7 +239,7 @@ export class Spec {
       const record = V.record(sets.map(([name, term]) => [name, V.servers(term)]));
       const name = `command-${digest(sets.map(([, term]) => canonical(term)).join())}`;
       if (sets.some(([, term]) => term.free.length > 0))
-        refuseCode("a configuration's command in a loop");
+        unsupported("a configuration's command in a loop");
       // Each record in Configurations is a command, so this assumes nothing.
       const command: Term = call(name, "Cmd", [], () => [
         implies(this.holds("IsWellFormed", [record]), this.holds("IsCommandOf", [command, record])),

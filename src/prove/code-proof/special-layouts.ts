@@ -6,7 +6,7 @@ import { asLarge } from "./exact.ts";
 import { isFrozen, newArray } from "./heap.ts";
 import { callback, exactly, type Layout, list, optional } from "./layout.ts";
 import { call, int, type Term } from "./logic.ts";
-import { cases, merge, refuse, run, termOf, unknown } from "./machine.ts";
+import { cases, merge, run, termOf, unknown, unsupported } from "./machine.ts";
 import { NULL, opaque, UNDEFINED, type Value } from "./values.ts";
 
 /** Just this value. */
@@ -105,7 +105,9 @@ function ofPlainValues(result: () => Value): Parameters<typeof callback>[0] {
   return (_, args) =>
     args.every(isPlain)
       ? result()
-      : refuse("an object given to a function of the host: give it numbers, booleans or names");
+      : unsupported(
+          "an object given to a function of the host: give it numbers, booleans or names",
+        );
 }
 
 /** The host's functions, by the type of their result. All of one type share a layout. */
@@ -121,7 +123,7 @@ export const CALLBACKS: Readonly<Record<string, Layout>> = {
 /** The observer of a server. It may set the `id` of a message: see `seenIn` in builtins.ts. */
 export const observer = callback(
   (_, args) => {
-    const observe = run.hooks.observe ?? refuse("a call of the observer outside of an action");
+    const observe = run.hooks.observe ?? unsupported("a call of the observer outside of an action");
     observe(args);
     return anyResult();
   },
@@ -133,5 +135,5 @@ export const ENTRY_ARRAY = ["entries.ts", "EntryArray"] as const;
 /** The host's container stands as an EntryArray. `Entries` says how it must agree with one. */
 export const makeEntries = callback((program) => {
   const of = program.find(...ENTRY_ARRAY);
-  return of.kind === "class" ? of.construct([]) : refuse("this EntryArray");
+  return of.kind === "class" ? of.construct([]) : unsupported("this EntryArray");
 });

@@ -1,4 +1,4 @@
-/** What a statement does. Syntax that is not listed here is refused by name. */
+/** What a statement does. Syntax that is not listed here is reported as unsupported. */
 import { ts } from "ts-morph";
 import { isSame, isTruthy } from "./equality.ts";
 import { bind, reserve } from "./functions.ts";
@@ -13,17 +13,19 @@ import {
   exit,
   fail,
   noteTaken,
-  refuse,
   rejoin,
   run,
   split,
+  unsupported,
 } from "./machine.ts";
 import type { Scope, Turn } from "./scope.ts";
 import { isLoop, placeOf, tagsOf } from "./source.ts";
 import { UNDEFINED, type Value } from "./values.ts";
 
 /** How the proof that is under way begins a loop with an invariant. */
-export const loops: { begin: BeginLoop } = { begin: () => refuse("a loop outside of a function") };
+export const loops: { begin: BeginLoop } = {
+  begin: () => unsupported("a loop outside of a function"),
+};
 
 /** Runs a statement on the present paths. */
 export function execute(node: ts.Statement | undefined, scope: Scope): Value {
@@ -56,25 +58,25 @@ function perform(node: ts.Statement, scope: Scope): void {
       () => scope.execute(node.elseStatement),
     );
   } else if (ts.isReturnStatement(node)) {
-    const frame = scope.frame ?? refuse("this return");
+    const frame = scope.frame ?? unsupported("this return");
     // In a loop that runs once for all turns, a `return` could not end the later ones: see `Frame`.
-    if (frame.loop !== run.loop && frame.loop !== "any") refuse("a return from this loop");
+    if (frame.loop !== run.loop && frame.loop !== "any") unsupported("a return from this loop");
     // This must come before `exit`. It needs the present paths, and may itself end some of them.
     const value = node.expression ? scope.evaluate(node.expression) : UNDEFINED;
     frame.returns.push({ guard: exit(), value });
   } else if (ts.isBreakOrContinueStatement(node)) {
-    const turn = (node.label ? undefined : scope.turn) ?? refuse("this break or continue");
+    const turn = (node.label ? undefined : scope.turn) ?? unsupported("this break or continue");
     (ts.isBreakStatement(node) ? turn.breaks : turn.continues).push(exit());
   } else if (ts.isThrowStatement(node)) split(scope.evaluate(node.expression), throwing);
   else if (ts.isSwitchStatement(node)) switching(node, scope);
   else if (!isLoop(node))
-    refuse(
+    unsupported(
       `the syntax ${ts.SyntaxKind[node.kind]}: use if, switch, for … of, while, return or throw`,
     );
   else if (tagsOf(node, "invariant").length > 0) byInvariant(node, scope, loops.begin);
   else if (ts.isForOfStatement(node)) forOf(node, scope);
   else if (ts.isForStatement(node)) counting(node, scope);
-  else refuse("this loop: write for … of, or give it an @invariant");
+  else unsupported("this loop: write for … of, or give it an @invariant");
 }
 
 /**
@@ -91,15 +93,15 @@ function block(all: readonly ts.Statement[], taken: readonly ts.Statement[], sco
 }
 
 /**
- * `throw error`. ActionNotEnabled outside of a loop is an action's way to refuse. Any other throw
- * must be proved unreachable.
+ * `throw error`. ActionNotEnabled outside of a loop means that the action is not enabled. Any other
+ * throw must be proved unreachable.
  */
 function throwing(error: Value): Value {
   // Of the objects of a class, only errors are partial.
   const isError = error.kind === "object" && error.isPartial;
-  const name = (isError ? error.of?.name : undefined) ?? refuse("this throw: throw an Error");
-  const { refusesWith = "ActionNotEnabled" } = run.hooks;
-  if (name !== refusesWith || run.loop !== null) return fail(`throws ${name}`);
+  const name = (isError ? error.of?.name : undefined) ?? unsupported("this throw: throw an Error");
+  const { notEnabledError = "ActionNotEnabled" } = run.hooks;
+  if (name !== notEnabledError || run.loop !== null) return fail(`throws ${name}`);
   run.notEnabled = or(run.notEnabled, end());
   return UNDEFINED;
 }
@@ -126,7 +128,7 @@ function switching(node: ts.SwitchStatement, outer: Scope): void {
     const body = () => {
       noteTaken(clause);
       // Each clause gets a scope of its own. So a variable of another clause, which the jump may
-      // have skipped, is refused.
+      // have skipped, is unsupported.
       block(all, clause.statements, outer.within(outer.frame, turn));
       return UNDEFINED;
     };

@@ -30,7 +30,7 @@ import {
 import type { BeginLoop } from "./invariants.ts";
 import { Memory } from "./layout.ts";
 import { and, FALSE, not, or, TRUE } from "./logic.ts";
-import { assume, begin, demand, type Mark, markOf, never, refuse, run } from "./machine.ts";
+import { assume, begin, demand, type Mark, markOf, never, run, unsupported } from "./machine.ts";
 import { specArguments } from "./messages.ts";
 import { actionOf, placeOf, tagsOf } from "./source.ts";
 import { loops } from "./statements.ts";
@@ -106,7 +106,7 @@ class StepExecution {
         const isPart = ref.kind !== "variable" && ref !== this.#server;
         // The server may have it in an array, of which nothing is known any more.
         if (isPart && ref.serial < run.serialOfStep)
-          refuse("a change of what was made before a step");
+          unsupported("a change of what was made before a step");
       },
       call: (node, args, self, inline) => this.#call({ node, args, self }, inline),
     });
@@ -199,7 +199,7 @@ class StepExecution {
     const goals = [
       // No variable of the spec has changed: the state is still that of the last step.
       ...spec.conjuncts("Represents", [serverNow], this.#state),
-      // `Represents` does not see what the output asks for. The host must still be told all that it
+      // `Represents` does not see what the output asks for. The host must still get all that it
       // has to store and execute, and must get no other reads to answer.
       ...spec.conjuncts("TellsHost", [this.#serverAfterStep, serverNow]),
       ...spec.conjuncts("AnswersNoRead", [this.#serverAfterStep, serverNow]),
@@ -245,10 +245,10 @@ class StepExecution {
     const { args } = call;
     // The execution follows only one server, and only the spec's actions give it a next state.
     if (args[0] !== this.#server || action === INIT || action === NO_ACTION) {
-      refuse(`this call of ${node.name?.getText()}`);
+      unsupported(`this call of ${node.name?.getText()}`);
     }
     if (run.loop !== null)
-      refuse(
+      unsupported(
         "a loop that takes steps without an @invariant: write for … of, and above it // @invariant KeepsMembers(old, server)",
       );
     // Another execution covers the paths that get here, if this one does not.
@@ -286,7 +286,7 @@ class StepExecution {
     for (const [index, { layout, name, type }] of [...parameters.entries()].slice(1)) {
       const argument = call.args[index] ?? UNDEFINED;
       if (this.#layouts.messages.has(type))
-        refuse("a message that is given to a @step: remove the tag");
+        unsupported("a message that is given to a @step: remove the tag");
       this.#contracts.view(layout, this.#contracts.having(layout, argument), `step.${name}`);
     }
     this.#contracts.demandRequired(call);
@@ -308,7 +308,7 @@ class StepExecution {
     const now = withNetwork(this.#state, args);
     // Only the message that has arrived is known to be in the spec's network.
     if (args.received.length > 0 && call.args[1] !== this.#message) {
-      refuse("a handler that gets another message than the one that has arrived");
+      unsupported("a handler that gets another message than the one that has arrived");
     }
     this.#contracts.demandRequired(call);
     const top = { node: this.#top, args: this.#args };
@@ -351,7 +351,7 @@ class StepExecution {
 
   /**
    * Begins a loop with an `@invariant`. It may take steps if it is in the function itself, or if an
-   * invariant uses `old`. In any other loop, a step is refused.
+   * invariant uses `old`. In any other loop, a step is unsupported.
    */
   readonly #beginLoop: BeginLoop = (node, scope) => {
     const usesOld = tagsOf(node, "invariant").some((text) => /\bold\b/.test(text));

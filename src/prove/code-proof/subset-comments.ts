@@ -100,7 +100,7 @@ function firstUnlisted(node: ts.Node): ts.Node | undefined {
   return isListed(node) ? node.forEachChild(firstUnlisted) : node;
 }
 
-/** The expression of a contract. A string says why it is refused. */
+/** The expression of a contract. A string is the reason why it is unsupported. */
 export function parseContract(text: string): ts.Expression | string {
   const file = parseFile("contract", `(${text})`);
   const [statement, other] = file.statements;

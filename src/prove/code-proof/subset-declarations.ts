@@ -106,7 +106,7 @@ export const isPlainClass: Rule<ts.ClassDeclaration> = ({ heritageClauses, membe
   if (base === undefined) return members.map((each) => hasName(each, context)).find(Boolean);
   if (base.getText() !== "Error") return "a class that extends another: give it a field instead";
   // The translation makes an error before `super(…)`, with `name` as its own field. Any other
-  // member could tell.
+  // member could see the difference.
   return unless(
     members.every((each) => ts.isConstructorDeclaration(each) || isDeclaredField(each)),
     "this member of an error: set a field in the constructor",

@@ -6,7 +6,7 @@ const F = ts.TypeFlags;
 
 export interface Context {
   readonly checker: ts.TypeChecker;
-  /** The file has PackedEntries, and is no part of the core. */
+  /** The file has PackedEntries, and is not a part of the core. */
   readonly isContainer: boolean;
   /** Which of the two files of built-in declarations has this name, if one has. */
   originOf(node: ts.Node): "library" | "language" | undefined;

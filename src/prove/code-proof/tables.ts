@@ -25,11 +25,11 @@ import {
   invoke,
   merge,
   never,
-  refuse,
   run,
   split,
   termOf,
   unknown,
+  unsupported,
 } from "./machine.ts";
 import { callBack, forEachServer, pureTerm, update } from "./turns.ts";
 import {
@@ -95,7 +95,7 @@ function iterator(table: TableRef, of: MapIterator["of"]): MapIterator {
 /** What an iterator gives for a key of its Map. */
 export function itemOf({ table, of }: Pick<MapIterator, "table" | "of">, key: Term): Value {
   if (of === "keys") return key;
-  const value = readingAt(table, key).get?.(key) ?? refuse("the values of a Set");
+  const value = readingAt(table, key).get?.(key) ?? unsupported("the values of a Set");
   return of === "values" ? value : newArray(elementsOf([key, value]));
 }
 
@@ -106,7 +106,7 @@ export const MAP: Methods<TableRef> = {
     (map, value) => {
       const key = keyOf(value);
       const { has, get } = readingAt(map, key);
-      return merge(has(key), get?.(key) ?? refuse("get of a Set"), UNDEFINED);
+      return merge(has(key), get?.(key) ?? unsupported("get of a Set"), UNDEFINED);
     },
   ],
   set: [
@@ -133,8 +133,8 @@ export function asList(value: Value): List | undefined {
 /** The servers of an array without repetitions, as one term. */
 export function serversOf(value: Value): Term {
   const terms = split(value, (each) => {
-    const list = asList(each) ?? refuse(`${describe(each)} in place of an array of servers`);
-    if (list.mayRepeat) refuse("an array that may have a server twice");
+    const list = asList(each) ?? unsupported(`${describe(each)} in place of an array of servers`);
+    if (list.mayRepeat) unsupported("an array that may have a server twice");
     return list.term ?? serversWhere(list.has);
   });
   return termOf("Servers", terms);
@@ -147,7 +147,7 @@ export function lengthOfList(list: List): Term {
 
 /** `list[0]`: any of its servers, or undefined if it has none. */
 export function firstOf(list: List): Value {
-  if (run.loop !== null) refuse("an element of an array of servers in a loop");
+  if (run.loop !== null) unsupported("an element of an array of servers in a loop");
   const [first, any] = [unknown("Node"), variable("Node")];
   assume(forall([any], implies(list.has(any), list.has(first))));
   return merge(list.has(first), first, UNDEFINED);
@@ -176,7 +176,7 @@ function forAll(list: List, holds: (server: Term) => Term): Term {
 
 /** The order is not known, so a sort changes nothing. Its comparison must only not throw. */
 function sort(list: List, compare: Value = UNDEFINED): Value {
-  if (!list.isCopy || run.loop !== null) refuse("a sort of anything but a copy");
+  if (!list.isCopy || run.loop !== null) unsupported("a sort of anything but a copy");
   const pair = [unknown("Node"), unknown("Node")];
   changingOnly([], "a callback that changes something", () =>
     branch(
@@ -205,7 +205,7 @@ export const LIST: Methods<List> = {
   forEach: [
     1,
     (list, callback) => {
-      if (list.mayRepeat) refuse("a loop over an array that may have a server twice");
+      if (list.mayRepeat) unsupported("a loop over an array that may have a server twice");
       forEachServer(list.has, (server) => callBack(callback, server));
       return UNDEFINED;
     },
@@ -218,7 +218,7 @@ export const LIST: Methods<List> = {
       const value = pureTerm(anyServer, list.has(anyServer), () => {
         const pair = callBack(callback, anyServer);
         if (pair.kind !== "array" || pair.length.literal !== 2 || pair.at(ZERO) !== anyServer) {
-          refuse("a map of servers to anything but [server, number]");
+          unsupported("a map of servers to anything but [server, number]");
         }
         return termOf("Int", pair.at(ONE));
       });

@@ -8,7 +8,7 @@ import type { Execution } from "./execution.ts";
 import { executeLemmas, executeReceipts, executeSummarized } from "./helpers.ts";
 import { executeHostWrites, executeLostSteps } from "./host-freedoms.ts";
 import { HOST_QUERIES } from "./host-queries.ts";
-import { Refusal, run } from "./machine.ts";
+import { run, UnsupportedCode } from "./machine.ts";
 import { executeQuery } from "./queries.ts";
 import { actionOf, notUnderstood, placeOf, tagsOf } from "./source.ts";
 import { executeStep, isStep } from "./steps.ts";
@@ -32,7 +32,7 @@ export function targetsOf(subject: Subject): Target[] {
   const lemma = (name: string, execute: Target["execute"]): Target => ({
     name,
     kind: "helper",
-    execute: () => refusing(execute),
+    execute: () => reportingUnsupported(execute),
   });
   const targets: Target[] = [
     lemma("Represents", () => [executeLemmas(subject)]),
@@ -43,7 +43,7 @@ export function targetsOf(subject: Subject): Target[] {
   for (const [name, node] of program.functions) {
     const action = actionOf(node);
     const add = (kind: Target["kind"], execute: Target["execute"], more: Partial<Target> = {}) =>
-      targets.push({ name, kind, node, execute: () => refusing(execute), ...more });
+      targets.push({ name, kind, node, execute: () => reportingUnsupported(execute), ...more });
     if (action !== undefined) {
       const isOfSpec = spec.actions.includes(action);
       if (!isOfSpec && action !== INIT && action !== NO_ACTION) {
@@ -69,7 +69,7 @@ export function targetsOf(subject: Subject): Target[] {
     }
   }
   for (const [name, query] of Object.entries(HOST_QUERIES)) {
-    const execute = () => refusing(() => [executeQuery(subject, name, query)]);
+    const execute = () => reportingUnsupported(() => [executeQuery(subject, name, query)]);
     targets.push({ name: `query(${name})`, kind: "query", place: "host-queries.ts", execute });
   }
   const missing = [INIT, ...spec.actions].find((action) =>
@@ -81,12 +81,12 @@ export function targetsOf(subject: Subject): Target[] {
   return targets.sort((a, b) => order.indexOf(a.kind) - order.indexOf(b.kind));
 }
 
-/** Runs executions. @throws RefusedError in place of a refusal */
-export function refusing(execute: () => Execution[]): Execution[] {
+/** Runs executions. @throws RefusedError in place of `UnsupportedCode` */
+export function reportingUnsupported(execute: () => Execution[]): Execution[] {
   try {
     return execute();
   } catch (error) {
-    if (error instanceof Refusal) throw notUnderstood(error.message, run.place);
+    if (error instanceof UnsupportedCode) throw notUnderstood(error.message, run.place);
     const [, field] =
       (error instanceof RefusedError && /the missing field (\w+)/.exec(error.message)) || [];
     if (field === undefined) throw error;

@@ -31,10 +31,10 @@ import {
   here,
   invoke,
   merge,
-  refuse,
-  refuseUnless,
   run,
   termOf,
+  unsupported,
+  unsupportedUnless,
 } from "./machine.ts";
 import type { Frame } from "./scope.ts";
 import { selection } from "./searches.ts";
@@ -62,8 +62,8 @@ export function callBack(callback: Value | undefined, element: Value, position?:
 
 /**
  * Runs a body once, for any `turn` with `isInRange`. That stands for all turns only if no turn
- * reads what another changes, so such a loop is refused. All paths go on afterwards, and the caller
- * takes out those that the body has added to `returns`.
+ * reads what another changes, so such a loop is unsupported. All paths go on afterwards, and the
+ * caller takes out those that the body has added to `returns`.
  */
 export function allTurns(
   turn: Term,
@@ -72,7 +72,7 @@ export function allTurns(
   returns: Frame["returns"] = [],
 ): { loop: Loop; result: Value } {
   if (run.loop !== null)
-    refuse(
+    unsupported(
       "a loop in a loop: write the outer one as for … of with an @invariant, or in a @step as some",
     );
   const { paths, ended } = run;
@@ -89,7 +89,7 @@ export function allTurns(
   demandConserved(loop.entry, [run.paths, ...returns.map(({ guard }) => guard)]);
   Object.assign(run, { loop: null, paths, ended });
   if (loop.effects.some(({ target }) => loop.reads.has(target))) {
-    refuse("a loop that reads what it changes: give it an @invariant");
+    unsupported("a loop that reads what it changes: give it an @invariant");
   }
   return { loop, result };
 }
@@ -97,10 +97,10 @@ export function allTurns(
 /** The term that a callback gives for any `turn`. It must change nothing. */
 export function pureTerm(turn: Term, isInRange: Term, body: () => Term): Term {
   const { loop, result } = allTurns(turn, isInRange, body);
-  if (loop.effects.length > 0) refuse("a callback that changes something");
+  if (loop.effects.length > 0) unsupported("a callback that changes something");
   // No turn ends, and it must be proved that none begins.
-  if (result === DEAD) refuse("a callback that never returns");
-  return result.kind === "term" ? result : refuse("this callback");
+  if (result === DEAD) unsupported("a callback that never returns");
+  return result.kind === "term" ? result : unsupported("this callback");
 }
 
 /**
@@ -148,9 +148,9 @@ export function forEachServer(
     } else if (effect.kind === "put") {
       const { target, key, isPresent, value } = effect;
       // Two turns could write the same key, and then their order would decide.
-      if (key !== server) refuse("a loop over servers that changes another server's key");
+      if (key !== server) unsupported("a loop over servers that changes another server's key");
       // A key that is deleted and added again would get another turn.
-      if (target === over && !isPresent) refuse("a loop that deletes from its own table");
+      if (target === over && !isPresent) unsupported("a loop that deletes from its own table");
       update(target, isHit, {
         isPresent,
         valueAt: value && ((each) => substitute(value, server, each)),
@@ -160,7 +160,7 @@ export function forEachServer(
       target.added.push({ vars: [server], guard, value: inTurn(loop, value, server) });
       // How many messages there are decides nothing that is proved.
       target.length = here(plus(target.length, hits()), target.length);
-    } else refuse("a loop over servers that fills an array");
+    } else unsupported("a loop over servers that fills an array");
   }
 }
 
@@ -187,11 +187,11 @@ export function applyPushes(loop: Loop, range: Range): void {
   const { i, low, high } = range;
   for (const effect of loop.effects) {
     if (effect.kind !== "push" || effect.target.kind !== "array") {
-      refuse("a loop over an array that does more than push to arrays");
+      unsupported("a loop over an array that does more than push to arrays");
     }
     const { target, guard, value } = effect;
-    if (pushesTo(loop, target).length > 1) refuse("a loop that pushes twice to one array");
-    // This refuses now what cannot leave the loop.
+    if (pushesTo(loop, target).length > 1) unsupported("a loop that pushes twice to one array");
+    // A value that cannot leave the loop is reported as unsupported now.
     inTurn(loop, value, i);
     if (isInEachTurn(loop, effect)) {
       const length = max(ZERO, minus(high, low));
@@ -234,7 +234,7 @@ export function lengthOf(array: ArrayRef): Term {
   const range = loop === null ? undefined : ranges.get(loop.turn);
   if (!loop || !push || !range) return reading(array).length;
   const what = "a loop that reads the length of an array that only some turns fill";
-  refuseUnless(isInEachTurn(loop, push) ? push.guard : FALSE, what);
+  unsupportedUnless(isInEachTurn(loop, push) ? push.guard : FALSE, what);
   // Effects are applied only after the loop. So this adds one for each turn so far, with this one.
   return plus(array.length, minus(plus(range.i, ONE), range.low));
 }

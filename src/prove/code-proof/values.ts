@@ -39,7 +39,7 @@ export interface Either {
   readonly whenFalse: Value;
 }
 
-/** Neither null nor undefined. It may be passed on, and any other use of it is refused. */
+/** Neither null nor undefined. It may be passed on, and any other use of it is unsupported. */
 export interface Opaque {
   readonly kind: "opaque";
   readonly what: string;
@@ -70,7 +70,7 @@ export interface MapIterator {
   readonly of: "keys" | "values" | "entries";
   readonly madeIn: Loop | null;
   readonly serial: number;
-  /** A loop has gone through it. A second loop over it is refused. */
+  /** A loop has gone through it. A second loop over it is unsupported. */
   isUsed: boolean;
 }
 
@@ -105,7 +105,7 @@ export interface Allocated {
   readonly madeIn: Loop | null;
   /** A later one has a larger serial. */
   readonly serial: number;
-  /** A change of it is refused. Others may have the same one. */
+  /** A change of it is unsupported. Others may have the same one. */
   isFrozen?: boolean;
   /** It was a part of the server before an action, so nothing is known of it any more. */
   isStale?: boolean;
@@ -117,7 +117,10 @@ export interface ObjectRef extends Allocated {
   readonly of?: ClassValue | undefined;
   /** It has more fields than are known. */
   readonly isPartial?: boolean;
-  /** It has the fields of a type, or is a copy of such an object. A read of any other is refused. */
+  /**
+   * It has the fields of a type, or is a copy of such an object. A read of any other is
+   * unsupported.
+   */
   readonly isTyped?: boolean;
   /** It stands for an element of an array, and each look at that element gives a new one. */
   readonly isElement?: boolean;
@@ -185,7 +188,7 @@ export interface Loop {
   /** How the body changes what was there before the loop, in order. */
   readonly effects: Effect[];
   /**
-   * What the body reads from before the loop. `allTurns` refuses a loop that also changes one of
+   * What the body reads from before the loop. `allTurns` rejects a loop that also changes one of
    * these.
    */
   readonly reads: Set<Ref>;
@@ -219,7 +222,7 @@ export function opaque(what: string): Opaque {
   return { kind: "opaque", what };
 }
 
-/** A value in the words of a refusal. */
+/** A value as a message about unsupported code names it. */
 export function describe(value: Value): string {
   if (value.kind === "opaque") return value.what;
   if (value.kind === "term") return SORT_WORDS[value.sort] ?? value.sort;
@@ -243,7 +246,7 @@ const KIND_WORDS: Readonly<Record<string, string>> = {
   bag: "the messages of the output",
 };
 
-/** A sort in the words of a refusal. */
+/** A sort as a message about unsupported code names it. */
 export function describeSort(sort: string): string {
   return SORT_WORDS[sort] ?? sort;
 }

@@ -2,9 +2,9 @@
  * Compares a real call with the spec and with Code.tla. It does not use the symbolic execution of
  * the function, so each fault that it finds is one of the code that ran.
  *
- * A judge makes its formulas once, about unknowns. For each call, a World gives those unknowns the
- * real values (binding.ts), and evaluates the formulas. The state of the spec is named "v" before
- * the call, and "w" after it. States are compared as texts (words.ts).
+ * A checker makes its formulas once, about unknowns. For each call, a World gives those unknowns
+ * the real values (binding.ts), and evaluates the formulas. The state of the spec is named "v"
+ * before the call, and "w" after it. States are compared as texts (words.ts).
  */
 import type { ts } from "ts-morph";
 import type { Entry, Message, Server } from "../../core/index.ts";
@@ -45,7 +45,7 @@ export interface Difference {
 /** The requests that the spec sends to all servers, and the code only to members. */
 const SKIPPED = ["RequestVoteRequest", "ConfirmLeadershipRequest"];
 
-/** The judge of one function. */
+/** The checker of one function. */
 export class Checker {
   readonly parameters: readonly Parameter[];
   /** See `actionOf`. Undefined for a step function or a helper. */
@@ -61,7 +61,7 @@ export class Checker {
   readonly #ensures: readonly Conjunct[];
   /** What Code.tla says of the server after a step, and of its output. */
   readonly #represents: readonly Conjunct[];
-  readonly #tells: readonly Conjunct[];
+  readonly #outputClaims: readonly Conjunct[];
   /** The branches of the spec's action. Empty if the function takes none, or makes the first state. */
   readonly #branches: readonly Branch[];
   /** How many messages the function receives. They come first among the parts of the network. */
@@ -112,7 +112,7 @@ export class Checker {
     );
     // The function makes a server, or hands its output to the host.
     const leavesNoOutput = result === after || node.type?.getText() === "Output";
-    this.#tells = leavesNoOutput
+    this.#outputClaims = leavesNoOutput
       ? spec.conjuncts("OutputIsEmpty", [serverAfter])
       : [
           ...spec.conjuncts("TellsHost", [serverBefore, serverAfter]),
@@ -133,7 +133,7 @@ export class Checker {
   variablesIn(obligation: string): string[] {
     const conditions = [
       ...this.#represents.filter(([name]) => name.startsWith("Same")),
-      ...this.#tells,
+      ...this.#outputClaims,
     ];
     // The symbols after the call are named like `w-log.length` or `after.output.messages`.
     const names = new Set<string>();
@@ -171,12 +171,12 @@ export class Checker {
       world.each(branch.parameters, branch.guard, () => this.#stepOf(branch, world, scene)),
     );
     const isDisabled = this.#branches.length > 0 && steps.length === 0;
-    const isRefused = error?.name === "ActionNotEnabled";
+    const threwNotEnabled = error?.name === "ActionNotEnabled";
     // First what a step function does between its actions, then whether the call may return or throw.
     const inner = this.action === undefined ? this.#betweenSteps(scene, call) : [];
     if (inner.length > 0) return inner;
-    // The code must refuse exactly where the spec has no step, and must throw nothing else.
-    const isWrongOutcome = error ? !(isRefused && isDisabled) : isDisabled;
+    // The code must throw ActionNotEnabled exactly where the spec has no step, and nothing else.
+    const isWrongOutcome = error ? !(threwNotEnabled && isDisabled) : isDisabled;
     if (isWrongOutcome) {
       const code = error ? `throws ${error.name}: ${error.message}` : "takes a step";
       const spec = isDisabled ? "has no such step" : steps[0] ? "takes a step" : "throws nothing";
@@ -190,9 +190,11 @@ export class Checker {
       this.#bindAfter(world, scene, after);
       return this.#unensured(world, result);
     }
-    // Here an error is a correct refusal, and a refused call need not answer its read.
-    const tells = error ? this.#tells.filter(([name]) => !name.startsWith("Answers")) : this.#tells;
-    const broken = this.#broken(scene, after, tells, world);
+    // Here an error is a correct ActionNotEnabled, and such a call need not answer its read.
+    const outputClaims = error
+      ? this.#outputClaims.filter(([name]) => !name.startsWith("Answers"))
+      : this.#outputClaims;
+    const broken = this.#broken(scene, after, outputClaims, world);
     const unensured = error ? [] : this.#unensured(world, result);
     // Where the spec has a choice, the step that is nearest to the code's counts. Where it has no
     // step, the server must stay as it was, and send nothing.
@@ -236,9 +238,14 @@ export class Checker {
   }
 
   /** The conditions of Code.tla that a server breaks, after steps from a scene. */
-  #broken(scene: Scene, after: Server, tells: readonly Conjunct[], world = this.#worldOf(scene)) {
+  #broken(
+    scene: Scene,
+    after: Server,
+    outputClaims: readonly Conjunct[],
+    world = this.#worldOf(scene),
+  ) {
     this.#bindAfter(world, scene, after);
-    return falseAmong([...tells, ...this.#represents], world);
+    return falseAmong([...outputClaims, ...this.#represents], world);
   }
 
   /**
@@ -256,10 +263,10 @@ export class Checker {
     });
     const changes = (server: Server) => [
       ...differing(wordsAfter(server, scene), wordsOf(scene.server, scene.compacted, scene, [])),
-      ...this.#broken(scene, server, this.#tells),
+      ...this.#broken(scene, server, this.#outputClaims),
     ];
     for (const inner of call.events) {
-      // The head of a loop is no call.
+      // The head of a loop is not a call.
       if ("place" in inner) continue;
       const server = inner.args[0] as Server;
       const found = changes(server);
@@ -279,7 +286,7 @@ export class Checker {
 
 const checkers = new WeakMap<ts.Node, Map<string | undefined, Checker>>();
 
-/** The judge of a function. One that takes any message has a judge for each type. */
+/** The checker of a function. One that takes any message has a checker for each type. */
 export function checkerOf(
   subject: Subject,
   node: ts.FunctionDeclaration,

@@ -1,6 +1,6 @@
 /**
  * The main file of the help with a lost obligation. It runs the real function (real-core.ts) on
- * random small states (scenes.ts), until a call differs from the spec (judge.ts).
+ * random small states (scenes.ts), until a call differs from the spec (compare.ts).
  */
 import type { Server } from "../../core/index.ts";
 import { Random } from "../../support/random.ts";

@@ -1,4 +1,4 @@
-/** A copy of the core as JavaScript, which runs for real and tells what it does on the way. */
+/** A copy of the core as JavaScript, which runs for real and reports what it does. */
 import { ts } from "ts-morph";
 import type { Server } from "../../core/index.ts";
 import {

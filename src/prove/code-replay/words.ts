@@ -1,6 +1,7 @@
 /**
- * Values of the code and of the spec in the words of Raft. These texts are shown, and judge.ts also
- * compares them. So equal values must get equal words, and a part that is left out is not compared.
+ * Values of the code and of the spec in the words of Raft. These texts are printed, and compare.ts
+ * also compares them. So equal values must get equal words, and a part that is left out is not
+ * compared.
  */
 import { hasMembers, membersIn } from "./world.ts";
 

@@ -6,10 +6,10 @@ import {
   bind,
   binders,
   bodyOf,
+  invalid,
   isInProof,
   operand,
   operands,
-  refuse,
   type ScopedExpr,
   withLocation,
 } from "./syntax.ts";
@@ -59,7 +59,7 @@ export function branchesOf(translator: Expressions, root: "ProofInit" | "ProofNe
       // TLA+ lets a variable that is not assigned take any value. Keeping the old one would leave
       // those steps unproved. In an initial state, even a ghost has no value to keep.
       if (isInit || !translator.ghosts.has(name)) {
-        refuse(`${branch.action} does not assign ${name}`, definition.place);
+        invalid(`${branch.action} does not assign ${name}`, definition.place);
       }
       next.set(name, value);
     }
@@ -234,7 +234,7 @@ class BranchFinder {
         other !== undefined ||
         [...after.next.keys()].some((each) => !before.next.has(each) && !ghosts.has(each))
       ) {
-        refuse(`${name} must only assign variables of the proof`, note.place);
+        invalid(`${name} must only assign variables of the proof`, note.place);
       }
       branch = after;
     }
@@ -270,7 +270,7 @@ function guarded(branch: Branch, guard: Term): Branch {
 
 /**
  * The branch with a next value of a variable. A second equation would be a guard, not an
- * assignment, so it is refused.
+ * assignment, so it is unsupported.
  */
 function assigned(branch: Branch, name: string, value: Value): Branch {
   if (branch.next.has(name)) uncovered(`a second assignment to ${name} in ${branch.action}`);

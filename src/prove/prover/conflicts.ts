@@ -16,12 +16,12 @@ const PLACE = /^line (\d+), col (\d+) to line (\d+), col \d+ of module (\w+)/;
 const PRIVATE_NAMES = /\bLOCAL\b|\bMODULE\b[\s\S]*-{4}\s*MODULE\b/;
 
 /**
- * Reads SANY's warnings. A definition that is repeated word for word is no conflict: each name in it
- * is the same in both modules, or has a warning of its own.
+ * Reads SANY's warnings. A definition that is repeated word for word is not a conflict: each name
+ * in it is the same in both modules, or has a warning of its own.
  *
  * @throws ParseError if a name may have two meanings
  */
-export function refuseConflicts(warnings: string, modules: Modules): void {
+export function requireNoConflicts(warnings: string, modules: Modules): void {
   for (const { groups = {} } of CONFLICTS.flatMap((each) => [...warnings.matchAll(each)])) {
     const { kind = "definition", name, first = "", second = "" } = groups;
     // Undefined means that the text cannot be compared, so two of those are no repetition.

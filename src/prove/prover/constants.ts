@@ -4,17 +4,17 @@ import { need } from "./definedness.ts";
 import { anyValue, type Shape, shapeOf, shapeOfSubsets } from "./shapes.ts";
 import {
   bodyOf,
+  invalid,
   isInProof,
   operand,
   operands,
-  refuse,
   type ScopedExpr,
   type Syntax,
 } from "./syntax.ts";
 import { and, call, not, type Term } from "./terms.ts";
 import { COMMAND, NIL, NO_OP, SERVER, setOfSort, type Value } from "./values.ts";
 
-// These texts are compared with those of `textOf`, and a refusal shows them too.
+// These texts are compared with those of `textOf`, and an error message shows them too.
 const SERVER_ASSUMPTIONS = ["IsFiniteSet(Server)", "Nil \\notin Server"];
 const COMMAND_ASSUMPTIONS = ["NoOp \\notin Command"];
 
@@ -46,7 +46,7 @@ export class Constants {
     const assumed = new Set<string>();
     for (const node of tree.assumptions) {
       if (isInProof(node))
-        refuse("A proof must not ASSUME anything: move it to the spec", node.place);
+        invalid("A proof must not ASSUME anything: move it to the spec", node.place);
       for (const conjunct of syntax.flattened("\\land", { node, names: new Map() })) {
         const top = syntax.resolved(conjunct);
         const text = textOf(syntax, top);
@@ -59,19 +59,19 @@ export class Constants {
       const sorted = SORTED.get(name);
       if (sorted === undefined || kind !== "constant") continue;
       const missing = sorted.requires.find((text) => !assumed.has(text));
-      if (missing !== undefined) refuse(`The prover needs ASSUME ${missing} for ${name}`, place);
+      if (missing !== undefined) invalid(`The prover needs ASSUME ${missing} for ${name}`, place);
       this.values.set(id, sorted.value);
     }
     if (syntax.byName.has("Switches")) this.#openSwitches(syntax);
   }
 
-  /** A switch is defined as TRUE or FALSE. z3 is not told which, so the proof holds for both. */
+  /** A switch is defined as TRUE or FALSE. z3 does not learn which, so the proof holds for both. */
   #openSwitches(syntax: Syntax): void {
     for (const { node } of syntax.flattened("$Tuple", bodyOf(syntax.definition("Switches")))) {
       const named = node.kind === "string" ? syntax.byName.get(node.value) : undefined;
       const value = named && syntax.operator({ node: named.body, names: new Map() });
       if (named === undefined || (value !== "TRUE" && value !== "FALSE")) {
-        refuse(
+        invalid(
           "A switch must be the name, in quotes, of a definition that is TRUE or FALSE",
           node.place,
         );

@@ -2,9 +2,9 @@
 import {
   bind,
   binders,
+  invalid,
   operand,
   operands,
-  refuse,
   type ScopedExpr,
   type Syntax,
   withLocation,
@@ -77,7 +77,9 @@ export function fairActionFor(
     withLocation(each.node.place, () => search(each, [])),
   );
   const name = syntax.named(help)?.name ?? "this action";
-  return found ?? refuse(`The hypotheses of the theorem do not make ${name} fair`, help.node.place);
+  return (
+    found ?? invalid(`The hypotheses of the theorem do not make ${name} fair`, help.node.place)
+  );
 }
 
 /** The argument that a parameter stands for. */
@@ -121,7 +123,7 @@ export function luckFor(
   luck: ScopedExpr,
 ): { often: ScopedExpr; lucky: ScopedExpr } {
   if (!hypotheses.some((each) => syntax.isSame(each, luck))) {
-    refuse("This is not a hypothesis of the theorem", luck.node.place);
+    invalid("This is not a hypothesis of the theorem", luck.node.place);
   }
   const [left, right] = syntax.match("=>", luck);
   const infinitelyOften = (side: ScopedExpr | undefined) => {
@@ -133,7 +135,7 @@ export function luckFor(
   const [lucky] = infinitelyOften(right);
   // With a smaller subscript, a step `often` could change the state and not count for the hypothesis.
   if (often && lucky && subscript && isWholeState(syntax, subscript)) return { often, lucky };
-  return refuse(
+  return invalid(
     "This must be []<><<A>>_v => []<><<B>>_v, where v lists every variable",
     luck.node.place,
   );

@@ -11,7 +11,7 @@ import { exportXml, ParseError, type SanyOptions } from "../../tla/compiler/sany
 import { RefusedError } from "../../tla/engine/errors.ts";
 import { type ModuleText, readModules, STANDARD_MODULES } from "../../tla/setup/read-modules.ts";
 import { foldersAround, specFolders } from "../../tla/setup/spec-folders.ts";
-import { refuseConflicts } from "./conflicts.ts";
+import { requireNoConflicts } from "./conflicts.ts";
 import type { ProofTree } from "./syntax.ts";
 
 type Modules = ReadonlyMap<string, ModuleText>;
@@ -58,7 +58,7 @@ export async function readProof(
   const xml = await withScratchFolder("lockstep-proof-", async (folder) => {
     for (const [name, { bytes }] of modules) writeFileSync(join(folder, `${name}.tla`), bytes);
     const copy = join(folder, basename(file));
-    const checkWarnings = (warnings: string) => refuseConflicts(warnings, modules);
+    const checkWarnings = (warnings: string) => requireNoConflicts(warnings, modules);
     try {
       return await exportXml({ ...sany, file: copy, libraries: [], checkWarnings });
     } catch (error) {

@@ -4,7 +4,7 @@ import { withNeeds } from "./definedness.ts";
 import { DEFINED, FOLLOWS } from "./kinds.ts";
 import { INDUCTION, type Outline, WITNESSES } from "./outline.ts";
 import { progressClaims } from "./progress.ts";
-import { bodyOf, refuse } from "./syntax.ts";
+import { bodyOf, invalid } from "./syntax.ts";
 import {
   and,
   argument,
@@ -172,7 +172,7 @@ function induction(translator: Translator, name: string) {
       return { counter, body };
     }
     const { place } = translator.syntax.definition(name);
-    return refuse(`For an induction, ${name} must begin with \\A k \\in Nat`, place);
+    return invalid(`For an induction, ${name} must begin with \\A k \\in Nat`, place);
   };
   const [one, other] = [instance(), instance()];
   const isSmaller = not(le(one.counter, other.counter));

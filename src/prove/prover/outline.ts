@@ -1,6 +1,6 @@
 /** What a proof module claims, in which order, and what each claim may use. */
 import { subexpressions } from "../../tla/compiler/tree.ts";
-import { bodyOf, isInProof, operands, refuse, type ScopedExpr, type Syntax } from "./syntax.ts";
+import { bodyOf, invalid, isInProof, operands, type ScopedExpr, type Syntax } from "./syntax.ts";
 import { commonPremise, type Premise, readTheorem, requireProved } from "./theorems.ts";
 
 /** The hint for `\A k \in Nat : P(k)` that gives P of all smaller numbers. */
@@ -40,7 +40,7 @@ export function outlineOf(syntax: Syntax): Outline {
     // z3 takes an axiom for granted. So the text behind its name must be ours, also after any
     // replacement.
     const { place } = syntax.resolved(bodyOf(syntax.definition(name))).node;
-    if (place.module !== "Counting") refuse("Only the module Counting may have axioms", place);
+    if (place.module !== "Counting") invalid("Only the module Counting may have axioms", place);
   }
   const theorems = syntax.tree.theorems.map((each) => readTheorem(syntax, each));
   const premise = commonPremise(syntax, theorems);
@@ -58,21 +58,21 @@ export function outlineOf(syntax: Syntax): Outline {
   // A consequence or a stage may not use itself or a later one, or the proof would be a circle. The
   // claims of the invariant, and those of Kept, may use each other: one induction proves them all.
   for (const name of [...facts, ...steps, ...kept, ...stages]) {
-    if (hints.has(name)) refuse(`${name} is listed twice`, syntax.definition(name).place);
+    if (hints.has(name)) invalid(`${name} is listed twice`, syntax.definition(name).place);
     const usable = usableFor(name);
     const lists = [`${name}By`, `${name}AlsoBy`];
     for (const by of lists) {
       const wrong = optional(by).find((hint) => !usable.includes(hint));
       if (wrong === undefined) continue;
-      refuse(
+      invalid(
         `${by} names ${wrong}, which is not proved before ${name}`,
         syntax.definition(by).place,
       );
     }
     hints.set(name, lists.flatMap(optional));
   }
-  refuseStrayNames(syntax);
-  refuseProofInSpec(syntax);
+  requireNoStrayNames(syntax);
+  requireNoProofInSpec(syntax);
   for (const root of ["ProofInit", "ProofNext"])
     requireSpec(syntax, bodyOf(syntax.definition(root)));
   // The claims that may justify a conclusion of each form: see theorems.ts.
@@ -101,28 +101,28 @@ function nameOf(syntax: Syntax, item: ScopedExpr): string {
   if (item.node.kind === "string") return item.node.value;
   const definition = syntax.named(item);
   if (definition?.parameters.length === 0) return definition.name;
-  return refuse("A list of a proof must hold only names without arguments", item.node.place);
+  return invalid("A list of a proof must hold only names without arguments", item.node.place);
 }
 
 /** A misspelled XBy or NoteX would be silently ignored. */
-function refuseStrayNames(syntax: Syntax): void {
+function requireNoStrayNames(syntax: Syntax): void {
   for (const definition of syntax.byName.values()) {
     const { name, parameters, place } = definition;
     // The subject is the X of XBy, XAlsoBy, NoteX, AlsoNoteX, or of such a note with Instead.
     const hinted = parameters.length === 0 ? /^(.+?)(?:Also)?By$/.exec(name) : null;
     const subject = (hinted ?? /^(?:Also)?Note([A-Z].*?)(?:Instead)?$/.exec(name))?.[1];
     if (subject === undefined || !isInProof(definition) || syntax.byName.has(subject)) continue;
-    refuse(`${name} is about ${subject}, which is not defined`, place);
+    invalid(`${name} is about ${subject}, which is not defined`, place);
   }
 }
 
 /** A proof may replace its definitions, and its variables keep their values: the spec must use neither. */
-function refuseProofInSpec({ tree }: Syntax): void {
+function requireNoProofInSpec({ tree }: Syntax): void {
   const definitions = [...tree.definitions.values()].filter((each) => !isInProof(each));
   const assumptions = tree.assumptions.filter((each) => !isInProof(each));
   for (const formula of [...definitions.map(({ body }) => body), ...assumptions]) {
     for (const node of subexpressions(formula)) {
-      // An operator that is only passed as an operand is skipped: the prover refuses it where it is
+      // An operator that is only passed as an operand is skipped: the prover rejects it where it is
       // used.
       if (node.kind !== "apply" || node.operator.kind === "builtin") continue;
       const used =
@@ -130,7 +130,7 @@ function refuseProofInSpec({ tree }: Syntax): void {
       if (used === undefined || !isInProof(used)) continue;
       // `isInProof` goes by the module's name. So a module of the spec may have been taken for a
       // proof.
-      refuse(
+      invalid(
         `The spec uses ${used.name} of a proof module: rename ${used.place.module}`,
         node.place,
       );
@@ -147,6 +147,6 @@ function requireSpec(syntax: Syntax, expr: ScopedExpr): void {
   if (syntax.operator(expr) === "\\land") {
     for (const each of operands(expr)) requireSpec(syntax, each);
   } else if (definition?.parameters.length !== 0 || isInProof(definition)) {
-    refuse("ProofInit and ProofNext must only name definitions of the spec", expr.node.place);
+    invalid("ProofInit and ProofNext must only name definitions of the spec", expr.node.place);
   }
 }

@@ -21,7 +21,7 @@ import { fairActionFor, luckFor } from "./fairness.ts";
 import { DEFINED, ENABLED, FAIR, FOLLOWS, REACHED, START, STUTTERS } from "./kinds.ts";
 import { isAboutStep, type Outline } from "./outline.ts";
 import type { State, States } from "./states.ts";
-import { bind, bodyOf, refuse, type ScopedExpr } from "./syntax.ts";
+import { bind, bodyOf, invalid, type ScopedExpr } from "./syntax.ts";
 import { and, clauses, forall, implies, int, le, not, type Term, variable } from "./terms.ts";
 import type { Premise } from "./theorems.ts";
 import type { Translator } from "./translator.ts";
@@ -209,7 +209,7 @@ class Progress {
       .flatMap(({ next }) => [...next.keys()])
       .find((each) => !watched.includes(each));
     if (hidden !== undefined) {
-      refuse(`The subscript of the fairness must list ${hidden}`, help.node.place);
+      invalid(`The subscript of the fairness must list ${hidden}`, help.node.place);
     }
     const waiting = [...given, not(holds)];
     const isDefined = and(...helping.flatMap(({ needs }) => needs));
@@ -282,7 +282,7 @@ class Progress {
     const definition = this.#translator.syntax.definition(name);
     const { parameters, place } = definition;
     if (parameters.length !== servers.length) {
-      refuse(`${name} must have ${servers.length} parameters`, place);
+      invalid(`${name} must have ${servers.length} parameters`, place);
     }
     // `bodyOf` binds parameters only to expressions, and the servers are values.
     const body = bodyOf({ ...definition, parameters: [] });

@@ -15,7 +15,7 @@ import { type Obligation, obligationsOf, vacuityOf } from "./obligations.ts";
 import { type Outline, outlineOf, usedAxioms } from "./outline.ts";
 import { scriptOf } from "./script.ts";
 import { confirmsAxiom } from "./second-solver.ts";
-import { isInProof, type ProofTree, refuse, Syntax } from "./syntax.ts";
+import { invalid, isInProof, type ProofTree, Syntax } from "./syntax.ts";
 import { digest } from "./terms.ts";
 import { Translator } from "./translator.ts";
 
@@ -83,7 +83,7 @@ export async function prove(tree: ProofTree, options: ProveOptions): Promise<Pro
     outcomes.filter((each) => each.provedBy === how);
   // Only a whole proof claims its theorems, so only that must not hold for lack of an initial state.
   if (only === undefined && provedBy(null).length === 0)
-    await refuseVacuous(syntax, outline, options);
+    await requireInitialState(syntax, outline, options);
   return {
     theorems: claims.filter((name) => !isInProof(syntax.definition(name))),
     axioms,
@@ -121,13 +121,13 @@ async function recheck(
   };
 }
 
-/** Refuses a proof in which z3 shows that there is no initial state. */
-async function refuseVacuous(syntax: Syntax, outline: Outline, { z3 }: ProveOptions) {
+/** Throws if z3 shows that there is no initial state. */
+async function requireInitialState(syntax: Syntax, outline: Outline, { z3 }: ProveOptions) {
   const vacuity = [vacuityOf(new Translator(syntax), outline)];
   const [outcome] = await discharge(vacuity.values(), { z3, workers: 1, attempts: 1 });
   // The goal is FALSE, so "not proved" is the good outcome.
   if (outcome?.provedBy === null) return;
-  refuse(
+  invalid(
     "There is no initial state, so every claim would hold. See the ASSUMEs, the switches, the axioms and ProofInit",
     syntax.definition("ProofInit").place,
   );

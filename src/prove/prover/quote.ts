@@ -1,13 +1,13 @@
 /** The text of a formula, from the modules that were parsed. */
 import { endOf } from "../../tla/compiler/read.ts";
 import type { Argument } from "../../tla/compiler/tree.ts";
-import { type ProofTree, refuse } from "./syntax.ts";
+import { invalid, type ProofTree } from "./syntax.ts";
 
 /** The lines keep their alignment. A line with a tab is given whole. */
 export function quote({ modules }: ProofTree, { place }: Argument): string {
   const { module, line, column } = place;
   const end = endOf(place);
-  const source = modules.get(module) ?? refuse(`Put ${module}.tla beside the proof`, place);
+  const source = modules.get(module) ?? invalid(`Put ${module}.tla beside the proof`, place);
   const whole = source.text.split("\n").slice(line - 1, end.line);
   const lines = whole.map((text, index) => {
     // SANY's columns do not count characters after a tab. Too much text is better than too little.

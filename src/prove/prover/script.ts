@@ -16,7 +16,7 @@ export function scriptOf(given: readonly Term[], goals: readonly Term[]): string
       asserted.push(...(symbol.facts?.() ?? []));
     }
   }
-  // To z3 a string is only a symbol, so it must be told that different strings differ.
+  // To z3 a string is only a symbol, so it needs the fact that different strings differ.
   const strings = [...symbols.values()].filter(({ literal }) => literal !== undefined);
   // A free variable becomes a constant with any value. Its number depends on what was translated
   // before, so it gets a new one. The bound variables already have theirs from `canonical`.

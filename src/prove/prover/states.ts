@@ -7,7 +7,7 @@ import type { Value } from "./values.ts";
 /** The values of variables, by name. */
 export type State = ReadonlyMap<string, Value>;
 
-/** A variable that an expression reads must be in these states. Otherwise it is refused. */
+/** A variable that an expression reads must be in these states. Otherwise it is unsupported. */
 export interface States {
   /** Absent for an expression about constants, and in an initial predicate. */
   readonly now?: State | undefined;

@@ -31,17 +31,17 @@ export interface ScopedExpr {
   readonly of?: Definition;
 }
 
-/** Throws for a fault in a proof or a spec. */
-export function refuse(problem: string, place: SourceLocation): never {
+/** Throws for an invalid or unsupported part of a proof or a spec. */
+export function invalid(problem: string, place: SourceLocation): never {
   throw new RefusedError(`${problem} (${showLocation(place)}).`);
 }
 
-/** Runs a translation, and refuses an unsupported construct with this location. */
+/** Runs a translation, and reports an unsupported construct with this location. */
 export function withLocation<T>(place: SourceLocation, run: () => T): T {
   try {
     return run();
   } catch (error) {
-    if (error instanceof Uncovered) refuse(`The prover does not cover ${error.message}`, place);
+    if (error instanceof Uncovered) invalid(`The prover does not cover ${error.message}`, place);
     throw error;
   }
 }
@@ -80,9 +80,9 @@ export function bodyOf(
   args: readonly ScopedExpr[] = [],
   around?: ScopedExpr,
 ): ScopedExpr {
-  if (of.isRecursive) refuse(`The prover does not cover the recursion of ${of.name}`, of.place);
+  if (of.isRecursive) invalid(`The prover does not cover the recursion of ${of.name}`, of.place);
   if (of.parameters.length !== args.length) {
-    refuse(`${of.name} must have ${args.length} parameters`, of.place);
+    invalid(`${of.name} must have ${args.length} parameters`, of.place);
   }
   const names = new Map(around?.names);
   // `around` is the place of the call. Its `@` may belong to another EXCEPT than the definition's.
@@ -113,7 +113,7 @@ export class Syntax {
       if (!isInProof(instead) || !name.endsWith("Instead")) continue;
       const replaced = this.byName.get(name.slice(0, -"Instead".length));
       if (replaced === undefined || !isInProof(replaced)) {
-        refuse(`${name} must replace a definition of a proof module`, instead.place);
+        invalid(`${name} must replace a definition of a proof module`, instead.place);
       }
       this.#replacements.set(replaced.id, instead);
     }
@@ -255,7 +255,7 @@ export class Syntax {
 function boundArgument(binding: ScopedExpr | Value | undefined): ScopedExpr | undefined {
   if (binding === undefined || !("node" in binding)) return undefined;
   if (binding.node.kind === "operator") {
-    refuse("The prover does not cover an operator as an argument", binding.node.place);
+    invalid("The prover does not cover an operator as an argument", binding.node.place);
   }
   return binding;
 }

@@ -9,7 +9,7 @@
  */
 import type { Theorem } from "../../tla/compiler/read.ts";
 import { subexpressions } from "../../tla/compiler/tree.ts";
-import { bodyOf, isInProof, refuse, type ScopedExpr, type Syntax } from "./syntax.ts";
+import { bodyOf, invalid, isInProof, type ScopedExpr, type Syntax } from "./syntax.ts";
 
 /** The list that must have a claim, by the temporal operators in front of the claim. */
 const LISTS = {
@@ -37,10 +37,10 @@ export interface Premise {
 
 /** Splits a theorem. @throws RefusedError unless its hypotheses include the spec that is proved */
 export function readTheorem(syntax: Syntax, { body }: Theorem): ReadTheorem {
-  refuseProofIn(syntax, { node: body, names: new Map() });
+  requireNoProofIn(syntax, { node: body, names: new Map() });
   const [hypotheses, promise] = syntax.match("=>", { node: body, names: new Map() });
   if (hypotheses === undefined || promise === undefined) {
-    refuse("A theorem must have the form Spec => ...", body.place);
+    invalid("A theorem must have the form Spec => ...", body.place);
   }
   const conjuncts = syntax.flattened("\\land", hypotheses);
   // Whether each conjunct of the definition `root` is among `all`.
@@ -53,7 +53,7 @@ export function readTheorem(syntax: Syntax, { body }: Theorem): ReadTheorem {
     return action !== undefined && includes(syntax.flattened("\\land", action), "ProofNext");
   };
   if (!includes(conjuncts, "ProofInit") || !conjuncts.some(isNext)) {
-    refuse(
+    invalid(
       "A theorem must assume ProofInit and [][ProofNext]_v, where v lists every variable",
       body.place,
     );
@@ -63,13 +63,13 @@ export function readTheorem(syntax: Syntax, { body }: Theorem): ReadTheorem {
 }
 
 /** The ghosts have no value in the spec, and a proof may replace its own definitions. */
-function refuseProofIn({ tree }: Syntax, formula: ScopedExpr): void {
-  // The bodies of the names are not followed. `refuseProofInSpec` in outline.ts checks those.
+function requireNoProofIn({ tree }: Syntax, formula: ScopedExpr): void {
+  // The bodies of the names are not followed. `requireNoProofInSpec` in outline.ts checks those.
   for (const node of subexpressions(formula.node)) {
     if (!("operator" in node) || node.operator.kind === "builtin") continue;
     const used = tree.definitions.get(node.operator.id) ?? tree.declarations.get(node.operator.id);
     if (used === undefined || !isInProof(used)) continue;
-    refuse(
+    invalid(
       `A theorem must use only names of the spec, and ${used.name} belongs to the proof`,
       node.place,
     );
@@ -93,7 +93,7 @@ function conclusionOf(syntax: Syntax, formula: ScopedExpr): ReadTheorem["conclus
   const [later] = syntax.match("<>", formula);
   const [claim] = syntax.match("[]", later ?? formula);
   if (claim === undefined) {
-    refuse("A conclusion must be []P, [][A]_v, <>[]P or <>[][A]_v", formula.node.place);
+    invalid("A conclusion must be []P, [][A]_v, <>[]P or <>[][A]_v", formula.node.place);
   }
   const [action] = syntax.match("$SquareAct", claim);
   if (action === undefined) return { form: later ? "finally" : "always", claim };
@@ -111,7 +111,7 @@ export function commonPremise(syntax: Syntax, all: readonly ReadTheorem[]): Prem
   if (first === undefined) return undefined;
   const different = others.find((each) => !syntax.isSame(each, first));
   if (different !== undefined) {
-    refuse("All theorems with <> must name the same hypotheses", different.node.place);
+    invalid("All theorems with <> must name the same hypotheses", different.node.place);
   }
   const conjuncts = syntax.flattened("\\land", first);
   for (const later of conjuncts.flatMap((each) => syntax.match("<>", each))) {
@@ -143,7 +143,7 @@ export function requireProved(
       const parts = isConjunction ? syntax.match("\\land", expr) : inner && [inner];
       if (parts === undefined) {
         const what = expr.of?.name ?? "a part of this conclusion";
-        refuse(`The theorem needs ${what} by its name in ${LISTS[form]}`, claim.node.place);
+        invalid(`The theorem needs ${what} by its name in ${LISTS[form]}`, claim.node.place);
       }
       parts.forEach(check);
     };

@@ -1,6 +1,6 @@
 /**
- * From expressions of TLA+ to values made of terms. What is not listed here is refused. README.md
- * explains terms, values and needs.
+ * From expressions of TLA+ to values made of terms. What is not listed here is unsupported.
+ * README.md explains terms, values and needs.
  */
 import { enabled } from "./branches.ts";
 import { Constants } from "./constants.ts";
@@ -12,11 +12,11 @@ import {
   bind,
   binders,
   bodyOf,
+  invalid,
   isInProof,
   type Name,
   operand,
   operands,
-  refuse,
   type ScopedExpr,
   type Syntax,
   withLocation,
@@ -58,14 +58,14 @@ export class Translator implements Expressions {
     for (const conjunct of syntax.flattened("\\land", bodyOf(syntax.definition("Shapes")))) {
       const top = syntax.resolved(conjunct);
       const variable = syntax.operator(top) === "\\in" && syntax.declared(operand(top, 0));
-      if (!variable) refuse("Each conjunct of Shapes must be: variable \\in set", top.node.place);
+      if (!variable) invalid("Each conjunct of Shapes must be: variable \\in set", top.node.place);
       this.shapes.set(variable.name, shapeOf(syntax, operand(top, 1)));
     }
     for (const id of syntax.tree.rootDeclarations) {
       const declared = syntax.tree.declarations.get(id);
       if (declared?.kind !== "variable") continue;
       const { name, place } = declared;
-      const shape = this.shapes.get(name) ?? refuse(`Shapes must give a set to ${name}`, place);
+      const shape = this.shapes.get(name) ?? invalid(`Shapes must give a set to ${name}`, place);
       this.state.set(name, anyValue(shape, `v-${name}`));
       if (isInProof(declared)) this.ghosts.add(name);
     }
@@ -145,7 +145,7 @@ export class Translator implements Expressions {
   #applied(expr: ScopedExpr, states: States): Value {
     const operator = this.syntax.operator(expr) ?? uncovered("an operator as a value");
     const value = (each: ScopedExpr) => this.value(each, states);
-    // There is no state after the next one, so a variable under two primes is refused.
+    // There is no state after the next one, so a variable under two primes is unsupported.
     const primed = (each: ScopedExpr) => this.value(each, { now: states.next, isPrimed: true });
     // As in TLC, a later operand needs a value only where the earlier ones do not decide. Under the
     // guard FALSE it is not translated at all, and the TRUE in its place changes no result.
@@ -321,7 +321,7 @@ function withoutQuantifier(condition: Term): Term {
 
 /**
  * The name under which `@` is bound. Its value belongs to the state of its EXCEPT. So an `@` with a
- * prime of its own does not find that value, and is refused.
+ * prime of its own does not find that value, and is unsupported.
  */
 function atIn({ isPrimed }: States): Name {
   return isPrimed ? "@'" : "@";

@@ -24,8 +24,8 @@ import {
 export type Value = Term | RecordValue | Sequence | FunctionValue | SetValue | typeof NOTHING;
 
 /**
- * An element of `<<>>`, or a field that a record lacks. It is no value of TLA+, and an expression
- * that reads it is refused.
+ * An element of `<<>>`, or a field that a record lacks. It is not a value of TLA+, and an
+ * expression that reads it is unsupported.
  */
 export const NOTHING = { kind: "nothing" } as const;
 
@@ -282,7 +282,7 @@ export function isNeverEmpty(elements: SetValue): boolean {
 
 /**
  * The domain of two functions. Both must have the same object, such as SERVER or NAT. Two sets that
- * are only equal are refused.
+ * are only equal are unsupported.
  */
 export function sameDomain(a: { domain: SetValue }, b: { domain: SetValue }): SetValue {
   return a.domain === b.domain ? a.domain : uncovered("a pair of functions with different domains");

@@ -1,11 +1,11 @@
 /**
  * What the compiler accepts: each construct of TLA+ and each standard operator, with its levels. A
  * level is listed only if generated tests compare it with TLC there, also on ill-typed operands.
- * Everything else is refused by name. test/tla/compiler/constructs.test.ts checks that those tests
- * reach this whole list.
+ * Everything else is reported as unsupported. test/tla/compiler/constructs.test.ts checks that
+ * those tests reach this whole list.
  */
 import type { Analysis } from "./analysis.ts";
-import { type Argument, refuse } from "./tree.ts";
+import { type Argument, unsupported } from "./tree.ts";
 import { LEVELS, type Level, Uses } from "./uses.ts";
 
 const words = (text: string): readonly string[] => text.trim().split(/\s+/);
@@ -48,7 +48,7 @@ export const ACCEPTED: ReadonlyMap<string, readonly Level[]> = new Map<string, r
   ...ACTION_OPERATORS.map((name) => [name, ["action"]] as const),
 ]);
 
-/** Refuses the first construct of these formulas that is not accepted at its level. */
+/** Throws for the first construct of these formulas that is not accepted at its level. */
 export function requireAccepted(
   analysis: Analysis,
   formulas: readonly Argument[],
@@ -60,7 +60,7 @@ export function requireAccepted(
       const levels = ACCEPTED.get(construct);
       if (levels?.includes(level)) return;
       const name = construct.replace(/^\$/, "");
-      refuse(levels === undefined ? name : `${name} at the ${level} level`, place);
+      unsupported(levels === undefined ? name : `${name} at the ${level} level`, place);
     },
     foreign,
   );

@@ -33,7 +33,7 @@ import {
   type Expression,
   type Id,
   operandAt,
-  refuse,
+  unsupported,
 } from "./tree.ts";
 import { showType, type Type } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
@@ -109,7 +109,7 @@ export class ActionCalls {
     // A LET's recursive operator is a function of values, so it is only tested. TLC may assign in it,
     // also through a name from around the LET.
     if (local !== undefined && definition.isRecursive)
-      return this.guardOrRefuse(expression, context, then);
+      return this.guardWithoutAssigning(expression, context, then);
     // These calls assign no variable, so their value is only tested.
     if (
       // A definition of a LET that may generate states was inlined above.
@@ -147,8 +147,8 @@ export class ActionCalls {
     return `${name}(${[...statesOf(context), ...js, next].join(", ")});`;
   }
 
-  /** Tests a call that cannot be inlined. The model is refused if TLC may assign a variable in it. */
-  guardOrRefuse(call: Application, context: Context, then: Then): string {
+  /** Tests a call that cannot be inlined. It is unsupported if TLC may assign a variable in it. */
+  guardWithoutAssigning(call: Application, context: Context, then: Then): string {
     const truth = this.#writer.output.arrow([], () => this.#writer.truth(call, context));
     return this.#conjuncts.guard(call, context, then, `R.withoutAssigning(${truth})`);
   }
@@ -181,7 +181,8 @@ export class ActionCalls {
       const target = targetState(context);
       const ofTarget = output.arrow([target], () => value().js);
       if (operand.kind === "operator") return code(ofTarget);
-      if (this.#writer.sites !== null) refuse("a cached copy of the next state", operand.place);
+      if (this.#writer.sites !== null)
+        unsupported("a cached copy of the next state", operand.place);
       return code(`(${ofTarget})(R.assignedSoFar(${target}))`);
     };
     // `R.lazy` would not do: it could keep a value of x' after the search has backtracked.

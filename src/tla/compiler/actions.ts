@@ -44,7 +44,7 @@ import {
   applied,
   type LetExpression,
   operandAt,
-  refuse,
+  unsupported,
 } from "./tree.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
@@ -86,7 +86,8 @@ export class Actions {
     const argument = substitutionOf(expression, context);
     if (argument !== null) return this.write(argument.expression, argument.context, extent, then);
     if (expression.kind === "let") return this.#let(expression, context, extent, then);
-    if (expression.kind === "operator") return refuse("an operator as a formula", expression.place);
+    if (expression.kind === "operator")
+      return unsupported("an operator as a formula", expression.place);
     if (expression.kind !== "apply") return this.conjuncts.guard(expression, context, then);
     const { operator, operands } = expression;
     if (operator.kind === "builtin") return this.#builtin(expression, context, extent, then);
@@ -99,7 +100,8 @@ export class Actions {
       substitution?.argument.kind === "operator"
         ? { ...substitution.argument, context: substitution.context }
         : context.bindings.get(operator.id);
-    if (binding?.kind === "function") return this.calls.guardOrRefuse(expression, context, then);
+    if (binding?.kind === "function")
+      return this.calls.guardWithoutAssigning(expression, context, then);
     if (binding?.kind !== "operator") return this.conjuncts.guard(expression, context, then);
     // `Op(a)` is rewritten as a call of the operator that was passed. That operator has its meaning
     // where it was passed, and `a` has its meaning here.

@@ -64,7 +64,7 @@ export class Analysis extends Definitions {
 
   /**
    * Whether the parameter `id` may be used as a formula that TLC splits, and not only as a value.
-   * In doubt it is true, which at worst makes the compiler refuse.
+   * In doubt it is true, which at worst makes the model unsupported.
    *
    * @param seen the pairs of a definition and a parameter that are being visited
    */

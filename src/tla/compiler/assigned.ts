@@ -1,10 +1,11 @@
 /**
  * Tracks the variables that formulas assign or leave unchanged. A step that starts from a copy of
- * the state cannot distinguish a second equation for a variable from the first, so that is refused.
+ * the state cannot distinguish a second equation for a variable from the first, so that is
+ * unsupported.
  */
 import type { SourceLocation } from "../engine/errors.ts";
 import type { Then } from "./conjuncts.ts";
-import { refuse } from "./tree.ts";
+import { unsupported } from "./tree.ts";
 
 export class Assigned {
   /** Where `add` records. It stays empty unless steps start from a copy. */
@@ -25,7 +26,7 @@ export class Assigned {
   }
 
   /**
-   * Writes a conjunct and those after it. Refuses if both assign the same variable. `first` calls
+   * Writes a conjunct and those after it. Throws if both assign the same variable. `first` calls
    * `rest` while it is being written, so `into` keeps the variables of the two apart.
    */
   conjunction(place: SourceLocation, first: (then: Then) => string, rest: Then): string {
@@ -33,7 +34,7 @@ export class Assigned {
     const later = new Set<string>();
     const written = this.into(ofFirst, () => first(() => this.into(later, rest)));
     const twice = [...ofFirst].find((variable) => later.has(variable));
-    if (twice !== undefined) refuse(`a second equation for ${twice}' in one step`, place);
+    if (twice !== undefined) unsupported(`a second equation for ${twice}' in one step`, place);
     this.add([...ofFirst, ...later]);
     return written;
   }

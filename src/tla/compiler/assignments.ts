@@ -7,7 +7,7 @@ import { formOf } from "./operators.ts";
 import { indent } from "./output.ts";
 import { mayAssign } from "./rigidity.ts";
 import { type Context, type Formula, substitutionOf, targetState, usedIn } from "./scope.ts";
-import { type Application, type Argument, applied, operandAt, refuse } from "./tree.ts";
+import { type Application, type Argument, applied, operandAt, unsupported } from "./tree.ts";
 import { fits, partOf, showType, type Type } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
@@ -84,11 +84,14 @@ export class Assignments {
     return [output.fresh(`${variable}Before`), output.fresh(`${variable}After`)];
   }
 
-  /** Refuses a value that may not be of the variable's declared type. */
+  /** Throws for a value that may not be of the variable's declared type. */
   #checkType(variable: string, type: Type, { place }: Argument): void {
     const declared = this.#writer.declared.get(variable) ?? "unknown";
     if (!fits(type, declared))
-      refuse(`${showType(type)} for ${variable}, whose shape is ${showType(declared)},`, place);
+      unsupported(
+        `${showType(type)} for ${variable}, whose shape is ${showType(declared)},`,
+        place,
+      );
   }
 
   /**

@@ -17,7 +17,7 @@ import {
 import { except, functionApplied, record, setOfRecords } from "./records.ts";
 import { type Context, TOP } from "./scope.ts";
 import { allBut } from "./shapes.ts";
-import { type Application, type Argument, operandAt, refuse } from "./tree.ts";
+import { type Application, type Argument, operandAt, unsupported } from "./tree.ts";
 import { areNumbers, equality, membership, withTypes } from "./typed-operators.ts";
 import { join } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
@@ -45,7 +45,7 @@ const WRITERS: Partial<Record<Form, Write>> = {
   records: setOfRecords,
   except,
   prime: (writer, expression, context) => {
-    if (context.isPrimed) return refuse("a prime under a prime", expression.place);
+    if (context.isPrimed) return unsupported("a prime under a prime", expression.place);
     return writer.value(operandAt(expression, 0), { ...context, isPrimed: true });
   },
   unchanged: (writer, expression, context) =>
@@ -68,7 +68,7 @@ export function builtinValue(
 
 /**
  * An operator with a template gets simpler code where the types of its operands are known. Any
- * other one goes to its function in WRITERS, or is refused.
+ * other one goes to its function in WRITERS, or is unsupported.
  */
 function writeBuiltin(
   writer: ExpressionWriter,
@@ -86,7 +86,7 @@ function writeBuiltin(
   }
   const write = form === null ? undefined : WRITERS[form];
   if (write === undefined)
-    return refuse(name.startsWith("$") ? name.slice(1) : name, expression.place);
+    return unsupported(name.startsWith("$") ? name.slice(1) : name, expression.place);
   return write(writer, expression, context);
 }
 
@@ -140,7 +140,7 @@ export function armsOf(
   return expression.operands.map((arm) => {
     const [condition, result] = arm.kind === "apply" ? arm.operands : [];
     if (condition === undefined || result === undefined)
-      return refuse("a CASE of this form", arm.place);
+      return unsupported("a CASE of this form", arm.place);
     const isOther = condition.kind === "string" && condition.value === "$Other";
     return { condition: isOther ? null : condition, result };
   });
@@ -178,7 +178,7 @@ function step(
 
 /** Whether an expression has the same value before and after the step. */
 export function unchanged(writer: ExpressionWriter, operand: Argument, context: Context): string {
-  if (context.isPrimed) return refuse("a prime under a prime", operand.place);
+  if (context.isPrimed) return unsupported("a prime under a prime", operand.place);
   const before = writer.value(operand, context);
   return equality(writer.value(operand, { ...context, isPrimed: true }), before);
 }

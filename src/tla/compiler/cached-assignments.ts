@@ -6,7 +6,7 @@ import { formOf } from "./operators.ts";
 import { indent } from "./output.ts";
 import { type Context, type Formula, substitutionOf } from "./scope.ts";
 import type { Sites } from "./sites.ts";
-import { type Argument, operandAt, refuse } from "./tree.ts";
+import { type Argument, operandAt, unsupported } from "./tree.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
 /** The kinds of changes, by their operators. */
@@ -77,7 +77,7 @@ export class CachedAssignments {
     const writer = this.#writer;
     const [path, value] = clause.kind === "apply" ? clause.operands : [];
     if (path?.kind !== "apply" || value === undefined)
-      return refuse("an EXCEPT of this form", clause.place);
+      return unsupported("an EXCEPT of this form", clause.place);
     const keys = path.operands.map((key) => writer.value(key, context).js).join(", ");
     const old = writer.output.fresh("old");
     const element = writer.output.arrow(

@@ -14,8 +14,8 @@ import {
   type Definition,
   type Expression,
   type Id,
-  refuse,
   sourceOf,
+  unsupported,
 } from "./tree.ts";
 import { withTypes } from "./typed-operators.ts";
 import { join, showType, type Type } from "./types.ts";
@@ -90,7 +90,9 @@ function foreignCall(
   return fromOutside(writer, `${supplied}(${operands})`, writer.declared.get(name));
 }
 
-/** A call of a standard module's operator. It is refused unless the runtime `R` implements it. */
+/**
+ * A call of a standard module's operator. It is unsupported unless the runtime `R` implements it.
+ */
 function standardCall(
   writer: ExpressionWriter,
   definition: Definition,
@@ -100,7 +102,7 @@ function standardCall(
   const { runtime, type, isValue } = standardOperator(definition) ?? { runtime: null };
   if (runtime === null) {
     const name = definition.name.slice(definition.name.lastIndexOf("!") + 1);
-    return refuse(`${sourceOf(definition.body).place.module}'s ${name}`, expression.place);
+    return unsupported(`${sourceOf(definition.body).place.module}'s ${name}`, expression.place);
   }
   if (isValue) return withTypes(runtime, [], atom(`R.${runtime}`));
   const selected = runtime === "SelectSeq" ? selectedSequence(writer, expression, context) : null;
@@ -145,7 +147,7 @@ function sharedCall(
   const { js, types } = callArguments(writer, definition, operands);
   const { name, states } = sharedFunction(writer, definition, context, types);
   if (context.isPrimed && states.includes("after"))
-    refuse("a prime under a prime", expression.place);
+    unsupported("a prime under a prime", expression.place);
   const read = states.map((state) => (context.isPrimed ? "after" : state));
   return code(`${name}(${[...read, ...js].join(", ")})`, writer.output.results.get(name));
 }

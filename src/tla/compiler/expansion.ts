@@ -21,7 +21,7 @@ import {
   type Id,
   type Operator,
   operandAt,
-  refuse,
+  unsupported,
 } from "./tree.ts";
 import type { ExpressionWriter, Purpose } from "./writer.ts";
 
@@ -30,7 +30,7 @@ type WriteBody<T> = (body: Expression, inner: Context) => T;
 
 /**
  * Whether a call must be inlined, because a call of a shared function would mean something else.
- * Refuses a call of a recursive definition that primes a state expression.
+ * Throws for a call of a recursive definition that primes a state expression.
  */
 export function mustExpand(
   analysis: Analysis,
@@ -60,7 +60,7 @@ export function mustExpand(
   const expanding = primesOperand(analysis, call, context) || definition.parameters.some(isByName);
   // Inlining a recursive definition would not end. `isByName` is never true for such a definition.
   if (expanding && definition.isRecursive)
-    return refuse(`a state passed to the recursive ${definition.name}`, definition.place);
+    return unsupported(`a state passed to the recursive ${definition.name}`, definition.place);
   return expanding;
 }
 
@@ -114,7 +114,7 @@ export function expandOnce<T>(
       // It may assign a variable, or read one that has no value yet.
       if (context.isInitial || readsNext(analysis, operand, context)) return operand;
       if (isSplitAndReused(analysis, definition, parameter, operand, context))
-        return refuse(
+        return unsupported(
           `a formula with alternatives that ${definition.name} uses more than once`,
           operand.place,
         );
@@ -136,7 +136,7 @@ export function expandOnce<T>(
 /**
  * Whether TLC may split an operand at its first use, and reuse its value afterwards. Neither a value
  * nor an operand by name does both, so the number of generated states could differ from TLC's.
- * Substitutions do not count: those of an unrelated INSTANCE must not cause a refusal.
+ * Substitutions do not count: those of an unrelated INSTANCE must not make the model unsupported.
  */
 export function isSplitAndReused(
   analysis: Analysis,

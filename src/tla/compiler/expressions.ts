@@ -12,7 +12,7 @@ import type { Output } from "./output.ts";
 import { boundValue, declarationValue } from "./references.ts";
 import { type Context, instantiate } from "./scope.ts";
 import { Sites } from "./sites.ts";
-import { type Application, type Argument, type Definition, type Id, refuse } from "./tree.ts";
+import { type Application, type Argument, type Definition, type Id, unsupported } from "./tree.ts";
 import type { Type } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
@@ -58,21 +58,21 @@ export class Expressions implements ExpressionWriter {
     switch (expression.kind) {
       case "number":
         if (expression.value > MAX_TLC_INTEGER)
-          return refuse(`the number ${expression.value}`, expression.place);
+          return unsupported(`the number ${expression.value}`, expression.place);
         return atom(String(expression.value), "number");
       case "string":
         return atom(JSON.stringify(expression.value), "string");
       case "at":
-        if (context.at === null) return refuse("@ outside of EXCEPT", expression.place);
+        if (context.at === null) return unsupported("@ outside of EXCEPT", expression.place);
         return context.at;
       case "unsupported":
-        return refuse(expression.what, expression.place);
+        return unsupported(expression.what, expression.place);
       case "let":
         return letValue(this, expression, context);
       case "instantiated":
         return this.value(expression.body, instantiate(expression, context));
       case "operator":
-        return refuse("an operator as a value", expression.place);
+        return unsupported("an operator as a value", expression.place);
       case "apply":
         return this.#application(expression, context);
     }
@@ -106,7 +106,10 @@ export class Expressions implements ExpressionWriter {
   inline<T>({ place }: Argument, definition: Definition, write: () => T): T {
     if (this.#expanding.push(definition) > MAX_EXPANSIONS) {
       const endless = this.#expanding.find(({ isRecursive }) => isRecursive);
-      refuse(`this use of the recursive ${(endless ?? definition).name}`, endless?.place ?? place);
+      unsupported(
+        `this use of the recursive ${(endless ?? definition).name}`,
+        endless?.place ?? place,
+      );
     }
     const written = write();
     this.#expanding.pop();

@@ -3,10 +3,10 @@ import type { Analysis } from "./analysis.ts";
 import { formOf } from "./operators.ts";
 import { instanceOf } from "./rigidity.ts";
 import { type Context, type Formula, instantiate } from "./scope.ts";
-import { type Argument, operandAt, refuse } from "./tree.ts";
+import { type Argument, operandAt, unsupported } from "./tree.ts";
 
 /** The parts of a temporal formula. */
-export interface Behaviour {
+export interface Behavior {
   /** The predicates of the first state. */
   readonly initial: readonly Formula[];
   /** A of [][A]_v, and v. */
@@ -15,12 +15,14 @@ export interface Behaviour {
   readonly always: readonly Formula[];
 }
 
-/** Splits a temporal formula. Fairness is ignored in a specification, and refused in a property. */
-export function behaviourOf(
+/**
+ * Splits a temporal formula. Fairness is ignored in a specification, and unsupported in a property.
+ */
+export function behaviorOf(
   { expression, context }: Formula,
   analysis: Analysis,
   { isSpecification }: { isSpecification: boolean },
-): Behaviour {
+): Behavior {
   const initial: Formula[] = [];
   const steps: { action: Formula; subscript: Formula }[] = [];
   const always: Formula[] = [];
@@ -43,10 +45,10 @@ export function behaviourOf(
         visitAlways(operandAt(each, 0), scope);
         return;
       case "fairness":
-        if (!isSpecification) refuse("a fairness property", place);
+        if (!isSpecification) unsupported("a fairness property", place);
         return;
       case "liveness":
-        refuse("a liveness property", place);
+        unsupported("a liveness property", place);
         break;
       default:
         break;
@@ -62,7 +64,7 @@ export function behaviourOf(
     // Fairness that the switch does not see, such as `\A s \in Server : WF_vars(Step(s))`.
     if (isSpecification && isFairness(each, analysis)) return;
     // As an initial predicate, it would be checked only in the first state.
-    if (isTemporal(each, analysis)) refuse("a temporal formula of this form", place);
+    if (isTemporal(each, analysis)) unsupported("a temporal formula of this form", place);
     initial.push({ expression: each, context: scope });
   };
 
@@ -75,7 +77,7 @@ export function behaviourOf(
     }
     if (isTemporal(each, analysis)) {
       const isLiveness = each.kind === "apply" && formOf(each) === "liveness";
-      refuse(isLiveness ? "a liveness property" : "a temporal formula under []", each.place);
+      unsupported(isLiveness ? "a liveness property" : "a temporal formula under []", each.place);
     }
     always.push({ expression: each, context: scope });
   };
@@ -86,7 +88,8 @@ export function behaviourOf(
 
 /** Whether a formula has only WF and SF, which no safety property depends on. */
 function isFairness(expression: Argument, analysis: Analysis): boolean {
-  // True makes the caller drop the formula. So in doubt it is false, and the formula is refused.
+  // True makes the caller drop the formula. So in doubt it is false, and the formula is
+  // unsupported.
   if (expression.kind === "let" || expression.kind === "instantiated")
     return isFairness(expression.body, analysis);
   if (expression.kind !== "apply") return false;

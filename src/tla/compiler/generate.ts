@@ -4,7 +4,7 @@
  * 1. Parsing. sany.ts runs SANY, read.ts turns its XML into a tree (tree.ts), and packed.ts stores
  *    trees compactly. configuration.ts reads a .cfg, and overrides.ts resolves its replacements.
  * 2. Analysis. analysis.ts finds which states a definition reads, what is primed, and what is always
- *    evaluated. operators.ts is the table of all operators. accepted.ts refuses what the tests have
+ *    evaluated. operators.ts is the table of all operators. accepted.ts rejects what the tests have
  *    not compared with TLC.
  * 3. Values. expressions.ts passes each kind of expression to its file: builtins.ts, quantifiers.ts,
  *    records.ts, references.ts, lets.ts, calls.ts. They call each other through `ExpressionWriter`
@@ -37,8 +37,8 @@ import {
   type Definition,
   definitionsByName,
   type Id,
-  refuse,
   type SpecTree,
+  unsupported,
 } from "./tree.ts";
 import { partOf, type Type } from "./types.ts";
 
@@ -182,10 +182,10 @@ class Generator {
       const { kind, name, arity, place } = spec.declarations.get(id) as Declaration;
       if (kind === "variable") {
         // A variable becomes a field, `now.name`. That does not work for these names.
-        if (/^(\d|__proto__$)/.test(name)) refuse(`a variable named ${name}`, place);
+        if (/^(\d|__proto__$)/.test(name)) unsupported(`a variable named ${name}`, place);
         continue;
       }
-      if (arity > 0) refuse(`the constant operator ${name}`, place);
+      if (arity > 0) unsupported(`the constant operator ${name}`, place);
       const override = configuration.overrides.find(
         (each) => each.module === null && each.name === name,
       );

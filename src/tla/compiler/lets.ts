@@ -5,7 +5,13 @@ import { once } from "./once.ts";
 import { nameParameters } from "./parameters.ts";
 import { isRigid, mayAssign, readsNext } from "./rigidity.ts";
 import { bind, type Context, functionOfTarget, targetState } from "./scope.ts";
-import { type Definition, type Expression, type Id, type LetExpression, refuse } from "./tree.ts";
+import {
+  type Definition,
+  type Expression,
+  type Id,
+  type LetExpression,
+  unsupported,
+} from "./tree.ts";
 import type { ExpressionWriter, Purpose } from "./writer.ts";
 
 /** Statements that return the value of an expression, with its type. */
@@ -104,7 +110,8 @@ function localFunction(writer: ExpressionWriter, definition: Definition, context
 
 /**
  * Whether a LET's definition must be inlined: it may be primed, may generate states, or may not
- * evaluate a parameter. A recursive operator cannot be inlined, so it is refused if it may be primed.
+ * evaluate a parameter. A recursive operator cannot be inlined, so it is unsupported if it may be
+ * primed.
  *
  * @param primed the definitions that stand under a prime somewhere in the LET
  */
@@ -125,7 +132,7 @@ function mustInline(
   // A definition without parameters would keep its first value. So it needs the tests below, even
   // if it is declared RECURSIVE.
   if (definition.isRecursive && parameters.length > 0) {
-    if (isPrimed) refuse(`${definition.name}, recursive and under a prime,`, definition.place);
+    if (isPrimed) unsupported(`${definition.name}, recursive and under a prime,`, definition.place);
     return false;
   }
   if (isPrimed) return true;

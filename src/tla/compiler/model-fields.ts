@@ -3,10 +3,10 @@ import { RefusedError, showLocation, UndefinedNameError } from "../engine/errors
 import type { Actions } from "./actions.ts";
 import { unchanged } from "./builtins.ts";
 import type { Configuration } from "./configuration.ts";
-import { type Behaviour, behaviourOf } from "./formulas.ts";
+import { type Behavior, behaviorOf } from "./formulas.ts";
 import { indent, type Output } from "./output.ts";
 import { type Formula, TOP } from "./scope.ts";
-import { applied, type Definition, refuse } from "./tree.ts";
+import { applied, type Definition, unsupported } from "./tree.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
 /** Writes the fields of a `CompiledSpec` that come from the configuration. */
@@ -43,10 +43,10 @@ export class ModelFields {
     const specified = this.#specification();
     const properties = configuration.properties.map((name) => {
       const formula = this.formula(name);
-      return { name, behaviour: behaviourOf(formula, analysis, { isSpecification: false }) };
+      return { name, behavior: behaviorOf(formula, analysis, { isSpecification: false }) };
     });
-    const ofProperties = (write: (behaviour: Behaviour) => readonly string[]) =>
-      properties.flatMap(({ name, behaviour }) => write(behaviour).map((js) => named(name, js)));
+    const ofProperties = (write: (behavior: Behavior) => readonly string[]) =>
+      properties.flatMap(({ name, behavior }) => write(behavior).map((js) => named(name, js)));
     const ofState = (formula: Formula) => this.#statePredicate(formula);
     const ofStateByName = (name: string) => named(name, ofState(this.formula(name)));
     const invariants = configuration.invariants.map(ofStateByName);
@@ -83,12 +83,12 @@ export class ModelFields {
   #statePredicate({ expression, context }: Formula): string {
     const js = this.#predicate(["now"], { expression, context });
     if (this.#expressions.analysis.reads.in(expression, context.instance).next)
-      refuse("a prime in a state predicate", expression.place);
+      unsupported("a prime in a state predicate", expression.place);
     return js;
   }
 
   /** A function that says whether a step satisfies [A]_v. */
-  #stepPredicate({ action, subscript }: Behaviour["steps"][number]): string {
+  #stepPredicate({ action, subscript }: Behavior["steps"][number]): string {
     return this.#output.arrow(["now", "after"], () => {
       const same = unchanged(this.#expressions, subscript.expression, subscript.context);
       return `${this.#expressions.truth(action.expression, action.context)} || ${same}`;
@@ -118,10 +118,10 @@ export class ModelFields {
   }
 
   /** The specification, from SPECIFICATION or from INIT and NEXT. Null if there is none. */
-  #specification(): Behaviour | null {
+  #specification(): Behavior | null {
     const { specification, init, next } = this.#configuration;
     if (specification !== null)
-      return behaviourOf(this.formula(specification), this.#expressions.analysis, {
+      return behaviorOf(this.formula(specification), this.#expressions.analysis, {
         isSpecification: true,
       });
     if (init === null || next === null) return null;
@@ -131,7 +131,7 @@ export class ModelFields {
   }
 
   /** The function that calls `emit` with each initial state. */
-  #init({ initial }: Behaviour): string {
+  #init({ initial }: Behavior): string {
     const conjuncts = initial.map((each) => ({
       ...each,
       context: { ...each.context, isInitial: true },
@@ -141,7 +141,7 @@ export class ModelFields {
   }
 
   /** The function that calls `emit` with each successor of a state. */
-  #next({ steps, always }: Behaviour): string {
+  #next({ steps, always }: Behavior): string {
     const [step] = steps;
     if (step === undefined || steps.length > 1 || always.length > 0) {
       throw new RefusedError(

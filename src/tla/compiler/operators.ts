@@ -48,7 +48,7 @@ export interface BuiltinOperator {
   readonly type: StaticType;
   /**
    * Its JavaScript: `$1` is the first operand's value, `?1` its truth, `$*` the values of all. If
-   * null, builtins.ts has a function for its form, or refuses it.
+   * null, builtins.ts has a function for its form, or it is unsupported.
    */
   readonly js: string | null;
   /** Its JavaScript without operands, if that differs. */
@@ -65,7 +65,7 @@ export interface BuiltinOperator {
   readonly branches: "always" | readonly [from: number, to: number] | null;
   /** Whether it reads a state other than the current one. */
   readonly spansStates: boolean;
-  /** Whether it is about a behaviour, and not a state or a step. */
+  /** Whether it is about a behavior, and not a state or a step. */
   readonly isTemporal: boolean;
   /** Whether its value is costly enough to hoist, if its operands are constant. */
   readonly isHoisted: boolean;
@@ -167,7 +167,7 @@ const BUILTINS: ReadonlyMap<string, BuiltinOperator> = new Map([
   ["$AngleAct", formula(2, { form: "angle", branches: [0, 1], spansStates: true })],
   ["ENABLED", builtin(1, { spansStates: true })],
   ["\\cdot", builtin(2, { spansStates: true })],
-  // Behaviours.
+  // Behaviors.
   ["[]", temporal(1, "always")],
   ["<>", temporal(1, "liveness")],
   ["~>", temporal(2, "liveness")],

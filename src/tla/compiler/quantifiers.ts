@@ -9,7 +9,7 @@ import { indent } from "./output.ts";
 import { parameterName } from "./parameters.ts";
 import { type Binding, bind, type Context } from "./scope.ts";
 import { isAllServers, serverAt, serversIn } from "./shapes.ts";
-import { type Application, type Argument, type Id, operandAt, refuse } from "./tree.ts";
+import { type Application, type Argument, type Id, operandAt, unsupported } from "./tree.ts";
 import { areNumbers } from "./typed-operators.ts";
 import { kindOf, partOf, type Type } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
@@ -29,7 +29,7 @@ export function boundVariables(
   const loops: Loop[] = [];
   const bindings: (readonly [Id, Binding])[] = [];
   for (const { domain: set, isTuple, parameters } of bounds) {
-    if (set === null) return refuse("a bound variable without a set", place);
+    if (set === null) return unsupported("a bound variable without a set", place);
     const domain = writer.value(set, context);
     if (isTuple) {
       const name = writer.output.fresh("tuple");
@@ -158,7 +158,7 @@ function loop(writer: ExpressionWriter, expression: Application, context: Contex
  * The JavaScript arguments for filtering one set: the set and the test. Also the type of its
  * elements.
  *
- * @param what how a refusal names the construct
+ * @param what the name of the construct, for the error if it is unsupported
  */
 function setAndTest(
   what: string,
@@ -168,7 +168,7 @@ function setAndTest(
 ): { readonly js: string; readonly of: Type } {
   const { loops, inner } = boundVariables(writer, expression, context);
   const [loop] = loops;
-  if (loop === undefined || loops.length > 1) return refuse(what, expression.place);
+  if (loop === undefined || loops.length > 1) return unsupported(what, expression.place);
   const test = () => writer.truth(operandAt(expression, 0), inner);
   const js = `${loop.domain.js}, ${writer.output.arrow([loop.name], test)}`;
   return { js, of: partOf("set", loop.domain.type) };
@@ -234,10 +234,10 @@ function domainAndParameter(
   const { bounds, place } = expression;
   const { loops, inner } = boundVariables(writer, expression, context);
   const [loop] = loops;
-  if (loop === undefined) return refuse("a function without arguments", place);
+  if (loop === undefined) return unsupported("a function without arguments", place);
   if (loops.length === 1) return { domain: loop.domain, name: loop.name, inner };
   if (bounds.some(({ isTuple }) => isTuple))
-    return refuse("a function of several arguments and tuples", place);
+    return unsupported("a function of several arguments and tuples", place);
   const name = writer.output.fresh("arguments");
   const bindings = bounds
     .flatMap(({ parameters }) => parameters)

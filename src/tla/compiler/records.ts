@@ -6,7 +6,7 @@ import { readOf } from "./paths.ts";
 import { isAtomic } from "./rigidity.ts";
 import { type Context, usedIn } from "./scope.ts";
 import { positionOf, shapeOf } from "./shapes.ts";
-import { type Application, type Argument, operandAt, refuse } from "./tree.ts";
+import { type Application, type Argument, operandAt, unsupported } from "./tree.ts";
 import { areNumbers } from "./typed-operators.ts";
 import { fieldOf, join, kindOf, partOf, recordType, type Type } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
@@ -83,10 +83,10 @@ function knownPart(tuple: Argument, position: Argument, context: Context): Code 
 /** The fields of [name |-> e, ...] or [name : S, ...], sorted by name. */
 function fieldsOf(writer: ExpressionWriter, expression: Application, context: Context) {
   const fields = expression.operands.map((pair) => {
-    if (pair.kind !== "apply") return refuse("a record of this form", expression.place);
+    if (pair.kind !== "apply") return unsupported("a record of this form", expression.place);
     const [name, value] = pair.operands;
     if (name?.kind !== "string" || value === undefined)
-      return refuse("a record of this form", pair.place);
+      return unsupported("a record of this form", pair.place);
     return { name: name.value, ...writer.value(value, context) };
   });
   fields.sort((one, other) => (one.name < other.name ? -1 : 1));
@@ -115,13 +115,13 @@ export function setOfRecords(
 /** [f EXCEPT ![k] = e, ...]. */
 export function except(writer: ExpressionWriter, expression: Application, context: Context): Code {
   const [base, ...changes] = expression.operands;
-  if (base === undefined) return refuse("an EXCEPT of nothing", expression.place);
+  if (base === undefined) return unsupported("an EXCEPT of nothing", expression.place);
   let target = writer.value(base, context);
   for (const change of changes) {
-    if (change.kind !== "apply") return refuse("an EXCEPT of this form", expression.place);
+    if (change.kind !== "apply") return unsupported("an EXCEPT of this form", expression.place);
     const [path, value] = change.operands;
     if (path?.kind !== "apply" || value === undefined)
-      return refuse("an EXCEPT of this form", change.place);
+      return unsupported("an EXCEPT of this form", change.place);
     target = exceptPath(writer, target, path.operands, context, (at) =>
       writer.value(value, { ...context, at }),
     );

@@ -12,7 +12,7 @@ import {
   type Id,
   type Operator,
   operandAt,
-  refuse,
+  unsupported,
 } from "./tree.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
@@ -29,13 +29,13 @@ export function declarationValue(
     return applyArgument(writer, substitution.argument, expression, { outer: context, inner });
   }
   const declaration = writer.analysis.spec.declarations.get(id);
-  if (declaration === undefined) return refuse(`declaration ${id}`, expression.place);
+  if (declaration === undefined) return unsupported(`declaration ${id}`, expression.place);
   if (declaration.kind === "variable") return variable(writer, declaration.name, context);
   const name = writer.constantNames.get(id);
   if (name === undefined)
-    return refuse(`the constant ${declaration.name} without a value`, expression.place);
+    return unsupported(`the constant ${declaration.name} without a value`, expression.place);
   if (declaration.arity > 0)
-    return refuse(`the constant operator ${declaration.name}`, expression.place);
+    return unsupported(`the constant operator ${declaration.name}`, expression.place);
   return atom(name, writer.declared.get(declaration.name));
 }
 
@@ -66,7 +66,7 @@ export function boundValue(
 ): Code {
   switch (binding?.kind) {
     case undefined:
-      return refuse("a parameter that stands for nothing", expression.place);
+      return unsupported("a parameter that stands for nothing", expression.place);
     case "value":
       return binding.value;
     case "tuple":
@@ -89,7 +89,7 @@ export function boundValue(
       return applyArgument(writer, argument, expression, { outer: context, inner });
     }
     case "local":
-      return refuse("a local definition as a parameter", expression.place);
+      return unsupported("a local definition as a parameter", expression.place);
   }
 }
 
@@ -159,7 +159,7 @@ export function argumentCode(writer: ExpressionWriter, argument: Argument, conte
   const { operator, place } = argument;
   // A JavaScript function gets values, and a value cannot be primed.
   if (writer.analysis.primes.isPrimingOperator(argument))
-    return refuse("this use of an operator that primes its parameter", place);
+    return unsupported("this use of an operator that primes its parameter", place);
   // `Op` becomes `(x, y) => Op(x, y)`. That call is compiled like any other.
   const length = arityOf(writer, operator, argument);
   const names = Array.from({ length }, () => writer.output.fresh("x"));
@@ -182,7 +182,7 @@ function arityOf({ analysis }: ExpressionWriter, operator: Operator, { place }: 
     case "parameter":
       return (
         analysis.spec.parameters.get(operator.id)?.arity ??
-        refuse("an operator of unknown arity", place)
+        unsupported("an operator of unknown arity", place)
       );
     case "declaration":
       return analysis.spec.declarations.get(operator.id)?.arity ?? 0;

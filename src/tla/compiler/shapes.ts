@@ -6,7 +6,13 @@
 import { atom, type Code, code } from "./code.ts";
 import { formOf } from "./operators.ts";
 import type { Context } from "./scope.ts";
-import { type Application, type Argument, type Definition, operandAt, refuse } from "./tree.ts";
+import {
+  type Application,
+  type Argument,
+  type Definition,
+  operandAt,
+  unsupported,
+} from "./tree.ts";
 import { kindOf, partOf, type RecordType, type Type } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
@@ -27,7 +33,7 @@ export function readShapes(
   for (const line of body.kind === "apply" && formOf(body) === "and" ? body.operands : [body]) {
     const named = line.kind === "apply" && formOf(line) === "member" ? operandAt(line, 0) : null;
     if (line.kind !== "apply" || named?.kind !== "apply" || named.operator.kind === "builtin")
-      refuse("a shape that is not `name \\in set`", line.place);
+      unsupported("a shape that is not `name \\in set`", line.place);
     const { id } = named.operator;
     // The name is that of a constant or a variable, or else of a foreign definition.
     const { name } = analysis.spec.declarations.get(id) ?? analysis.definition(id);

@@ -58,7 +58,7 @@ const ENGINE_MODULES: readonly EngineModule[] = [
   },
 ];
 
-/** SafeRaft, which judges traces by handler. */
+/** SafeRaft, which checks handler traces. */
 const SAFE_STEPS: EngineModule = {
   name: "safe-steps",
   steps: [
@@ -200,7 +200,7 @@ async function compileIn(
   const actions = traceActions(vocabulary);
   await writeFile(join(folder, "TraceActions.tla"), actions);
   const spec = await read("TraceShapes");
-  // TLC judges traces with the same overrides.
+  // TLC checks traces with the same overrides.
   const configuration = parseConfiguration(await readFile(join(folder, "TraceRaft.cfg"), "utf8"));
   const schema = await readFile(join(folder, "trace.schema.json"), "utf8");
   const texts = [

@@ -124,13 +124,13 @@ export function applied(
   return { kind: "apply", place, operator, operands, bounds: [] };
 }
 
-/** The operand at a position, from 0; refuses an application that lacks it. */
+/** The operand at a position, from 0. Throws if the application lacks it. */
 export function operandAt({ operands, place }: Application, i: number): Argument {
-  return operands[i] ?? refuse("an operand that is missing", place);
+  return operands[i] ?? unsupported("an operand that is missing", place);
 }
 
 /** Throws for an unsupported construct, with its name and location. */
-export function refuse(what: string, place: SourceLocation): never {
+export function unsupported(what: string, place: SourceLocation): never {
   throw new RefusedError(`${what} is not covered by the compiled engine (${showLocation(place)}).`);
 }
 

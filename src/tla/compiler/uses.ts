@@ -109,7 +109,7 @@ export class Uses {
   #application(expression: Application, scope: Scope): Rank {
     const { operator, bounds, place } = expression;
     if (operator.kind === "builtin") {
-      // No safety property depends on fairness, and formulas.ts refuses liveness.
+      // No safety property depends on fairness, and formulas.ts rejects liveness.
       const { form, isTemporal } = builtinOperator(operator.name);
       if (isTemporal && form !== "always") return ACTION;
     }

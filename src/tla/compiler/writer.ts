@@ -31,6 +31,6 @@ export interface ExpressionWriter {
   truth(expression: Argument, context: Context): string;
   /** An id for a parameter that the spec does not have. */
   freshParameterId(): Id;
-  /** Inlines a definition by calling `write`. Refuses if the inlining does not terminate. */
+  /** Inlines a definition by calling `write`. Throws if the inlining does not terminate. */
   inline<T>(application: Argument, definition: Definition, write: () => T): T;
 }

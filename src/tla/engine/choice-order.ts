@@ -8,7 +8,7 @@ import { FunctionValue, ModelValue, SetValue, type Value } from "./values.ts";
  * `s1`: TLC first sees them in the configuration, because it has no such name of its own.
  */
 export function isOrderCertain(a: Value, b: Value): boolean {
-  // False is the safe answer in doubt: `choose` then tests both, and refuses two witnesses.
+  // False is the safe answer in doubt: `choose` then tests both, and throws for two witnesses.
   if (typeof a !== "object") return typeof a === typeof b && typeof a !== "string";
   if (a instanceof ModelValue)
     return b instanceof ModelValue && [a, b].every(({ name }) => /\d$/.test(name));

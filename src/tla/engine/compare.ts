@@ -101,7 +101,7 @@ function differByDomain(a: FunctionValue, b: FunctionValue): boolean {
   return false;
 }
 
-/** Sets that cannot be listed are tested first, so that `Nat = Nat` is refused too. */
+/** Sets that cannot be listed are tested first, so that `Nat = Nat` is unsupported too. */
 function equalSets(a: SetValue, b: SetValue): boolean {
   if (!a.isFinite && !b.isFinite) {
     throw new RefusedError(

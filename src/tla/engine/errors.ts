@@ -6,7 +6,7 @@
  * model would pass on which TLC fails. Choose among three errors:
  *
  * - `EvaluationError`: TLC fails too. A search reports it as the model's result.
- * - `uncertain`: TLC may fail or not. A search turns it into a refusal.
+ * - `uncertain`: TLC may fail or not. A search reports the model as unsupported.
  * - `RefusedError`: TLC may have a value, but the engine does not know which.
  *
  * Other code recognises errors by their text, such as src/teach/exercises/check-definition.ts.
@@ -23,7 +23,7 @@ export interface SourceLocation {
 /** An expression has no value. */
 export class EvaluationError extends Error {
   override name = "EvaluationError";
-  /** Whether TLC certainly fails here too. If not, a search refuses the model. */
+  /** Whether TLC certainly fails here too. If not, a search reports the model as unsupported. */
   isCertain = true;
 }
 
@@ -38,7 +38,7 @@ export function rethrowAsUncertain(error: unknown): never {
   throw error;
 }
 
-/** TLC may evaluate this, but this engine refuses it rather than risk a wrong answer. */
+/** The input is invalid or unsupported. TLC may evaluate it, but we do not risk a wrong answer. */
 export class RefusedError extends Error {
   override name = "RefusedError";
 }

@@ -49,7 +49,7 @@ export function flatMap(set: Value, make: (element: Value) => readonly Value[]):
 
 /**
  * CHOOSE x \in set : holds(x). TLC takes the first in its own order of values. Several
- * witnesses are refused where that order is not certain.
+ * witnesses are unsupported where that order is not certain.
  */
 export function choose(set: Value, holds: (x: Value) => boolean, where: string): Value {
   let chosen: Value | undefined;

@@ -133,8 +133,8 @@ export class RuleSet extends SetValue {
   }
 
   /**
-   * Refuses elements that cannot be compared. TLC does not sort this set, so it may never compare
-   * them.
+   * Throws for elements that cannot be compared. TLC does not sort this set, so it may never
+   * compare them.
    */
   #list(): ListedSet {
     if (this.#listed !== null) return this.#listed;

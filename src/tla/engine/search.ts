@@ -230,19 +230,19 @@ class Search {
     return null;
   }
 
-  /** An evaluation error is a result, as in TLC. An uncertain one becomes a refusal. */
+  /** An evaluation error is a result, as in TLC. An uncertain one makes the model unsupported. */
   #errorFound(error: unknown): Found {
     const name = this.#visitor.evaluating;
     const location = this.#model.places[name];
     const where = location === undefined ? `module ${this.#model.name}` : `${name}, ${location}`;
-    const refusal = (message: string) => new RefusedError(`${message} It is met in ${where}.`);
-    if (error instanceof RefusedError) throw refusal(error.message);
+    const withLocation = (message: string) => new RefusedError(`${message} It is met in ${where}.`);
+    if (error instanceof RefusedError) throw withLocation(error.message);
     // Compiled code recurses on JavaScript's stack, so an overflow is an error of the model. Any
     // other error but an `EvaluationError` is not a result, and is passed on.
     const isTooDeep = error instanceof RangeError && error.message.includes("call stack");
     if (!isTooDeep && !(error instanceof EvaluationError)) throw error;
     if (error instanceof EvaluationError && !error.isCertain)
-      throw refusal(
+      throw withLocation(
         `${error.message}\nIt is not certain that TLC meets this error, so the expression is not covered by the compiled engine.`,
       );
     const why = isTooDeep

@@ -83,7 +83,7 @@ export function SubSeq(given: Value, from: Value, to: Value): Value {
       `The bounds of SubSeq should be integers: ${show(from)}, ${show(to)}.`,
     );
   }
-  // An empty range is no error, even outside the sequence. So this test comes before the next.
+  // An empty range is not an error, even outside the sequence. So this test comes before the next.
   if (from > to) return EMPTY_TUPLE;
   if (from < 1 || to > domain.size) {
     throw new EvaluationError(

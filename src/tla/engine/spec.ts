@@ -59,7 +59,7 @@ export interface CompiledSpec {
   readonly copy: Functions["copy"];
   /**
    * Runs emit for each initial state. It is the same object each time, so copy it to keep it. Null
-   * if the configuration names no behaviour.
+   * if the configuration names no behavior.
    */
   readonly init: Functions["init"] | null;
   /** Runs emit for each successor of `state`, in the object `next`. Null as for `init`. */

@@ -1,5 +1,5 @@
 /**
- * Visits one state: generates its successors, and judges each as TLC does. A successor outside a
+ * Visits one state: generates its successors, and checks each as TLC does. A successor outside a
  * constraint is generated and checked, but is not counted as distinct and not explored.
  *
  * It asks the cached code first (cache/cached-spec.ts), and the plain code where that has no answer.
@@ -127,13 +127,13 @@ export class Visitor {
     this.#tidied = { bytes: this.#valueBytes, count: this.numbering.rows.count, visited };
   }
 
-  /** Judges an initial state, which the plain code has just generated. */
+  /** Checks an initial state, which the plain code has just generated. */
   visitInitial(generated: State, choice: number): Fault | null {
     const model = this.#model;
     this.generated++;
     const state = this.complete(generated);
     this.#number(state);
-    // A state outside the constraints is not remembered, so it is judged each time.
+    // A state outside the constraints is not remembered, so it is checked each time.
     const inModel = this.#firstFalse(model.constraints, state, state) === null;
     const isNew = !inModel || this.#isNew(choice);
     const fault = isNew
@@ -167,7 +167,7 @@ export class Visitor {
       const fault = this.#check(choice, isSame);
       if (fault !== null) return fault;
     }
-    // TLC judges each successor before it generates the next. So it meets this error only now.
+    // TLC checks each successor before it generates the next. So it meets this error only now.
     if (failure !== null) {
       this.evaluating = failure.action;
       throw failure.error;

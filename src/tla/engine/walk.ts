@@ -1,4 +1,4 @@
-/** A random behaviour of a spec, the same from the same seed. */
+/** A random behavior of a spec, the same from the same seed. */
 
 import { EvaluationError } from "./errors.ts";
 import { currentStep } from "./failed-conjuncts.ts";

@@ -45,7 +45,7 @@ export interface DistributedRun extends ModelChecker {
 
 /**
  * Why the distributed mode cannot check a model, or null if it can. It evaluates no property of
- * steps or behaviours, and has no random behaviours. It gives neither the name of a violated
+ * steps or behaviors, and has no random behaviors. It gives neither the name of a violated
  * property nor a counterexample.
  */
 export async function whyNotDistributed(
@@ -58,7 +58,7 @@ export async function whyNotDistributed(
   }
   const { properties } = parseConfiguration(await readFile(join(folder, model.config), "utf8"));
   if (properties.length === 0) return null;
-  return `TLC's distributed mode judges invariants only and would pass ${properties.join(", ")} unseen`;
+  return `TLC's distributed mode checks only invariants, and would pass ${properties.join(", ")} unseen`;
 }
 
 /** A port of the loopback address that nobody listens on. */

@@ -52,7 +52,7 @@ export type Remembered = Pick<
   "expected" | "distinctStates" | "generatedStates" | "depth" | "seconds"
 >;
 
-/** Random behaviours in place of an exhaustive search. */
+/** Random behaviors in place of an exhaustive search. */
 export interface Simulation {
   readonly behaviours: number;
   readonly depth: number;

@@ -24,7 +24,7 @@ export interface TlcRun extends Observer {
   readonly coverage: boolean;
   /** Where TLC saves checkpoints. By default it saves none. */
   readonly checkpoints?: Checkpoints | undefined;
-  /** The folder to which TLC writes its random behaviours. By default it writes none. */
+  /** The folder to which TLC writes its random behaviors. By default it writes none. */
   readonly behaviours?: string | undefined;
   /** A new JVM is killed after this time. By default there is no limit. A pool has its own limit. */
   readonly timeoutSeconds?: number;
@@ -121,7 +121,7 @@ function isShort({ seconds = Infinity, generatedStates = Infinity }: TlcRun["mod
 }
 
 function simulationArguments(simulate: Simulation, folder: string | undefined): string[] {
-  // TLC adds the number of the worker, and that of the behaviour.
+  // TLC adds the number of the worker, and that of the behavior.
   const file = folder === undefined ? "" : `file=${join(resolve(folder), "behaviour")},`;
   return [
     "-simulate",

@@ -33,7 +33,7 @@ export interface TlcReport {
   readonly counterexample: readonly PrintedState[];
   /**
    * This and the next two are null if the run has not reported them, as after an early error. Random
-   * behaviours have only `generatedStates`.
+   * behaviors have only `generatedStates`.
    */
   readonly distinctStates: number | null;
   readonly generatedStates: number | null;
@@ -84,12 +84,12 @@ export class TlcReportBuilder {
   readonly #actions = new Map<string, number>();
   readonly #problems: string[] = [];
   readonly #simulates: boolean;
-  /** How many states random behaviours went through. */
+  /** How many states random behaviors went through. */
   #simulated: number | null = null;
   readonly #warnings = new Set<string>();
   /** The lines before TLC's start are the parser's, and not printed by the spec. */
   #hasStarted = false;
-  /** TLC has said that it found no error, or has ended its random behaviours without a violation. */
+  /** TLC has said that it found no error, or has ended its random behaviors without a violation. */
   #succeeded = false;
   #isUnparsed = false;
   /** TLC has reported a violation. `#violated` stays null if it gave no name. */
@@ -99,7 +99,7 @@ export class TlcReportBuilder {
   #depth: number | null = null;
 
   /**
-   * @param simulates whether TLC explores random behaviours. It then reports no success, only its
+   * @param simulates whether TLC explores random behaviors. It then reports no success, only its
    * end.
    */
   constructor(observer: Observer, simulates = false) {
@@ -195,10 +195,10 @@ export class TlcReportBuilder {
   /** @param exitCode null where the process was killed */
   report(exitCode: number | null): TlcReport {
     this.#reader.end();
-    // A pass needs TLC's own word, or a run that was killed would pass. Random behaviours must also
+    // A pass needs TLC's own word, or a run that was killed would pass. Random behaviors must also
     // have visited a state, because TLC reports only their end.
     const lacksSuccess = !this.#succeeded || (this.#simulates && !this.#simulated);
-    // An error outweighs a violation: TLC also prints the behaviour that leads to an error.
+    // An error outweighs a violation: TLC also prints the behavior that leads to an error.
     const isBroken = this.#problems.length > 0 || (lacksSuccess && !this.#failed);
     let result: TlcReport["result"] = this.#failed ? "fail" : "pass";
     if (isBroken) result = "error";

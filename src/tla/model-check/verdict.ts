@@ -138,7 +138,7 @@ function countProblems(model: Model, measured: Measured, engine: string): string
     if (expected === undefined || actual === expected) return;
     problems.push(`${what}: the manifest says ${expected}, ${engine} ${actual}`);
   };
-  // The manifest has no counts for random behaviours.
+  // The manifest has no counts for random behaviors.
   if (model.simulate !== undefined) return [];
   if (manifestApplies && (visitsAllStates || hasFixedOrder)) {
     compare("distinct states", model.distinctStates, report.distinctStates);

@@ -53,7 +53,7 @@ export class Definitions {
     this.home = home;
   }
 
-  /** Refuses what SANY does not allow between RECURSIVE and the definitions. */
+  /** Throws for what SANY does not allow between RECURSIVE and the definitions. */
   requireNoneAwaited(what: string, place: SourceLocation): void {
     if (this.#awaited.size > 0) unread(`${what} between RECURSIVE and its definitions`, place);
   }

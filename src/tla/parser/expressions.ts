@@ -48,7 +48,7 @@ const PUNCTUATION = /^([lr]angle_bracket(_sub)?|(all_map|maps)_to|case_(box|arro
 const SUBSCRIPTS = new Set(["identifier_ref", "prefixed_op", "parentheses", "tuple_literal"]);
 
 /**
- * SANY's name of each quantifier without a set. `what` names it in a refusal, and is null for one
+ * SANY's name of each quantifier without a set. `what` names it in an error, and is null for one
  * that stays in the tree.
  */
 const UNBOUNDED: Readonly<Record<string, readonly [name: string, what: string | null]>> = {
@@ -213,7 +213,7 @@ export class Expressions {
 
   /**
    * Puts an "unsupported" node in place of a construct, as compiler/read.ts does. The compiler
-   * refuses it only if it is used. levels.ts still checks the construct, and finds it in `hidden`.
+   * rejects it only if it is used. levels.ts still checks the construct, and finds it in `hidden`.
    */
   #asUnsupported(application: Application, what: string): Expression {
     const expression = { kind: "unsupported", place: application.place, what } as const;
@@ -295,7 +295,7 @@ function hasMembership({ type, parts }: Syntax): boolean {
   return type === "in" || (/^bound_(in|pre)fix_op$/.test(type) && parts.some(hasMembership));
 }
 
-/** Refuses the forms for which SANY chooses a reading before it has seen all of them. */
+/** Leaves to SANY the forms for which it chooses a reading before it has seen all of them. */
 function requireUnambiguous(node: Syntax): void {
   const { type, place } = node;
   const isInBrackets = /^(set_map|set_of_functions|except|step_expr_or_stutter)$/.test(type);

@@ -85,7 +85,7 @@ class Modules {
     const known = this.#scopes.get(name);
     if (known === null) mistake(place, `Module ${name} depends on itself.`);
     if (known !== undefined) return known;
-    if (STANDARD_TEXTS.has(name)) this.#refuseNamesakes(name, place);
+    if (STANDARD_TEXTS.has(name)) this.#requireNoNamesakes(name, place);
     const text = this.#textOf(name) ?? STANDARD_TEXTS.get(name);
     if (text === undefined) {
       if (ONLY_IN_TLC.has(name)) unread(`the module ${name}`, place);
@@ -106,7 +106,7 @@ class Modules {
   }
 
   /** SANY prefers a user's file to a standard module, also inside the other standard modules. */
-  #refuseNamesakes(standard: string, place: Syntax["place"]): void {
+  #requireNoNamesakes(standard: string, place: Syntax["place"]): void {
     for (const name of [standard, ...USED_BY_STANDARD_MODULES]) {
       if (this.#textOf(name) !== undefined)
         unread(`your own ${name}.tla in place of the standard module`, place);

@@ -119,8 +119,8 @@ class Row {
   }
 
   /**
-   * Refuses an operator after a construct such as IF. SANY would take it into that construct's last
-   * part, but the grammar has left it outside.
+   * Throws for an operator after a construct such as IF. SANY would take it into that construct's
+   * last part, but the grammar has left it outside.
    */
   #requireClosed(): void {
     if (this.#lastOperand !== null && OPEN_ENDED.test(this.#lastOperand.type))

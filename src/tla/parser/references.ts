@@ -97,7 +97,8 @@ export class References {
     const steps = isName ? pathOf(node) : [{ name: nameOf(node), operands: [] }];
     if (steps.some(({ operands }) => operands.length > 0)) wrong();
     const { operator, arities, name } = this.#follow(steps, place, scope);
-    // `A \X B \X C` is one product of three sets, so `\X` is no ordinary operator of two operands.
+    // `A \X B \X C` is one product of three sets, so `\X` is not an ordinary operator of two
+    // operands.
     if (name === "\\times") unread("\\X as an operand", place);
     if (arities.length !== arity || arities.some((each) => each > 0)) wrong();
     return { kind: "operator", place, operator };

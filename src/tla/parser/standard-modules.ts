@@ -1,6 +1,6 @@
 /**
  * The names and arities of the standard modules. The engine implements their operators, so a body
- * only tells on which operands the level of a call depends.
+ * only determines on which operands the level of a call depends.
  */
 
 const BODIES: Readonly<Record<string, string>> = {

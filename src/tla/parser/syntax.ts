@@ -50,7 +50,7 @@ function parse(parser: Parser, tokens: readonly Token[]): Syntax {
   try {
     if (tree.rootNode.hasError) {
       const wrong = firstWrongToken(parser, text, tokens);
-      refuseEndOfList(tokens, wrong);
+      requireNoEarlyEndOfList(tokens, wrong);
       throw syntaxMistake(tokens, wrong);
     }
     const [module] = new Converter(tokens, cursor).node().parts;
@@ -107,7 +107,7 @@ function firstWrongToken(parser: Parser, text: string, tokens: readonly Token[])
 }
 
 /** SANY ends a list at the `[]` of `CASE a -> /\ b [] …`. The grammar fails there. */
-function refuseEndOfList(tokens: readonly Token[], wrong: number): void {
+function requireNoEarlyEndOfList(tokens: readonly Token[], wrong: number): void {
   const token = tokens[wrong];
   if (token?.text !== "[]") return;
   const before = tokens.slice(0, wrong).map(({ text }) => text);
@@ -181,7 +181,7 @@ class Converter {
     );
   }
 
-  /** Refuses a list that SANY would end at another token. */
+  /** Throws for a list that SANY would end at another token. */
   #checkList({ text, place }: Token, items: readonly Syntax[]): void {
     const after = this.#tokens[this.#next];
     if (after === undefined) return;

@@ -2,7 +2,14 @@
 import { beforeEach, expect, test } from "vitest";
 import { finish } from "../../../src/prove/code-proof/execution.ts";
 import { FALSE, TRUE, variable } from "../../../src/prove/code-proof/logic.ts";
-import { attempt, begin, end, exit, refuse, run } from "../../../src/prove/code-proof/machine.ts";
+import {
+  attempt,
+  begin,
+  end,
+  exit,
+  run,
+  unsupported,
+} from "../../../src/prove/code-proof/machine.ts";
 import { allTurns } from "../../../src/prove/code-proof/turns.ts";
 
 beforeEach(() => begin());
@@ -21,12 +28,12 @@ test("so does a turn of a loop, after which all paths go on", () => {
   expect(falseOnes()).toEqual(["code in which it loses paths"]);
 });
 
-test("a refusal counts while its paths wait to be put back", () => {
-  attempt(() => exit() && refuse("this code"));
+test("unsupported code counts while its paths wait to be put back", () => {
+  attempt(() => exit() && unsupported("this code"));
   expect(falseOnes()).toEqual(["this code"]);
 });
 
 test("paths that have ended need nothing more", () => {
-  attempt(() => end() && refuse("this code"));
+  attempt(() => end() && unsupported("this code"));
   expect(finish(run.paths).obligations).toEqual([]);
 });

@@ -16,7 +16,7 @@ import { CORE, type Edit, edited } from "./translation/tools.ts";
 async function explained(sources: Sources, name: string): Promise<Explanation> {
   const tree = await treeOf(join(packageFolder(), "spec", "proofs", "CodeLemmas.tla"));
   const explanation = explainerOf(sources, tree, 0)({ name, lost: [] });
-  if (explanation === undefined) throw new Error(`${name} is no function.`);
+  if (explanation === undefined) throw new Error(`${name} is not a function.`);
   return explanation;
 }
 

@@ -1,4 +1,4 @@
-/** What the list of subset.ts does not have is refused with its line, also where it is never reached. */
+/** What subset.ts does not list is reported with its line, even if it is never reached. */
 import { expect, test } from "vitest";
 import { checkSubset } from "../../../src/prove/code-proof/check-subset.ts";
 
@@ -12,7 +12,7 @@ function check(text: string, name = "a.ts"): void {
 const inBody = (text: string) =>
   `function f(n: number, s: string, list: number[], o: { k: number }) { ${text} }`;
 
-const FILES: [text: string, refusal: RegExp][] = [
+const FILES: [text: string, reason: RegExp][] = [
   ["let count = 0;", /a variable of a file/],
   ["Math.max(1);", /a statement outside of a function/],
   ["const set = new Set<string>();", /a constant that runs code/],
@@ -54,7 +54,7 @@ const FILES: [text: string, refusal: RegExp][] = [
   ["function f(o: { g: (() => void) | null }) { Object.assign(o, { g: null }); }", /the host/],
 ];
 
-const BODIES: [text: string, refusal: RegExp][] = [
+const BODIES: [text: string, reason: RegExp][] = [
   ["var k = 1;", /use let or const/],
   ["function g() {}", /an inner declaration/],
   ["try {} finally {}", /try statement/],
@@ -98,14 +98,14 @@ const BODIES: [text: string, refusal: RegExp][] = [
 ];
 
 test.each([...FILES, ...BODIES.map(([text, why]) => [inBody(text), why] as [string, RegExp])])(
-  "%s is refused",
-  (text, refusal) => {
-    expect(() => check(text)).toThrow(refusal);
+  "%s is unsupported",
+  (text, reason) => {
+    expect(() => check(text)).toThrow(reason);
     expect(() => check(text)).toThrow("(a.ts:2)");
   },
 );
 
-test("a file of declarations is refused", () => {
+test("a file of declarations is unsupported", () => {
   expect(() => check("", "a.d.ts")).toThrow(/this name of a file/);
 });
 

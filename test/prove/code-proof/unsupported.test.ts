@@ -1,4 +1,4 @@
-/** Each of these cores is wrong when it runs, and only a refusal keeps the proof from passing it. */
+/** Each of these cores is wrong. It is not proved only because its code is unsupported. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { type CommandIo, EXIT } from "../../../src/cli/command.ts";
@@ -40,7 +40,7 @@ const HEAD = " */\nexport function electionTimeout(server: Server): void {";
 const requiring = (text: string): Edit => ["step.ts", HEAD, ` * @requires ${text}\n${HEAD}`];
 const added = (text: string): Edit => ["election.ts", null, text];
 
-const AT_ONCE: [name: string, refusal: RegExp, edits: Edit[]][] = [
+const AT_ONCE: [name: string, reason: RegExp, edits: Edit[]][] = [
   [
     "a restart from only some stored states",
     /these parameters of restart/,
@@ -125,22 +125,22 @@ const AT_ONCE: [name: string, refusal: RegExp, edits: Edit[]][] = [
   ],
 ];
 
-test.each(AT_ONCE)("%s is refused", (_, refusal, edits) => {
-  expect(() => checkHostCalls(load(edited(edits)))).toThrow(refusal);
+test.each(AT_ONCE)("%s is unsupported", (_, reason, edits) => {
+  expect(() => checkHostCalls(load(edited(edits)))).toThrow(reason);
 });
 
-test("the core itself is not refused", () => {
+test("the core itself is supported", () => {
   expect(() => checkHostCalls(load(core))).not.toThrow();
 });
 
-test("another pages.ts than the trusted one is refused", () => {
+test("a pages.ts that differs from the trusted one is rejected", () => {
   expect(() => checkPages()).not.toThrow();
   expect(() => checkPages("export function pack() {}")).toThrow(/pages.ts has changed/);
 });
 
 const OPTIONS = "    sentBefore: 0,\n";
 
-const WHERE_REACHED: [name: string, only: RegExp, refusal: RegExp, edits: Edit[]][] = [
+const WHERE_REACHED: [name: string, only: RegExp, reason: RegExp, edits: Edit[]][] = [
   [
     "a comparison with old",
     /^leadIfElected$/,
@@ -176,19 +176,19 @@ const WHERE_REACHED: [name: string, only: RegExp, refusal: RegExp, edits: Edit[]
   ],
 ];
 
-// These need z3. `npm test` has the refusals above, which need only the source.
+// These need z3. `npm test` has the cases above, which need only the source.
 nightly.each(WHERE_REACHED)(
-  "%s is refused",
+  "%s is unsupported",
   { timeout: 600_000 },
-  async (_, only, refusal, edits) => {
+  async (_, only, reason, edits) => {
     const tree = await treeOf(join(packageFolder(), "spec", "proofs", "CodeLemmas.tla"));
     const proof = await proveCode(edited(edits), tree, { ...Z3, only, attempts: 1 });
-    const refused = proof.functions
+    const unsupported = proof.functions
       .flatMap(({ lost }) => lost)
       .filter(({ isRefusal }) => isRefusal);
     expect(proof.holds).toBe(false);
     expect(exitCodeOfCode(proof)).toBe(EXIT.badInput);
-    expect(refused.map(({ name }) => name).join("\n")).toMatch(refusal);
+    expect(unsupported.map(({ name }) => name).join("\n")).toMatch(reason);
   },
 );
 

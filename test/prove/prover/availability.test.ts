@@ -34,12 +34,12 @@ function planted(module: string, right: string, wrong: string): string {
 
 const BUGS = [
   {
-    bug: "a refusal need not lower nextIndex",
+    bug: "a rejection need not lower nextIndex",
     lost: "CaughtUp:reached",
     change: ["RaftAvailability", "GoesBack(s, m) /\\ StaysBack", "StaysBack"],
   },
   {
-    bug: "a vote is refused at equal logs",
+    bug: "a vote is denied at equal logs",
     lost: "Voted:reached",
     change: ["Raft", "m.lastLogIndex >= LastIndex(s)", "m.lastLogIndex > LastIndex(s)"],
   },
@@ -53,7 +53,7 @@ const BUGS = [
     ],
   },
   {
-    bug: "a request raises nextIndex again after a refusal",
+    bug: "a request raises nextIndex again after a rejection",
     lost: "NextStopsFalling:SendAppendEntries",
     change: ["RaftAvailability", "(s \\in Working => StaysBack(s, p))", "TRUE"],
   },

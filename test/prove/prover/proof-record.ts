@@ -48,7 +48,7 @@ export async function proveWhatChanged(
   return { record: { ...inputs, obligations: await digestOfRun(tree) }, work: "proved" };
 }
 
-/** With this cache the prover lists its scripts, and still refuses what it would refuse. */
+/** With this cache the prover lists its scripts, and still rejects an invalid proof. */
 class EveryScript extends Set<string> {
   override has(): boolean {
     return true;

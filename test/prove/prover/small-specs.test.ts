@@ -152,7 +152,7 @@ test.each<[string, Definitions, string?]>([
   ["where v lists every variable", { [THEOREM]: "Init /\\ [][Next]_Limit => []IsBounded" }],
   ["and A belongs to the proof", { A: "TRUE", [THEOREM]: "Spec => []A", Types: "<<A>>" }],
   ["does not assign queue", {}, SPEC.replace("Next == Push", "Next == Push \\/ HasRoom")],
-])("refuses: %s", async (message, more, spec) => {
+])("rejects: %s", async (message, more, spec) => {
   const tree = await treeOf(writeProof(more, spec));
   const translate = () => {
     const syntax = new Syntax(tree);
@@ -216,7 +216,7 @@ describe("lockstep prove", () => {
     [["--only", "Pop"], /matches no obligation/],
     [["--only", "("], /--only \(: Invalid regular expression/],
     [["--z3", "no-such-z3"], /z3 gave no verdict.*ENOENT/s],
-  ])("refuses %j", async (args, message) => {
+  ])("rejects %j", async (args, message) => {
     await expect(run(writeProof(), ...args)).rejects.toThrow(message);
   });
 });

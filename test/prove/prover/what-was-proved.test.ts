@@ -103,12 +103,12 @@ INSTANCE (* the last *) C`,
     await expect(prove(file)).rejects.toThrow(`in file ${file}`);
   });
 
-  test("a file that hides a standard module is refused", async () => {
+  test("a file that hides a standard module is an error", async () => {
     const file = writeProof({ rest: SAFE }, { FiniteSets: "IsFiniteSet(S) == TRUE" });
     await expect(prove(file)).rejects.toThrow(/FiniteSets.tla hides the standard module/);
   });
 
-  test("a second definition is refused", async () => {
+  test("a second definition is an error", async () => {
     const file = writeProof({ rest: `, Other\n${SAFE}` }, { Other: "Safe == TRUE" });
     await expect(prove(file)).rejects.toThrow(/Two modules have Safe/);
   });
@@ -119,7 +119,7 @@ INSTANCE (* the last *) C`,
     { name: "z", rest: ", A, B", A: "VARIABLE z", B: "VARIABLE z" },
     { name: "K", rest: ", A, B", A: "K == 1\nL == K", B: "K == 2\nL == K" },
     { name: "L", rest: ", A, B", A: "LOCAL K == 1\nL == K", B: "LOCAL K == 2\nL == K" },
-  ])("two meanings of $name are refused", async ({ name, rest, A, B }) => {
+  ])("two meanings of $name are an error", async ({ name, rest, A, B }) => {
     await expect(prove(writeProof({ rest }, { A, B }))).rejects.toThrow(`modules have ${name},`);
   });
 
@@ -157,8 +157,8 @@ Axioms == <<HalvesMeet>>`;
     expect(stdout).not.toContain("--recheck proves");
   });
 
-  // `npm test` refuses other false assumptions.
-  nightly("is refused under an ASSUME that a switch makes false", async () => {
+  // `npm test` checks that other false assumptions are rejected.
+  nightly("is rejected under an ASSUME that a switch makes false", async () => {
     const withSwitch = (value: string) =>
       writeProof({
         next: String.raw`Careful == ${value}
@@ -170,7 +170,7 @@ Next == IF Careful THEN UNCHANGED vars ELSE x' = 1 /\ y' = y`,
     expect((await prove(withSwitch("TRUE"))).exitCode).toBe(0);
   });
 
-  test("says that no behaviour was shown when a fair action is not in Next", async () => {
+  test("says that no behavior was shown when a fair action is not in Next", async () => {
     await expectNotShown("WF_vars(Go)", "DoneHelp == Go");
   });
 

@@ -36,8 +36,9 @@ async function compileGenerated(folder: string): Promise<void> {
 const NOT_MEASURED =
   /\/(protocol\/.*|sany|xml|read|packed|configuration.*|shapes|exports|targets|explained|conjunct-text)\.[jt]s$/;
 
-/** A block that only refuses, or only fills in what SANY never leaves out. */
-const NEEDS_NO_TEST = /^(case \S+ )?\W*(return )?(throw |refuse\(|null\W*$|\[\]\W*$|$)|^\?[?.]/;
+/** A block that only throws, or only fills in what SANY never leaves out. */
+const NEEDS_NO_TEST =
+  /^(case \S+ )?\W*(return )?(throw |unsupported\(|null\W*$|\[\]\W*$|$)|^\?[?.]/;
 
 // `npm test` checks the list of accepted constructs, in constructs.test.ts.
 nightly(
@@ -71,7 +72,7 @@ nightly(
       }
     }
     session.disconnect();
-    // What is left refuses, or serves the options of our own specs: shapes, alternatives, foreign
+    // What is left throws, or serves the options of our own specs: shapes, alternatives, foreign
     // definitions and typed output. test/trace-check compares those with TLC. For a new line, add a text
     // to constructs.ts.
     await expect(`${unreached.sort().join("\n")}\n`).toMatchFileSnapshot("unreached.txt");

@@ -1,4 +1,7 @@
-/** Each construct, at each level and on operands of every kind: the engine answers as TLC does, or refuses. */
+/**
+ * Each construct, at each level and on operands of every kind: the engine answers as TLC does, or
+ * reports it as unsupported.
+ */
 import { expect, test } from "vitest";
 import { withScratchFolder } from "../../../src/support/scratch.ts";
 import { ACCEPTED } from "../../../src/tla/compiler/accepted.ts";
@@ -32,8 +35,8 @@ test("the compiler accepts exactly the constructs that agree with TLC, at their 
     });
     expect(disagreements.slice(0, 20)).toEqual([]);
 
-    // A refusal compares nothing. So each use needs a case with an equal value, and one in which
-    // TLC fails.
+    // An unsupported case compares nothing. So each use needs a case with an equal value, and one
+    // in which TLC fails.
     const [withValue, illTyped] = [new Set<string>(), new Set<string>()];
     const counted = new Set<string>();
     for (const [i, { term }] of single.entries()) {

@@ -52,7 +52,7 @@ const ODD: readonly string[] = [
 type Outcome =
   | { readonly kind: "value"; readonly text: string }
   | { readonly kind: "error" }
-  | { readonly kind: "refused" };
+  | { readonly kind: "unsupported" };
 
 function moduleOf(name: string, lines: readonly string[]): string {
   return [`---- MODULE ${name} ----`, EXTENDS, ...lines, "====", ""].join("\n");
@@ -76,7 +76,7 @@ async function evaluate(
       return { kind: "value", text: show(evaluated as Parameters<typeof show>[0]) };
     } catch (error) {
       if (error instanceof EvaluationError) return { kind: "error" };
-      if (error instanceof RefusedError) return { kind: "refused" };
+      if (error instanceof RefusedError) return { kind: "unsupported" };
       throw error;
     }
   });
@@ -130,7 +130,7 @@ nightly(
   async () => {
     const folder = await mkdtemp(join(tmpdir(), "lockstep-expressions-"));
     const disagreements: unknown[] = [];
-    const counts = { value: 0, error: 0, refused: 0 };
+    const counts = { value: 0, error: 0, unsupported: 0 };
     try {
       for (let start = 0; start < COUNT; start += BATCH) {
         const random = randomExpressions(start + 1, Math.min(BATCH, COUNT - start));

@@ -8,9 +8,9 @@ const USUAL = ["1", "TRUE", "{1}", "1 .. 2", "<<2, 1>>", "SUBSET {1}"];
 
 const ZEROS = ["0", "0", "0"];
 
-/** Whether an answer is no value. */
+/** Whether an answer is not a value. */
 export function isFailure(answer: string): boolean {
-  return /^(error|refused|crash) /.test(answer);
+  return /^(error|unsupported|crash) /.test(answer);
 }
 
 /** Every way to fill the holes, or `max` random ones if there are more. */
@@ -124,7 +124,8 @@ export function nestedQuestions(evaluators: Evaluators, count: number, seed: num
     const texts = depth === 1 ? EXPRESSIONS : [...EXPRESSIONS, ...STEPS];
     const made = Array.from({ length: count / 3 }, () => around(texts, terms));
     const answers = evaluators.engine(made);
-    if (depth > 1) questions.push(...made.filter((_, i) => !answers[i]?.startsWith("refused ")));
+    if (depth > 1)
+      questions.push(...made.filter((_, i) => !answers[i]?.startsWith("unsupported ")));
     // Small collections, and those that cannot be listed: sets of subsets of more would take too long.
     const isOperand = (answer: string) => /^[({].{1,24}$|not enumerable|be listed/.test(answer);
     const kept = made.filter(
@@ -150,9 +151,9 @@ const FAULTS_OF_TLC = [
 /** TLC meets {1} twice in this union, so it compares a tuple that has an infinite set with itself. */
 const REPEATS_INFINITE_SET = String.raw`{<<i, (Nat \X {})>> : i \in ((SUBSET {1}) \cup {{1}, {2}})}`;
 
-/** Whether the engine has TLC's value, has an error where TLC has one, or refuses. */
+/** Whether the engine has TLC's value, has an error where TLC has one, or does not support it. */
 export function agrees({ term }: Question, ours: string, tlc: string): boolean {
-  if (ours.startsWith("refused ")) return true;
+  if (ours.startsWith("unsupported ")) return true;
   if (ours.startsWith("error ")) return tlc.startsWith("error ");
   if (ours === tlc || (!isFailure(ours) && FAULTS_OF_TLC.some((fault) => fault.test(tlc))))
     return true;

@@ -1,6 +1,6 @@
 /**
- * Random models: the compiled engine gives TLC's verdict and counts, or refuses with a name and a
- * location.
+ * Random models: the compiled engine gives TLC's verdict and counts, or rejects one with a name and
+ * a location.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -54,7 +54,7 @@ sampled(STARTS, (start) => start === FIRST || areSeedsGiven)(
       flags: [...SHORT_SEARCH_FLAGS, "-Xmx128m", "-XX:+DisableExplicitGC"],
     });
     const last = Math.min(LAST, start + TAKEN - 1);
-    const counts = { pass: 0, fail: 0, error: 0, refused: 0 };
+    const counts = { pass: 0, fail: 0, error: 0, unsupported: 0 };
     const disagreements: number[] = [];
     await withScratchFolder("lockstep-random-", async (folder) => {
       for (let seed = start; seed <= last; seed++) {
@@ -82,7 +82,7 @@ sampled(STARTS, (start) => start === FIRST || areSeedsGiven)(
         } catch (error) {
           difference = String(error);
           if (error instanceof RefusedError && /module \w+, line \d+/.test(difference)) {
-            counts.refused++;
+            counts.unsupported++;
             continue;
           }
         }
@@ -94,7 +94,7 @@ sampled(STARTS, (start) => start === FIRST || areSeedsGiven)(
     }).finally(() => pool.close());
     if (isLong) process.stderr.write(`seeds ${start} to ${last}: ${JSON.stringify(counts)}\n`);
     expect(disagreements).toEqual([]);
-    // Refusals and errors compare nothing.
+    // Unsupported models and errors compare nothing.
     expect(counts.pass + counts.fail).toBeGreaterThanOrEqual(0.8 * (last - start));
   },
 );

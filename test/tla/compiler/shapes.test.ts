@@ -79,12 +79,12 @@ test.each([
   ["WrongFields", /or fewer.* for given, whose shape is.*line \d+/],
   ["Twice", /a second equation for held' in one step.*line \d+/],
   ["TwiceByCall", /a second equation for held' in one step/],
-])("%s is refused", (step, why) => {
+])("%s is rejected", (step, why) => {
   expect(() => compile(true, step)).toThrow(why);
   expect(() => compile(false, step)).not.toThrow();
 });
 
-test("an operand that is not of its shape is refused, and not read at a wrong position", () => {
+test("an operand that is not of its shape is rejected, and not read at a wrong position", () => {
   const spec = compile(true, "Give");
   const request = record(REQUEST, ["b", 1]);
   expect(() => successors(spec, first(spec), "x", request)).toThrow(/"x" is not one of/);

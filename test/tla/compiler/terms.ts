@@ -114,9 +114,9 @@ function answerOf(evaluate: () => string): string {
   try {
     return evaluate();
   } catch (error) {
-    if (error instanceof RefusedError) return `refused ${error.message}`;
+    if (error instanceof RefusedError) return `unsupported ${error.message}`;
     if (!(error instanceof EvaluationError)) return `crash ${error}`;
-    return `${error.isCertain ? "error" : "refused"} ${error.message}`;
+    return `${error.isCertain ? "error" : "unsupported"} ${error.message}`;
   }
 }
 
@@ -170,7 +170,7 @@ export class Evaluators {
     return readFileSync(join(this.#folder, "answers.txt"), "utf8").split("\n").slice(0, -1);
   }
 
-  /** The engine's answers: a value, or "error", "refused" or "crash" and why. */
+  /** The engine's answers: a value, or "error", "unsupported" or "crash" and why. */
   engine(questions: readonly Question[]): readonly string[] {
     const terms = [...new Set(questions.map(({ term }) => term))];
     const compiled = new Map<Term, (now: object, next: object) => string>();
@@ -198,7 +198,7 @@ export class Evaluators {
     return { a, b, c, y: 0 };
   }
 
-  /** One module for all, unless the compiler refuses one of them. */
+  /** One module for all, unless the compiler does not support one of them. */
   #compiled(terms: readonly Term[]): readonly ((now: object, next: object) => string)[] {
     let operators: Readonly<Record<string, (...operands: unknown[]) => unknown>>;
     try {

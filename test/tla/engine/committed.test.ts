@@ -123,7 +123,7 @@ test("recorded executions commit the same in both ways, in terms that never decr
     expect(equal(state.committed as Value, other.committed as Value)).toBe(true);
   }
   const { committed } = state;
-  if (!(committed instanceof FunctionValue)) throw new Error("committed is no sequence");
+  if (!(committed instanceof FunctionValue)) throw new Error("committed is not a sequence");
   const terms = committed.list().map((each) => Number((each as FunctionValue).values[1]));
   expect(terms.length).toBeGreaterThan(20);
   expect(terms).toEqual(terms.toSorted((a, b) => a - b));

@@ -15,7 +15,7 @@ export const CRAMPED: ExploreOptions = {
   tuning: { plainStates: 0, queries: 24, trees: 200, valueBytes: 0, coarseMisses: 2 },
 };
 
-/** All of a search's result, or its refusal, as plain data. */
+/** All of a search's result, or its error, as plain data. */
 export function outcomeOf(model: Model, options: ExploreOptions): unknown {
   try {
     const { violation, ...counts } = explore(model, options);

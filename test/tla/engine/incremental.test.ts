@@ -69,7 +69,7 @@ function namesOf(broken: Broken, now: State, after: State, server: Value): strin
 
 function at(state: State, variable: string, server: string): Value {
   const f = state[variable];
-  if (!(f instanceof FunctionValue)) throw new Error(`${variable} is no function`);
+  if (!(f instanceof FunctionValue)) throw new Error(`${variable} is not a function`);
   return f.values[f.domain.position(server)] as Value;
 }
 
@@ -90,7 +90,7 @@ function someEntry(random: Random): Value {
 
 /** Another log: cut, longer, or with another entry somewhere. */
 function otherLog(log: Value, random: Random): Value {
-  if (!(log instanceof FunctionValue)) throw new Error("a log is no sequence");
+  if (!(log instanceof FunctionValue)) throw new Error("a log is not a sequence");
   const entries = [...log.list()];
   switch (random(3)) {
     case 0:
@@ -106,7 +106,7 @@ function otherLog(log: Value, random: Random): Value {
 }
 
 function otherCommitted(committed: Value | undefined, random: Random): Value {
-  if (!(committed instanceof FunctionValue)) throw new Error("committed is no sequence");
+  if (!(committed instanceof FunctionValue)) throw new Error("committed is not a sequence");
   const all = [...committed.list()];
   const one = record(COMMITTED, [1 + random(4), someEntry(random)]);
   if (random(2) === 0 || all.length === 0) all.push(one);
@@ -159,7 +159,7 @@ function mutate(after: State, server: string, servers: readonly string[], random
     case 7: {
       const variable = random(2) === 0 ? "matchIndex" : "nextIndex";
       const indexes = at(after, variable, server);
-      if (!(indexes instanceof FunctionValue)) throw new Error(`${variable} is no function`);
+      if (!(indexes instanceof FunctionValue)) throw new Error(`${variable} is not a function`);
       const before = indexes.values[indexes.domain.position(some)] as Value;
       return set(variable, setAt(indexes, some, near(before, random)));
     }

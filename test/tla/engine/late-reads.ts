@@ -5,7 +5,7 @@
  */
 import type { Case } from "./small-models.ts";
 
-const REFUSED = /not certain that TLC meets this error/;
+const UNCERTAIN = /not certain that TLC meets this error/;
 
 /** Operands that read `X` on demand, each with a formula in `f` that is true if `X` is 2. */
 const LAZY_VALUES = [
@@ -25,7 +25,7 @@ function choosing(parameter: "f" | "f(_)", formula: string): string {
 }
 
 /** One model in which `Step` is the action, and one in which it is the initial predicate. */
-function inNextAndInit(name: string, definitions: string, refusal?: RegExp): Case[] {
+function inNextAndInit(name: string, definitions: string, unsupported?: RegExp): Case[] {
   return [
     ["Next", "x'", "Init == x = 0\nNext == Step"],
     ["Init", "x", "Init == Step\nNext == x' = x"],
@@ -34,7 +34,7 @@ function inNextAndInit(name: string, definitions: string, refusal?: RegExp): Cas
     text: `${definitions.replaceAll(/\bX\b/g, variable)}\n${spec}\nInv == x # 2`,
     settings: "INVARIANT Inv",
     tlc: "invariant Inv",
-    ...(refusal && { refusal }),
+    ...(unsupported && { unsupported }),
   }));
 }
 
@@ -43,7 +43,7 @@ export const LATE_READS: readonly Case[] = [
     ...inNextAndInit(
       `a recursive action gets ${what}, which reads x later`,
       `${choosing("f", formula)}\nStep == ${READ} Go(${operand}, 1)`,
-      REFUSED,
+      UNCERTAIN,
     ),
     ...inNextAndInit(
       `a recursive action gets ${what}, after x has its value`,
@@ -59,7 +59,7 @@ export const LATE_READS: readonly Case[] = [
     `RECURSIVE Go(_, _)
       Go(f(_), n) == IF n > 0 THEN Go(f, n - 1) ELSE f(2)
       Step == Go(LAMBDA i : X = i, 1)`,
-    REFUSED,
+    UNCERTAIN,
   ),
   ...inNextAndInit(
     "an operator of a LET assigns its operand",
@@ -100,6 +100,6 @@ export const LATE_READS: readonly Case[] = [
       Go(f(_), n) == IF n > 0 THEN Go(f, n - 1) ELSE Twice(f(1) = 1 \/ f(1) > 0)
       Next == Go(LAMBDA i : i, 1)`,
     tlc: "pass 2",
-    refusal: /uses more than once/,
+    unsupported: /uses more than once/,
   },
 ];

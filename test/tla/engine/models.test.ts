@@ -29,7 +29,7 @@ const MAX_STATES_EACH_WAY = 20_000;
 const entries: readonly Entry[] = JSON.parse(
   await readFile(specFile("manifest.json"), "utf8"),
 ).models;
-/** A simulation has no counts and no end. Liveness is refused before any state is generated. */
+/** A simulation has no counts and no end. Liveness is rejected before any state is generated. */
 const chosen = entries.filter(
   ({ kind, distinctStates }) =>
     kind === "liveness" || (distinctStates !== undefined && distinctStates <= MAX_STATES),
@@ -54,7 +54,7 @@ sampled(
   },
   async (entry) => {
     const { kind, expected, depth, distinctStates, generatedStates } = entry;
-    // Liveness is refused rather than run wrongly.
+    // Liveness is unsupported.
     if (kind === "liveness") {
       await expect(exploredByEngine(modelOf(entry))).rejects.toThrow(RefusedError);
       return;

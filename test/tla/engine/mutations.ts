@@ -66,7 +66,7 @@ function changeLeaf(
   const leaves: { readonly parent: Record<string, unknown>; readonly key: string }[] = [];
   const collect = (parent: Record<string, unknown>): void => {
     for (const [key, value] of Object.entries(parent)) {
-      // These make another form of event or message, which the reader refuses.
+      // These make another form of event or message, which the reader rejects.
       if (["server", "seq", "id", "received", "action", "type", "success"].includes(key)) continue;
       if (value !== null && typeof value === "object") collect(value as Record<string, unknown>);
       else leaves.push({ parent, key });

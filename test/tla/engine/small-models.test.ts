@@ -37,7 +37,7 @@ const CASES: readonly Case[] = [
   ...[
     ["an error", String.raw`x' = 1 \div x`],
     ["an error that TLC may not meet", String.raw`x' = [i \in {0} |-> 1 \div x]`],
-    ["a refusal", String.raw`Nat # Int /\ x' = 2`],
+    ["an unsupported comparison", String.raw`Nat # Int /\ x' = 2`],
     ["an endless recursion", "x' = Endless(x)"],
   ].map(([what, later]) => ({
     name: `${what} follows a violation in the same action`,
@@ -106,7 +106,7 @@ const CASES: readonly Case[] = [
     name: "a definition passes disjuncts on",
     text: `${ZERO}${INNER}Outer(A) == Inner(A)\nNext == Outer(${BOTH})`,
     tlc: "pass 4",
-    refusal: /alternatives that Outer uses more than once/,
+    unsupported: /alternatives that Outer uses more than once/,
   },
   {
     name: "a LET passes disjuncts on",
@@ -140,7 +140,7 @@ const CASES: readonly Case[] = [
       Step(n, A) == IF n = 0 THEN A ELSE Step(n - 1, A)
       Next == Step(1, x' = 1)`,
     tlc: "pass 3",
-    refusal: /not certain that TLC meets this error/,
+    unsupported: /not certain that TLC meets this error/,
   },
   {
     name: "a recursive action gets a value that a definition chooses",
@@ -154,7 +154,7 @@ const CASES: readonly Case[] = [
     name: "a LET has a recursive action",
     text: `${ZERO}Next == LET RECURSIVE Step(_) Step(n) == IF n = 0 THEN x' = 1 ELSE Step(n - 1) IN Step(1)`,
     tlc: "pass 3",
-    refusal: /not certain that TLC meets this error/,
+    unsupported: /not certain that TLC meets this error/,
   },
   {
     name: "a LET has a recursive guard with disjuncts",
@@ -252,10 +252,10 @@ const CASES: readonly Case[] = [
   })),
   ...LATE_READS,
   {
-    name: "a function whose domain is no set is compared with itself",
+    name: "a function whose domain is not a set is compared with itself",
     text: String.raw`${ZERO}Next == x' = 1 /\ LET f[i \in <<1>>] == f[i] IN <<f>> = <<f>>`,
     tlc: "error",
-    refusal: /which is not a set/,
+    unsupported: /which is not a set/,
   },
   {
     name: "a primed definition reads a variable that has no value yet",
@@ -268,14 +268,14 @@ const CASES: readonly Case[] = [
     text: `${ZERO}vars == <<x>>
       Next == LET RECURSIVE Keep(_) Keep(n) == IF n = 0 THEN UNCHANGED vars ELSE Keep(n - 1) IN Keep(1)`,
     tlc: "pass 2",
-    refusal: /not certain that TLC meets this error/,
+    unsupported: /not certain that TLC meets this error/,
   },
   {
     name: "a recursive operator of a LET assigns through a parameter from around it",
     text: `${ZERO}Set(v) == LET RECURSIVE Step(_) Step(n) == IF n = 0 THEN v = 1 ELSE Step(n - 1) IN Step(1)
       Next == Set(x')`,
     tlc: "pass 3",
-    refusal: /not certain that TLC meets this error/,
+    unsupported: /not certain that TLC meets this error/,
   },
   {
     name: "a LET tests disjuncts, of which one fails, and then passes them on",
@@ -307,11 +307,12 @@ function textOf({ result, generatedStates }: Explored): string {
 }
 
 describe.each(CASES)("$name", (model) => {
-  test("the engine has TLC's result, or refuses", async () => {
+  test("the engine has TLC's result, or reports the model as unsupported", async () => {
     const result = smallModel(model).then((spec) => textOf(summary(exploreEachWay(spec))));
-    if (model.refusal === undefined) return expect(await result).toBe(model.engine ?? model.tlc);
+    if (model.unsupported === undefined)
+      return expect(await result).toBe(model.engine ?? model.tlc);
     await expect(result).rejects.toThrow(RefusedError);
-    await expect(result).rejects.toThrow(model.refusal);
+    await expect(result).rejects.toThrow(model.unsupported);
   });
 
   // `npm test` trusts the results in the list.

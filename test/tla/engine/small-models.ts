@@ -73,6 +73,6 @@ export interface Case extends SmallModel {
   readonly tlc: string;
   /** The engine's result, if it counts fewer generated states. docs/models.md lists these cases. */
   readonly engine?: string;
-  /** The message, if the engine refuses the model. */
-  readonly refusal?: RegExp;
+  /** The message, if the engine does not support the model. */
+  readonly unsupported?: RegExp;
 }

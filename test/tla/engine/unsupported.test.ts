@@ -14,11 +14,11 @@ async function outcomeOf(
   definitions: string,
   configuration = "INIT Init\nNEXT Next\nINVARIANT Inv",
 ) {
-  const folder = await mkdtemp(join(tmpdir(), "lockstep-refusals-"));
+  const folder = await mkdtemp(join(tmpdir(), "lockstep-unsupported-"));
   try {
-    const module = join(folder, "Refused.tla");
-    const cfg = join(folder, "Refused.cfg");
-    await writeFile(module, `---- MODULE Refused ----\n${HEAD}${definitions}\n====\n`);
+    const module = join(folder, "Unsupported.tla");
+    const cfg = join(folder, "Unsupported.cfg");
+    await writeFile(module, `---- MODULE Unsupported ----\n${HEAD}${definitions}\n====\n`);
     await writeFile(cfg, configuration);
     return explore(await compiled({ module, configuration: cfg, libraries: [] }));
   } finally {
@@ -26,22 +26,22 @@ async function outcomeOf(
   }
 }
 
-/** Why a module of these definitions is refused, with the name and location. */
-async function refusalOf(definitions: string, configuration?: string): Promise<string> {
-  const refusal = await outcomeOf(definitions, configuration).catch((error: unknown) => error);
-  expect(refusal).toBeInstanceOf(RefusedError);
-  return refusal instanceof RefusedError ? refusal.message : "";
+/** Why a module of these definitions is rejected, with the name and location. */
+async function errorOf(definitions: string, configuration?: string): Promise<string> {
+  const thrown = await outcomeOf(definitions, configuration).catch((error: unknown) => error);
+  expect(thrown).toBeInstanceOf(RefusedError);
+  return thrown instanceof RefusedError ? thrown.message : "";
 }
 
 const STEP = "Next == x < 2 /\\ x' = x + 1\n";
 
-/** Constructs that this engine does not support. Each is refused with its name and location. */
+/** Constructs that this engine does not support. Each is reported with its name and location. */
 const UNCOVERED: readonly (readonly [string, string, RegExp])[] = [
-  ["ENABLED", `${STEP}Inv == ENABLED Next`, /ENABLED.*module Refused, line 7, column 8/],
+  ["ENABLED", `${STEP}Inv == ENABLED Next`, /ENABLED.*module Unsupported, line 7, column 8/],
   [
     "unbounded quantifier",
     `${STEP}Inv == \\A y : y = y`,
-    /A without a set.*module Refused, line 7/,
+    /A without a set.*module Unsupported, line 7/,
   ],
   [
     "CHOOSE without a set",
@@ -55,13 +55,13 @@ const UNCOVERED: readonly (readonly [string, string, RegExp])[] = [
 ];
 
 sampled(UNCOVERED, (_, position) => position < 2)(
-  "%s is refused with its name and location",
+  "%s is reported with its name and location",
   async (_, text, message) => {
-    expect(await refusalOf(text)).toMatch(message);
+    expect(await errorOf(text)).toMatch(message);
   },
 );
 
-test("a CHOOSE with two strings as witnesses is refused: TLC's order is not known", async () => {
+test("a CHOOSE with two strings as witnesses is unsupported: TLC's order is not known", async () => {
   const text = `${STEP}Inv == (CHOOSE y \\in {"b", "a"} : TRUE) = "a"`;
   await expect(outcomeOf(text)).rejects.toThrow(/more than one witness.*\n?.*/);
 });
@@ -69,7 +69,7 @@ test("a CHOOSE with two strings as witnesses is refused: TLC's order is not know
 test.each([
   ["POSTCONDITION Inv", /has a POSTCONDITION, which only TLC/],
   ["CONSTANT N = 2147483648", /2147483648 of the configuration is beyond/],
-])("%s of a configuration is refused", async (line, message) => {
+])("%s of a configuration is unsupported", async (line, message) => {
   const configuration = `INIT Init\nNEXT Next\nINVARIANT Inv\n${line}`;
   await expect(outcomeOf(`${STEP}Inv == TRUE`, configuration)).rejects.toThrow(message);
 });
@@ -91,7 +91,7 @@ test("an assumption without a value is reported as an error", async () => {
   });
 });
 
-test("a liveness property is refused", async () => {
+test("a liveness property is unsupported", async () => {
   const text = `${STEP}Inv == TRUE\nSpec == Init /\\ [][Next]_vars /\\ WF_vars(Next)\nLive == <>(x = 2)`;
   const configuration = "SPECIFICATION Spec\nPROPERTY Live";
   await expect(outcomeOf(text, configuration)).rejects.toThrow(/liveness property.*line 9/);
@@ -110,7 +110,7 @@ test("an evaluation error is a result, in TLC's words", async () => {
   expect(violation?.name).toMatch(/access index 2 of tuple\n<<1>>\nwhich is out of bounds/);
 });
 
-test("a module with semantic errors is refused, although SANY's exporter writes it", async () => {
+test("a module with semantic errors is rejected, although SANY's exporter writes it", async () => {
   const nested = "CHOOSE z \\in {1} : \\A y \\in {CHOOSE z \\in {1} : z = 1} : y <= z";
   await expect(outcomeOf(`${STEP}Inv == x <= ${nested}`)).rejects.toThrow(
     /Multiply-defined symbol 'z'/,
@@ -119,25 +119,25 @@ test("a module with semantic errors is refused, although SANY's exporter writes 
 
 test.each([
   ["Naturals", "Wide == 1", /replaces Wide of module Naturals, which does not define it/],
-  ["Refused", "Wide(n) == n", /replaces Wide by Wider, which takes another number of operands/],
+  ["Unsupported", "Wide(n) == n", /replaces Wide by Wider, which takes another number of operands/],
 ])(
-  "an override of module %s's definition that does not fit is refused",
+  "an override of module %s's definition that does not fit is invalid",
   async (module, wide, message) => {
     const text = `${STEP}Inv == TRUE\n${wide}\nWider == 2`;
     const configuration = `INIT Init\nNEXT Next\nINVARIANT Inv\nCONSTANT Wide <- [${module}]Wider`;
-    expect(await refusalOf(text, configuration)).toMatch(message);
+    expect(await errorOf(text, configuration)).toMatch(message);
   },
 );
 
-test("a lazy set of incomparable elements is refused", async () => {
+test("a lazy set of incomparable elements is unsupported", async () => {
   // TLC enumerates one set and then the other, and compares nothing.
   const text = `${STEP}Inv == \\A f \\in [1 .. 2 -> SUBSET {1}] \\cup ({1} \\X SUBSET {"a"}) : DOMAIN f = 1 .. 2`;
   await expect(outcomeOf(text)).rejects.toThrow(
-    /cannot be compared, is not covered.* It is met in Inv, module Refused, line 7, column 1\./,
+    /cannot be compared, is not covered.* It is met in Inv, module Unsupported, line 7, column 1\./,
   );
 });
 
-test("a constant with incomparable elements is refused by its name", async () => {
+test("a constant with incomparable elements is invalid, and is named", async () => {
   const text = `CONSTANT Mixed\n${STEP}Inv == Mixed # {}`;
   const configuration = 'INIT Init\nNEXT Next\nINVARIANT Inv\nCONSTANT Mixed = {1, "s"}';
   await expect(outcomeOf(text, configuration)).rejects.toThrow(/value of Mixed is invalid/);
@@ -147,7 +147,7 @@ test.each([
   ["an action", "Next == x < 2 /\\ Nat # Int /\\ x' = x + 1\nInv == TRUE", /met in Next, .*line 6/],
   ["a property", `${STEP}Inv == [][Nat # Int]_x`, /met in Inv, .*line 7/],
   ["a constraint", `${STEP}Inv == Nat # Int`, /met in Inv, .*line 7/],
-])("a refusal while %s is evaluated has its location", async (kind, text, message) => {
+])("an unsupported value in %s is reported with its location", async (kind, text, message) => {
   const section = {
     "an action": "INVARIANT",
     "a property": "PROPERTY",

@@ -45,7 +45,7 @@ function comparable(verdict: Verdict): unknown {
 }
 
 /**
- * The reader refuses such a trace, but here the engines get it. To them it is no restart, so its
+ * The reader rejects such a trace, but here the engines get it. To them it is not a restart, so its
  * lower commitIndex violates a property.
  */
 function receivesInRestart(trace: TraceToCheck | undefined): boolean {

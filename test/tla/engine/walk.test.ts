@@ -8,7 +8,7 @@ const MINUTE = 60_000;
 
 async function specOf(name: string) {
   const model = (await testModels()).get(name);
-  if (model === undefined) throw new Error(`${name} is no model`);
+  if (model === undefined) throw new Error(`${name} is not a model`);
   return compiled(model);
 }
 
@@ -48,7 +48,7 @@ test("a walk reports a deadlock, and an initial state that violates a property",
   expect(walk({ ...spec, initialProperties }, { seed: 1, steps: 50 }).violated).toBe("Never");
 });
 
-test("a walk judges an initial state outside the constraints, and takes no step from it", async () => {
+test("a walk checks an initial state outside the constraints, and takes no step from it", async () => {
   const spec = await specOf("Jugs");
   const constraints = [
     { name: "NotEmpty", holds: ({ big, small }: State) => big !== 0 || small !== 0 },

@@ -66,7 +66,7 @@ test("a checkpoint of another model, or of another number of workers, is not res
   );
 });
 
-test("a resumed run is judged by its distinct states, not by those that it generated", () => {
+test("a resumed run must match the count of distinct states, but not that of generated ones", () => {
   const model = readManifest().find(({ name }) => name === "Reduced3x2");
   if (model === undefined) throw new Error("there is no model Reduced3x2");
   const report: TlcReport = {

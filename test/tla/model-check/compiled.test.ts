@@ -38,8 +38,10 @@ function withoutParser(): ModelCompiler {
   return new ModelCompiler(() => Promise.reject(new Error("SANY was asked for")));
 }
 
-/** The engine refuses some models, such as those of liveness. Its reason names the place. */
-function codeOrRefusal(input: Parameters<typeof generate>[0]): string {
+/**
+ * The engine does not support some models, such as those of liveness. Its reason names the place.
+ */
+function codeOrError(input: Parameters<typeof generate>[0]): string {
   try {
     return generate(input);
   } catch (error) {
@@ -70,8 +72,8 @@ describe("the committed parse of the models", () => {
         const configuration = parseConfiguration(await readFile(specFile(config), "utf8"));
         // Without its properties, a model of liveness has code to compare too.
         for (const each of [configuration, { ...configuration, properties: [] }]) {
-          expect(codeOrRefusal({ spec: committed, configuration: each }), config).toBe(
-            codeOrRefusal({ spec: read, configuration: each }),
+          expect(codeOrError({ spec: committed, configuration: each }), config).toBe(
+            codeOrError({ spec: read, configuration: each }),
           );
         }
       }
@@ -157,7 +159,7 @@ describe("the compiled engine on a model", () => {
     expect(verdict.counterexample).toHaveLength(model.depth ?? 0);
   });
 
-  test("refuses liveness with its name and location", async () => {
+  test("reports liveness as unsupported, with its name and location", async () => {
     const compiling = withoutParser().compile(modelNamed("LivenessWithoutMajority"));
     await expect(compiling).rejects.toThrow(RefusedError);
     await expect(withoutParser().compile(modelNamed("Liveness"))).rejects.toThrow(
@@ -192,7 +194,7 @@ describe("the compiled engine on a model", () => {
     expect(problems[0]).toMatch(/distinct states: the manifest says 223, the compiled engine 516/);
   });
 
-  test("takes random behaviours where the model asks for those", async () => {
+  test("takes random behaviors where the model asks for those", async () => {
     const model = modelNamed("RefinesReducedSimulation");
     const simulate = { behaviours: 5, depth: 20, seed: 1 };
     const verdict = exploreModel({ ...model, simulate }, await withoutParser().compile(model));

@@ -1,6 +1,6 @@
 /**
  * TLC's distributed mode: two worker processes on this machine find the same states as one process.
- * Properties that this mode would ignore are refused.
+ * Properties that this mode would ignore are unsupported.
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -202,7 +202,7 @@ test.each([
   [["--join", LOOPBACK, "--distributed"], "--join and --distributed do not go together"],
   [["Reads", "--listen", LOOPBACK, "--resume", "x"], "--listen and --resume do not go together"],
   [["Reads", "--join", LOOPBACK], "--join takes no NAME"],
-])("lockstep model %s is refused", async (args, why) => {
+])("lockstep model %s is rejected", async (args, why) => {
   const { exitCode, stderr } = await lockstepAgain(["model", ...args]);
   expect(exitCode).toBe(2);
   expect(stderr).toContain(why);
@@ -214,14 +214,14 @@ describe("what the distributed mode would ignore", () => {
     expect(await whyNotDistributed(folder, model("steps"))).toContain("would pass Grows unseen");
   });
 
-  test("is named: a property that must be violated, and random behaviours", async () => {
+  test("is named: a property that must be violated, and random behaviors", async () => {
     const violating = { ...model("violated"), expected: "Smaller" };
     expect(await whyNotDistributed(folder, violating)).toContain("does not name a violated");
     const random = { ...model("passes"), simulate: { behaviours: 1, depth: 1, seed: 1 } };
     expect(await whyNotDistributed(folder, random)).toContain("random");
   });
 
-  test.skipIf(typeof checker === "string")("is refused by the command", async () => {
+  test.skipIf(typeof checker === "string")("is rejected by the command", async () => {
     const { exitCode, stderr, stdout } = await lockstepAgain(["model", "Smoke", "--distributed"]);
     expect(exitCode).toBe(2);
     expect(stdout).toBe("");

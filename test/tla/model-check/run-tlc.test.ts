@@ -98,7 +98,7 @@ async function check(
   return await checkModel(model, runsOn, { workers: 1, folder });
 }
 
-describe("a model of random behaviours", () => {
+describe("a model of random behaviors", () => {
   const simulate = { behaviours: 20, depth: 10, seed: 1 };
 
   test("passes if none violates a property, and reports the number of states", async () => {

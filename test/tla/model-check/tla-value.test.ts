@@ -29,7 +29,7 @@ describe("values of TLA+ as TLC prints them", () => {
     );
   });
 
-  test.each(["", "<<1", "{1 2}", "[a -> 1]", '"open'])("%j is refused", (text) => {
+  test.each(["", "<<1", "{1 2}", "[a -> 1]", '"open'])("%j is invalid", (text) => {
     expect(() => parseValue(text)).toThrow();
   });
 });

@@ -102,7 +102,7 @@ export interface Comparison {
   readonly outcome:
     | "same tree"
     | "both reject"
-    | "refused by name"
+    | "left to SANY"
     | "only we reject"
     | "only we accept"
     | "different trees";
@@ -164,7 +164,7 @@ export async function compare(
       throw error;
     },
   );
-  if (ours instanceof UnreadError) return { outcome: "refused by name", detail: ours.what };
+  if (ours instanceof UnreadError) return { outcome: "left to SANY", detail: ours.what };
   const theirs = await sany(file, libraries);
   if (ours instanceof MistakeError) {
     const outcome = theirs instanceof ParseError ? "both reject" : "only we reject";

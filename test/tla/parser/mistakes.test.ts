@@ -100,7 +100,7 @@ test.each([
   ["CONSTANT N\nV(a) == 1", "CONSTANT N <- V", "another number of operands"],
   ["CONSTANT N\nV == x\nD == 1\nW == D", "CONSTANT N <- W D <- V", "which uses a variable"],
   ["V == x\nD == 1\nASSUME D = 1", "CONSTANT D <- V", "an ASSUME uses a variable"],
-])("%j is refused with %j", (units, constants, what) => {
+])("%j is reported as unsupported: %j", (units, constants, what) => {
   expect(checkUnits(units, constants)).toMatchObject({
     kind: "refused",
     message: expect.stringContaining(what),

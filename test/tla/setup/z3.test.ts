@@ -60,7 +60,7 @@ function indexWith(wheel: Buffer, link = `../../files/${WHEEL}`): Answer {
   };
 }
 
-const refusing: Answer = (response) => response.writeHead(503).end();
+const unavailable: Answer = (response) => response.writeHead(503).end();
 
 /** A machine with an empty cache, the planted programs, and this index. */
 function machine(index: { url: string }, more: Record<string, string> = {}) {
@@ -134,7 +134,7 @@ describe("a native z3", () => {
         expect.arrayContaining([`${system}-x64`, `${system}-arm64`]),
       );
     }
-    const found = await locateNativeZ3({ env: machine(await serverFor(refusing)), builds: {} });
+    const found = await locateNativeZ3({ env: machine(await serverFor(unavailable)), builds: {} });
     expect(found).toMatchObject({ ...noneBecause(/is pinned for/), canBeFetched: false });
   });
 
@@ -154,7 +154,7 @@ describe("a native z3", () => {
   });
 
   test("comes by pip if nothing else works, and no message shows a password", async () => {
-    const url = (await serverFor(refusing)).url.replace("//", "//ci:SECRET@");
+    const url = (await serverFor(unavailable)).url.replace("//", "//ci:SECRET@");
     const options = { env: machine({ url }), builds, insists: true };
     plant("pip3", 'echo "$@" "$PIP_INDEX_URL" >&2; exit 1');
     const failed = await locateNativeZ3(options);
@@ -168,7 +168,7 @@ describe("a native z3", () => {
   });
 
   test("is asked for once, and after a failure only on another day or of another index", async () => {
-    const [index, other] = [await serverFor(refusing), await serverFor(indexWith(GOOD))];
+    const [index, other] = [await serverFor(unavailable), await serverFor(indexWith(GOOD))];
     const options = { env: machine(index), builds };
     await locateNativeZ3(options);
     expect(await locateNativeZ3(options)).toMatchObject(noneBecause(/delete .*\.failed/));
@@ -189,7 +189,7 @@ describe("a native z3", () => {
 });
 
 test("without a download, z3 in WebAssembly proves what is true and nothing else", async () => {
-  const z3 = await chooseZ3(machine(await serverFor(refusing)), () => {});
+  const z3 = await chooseZ3(machine(await serverFor(unavailable)), () => {});
   expect(z3).toEqual(locateZ3());
   const solver = new Solver(z3);
   onTestFinished(() => solver.close());
@@ -201,7 +201,7 @@ test("without a download, z3 in WebAssembly proves what is true and nothing else
 });
 
 test("doctor says which z3 is used, fetches none, and does not hide a missing one", async () => {
-  const index = await serverFor(refusing);
+  const index = await serverFor(unavailable);
   const doctor = async (env: NodeJS.ProcessEnv) =>
     (await lockstepAgain(["doctor"], { env })).stdout;
   expect(await doctor(machine(index))).toMatch(/✓ z3 +the package z3-solver, in WebAssembly/);

@@ -4,7 +4,7 @@ import type { Value } from "../values.ts";
 /** The compiled code of a site. Its operands are the states and the names that it uses. */
 export type SiteCode = (...operands: never[]) => Value | undefined;
 
-/** A site is judged after so many misses. */
+/** A site is reviewed after this many misses. */
 const WINDOW = 2048;
 
 /** A recording of so many words costs as much as one more miss. */

@@ -22,7 +22,7 @@ export function hasParts(kind: number): boolean {
 
 /**
  * Calls `finish` for a row, and before that for each of its parts that is not done, at any depth.
- * It does not recurse, because a value may grow deeper with each step of a behaviour.
+ * It does not recurse, because a value may grow deeper with each step of a behavior.
  */
 export function partsFirst(
   { words, starts }: RowList,

@@ -48,7 +48,7 @@ export class StateIdentity {
   ofView(given: Value, isSettled: boolean): boolean {
     const view = forced(given);
     const size = view instanceof FunctionValue && view.domain.kind === "tuple" && view.domain.size;
-    // With one part, the vector would be that of a view which is no tuple.
+    // With one part, the vector would be that of a view which is not a tuple.
     const parts = size && size > 1 && size <= MAX_PARTS ? (view as FunctionValue).list() : [view];
     for (let i = 0; i < parts.length; i++) {
       const part = parts[i] as Value;

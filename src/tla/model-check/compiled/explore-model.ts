@@ -33,7 +33,7 @@ export function exploreModel(
   const engine = "the compiled engine";
   // With any number of workers, the states are visited in the order of one.
   const measured = { report, seconds, workers: 1, folder: folderOf(model), engine };
-  // `judge` compares only the counts that the model has.
+  // `verdictOnModel` compares only the counts that the model has.
   const { distinctStates, generatedStates, ...uncounted } = model;
   const verdict = verdictOnModel(notCompared === null ? model : uncounted, measured);
   return { ...verdict, workers: options.workers ?? 1, notCompared };
@@ -72,7 +72,7 @@ class SearchTimeout extends Error {
 }
 
 interface SearchOptions extends Pick<Observer, "onProgress"> {
-  /** Random behaviours, in place of all states. */
+  /** Random behaviors, in place of all states. */
   readonly simulate?: Simulation | undefined;
   /** The search ends with an error after this time. */
   readonly timeoutSeconds?: number;
@@ -154,7 +154,7 @@ function stateText(state: State): string {
     .join("\n");
 }
 
-/** Explores random behaviours, each with its own seed, until one violates a property. */
+/** Explores random behaviors, each with its own seed, until one violates a property. */
 function simulateBehaviours(
   spec: CompiledSpec,
   { behaviours, depth, seed }: Simulation,

@@ -10,7 +10,7 @@ export interface Reason {
   readonly definition: Definition | null;
   /** The number of the last state of the counterexample. */
   readonly state: number;
-  /** The first state of the loop. Null if the behaviour has no loop. */
+  /** The first state of the loop. Null if the behavior has no loop. */
   readonly repeatsFrom: number | null;
   /** For each variable: its value in the last state, or in each state of the loop. */
   readonly values: Readonly<Record<string, readonly string[]>>;
@@ -27,7 +27,7 @@ export function reasonOf(
   const definitions = readDefinitions(custom);
   const definition = definitions.get(violated ?? "") ?? null;
   const ending = counterexample.at(-1);
-  // The marker of a loop is no state. Its number is that of the state to which it goes back.
+  // The marker of a loop is not a state. Its number is that of the state to which it goes back.
   const repeatsFrom = ending?.ending === "loop" ? ending.number : null;
   const states = counterexample
     .filter((state) => isRealState(state) && state.number >= (repeatsFrom ?? last.number))

@@ -137,7 +137,7 @@ class Watcher {
     const define = (id: Id, name: keyof Watcher["calls"]): void => {
       const ids = Array.from({ length: this.calls[name].length }, () => ++lastId);
       for (const each of ids) parameters.set(each, { id: each, name: "operand", place, arity: 0 });
-      // The body only tells the compiler that a call evaluates its operands.
+      // The body only shows the compiler that a call evaluates its operands.
       const operands = ids.map((each) => applied({ kind: "parameter", id: each }, place));
       const body = applied({ kind: "builtin", name: "$Tuple" }, place, operands);
       definitions.set(id, { id, name, place, parameters: ids, body, isRecursive: false });

@@ -31,7 +31,7 @@ const before =
   (file: string, line: string) =>
   (text: string): Edit => [file, line, `${text}\n${line}`];
 const inAction = before("leadership.ts", '  completeStep(server, "SendTimeoutNow", {});');
-const beforeRefusal = before("leadership.ts", '    throw new ActionNotEnabled("SendTimeoutNow"');
+const beforeNotEnabled = before("leadership.ts", '    throw new ActionNotEnabled("SendTimeoutNow"');
 const beforeCall = before("step-leadership.ts", "  sendTimeoutNow(server, successor);");
 const atEndOfStep = before("step-leadership.ts", '  if (successor === null || role !== "Leader")');
 const inTurn = before(
@@ -149,16 +149,16 @@ const RULES: Case[] = [
   ],
   ["a step where the spec has none", "sendTimeoutNow", /returns only if/, leading("false")],
   [
-    "a refusal where the spec has a step",
+    "ActionNotEnabled where the spec has a step",
     "sendTimeoutNow",
-    /refuses only if/,
+    /only if the spec's action is disabled/,
     leading('server.role !== "Leader" || server.round > 0'),
   ],
   [
-    "a change before a refusal",
+    "a change before ActionNotEnabled",
     "sendTimeoutNow",
     /SameRound, if it refuses/,
-    beforeRefusal("server.round++;"),
+    beforeNotEnabled("server.round++;"),
   ],
   [
     "a message that is not sent",

@@ -56,8 +56,8 @@ function pathsOf({ events, error, args, after, result }: RealCall, isStep: boole
       return [...paths, [...path, { kind: "call", name: event.name, args: event.args }]];
     else path.push({ ...event, kind: "call" });
   }
-  const refuses = error?.name === "ActionNotEnabled" && !isStep;
-  const kind = error === undefined ? "returns" : refuses ? "refuses" : "throws";
+  const isNotEnabled = error?.name === "ActionNotEnabled" && !isStep;
+  const kind = error === undefined ? "returns" : isNotEnabled ? "notEnabled" : "throws";
   return [...paths, [...path, { kind, args: [after, ...args.slice(1)], result }]];
 }
 

@@ -85,7 +85,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
 };
 
 /** The translation would get these wrong. */
-const REFUSED: Readonly<Record<string, string>> = {
+const UNSUPPORTED: Readonly<Record<string, string>> = {
   quotients: "return a / 2 === b / 2;",
   missingField: "return (s as { other?: number }).other;",
   largeNumbers: "return (a + Number.MAX_SAFE_INTEGER + 2) - Number.MAX_SAFE_INTEGER;",
@@ -99,7 +99,7 @@ const COUNTER = `class Counter {
   get twice(): number { return 2 * this.#count; }
 }`;
 
-const functions = Object.entries({ ...PROGRAMS, ...REFUSED }).map(
+const functions = Object.entries({ ...PROGRAMS, ...UNSUPPORTED }).map(
   ([name, body]) => `function ${name}(${PARAMETERS}) {\nconst x = a - b;\n${body}\n}`,
 );
 const sources = new Map(CORE).set("programs.ts", [TYPES, COUNTER, ...functions].join("\n"));
@@ -129,6 +129,6 @@ test.each(Object.keys(PROGRAMS))("the translation agrees with Node: %s", (name) 
   expect(agreements(name)).toBeGreaterThan(count / 8);
 });
 
-test.each(Object.keys(REFUSED))("the translation refuses %s", (name) => {
+test.each(Object.keys(UNSUPPORTED))("the translation does not support %s", (name) => {
   expect(agreements(name)).toBe(0);
 });

@@ -37,7 +37,7 @@ function withPagesOf(size: number): Sources {
 function translationOf({ program }: Container, target: Target) {
   const name = target.name.replace("PackedEntries.", "");
   const packed = program.find(FILE, "PackedEntries");
-  if (packed.kind !== "class") throw new Error("PackedEntries is no class.");
+  if (packed.kind !== "class") throw new Error("PackedEntries is not a class.");
   let before: Value = UNDEFINED;
   const method = packed.members.get(name)?.f;
   const apply = method?.apply;

@@ -31,6 +31,6 @@ test("generated programs do what their translations say", { timeout: 3_600_000 }
       expect(() => total[comparison.compare(scene, call, random, false)]++, text).not.toThrow();
     }
   }
-  // A run is excused if it gets to code that the translation refuses. That compares nothing.
+  // A run is excused if it gets to unsupported code. That compares nothing.
   expect(total.excused).toBeLessThan(total.same / 10);
 });
