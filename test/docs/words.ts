@@ -37,6 +37,10 @@ const RELEASED_NAMES = [
   "AppendedCommandIsRefused",
   "RefusalsArrive",
   "nextIndexAfterRefusal",
+  // A field, and parts of two names of obligations, in `prove Code --json`.
+  "isRefusal",
+  "if it refuses",
+  "it refuses only if",
 ];
 
 /** Released fields that are also words of English. They may stand only as code, or in quotes. */
