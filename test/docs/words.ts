@@ -37,6 +37,9 @@ const RELEASED_NAMES = [
   "AppendedCommandIsRefused",
   "RefusalsArrive",
   "nextIndexAfterRefusal",
+  "RefusesPending",
+  // A function of the logger for Go.
+  "rafttrace.Refused",
   // A field, and parts of two names of obligations, in `prove Code --json`.
   "isRefusal",
   "if it refuses",
