@@ -44,7 +44,7 @@ export class BytesMachine implements AsyncStateMachine {
   readonly snapshotWrappers: readonly ("SessionMachine" | "BytesMachine")[] = ["BytesMachine"];
   readonly timestamps: boolean;
 
-  /** Throws a SettingError for a state machine that `startServer` would refuse. */
+  /** Throws a SettingError for a state machine that `startServer` would reject. */
   constructor(machine: BytesStateMachine) {
     checkMachine(machine, "in the BytesMachine");
     this.#machine = machine;

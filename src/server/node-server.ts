@@ -99,7 +99,10 @@ export class NodeServer implements RunningServer {
     return outcome.then((result) => outcomeFor(command, result));
   }
 
-  /** A linearizable read without a log entry (§8), if this server leads. An abort refuses it. */
+  /**
+   * A linearizable read without a log entry (§8), if this server leads. An aborted read gets the
+   * status `refused`.
+   */
   query<Sent extends Data>(query: Sent, options?: CallOptions): Promise<Outcome<AnswerTo<Sent>>> {
     const outcome = outcomeOf((done) => this.read(textOf(query), done), options, "refused");
     return outcome.then((result) => outcomeFor(query, result));
@@ -217,7 +220,7 @@ export class NodeServer implements RunningServer {
       trace,
       transport: transport instanceof TcpTransport ? transport.counters() : null,
       clients: endpoints.clientCounters(),
-      refusedOverHttp: endpoints.refusedOverHttp,
+      rejectedOverHttp: endpoints.rejectedOverHttp,
       alive: this.#heap.alive,
       folder: this.#parts.folder,
       certificateExpiresAt: this.#parts.tls?.expiresAt ?? null,

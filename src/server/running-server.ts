@@ -48,7 +48,7 @@ export interface ServerStatus {
   readonly lostData?: readonly ServerId[];
   /** The id of the history that its data belong to; absent until the cluster has agreed on one. */
   readonly history?: string;
-  /** Running servers that it refuses, because they have another history. */
+  /** Running servers that it rejects, because they have another history. */
   readonly otherHistory?: readonly ServerId[];
   /** Why it cannot serve, even with a leader; absent if it can. */
   readonly notReady?: string;

@@ -66,7 +66,7 @@ const MAY_BE_REMEMBERED = /"keyed"|"register"|\\u00[67]/;
 
 /**
  * Whether a SessionMachine would remember too long a key or secret for this command. The leader
- * refuses it. The state machine cannot: servers of earlier releases would still execute it.
+ * rejects it. The state machine cannot: servers of earlier releases would still execute it.
  */
 export function hasLongKey(text: string): boolean {
   if (text.length <= MAX_KEY_LENGTH || !text.startsWith(MARK)) return false;

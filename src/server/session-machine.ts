@@ -59,7 +59,7 @@ export class SessionMachine implements AnyStateMachine {
 
   /**
    * @param options the same on every server
-   * @throws SettingError for an invalid option, or a state machine that `startServer` would refuse
+   * @throws SettingError for an invalid option, or a state machine that `startServer` would reject
    */
   constructor(machine: AnyStateMachine, options: StoreOptions = {}) {
     checkSettings(SETTINGS, options);

@@ -96,7 +96,7 @@ export async function startServer(given: NodeServerOptions): Promise<NodeServer>
   }
 }
 
-/** Refuses a claimed folder whose files do not belong together. Then it brings its stamp up to date. */
+/** Throws if the files of a claimed folder do not belong together. Otherwise renews its stamp. */
 async function checkFiles(files: Files, folder: string): Promise<void> {
   const checked = await checkStamps(files, folder);
   await checkUnknownFiles(checked);

@@ -22,7 +22,7 @@ export interface CommandContext {
  * If apply, snapshot or restore throws or returns something other than text, the server stops with
  * a StateMachineFault. Its state may differ from that of the others, and must not get into a
  * snapshot. The command stays in the log, so a corrected state machine continues from there. A
- * query that throws or returns something other than text is refused. The server keeps running,
+ * query that throws or returns something other than text is rejected. The server keeps running,
  * because a query changes nothing.
  */
 export interface ReplicatedStateMachine {
@@ -52,7 +52,7 @@ export interface ReplicatedStateMachine {
   readonly snapshotIsCopy?: boolean;
   /**
    * For an object of your own around a wrapper, also in another thread or process: the wrappers in it.
-   * A server that lacks one of them then refuses this state machine's snapshots.
+   * A server that lacks one of them then rejects this state machine's snapshots.
    */
   readonly snapshotWrappers?: readonly ("SessionMachine" | "BytesMachine")[];
   /** Replaces the state by that of a snapshot. */

@@ -73,7 +73,7 @@ export function collect(cluster: Cluster): void {
   }
 }
 
-/** Delivers messages, and those they cause, until none is left; loses those the filter refuses. */
+/** Delivers messages, and those they cause, until none is left; loses those the filter rejects. */
 export function deliver(
   cluster: Cluster,
   isDelivered: (message: Message) => boolean = () => true,

@@ -100,7 +100,7 @@ const ALL = [
   ...Object.entries(NOT_FOR_LEADERS).map(([action, act]) => ["leader", action, act] as const),
 ];
 
-test.each(ALL)("on a %s %s is refused, and changes nothing", (role, action, act) => {
+test.each(ALL)("on a %s %s is not enabled, and changes nothing", (role, action, act) => {
   const cluster = createCluster(["s1", "s2", "s3"]);
   const server = serverOf(cluster, "s1");
   if (role === "leader") {

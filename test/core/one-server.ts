@@ -71,7 +71,7 @@ export function acknowledge(server: Server, matchIndex: number, from = "s2"): bo
   return give(server, { type: "AppendEntriesResponse", success: true, matchIndex, from });
 }
 
-export function refuse(server: Server, prevLogIndex: number, lastLogIndex: number): void {
+export function rejectEntries(server: Server, prevLogIndex: number, lastLogIndex: number): void {
   give(server, { type: "AppendEntriesResponse", success: false, prevLogIndex, lastLogIndex });
 }
 

@@ -1,4 +1,4 @@
-/** What the core tells its host, beyond the variables of the specification. */
+/** What the core reports to its host, beyond the variables of the specification. */
 import { describe, expect, test } from "vitest";
 import {
   compactLog,
@@ -47,7 +47,7 @@ test.each<Partial<Output>>([
 });
 
 describe("the election timer is reset (§5.2)", () => {
-  test("for a vote that is granted, and not for one that is refused", () => {
+  test("for a vote that is granted, and not for one that is rejected", () => {
     const server = follower();
     give(server, VOTE_REQUEST);
     expect(takeOutput(server).electionTimerReset).toBe(true);

@@ -16,7 +16,7 @@ import {
   follower,
   give,
   leader,
-  refuse,
+  rejectEntries,
   sentTo,
   snapshotUpTo,
 } from "./one-server.ts";
@@ -42,21 +42,21 @@ describe("a peer whose log agrees", () => {
     expect(sentTo(server)).toEqual(["1+0", "1+1"]);
   });
 
-  test("gets one request at a time after it has refused one", () => {
+  test("gets one request at a time after it has rejected one", () => {
     const server = leader(SMALL);
     acknowledge(server, 1);
     propose(server, [..."abcd"]);
     takeOutput(server);
-    refuse(server, 2, 1);
+    rejectEntries(server, 2, 1);
     expect(sentTo(server)).toEqual(["1+1"]);
   });
 
-  test("gets nothing again for a refusal from before its acknowledgement", () => {
+  test("gets nothing again for a rejection from before its acknowledgement", () => {
     const server = leader(SMALL, { log: entries(3) });
     acknowledge(server, 4);
     propose(server, ["a"]);
     takeOutput(server);
-    refuse(server, 3, 2);
+    rejectEntries(server, 3, 2);
     expect(sentTo(server)).toEqual([]);
   });
 
@@ -76,15 +76,15 @@ describe("a peer whose log agrees", () => {
 describe("a peer that is probed", () => {
   test("gets the entries from the end of its log", () => {
     const server = leader(SMALL, { log: entries(9) });
-    refuse(server, 9, 4);
+    rejectEntries(server, 9, 4);
     expect(sentTo(server)).toEqual(["4+1"]);
   });
 
   test("gets nothing for an answer to a request other than the current one", () => {
     const server = leader(SMALL, { log: entries(9) });
-    refuse(server, 9, 4);
+    rejectEntries(server, 9, 4);
     takeOutput(server);
-    refuse(server, 6, 4);
+    rejectEntries(server, 6, 4);
     acknowledge(server, 4);
     expect(sentTo(server)).toEqual([]);
     acknowledge(server, 5);
@@ -93,17 +93,17 @@ describe("a peer that is probed", () => {
 
   test("gets the same probe at each heartbeat, with one entry", () => {
     const server = leader({ maxEntriesPerRequest: 3 }, { log: entries(9) });
-    refuse(server, 9, 4);
+    rejectEntries(server, 9, 4);
     heartbeat(server);
     heartbeat(server);
     expect(sentTo(server)).toEqual(["4+3", "4+1", "4+1"]);
   });
 
-  test("gets the snapshot only after it has refused the first entry after it", () => {
+  test("gets the snapshot only after it has rejected the first entry after it", () => {
     const server = leader(SMALL, { snapshot: snapshotUpTo(5), log: entries(2) });
-    refuse(server, 7, 20);
+    rejectEntries(server, 7, 20);
     expect(sentTo(server)).toEqual(["5+1"]);
-    refuse(server, 5, 20);
+    rejectEntries(server, 5, 20);
     propose(server, ["a"]);
     expect(sentTo(server)).toEqual(["InstallSnapshotRequest"]);
     acknowledge(server, 5);
@@ -114,7 +114,7 @@ describe("a peer that is probed", () => {
   test("gets no heartbeat beside a snapshot", () => {
     const server = leader(SMALL, { snapshot: snapshotUpTo(5) });
     server.getsSnapshot = () => true;
-    refuse(server, 5, 0);
+    rejectEntries(server, 5, 0);
     server.getsSnapshot = () => false;
     heartbeat(server);
     expect(sentTo(server)).toEqual(["InstallSnapshotRequest"]);

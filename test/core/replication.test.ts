@@ -171,7 +171,7 @@ describe("log replication (§5.3)", () => {
     expect(leader.matchIndex.get("s2")).toBe(leader.log.lastIndex);
   });
 
-  test("the number of refusals is logarithmic in the length of the conflicting tail", () => {
+  test("the number of rejections is logarithmic in the length of the conflicting tail", () => {
     const cluster = createCluster(THREE);
     const leader = serverOf(cluster, "s1");
     const behind = serverOf(cluster, "s2");
@@ -181,14 +181,14 @@ describe("log replication (§5.3)", () => {
     electionTimeout(leader);
     deliver(cluster);
     expect(logOf(behind)).toEqual(logOf(leader));
-    const refusals = cluster.steps.filter(({ step }) =>
+    const rejections = cluster.steps.filter(({ step }) =>
       step.sent.some(
         (message) =>
           message.type === "AppendEntriesResponse" && !message.success && message.from === "s2",
       ),
     );
-    expect(refusals.length).toBeGreaterThan(1);
-    expect(refusals.length).toBeLessThanOrEqual(12);
+    expect(rejections.length).toBeGreaterThan(1);
+    expect(rejections.length).toBeLessThanOrEqual(12);
   });
 
   test("after a loss, the next heartbeat finds the gap and the pipeline continues", () => {
@@ -204,7 +204,7 @@ describe("log replication (§5.3)", () => {
 });
 
 describe("what a follower does with entries (Figure 2, AppendEntries)", () => {
-  test("refuses a term smaller than its own", () => {
+  test("rejects a term smaller than its own", () => {
     const server = serverOf(createCluster(THREE), "s2");
     server.currentTerm = 6;
     receive(server, request({ term: 5, entries: entries(5) }));
@@ -213,7 +213,7 @@ describe("what a follower does with entries (Figure 2, AppendEntries)", () => {
   });
 
   // @claim ConsistencyCheck
-  test("refuses if it has no entry at prevLogIndex, and reports where its log ends", () => {
+  test("rejects if it has no entry at prevLogIndex, and reports where its log ends", () => {
     const server = serverOf(createCluster(THREE), "s2");
     receive(server, request({ prevLogIndex: 3, prevLogTerm: 1 }));
     expect(takeOutput(server).messages[0]).toMatchObject({
@@ -224,7 +224,7 @@ describe("what a follower does with entries (Figure 2, AppendEntries)", () => {
   });
 
   // @claim ConsistencyCheck
-  test("refuses if its entry at prevLogIndex has another term", () => {
+  test("rejects if its entry at prevLogIndex has another term", () => {
     const server = serverOf(createCluster(THREE), "s2");
     for (const entry of entries(1, 1)) server.log.append(entry);
     receive(server, request({ prevLogIndex: 2, prevLogTerm: 2 }));
@@ -263,7 +263,7 @@ describe("what a follower does with entries (Figure 2, AppendEntries)", () => {
     expect(server.commitIndex).toBe(2);
   });
 
-  test("a leader also refuses a smaller term, so that a deposed leader learns the new one", () => {
+  test("a leader also rejects a smaller term, so that a deposed leader learns the new one", () => {
     const cluster = withLeader(THREE);
     const leader = serverOf(cluster, "s1");
     leader.currentTerm = 4;
@@ -305,7 +305,7 @@ describe("what a leader does with answers", () => {
     expect(leader.nextIndex.get("s2")).toBe(4);
   });
 
-  test("a late refusal does not take nextIndex to matchIndex or below", () => {
+  test("a late rejection does not take nextIndex to matchIndex or below", () => {
     const cluster = withLeader(THREE);
     const leader = serverOf(cluster, "s1");
     propose(leader, ["x", "y"]);

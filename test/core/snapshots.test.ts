@@ -201,7 +201,7 @@ describe("InstallSnapshot (§7, Figure 13)", () => {
     expect(takeOutput(server).messages).toMatchObject([{ success: true, matchIndex: 2 }]);
   });
 
-  test("of a smaller term is refused", () => {
+  test("of a smaller term is rejected", () => {
     const cluster = withLeader();
     electionTimeout(serverOf(cluster, "s3"));
     collect(cluster);

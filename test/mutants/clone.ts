@@ -17,7 +17,7 @@ import { javaScriptOf, readSource } from "./workshop.ts";
 
 const ROOT = resolve(import.meta.dirname, "../..");
 
-/** What is no part of the project, or is the same for both. */
+/** What is not part of the project, or is the same for both. */
 const LEFT_OUT = [".git", ".lockstep", "node_modules"];
 
 /** What runs there. The rest are links, whose times show that the build is as fresh as the original's. */

@@ -1,6 +1,6 @@
 /** A defect that a real implementation of Raft has had, and how to plant it in this one. */
 
-/** Where a defect was, or is told of. */
+/** Where a defect occurred, or was reported. */
 export interface Source {
   readonly text: string;
   readonly url: string;

@@ -58,7 +58,7 @@ async function observeAll(
   };
 }
 
-// A tool, which is no test unless it is asked for.
+// A tool, not a test: it runs only on request.
 if (MEASURE !== "")
   test("measures what is to be measured", { timeout: 3_600_000 }, async () => {
     const known = readResults();

@@ -92,7 +92,7 @@ async function runTrial({ folder, observer, events, rules }: TrialRequest): Prom
     let run: Run = { trace: [], events: 0, property: null };
     await runUnlessEndless(() => {
       const trace: TraceEvent[] = [];
-      // A busy machine may end it sooner than an idle one: what there is of it is judged all the same.
+      // A busy machine may end it sooner than an idle one: the part that has run is still checked.
       run = { trace, events: MOST_EVENTS, property: "EndsInTime" };
       const note = isChecked ? (event: TraceEvent) => trace.push(event) : () => {};
       run = { trace, ...runToItsEnd(note, (trace) => runExecution({ parameters, seed, trace })) };
@@ -108,7 +108,7 @@ async function runTrial({ folder, observer, events, rules }: TrialRequest): Prom
 }
 
 interface Run {
-  /** Empty where it is not to be judged. */
+  /** Empty if it is not to be checked. */
   readonly trace: readonly TraceEvent[];
   readonly events: number;
   /** What fell; null where nothing did. */

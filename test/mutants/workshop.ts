@@ -16,8 +16,14 @@ const COPIED = [
   "src/support",
 ];
 
-/** What judges: the same for all, and without any defect. */
-const CHECK_MODES = [...COPIED, "src/cli/fuzz", "src/tla/engine", "src/tla/setup", "trace-check"];
+/** The checker's folders: the same for all defects, and without any of them. */
+const CHECKER_FOLDERS = [
+  ...COPIED,
+  "src/cli/fuzz",
+  "src/tla/engine",
+  "src/tla/setup",
+  "trace-check",
+];
 
 /**
  * A folder with copies of the source, as JavaScript that Node runs: one without a defect, and
@@ -31,7 +37,7 @@ export class Workshop {
     mkdirSync(parent, { recursive: true });
     this.#folder = mkdtempSync(join(parent, "mutants-"));
     // As `npm test` has built them.
-    for (const folder of CHECK_MODES)
+    for (const folder of CHECKER_FOLDERS)
       copyModules(join(ROOT, "dist", folder), join(this.unplanted, folder));
     this.#write(this.unplanted, "test/mutants/trial.ts", readSource("test/mutants/trial.ts"));
   }

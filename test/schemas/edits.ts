@@ -72,9 +72,9 @@ export function* editsOf(value: unknown, words: readonly string[], path = ""): I
 }
 
 /** What a reader does with a line. It is lenient where it ignores or guesses a part of it. */
-export type Reading = "reads" | "is lenient" | "refuses";
+export type Reading = "reads" | "is lenient" | "rejects";
 
-/** The edits that the schema accepts and the reader refuses, or that it rejects and the reader reads. */
+/** The edits that the schema accepts and the reader rejects, and the other way round. */
 export function disagreements(
   schema: string,
   edits: Iterable<Edit>,
@@ -83,7 +83,7 @@ export function disagreements(
   const [tooWide, tooNarrow]: [string[], string[]] = [[], []];
   for (const [what, line] of edits) {
     const [byReader, bySchema] = [reading(line), isValid(schema, line)];
-    if (bySchema && byReader === "refuses") tooWide.push(what);
+    if (bySchema && byReader === "rejects") tooWide.push(what);
     if (!bySchema && byReader === "reads") tooNarrow.push(what);
   }
   return { tooWide, tooNarrow };

@@ -64,13 +64,13 @@ export const MESSAGES = [
 
 /** What the checker does with a header, and then with a call. */
 export function checkerReading(header: unknown, call?: unknown): Reading {
-  if (!isHandlerHeader(header)) return "refuses";
+  if (!isHandlerHeader(header)) return "rejects";
   try {
     const reader = new CallReader("trace", readHandlerHeader(header), new Indexing());
     if (call !== undefined) reader.read(call, 2);
     return reader.notices.length > 0 ? "is lenient" : "reads";
   } catch (error) {
-    if (error instanceof FormatError) return "refuses";
+    if (error instanceof FormatError) return "rejects";
     throw error;
   }
 }

@@ -1,4 +1,4 @@
-/** The schemas of traces by handler and of the adapter's protocol, against their readers. */
+/** The schemas of handler traces and of the adapter's protocol, against their readers. */
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { fuzzRaft } from "../../src/check.ts";
@@ -25,7 +25,7 @@ const definitionsOf = (name: string) =>
 const without = (edits: readonly string[], known: RegExp) =>
   edits.filter((what) => !known.test(what));
 
-describe("the schema of a trace by handler", () => {
+describe("the schema of a handler trace", () => {
   test("agrees with the reader on every edit of a header", () => {
     const header = {
       ...HEADER,
@@ -102,7 +102,10 @@ describe("the schema of a trace by handler", () => {
   });
 });
 
-/** What only the readers take: a server named 0.5, a vote that is no boolean, and `term` for `currentTerm`. */
+/**
+ * What only the readers accept: a server named 0.5, a vote that is not a boolean, and `term` for
+ * `currentTerm`.
+ */
 const LENIENT = /(server|votedFor|from|to|\.\d) = 0\.5$|votesGranted = \{|^state = \{"term"/;
 
 /** What the simulator does with an answer, in the order of ClusterRecord. */
@@ -121,7 +124,7 @@ function simulatorReading(line: unknown, before: answers.Summary | null): Readin
     const answered = answer.answered ? answers.readAnswered(answer.answered) : [];
     return checkerReading(HEADER, { server: "a", state, sent, applied, answered });
   } catch (error) {
-    if (error instanceof AdapterError) return "refuses";
+    if (error instanceof AdapterError) return "rejects";
     throw error;
   }
 }

@@ -77,7 +77,7 @@ test("an emptied server is not ready, and the advised replace ends the alert", a
 
 // `npm test` follows other advice of this file.
 nightly(
-  "a server of another history is refused and reported, and is added as advised",
+  "a server of another history is rejected and reported, and is added as advised",
   async () => {
     cluster = await ChangingCluster.start(1, 2);
     await allApplied();

@@ -23,7 +23,7 @@ test("a second backup of one client makes the first one fail, and is whole", asy
   expect(await text(second.texts)).toContain('["b","2"]');
 });
 
-test("servers that were restored from equal states at different indexes refuse each other", async () => {
+test("servers that were restored from equal states at different indexes reject each other", async () => {
   cluster = await ChangingCluster.start(1, 3);
   await cluster.client.put("a", "1");
   const states: string[] = [];

@@ -105,7 +105,7 @@ describe("a server whose state machine", () => {
       "returned an object of AsyncGenerator at index 2: an iterable of texts is expected",
     ],
     [
-      "gives a piece that is no text",
+      "gives a piece that is not text",
       { snapshot: () => ["a", undefined, "b"] },
       "gave undefined at index 2: a text is expected",
     ],
@@ -161,7 +161,7 @@ describe("a server whose state machine", () => {
   });
 });
 
-test("a query that fails is refused with the reason, and the server keeps running", async () => {
+test("a query that fails is rejected with the reason, and the server keeps running", async () => {
   cluster = new LocalCluster(1);
   const query = (text: string): unknown => {
     if (text === "throw") throw new Error("no such key");
@@ -188,7 +188,7 @@ test("a query that fails is refused with the reason, and the server keeps runnin
   expect(await propose(leader, "y")).toMatchObject({ answer: "2" });
 });
 
-test("an async query is refused, and its rejection does not end the process", async () => {
+test("an async query is rejected, and its failing promise does not end the process", async () => {
   cluster = new LocalCluster(1);
   const query = async (): Promise<never> => {
     throw new Error("no such key");
@@ -216,7 +216,7 @@ test("a snapshot that is a single text is one piece, not one for each character"
   expect(snapshotOf(machine, 1)).toEqual(["state"]);
 });
 
-test("a command that is not a text is refused, and not sent", async () => {
+test("a command that is not a text is rejected, and not sent", async () => {
   cluster = new LocalCluster(1);
   await cluster.startAll();
   const leader = await cluster.leader();
@@ -228,7 +228,7 @@ test("a command that is not a text is refused, and not sent", async () => {
   await expect(client.propose(number)).rejects.toMatchObject({ code: "refused", message: reason });
 });
 
-test("a command that would change the members is refused, and the server keeps running", async () => {
+test("a command that would change the members is rejected, and the server keeps running", async () => {
   cluster = new LocalCluster(1);
   await cluster.startAll();
   const leader = await cluster.leader();

@@ -66,9 +66,9 @@ test.runIf(process.platform !== "win32")("a crowd on all ports ends no server", 
   const client = hello({ role: "client", to: "" });
   const answers: string[] = [];
   for (let count = 0; count < LIMIT; count++) answers.push(await answerTo(address, client));
-  const refused = answers.filter((answer) => answer.includes("too many clients")).length;
-  expect(refused).toBeGreaterThan(LIMIT / 2);
-  expect(refused).toBeLessThan(LIMIT - 20);
+  const rejected = answers.filter((answer) => answer.includes("too many clients")).length;
+  expect(rejected).toBeGreaterThan(LIMIT / 2);
+  expect(rejected).toBeLessThan(LIMIT - 20);
   await logged(/too many clients .*may open 256 files/);
   expect(log.match(/too many clients/g)?.length).toBeLessThan(5);
 
@@ -82,7 +82,7 @@ test.runIf(process.platform !== "win32")("a crowd on all ports ends no server", 
 
   expect(await answerTo(health[0] ?? "", get("/live"))).toMatch(/^HTTP\/1.1 200/);
   const metrics = await (await fetch(`http://${api}/metrics`)).text();
-  expect(metrics).toContain(`lockstep_clients_refused_total{protocol="tcp"} ${refused}\n`);
+  expect(metrics).toContain(`lockstep_clients_refused_total{protocol="tcp"} ${rejected}\n`);
   expect(metrics).toContain(`lockstep_descriptor_limit ${LIMIT}\n`);
 
   const late = new StoreClient({ servers, timeoutMilliseconds: 20_000 });

@@ -106,18 +106,18 @@ test.each([
 ])("a stop notices a lost snapshot or fails, if descriptors lack %s", async (_, lack, message) => {
   const { server: first, count } = await startWithSnapshot();
   await first.stop();
-  let refusals = 0;
+  let failures = 0;
   const files: Files = {
     ...nodeFiles,
     async open(path, mode, access) {
-      if (access === "read" && refusals-- > 0) throw systemError("EMFILE", "too many open files");
+      if (access === "read" && failures-- > 0) throw systemError("EMFILE", "too many open files");
       return await nodeFiles.open(path, mode, access);
     },
   };
   // It takes no snapshot of its own accord, which would fail for the same lack.
   const server = await startCounter(files, 1e9);
   await server.query("");
-  refusals = lack;
+  failures = lack;
   takeAway(join(folder, "snapshots"));
   await server.stop();
   expect((await server.stopped)?.message ?? null).toEqual(message);

@@ -86,8 +86,8 @@ test("by the command line, and not to a server that does not answer", async () =
   const env = {
     LOCKSTEP_SERVERS: ["s1", "s2", "s3"].map((each) => `${each}=${cluster.addressOf(each)}`).join(),
   };
-  const refused = await lockstepAgain(["client", "transfer", down], { env });
-  expect(refused).toMatchObject({
+  const rejected = await lockstepAgain(["client", "transfer", down], { env });
+  expect(rejected).toMatchObject({
     exitCode: 2,
     stderr: expect.stringContaining("does not answer"),
   });

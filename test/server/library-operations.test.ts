@@ -58,7 +58,7 @@ describe("a barrier", () => {
     expect(machine.commands).toHaveLength(301);
   });
 
-  test("is refused if too many wait behind a command that hangs", async () => {
+  test("is rejected if too many wait behind a command that hangs", async () => {
     const { leader, machine } = await local(1, { limits: { maxCommands: 2 } });
     const call = holdApply(machine);
     void leader.execute("slow");

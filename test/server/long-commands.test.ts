@@ -74,7 +74,7 @@ sampled(TOO_LONG, (_, position) => position === 0)(
 );
 
 test.each(TOO_LONG)(
-  "a server refuses one that is %s, and accepts the following ones",
+  "a server rejects one that is %s, and accepts the following ones",
   async (_, length) => {
     const client = new StoreClient({ servers: { s1: server.address ?? "" } });
     await client.put("x", "0");

@@ -48,7 +48,7 @@ async function start(machine: AnyStateMachine, heartbeatMs = 30) {
   });
   cluster.running.set("s1", server);
   await server.waitForLeader();
-  return { server, told: reported };
+  return { server, reported };
 }
 
 test("a generator over the state itself gives the state as it was at the call", async () => {
@@ -62,7 +62,7 @@ test("a generator over the state itself gives the state as it was at the call", 
   expect(await again.server.query("")).toMatchObject({ answer: expect.stringMatching(/^\d+$/) });
 });
 
-test("a generator with snapshotIsCopy is refused, because it copies nothing at the call", async () => {
+test("a generator with snapshotIsCopy is rejected, because it copies nothing at the call", async () => {
   cluster = new LocalCluster(1);
   const machine = Object.assign(new Counters(), { snapshotIsCopy: true });
   await expect(start(machine)).rejects.toBeInstanceOf(SettingError);
@@ -132,7 +132,7 @@ test("a slow method is named in the log, with its time", async () => {
       return "";
     },
   });
-  const { server, told: reported } = await start(machine);
+  const { server, reported } = await start(machine);
   await server.execute("x");
   const slow = reported.find(({ message }) =>
     message.startsWith("the state machine's apply was slow"),

@@ -158,16 +158,16 @@ test("a client gets an error at once if a retry cannot help", async () => {
   });
   const { servers } = await start(machine);
   const client = clientOf(new ClusterClient({ servers }));
-  const refused = (reason: string, mayHaveBeenExecuted = false) =>
+  const rejected = (reason: string, mayHaveBeenExecuted = false) =>
     expect.objectContaining({
       code: "refused",
       reason: expect.stringContaining(reason),
       mayHaveBeenExecuted,
     });
-  await expect(client.read("job")).rejects.toEqual(refused("no such job"));
-  await expect(client.read("long")).rejects.toEqual(refused("too long to be sent"));
+  await expect(client.read("job")).rejects.toEqual(rejected("no such job"));
+  await expect(client.read("long")).rejects.toEqual(rejected("too long to be sent"));
   const sent = client.propose("x", { mayRepeat: true });
-  await expect(sent).rejects.toEqual(refused("was executed, and its answer is too long", true));
+  await expect(sent).rejects.toEqual(rejected("was executed, and its answer is too long", true));
 });
 
 test("a signal ends a request at once, and says whether it may have run", async () => {

@@ -36,7 +36,7 @@ describe("the checker compares a server's recovered state with its trace", () =>
 
   test("state that is lost at a restart is a divergence", async () => {
     await cluster.stopAll();
-    // A server refuses an older log alone, but cannot notice a whole folder that was put back.
+    // A server rejects an older log alone, but cannot notice a whole folder that was put back.
     const folder = cluster.folderOf("s1");
     cpSync(folder, join(cluster.folder, "earlier"), { recursive: true });
     await cluster.startAll();

@@ -1,4 +1,4 @@
-/** Requests that would make a server remember too much are refused before they reach the log. */
+/** Requests that would make a server remember too much are rejected before they reach the log. */
 import { afterEach, expect, onTestFinished, test } from "vitest";
 import { ClusterClient, SessionMachine } from "../../src/index.ts";
 import { isFinal } from "../../src/server/codec/index.ts";
@@ -20,7 +20,7 @@ async function leaderOf(...options: ConstructorParameters<typeof LocalCluster>) 
   return await local.leader();
 }
 
-test("a long key or secret of a session is refused, however it is written", async () => {
+test("a long key or secret of a session is rejected, however it is written", async () => {
   const overTcp = await ChangingCluster.start(1, 1);
   cluster = overTcp;
   const client = new ClusterClient({ servers: { s1: overTcp.addressOf("s1") } });

@@ -181,7 +181,7 @@ test.each([
 
   const file = join(here.folder, "backup");
   await saveBackup(file, await reader.backup());
-  // Only a text with half of a pair needs the version that earlier releases refuse.
+  // Only a text with half of a pair needs the version that earlier releases reject.
   expect(readFileSync(file, "utf8")).toContain(`"version":${sent === TEXTS ? 2 : 1},`);
   const inMemory = await late.server.backup();
   await here.stop("s1");

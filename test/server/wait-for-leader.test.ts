@@ -50,7 +50,7 @@ test("a server that stops or fails meanwhile ends the wait", async () => {
   await waitingToo;
 });
 
-test("an invalid time limit is refused", async () => {
+test("an invalid time limit is rejected", async () => {
   cluster = new LocalCluster(1);
   const server = await cluster.start("s1");
   const wait = server.waitForLeader({ timeoutMilliseconds: -1 });

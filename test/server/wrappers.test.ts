@@ -16,10 +16,10 @@ import {
 describe.each(WRAPPED)("inside %s", (stack) => {
   test.each([
     ["a missing method", { query: undefined }, "has no method query"],
-    ["a restoreParts that is no method", { restoreParts: "yes" }, "a method is expected"],
+    ["a restoreParts that is not a method", { restoreParts: "yes" }, "a method is expected"],
     ["an unknown wrapper", { snapshotWrappers: ["Sessions"] }, "as snapshotWrappers: a list"],
     ["a generator with snapshotIsCopy", { snapshotIsCopy: true, *snapshot() {} }, "a generator"],
-  ])("%s is refused", (_, methods, message) => {
+  ])("%s is rejected", (_, methods, message) => {
     expect(() => holder(stack, "", methods)).toThrow(SettingError);
     expect(() => holder(stack, "", methods)).toThrow(message);
   });
@@ -108,7 +108,7 @@ test("the numbers that earlier releases wrote for a single Uint8Array open as it
   expect(held.state).toBe("hi");
 });
 
-test.each(["1234", "null", "1,2"])("a BytesMachine refuses the plain snapshot %s", async (text) => {
+test.each(["1234", "null", "1,2"])("a BytesMachine rejects the plain snapshot %s", async (text) => {
   const restoring = restoreTo(holder("bytes", "").machine, textOf(text), 7);
   await expect(restoring).rejects.toThrow("no BytesMachine has written");
 });

@@ -1,4 +1,4 @@
-/** Without any one rule of SafeClients, TLC finds a client that is told a falsehood. */
+/** Without any one rule of SafeClients, TLC finds a client that gets a wrong answer. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";

@@ -15,7 +15,10 @@ import { fromTheStart } from "./read-once.ts";
 const FORMAT = "lockstep-backup";
 const VERSION = 1;
 
-/** For a text with half of a surrogate pair. Earlier releases would change it, and refuse this version. */
+/**
+ * For a text with half of a surrogate pair. Earlier releases would change such a text, so they must
+ * reject this version.
+ */
 const VERSION_WITH_SURROGATES = 2;
 
 /** The maximum length of the header line. */

@@ -2,7 +2,7 @@
 export type ClientErrorCode =
   /** No server answered in time. */
   | "timeout"
-  /** The servers refuse it, for the reason in the message. */
+  /** The servers reject the request, for the reason in the message. */
   | "refused"
   /** None of the named servers is the intended one, or they run another state machine. */
   | "misdirected"

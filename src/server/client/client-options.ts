@@ -17,7 +17,7 @@ export interface ClusterClientOptions {
   /** The `HOST:PORT` of the servers, by id. One is enough if it is up. */
   readonly servers: Readonly<Record<string, string>>;
   /**
-   * The name of the cluster. Servers of other clusters are refused. By default any cluster is
+   * The name of the cluster. Servers of other clusters are rejected. By default any cluster is
    * accepted.
    */
   readonly clusterId?: string;

@@ -32,8 +32,8 @@ import { pauseBeforeRetry } from "./retry-pause.ts";
 import {
   type Answer,
   Faults,
+  HandshakeError,
   type NoConnection,
-  Refusal,
   ServerConnection,
 } from "./server-connection.ts";
 
@@ -243,7 +243,7 @@ export class ClusterClient {
     { mayRepeat }: { mayRepeat: boolean },
     progress: Progress,
   ): Promise<Executed> {
-    this.#refuseUnsendable(text);
+    this.#requireSendable(text);
     const deadline = performance.now() + this.#timeoutMilliseconds;
     const faults = new Faults();
     // Whether an earlier attempt had an unknown outcome. `progress.mayHaveRun` also counts the
@@ -298,7 +298,7 @@ export class ClusterClient {
   }
 
   /** Rejects an invalid or overlong text here, instead of sending it to every server in vain. */
-  #refuseUnsendable(text: string): void {
+  #requireSendable(text: string): void {
     const max = this.#options.maxCommandCharacters ?? MAX_COMMAND_CHARACTERS;
     if (typeof text === "string" && text.length <= max) return;
     const fault =
@@ -320,7 +320,7 @@ export class ClusterClient {
       connection = await this.#connectionTo(server, milliseconds);
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
-      return { status: error instanceof Refusal ? "misdirected" : "unreachable", reason };
+      return { status: error instanceof HandshakeError ? "misdirected" : "unreachable", reason };
     }
     this.#refreshAddresses(connection);
     return await connection.request(kind, text, milliseconds);

@@ -13,7 +13,7 @@ export interface SessionProtocol<Answer> {
   /** Throws a ClientError if the text is not an answer of that state machine. */
   answerOf(text: string, sent: { wasCommand: boolean }): Answer;
   /** Why a session was not opened. */
-  refusal(answer: Answer): ClientError;
+  errorOf(answer: Answer): ClientError;
 }
 
 /** The fields that the answers of all state machines with sessions have. */
@@ -106,12 +106,12 @@ export class CommandSessions<Answer extends AnyAnswer> {
 
   async #register(): Promise<Session> {
     const secret = randomBytes(SECRET_BYTES).toString("base64url");
-    const { register, answerOf, refusal } = this.#protocol;
+    const { register, answerOf, errorOf } = this.#protocol;
     try {
       const { answer: text } = await this.#cluster.proposeInSession(register(secret));
       const answer = answerOf(text, { wasCommand: false });
       const { session: number } = answer;
-      if (answer.status !== "registered" || number === undefined) throw refusal(answer);
+      if (answer.status !== "registered" || number === undefined) throw errorOf(answer);
       return { number, secret, lastSequence: 0, unanswered: new Set(), waiting: [] };
     } catch (error) {
       // The command has not been sent, and an unused session does no harm. So we report only the

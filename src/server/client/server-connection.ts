@@ -42,10 +42,10 @@ export interface ServerConnectionOptions {
 }
 
 /** The peer is not the intended server, so a retry would not help. */
-export class Refusal extends Error {
+export class HandshakeError extends Error {
   constructor(reason: string) {
     super(reason);
-    this.name = "Refusal";
+    this.name = "HandshakeError";
   }
 }
 
@@ -68,9 +68,9 @@ export class ServerConnection {
   /** The server has welcomed this client. It stays true after the end. */
   #isOpen = false;
   /**
-   * The handshake has failed in a way that a retry would repeat, so `open` rejects with a Refusal.
+   * A retry would fail in the same way, so `open` fails with a HandshakeError.
    */
-  #isRefusedForGood = false;
+  #hasFailedForGood = false;
   /** Null until the connection has ended. */
   #endReason: string | null = null;
   #stopConnectTimer: () => void = () => {};
@@ -81,7 +81,7 @@ export class ServerConnection {
     this.#sender = new FrameSender(socket, Number.POSITIVE_INFINITY);
   }
 
-  /** Connects. Rejects with a Refusal or another Error, whose message gives the reason. */
+  /** Connects. Fails with a HandshakeError or another Error, whose message gives the reason. */
   static async open(options: ServerConnectionOptions): Promise<ServerConnection> {
     const socket = dial(parseAddress(options.address), options.id, options.tls);
     const { probeMilliseconds = options.connectMilliseconds } = options;
@@ -105,9 +105,9 @@ export class ServerConnection {
       // nothing.
       socket.on("close", () => {
         clearTimeout(timer);
-        connection.end(`the server ended the connection${connection.#hint(options)}`);
+        connection.end(`the server ended the connection${connection.#advice(options)}`);
         const reason = connection.#endReason ?? "it ended";
-        reject(connection.#isRefusedForGood ? new Refusal(reason) : new Error(reason));
+        reject(connection.#hasFailedForGood ? new HandshakeError(reason) : new Error(reason));
       });
       connection.#stopConnectTimer = () => clearTimeout(timer);
     });
@@ -170,7 +170,7 @@ export class ServerConnection {
   }
 
   /** A likely cause, if the server closed the connection during the handshake. */
-  #hint({ tls }: ServerConnectionOptions): string {
+  #advice({ tls }: ServerConnectionOptions): string {
     if (this.#isOpen) return "";
     return tls === null ? ": does it require TLS?" : ": does it accept the certificate?";
   }
@@ -199,7 +199,7 @@ export class ServerConnection {
       }
     } catch (error) {
       // An answer to the hello that cannot be read would be the same on a retry.
-      this.#isRefusedForGood = !this.#isOpen;
+      this.#hasFailedForGood = !this.#isOpen;
       this.end(error instanceof Error ? error.message : String(error));
     }
   }
@@ -207,8 +207,8 @@ export class ServerConnection {
   #open(body: Buffer, onOpen: () => void): void {
     const answer = readHelloAnswer(body);
     if (answer.status === "refused") {
-      this.#isRefusedForGood = ![NO_CLIENTS_YET, TOO_MANY_CLIENTS].includes(answer.reason);
-      this.end(`the server refuses: ${answer.reason}`);
+      this.#hasFailedForGood = ![NO_CLIENTS_YET, TOO_MANY_CLIENTS].includes(answer.reason);
+      this.end(`the server rejects the connection: ${answer.reason}`);
       return;
     }
     this.#isOpen = true;
@@ -275,7 +275,7 @@ function textOf(fault: Fault): string {
     case "notLeader":
       return " does not lead";
     case "refused":
-      return ` refuses it: ${fault.reason}`;
+      return ` rejects it: ${fault.reason}`;
     default:
       return `: ${fault.reason}`;
   }

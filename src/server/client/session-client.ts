@@ -61,7 +61,7 @@ export class SessionClient {
     this.#sessions = new CommandSessions(this.#cluster, maxUnderWay, {
       register: (secret) => encodeSessionCommand({ type: "register", secret }),
       answerOf,
-      refusal,
+      errorOf,
     });
   }
 
@@ -81,7 +81,7 @@ export class SessionClient {
           )
         : await this.#proposeKeyed(key, command, others);
     const { answer } = executed;
-    if (answer.status !== "done") throw refusal(answer);
+    if (answer.status !== "done") throw errorOf(answer);
     return { ...executed, answer: answerTo(sent, answer.answer) };
   }
 
@@ -110,15 +110,15 @@ function answerOf(text: string, { wasCommand }: { wasCommand: boolean }): Sessio
   } catch {
     // Reported below.
   }
-  const fault = `the state machine of the servers is no SessionMachine: it answered ${quoteValue(text)}`;
+  const fault = `the state machine of the servers is not a SessionMachine: it answered ${quoteValue(text)}`;
   throw new ClientError("misdirected", fault, wasCommand);
 }
 
-function refusal({ status }: SessionAnswer): ClientError {
+function errorOf({ status }: SessionAnswer): ClientError {
   if (status === "answerForgotten") return answerForgotten();
   const reason =
     status === "otherCommand"
       ? "the key came with another command before"
-      : `it was refused: ${status}`;
+      : `it was rejected: ${status}`;
   return notExecuted("refused", reason);
 }

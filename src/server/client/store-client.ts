@@ -73,7 +73,7 @@ export class StoreClient {
     this.#sessions = new CommandSessions(this.#cluster, maxUnderWay, {
       register: (secret) => encodeCommand({ type: "register", secret }),
       answerOf: storeAnswerOf,
-      refusal,
+      errorOf,
     });
   }
 
@@ -145,13 +145,13 @@ export class StoreClient {
 
 function doneOf(answer: StoreAnswer): Done {
   if (answer.status === "done" || answer.status === "different") return answer;
-  throw refusal(answer);
+  throw errorOf(answer);
 }
 
-function refusal(answer: StoreAnswer): ClientError {
+function errorOf(answer: StoreAnswer): ClientError {
   if (answer.status === "answerForgotten") return answerForgotten();
   const reason = answer.status === "malformed" ? answer.reason : answer.status;
-  return notExecuted("refused", `the store refuses it: ${reason}`);
+  return notExecuted("refused", `the store rejects it: ${reason}`);
 }
 
 /** All statuses of the store's answers. The type makes sure that none is missing. */

@@ -32,7 +32,7 @@ export const WITH_ADDRESSES = "addresses";
 /** Asks a leader before a backup for an index that includes every acknowledged write. */
 export const LATEST = "latest";
 
-/** The refusal of a part before a backup has begun. Older releases also refuse LATEST with it. */
+/** The answer to a request for a part before any backup began; in older releases also to LATEST. */
 export const NO_BACKUP_BEGUN = "no backup has begun";
 
 /** The longest frame that clients accept: the longest answer and its envelope. */
@@ -44,7 +44,7 @@ export const ANSWERS_TOO_LONG = {
   propose: "the command was executed, and its answer is too long to be sent",
 } as const;
 
-/** The refusal of a command that would be taken for an entry with the members. */
+/** The reason to reject a command that would be taken for an entry with the members. */
 export const RESERVED_FOR_MEMBERS =
   'a command must not begin with "§members ", which marks a change of the members';
 

@@ -29,12 +29,12 @@ export interface Hello {
   readonly servers: string;
 }
 
-/** The refusals after which a client may retry. All others are final. */
+/** The reasons for a rejection after which a client may retry. All others are final. */
 export const NO_CLIENTS_YET = "no clients are taken yet";
 export const TOO_MANY_CLIENTS = "there are too many clients";
 
 /**
- * Follows the name of a server that is refused because it is not a member. It may be added later.
+ * Follows the name of a server that is rejected because it is not a member. It may be added later.
  */
 export const NOT_A_MEMBER = " is not a member of this cluster: it was removed, or not added yet";
 

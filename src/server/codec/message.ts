@@ -169,7 +169,7 @@ function readFields(
   const id = reader.text();
   const term = reader.integer();
   const message: Record<string, unknown> = { type, id, from, to, term, ...snapshotFields };
-  // A type may have several forms, such as a success and a refusal. Reading begins with the fields
+  // A type may have several forms, such as success and rejection. Reading begins with the fields
   // of the first form.
   const [first = {}] = formsOf(type);
   let body = BODIES.get(first) ?? [];

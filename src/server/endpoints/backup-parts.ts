@@ -34,7 +34,7 @@ export class BackupParts {
   /** Whether `#parts` is counted in `#inProgress`: it has not been read to its end. */
   #isCounted = false;
   #askedAt = 0;
-  /** The refusal for a request of a part while `#parts` is null. */
+  /** The reason to reject a request for a part while `#parts` is null. */
   #whyNone = NO_BACKUP_BEGUN;
   #isClosed = false;
 

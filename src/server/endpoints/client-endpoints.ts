@@ -65,9 +65,9 @@ export class ClientEndpoints {
     return this.#health?.address ?? null;
   }
 
-  /** Requests that the HTTP API refused because there were too many clients. */
-  get refusedOverHttp(): number {
-    return this.#http?.refused ?? 0;
+  /** Requests that the HTTP API rejected because there were too many clients. */
+  get rejectedOverHttp(): number {
+    return this.#http?.rejected ?? 0;
   }
 
   clientCounters(): ClientListenerCounters | null {

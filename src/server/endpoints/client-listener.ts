@@ -239,7 +239,7 @@ class ClientConnection implements Holder {
   }
 
   /**
-   * `tooLong` for a request that was refused already: others may follow it. Null if no request is
+   * `tooLong` for a request that was rejected already: others may follow it. Null if no request is
    * complete, or if an invalid frame has ended the connection.
    */
   #nextRequest(): Request | "tooLong" | null {
@@ -248,14 +248,14 @@ class ClientConnection implements Holder {
       return body === null ? null : readRequest(requestReader(body));
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
-      if (error instanceof FrameTooLong && this.#refuseTooLong(error)) return "tooLong";
+      if (error instanceof FrameTooLong && this.#rejectTooLong(error)) return "tooLong";
       this.end(error.message);
       return null;
     }
   }
 
   /** Returns false if the frame was not a request. */
-  #refuseTooLong({ beginning, message: reason }: FrameTooLong): boolean {
+  #rejectTooLong({ beginning, message: reason }: FrameTooLong): boolean {
     try {
       this.#respond(requestReader(beginning).integer(), { status: "refused", reason });
       return true;

@@ -36,8 +36,8 @@ interface HttpAdmissionOptions {
  * a few seconds for one request, so that probes of health and metrics pass a crowd of clients.
  */
 export class HttpAdmission {
-  /** The number of requests that were refused because there were too many clients. */
-  refused = 0;
+  /** The number of requests that were rejected because there were too many clients. */
+  rejected = 0;
   readonly #log: QuietLog;
   readonly #maxClients: number;
   readonly #descriptors = new Descriptors();
@@ -54,7 +54,7 @@ export class HttpAdmission {
       milliseconds: Math.min(HANDSHAKE_MILLISECONDS, requestMilliseconds),
       descriptors: this.#descriptors,
       onEnded: ({ remoteAddress: remote = "" }, reason) => {
-        const message = `a connection over ${tls === null ? "HTTP" : "HTTPS"} was refused: ${reason}`;
+        const message = `a connection over ${tls === null ? "HTTP" : "HTTPS"} was rejected: ${reason}`;
         this.#log("warn", message, remote, { remote });
       },
     });
@@ -79,13 +79,13 @@ export class HttpAdmission {
     return this.#clients.has(socket);
   }
 
-  /** Counts and logs that a request on this connection was refused. */
-  noteRefused(socket: Socket): void {
-    this.refused++;
+  /** Counts and logs that a request on this connection was rejected. */
+  noteRejected(socket: Socket): void {
+    this.rejected++;
     const reason = this.#descriptors.isReserved(socket)
       ? this.#descriptors.shortage
       : `the HTTP API takes ${this.#maxClients} clients`;
-    this.#log("warn", `a request over HTTP was refused: ${TOO_MANY_CLIENTS}`, "", { reason });
+    this.#log("warn", `a request over HTTP was rejected: ${TOO_MANY_CLIENTS}`, "", { reason });
   }
 
   close(): void {

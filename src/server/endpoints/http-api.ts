@@ -98,9 +98,9 @@ export class HttpApi {
     this.address = address;
   }
 
-  /** The number of requests that were refused because there were too many clients. */
-  get refused(): number {
-    return this.#admission.refused;
+  /** The number of requests that were rejected because there were too many clients. */
+  get rejected(): number {
+    return this.#admission.rejected;
   }
 
   /** Begins to listen. Throws a SettingError for invalid options. */
@@ -121,7 +121,7 @@ export class HttpApi {
     // A client that neither sends nor reads for this long is disconnected.
     server.setTimeout(30_000);
     server.on("clientError", (error: NodeJS.ErrnoException, socket: Socket) =>
-      requests.connections.refuse(error, socket),
+      requests.connections.reject(error, socket),
     );
     const bound = await bindTo(server, address, { hasTls: options.tls !== null });
     return new HttpApi(server, admission, addressText(bound));
@@ -213,12 +213,12 @@ class Requests {
   }
 
   async #replyTo(request: IncomingMessage, isClient: boolean): Promise<Reply> {
-    this.#refuseBrowsers(request);
+    this.#requireNoBrowser(request);
     const { path, query } = targetOf(request);
     // `isClient` is false for a connection beyond the limit of clients. It may still ask for a
     // probe.
     if (!isClient && !PROBES.includes(path)) {
-      this.#admission.noteRefused(request.socket);
+      this.#admission.noteRejected(request.socket);
       throw new HttpError(503, `${TOO_MANY_CLIENTS}: send it again`, { "retry-after": "1" });
     }
     if (path === "/status") {
@@ -254,9 +254,9 @@ class Requests {
    * A web page must not reach a server on the browser's machine. A direct request has an Origin
    * header. A request through a DNS name that points to loopback has that name as its Host.
    */
-  #refuseBrowsers({ headers }: IncomingMessage): void {
+  #requireNoBrowser({ headers }: IncomingMessage): void {
     if (headers.origin !== undefined)
-      throw new HttpError(403, "requests from web pages are refused");
+      throw new HttpError(403, "requests from web pages are rejected");
     // With TLS the server may have any name, and each client needs a certificate.
     if (this.#options.tls !== null) return;
     // The header without its port, and without the brackets of an IPv6 address.

@@ -78,7 +78,7 @@ export class HttpConnections {
   }
 
   /** Answers a request that is malformed or too slow, and disconnects. */
-  refuse(error: NodeJS.ErrnoException, socket: Socket): void {
+  reject(error: NodeJS.ErrnoException, socket: Socket): void {
     if (error.code === "ECONNRESET" || !socket.writable) {
       socket.destroy();
       return;
@@ -90,12 +90,12 @@ export class HttpConnections {
       endWith(socket, reply.status, `${JSON.stringify(reply.body)}\n`);
     } else if (last.request.complete) {
       // The earlier requests are answered first. The parser fails again at each further piece, and
-      // a second refusal would destroy the socket before the client has read them.
+      // a second rejection would destroy the socket before the client has read them.
       if (connection.hasLateError === true) return;
       connection.hasLateError = true;
       last.response.on("close", () => {
         connection.hasLateError = false;
-        this.refuse(error, socket);
+        this.reject(error, socket);
       });
     } else {
       // The error is in the body of that request.

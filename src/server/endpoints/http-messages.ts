@@ -126,18 +126,18 @@ export class Bodies {
         length = 0;
         pieces.length = 0;
       };
-      let isRefused = false;
-      const refuse = (fault: HttpError): void => {
-        isRefused = true;
+      let hasFailed = false;
+      const fail = (fault: HttpError): void => {
+        hasFailed = true;
         release();
         reject(fault);
       };
       request.on("data", (piece: Buffer) => {
-        if (isRefused) return;
+        if (hasFailed) return;
         length += piece.length;
         this.#arriving += piece.length;
-        if (length > maxBodyBytes) refuse(tooLong);
-        else if (this.#arriving > this.#limits.maxArrivingBytes) refuse(tooMany);
+        if (length > maxBodyBytes) fail(tooLong);
+        else if (this.#arriving > this.#limits.maxArrivingBytes) fail(tooMany);
         else pieces.push(piece);
       });
       request.on("end", () => {

@@ -8,15 +8,15 @@ import { errorReply, HttpError, type Reply } from "./http-messages.ts";
 /** An HTTP client gets an answer after this time, even if the change is still in progress. */
 const MAX_WAIT_MILLISECONDS = 5000;
 
-/** A change that the leader refuses for this long is answered with 409, before the 202 is due. */
-const REFUSED_MILLISECONDS = 3000;
+/** A change that the leader rejects for this long is answered with 409, before the 202 is due. */
+const REJECTED_MILLISECONDS = 3000;
 
 const EXAMPLE = '{"type":"add","id":"s4","address":"HOST:PORT"}';
 
 /** The reply to `GET /members`. */
 export function membersReply(server: RunningServer, status = 200): Reply {
   const members = server.members?.();
-  if (members === undefined) return errorReply(404, "this server does not tell of members");
+  if (members === undefined) return errorReply(404, "this server does not report its members");
   return { status, body: members };
 }
 
@@ -29,7 +29,7 @@ export async function changeReply(server: RunningServer, body: string): Promise<
   const { stepMembers, members } = server;
   if (stepMembers === undefined || members === undefined) return membersReply(server);
   const leader = leaderAccess(server as Parameters<typeof leaderAccess>[0]);
-  const done = carryOut(change, leader, {}, REFUSED_MILLISECONDS).then(
+  const done = carryOut(change, leader, {}, REJECTED_MILLISECONDS).then(
     () => membersReply(server),
     (error: unknown) => {
       // The change may succeed: the same request is redirected to the new leader.

@@ -81,7 +81,7 @@ function conflictInRecovery(
   // All members record a recovery before it is settled, unless they run an earlier release.
   if (ahead.isSettled) return behind.isMigrating ? null : "otherHistory";
   // Its name is among the members, but its data are of a history that was not recovered. Without
-  // ancestors, the recovered folder had no id of a history, so that cannot be told.
+  // ancestors, the recovered folder had no id of a history, so that cannot be decided.
   if (behind.isSettled && ancestors.length > 0 && !continues(ahead, behind)) return "otherHistory";
   return compareLogs(behind.logEnd, recovery) > 0 ? "betterLog" : null;
 }

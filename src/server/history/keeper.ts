@@ -26,10 +26,10 @@ interface KeeperOptions extends StoredHistory {
   onFailure(error: unknown): void;
 }
 
-/** A refused server dials again within a second. After this silence it is gone. */
+/** A rejected server dials again within a second. After this silence it is gone. */
 const GONE_MILLISECONDS = 3000;
 
-/** Keeps the history of one server: agrees on it with the peers, and refuses those of another one. */
+/** Keeps a server's history: agrees on it with the peers, and rejects peers with another one. */
 export class HistoryKeeper implements Admission {
   onChange: () => void = () => {};
   readonly #options: KeeperOptions;
@@ -41,8 +41,8 @@ export class HistoryKeeper implements Admission {
   #writingSince: number | null = null;
   /** The last introduction of each admitted peer; null for one that runs an earlier release. */
   readonly #peers = new Map<ServerId, Introduction | null>();
-  /** When each peer was last refused, and whether that was for a better log than the recovered one. */
-  readonly #refused = new Map<ServerId, { readonly at: number; readonly isBetter: boolean }>();
+  /** When each peer was last rejected, and whether for a better log than the recovered one. */
+  readonly #rejected = new Map<ServerId, { readonly at: number; readonly isBetter: boolean }>();
   /**
    * The core's configuration at the last `#advance`. The core makes a new object for each change.
    */
@@ -101,7 +101,7 @@ export class HistoryKeeper implements Admission {
     const awaited = this.#awaited;
     if (awaited.length === 0) return null;
     this.#forgetGone();
-    const better = awaited.find((member) => this.#refused.get(member)?.isBetter === true);
+    const better = awaited.find((member) => this.#rejected.get(member)?.isBetter === true);
     return better === undefined
       ? `the recovery waits for ${awaited.join(", ")}`
       : `${better} has a better log than the folder that was recovered: recover its folder too`;
@@ -121,7 +121,7 @@ export class HistoryKeeper implements Admission {
     const { id, isSettled } = this.#history;
     this.#forgetGone();
     // The advice for another history would make an operator empty the best folder.
-    const others = [...this.#refused].flatMap(([id, { isBetter }]) => (isBetter ? [] : [id]));
+    const others = [...this.#rejected].flatMap(([id, { isBetter }]) => (isBetter ? [] : [id]));
     return {
       ...(isSettled && id !== null ? { history: id } : {}),
       ...(others.length === 0 ? {} : { otherHistory: others.sort() }),
@@ -154,7 +154,7 @@ export class HistoryKeeper implements Admission {
     return true;
   }
 
-  noteRefusal(server: ServerId): void {
+  noteRejection(server: ServerId): void {
     this.#report(server, "otherHistory", null);
   }
 
@@ -286,13 +286,13 @@ export class HistoryKeeper implements Admission {
     };
   }
 
-  /** Remembers and logs that a peer was refused. `peer` is null if it has not introduced itself. */
+  /** Remembers and logs a peer's rejection. `peer` is null if it has not introduced itself. */
   #report(server: ServerId, conflict: Conflict, peer: Introduction | null): void {
     this.#forgetGone();
     const own = this.#history;
     // Both sides see the conflict `betterLog`. The side that was recovered has the worse log.
     const isBetter = conflict === "betterLog" && peer !== null && isAhead(own, peer);
-    this.#refused.set(server, { at: performance.now(), isBetter });
+    this.#rejected.set(server, { at: performance.now(), isBetter });
     if (conflict === "betterLog" && peer !== null) {
       const [better, { recovery }] = isBetter ? [server, own] : [this.#options.core.id, peer];
       const remedy = `stop ${better}, run lockstep recover --folder DIR --members ${recovery?.members.join(",")} --yes on its folder too, and start it again`;
@@ -308,8 +308,8 @@ export class HistoryKeeper implements Admission {
   }
 
   #forgetGone(): void {
-    for (const [server, { at }] of this.#refused) {
-      if (performance.now() - at > GONE_MILLISECONDS) this.#refused.delete(server);
+    for (const [server, { at }] of this.#rejected) {
+      if (performance.now() - at > GONE_MILLISECONDS) this.#rejected.delete(server);
     }
   }
 }

@@ -12,7 +12,7 @@ interface HandoverOptions {
 }
 
 /**
- * The most callers that wait for one transfer of leadership. More are refused.
+ * The most callers that wait for one transfer of leadership. More are rejected.
  * @limit requests
  */
 const MAX_HANDOVER_REQUESTS = 1024;
@@ -31,7 +31,7 @@ export class Handover {
   #waiting: { readonly to: ServerId | null; resolve(answer: HandoverAnswer): void }[] = [];
   /** The last reason that the successor has given during this transfer; null for none. */
   #lastUnfit: string | null = null;
-  /** What the peers were told last about this server. */
+  /** What this server last announced to its peers. */
   #wasFit = true;
   #timer: NodeJS.Timeout | null = null;
 
@@ -48,7 +48,7 @@ export class Handover {
     return this.#successor !== null;
   }
 
-  /** Tells the peers when this server becomes fit or unfit to take over, so that a leader can choose. */
+  /** Announces when this server becomes fit or unfit to take over, so that a leader can choose. */
   noteFitness(isFit: boolean): void {
     if (isFit !== this.#wasFit) this.#transport?.tellFitness?.();
     this.#wasFit = isFit;
@@ -71,7 +71,7 @@ export class Handover {
     }
     // Any voter will do, so a transfer to a named one is left alone.
     const successor = to ?? (this.#isNamed ? this.#successor : this.#bestSuccessor());
-    const refusal = successor === null ? "no other voter answers" : this.#refusalOf(successor);
+    const refusal = successor === null ? "no other voter answers" : this.#rejectionOf(successor);
     if (successor === null || refusal !== null) {
       // `refusal` is never null here. The `??` is for the compiler.
       return Promise.resolve({ refusal: refusal ?? "" });
@@ -149,7 +149,7 @@ export class Handover {
     this.abandon(reason);
   }
 
-  /** Ends the transfer, and gives all waiting callers a refusal. */
+  /** Ends the transfer, and rejects the requests of all waiting callers. */
   abandon(reason: string): void {
     this.#end({ refusal: reason });
   }
@@ -177,7 +177,7 @@ export class Handover {
     // The connection to a frozen server stays open for seconds.
     const progressOf = (voter: ServerId): number =>
       members.gate.answers(voter) ? (core.matchIndex.get(voter) ?? 0) : -1;
-    const ready = core.configuration.voters.filter((voter) => this.#refusalOf(voter) === null);
+    const ready = core.configuration.voters.filter((voter) => this.#rejectionOf(voter) === null);
     // A voter whose state machine hangs has all entries, and still does not take over.
     // The rank is -1 without a failure, and then the oldest failure comes first.
     const failureOf = (voter: ServerId): number => this.#failed.indexOf(voter);
@@ -193,7 +193,7 @@ export class Handover {
   }
 
   /** Why `successor` cannot take over; null if it can. */
-  #refusalOf(successor: ServerId): string | null {
+  #rejectionOf(successor: ServerId): string | null {
     const { core, members } = this.#options;
     // In a joint phase the successor must be a new voter, since the others are about to leave.
     const { voters, newVoters } = core.configuration;

@@ -9,7 +9,7 @@ import {
 } from "../../core/index.ts";
 import { hasMajority } from "../majority.ts";
 import { replaceAdvice } from "../members/advice.ts";
-import { type Gate, refusalOf, type Traceable } from "../members/gate.ts";
+import { type Gate, rejectionOf, type Traceable } from "../members/gate.ts";
 import type { ClusterMembers, Member, MembersStep, MembersStepAnswer } from "../members/types.ts";
 import type { Log, LogFields } from "../monitoring/log.ts";
 import type { ServerStatus } from "../running-server.ts";
@@ -116,7 +116,7 @@ export class Members {
   checkLeftOut(): boolean {
     const { core } = this.#options;
     const isShutOut = core.peers.some((peer) => this.#transport?.peer?.(peer)?.isShutOut === true);
-    // A peer that refuses it may only lack the entry that added it. So it still campaigns while it
+    // A peer that rejects it may only lack the entry that added it. So it still campaigns while it
     // could win.
     const isLeftOut = isShutOut && !this.#reachesMajority;
     if (isLeftOut && !this.#wasLeftOut) {
@@ -185,8 +185,8 @@ export class Members {
   change(step: MembersStep): MembersStepAnswer {
     const { core } = this.#options;
     if (core.role !== "Leader") return { refusal: `server ${core.id} does not lead` };
-    const refused = refusalOf(this.gate, step);
-    if (refused !== null) return refused;
+    const rejected = rejectionOf(this.gate, step);
+    if (rejected !== null) return rejected;
     const { voters, learners, addresses } = step;
     // A server that was removed in this term, and of which the core still has a matchIndex.
     const returning = [...voters, ...learners].find(
@@ -253,7 +253,7 @@ export class Members {
     // stay.
     if (!core.rules.ownTermIsCommitted(core) || configuration.voters.length === 1) return;
     const addresses = membersOf(configuration).map((id) => [id, this.addressOf(id) ?? ""]);
-    // A refusal is ignored: the voter stays in `#lost`, so a later call tries again.
+    // A rejection is ignored: the voter stays in `#lost`, so a later call tries again.
     this.change({
       after: this.#configurationIndex,
       voters: configuration.voters.filter((voter) => voter !== lost),

@@ -135,7 +135,7 @@ export function createParts(options: HostOptions, host: HostCalls) {
     if (core.role === "Leader") host.step(() => calls.leaderTimeout(core));
     else {
       host.guarded(() => {
-        // A stopping server would refuse all commands as a leader, and its last repair may be long.
+        // A stopping server would reject all commands as a leader, and its last repair may be long.
         const mayLead = host.isOpen() && !members.checkLeftOut() && history?.mayLead !== false;
         // A server that does not campaign still forgets its silent leader, as `preVote.begin` does.
         if (!mayLead || hungMachine.skipsElection()) core.knownLeader = null;

@@ -126,8 +126,8 @@ export class Proposals {
     for (const proposal of queue) this.#end(proposal, { status: "notLeader", leader });
   }
 
-  /** Refuses all queued commands. */
-  refuseQueue(reason: string): void {
+  /** Rejects all queued commands. */
+  rejectQueue(reason: string): void {
     const queue = this.#queue;
     this.#queue = [];
     for (const proposal of queue) this.#end(proposal, { status: "refused", reason });

@@ -125,7 +125,7 @@ export class Reads {
     return this.#ready.length > 0;
   }
 
-  /** Refuses all reads. */
+  /** Rejects all reads. */
   abandon(reason: string): void {
     const left = [...this.#waiting.keys()].flatMap((read) => this.#take(read));
     const ready = this.#ready;

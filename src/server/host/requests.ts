@@ -31,7 +31,7 @@ export interface RequestsOptions {
   onAccepted(): void;
 }
 
-/** Accepts or at once refuses the commands and reads of clients, and counts their outcomes. */
+/** Accepts or at once rejects the commands and reads of clients, and counts their outcomes. */
 export class Requests {
   readonly #options: RequestsOptions;
   /** How many commands were accepted, and how many of these have their outcome. */
@@ -45,7 +45,7 @@ export class Requests {
 
   propose(command: Command, done: Done): void {
     const { core, proposals, isLogFull, isHandingOver, onAccepted } = this.#options;
-    const refusal = this.#refusalOf(command);
+    const refusal = this.#rejectionOf(command);
     if (refusal !== null) {
       this.#end(done, { status: "refused", reason: refusal });
     } else if (isOfMembers(command)) {
@@ -85,12 +85,12 @@ export class Requests {
   }
 
   read(query: string, done: Done): void {
-    this.#read(query, this.#refusalOf(query), done);
+    this.#read(query, this.#rejectionOf(query), done);
   }
 
   /** A read that asks the state machine nothing. */
   confirmLatest(done: Done): void {
-    this.#read(null, this.#refusalOf(""), done);
+    this.#read(null, this.#rejectionOf(""), done);
   }
 
   /**
@@ -130,8 +130,8 @@ export class Requests {
     };
   }
 
-  /** Why a command or a query is refused whatever the server's role; null if it is not. */
-  #refusalOf(text: string): string | null {
+  /** Why a command or a query is rejected whatever the server's role; null if it is not. */
+  #rejectionOf(text: string): string | null {
     const { isOpen, maxCommandCharacters } = this.#options;
     if (!isOpen()) return "the server is stopping";
     // A JavaScript caller may pass any value, and it must not get into the log.

@@ -7,7 +7,7 @@ import { leaderOf } from "./leadership.ts";
 import type { HostParts } from "./parts.ts";
 
 /**
- * A stopping server refuses new requests, but still takes steps to finish the accepted ones. A server
+ * A stopping server rejects new requests, but still takes steps to finish accepted ones. A server
  * that has failed is stopped at once.
  */
 export type HostState = "starting" | "running" | "stopping" | "stopped";

@@ -64,7 +64,7 @@ const REPORT_MILLISECONDS = 1000;
  * Performs a membership change, step by step. After any interruption, the same change can be
  * requested again, and continues where it stopped.
  *
- * @param refusedMilliseconds how long the leader may refuse the first step
+ * @param rejectedMilliseconds how long the leader may reject the first step
  * @returns the members after the change
  * @throws MembersError if the change is impossible or makes no progress
  */
@@ -72,7 +72,7 @@ export async function carryOut(
   change: MemberChange,
   leader: LeaderAccess,
   options: ChangeOptions = {},
-  refusedMilliseconds = Number.POSITIVE_INFINITY,
+  rejectedMilliseconds = Number.POSITIVE_INFINITY,
 ): Promise<ClusterMembers> {
   const fault = faultOfChange(change);
   if (fault !== null) throw new MembersError(fault);
@@ -110,11 +110,11 @@ export async function carryOut(
     if (next.type === "step") {
       const answer = await leader.step(next.step);
       ({ refusal } = answer);
-      // Even after a refusal: the step may have been sent twice, and accepted the first time.
+      // Even after a rejection: the step may have been sent twice, and accepted the first time.
       hasBegun = true;
       hasChanged ||= refusal === null;
-      const isRefusedTooLong = !hasChanged && now - begunAt > refusedMilliseconds;
-      if (refusal !== null && (answer.isFinal === true || isRefusedTooLong))
+      const isRejectedTooLong = !hasChanged && now - begunAt > rejectedMilliseconds;
+      if (refusal !== null && (answer.isFinal === true || isRejectedTooLong))
         throw new MembersError(refusal);
     }
     const text = refusal ?? next.text;

@@ -27,7 +27,7 @@ export interface Gate {
 }
 
 /** Why the step cannot be appended now; null if it can. */
-export function refusalOf(gate: Gate, step: MembersStep): MembersStepAnswer | null {
+export function rejectionOf(gate: Gate, step: MembersStep): MembersStepAnswer | null {
   // A step lists all members. If it was planned from an older configuration, it would undo a
   // change.
   if (step.after !== (gate.core.log.configurations.at(-1)?.index ?? 0)) {
@@ -45,9 +45,9 @@ export function refusalOf(gate: Gate, step: MembersStep): MembersStepAnswer | nu
  * started later, since nobody depends on it.
  *
  * @param history the id of the leader's history; undefined until that is settled
- * @returns why the step is refused; null if it is not
+ * @returns why the step is rejected; null if it is not
  */
-export async function refusalAtAddresses(
+export async function rejectionAtAddresses(
   gate: Gate,
   { voters, learners, addresses }: MembersStep,
   ask: AskServer,

@@ -79,7 +79,7 @@ function nextStepToAdd(
       `${id} was a voter of this cluster before, and an empty server under that name could vote twice: give the new server a new name`,
     );
   }
-  // A missing `old` is no mistake if this call has begun the change, or the new server votes already.
+  // A missing `old` is fine if this call has begun the change, or the new server votes already.
   if (old !== null && leaving === undefined && !hasBegun && member?.role !== "voter") {
     throw notAMemberError(current, old);
   }

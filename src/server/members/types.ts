@@ -62,7 +62,7 @@ export type MemberChange =
 
 /** One configuration entry that a leader is asked to append. */
 export interface MembersStep {
-  /** The `index` of the members that this step is based on. It is refused if they have changed. */
+  /** The `index` of the members that this step is based on. It is rejected if they have changed. */
   readonly after: Index;
   readonly voters: readonly ServerId[];
   readonly learners: readonly ServerId[];

@@ -16,8 +16,8 @@ export interface MetricSources {
   /** Null if the server does not use TCP. The same holds for `clients`. */
   readonly transport: TransportCounters | null;
   readonly clients: ClientListenerCounters | null;
-  /** Requests that the HTTP API refused because there were too many clients. */
-  readonly refusedOverHttp: number;
+  /** Requests that the HTTP API rejected because there were too many clients. */
+  readonly rejectedOverHttp: number;
   readonly alive: AliveMemory;
   readonly folder: string;
   /** When the server's certificate expires, in milliseconds since 1970; null without TLS. */
@@ -117,7 +117,7 @@ function raftMetrics(host: Host): readonly Metric[] {
         ]),
     gauge(
       "other_history_servers",
-      "Running servers that are refused, because they have another history.",
+      "Running servers that are rejected, because they have another history.",
       status.otherHistory?.length ?? 0,
     ),
     gauge("last_index", "The last index of the log.", status.lastIndex),
@@ -188,17 +188,17 @@ function clientMetrics({ connections, requests }: ClientListenerCounters): reado
 }
 
 /** The metrics that show whether there are too many clients. */
-function crowdMetrics({ transport, refusedOverHttp }: MetricSources): readonly Metric[] {
-  const { clientsRefused = 0, descriptorLimit = Number.POSITIVE_INFINITY } = transport ?? {};
+function crowdMetrics({ transport, rejectedOverHttp }: MetricSources): readonly Metric[] {
+  const { clientsRejected = 0, descriptorLimit = Number.POSITIVE_INFINITY } = transport ?? {};
   const limitHelp = "The most files and connections that the process may have open.";
   return [
     {
       name: "lockstep_clients_refused_total",
       type: "counter",
-      help: "Times that a client was refused because there were too many.",
+      help: "Times that a client was rejected because there were too many.",
       samples: [
-        { labels: { protocol: "tcp" }, value: clientsRefused },
-        { labels: { protocol: "http" }, value: refusedOverHttp },
+        { labels: { protocol: "tcp" }, value: clientsRejected },
+        { labels: { protocol: "http" }, value: rejectedOverHttp },
       ],
     },
     ...(Number.isFinite(descriptorLimit)

@@ -10,7 +10,7 @@ import { MAX_COMMAND_CHARACTERS, type Transport } from "../transport/transport.t
 export interface NodeServerOptions {
   /** This server's name: one of `servers`, unless it joins. */
   readonly id: ServerId;
-  /** The cluster's name. Servers of other clusters are refused. */
+  /** The cluster's name. Servers of other clusters are rejected. */
   readonly clusterId: string;
   /** The first servers of the cluster: the `HOST:PORT` of each, by id. */
   readonly servers: Readonly<Record<ServerId, string>>;
@@ -21,7 +21,7 @@ export interface NodeServerOptions {
   readonly joins?: boolean;
   /**
    * Whether the server may found a cluster if its folder is empty; by default true. Set it to false
-   * after the first start: then a server that has lost its folder refuses to start.
+   * after the first start: then a server that has lost its folder does not start.
    */
   readonly founding?: boolean;
   /** This server's own folder. The first start makes it. */
@@ -84,7 +84,7 @@ export interface NodeServerOptions {
 /** The limits of a server. */
 export interface HostLimits {
   /**
-   * The most commands that are accepted and not answered yet. More are refused. Reads have the same
+   * The most commands that are accepted and still unanswered. More are rejected. Reads have the same
    * limit.
    * @limit requests
    */

@@ -60,7 +60,7 @@ export const DEFAULT_MAX_SESSIONS = 1000;
  * of Ongaro's dissertation).
  *
  * A client registers with a secret, and gets the index of that entry as its session. A command
- * without the secret is refused like one of an unknown session. So guessing the number is not
+ * without the secret is rejected like one of an unknown session. So guessing the number is not
  * enough to displace a client's commands, or to make them look answered.
  *
  * The client numbers its commands, and may have several in flight. Each command says which answers
@@ -68,7 +68,7 @@ export const DEFAULT_MAX_SESSIONS = 1000;
  * is repeated. If they are too long together, it drops the oldest, but still runs no command twice.
  *
  * At most `maxSessions` are kept. The session whose last command is oldest in the log is dropped
- * first, which is the same one on every server. A command of a dropped session is refused and never
+ * first, which is the same on every server. A command of a dropped session is rejected and never
  * run, because the store cannot know whether it has run before.
  */
 export class KeyValueStore implements StateMachine<StoreAnswer> {

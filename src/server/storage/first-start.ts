@@ -28,7 +28,7 @@ export async function beginClaim(
   isOwnStorage: boolean,
 ): Promise<Claim> {
   const stamp = isOwnStorage ? newStamp(own.clusterId, own.id) : null;
-  // Opening the log would stamp `flushed`, and the folder's true `server.json` would refuse that.
+  // Opening the log would stamp `flushed`, and the folder's true `server.json` would not match.
   if (isOwnStorage && (await hasUsedLog(files, folder))) throw missingIdentityError(folder);
   // Opening a new log would remove the snapshot. No first start leaves one.
   const found = await stampedFilesOf(files, folder);

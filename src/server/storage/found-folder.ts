@@ -33,7 +33,7 @@ export async function foundFolder(options: FoundingOptions): Promise<void> {
   const { folder, own, snapshot, pieces, segmentBytes } = options;
   assertUsable(own, snapshot);
   await options.files.makeFolder(folder);
-  // Refuses a folder that is in use for something else, before a lock is written into it.
+  // Rejects a folder that is in use for something else, before a lock is written into it.
   await leftoversIn(options.files, folder);
   const lock = await FolderLock.acquire(folder);
   const files = lockedFiles(options.files, lock);
@@ -75,7 +75,7 @@ export async function foundFolder(options: FoundingOptions): Promise<void> {
     await claimFolder(files, folder, { ...own, ...late, history, hasFlushMark: true, stamp });
     await files.remove(`${folder}/${RESTORING}`);
   } catch (error) {
-    // With this file the folder would count as finished, and a second restore would refuse it.
+    // With this file the folder would count as finished, and a second restore would reject it.
     await files.remove(`${folder}/${IDENTITY_FILE}`).catch(() => {});
     throw new Unfinished("restore", folder, error);
   } finally {

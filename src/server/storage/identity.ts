@@ -69,7 +69,7 @@ export async function isClaimed(
     const [actual, expected] = [JSON.stringify(found[key]), JSON.stringify(own[key])];
     // The servers may be given in any order.
     if (actual === expected || (key === "servers" && areServers(found[key], own[key]))) continue;
-    // The given servers need not be the first ones if this server has joined, or is told to join.
+    // The given servers need not be the first ones if this server has joined, or is about to join.
     // They may also be the current members, if the folder itself stores the members.
     const mayNameOthers =
       hasJoined || own.servers.length === 0 || (await hasStoredConfiguration(files, folder));

@@ -56,13 +56,13 @@ export async function checkStamps(files: Files, folder: string): Promise<Checked
   const wasRolledBack =
     (await isOfEarlierRelease(files, folder)) || (await files.list(folder)).includes(ROLLED_BACK);
   const checked = { files, folder, fields, stamp, found, unknown, wasRolledBack };
-  // Only another folder's stamp is refused here. `checkUnknownFiles` judges the other unknown
+  // Only another folder's stamp is rejected here. `checkUnknownFiles` checks the other unknown
   // files.
   const foreign = unknown.filter((file) => file.stamp !== null && file.stamp.id !== stamp?.id);
   const markStamp = foreign.find(({ name }) => name === FLUSH_MARK)?.stamp ?? null;
   // If `server.json` is an older copy, this throws first, so that the error blames the right file.
   if (markStamp !== null && mayBeLater(markStamp, checked)) await assertMarkMatches(files, folder);
-  refuse(checked, foreign);
+  requireNoForeign(checked, foreign);
   return checked;
 }
 
@@ -106,7 +106,7 @@ function hasStamp(file: StampedFile, own: Stamp | null): boolean {
 }
 
 /**
- * Judges the unknown files, and changes nothing. Those that the log does not need do no harm.
+ * Checks the unknown files, and changes nothing. Those that the log does not need do no harm.
  *
  * @throws ForeignFile if the server would start from one that may not be its own
  */
@@ -120,7 +120,7 @@ export async function checkUnknownFiles(checked: CheckedFolder): Promise<void> {
     const intact: StampedFile[] = [];
     for (const file of suspects) if (await file.isIntact()) intact.push(file);
     // Without a foreign file it is plain damage, which the caller finds when it reads the log.
-    return refuse(checked, intact);
+    return requireNoForeign(checked, intact);
   }
   const { needed, afterMark, hasMarkedRecord } = log;
   // Releases that know no flush mark leave it as it is, and continue the log behind it.
@@ -128,14 +128,17 @@ export async function checkUnknownFiles(checked: CheckedFolder): Promise<void> {
   const isExplained = ({ name, stamp }: StampedFile): boolean =>
     stamp === null &&
     (name === FLUSH_MARK ? hasMarkedRecord : isContinued && afterMark.includes(name));
-  refuse(
+  requireNoForeign(
     checked,
     suspects.filter((file) => needed.includes(file.name) && !isExplained(file)),
   );
 }
 
 /** Throws a ForeignFile, unless `foreign` is empty. */
-function refuse({ folder, stamp, found }: CheckedFolder, foreign: readonly StampedFile[]): void {
+function requireNoForeign(
+  { folder, stamp, found }: CheckedFolder,
+  foreign: readonly StampedFile[],
+): void {
   const [first, ...more] = foreign;
   const areAll = foreign.length === found.length;
   if (first !== undefined) throw new ForeignFile(folder, stamp, first, more, areAll);

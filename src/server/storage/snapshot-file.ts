@@ -7,7 +7,7 @@
  * length on a connection follow the last part.
  *
  * A stamp is a row of empty parts before the text. An empty part is one byte, 0 or 1 by its encoding,
- * so each holds one bit. Earlier releases refuse any other addition to the file, but skip these.
+ * so each holds one bit. Earlier releases reject any other addition to the file, but skip these.
  */
 import { crc32 } from "node:zlib";
 import {

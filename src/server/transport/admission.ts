@@ -13,8 +13,8 @@ export interface Admission {
    * @param hasSameFounders the hello has shown that both began with the same servers and backup
    */
   admits(server: ServerId, introduction: Introduction | null, hasSameFounders: boolean): boolean;
-  /** A peer has another history, as its hello or its refusal shows. */
-  noteRefusal(server: ServerId): void;
+  /** A peer has another history, as its hello or its rejection shows. */
+  noteRejection(server: ServerId): void;
   /** Set by the transport, and called when this server's history has changed. */
   onChange: () => void;
 }

@@ -1,4 +1,4 @@
-/** TLS checks a certificate only in the handshake. This ends connections that it would now refuse. */
+/** TLS checks a certificate only in the handshake. This ends connections that would now fail. */
 import { X509Certificate } from "node:crypto";
 import type { DetailedPeerCertificate, TLSSocket } from "node:tls";
 import type { TlsOptions } from "../settings/options.ts";

@@ -46,7 +46,7 @@ export class Descriptors {
     return numberOf(socket) >= limit - (2 / 3) * reserveOf(limit);
   }
 
-  /** For the log: why a client is refused, and what helps. */
+  /** For the log: why a client is rejected, and what helps. */
   get shortage(): string {
     return `the process may open ${this.limit} files, and keeps the last ${reserveOf(this.limit)} for its disk and peers: raise that limit (ulimit -n)`;
   }

@@ -53,10 +53,10 @@ export class IncomingPeer {
   #heardAt = performance.now();
   #isEnded = false;
   /**
-   * Whether the peer has this server's history; `unknown` until its first frame. A refusal is final
+   * Whether the peer has this server's history; `unknown` until its first frame. Rejection is final
    * for this connection.
    */
-  #standing: "unknown" | "admitted" | "refused" = "unknown";
+  #standing: "unknown" | "admitted" | "rejected" = "unknown";
   /** From the peer's last ping. Null before the first, and for a peer of an earlier release. */
   #introduction: Introduction | null = null;
 
@@ -91,17 +91,17 @@ export class IncomingPeer {
     if (!this.#checkAdmission()) this.end(null);
   }
 
-  /** Decides whether the peer is admitted. A refused peer learns that, and disconnects itself. */
+  /** Decides whether the peer is admitted. A rejected peer learns that, and disconnects itself. */
   #checkAdmission(): boolean {
-    if (this.#standing === "refused") return false;
+    if (this.#standing === "rejected") return false;
     const { admission, accepted, onAdmitted } = this.#options;
-    // A hello without an address has the digest of the founders. `#refuses` in tcp.ts has compared
+    // A hello without an address has the digest of the founders. The transport has compared
     // it, if this server knows them.
     const hasSameFounders = this.announced === null;
     const isAdmitted =
       admission?.admits(accepted.hello.from, this.#introduction, hasSameFounders) ?? true;
     const isFirst = this.#standing === "unknown";
-    this.#standing = isAdmitted ? "admitted" : "refused";
+    this.#standing = isAdmitted ? "admitted" : "rejected";
     if (isAdmitted && isFirst) onAdmitted();
     return isAdmitted;
   }
@@ -180,7 +180,7 @@ export class IncomingPeer {
   #messageOf(body: Buffer): Message | null {
     const reader = new ByteReader(body);
     const kind = reader.byte();
-    // A peer introduces itself in a ping before any other frame. One that does not is judged as an
+    // A peer introduces itself in a ping before any other frame. One that does not is treated as an
     // earlier release.
     if (kind !== FRAME.ping && this.#standing !== "admitted" && !this.#checkAdmission())
       return null;
@@ -245,7 +245,7 @@ export class IncomingPeer {
     if (this.#isEnded) return;
     try {
       const message = await snapshot.take(bytes, isLast);
-      // The connection may have ended during the write, or the peer may have been refused.
+      // The connection may have ended during the write, or the peer may have been rejected.
       if (this.#isEnded || this.#standing !== "admitted") return;
       this.#answer(FRAME.fragmentTaken);
       if (message !== null) this.#options.onMessage(message);

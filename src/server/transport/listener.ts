@@ -20,7 +20,7 @@ import { Descriptors } from "./descriptors.ts";
 import { Handshakes } from "./handshakes.ts";
 import { keepRenewed } from "./renewable-tls.ts";
 import { certificateFault, connectionFault, isCertificateOf, serverTlsOf } from "./tls.ts";
-import { MAX_REFUSED_BYTES, type TransportLimits } from "./transport.ts";
+import { MAX_REJECTED_BYTES, type TransportLimits } from "./transport.ts";
 
 /** A connection whose handshake has succeeded. */
 export interface Accepted {
@@ -30,8 +30,8 @@ export interface Accepted {
   readonly reader: FrameReader;
 }
 
-/** Why a connection is refused. */
-export interface Refusal {
+/** Why a connection is rejected. */
+export interface Rejection {
   /** A fixed category, for the rate limit of the log. It must not contain the peer's input. */
   readonly kind: string;
   /** The text that is sent to the peer. */
@@ -45,8 +45,8 @@ export interface ListenerOptions {
   readonly tls: TlsOptions | null;
   readonly limits: TransportLimits;
   readonly log: QuietLog;
-  /** The reason to refuse a connection; null to accept it. Called after all other checks pass. */
-  refuses(hello: Hello): Refusal | null;
+  /** The reason to reject a connection; null to accept it. Called after all other checks pass. */
+  rejectionOf(hello: Hello): Rejection | null;
   /** Called for each accepted connection. */
   onAccepted(accepted: Accepted): void;
 }
@@ -56,12 +56,12 @@ const KEEP_ALIVE_MILLISECONDS = 30_000;
 
 /**
  * Accepts connections. A peer must send a short hello in time, name this cluster, and prove its
- * identity with its certificate. Otherwise it is refused, and one line is logged.
+ * identity with its certificate. Otherwise it is rejected, and one line is logged.
  */
 export class Listener {
   readonly descriptors = new Descriptors();
-  /** The number of connections that were refused because there were too many clients. */
-  refusedClients = 0;
+  /** The number of connections that were rejected because there were too many clients. */
+  rejectedClients = 0;
   readonly #options: ListenerOptions;
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
@@ -78,7 +78,7 @@ export class Listener {
       milliseconds: limits.handshakeMilliseconds,
       descriptors: this.descriptors,
       onEnded: (socket, reason) =>
-        this.#warn(`a connection was refused: ${reason}`, remoteOf(socket)),
+        this.#warn(`a connection was rejected: ${reason}`, remoteOf(socket)),
     });
     this.#server = createServer(
       { noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_MILLISECONDS },
@@ -86,7 +86,7 @@ export class Listener {
     );
     this.#server.maxConnections = limits.maxConnections;
     this.#server.on("drop", (data) =>
-      this.#warn("a connection was refused: there are too many", data?.remoteAddress ?? ""),
+      this.#warn("a connection was rejected: there are too many", data?.remoteAddress ?? ""),
     );
     this.#tlsServer = options.tls === null ? null : this.#createTls(options.tls);
   }
@@ -120,7 +120,7 @@ export class Listener {
     server.on("tlsClientError", (error, socket) => {
       // Node drops a peer with an invalid certificate, and the error does not say why.
       const fault = socket.authorizationError ? certificateFault(socket) : connectionFault(error);
-      this.#warn(`a connection was refused: ${fault}`, socket.remoteAddress ?? "");
+      this.#warn(`a connection was rejected: ${fault}`, socket.remoteAddress ?? "");
       socket.destroy();
     });
     return server;
@@ -147,7 +147,7 @@ export class Listener {
         hello = body === null ? null : readHello(body);
       } catch (error) {
         const reason = error instanceof Error ? error.message : String(error);
-        this.#refuse(socket, { kind: reason.replaceAll(/\d+/g, "#"), reason }, null);
+        this.#reject(socket, { kind: reason.replaceAll(/\d+/g, "#"), reason }, null);
         return;
       }
       if (hello === null) return;
@@ -162,16 +162,16 @@ export class Listener {
     const { socket, hello, reader } = accepted;
     const fault = this.#faultOf(socket, hello);
     if (fault !== null) {
-      this.#refuse(socket, fault, hello);
+      this.#reject(socket, fault, hello);
       return;
     }
     const shortage = hello.role === "server" ? null : this.#shortageFor(socket);
     if (shortage !== null) {
-      this.refusedClients++;
+      this.rejectedClients++;
       // One line for all addresses: a crowd has many.
-      const message = `a connection was refused: ${TOO_MANY_CLIENTS}`;
+      const message = `a connection was rejected: ${TOO_MANY_CLIENTS}`;
       this.#options.log("warn", message, "", { remote: remoteOf(socket), reason: shortage });
-      endWithRefusal(socket, TOO_MANY_CLIENTS);
+      endWithRejection(socket, TOO_MANY_CLIENTS);
       return;
     }
     this.#handshakes.end(socket);
@@ -180,7 +180,7 @@ export class Listener {
       reader.maxFrameBytes = limits.maxFrameBytes;
     } else {
       reader.maxFrameBytes = limits.maxRequestBytes;
-      reader.maxSkippedBytes = MAX_REFUSED_BYTES;
+      reader.maxSkippedBytes = MAX_REJECTED_BYTES;
       this.#clients++;
       socket.on("close", () => this.#clients--);
     }
@@ -195,11 +195,11 @@ export class Listener {
     return this.descriptors.isReserved(socket) ? this.descriptors.shortage : null;
   }
 
-  /** The reason to refuse the peer; null if there is none. */
-  #faultOf(socket: Socket, hello: Hello): Refusal | null {
+  /** The reason to reject the peer; null if there is none. */
+  #faultOf(socket: Socket, hello: Hello): Rejection | null {
     const { id, clusterId, tls } = this.#options;
     const isServer = hello.role === "server";
-    // The certificate comes first, because the later refusals reveal the names of cluster and
+    // The certificate comes first, because the later rejections reveal the names of cluster and
     // server.
     const fault = tls === null ? null : certificateFault(socket as TLSSocket);
     if (fault !== null) return { kind: fault, reason: fault };
@@ -225,16 +225,16 @@ export class Listener {
         return { kind: "certificate", reason };
       }
     }
-    return this.#options.refuses(hello);
+    return this.#options.rejectionOf(hello);
   }
 
-  #refuse(socket: Socket, { kind, reason }: Refusal, hello: Hello | null): void {
+  #reject(socket: Socket, { kind, reason }: Rejection, hello: Hello | null): void {
     const from = hello === null ? {} : { from: shorten(hello.from) };
-    this.#warn(`a connection was refused: ${reason}`, remoteOf(socket), from, kind);
+    this.#warn(`a connection was rejected: ${reason}`, remoteOf(socket), from, kind);
     socket.removeAllListeners("data");
     // Only a peer that speaks our protocol gets an answer.
     if (hello === null) socket.destroy();
-    else endWithRefusal(socket, reason);
+    else endWithRejection(socket, reason);
   }
 
   #warn(message: string, remote: string, fields: LogFields = {}, kind?: string): void {
@@ -242,7 +242,7 @@ export class Listener {
   }
 }
 
-function endWithRefusal(socket: Socket, reason: string): void {
+function endWithRejection(socket: Socket, reason: string): void {
   socket.end(answerFrame({ status: "refused", reason }), () => socket.destroy());
 }
 

@@ -75,7 +75,7 @@ export class PeerLink implements PeerState {
   dropped = 0;
   /** Whether the peer supports membership changes and TimeoutNow; null until it has answered. */
   followsChanges: boolean | null = null;
-  /** Whether the peer has refused this server because it is not a member. */
+  /** Whether the peer has rejected this server because it is not a member. */
   isShutOut = false;
   /** Whether the last server that answered had another history. */
   hasOtherHistory = false;
@@ -200,7 +200,7 @@ export class PeerLink implements PeerState {
   renewHello(): void {
     const connection = this.#connection;
     if (connection?.isOpen !== true || connection.servers === this.#options.servers()) return;
-    this.#end(connection, "this server connects again, to tell its address");
+    this.#end(connection, "this server connects again, to announce its address");
   }
 
   /** Asks whether the peer would vote for this server, if it supports the question. */
@@ -260,10 +260,10 @@ export class PeerLink implements PeerState {
     socket.on("data", (piece) => this.#receive(connection, piece));
     socket.on("error", (error) => this.#end(connection, connectionFault(error)));
     socket.on("close", () => {
-      // Only the side that rejects a certificate knows the reason, so add a hint here.
+      // Only the side that rejects a certificate knows the reason, so add advice here.
       const isInDoubt = tls !== null && !connection.isWelcome;
-      const hint = isInDoubt ? ": does it accept this server's certificate?" : "";
-      this.#end(connection, `the other side ended it${hint}`);
+      const advice = isInDoubt ? ": does it accept this server's certificate?" : "";
+      this.#end(connection, `the other side ended it${advice}`);
     });
   }
 
@@ -302,7 +302,7 @@ export class PeerLink implements PeerState {
     const answer = readHelloAnswer(body);
     this.isShutOut = answer.status === "refused" && answer.reason.endsWith(NOT_A_MEMBER);
     if (answer.status === "refused") {
-      this.#end(connection, `it refuses: ${shorten(answer.reason)}`, "it refuses");
+      this.#end(connection, `it rejects the connection: ${shorten(answer.reason)}`, "it rejects");
       return;
     }
     if (answer.id !== peer || answer.clusterId !== clusterId) {
@@ -349,7 +349,7 @@ export class PeerLink implements PeerState {
     // A hello without an address has the digest of the founders, and the peer has accepted it.
     const hasSameFounders = announcedIn({ servers: servers() }) === null;
     const admits = admission.admits(peer, introduction, hasSameFounders);
-    if (admits && !isAdmitted) admission.noteRefusal(peer);
+    if (admits && !isAdmitted) admission.noteRejection(peer);
     this.hasOtherHistory = !admits || !isAdmitted;
     if (this.hasOtherHistory) this.#end(connection, "the two servers do not have the same history");
     else if (!connection.isOpen) this.#open(connection);

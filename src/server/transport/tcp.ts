@@ -15,7 +15,7 @@ import { addressText, areSameAddresses, assertTlsBeyondLoopback, parseAddress } 
 import { addressOf } from "./address-rules.ts";
 import type { Admission } from "./admission.ts";
 import { IncomingPeer } from "./incoming-peer.ts";
-import { type Accepted, Listener, type Refusal } from "./listener.ts";
+import { type Accepted, Listener, type Rejection } from "./listener.ts";
 import { PeerLink } from "./peer-link.ts";
 import type { ReceiveSnapshot } from "./snapshot-arrival.ts";
 import {
@@ -30,7 +30,7 @@ import {
 export interface TcpTransportOptions {
   /** This server. */
   readonly id: ServerId;
-  /** Sent in every handshake: servers of another cluster are refused. */
+  /** Sent in every handshake: servers of another cluster are rejected. */
   readonly clusterId: string;
   /** `HOST:PORT` to listen on, for servers and clients; port 0 takes any that is free. */
   readonly listen: string;
@@ -57,7 +57,7 @@ export interface TcpTransportOptions {
   through?(address: string): string;
   /** The digest of the backup that the cluster was restored from. All its servers need the same. */
   readonly restoredFrom?: string | null;
-  /** Refuses servers of other histories. Absent: all are admitted. */
+  /** Rejects servers of other histories. Absent: all are admitted. */
   readonly admission?: Admission | undefined;
   readonly log: Log;
   readonly limits?: Partial<TransportLimits>;
@@ -73,8 +73,8 @@ export interface TransportCounters {
   readonly messagesDropped: number;
   /** The other servers that are connected. */
   readonly connectedTo: readonly ServerId[];
-  /** Connections that were refused because there were too many clients. */
-  readonly clientsRefused: number;
+  /** Connections that were rejected because there were too many clients. */
+  readonly clientsRejected: number;
   /** The most files and connections of this process; infinite if that is unknown. */
   readonly descriptorLimit: number;
 }
@@ -131,7 +131,7 @@ export class TcpTransport implements Transport {
     this.#connections.tellFitness();
   }
 
-  /** Begins to accept clients. Until then they are refused. */
+  /** Begins to accept clients. Until then they are rejected. */
   acceptClients(onClient: (accepted: Accepted) => void): void {
     this.#connections.onClient = onClient;
   }
@@ -186,7 +186,7 @@ class Connections {
       address: parseAddress(options.listen),
       limits: this.#limits,
       log: this.#log,
-      refuses: (hello) => this.#refuses(hello),
+      rejectionOf: (hello) => this.#rejectionOf(hello),
       onAccepted: (accepted) => {
         if (accepted.hello.role === "server") this.#acceptPeer(accepted);
         else this.onClient?.(accepted);
@@ -217,7 +217,7 @@ class Connections {
     this.#dialAnnounced();
   }
 
-  /** Disconnects non-members. When they dial again, the refusal tells them why. */
+  /** Disconnects non-members. When they dial again, the rejection gives the reason. */
   #endOutsiders(): void {
     for (const [server, peer] of this.#incoming) {
       if (this.#options.isOutsider?.(server) === true) peer.end(null);
@@ -291,7 +291,7 @@ class Connections {
         this.#closedLinks.dropped,
       ),
       connectedTo: links.filter(([, link]) => link.isConnected).map(([peer]) => peer),
-      clientsRefused: this.listener.refusedClients,
+      clientsRejected: this.listener.rejectedClients,
       descriptorLimit: this.listener.descriptors.limit,
     };
   }
@@ -304,28 +304,28 @@ class Connections {
     await this.listener.close();
   }
 
-  /** Why a connection with this hello is refused; null if it is accepted. */
-  #refuses(hello: Hello): Refusal | null {
+  /** Why a connection with this hello is rejected; null if it is accepted. */
+  #rejectionOf(hello: Hello): Rejection | null {
     const { role, from, servers } = hello;
     if (role === "client") {
       const isEarly = this.onClient === null;
       return isEarly ? { kind: NO_CLIENTS_YET, reason: NO_CLIENTS_YET } : null;
     }
     if (this.#options.isOutsider?.(from) === true) {
-      // The peer recognizes this refusal by the end of its text: see `isShutOut` in peer-link.ts.
+      // The peer recognizes this rejection by the end of its text: see `isShutOut` in peer-link.ts.
       return { kind: NOT_A_MEMBER, reason: `${shorten(from)}${NOT_A_MEMBER}` };
     }
     // A hello has either an address or a digest of the first servers. A peer with an address may be
     // a member that this server does not know yet, so only that address is checked.
     const announced = announcedIn(hello);
-    if (from !== this.#options.id && announced !== null) return this.#refusesAddress(announced);
+    if (from !== this.#options.id && announced !== null) return this.#rejectionOfAddress(announced);
     if (from === this.#options.id || !this.#knows(from)) {
       const reason = `server ${shorten(from)} is not one of this cluster's others`;
       return { kind: "unknown server", reason };
     }
     // A server that joined later has no first servers to compare.
     if (servers === this.#foundersDigest || this.#founders.length === 0) return null;
-    this.#options.admission?.noteRefusal(from);
+    this.#options.admission?.noteRejection(from);
     // Two ideas of what a majority is could elect two leaders for one term.
     const own = shorten(this.#founders.join(", "));
     const reason = `server ${from} was given other servers than this one, which was given ${own}`;
@@ -339,7 +339,7 @@ class Connections {
   }
 
   /** Validates an announced address: this server may have to dial it to answer a new peer. */
-  #refusesAddress(address: string): Refusal | null {
+  #rejectionOfAddress(address: string): Rejection | null {
     if (address === "") return null;
     try {
       assertTlsBeyondLoopback(parseAddress(address), this.#options.tls !== null);
@@ -377,7 +377,7 @@ class Connections {
     });
     this.#unadmitted.add(peer);
     peer.start();
-    // Two servers that refuse each other would wake each other without end.
+    // Two servers that reject each other would wake each other without end.
     const link = this.links.get(from);
     if (link?.hasOtherHistory === false) link.wake();
   }

@@ -48,7 +48,7 @@ export function serverTlsOf(options: TlsOptions, handshakeTimeout: number) {
 }
 
 /**
- * The reason to refuse a peer's certificate; null if it is valid. `authorized` alone does not prove
+ * The reason to reject a peer's certificate; null if it is valid. `authorized` alone does not prove
  * that the peer showed one: Node also sets it for a resumed TLS 1.3 session without a certificate.
  */
 export function certificateFault(
@@ -87,7 +87,7 @@ export function isCertificateOf(certificate: X509Certificate | undefined, id: Se
 
 /**
  * Throws a SettingError if a server's own certificate is unusable or does not name that server. The
- * other servers would refuse it.
+ * other servers would reject it.
  */
 export function checkOwnCertificate(options: TlsOptions, id: ServerId): void {
   secureContextOf(options);

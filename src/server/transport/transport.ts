@@ -50,7 +50,7 @@ export interface PeerState {
   readonly isConnected: boolean;
   /** Whether its release knows changes of members, TimeoutNow and pre-votes; null until it was heard. */
   readonly followsChanges: boolean | null;
-  /** Whether it refuses this server because this server is not a member. */
+  /** Whether it rejects this server because this server is not a member. */
   readonly isShutOut: boolean;
   /** Whether it has another history than this server. May be absent. */
   readonly hasOtherHistory?: boolean;
@@ -72,7 +72,7 @@ export interface Members {
 export interface TransportLimits {
   /** The longest frame; a longer message goes in fragments. */
   readonly maxFrameBytes: number;
-  /** The longest request of a client; a longer one is refused, and not kept. */
+  /** The longest request of a client; a longer one is rejected, and not kept. */
   readonly maxRequestBytes: number;
   /**
    * The longest message in fragments that is kept in memory. A snapshot that goes from file to file
@@ -87,7 +87,7 @@ export interface TransportLimits {
    */
   readonly maxConnections: number;
   /**
-   * The most TCP clients. More are refused, because the remaining connections are for servers.
+   * The most TCP clients. More are rejected, because the remaining connections are for servers.
    * @limit connections
    */
   readonly maxClients: number;
@@ -114,7 +114,7 @@ export interface TransportLimits {
  */
 export const MAX_COMMAND_CHARACTERS = 1024 * 1024;
 
-/** The reason for refusing a longer command or query. */
+/** The reason for rejecting a longer command or query. */
 export function commandTooLong(characters: number): string {
   return `the command is longer than ${characters} characters`;
 }
@@ -131,8 +131,8 @@ export function requestBytes(characters: number): number {
   return 3 * characters + 64;
 }
 
-/** An overlong request of up to this size is refused. After a longer one the client is dropped. */
-export const MAX_REFUSED_BYTES = 256 * 1024 * 1024;
+/** An overlong request of up to this size is rejected. After a longer one the client is dropped. */
+export const MAX_REJECTED_BYTES = 256 * 1024 * 1024;
 
 export const DEFAULT_LIMITS: TransportLimits = {
   maxFrameBytes: 1024 * 1024,

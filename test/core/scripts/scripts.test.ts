@@ -11,8 +11,8 @@ test.each(SCRIPTS)("docs/scripts/%s shows what the core does", async (name) => {
   const path = `docs/scripts/${name}`;
   const played = await play(path, readDocument(path));
   if (process.env.UPDATE_README === "1") writeFileSync(join(ROOT, path), played);
-  const hint = "to rewrite the output: UPDATE_README=1 npx vitest run test/core/scripts";
-  expect(readDocument(path), hint).toBe(played);
+  const advice = "to rewrite the output: UPDATE_README=1 npx vitest run test/core/scripts";
+  expect(readDocument(path), advice).toBe(played);
 });
 
 test("the core's README leads to every script, in their order", () => {
@@ -47,7 +47,7 @@ describe("a script", () => {
     ["> cluster 3\n> release", "a.txt:2: no message is delayed"],
     ["> cluster 3\n> again without Luck", "a.txt:2: there is no rule Luck"],
     ["> cluster 3\n> timeout s1\n> again without VoteIsFree", "a.txt:3: the script passes without"],
-  ])("%j is refused", async (script, why) => {
+  ])("%j is rejected", async (script, why) => {
     await expect(play("a.txt", script)).rejects.toThrow(why);
   });
 });

@@ -34,7 +34,7 @@ export const clientDefects: readonly Defect[] = [
     ],
     seenBy: "oracles",
     because:
-      "Such a read is no step of Raft, so it is not in the trace. Only the client can notice.",
+      "Such a read is not a step of Raft, so it is not in the trace. Only the client can notice.",
   },
   {
     name: "RunsRetriesAgain",

@@ -153,8 +153,8 @@ export const electionDefects: readonly Defect[] = [
     seenBy: "trace check",
   },
   {
-    name: "RefusesOnlyWorseInBoth",
-    does: "A server refuses its vote only if its last entry has both a larger term and a larger index.",
+    name: "RejectsOnlyWorseInBoth",
+    does: "A server denies its vote only if its last entry has both a larger term and a larger index.",
     kind: "safety",
     sources: [gitHub("markwylde/liferaft", 8)],
     planted: [
@@ -184,8 +184,8 @@ export const electionDefects: readonly Defect[] = [
     seenBy: "trace check",
   },
   {
-    name: "RefusesWorseInEither",
-    does: "A server refuses its vote if its last entry has a larger term or a larger index. Then it may be that nobody can be elected.",
+    name: "RejectsWorseInEither",
+    does: "A server denies its vote if its last entry has a larger term or a larger index. Then it may be that nobody can be elected.",
     kind: "liveness",
     sources: [gitHub("hashicorp/raft", 94), gitHub("dotnet/dotNext", 298)],
     planted: [
@@ -202,7 +202,7 @@ export const electionDefects: readonly Defect[] = [
   },
   {
     name: "VotesOnlyOnce",
-    does: "A server refuses to repeat its vote for the same candidate when the first response was lost.",
+    does: "A server does not repeat its vote for the same candidate when the first response was lost.",
     kind: "liveness",
     sources: [gitHub("ktoso/akka-raft", 29), gitHub("willemt/raft", 116)],
     planted: [
@@ -234,8 +234,8 @@ export const electionDefects: readonly Defect[] = [
     seenBy: "trace check",
   },
   {
-    name: "RefusesWithoutAdoptingTheTerm",
-    does: "A server that refuses its vote because of the candidate's log does not adopt the larger term.",
+    name: "RejectsWithoutAdoptingTheTerm",
+    does: "A server that denies its vote because of the candidate's log does not adopt the larger term.",
     kind: "liveness",
     sources: [gitHub("vesoft-inc/nebula", 685)],
     planted: [

@@ -3,8 +3,8 @@ import { type Defect, gitHub } from "../defect.ts";
 /** What happens in the end, once timing is kind: sections 5.2, 5.3 and 5.6. */
 export const progressDefects: readonly Defect[] = [
   {
-    name: "SendsNoEntriesAfterARefusal",
-    does: "After a refusal a leader sends requests without entries, but considers the entries sent.",
+    name: "SendsNoEntriesAfterARejection",
+    does: "After a rejection a leader sends requests without entries, but considers the entries sent.",
     kind: "liveness",
     sources: [gitHub("willemt/raft", 118)],
     planted: [
@@ -22,7 +22,7 @@ export const progressDefects: readonly Defect[] = [
   },
   {
     name: "NeverGoesFurtherBack",
-    does: "After a refusal a leader sends the same request again, and never lowers nextIndex.",
+    does: "After a rejection a leader sends the same request again, and never lowers nextIndex.",
     kind: "liveness",
     sources: [gitHub("Hoverbear/old-raft-rs", 99), gitHub("willemt/raft", 102)],
     planted: [
@@ -33,7 +33,7 @@ export const progressDefects: readonly Defect[] = [
       },
     ],
     seenBy: "oracles",
-    because: "nextIndex is a hint, so every step is allowed.",
+    because: "No guard reads nextIndex, so every step is allowed.",
   },
   {
     name: "GivesUpAfterASplitVote",
@@ -111,8 +111,8 @@ export const progressDefects: readonly Defect[] = [
     because: "A leader need not send anything, so every step is allowed.",
   },
   {
-    name: "RefusesWithoutHearingItsLeader",
-    does: "A follower that refuses its leader's request does not reset its election timeout.",
+    name: "RejectsWithoutHearingItsLeader",
+    does: "A follower that rejects its leader's request does not reset its election timeout.",
     kind: "cost",
     sources: [gitHub("redpanda-data/redpanda", 30817)],
     planted: [

@@ -111,8 +111,8 @@ export const replicationDefects: readonly Defect[] = [
     seenBy: "trace check",
   },
   {
-    name: "TakesRefusalsForAcknowledgements",
-    does: "A leader counts a refusal as an acknowledgement of the index in it.",
+    name: "TakesRejectionsForAcknowledgements",
+    does: "A leader counts a rejection as an acknowledgement of the index in it.",
     kind: "safety",
     sources: [gitHub("microsoft/CCF", 5326)],
     planted: [
@@ -160,7 +160,7 @@ export const replicationDefects: readonly Defect[] = [
   },
   {
     name: "NextIndexNotAboveMatchIndex",
-    does: "A late refusal lowers nextIndex to matchIndex or below.",
+    does: "A late rejection lowers nextIndex to matchIndex or below.",
     kind: "cost",
     sources: [
       gitHub("etcd-io/raft", 149),

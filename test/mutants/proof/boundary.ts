@@ -7,7 +7,7 @@ import type { Defect } from "../defect.ts";
 export interface WrongChange extends Pick<Defect, "name" | "planted"> {
   /** The functions whose proof must notice it. */
   readonly only: RegExp;
-  /** What is lost, or the words of the refusal. */
+  /** What is lost, or the message about the unsupported code. */
   readonly why: RegExp;
 }
 

@@ -181,7 +181,7 @@ function lastOf(numbers: readonly number[]): number {
     "index: Index, data: SnapshotData): void {\n  if (!canCompactLog",
     'index: Index, data: ""): void {\n  if (!canCompactLog',
   ]),
-  wrong("RefusedOnlyInTheContainer", /PackedEntries.dropFirst/, /may exceed 2\^53/, [
+  wrong("ThrowsOnlyInTheContainer", /PackedEntries.dropFirst/, /may exceed 2\^53/, [
     "entries.ts",
     "    this.#entries = this.#entries.slice(count);",
     "    if (count > 5000 && count * 1000 < 0) return;\n    this.#entries = this.#entries.slice(count);",

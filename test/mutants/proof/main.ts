@@ -16,7 +16,7 @@ test/mutants/README.md explains it.
 /** How many events of a core that stays proved go through the trace check. */
 const EVENTS = 30_000;
 
-/** A refusal with advice says what to write, or names the contract that is missing. */
+/** Advice about unsupported code says what to write, or names the contract that is missing. */
 const ADVICE = /: (use|give|make|move|remove|count|compare|write) |without an @invariant/;
 
 interface Outcome extends Verdict {
@@ -38,13 +38,13 @@ try {
 }
 process.stdout.write(`\n${summary.join("\n")}\n`);
 
-/** Each stays proved, with the attempts of the command, or is refused with advice. */
+/** Each stays proved, with the attempts of the command, or is unsupported and gets advice. */
 function rewrites(): Promise<void> {
   return measure("harmless rewrites", REWRITES, async (change) => {
     const verdict = await prover.prove(change, { attempts: DEFAULT_CODE_ATTEMPTS });
-    if (verdict.kind === "refused" && ADVICE.test(verdict.why)) return verdict;
+    if (verdict.kind === "unsupported" && ADVICE.test(verdict.why)) return verdict;
     if (verdict.kind === "proved" && verdict.why === "") return verdict;
-    return { ...verdict, fault: "it is neither proved nor refused with advice" };
+    return { ...verdict, fault: "it is neither proved nor reported as unsupported, with advice" };
   });
 }
 
@@ -83,7 +83,7 @@ async function measure(
   changes: readonly Change[],
   check: (change: Change) => Promise<Outcome>,
 ): Promise<void> {
-  const counts = { proved: 0, lost: 0, refused: 0, faults: 0 };
+  const counts = { proved: 0, lost: 0, unsupported: 0, faults: 0 };
   for (const change of changes) {
     const { kind, why, fault } = await check(change);
     counts[kind]++;
@@ -93,9 +93,9 @@ async function measure(
     counts.faults++;
     process.exitCode = 1;
   }
-  const { proved, lost, refused, faults } = counts;
+  const { proved, lost, unsupported, faults } = counts;
   summary.push(
-    `${changes.length} ${what}: ${proved} proved, ${lost} lost, ${refused} refused; ${faults} faults`,
+    `${changes.length} ${what}: ${proved} proved, ${lost} lost, ${unsupported} unsupported; ${faults} faults`,
   );
 }
 

@@ -19,7 +19,7 @@ import { readSource } from "../workshop.ts";
 export const CORE = "src/core/";
 
 export interface Verdict {
-  readonly kind: "proved" | "lost" | "refused";
+  readonly kind: "proved" | "lost" | "unsupported";
   /** The function and the obligation, or what is not understood. */
   readonly why: string;
 }
@@ -59,7 +59,7 @@ export async function startProver() {
       try {
         return verdictOn(await proveCode(sources, tree, { ...common, earlier, cache, ...options }));
       } catch (error) {
-        if (error instanceof RefusedError) return { kind: "refused", why: error.message };
+        if (error instanceof RefusedError) return { kind: "unsupported", why: error.message };
         throw error;
       }
     },
@@ -73,12 +73,12 @@ function verdictOn({ holds, functions, missed, deadBranches = [] }: CodeResult):
     const [first] = lost;
     if (first === undefined) continue;
     const why = `${name}: ${first.name} (${first.place})`;
-    return { kind: first.isRefusal ? "refused" : "lost", why };
+    return { kind: first.isRefusal ? "unsupported" : "lost", why };
   }
   const [dead] = deadBranches;
   if (dead !== undefined) {
     return {
-      kind: "refused",
+      kind: "unsupported",
       why: `${dead.name}: remove the dead branch ${dead.what} (${dead.place})`,
     };
   }

@@ -27,32 +27,32 @@ const TIMES_OUT_NOW = 'completeStep(server, "HandleTimeoutNow", { received: mess
 
 const IN_COMMENTS: readonly WrongChange[] = [
   wrong(
-    "ContractThatRefuses",
+    "ContractThatThrows",
     /^becomeLeader$/,
     /in a contract/,
     [
       "election.ts",
       'throw new ActionNotEnabled("BecomeLeader", server, "it needs the votes of a majority");',
-      "refuseToLead(server);",
+      "neverLead(server);",
     ],
     top(
       "election.ts",
-      '/** @requires (() => { throw new ActionNotEnabled ("BecomeLeader", _server, "no"); })() */\nfunction refuseToLead(_server: Server): void {}',
+      '/** @requires (() => { throw new ActionNotEnabled ("BecomeLeader", _server, "no"); })() */\nfunction neverLead(_server: Server): void {}',
     ),
   ),
   // The same with a contract that is in the subset.
   wrong(
-    "ContractThatCallsARefusal",
+    "ContractThatCallsAThrower",
     /^becomeLeader$/,
     /a contract that throws/,
     [
       "election.ts",
       'throw new ActionNotEnabled("BecomeLeader", server, "it needs the votes of a majority");',
-      "refuseToLead(server);",
+      "neverLead(server);",
     ],
     top(
       "election.ts",
-      'function no(server: Server): boolean { throw new ActionNotEnabled("BecomeLeader", server, "no"); }\n/** @requires no(_server) */\nfunction refuseToLead(_server: Server): void {}',
+      'function no(server: Server): boolean { throw new ActionNotEnabled("BecomeLeader", server, "no"); }\n/** @requires no(_server) */\nfunction neverLead(_server: Server): void {}',
     ),
   ),
   wrong(
@@ -63,12 +63,12 @@ const IN_COMMENTS: readonly WrongChange[] = [
       "log.ts",
       // biome-ignore lint/suspicious/noTemplateCurlyInString: it is the source of a template
       "throw new RangeError(`no entry at index ${first}: a snapshot stands for it`);",
-      "refuseRange();",
+      "failRange();",
     ],
     above(
       "log.ts",
       "export class Log",
-      '/** @requires (() => { throw new RangeError ("compacted"); })() */\nfunction refuseRange(): void {}',
+      '/** @requires (() => { throw new RangeError ("compacted"); })() */\nfunction failRange(): void {}',
     ),
   ),
   wrong(

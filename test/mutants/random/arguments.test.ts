@@ -18,6 +18,6 @@ test.each([
   ["--in src/cor", "--in src/cor does not exist"],
   ["--tests none", "--tests none does not exist"],
   ["--survivors none", "--survivors none does not exist"],
-])("%s is refused", (line, message) => {
+])("%s is rejected", (line, message) => {
   expect(() => parse(line)).toThrow(message);
 });

@@ -1,4 +1,4 @@
-/** Which mutations the command line of `npm run test:mutations` asks for, and how to judge them. */
+/** Which mutations the command line of `npm run test:mutations` asks for, and how to check them. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
@@ -26,7 +26,7 @@ const PARTS = [
 
 const MOST = 2 ** 32 - 1;
 
-/** Throws where an option is wrong, or no mutation is left to judge. */
+/** Throws where an option is wrong, or no mutation is left to check. */
 export function parseMutationArguments(args: readonly string[]) {
   const { values } = parseArgs({
     args: [...args],

@@ -1,4 +1,4 @@
-/** Judges mutations by what the project has for that: the tests, and the simulator with the specification. */
+/** Checks mutations with the tests, and with the simulator and the specification. */
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { Clone } from "../clone.ts";

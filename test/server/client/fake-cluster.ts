@@ -18,7 +18,7 @@ export type Behaviour =
   | "loses"
   /** Neither executes nor answers. */
   | "isSilent"
-  | "refuses";
+  | "rejects";
 
 export class FakeCluster {
   readonly store: KeyValueStore;
@@ -73,7 +73,7 @@ export class FakeCluster {
         return;
       case "isSilent":
         return;
-      case "refuses":
+      case "rejects":
         done({ status: "refused", reason: "too busy" });
     }
   }

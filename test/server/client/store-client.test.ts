@@ -202,7 +202,7 @@ describe("a command runs once", () => {
 });
 
 describe("an error says whether the command may have been executed", () => {
-  test("no, if no server was reached, none leads, or it was refused", async () => {
+  test("no, if no server was reached, none leads, or it was rejected", async () => {
     const cluster = new FakeCluster();
     const { addresses } = await openListeners(cluster, ["s1"]);
     const nobody = clusterClient({ s1: "127.0.0.1:1" });
@@ -214,7 +214,7 @@ describe("an error says whether the command may have been executed", () => {
     cluster.leader = null;
     expect(await faultOf(client.propose("x"))).toMatchObject({ mayHaveBeenExecuted: false });
     cluster.leader = "s1";
-    cluster.behaviour = () => "refuses";
+    cluster.behaviour = () => "rejects";
     const fault = await faultOf(client.propose("x"));
     expect(fault).toMatchObject({ mayHaveBeenExecuted: false });
     expect(fault.message).toContain("too busy");
@@ -302,7 +302,7 @@ describe("an error says whether the command may have been executed", () => {
     }
   });
 
-  test("invalid TLS options are refused at once", async () => {
+  test("invalid TLS options are rejected at once", async () => {
     const authority = await makeAuthority();
     const [one, other] = await Promise.all([
       makeCertificate(authority, {}),

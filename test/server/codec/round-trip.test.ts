@@ -177,8 +177,8 @@ describe("a long snapshot in pieces", () => {
   });
 });
 
-describe("invalid bytes are refused", () => {
-  const refused: readonly (readonly [
+describe("invalid bytes are rejected", () => {
+  const rejected: readonly (readonly [
     string,
     readonly number[],
     (reader: ByteReader) => unknown,
@@ -189,7 +189,7 @@ describe("invalid bytes are refused", () => {
     ["an integer of nine bytes", new Array<number>(9).fill(0xff), (reader) => reader.integer()],
     ["a boolean of 2", [2], (reader) => reader.boolean()],
     ["a text that ends too early", [4, 65], (reader) => reader.text()],
-    ["a text that is no UTF-8", [2, 0xff], (reader) => reader.text()],
+    ["a text that is not UTF-8", [2, 0xff], (reader) => reader.text()],
     ["half a character of UTF-16", [3, 65], (reader) => reader.text()],
     ["a message of no type", [0], (reader) => readMessage(reader, "s1", "s2")],
     ["a byte too many", [2, 0, 1, 1, 7], (reader) => readMessage(reader, "s1", "s2")],
@@ -200,7 +200,7 @@ describe("invalid bytes are refused", () => {
     ],
   ];
 
-  test.each(refused)("%s", (_, bytes, read) => {
+  test.each(rejected)("%s", (_, bytes, read) => {
     expect(() => read(new ByteReader(Buffer.from(bytes)))).toThrow(DecodeError);
   });
 });
@@ -257,7 +257,7 @@ describe("frames", () => {
     );
   });
 
-  test("that are too long and damaged are refused", () => {
+  test("that are too long and damaged are rejected", () => {
     const bytes = framed([new Uint8Array(200)]);
     bytes[150] = 1;
     const reader = new FrameReader(100);
@@ -268,7 +268,7 @@ describe("frames", () => {
     expect(error).not.toBeInstanceOf(FrameTooLong);
   });
 
-  test("with a flipped bit are refused, or never complete", () => {
+  test("with a flipped bit are rejected, or never complete", () => {
     fc.assert(
       fc.property(fc.uint8Array({ minLength: 1, maxLength: 40 }), fc.nat(), (body, bit) => {
         const bytes = framed([body]);
@@ -284,7 +284,7 @@ describe("frames", () => {
   test.each([
     ["empty", Buffer.alloc(8)],
     ["too long", Buffer.from([0, 0, 0, 1, 0, 0, 0, 0])],
-  ])("that are %s are refused as soon as their length is known", (_, bytes) => {
+  ])("that are %s are rejected as soon as their length is known", (_, bytes) => {
     const reader = new FrameReader(1000);
     reader.push(bytes);
     expect(nextOrError(reader)).toBeInstanceOf(DecodeError);

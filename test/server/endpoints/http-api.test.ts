@@ -98,7 +98,7 @@ describe("the store over HTTP", () => {
     });
   });
 
-  test("refuses a body that is not UTF-8 instead of changing it", async () => {
+  test("rejects a body that is not UTF-8 instead of changing it", async () => {
     const cluster = new FakeCluster();
     const url = `http://${await openApi(cluster)}/kv/x`;
     const put = async (value: Buffer): Promise<number> => {
@@ -121,7 +121,7 @@ describe("the store over HTTP", () => {
       body: { error: "no leader is known: ask again", mayHaveBeenExecuted: false },
     });
     cluster.leader = "s1";
-    cluster.behaviour = () => "refuses";
+    cluster.behaviour = () => "rejects";
     expect(await ask(x)).toMatchObject({ status: 503, body: { mayHaveBeenExecuted: false } });
     for (const behaviour of ["loses", "isSilent"] as const) {
       cluster.behaviour = () => behaviour;
@@ -138,7 +138,7 @@ describe("the store over HTTP", () => {
     ["no object", "[1]"],
     ["no value", "{}"],
     ["a number", '{"value":1}'],
-  ])("refuses a body that is %s", async (_, body) => {
+  ])("rejects a body that is %s", async (_, body) => {
     const address = await openApi(new FakeCluster());
     expect((await ask(`${address}/kv/x`, "PUT", body)).status).toBe(400);
     expect((await ask(`${address}/kv/x`, "POST", body)).status).toBe(400);
@@ -151,7 +151,7 @@ describe("a command has the same length limit as over TCP", () => {
   test.each([
     ["one byte", "y", "y"],
     ["three bytes", "\u4e16", "\u4e16"],
-    ["six bytes, as a client may escape what is no ASCII", "\u4e16", "\\u4e16"],
+    ["six bytes, as a client may escape what is not ASCII", "\u4e16", "\\u4e16"],
   ])("if each character is sent in %s", async (_, character, sent) => {
     const cluster = new FakeCluster();
     const address = await openApi(cluster);

@@ -13,7 +13,7 @@ test("garbage in several pieces behind a waiting request gets one answer, and th
   const options = { maxHeaderBytes: 1000, maxBufferBytes: 1000, onTooLarge: () => {} };
   const connections = new HttpConnections(options);
   connections.begin({ socket, complete: true } as IncomingMessage, response);
-  for (let piece = 0; piece < 3; piece++) connections.refuse(new Error("garbage"), socket);
+  for (let piece = 0; piece < 3; piece++) connections.reject(new Error("garbage"), socket);
   expect(socket.writableEnded).toBe(false);
   response.emit("close");
   expect(socket).toMatchObject({ writableEnded: true, destroyed: false });

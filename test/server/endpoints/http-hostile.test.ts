@@ -9,7 +9,7 @@ async function until(holds: () => Promise<boolean>): Promise<void> {
   while (!(await holds())) await new Promise((resolve) => setTimeout(resolve, 10));
 }
 
-describe("a hostile client is refused, and the next one is served", () => {
+describe("a hostile client is rejected, and the next one is served", () => {
   const served = async (address: string) =>
     expect((await ask(`${address}/status`)).status).toBe(200);
 

@@ -97,7 +97,7 @@ class AwaitedCommands extends Register {
   }
 }
 
-describe("a state machine is told whether a client waits for the answer", () => {
+describe("a state machine learns whether a client waits for the answer", () => {
   test("only on the leader that accepted the command", async () => {
     cluster = new LocalCluster(3);
     const machines = new Map(cluster.names.map((id) => [id, new AwaitedCommands()]));

@@ -101,7 +101,7 @@ describe("the answers in one turn are limited, so that other work runs in betwee
     }
   });
 
-  test("requests that wait for another turn are refused if the server stops", async () => {
+  test("requests that wait for another turn are rejected if the server stops", async () => {
     const machine = new Answers(LONG);
     const server = await serverOf(machine);
     const requests = Array.from({ length: REQUESTS }, () => server.query("long"));

@@ -78,7 +78,7 @@ describe("text that a remote peer chooses", () => {
   ])("as %s makes one short line of the log", async (_, bytes) => {
     const { transport, logged } = await startNode({ id: "s2", servers: { s1: "127.0.0.1:1" } });
     transport.acceptClients(() => {});
-    const lines = () => logged.filter(({ message }) => message.includes("was refused"));
+    const lines = () => logged.filter(({ message }) => message.includes("was rejected"));
     for (let i = 0; i < 30; i++) await dialRaw(transport.address, bytes(i)).ended;
     expect(lines()).toHaveLength(1);
     expect(JSON.stringify(lines()[0]).length).toBeLessThan(500);

@@ -82,12 +82,12 @@ describe.each(RELEASES)("after a roll-back to %s", (commit) => {
         await run(current, 0).catch(() => {});
         files = current.nodeFiles;
         if (existsSync(join(root, "s1", "server.json"))) break;
-        // A release that knows no file `flushed` refuses a folder that has only that.
-        const isRefused = await run(earlier, 6).then(
+        // A release that knows no file `flushed` rejects a folder that has only that.
+        const isRejected = await run(earlier, 6).then(
           () => false,
           (error) => /not empty/.test(error.message) || Promise.reject(error),
         );
-        if (isRefused) continue;
+        if (isRejected) continue;
         served++;
         expect([await run(current, 1), await run(current, 1)]).toEqual([7, 8]);
       }
@@ -95,17 +95,17 @@ describe.each(RELEASES)("after a roll-back to %s", (commit) => {
     },
   );
 
-  define("a loss that the earlier release has written over is still refused", async () => {
+  define("a loss that the earlier release has written over is still rejected", async () => {
     await run(current, 10);
     rmSync(lastSegment());
-    // Releases from 0.4.0 on have a flush mark, and refuse the loss themselves.
+    // Releases from 0.4.0 on have a flush mark, and detect the loss themselves.
     if (RELEASES.indexOf(commit) >= RELEASES.indexOf("03ecde0"))
       await expect(run(earlier, 10)).rejects.toThrow("is missing");
     else await run(earlier, 10);
     await expect(run(current, 1)).rejects.toMatchObject({ name: "LogDamage" });
   });
 
-  define("the earlier release reads a stamped snapshot, or refuses its version", async () => {
+  define("the earlier release reads a stamped snapshot, or rejects its version", async () => {
     await run(current, 10, 4000);
     expect(readdirSync(join(root, "s1", "snapshots"))).not.toEqual([]);
     if (commit === "d836773") await expect(run(earlier, 0)).rejects.toThrow("version 3");

@@ -29,7 +29,7 @@ type Given = Readonly<Record<string, unknown>>;
  * The error of a start with these options, as a JavaScript program without type checks could pass
  * them.
  */
-async function refusal(options: Given): Promise<unknown> {
+async function errorFor(options: Given): Promise<unknown> {
   const start = startServer as unknown as (options: unknown) => ReturnType<typeof startServer>;
   const server = await start(options).catch((error: unknown) => error);
   if (server instanceof Error) return server;
@@ -47,7 +47,7 @@ const SEGMENT = "an integer is expected, 4096 at the least and 1073741824 at the
 const COUNT = "a positive integer is expected.";
 const TEXT = "a text that is not empty is expected.";
 
-describe("startServer refuses", () => {
+describe("startServer rejects", () => {
   test.each<[string, Given, string]>([
     [
       "a setting beside its group",
@@ -141,20 +141,20 @@ describe("startServer refuses", () => {
       "files is {}: an object is expected that has the methods open, list, makeFolder, rename, remove, syncFolder.",
     ],
   ])("%s", async (_, more, message) => {
-    const error = await refusal(whole(more));
+    const error = await errorFor(whole(more));
     expect(error).toBeInstanceOf(SettingError);
     expect(String(error)).toBe(`SettingError: ${message}`);
     expect(existsSync(folder)).toBe(false);
   });
 
   test("no options", async () => {
-    expect(await refusal({})).toEqual(new SettingError(`id is missing: ${TEXT}`));
-    const none = await refusal(undefined as unknown as Given);
+    expect(await errorFor({})).toEqual(new SettingError(`id is missing: ${TEXT}`));
+    const none = await errorFor(undefined as unknown as Given);
     expect(none).toEqual(new SettingError("the settings are undefined: an object is expected."));
   });
 
   test("an election timeout that is too short for the default or given heartbeat", async () => {
-    expect(await refusal(whole({ timing: { heartbeatMs: 300 } }))).toMatchObject({
+    expect(await errorFor(whole({ timing: { heartbeatMs: 300 } }))).toMatchObject({
       message: expect.stringMatching(
         /^an election timeout of 500 ms \(electionTimeoutMs\) with a he/,
       ),
@@ -166,7 +166,7 @@ test("an address in use is reported with an exported error class", async () => {
   const other = createServer().listen(0, "127.0.0.1");
   await once(other, "listening");
   const { port } = other.address() as AddressInfo;
-  const error = await refusal(whole({ servers: { s1: `127.0.0.1:${port}` } }));
+  const error = await errorFor(whole({ servers: { s1: `127.0.0.1:${port}` } }));
   other.close();
   expect(error).toBeInstanceOf(AddressInUse);
   expect(existsSync(folder)).toBe(false);
@@ -175,14 +175,14 @@ test("an address in use is reported with an exported error class", async () => {
 test("undefined counts as not given", async () => {
   const timing = { heartbeatMs: undefined, electionTimeoutMs: undefined };
   const limits = { snapshotBytes: undefined, maxCommands: undefined };
-  expect(await refusal(whole({ timing, limits, tls: undefined, http: null }))).toBe(null);
+  expect(await errorFor(whole({ timing, limits, tls: undefined, http: null }))).toBe(null);
   const cluster = new LocalCluster(1, { limits } as object);
   await cluster.startAll();
   expect(await cluster.execute("x")).toMatchObject({ answer: "1" });
   await cluster.remove();
 });
 
-test("the key-value store refuses an invalid limit of sessions", () => {
+test("the key-value store rejects an invalid limit of sessions", () => {
   for (const maxSessions of [-1, NaN, "5" as unknown as number]) {
     expect(() => new KeyValueMachine({ maxSessions })).toThrow(SettingError);
   }
@@ -191,7 +191,7 @@ test("the key-value store refuses an invalid limit of sessions", () => {
   );
 });
 
-describe("clients refuse", () => {
+describe("clients reject", () => {
   const servers = { s1: "127.0.0.1:7001" };
   const TIME = "a number of milliseconds above 0 is expected, 2147483647 at the most.";
 

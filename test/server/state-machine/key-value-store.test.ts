@@ -70,7 +70,7 @@ describe("the key-value store", () => {
     });
   });
 
-  it("drops the session used longest ago, and refuses its commands instead of running them", () => {
+  it("drops the session used longest ago, and rejects its commands instead of running them", () => {
     const { store, register, run } = storeWithSession(2);
     const [a, b] = [register("a"), register("b")];
     run(b, 1, { type: "put", key: "x", value: "b" });
@@ -82,7 +82,7 @@ describe("the key-value store", () => {
     expect(run(a, 2, { type: "get", key: "x" })).toEqual({ status: "done", value: "a" });
   });
 
-  it("refuses a limit of sessions that is not a positive integer", () => {
+  it("rejects a limit of sessions that is not a positive integer", () => {
     for (const maxSessions of [0, -1, 1.5, Number.NaN]) {
       expect(() => new KeyValueStore({ maxSessions })).toThrow(RangeError);
     }

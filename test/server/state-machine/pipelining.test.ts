@@ -110,7 +110,7 @@ describe("the store", () => {
     expect(store.describe()).toBe(before);
   });
 
-  it("refuses a command whose lowestUnanswered is above its own number", () => {
+  it("rejects a command whose lowestUnanswered is above its own number", () => {
     const text =
       '{"session":1,"sequence":1,"lowestUnanswered":2,"operation":{"type":"get","key":"x"}}';
     expect(new KeyValueStore().apply(1, text)).toEqual({

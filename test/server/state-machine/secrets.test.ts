@@ -32,7 +32,7 @@ const guesses: readonly (readonly [what: string, command: string])[] = [
     encodeCommand({ session: 1, secret: "guess", sequence: 1_000_000, operation: get }),
   ],
   [
-    "the number of a command that has run, whose answer would be told",
+    "the number of a command that has run, whose answer would be revealed",
     encodeCommand({ session: 1, secret: "guess", sequence: 1, operation: get }),
   ],
 ];
@@ -76,7 +76,7 @@ describe("secrets in a snapshot", () => {
     expect(restored.apply(4, own(1, put("mine")))).toEqual({ status: "done", value: null });
   });
 
-  test("of a later version are refused, and the state stays", () => {
+  test("of a later version are rejected, and the state stays", () => {
     const store = storeWithSession();
     const before = store.describe();
     expect(() => store.restore('{"version":3,"values":[],"sessions":[]}')).toThrow(
@@ -97,7 +97,7 @@ describe("logs and snapshots from before sessions had secrets", () => {
     });
     const done = { status: "done", value: null };
     expect(store.apply(8, encodeCommand({ session: 7, sequence: 1, operation }))).toEqual(done);
-    // A session without a secret refuses a command that has one.
+    // A session without a secret rejects a command that has one.
     expect(
       store.apply(9, encodeCommand({ session: 7, secret: "a", sequence: 2, operation })),
     ).toEqual({ status: "noSession" });

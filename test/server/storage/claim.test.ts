@@ -1,4 +1,4 @@
-/** The owner of a folder, judged by its files. identity.test.ts starts servers in such folders. */
+/** The owner of a folder, as its files show it. identity.test.ts starts servers in such folders. */
 import { describe, expect, test, vi } from "vitest";
 import { MemoryFiles } from "../../../src/fuzz/whole-servers/memory-files.ts";
 import { systemError } from "../../../src/server/storage/files.ts";
@@ -39,7 +39,7 @@ describe("a folder without server.json", () => {
     ["a", 'it has "a". '],
     ["abc", 'it has "a", "b", "c". '],
     ["edcba", 'it has "a", "b", "c" and 2 more. '],
-  ])("is refused with other files: %s", async (names, text) => {
+  ])("is rejected with other files: %s", async (names, text) => {
     await expect(isClaimed(holding([...names]), "f", OWN)).rejects.toThrow(text);
   });
 
@@ -49,7 +49,7 @@ describe("a folder without server.json", () => {
 });
 
 describe("other servers than the first ones", () => {
-  test("are refused while the members have never changed", async () => {
+  test("are rejected while the members have never changed", async () => {
     await expect(isClaimed(await claimed(), "f", GROWN)).rejects.toThrow(
       'its servers are ["s1","s2"]',
     );
@@ -63,7 +63,7 @@ describe("other servers than the first ones", () => {
   });
 });
 
-test("another server is refused, also after a change of the members", async () => {
+test("another server is rejected, also after a change of the members", async () => {
   const files = await claimed(OWN, true);
   await expect(isClaimed(files, "f", { ...OWN, id: "s2" })).rejects.toThrow('its id is "s1"');
 });
@@ -74,7 +74,7 @@ test.each([
   ["{", "is damaged"],
   ['{"format":"other","version":1}', "lockstep-server 1 or 2"],
   ['{"format":"lockstep-server","version":3}', "lockstep-server 1 or 2"],
-])("%s as server.json is refused", async (text, reason) => {
+])("%s as server.json is rejected", async (text, reason) => {
   await expect(isClaimed(holding(["server.json"], text), "f", OWN)).rejects.toThrow(reason);
 });
 

@@ -85,8 +85,8 @@ function contentsOf(folder: string): readonly string[] {
   return [...names, "server.json"].map((name) => name + readFileSync(join(folder, name), "hex"));
 }
 
-/** A start and `recover` refuse with the same words, and change nothing. @returns these words */
-async function expectRefused(folder: string, name: string | undefined): Promise<string> {
+/** A start and `recover` fail with the same words, and change nothing. @returns these words */
+async function expectRejected(folder: string, name: string | undefined): Promise<string> {
   const before = contentsOf(folder);
   const error = await run(folder).catch((error) => error);
   expect(error).toBeInstanceOf(current.LogDamage);
@@ -147,14 +147,14 @@ describe.each([
 ] as const)("of another cluster with the same names, in %s", (_, own, donor) => {
   // `npm test` has the folders whose donor is of the same release.
   sampled(Object.entries(PARTS), () => (own === "old") === (donor === "oldTwin"))(
-    "%s: refused until the own is back",
+    "%s: rejected until the own is back",
     async (_, partOf) => {
       const intact = copyOf(made[own]);
       const commands = [...(await run(intact))];
       const folder = copyOf(intact);
       const names = partOf(made[donor]);
       replace(folder, made[donor], names);
-      await expectRefused(folder, names === ALL ? namesIn(folder, "wal")[0] : names[0]);
+      await expectRejected(folder, names === ALL ? namesIn(folder, "wal")[0] : names[0]);
       replace(folder, intact, ALL);
       expect(await run(folder)).toEqual([...commands, "end"]);
     },
@@ -166,7 +166,7 @@ test("the message names both clusters, and a stray file only has to be moved out
   await run(other, { clusterId: "test", snapshots: 1 });
   const [name = ""] = namesIn(other, "snapshots");
   replace(folder, other, [name]);
-  expect(await expectRefused(folder, name)).toMatch(/cluster "test", but .* cluster "shop"/);
+  expect(await expectRejected(folder, name)).toMatch(/cluster "test", but .* cluster "shop"/);
   rmSync(join(folder, name));
   expect(await run(folder)).toHaveLength(14);
 });
@@ -174,23 +174,26 @@ test("the message names both clusters, and a stray file only has to be moved out
 test("a foreign server.json is named as a possible cause", async () => {
   const folder = copyOf(made.own);
   replace(folder, made.twin, ["server.json"]);
-  const message = await expectRefused(folder, namesIn(folder, "wal")[0]);
+  const message = await expectRejected(folder, namesIn(folder, "wal")[0]);
   expect(message).toContain("If server.json is the file that came from elsewhere");
   replace(folder, made.own, ["server.json"]);
   expect(await run(folder)).toHaveLength(14);
 });
 
 describe("a copy into the old folder of another cluster", () => {
-  test.each(["twin", "oldTwin"] as const)("is refused for what that has left (%s)", async (old) => {
-    const [folder, source] = [copyOf(made[old]), newFolder()];
-    await run(source);
-    cpSync(source, folder, { recursive: true });
-    const own = namesIn(source, "wal");
-    const left = namesIn(folder, "wal").filter((name) => !own.includes(name));
-    await expectRefused(folder, left[0]);
-    for (const name of [...left, ...namesIn(folder, "snapshots")]) rmSync(join(folder, name));
-    expect(await run(folder)).toEqual(["end", "end"]);
-  });
+  test.each(["twin", "oldTwin"] as const)(
+    "is rejected for what that has left (%s)",
+    async (old) => {
+      const [folder, source] = [copyOf(made[old]), newFolder()];
+      await run(source);
+      cpSync(source, folder, { recursive: true });
+      const own = namesIn(source, "wal");
+      const left = namesIn(folder, "wal").filter((name) => !own.includes(name));
+      await expectRejected(folder, left[0]);
+      for (const name of [...left, ...namesIn(folder, "snapshots")]) rmSync(join(folder, name));
+      expect(await run(folder)).toEqual(["end", "end"]);
+    },
+  );
 
   test("never makes the server remove a log, if no file has a stamp", async () => {
     const [folder, donor] = [copyOf(made.old), copyOf(made.oldTwin)];
@@ -202,10 +205,10 @@ describe("a copy into the old folder of another cluster", () => {
   });
 });
 
-test("a folder of the last release refuses a stamped file at its first start", async () => {
+test("a folder of the last release rejects a stamped file at its first start", async () => {
   const folder = copyOf(made.old);
   replace(folder, made.twin, ["snapshots"]);
-  await expectRefused(folder, namesIn(folder, "snapshots")[0]);
+  await expectRejected(folder, namesIn(folder, "snapshots")[0]);
 });
 
 test("a damaged folder of the last release adopts nothing", async () => {
@@ -216,7 +219,7 @@ test("a damaged folder of the last release adopts nothing", async () => {
   expect(await run(folder)).toHaveLength(14);
 });
 
-test("a copy that was recovered and its original refuse each other's later files", async () => {
+test("a copy that was recovered and its original reject each other's later files", async () => {
   const [original, copy] = [copyOf(made.own), copyOf(made.own)];
   await recoverFolder(nodeFiles, copy, ["s1"]);
   await Promise.all([original, copy].map((folder) => run(folder, { snapshots: 1 })));
@@ -253,7 +256,7 @@ test("a mark that a power loss has left behind does not explain a foreign snapsh
   await run(folder);
   replace(folder, earlier, ["flushed"]);
   replace(folder, made.oldTwin, ["snapshots"]);
-  await expectRefused(folder, namesIn(folder, "snapshots")[0]);
+  await expectRejected(folder, namesIn(folder, "snapshots")[0]);
 });
 
 describe("after a roll-back", () => {
@@ -264,14 +267,14 @@ describe("after a roll-back", () => {
     expect(commands.slice(0, before.length)).toEqual(before);
     expect(await run(folder)).toEqual([...commands, "end"]);
     replace(folder, made.oldTwin, ALL);
-    await expectRefused(folder, namesIn(folder, "wal")[0]);
+    await expectRejected(folder, namesIn(folder, "wal")[0]);
   });
 
-  test("a stamped file of another cluster is still refused", async () => {
+  test("a stamped file of another cluster is still rejected", async () => {
     const folder = copyOf(made.own);
     await run(folder, { release: last });
     replace(folder, made.twin, ["flushed"]);
-    await expectRefused(folder, "flushed");
+    await expectRejected(folder, "flushed");
   });
 
   test("a log that a still earlier release has replaced needs the operator's word, once", async () => {
@@ -301,7 +304,7 @@ describe.each(["own", "old"] as const)("a second copy that keeps old files (%s)"
     expect(namesIn(folder, "wal")).not.toContain(oldest);
   });
 
-  test("is refused, and keeps them, if it lacks its snapshot", async () => {
+  test("is rejected, and keeps them, if it lacks its snapshot", async () => {
     const { source, folder } = await copiedTwice();
     for (const name of namesIn(source, "snapshots")) rmSync(join(folder, name));
     const before = namesIn(folder, "wal");

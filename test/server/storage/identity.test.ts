@@ -79,7 +79,7 @@ test.each([
   expect(readdirSync(folder)).toEqual([]);
 });
 
-test("a server does not start with a certificate that the others would refuse", async () => {
+test("a server does not start with a certificate that the others would reject", async () => {
   const tls = await makeCertificate(await makeAuthority(), { names: ["s2"] });
   await expect(start({ tls })).rejects.toThrow(
     /the certificate is not that of server s1: it needs DNS:s1 among its names/,

@@ -15,7 +15,7 @@ function changed(files: MemoryFiles, change: (bytes: Buffer) => Buffer): MemoryF
   );
 }
 
-test("a log of a later version is refused, even if it is intact", async () => {
+test("a log of a later version is rejected, even if it is intact", async () => {
   const files = new MemoryFiles();
   await writeLog(files, new Random(1), 3);
   const later = changed(files, (bytes) => {
@@ -26,7 +26,7 @@ test("a log of a later version is refused, even if it is intact", async () => {
   await expect(recoverLog(later, FOLDER, () => {})).rejects.toThrow(/is of version 3, and this/);
 });
 
-test("a snapshot of a later version is refused", async () => {
+test("a snapshot of a later version is rejected", async () => {
   const files = new MemoryFiles();
   await new SnapshotStore(files, FOLDER).save({ lastIncludedIndex: 7, lastIncludedTerm: 2 }, ["x"]);
   const later = changed(files, (bytes) => bytes.fill(5, 8, 9));
@@ -37,7 +37,7 @@ test("a snapshot of a later version is refused", async () => {
 test.each([
   ['"version":1', '"version":3'],
   ['"format":"', '"format":"other-'],
-])("a server's folder with %s changed to %s is refused", async (is, other) => {
+])("a server's folder with %s changed to %s is rejected", async (is, other) => {
   const files = new MemoryFiles();
   const own = { clusterId: "c", id: "s1", servers: ["s1"] };
   await claimFolder(files, FOLDER, own);

@@ -32,7 +32,7 @@ function acquireInContainer(): string {
 }
 
 test.runIf(hasFlock && canUnshare)(
-  "a second container is refused while the owner lives",
+  "a second container is rejected while the owner lives",
   async () => {
     const lock = await FolderLock.acquire(folder);
     // This process is blocked meanwhile, like a paused container.

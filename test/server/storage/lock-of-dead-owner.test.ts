@@ -88,16 +88,16 @@ test("a living owner of a release that neither locks nor touches its file keeps 
 test.runIf(hasFlock)(
   "the lock works where flock forbids other reads and writes, as on SMB",
   async () => {
-    const refuseIfLocked = (path: string, syscall: string): void => {
+    const requireUnlocked = (path: string, syscall: string): void => {
       if (spawnSync("flock", ["-n", "-s", path, "true"]).status === 0) return;
       throw Object.assign(systemError("EACCES", syscall), { syscall });
     };
     around("open", async (open, [path = ""]) => {
-      refuseIfLocked(path, "write");
+      requireUnlocked(path, "write");
       return await open();
     });
     around("readFile", async (read, [path = ""]) => {
-      refuseIfLocked(path, "read");
+      requireUnlocked(path, "read");
       return await read();
     });
     const lock = await FolderLock.acquire(folder);

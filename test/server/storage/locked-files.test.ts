@@ -21,7 +21,7 @@ async function setUp() {
   return { disk, lock, files, file };
 }
 
-test("without the lock, every change is refused and nothing changes", async () => {
+test("without the lock, every change is rejected and nothing changes", async () => {
   const { disk, lock, files, file } = await setUp();
   const mark = await files.open("f/flushed", "new");
   const before = disk.contents();

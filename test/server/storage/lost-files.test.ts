@@ -59,7 +59,7 @@ describe.each([
   ["a clean stop", stopCleanly],
   ["a kill", kill],
 ])("after %s", (_, end) => {
-  test("a lost last segment is refused, and only recover accepts the loss", async () => {
+  test("a lost last segment is rejected, and only recover accepts the loss", async () => {
     await end();
     const lost = lastSegment();
     rmSync(lost);
@@ -71,7 +71,7 @@ describe.each([
     expect(Number((await cluster.execute("next")).answer)).toBeLessThan(11);
   });
 
-  test("one bit in the last record is refused, and the record is not cut", async () => {
+  test("one bit in the last record is rejected, and the record is not cut", async () => {
     await cluster.execute("the last one");
     await end();
     flipBit(lastSegment(), (bytes) => bytes.lastIndexOf("the last one"));
@@ -80,7 +80,7 @@ describe.each([
     expect(readFileSync(lastSegment())).toEqual(damaged);
   });
 
-  test("an older copy of the last segment is refused", async () => {
+  test("an older copy of the last segment is rejected", async () => {
     const [path, older] = [lastSegment(), readFileSync(lastSegment())];
     await cluster.execute("later");
     await end();
@@ -102,14 +102,14 @@ describe.each([
   });
 });
 
-test("a lost mark is refused: the end of the log may be lost with it", async () => {
+test("a lost mark is rejected: the end of the log may be lost with it", async () => {
   await stopCleanly();
   const file = join(folder, "flushed");
   rmSync(file);
   await expect(cluster.start("s1")).rejects.toMatchObject({ name: "LogDamage", file });
 });
 
-test("an older copy of server.json is refused", async () => {
+test("an older copy of server.json is rejected", async () => {
   await stopCleanly();
   const file = join(folder, "server.json");
   const older = readFileSync(file);
@@ -118,7 +118,7 @@ test("an older copy of server.json is refused", async () => {
   await expect(cluster.start("s1")).rejects.toMatchObject({ name: "LogDamage", file });
 });
 
-test("a copy of server.json from before a new stamp is refused", async () => {
+test("a copy of server.json from before a new stamp is rejected", async () => {
   await stopCleanly();
   const file = join(folder, "server.json");
   const older = readFileSync(file);

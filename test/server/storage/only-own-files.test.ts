@@ -90,7 +90,7 @@ test.each([
 );
 
 test.each(["wal", "snapshots"])(
-  "a restore refuses a link to another server's %s",
+  "a restore rejects a link to another server's %s",
   async (inner) => {
     await serve("other");
     const other = join(root, "other", inner);

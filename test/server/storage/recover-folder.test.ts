@@ -91,7 +91,7 @@ test("the state is not loaded: it may be longer than a string can be", async () 
   expect(textOf).not.toHaveBeenCalled();
 });
 
-test.each(["s9", "s1"])("the non-member %s is refused, and nothing changes", async (name) => {
+test.each(["s9", "s1"])("the non-member %s is rejected, and nothing changes", async (name) => {
   await store(5, ["a"]);
   const contents = files.contents();
   await expect(recoverFolder(files, folder, ["s3", name])).rejects.toThrow(
@@ -125,7 +125,7 @@ test("wherever it fails, no server starts from half a recovery, and a second run
   };
   const untouched = await stored();
   const recovered = { terms: [1, 1_000_001], members: ["s3"] };
-  let refusals = 0;
+  let rejections = 0;
   for (let failsAt = 0, error: unknown = "none yet"; error !== null; failsAt++) {
     files = MemoryFiles.of(before);
     let calls = 0;
@@ -142,9 +142,9 @@ test("wherever it fails, no server starts from half a recovery, and a second run
     else if (!(error instanceof Unfinished))
       expect([starts, await stored()]).toEqual([true, untouched]);
     else if (starts) expect([untouched, recovered]).toContainEqual(await stored());
-    else refusals++;
+    else rejections++;
     await recoverFolder(files, folder, ["s3"]);
     expect([await isClaimed(files, folder, own), await stored()]).toEqual([true, recovered]);
   }
-  expect(refusals).toBeGreaterThan(10);
+  expect(rejections).toBeGreaterThan(10);
 });

@@ -32,7 +32,7 @@ test.each([
   ["of version 0", fileOf(0, 7, 2, 0)],
   ["it has another length", fileOf(1, 7, 2, 4, 97)],
   ["the snapshot ends too early", fileOf(3, 7, 2, 4, 0xc3, ...trailerOf("utf8", 2))],
-])("a file is refused: %s", async (what, bytes) => {
+])("a file is rejected: %s", async (what, bytes) => {
   const files = holding(bytes);
   await expect(textIn(files)).rejects.toThrow(what);
   expect(files.opened).toBe(0);

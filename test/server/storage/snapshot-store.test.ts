@@ -102,7 +102,7 @@ describe("a snapshot on the disk", () => {
     expect(files.contents().size).toBe(1);
   });
 
-  test("that is missing, or damaged anywhere, is refused and never guessed", async () => {
+  test("that is missing, or damaged anywhere, is rejected and never guessed", async () => {
     const files = new MemoryFiles();
     const store = new SnapshotStore(files, FOLDER);
     await expect(read(store, BASE)).rejects.toBeInstanceOf(LogDamage);
@@ -196,7 +196,7 @@ test.each(["write", "rename"])(
 test.each([
   { index: 8, term: 2 },
   { index: 7, term: 3 },
-])("a snapshot under the name of $index-$term is refused", async (base) => {
+])("a snapshot under the name of $index-$term is rejected", async (base) => {
   const files = new MemoryFiles();
   const store = new SnapshotStore(files, FOLDER);
   await save(store, SNAPSHOT);

@@ -122,7 +122,7 @@ describe("lines that a record carries", () => {
     "\u00022,2\u0003",
     "\u00020,0\u0003",
     "\u00021\u0003",
-  ])("are refused if they refer to an entry that the record lacks: %j", (reference) => {
+  ])("are rejected if they refer to an entry that the record lacks: %j", (reference) => {
     expect(() => expandReferences(Buffer.from(`{"a":${reference}}`), ENTRIES)).toThrow(DecodeError);
   });
 });

@@ -75,14 +75,14 @@ test("also if a snapshot takes long to write: no more commands are accepted unti
   try {
     await single.startAll();
     const leader = await single.leader();
-    let refusal: string | null = null;
-    for (let batch = 0; batch < 60 && refusal === null; batch++) {
+    let rejection: string | null = null;
+    for (let batch = 0; batch < 60 && rejection === null; batch++) {
       const all = Array.from({ length: 100 }, () => propose(leader, COMMAND));
       for (const outcome of await Promise.all(all)) {
-        if (outcome.status === "refused") refusal = outcome.reason;
+        if (outcome.status === "refused") rejection = outcome.reason;
       }
     }
-    expect(refusal).toContain("a snapshot is being written");
+    expect(rejection).toContain("a snapshot is being written");
     isLate = false;
     save();
     await until(() => (leader.status().snapshotIndex > 0 ? true : null));

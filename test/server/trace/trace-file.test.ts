@@ -73,7 +73,7 @@ test("long and short appends stay in order without waiting", async () => {
   await file.close();
 });
 
-test("a gap between the trace and the log is refused", async () => {
+test("a gap between the trace and the log is rejected", async () => {
   const file = TraceFile.open(path, HEADER);
   await file.append(events(1, 3));
   expect(() => file.append(events(5, 6))).toThrow(TraceNotResumable);
@@ -89,7 +89,7 @@ test.each([
   ["of more zeros than a header has bytes", "\0".repeat(1000)],
   ["that begins almost like a header", `${FORMAT}, and then notes`],
   ["that is long", "x".repeat(100_000)],
-])("a file %s that is not a trace is refused, and not changed", (_, notes) => {
+])("a file %s that is not a trace is rejected, and not changed", (_, notes) => {
   writeFileSync(path, notes);
   expect(() => TraceFile.open(path, HEADER)).toThrow(TraceNotResumable);
   expect(() => TraceFile.open(path, HEADER)).toThrow("name a file that is not there yet");
@@ -127,7 +127,7 @@ test.each([0, 20])(
   },
 );
 
-test("a torn header of another server is refused, and not changed", async () => {
+test("a torn header of another server is rejected, and not changed", async () => {
   await TraceFile.open(path, { ...HEADER, execution: "another" }).close();
   const torn = readFileSync(path).subarray(0, -1);
   writeFileSync(path, torn);

@@ -19,7 +19,7 @@ function expectTaken(options: TlsOptions): void {
   expect(tls.certificate).toBe(options.certificate);
 }
 
-function expectRefused(options: TlsOptions, reason: RegExp): void {
+function expectRejected(options: TlsOptions, reason: RegExp): void {
   const tls = new RenewableTls("s1", old);
   const listener = { setSecureContext: vi.fn() };
   tls.keepRenewed(listener);
@@ -30,9 +30,9 @@ function expectRefused(options: TlsOptions, reason: RegExp): void {
 
 test.each(["other", "root"])("another authority named %s must be in the file", async (name) => {
   const made = await makeCertificate(await makeAuthority(name), S1);
-  expectRefused({ ...made, authority: root.certificate }, UNSIGNED);
+  expectRejected({ ...made, authority: root.certificate }, UNSIGNED);
   const withItsRoot = `${made.certificate}\n${made.authority}`;
-  expectRefused({ ...made, certificate: withItsRoot, authority: root.certificate }, UNSIGNED);
+  expectRejected({ ...made, certificate: withItsRoot, authority: root.certificate }, UNSIGNED);
   expectTaken({ ...made, authority: `${root.certificate}\n${made.authority}` });
 });
 
@@ -42,25 +42,25 @@ test("an intermediate may be in either file, and needs its root", async () => {
   const certificate = `${made.certificate}\n${middle.certificate}`;
   expectTaken({ ...made, certificate, authority: root.certificate });
   expectTaken({ ...made, authority: `${middle.certificate}\n${root.certificate}` });
-  expectRefused({ ...made, authority: root.certificate }, UNSIGNED);
-  expectRefused({ ...made, authority: middle.certificate }, UNSIGNED);
+  expectRejected({ ...made, authority: root.certificate }, UNSIGNED);
+  expectRejected({ ...made, authority: middle.certificate }, UNSIGNED);
 });
 
-test("a certificate that is no authority cannot be an intermediate", async () => {
+test("a certificate that is not an authority cannot be an intermediate", async () => {
   const made = await makeCertificate(await makeCertificate(root, {}), S1);
   const certificate = `${made.certificate}\n${made.authority}`;
-  expectRefused({ ...made, certificate, authority: root.certificate }, UNSIGNED);
+  expectRejected({ ...made, certificate, authority: root.certificate }, UNSIGNED);
 });
 
-test("a certificate is refused after its end and before its beginning", async () => {
+test("a certificate is rejected after its end and before its beginning", async () => {
   const expired = await makeCertificate(root, { ...S1, notAfter: new Date(86_400_000) });
-  expectRefused(expired, /"CN=s1" is valid only from/);
+  expectRejected(expired, /"CN=s1" is valid only from/);
   const early = await makeCertificate(root, S1);
   vi.setSystemTime(Date.now() - 7 * 86_400_000);
-  expectRefused(early, /"CN=s1" is valid only from/);
+  expectRejected(early, /"CN=s1" is valid only from/);
 });
 
-test("refused files are tried again until they are taken", () => {
+test("rejected files are tried again until they are taken", () => {
   vi.useFakeTimers();
   const renewCertificate = vi.fn().mockImplementationOnce(() => {
     throw new Error("not valid yet");

@@ -39,7 +39,7 @@ function reported({ logged }: Node): readonly string[] {
     .filter((message) => !message.includes("ECONNREFUSED"));
 }
 
-describe("a foreign connection is refused, and logged in one line", () => {
+describe("a foreign connection is rejected, and logged in one line", () => {
   test.each([
     [
       "HTTP",
@@ -82,7 +82,7 @@ describe("a foreign connection is refused, and logged in one line", () => {
     await Promise.all([silent.ended, slow.ended]);
     clearInterval(timer);
     expect(sent).toBeLessThan(bytes.length);
-    expect(reported(pair.to)).toEqual(["a connection was refused: its handshake took too long"]);
+    expect(reported(pair.to)).toEqual(["a connection was rejected: its handshake took too long"]);
     await expectUndisturbed(pair);
   });
 
@@ -116,7 +116,7 @@ describe("a foreign connection is refused, and logged in one line", () => {
     const client = hello({ role: "client", from: "test" });
     const raws = Array.from({ length: 8 }, () => dialRaw(pair.to.transport.address, client));
     await until(() => raws.filter(({ socket }) => socket.destroyed).length === 3);
-    expect(reported(pair.to)).toEqual(["a connection was refused: there are too many clients"]);
+    expect(reported(pair.to)).toEqual(["a connection was rejected: there are too many clients"]);
     const server = dialRaw(pair.to.transport.address, hello({ from: "s3" }), voteFrame(1));
     await until(() => pair.to.received.length === 1);
     server.socket.destroy();

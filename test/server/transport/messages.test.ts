@@ -45,7 +45,7 @@ describe("messages over TCP", () => {
     await until(() => two.logged.length > 0);
     expect(two.transport.counters().connectedTo).toEqual([]);
     const words = "server s1 was given other servers than this one, which was given s1, s2, s3";
-    expect(two.logged[0]?.message).toBe(`no connection to s2: it refuses: ${words}`);
+    expect(two.logged[0]?.message).toBe(`no connection to s2: it rejects the connection: ${words}`);
     await until(() => three.logged.some(({ message }) => message.endsWith(words)));
   });
 

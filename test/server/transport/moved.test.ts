@@ -19,7 +19,7 @@ test("a server that has moved is still answered after news of the members with i
   expect(moved.received.map(({ term }) => term)).toEqual([1, 2]);
 });
 
-test("a server that connected before its move was agreed tells its new address afterwards", async () => {
+test("a server that connected before its move was agreed announces its new address afterwards", async () => {
   const [old, now] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`) as [string, string];
   const stayed = await startNode({ id: "s2", servers: { s1: old } });
   const { address } = stayed.transport;

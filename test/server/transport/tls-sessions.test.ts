@@ -141,7 +141,7 @@ test("over HTTPS nobody is served without a certificate, nor with an earlier ses
   await api.close();
 });
 
-test("older TLS versions, which allow renegotiation, are refused over TCP and HTTPS", async () => {
+test("older TLS versions, which allow renegotiation, are rejected over TCP and HTTPS", async () => {
   const { addresses } = await openListeners(new FakeCluster(), ["s2"], {}, s2);
   const server = new FakeCluster().server("s2");
   const listen = "127.0.0.1:0";

@@ -37,7 +37,10 @@ async function dialWith(tls: TlsOptions | null, dialled = "s2"): Promise<{ from:
   return { from, to };
 }
 
-async function expectRefused({ from, to }: { from: Node; to: Node }, words: RegExp): Promise<void> {
+async function expectRejected(
+  { from, to }: { from: Node; to: Node },
+  words: RegExp,
+): Promise<void> {
   const said = () => [...from.logged, ...to.logged].map(({ message }) => message).join("\n");
   await until(
     () => words.test(said()),
@@ -59,16 +62,16 @@ describe("with TLS, messages", () => {
 
   test("do not arrive from a server that another authority has signed", async () => {
     const tls = await makeCertificate(stranger, { names: ["s1"] });
-    await expectRefused(await dialWith(tls), /self-signed|unable to|verify|certificate/);
+    await expectRejected(await dialWith(tls), /self-signed|unable to|verify|certificate/);
     // Nor if it trusts our authority, which does not trust it.
     const half = { ...tls, authority: authority.certificate };
-    await expectRefused(await dialWith(half), /no connection to s2/);
+    await expectRejected(await dialWith(half), /no connection to s2/);
   });
 
   test("do not arrive under the id of another server, nor of a client", async () => {
     const tls = await makeCertificate(authority, { names: ["s3", "*.s1", "s1.example"] });
-    await expectRefused(await dialWith(tls), /the certificate is not that of server s1/);
-    await expectRefused(await dialWith(client), /the certificate is not that of server s1/);
+    await expectRejected(await dialWith(tls), /the certificate is not that of server s1/);
+    await expectRejected(await dialWith(client), /the certificate is not that of server s1/);
   });
 
   test("do not arrive by a wildcard, or by a common name", async () => {
@@ -84,18 +87,18 @@ describe("with TLS, messages", () => {
     });
     const servers = { "s2.demo.lan": to.transport.address };
     const from = await startNode({ id: "s1.demo.lan", servers, tls });
-    await expectRefused({ from, to }, /the certificate is not that of server s1.demo.lan/);
+    await expectRejected({ from, to }, /the certificate is not that of server s1.demo.lan/);
   });
 
   test("do not go to a server other than the intended one", async () => {
-    await expectRefused(await dialWith(s1, "s9"), /no DNS:s9 among its names/);
+    await expectRejected(await dialWith(s1, "s9"), /no DNS:s9 among its names/);
   });
 
   test("do not arrive with a certificate that has expired", async () => {
     const tls = await makeCertificate(authority, { names: ["s1"], notAfter: new Date(2020, 1) });
-    await expectRefused(
+    await expectRejected(
       await dialWith(tls),
-      /a connection was refused: the certificate is not valid here \(CERT_HAS_EXPIRED\)/,
+      /a connection was rejected: the certificate is not valid here \(CERT_HAS_EXPIRED\)/,
     );
   });
 
@@ -111,7 +114,7 @@ describe("with TLS, messages", () => {
     await Promise.all(
       [plain, anonymous].map((socket) => new Promise((end) => socket.on("close", end))),
     );
-    expect(to.logged.map(({ message }) => message).join()).toMatch(/a connection was refused/);
+    expect(to.logged.map(({ message }) => message).join()).toMatch(/a connection was rejected/);
     from.transport.send(vote(2));
     await until(() => to.received.length === 1);
   });
@@ -168,7 +171,7 @@ describe("with TLS, clients", () => {
   }
 });
 
-describe("invalid settings are refused", () => {
+describe("invalid settings are rejected", () => {
   test.each([
     ["an address beyond loopback without TLS", { listen: "0.0.0.0:0" }, /TLS is required/],
     ["a peer beyond loopback without TLS", { servers: { s2: "192.0.2.1:1" } }, /TLS is required/],

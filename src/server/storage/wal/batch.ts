@@ -11,7 +11,7 @@ export interface Checkpoint {
   readonly votedFor: ServerId | null;
   readonly base: LogBase;
   readonly lastIndex: Index;
-  /** Whether the whole life of the server has been traced so far. */
+  /** Whether every step of the server has been traced so far. */
   readonly isTraced: boolean;
 }
 

@@ -157,7 +157,7 @@ export class FlushMark {
     if (this.#file.isAt?.(path) === false) throw new FileLost(path, "was replaced");
   }
 
-  /** Leaves the true mark, whatever has happened to its file: the next start judges the log by it. */
+  /** Leaves the true mark, whatever has happened to its file: the next start relies on it. */
   async close(): Promise<void> {
     try {
       await this.flush();

@@ -34,7 +34,7 @@ export interface OpenedLog {
   readonly isNew: boolean;
   /** The torn end that a crash left and that was removed; null if there was none. */
   readonly cut: { readonly path: string; readonly offset: number; readonly bytes: number } | null;
-  /** Old segments that are no part of the log: see `recoverLog`. */
+  /** Old segments that are not part of the log: see `recoverLog`. */
   readonly leftovers: readonly string[];
 }
 

@@ -73,7 +73,7 @@ async function recoverDamaged(
   }
 }
 
-/** The recovered log is usable: new records are not refused at the next start. */
+/** The recovered log is usable: new records are not rejected at the next start. */
 async function expectUsable(files: MemoryFiles, random: Random): Promise<void> {
   const { log, state } = await open(files);
   const batch = randomBatch(random, state);
@@ -84,8 +84,8 @@ async function expectUsable(files: MemoryFiles, random: Random): Promise<void> {
 }
 
 describe("a log whose files were damaged at random", () => {
-  test("is recovered up to the damage, or refused with its location", async () => {
-    const counts = { whole: 0, prefix: 0, refused: 0, forged: 0 };
+  test("is recovered up to the damage, or rejected with its location", async () => {
+    const counts = { whole: 0, prefix: 0, rejected: 0, forged: 0 };
     for (let seed = 1; seed <= Math.ceil(RUNS / RUNS_PER_LOG); seed++) {
       const random = new Random(seed);
       const written = await original(random);

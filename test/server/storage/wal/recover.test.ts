@@ -43,7 +43,7 @@ test.each([
   ["a flag is not known", logOf(Buffer.of(1, 16, 1, 0))],
   ["index 0 is not in a log", logOf(Buffer.of(1, 2, 1, 0, 0, 0))],
   ["no trace that could be abbreviated", logOf(Buffer.of(1, 8, 1, 0))],
-])("a log is refused: %s", async (what, segments) => {
+])("a log is rejected: %s", async (what, segments) => {
   await expect(recover(segments)).rejects.toMatchObject({
     name: "LogDamage",
     message: expect.stringContaining(what),

@@ -262,29 +262,29 @@ describe("damage that no crash explains", () => {
 
   const FIRST = `${FOLDER}/000000000001.wal`;
 
-  test("before a valid record: refused, with file and offset", async () => {
-    const refusal = await damaged((bytes, path) => {
+  test("before a valid record: rejected, with file and offset", async () => {
+    const damage = await damaged((bytes, path) => {
       if (path === FIRST) bytes[200] = (bytes[200] ?? 0) ^ 1;
       return bytes;
     });
-    expect(refusal).toMatchObject({ name: "LogDamage", file: FIRST });
-    expect(refusal?.offset).toBeLessThanOrEqual(200);
-    expect(refusal?.message).toContain("do not delete");
+    expect(damage).toMatchObject({ name: "LogDamage", file: FIRST });
+    expect(damage?.offset).toBeLessThanOrEqual(200);
+    expect(damage?.message).toContain("do not delete");
   });
 
-  test("a segment is missing in the middle: refused", async () => {
-    const refusal = await damaged((bytes, path) => (path.endsWith("2.wal") ? null : bytes));
-    expect(refusal?.message).toContain("is missing");
+  test("a segment is missing in the middle: rejected", async () => {
+    const damage = await damaged((bytes, path) => (path.endsWith("2.wal") ? null : bytes));
+    expect(damage?.message).toContain("is missing");
   });
 
-  test("a segment was cut off, and others follow: refused", async () => {
-    const refusal = await damaged((bytes, path) =>
+  test("a segment was cut off, and others follow: rejected", async () => {
+    const damage = await damaged((bytes, path) =>
       path === FIRST ? bytes.subarray(0, 900) : bytes,
     );
-    expect(refusal).toBeInstanceOf(LogDamage);
+    expect(damage).toBeInstanceOf(LogDamage);
   });
 
-  test("the last segment ends within a record, wherever: refused, at the record", async () => {
+  test("the last segment ends within a record, wherever: rejected, at the record", async () => {
     const files = new MemoryFiles();
     const { log } = await writeLog(files, new Random(3), 60, false);
     await log.close();
@@ -294,7 +294,7 @@ describe("damage that no crash explains", () => {
       .at(-1) ?? ["", Buffer.alloc(0)];
     const size = bytes.length;
     const used = bytes.subarray(0, bytes.findLastIndex((byte) => byte !== 0) + 1).length;
-    const ends = { refused: 0, taken: 0 };
+    const ends = { rejected: 0, taken: 0 };
     for (let end = used - 400; end <= size; end += end < used + 50 ? 1 : 64) {
       const contents = new Map(files.contents()).set(path, bytes.subarray(0, end));
       const outcome = await open(MemoryFiles.of(contents)).catch((error: unknown) => error);
@@ -302,7 +302,7 @@ describe("damage that no crash explains", () => {
         expect(outcome).toMatchObject({ file: path });
         expect(outcome.message).toContain("the file ends within this record");
         expect(outcome.offset).toBeLessThan(end);
-        ends.refused++;
+        ends.rejected++;
       } else {
         // Between two records, or in the zeros after the last.
         expect(outcome).toHaveProperty("cut", null);
@@ -310,13 +310,13 @@ describe("damage that no crash explains", () => {
         ends.taken++;
       }
     }
-    expect(ends.refused).toBeGreaterThan(300);
+    expect(ends.rejected).toBeGreaterThan(300);
     expect(ends.taken).toBeGreaterThan(50);
   });
 
-  test("another kind of file instead of a segment: refused", async () => {
-    const refusal = await damaged((bytes, path) => (path === FIRST ? Buffer.from("notes") : bytes));
-    expect(refusal).toMatchObject({ file: FIRST, offset: 0 });
+  test("another kind of file instead of a segment: rejected", async () => {
+    const damage = await damaged((bytes, path) => (path === FIRST ? Buffer.from("notes") : bytes));
+    expect(damage).toMatchObject({ file: FIRST, offset: 0 });
   });
 });
 
