@@ -322,7 +322,7 @@ ReceiveEntries(s) ==
     /\ MayBeOverwritten(s, m)
     /\ \E effect \in Effects(s, m) : ReducedHandleAppendEntriesRequest(s, m, effect)
 
-\* s receives a refusal of a larger term.
+\* s receives a rejection of a larger term.
 ReceiveRefusal(s) == \E term \in LargerTerms(s) : LearnTerm(s, term)
 
 \* The leader s takes a command of some client.

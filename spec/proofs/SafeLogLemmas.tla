@@ -319,7 +319,7 @@ KeptFitsCommitted ==
 -----------------------------------------------------------------------------
 (* Entries of any term: if all servers acknowledge one, every later leader has it, by its own promise *)
 
-\* The server refuser[t] has left that term for good.
+\* The server that rules out entries of t has left that term for good.
 RefusersHaveLeft == \A t \in Terms : refuser[t] # Nil => t < shown[refuser[t]].term
 
 \* The log x has the entry that an acknowledgement of i in t is about.

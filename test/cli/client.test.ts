@@ -186,7 +186,7 @@ describe("lockstep client", () => {
     const put = await client("put", "x", "1", "--timeout", "0.3");
     expect(put).toMatchObject({ exitCode: 3, stdout: "" });
     expect(put.stderr).toMatch(/it may have been executed/);
-    cluster.behaviour = () => "refuses";
+    cluster.behaviour = () => "rejects";
     expect((await client("get", "x", "--timeout", "0.3")).stderr).toMatch(
       /\. Nothing was read\.\n$/,
     );

@@ -177,7 +177,7 @@ describe("changes of the members (§6)", () => {
     expect(ask(2)).toMatchObject([{ type: "RequestVoteResponse", to: "s5", voteGranted: true }]);
   });
 
-  test("a configuration without voters, or with a voter that is also a learner, is rejected", () => {
+  test("a configuration without voters, or with a voter that is also a learner, is invalid", () => {
     const leader = serverOf(ledCluster(), "s1");
     expect(() => changeMembers(leader, { voters: [] })).toThrow("a cluster has a voter");
     const members = { voters: FIRST, learners: ["s4", "s3"] };

@@ -50,16 +50,16 @@ test("a certificate is renewed without a restart, also to another authority", as
       .put("x", "1")
       .then(
         () => "done",
-        () => "refused",
+        () => "rejected",
       )
       .finally(() => client.close());
   };
-  expect([await put(first), await put(second)]).toEqual(["done", "refused"]);
+  expect([await put(first), await put(second)]).toEqual(["done", "rejected"]);
   const ofAnother = await makeCertificate(second, { names: ["s2"] });
   expect(() => running.renewCertificate(ofAnother)).toThrow(/not that of server s1/);
   expect(await put(first)).toBe("done");
   running.renewCertificate(await makeCertificate(second, { names: ["s1"] }));
-  expect([await put(first), await put(second)]).toEqual(["refused", "done"]);
+  expect([await put(first), await put(second)]).toEqual(["rejected", "done"]);
   expect(metricsText(running.metrics())).toMatch(/certificate_expiry_timestamp_seconds [\d.]+\n/);
 });
 

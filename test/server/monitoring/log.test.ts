@@ -17,14 +17,14 @@ function listened() {
 describe("a quiet log", () => {
   test("logs a line once in ten seconds for each subject, with the number left out", () => {
     const { lines, clock, log } = listened();
-    for (let i = 0; i < 5; i++) log("warn", "refused", "a");
-    log("warn", "refused", "b");
+    for (let i = 0; i < 5; i++) log("warn", "rejected", "a");
+    log("warn", "rejected", "b");
     clock.now = 10_000;
-    log("warn", "refused", "a");
+    log("warn", "rejected", "a");
     expect(lines).toEqual([
-      { message: "refused", fields: {} },
-      { message: "refused", fields: {} },
-      { message: "refused", fields: { leftOut: 4 } },
+      { message: "rejected", fields: {} },
+      { message: "rejected", fields: {} },
+      { message: "rejected", fields: { leftOut: 4 } },
     ]);
   });
 
@@ -42,16 +42,16 @@ describe("a quiet log", () => {
 
   test("logs at most a hundred lines of a kind in ten seconds, for any number of subjects", () => {
     const { lines, clock, log } = listened();
-    for (let i = 0; i < 100_000; i++) log("warn", "refused", `address ${i}`);
+    for (let i = 0; i < 100_000; i++) log("warn", "rejected", `address ${i}`);
     expect(lines).toHaveLength(100);
     log("warn", "another", "address 1");
     expect(lines).toHaveLength(101);
     clock.now = 10_000;
-    log("warn", "refused", "address 7");
-    log("warn", "refused", "address 200000");
+    log("warn", "rejected", "address 7");
+    log("warn", "rejected", "address 200000");
     expect(lines.slice(101)).toEqual([
-      { message: "refused", fields: { leftOut: 99_900 } },
-      { message: "refused", fields: {} },
+      { message: "rejected", fields: { leftOut: 99_900 } },
+      { message: "rejected", fields: {} },
     ]);
   });
 });

@@ -52,7 +52,7 @@ function intactAfter(
 async function recoverDamaged(
   { contents, records, states }: Original,
   random: Random,
-): Promise<"whole" | "prefix" | "refused" | "forged"> {
+): Promise<"whole" | "prefix" | "rejected" | "forged"> {
   const damaged: Contents = new Map(
     [...contents].map(([path, bytes]) => [path, Buffer.from(bytes)]),
   );
@@ -69,7 +69,7 @@ async function recoverDamaged(
     if (!(error instanceof LogDamage)) throw error;
     expect(error.file).toContain(FOLDER);
     expect(error.offset).toBeGreaterThanOrEqual(0);
-    return "refused";
+    return "rejected";
   }
 }
 

@@ -176,7 +176,7 @@ describe("a loss of power", () => {
       const { acknowledged, inFlight } = await writeUntilPowerFails(files, random);
       const found = await open(files.afterPowerLoss(random)).then(
         ({ state }) => JSON.stringify(state),
-        () => "refused",
+        () => "rejected",
       );
       const isKept = [acknowledged, inFlight].some((state) => JSON.stringify(state) === found);
       lost += isKept ? 0 : 1;
