@@ -28,6 +28,7 @@ const RELEASED_NAMES = [
   "lockstep_clients_refused_total",
   "Refuse",
   "Refusal",
+  "isRefused",
   "RefusedNeverRuns",
   "RefusedStaysOut",
   "RefusedCannotCommit",

@@ -159,7 +159,7 @@ describe("the schema of the adapter's protocol", () => {
     expect(without(tooWide, /^state dropped$|^state\.(next|match)Index\.\w+ added$/)).toEqual([]);
     // The simulator sets `from`, asks only whether some fields are true, and reads no more of an answer to a client.
     const unread =
-      /^(sent\.0\.from|timerReset|error) = |^answered(\.0\.(refused|\w+ added)| = (false|0|""))/;
+      /^(sent\.0\.from|timerReset|error) = |^answered(\.0\.refused|\.0\.\w+ added| = (false|0|""))/;
     expect(without(without(tooNarrow, LENIENT), unread)).toEqual([]);
   });
 

@@ -253,7 +253,7 @@ test.each(["propose", "read"] as const)(
     server[method]("x", throws);
     const waits = method === "read" ? server.query("0") : server.execute("y");
     expect(await server.stopped).toEqual(new Error("of the program"));
-    expect(await waits).toMatchObject({ status: expect.stringMatching(/^(refused|unknown)$/) });
+    expect(await waits).toMatchObject({ status: expect.toBeOneOf(["refused", "unknown"]) });
     expect(calls).toBe(2);
   },
 );
