@@ -4,8 +4,8 @@
  *
  * A call of an action is replaced by what is proved of that action, and a call of another `@step`
  * by its contract. Before each such call, in each turn of a loop and at the end, the server must
- * still represent the spec's state. So the code between them changes only hints. README.md
- * explains the words.
+ * still represent the spec's state. So the code between them changes only fields that are not part
+ * of the protocol. README.md explains the words.
  */
 import { ts } from "ts-morph";
 import type { State } from "../prover/states.ts";
@@ -176,8 +176,8 @@ class StepExecution {
   }
 
   /**
-   * Demands that nothing but hints has changed since the last step, and returns the server as a
-   * value of TLA+.
+   * Demands that no field of the protocol has changed since the last step, and returns the server
+   * as a value of TLA+.
    *
    * Call it before each `#forget`, which replaces the server and so would hide any change. Call it
    * also where no more code follows: at the end of a turn, and of the function.

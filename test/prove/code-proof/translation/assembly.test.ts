@@ -71,7 +71,7 @@ const CHANGES: [what: string, change: string, obligation: string][] = [
 ];
 
 /** Safety does not depend on these parts of the output. */
-const HINTS = ["droppedReads", "electionTimerReset"];
+const NOT_FOR_SAFETY = ["droppedReads", "electionTimerReset"];
 
 /** The spec has them only to state its properties. */
 const HISTORY = ["elections", "committed", "answered"];
@@ -80,7 +80,7 @@ test("each variable of the spec and each field of the output has a change below"
   const variables = [...(await subjectOf(CORE)).spec.anyState("v").keys()];
   const changed = CHANGES.map(([what]) => what);
   const all = [...variables, ...Object.keys(emptyOutput())];
-  expect([...changed, ...HINTS, ...HISTORY].sort()).toEqual(all.sort());
+  expect([...changed, ...NOT_FOR_SAFETY, ...HISTORY].sort()).toEqual(all.sort());
   const { server } = randomScene(new RealCore(CORE), [], new Random(1), { size: 1 });
   expect([...Object.keys(variablesOf(server, [], [])), ...HISTORY].sort()).toEqual(
     variables.sort(),
