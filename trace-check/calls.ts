@@ -91,7 +91,7 @@ export async function checkCalls(
   const { deferred } = checker.clients;
   // A report needs the state at the failing line, and that is gone when the line is known to fail.
   if (checker.failure === null && deferred.length > 0) {
-    // A convicted line fails at once, and is never a suspect again. So the recursion ends.
+    // A confirmed failure is never deferred again. So the recursion ends.
     const confirmedFailures = new Set([...(options.confirmedFailures ?? []), ...deferred]);
     return await checkCalls(sections, { ...options, confirmedFailures });
   }

@@ -8,10 +8,10 @@ import type { LintFinding, LintReport } from "./lint.ts";
 export function lintLines(report: LintReport): readonly string[] {
   const errorsShown = report.findings.filter(({ severity }) => severity === "error").length;
   const warnings = report.findings.length - errorsShown;
-  const unshown = report.errors - errorsShown;
+  const remaining = report.errors - errorsShown;
   return [
     ...report.findings.map(findingLine),
-    ...(unshown > 0 ? [`${report.file}: and ${counted(unshown, "more error")}`] : []),
+    ...(remaining > 0 ? [`${report.file}: and ${counted(remaining, "more error")}`] : []),
     `${report.file}: ${counted(report.events, "event")} of the right form, ` +
       `${counted(report.errors, "error")}, ${counted(warnings, "warning")}`,
   ];

@@ -163,15 +163,15 @@ function unknownField<Form>(key: string, expected: Shape<Form>): FormatError {
   const fields = known.length === 0 ? "It has no fields" : `Its fields are ${known.join(", ")}`;
   return misplaced === undefined
     ? new FormatError(
-        shown(key),
+        displayKey(key),
         `${expected.name} has no such field${suggestion(key, known)}`,
         fields,
       )
-    : new FormatError(shown(key), `${expected.name} has no such field`, misplaced);
+    : new FormatError(displayKey(key), `${expected.name} has no such field`, misplaced);
 }
 
 /** A key as part of a path. It is quoted unless it is a plain name. */
-function shown(key: string): string {
+function displayKey(key: string): string {
   return /^[A-Za-z0-9_]{1,64}$/.test(key) ? key : describeValue(key);
 }
 

@@ -1,4 +1,4 @@
-/** The fast way for a trace of steps passes only what the lenient way passes, with the same counts. */
+/** The fast way for a step trace passes only what the lenient way passes, with the same counts. */
 import { gzipSync } from "node:zlib";
 import { expect, test, vi } from "vitest";
 import { RULES } from "../../src/trace/protocol/index.ts";
@@ -119,7 +119,7 @@ test("a check reads a valid, exact file once", async () => {
   expect(readings).toHaveBeenCalledOnce();
 });
 
-test("a valid trace of steps gets the note that --allow does not apply", async () => {
+test("a valid step trace gets the note that --allow does not apply", async () => {
   const options = { engine: createFileEngine(1), allow: ["VoteIsFree"] };
   const { notes } = await checkPaths([sourceOf(text)], options);
   expect(notes).toEqual([expect.stringContaining("--allow does not apply")]);

@@ -61,7 +61,7 @@ test("the header allows a rule for its own trace only", async () => {
   });
 });
 
-test("a trace of steps still fails, and a note says why", async () => {
+test("a step trace still fails, and a note says why", async () => {
   const steps = join(import.meta.dirname, "../leads-with-one-of-three.ndjson");
   const { invalid, notes } = await checkTraces(steps, { allow: ["IsMajority"] });
   expect([invalid, notes.some((note) => note.includes("--allow"))]).toEqual([1, true]);

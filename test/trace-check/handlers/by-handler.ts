@@ -72,7 +72,7 @@ function withoutId({ id: _id, ...message }: TraceMessage): unknown {
   return message;
 }
 
-/** In a trace of steps, a configuration is a command. */
+/** In a step trace, a configuration is a command. */
 function withConfiguration(_: string, value: unknown): unknown {
   const { command } = (value ?? {}) as Partial<TraceEntry>;
   const configuration = typeof command === "string" ? configurationIn(command) : null;

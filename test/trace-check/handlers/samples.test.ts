@@ -29,7 +29,7 @@ const FAILURES: Readonly<Record<string, string>> = {
   "17-even-cluster-quorum.safe": "9 IsMajority",
   "17-even-cluster-quorum.unsafe": "9 IsMajority",
   "18-match-index-goes-back.unsafe": "11 IsMajority",
-  "20-cuts-at-refusal.unsafe": "10 EntriesAgree",
+  "20-cuts-at-rejection.unsafe": "10 EntriesAgree",
   "21-leader-writes-late.unsafe": "8 RecoveredLog",
   "28-lost-term-hidden.unsafe": "8 RecoveredCurrentTerm",
   "applied-uncommitted": "5 MayApply",
@@ -109,7 +109,7 @@ test.each([
 });
 
 test("a safe difference is one note with a count, and fails only with --strict", async () => {
-  const file = path("verdicts/refuses-repeated-vote.ndjson");
+  const file = path("verdicts/rejects-repeated-vote.ndjson");
   const twice = await checkTraces([file, { lines: [readFileSync(file, "utf8")] }]);
   expect(twice).toMatchObject({
     passed: true,

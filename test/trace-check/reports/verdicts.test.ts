@@ -182,7 +182,7 @@ describe("--certificate", () => {
     expect(await textOf(good, alone, other, ALLOW)).toBe(one + two);
   });
 
-  test("says that a trace of steps needs none", async () => {
+  test("says that a step trace needs none", async () => {
     const steps = await write(join(folder, "steps.ndjson"), valid);
     expect((await check(steps, "--certificate", file)).stdout).toContain("its own certificate");
   });

@@ -67,7 +67,7 @@ export interface Explanation
 /** An explanation lists at most this many earlier events. */
 const MAX_CAUSES = 10;
 
-/** Explains a divergence in a trace of steps. @param words the meanings of its names */
+/** Explains a divergence in a step trace. @param words the meanings of its names */
 export function explain(loaded: LoadedTrace, divergence: Divergence, words: Words): Explanation {
   const { trace } = loaded;
   const { kind, action, event } = divergence;

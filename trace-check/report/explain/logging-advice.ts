@@ -46,7 +46,7 @@ export function loggingAdvice(
     isGuard && has("NextIndexChoices") && !event.changed?.nextIndex && notLogged("nextIndex"),
     restart !== undefined &&
       `${sender} came back from a crash (#${restart.seq}). If its machine lost power then, and not only its process was killed, its file may lack what it had sent last, and has used the ids of that again: then the trace is at fault, and not the code (spec/TRACE.md, Crashes).`,
-  ].filter((hint) => hint !== false);
+  ].filter((advice) => advice !== false);
 }
 
 /** Detects a message that was received under the id of another message of the same broadcast. */

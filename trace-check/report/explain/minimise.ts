@@ -1,5 +1,5 @@
 /**
- * Shrinks a trace of steps to a few events that still diverge in the same way. Every receipt keeps
+ * Shrinks a step trace to a few events that still diverge in the same way. Every receipt keeps
  * its send, and the events are renumbered, so the result is a valid trace file.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";

@@ -229,7 +229,7 @@ const DECISIONS: Readonly<Record<string, TraceAction>> = {
 };
 
 /**
- * The divergence and the explanation of a finding, in the form that traces of steps have.
+ * The divergence and the explanation of a finding, in the form that step traces have.
  *
  * @param drawn the events that the timeline shows, besides the one that breaks the rule
  */

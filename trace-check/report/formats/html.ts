@@ -241,7 +241,7 @@ function coverageHtml(result: CheckResult): readonly string[] {
 }
 
 /**
- * For a trace of steps: the log by the spec beside that in the trace. Empty if the log does not
+ * For a step trace: the log by the spec beside that in the trace. Empty if the log does not
  * differ.
  */
 function differingLogsHtml({ findings }: Explanation): string {

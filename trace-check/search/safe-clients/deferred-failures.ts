@@ -23,7 +23,7 @@ export class DeferredFailures<Clue> {
   readonly #confirmedFailures: ReadonlySet<string>;
   readonly #undecided: Undecided;
 
-  /** @param convicted the places whose failures an earlier check of this trace did not clear */
+  /** @param confirmedFailures the places that an earlier check of this trace did not clear */
   constructor(confirmedFailures: ReadonlySet<string>, undecided: Undecided) {
     this.#confirmedFailures = confirmedFailures;
     this.#undecided = undecided;

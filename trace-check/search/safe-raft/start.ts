@@ -249,7 +249,7 @@ function prefix(log: readonly Value[], length: number): readonly Value[] {
 }
 
 /**
- * Converts an initial line to the form in which traces of steps have it, so that both are checked
+ * Converts an initial line to the form in which step traces have it, so that both are checked
  * alike.
  *
  * @throws FormatError

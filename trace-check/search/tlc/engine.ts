@@ -31,7 +31,7 @@ const LIMITS = {
 const PARALLEL_RUNS = 2;
 
 /**
- * The engine that starts TLC. It checks traces of steps, and confirms the steps that calls were
+ * The engine that starts TLC. It checks step traces, and confirms the steps that calls were
  * mapped to.
  */
 export function createTlcEngine(

@@ -29,7 +29,7 @@ const recordOf = (fields: readonly (readonly [string, Value])[]) =>
   `[${fields.map(([name, value]) => `${name} |-> ${show(value)}`).join(", ")}]`;
 
 /**
- * Writes a trace of steps in TLA+, with the constants of its cluster.
+ * Writes a step trace in TLA+, with the constants of its cluster.
  *
  * @throws EngineError for a trace without events
  */

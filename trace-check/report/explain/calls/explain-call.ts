@@ -97,7 +97,7 @@ function stateBefore(
     votesGranted: before.votes.flatMap((id) => cluster.nameOf(id) ?? []),
     nextIndex: Object.fromEntries(lastLogged.nextIndex ?? []),
     matchIndex: Object.fromEntries(lastLogged.matchIndex ?? []),
-    // Only traces of steps have rounds of reads.
+    // Only step traces have rounds of reads.
     round: 0,
     confirmedRound: {},
   };

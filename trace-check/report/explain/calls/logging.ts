@@ -73,7 +73,7 @@ export function adviceFor(checker: CallChecker, failure: Failure, rule: string):
     tooEarlyAdvice(checker, failure),
     ...headerAdvice(checker, failure),
     ...(EXPLAINED_RULES.get(rule)?.hints ?? []),
-  ].filter((hint) => typeof hint === "string");
+  ].filter((advice) => typeof advice === "string");
 }
 
 /** One piece of advice. False and undefined both mean that it does not apply. */
