@@ -16,10 +16,10 @@ export interface Action {
   readonly sends?: true;
   /**
    * - recovering: only after a restart, until a line has shown the term and the vote again.
-   * - logShown: only inside a line that shows the end of the log. Elsewhere, a candidate that has
+   * - lineHasLog: only inside a line that shows the end of the log. Elsewhere, a candidate that has
    *   lost entries would pass as one that claims less than it has.
    */
-  readonly only?: "recovering" | "logShown";
+  readonly only?: "recovering" | "lineHasLog";
 }
 
 /** `Apply` is missing, because the kernel takes it itself where a line shows it. */
@@ -29,7 +29,7 @@ export const ACTIONS = new Map<unknown, Action>([
   ["RecordVote", { sorts: ["server"] }],
   ["Campaign", { sorts: [] }],
   ["AskForVote", { sorts: ["server"], sends: true }],
-  ["AskForVoteWith", { sorts: ["server", "number", "number"], sends: true, only: "logShown" }],
+  ["AskForVoteWith", { sorts: ["server", "number", "number"], sends: true, only: "lineHasLog" }],
   ["GrantVote", { sorts: ["message"], sends: true }],
   ["CountVote", { sorts: ["message"] }],
   ["Lead", { sorts: [] }],

@@ -26,7 +26,7 @@ interface Request {
   number: number;
   attempts: number;
   answers: number;
-  refusals: number;
+  rejections: number;
   /** Of a read: by server, how many statuses it had taken when it was first asked. */
   askedAt: Map<number, number>;
   /** Of a command: the entries that may be its own, and their records in the spec. */
@@ -35,11 +35,11 @@ interface Request {
 }
 
 /** The requests that have one command. */
-interface Equals {
+interface EqualRequests {
   readonly unanswered: Set<Request>;
   /** Those that were answered last. A network may repeat a request that a server has forwarded. */
   last: Request;
-  lastRefused?: Request;
+  lastRejected?: Request;
   /** Whether there are more entries than attempts. One of them may be a refused request's. */
   hasSurplus?: boolean;
 }
@@ -53,9 +53,9 @@ const UNREAD_IDS = "the ids of reads and refusals";
 export class Clients {
   hasAnswers = false;
   readonly #requests = new Map<string, Request>();
-  readonly #byCommand = new Map<string, Equals>();
-  #numbers = 0;
-  #hasRefusedCommand = false;
+  readonly #byCommand = new Map<string, EqualRequests>();
+  #lastNumber = 0;
+  #hasRejectedCommand = false;
   /** Whether an entry is neither empty nor a request's. It may be a refused command in other words. */
   #hasUnexplainedEntry = false;
   readonly #isOneFile: boolean;
@@ -77,8 +77,8 @@ export class Clients {
       need(isSameKind && isSame(request.command, command), "one id names two different requests");
     }
     // A read begins with its first attempt. A command that is refused begins anew.
-    if (request === undefined || (command !== undefined && isRefused(request))) {
-      const counts = { number: ++this.#numbers, attempts: 0, answers: 0, refusals: 0 };
+    if (request === undefined || (command !== undefined && isRejected(request))) {
+      const counts = { number: ++this.#lastNumber, attempts: 0, answers: 0, rejections: 0 };
       request = { command, ...counts, askedAt: new Map(), copies: [], carriers: [] };
       this.#requests.set(id, request);
     }
@@ -105,13 +105,13 @@ export class Clients {
     const { spec, entries } = this.#context;
     // In separate files, a certificate could put an entry before the request that led to it.
     if (this.#requests.size === 0 && this.#isOneFile) return;
-    const { shown } = entries.contentOf(entry);
+    const { firstLogged } = entries.contentOf(entry);
     const isInLog =
       index <= spec.lastIndex(server) && commandOf(spec.entry(server, index)) === commandOf(entry);
-    const commands = shown !== undefined && isInLog ? this.#commandsIn(shown) : [];
+    const commands = firstLogged !== undefined && isInLog ? this.#commandsIn(firstLogged) : [];
     if (commands.length === 0 && !entries.isEmpty(entry)) this.#hasUnexplainedEntry = true;
     if (commands.length > 0) {
-      entries.use(entry, index, "isAsked");
+      entries.use(entry, index, "isRequested");
       entries.contentOf(entry).isConfirmed = true;
     }
     const own = asked.map(({ id }) => this.#requests.get(id) as Request);
@@ -120,7 +120,7 @@ export class Clients {
       const candidates = candidatesFor(equals, own);
       equals.hasSurplus ||= candidates.every(({ copies, attempts }) => copies.length >= attempts);
       for (const request of candidates) {
-        const refused = setOf(isRefused(request) ? [request.number] : []);
+        const refused = setOf(isRejected(request) ? [request.number] : []);
         const after = spec.takeForClients("Carry", server, [request.number, index], { refused });
         request.carriers.push(itemsOf(after.carriers)[0] as Value);
         request.copies.push(copy);
@@ -144,14 +144,14 @@ export class Clients {
     const request = this.#requests.get(id) ?? reject("no earlier line asks what this line answers");
     this.hasAnswers = true;
     request.answers++;
-    if (index === undefined) request.refusals++;
+    if (index === undefined) request.rejections++;
     if (index === undefined || request.command === undefined) reader.leaveUnread(UNREAD_IDS, id);
     if (request.command === undefined) {
       if (index !== undefined)
         this.#reads.answer(server, index, request.askedAt, applied, nextRead());
       return;
     }
-    const equals = this.#byCommand.get(canonical(request.command)) as Equals;
+    const equals = this.#byCommand.get(canonical(request.command)) as EqualRequests;
     if (!isOpen(request)) equals.unanswered.delete(request);
     equals.last = request;
     if (index !== undefined) {
@@ -161,34 +161,34 @@ export class Clients {
         request.copies.find(isFree) ?? reject(`entry ${index} was not appended for this request`);
       copy.owner = request;
       spec.takeForClients("AnswerCommand", server, [command, index]);
-    } else if (isRefused(request)) {
+    } else if (isRejected(request)) {
       spec.takeForClients("Refuse", server, [request.number], {
         carriers: setOf(request.carriers),
       });
-      equals.lastRefused = request;
-      this.#hasRefusedCommand = true;
+      equals.lastRejected = request;
+      this.#hasRejectedCommand = true;
     }
   }
 
   finish(): void {
-    const mayHaveRun = this.#hasRefusedCommand && this.#hasUnexplainedEntry;
+    const mayHaveRun = this.#hasRejectedCommand && this.#hasUnexplainedEntry;
     need(!mayHaveRun, "a command is refused, and an entry that no request explains may hold it");
-    for (const { hasSurplus, lastRefused } of this.#byCommand.values())
+    for (const { hasSurplus, lastRejected } of this.#byCommand.values())
       need(
-        !(hasSurplus && lastRefused),
+        !(hasSurplus && lastRejected),
         "a command is refused, and has more entries than attempts",
       );
     for (const [id, request] of this.#requests)
-      if (request.answers === request.refusals && request.command !== undefined) {
+      if (request.answers === request.rejections && request.command !== undefined) {
         const command = request.copies.length === 0 ? request.command : undefined;
         this.#context.reader.leaveUnread("requests without a result", [id, command]);
       }
   }
 
   /** The requested commands in an entry: its command, its fields beside the term, or a batch. */
-  #commandsIn({ command, commandName = "command", others, logged }: Entry): readonly Equals[] {
+  #commandsIn({ command, commandName = "command", others, raw }: Entry): readonly EqualRequests[] {
     if (this.#byCommand.size === 0) return [];
-    const { term, index, ...flat } = logged;
+    const { term, index, ...flat } = raw;
     const requested = (values: readonly unknown[]) =>
       values.flatMap((it) => this.#byCommand.get(canonical(it)) ?? []);
     const isBare = others === undefined && commandName === "command";
@@ -200,15 +200,15 @@ export class Clients {
 const isOpen = ({ attempts, answers }: Request) => answers < attempts;
 
 /** Whether every attempt was refused. Then the command must never run. */
-const isRefused = ({ attempts, refusals }: Request) => refusals >= attempts;
+const isRejected = ({ attempts, rejections }: Request) => rejections >= attempts;
 
 /** The requests for which a new entry may have been appended. */
 function candidatesFor(
-  { unanswered, last, lastRefused }: Equals,
+  { unanswered, last, lastRejected }: EqualRequests,
   ofLine: readonly Request[],
 ): readonly Request[] {
   const own = ofLine.filter((request) => unanswered.has(request));
   if (own.length > 0) return own;
   need(unanswered.size <= MAX_EQUAL_REQUESTS, "too many unanswered requests have the same command");
-  return unanswered.size > 0 ? [...unanswered] : [lastRefused ?? last];
+  return unanswered.size > 0 ? [...unanswered] : [lastRejected ?? last];
 }

@@ -11,17 +11,17 @@ import { need, needSame, reject } from "./verdict.ts";
 /** What the lines have shown of one entry. */
 export interface Content {
   /** The first log or message that had it. */
-  shown?: Entry;
+  firstLogged?: Entry;
   /** What a state machine got for it, while no log or message had shown it. */
   applied?: { readonly value: unknown };
   /** Whether it changes the voters in the spec, and whether no line has shown that yet. */
   readonly isChange: boolean;
-  isHiddenChange: boolean;
+  isUnloggedChange: boolean;
   /** Whether a state machine went past it without getting it. */
   isSkipped?: true;
   /** Whether a state machine got it, and whether a client asked for it. */
   isApplied?: true;
-  isAsked?: true;
+  isRequested?: true;
   /** Whether its command was compared with a second value of the trace. */
   isConfirmed?: true;
 }
@@ -53,7 +53,7 @@ export class Entries {
 
   /** The command for a new entry. */
   newCommand(isChange = false): number {
-    return this.contents.push({ isChange, isHiddenChange: isChange }) - 1;
+    return this.contents.push({ isChange, isUnloggedChange: isChange }) - 1;
   }
 
   contentOf(entry: Value): Content {
@@ -78,14 +78,14 @@ export class Entries {
     }
     const content = this.contentOf(entry);
     this.#compareVoters(logged, entry, index);
-    content.isHiddenChange = false;
-    if (content.shown !== undefined) {
-      if (!hasSameContent(logged, content.shown))
+    content.isUnloggedChange = false;
+    if (content.firstLogged !== undefined) {
+      if (!hasSameContent(logged, content.firstLogged))
         reject(`entry ${index} differs from what an earlier line shows`);
       content.isConfirmed = true;
       return;
     }
-    content.shown = logged;
+    content.firstLogged = logged;
     if (content.applied !== undefined) this.apply(content.applied.value, entry, index);
     if (content.isSkipped) this.skip(entry, index);
   }
@@ -93,29 +93,29 @@ export class Entries {
   /** A state machine gets a value for this entry: its command, or the entry itself. */
   apply(value: unknown, entry: Value, index: number): void {
     const content = this.contentOf(entry);
-    const { shown } = content;
+    const { firstLogged } = content;
     this.use(entry, index, "isApplied");
-    if ((shown ?? content.applied) !== undefined) content.isConfirmed = true;
-    if (shown === undefined) {
+    if ((firstLogged ?? content.applied) !== undefined) content.isConfirmed = true;
+    if (firstLogged === undefined) {
       content.applied ??= { value };
       if (!isSame(value, content.applied.value))
         reject(`two servers apply different values at ${index}`);
       return;
     }
-    const hasCommand = shown.command !== undefined || shown.others === undefined;
-    if (hasCommand && isSame(value, shown.command)) return;
+    const hasCommand = firstLogged.command !== undefined || firstLogged.others === undefined;
+    if (hasCommand && isSame(value, firstLogged.command)) return;
     const whole = isObject(value) ? readEntry(value, this.#reader) : undefined;
     const isEntry =
       whole !== undefined &&
-      hasSameContent(whole, shown) &&
-      (whole.term ?? shown.term) === shown.term &&
+      hasSameContent(whole, firstLogged) &&
+      (whole.term ?? firstLogged.term) === firstLogged.term &&
       (whole.index ?? index) === index &&
-      isSame(whole.configuration ?? shown.configuration, shown.configuration);
+      isSame(whole.configuration ?? firstLogged.configuration, firstLogged.configuration);
     if (!isEntry) reject(`the applied value is not the committed entry ${index}`);
   }
 
   /** A state machine or a client takes this entry for a command. */
-  use(entry: Value, index: number, how: "isApplied" | "isAsked"): void {
+  use(entry: Value, index: number, how: "isApplied" | "isRequested"): void {
     const content = this.contentOf(entry);
     content[how] = true;
     if (content.isSkipped) this.skip(entry, index);
@@ -125,26 +125,26 @@ export class Entries {
   skip(entry: Value, index: number): void {
     const content = this.contentOf(entry);
     content.isSkipped = true;
-    if (content.shown === undefined ? content.isApplied : !this.isEmpty(entry))
+    if (content.firstLogged === undefined ? content.isApplied : !this.isEmpty(entry))
       reject(`the state machine did not get entry ${index} in its turn`);
   }
 
   /** Whether lines have shown that a state machine need not get this entry. */
   isEmpty(entry: Value): boolean {
-    const { shown, isChange, isApplied, isAsked } = this.contentOf(entry);
-    if (shown === undefined) return false;
-    if ((shown.command ?? null) === null && shown.others === undefined) return true;
+    const { firstLogged, isChange, isApplied, isRequested } = this.contentOf(entry);
+    if (firstLogged === undefined) return false;
+    if ((firstLogged.command ?? null) === null && firstLogged.others === undefined) return true;
     // A command may be "" or "noop", or stand beside a configuration. Its use then shows that.
-    if (isApplied || (isAsked && !isChange)) return false;
-    return shown.configuration !== undefined || looksEmpty(shown);
+    if (isApplied || (isRequested && !isChange)) return false;
+    return firstLogged.configuration !== undefined || looksEmpty(firstLogged);
   }
 
   finish(): void {
-    for (const { shown, applied, isConfirmed } of this.contents)
+    for (const { firstLogged, applied, isConfirmed } of this.contents)
       if (!isConfirmed)
         this.#reader.leaveUnread("commands that are logged once", [
-          shown?.command,
-          shown?.others,
+          firstLogged?.command,
+          firstLogged?.others,
           applied,
         ]);
   }
@@ -176,10 +176,10 @@ function hasSameContent(one: Entry, other: Entry): boolean {
 const NO_OP = /^no[-_ ]?op$/i;
 const EMPTY_VALUES = ['""', "{}", "[]", "null"];
 
-function looksEmpty({ command, others, logged }: Entry): boolean {
+function looksEmpty({ command, others, raw }: Entry): boolean {
   const isNoOp = (value: unknown) => typeof value === "string" && NO_OP.test(value);
   const isCalledNoOp = ({ type, kind, op }: Fields) => [type, kind, op].some(isNoOp);
-  if (isCalledNoOp(logged)) return true;
+  if (isCalledNoOp(raw)) return true;
   if (others !== undefined) return false;
   return (
     isNoOp(command) ||

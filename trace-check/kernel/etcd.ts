@@ -73,7 +73,7 @@ export class EtcdLines {
 
     const isRestart = pending.phase === "restarting";
     const received = isRestart ? undefined : pending.received;
-    if (isRestart) reader.leaveUnread("lines that a crash has undone", pending.received?.logged);
+    if (isRestart) reader.leaveUnread("lines that a crash has undone", pending.received?.raw);
     const message = isObject(msg) ? readMessage(msg, reader) : undefined;
     const sent = nameOf(name).startsWith("Send") ? message : undefined;
     need((sent?.from ?? server) === server, "a message is sent in another server's name");
@@ -151,7 +151,7 @@ export class EtcdLines {
   }
 
   /** Whether a leader's lines show a change to these voters: it is announced, or ends a joint phase. */
-  showsChangeTo(server: number, voters: readonly number[]): boolean {
+  logsChangeTo(server: number, voters: readonly number[]): boolean {
     const pending = this.#pending.get(server);
     return isSame(voters, pending?.announced) || isSame(voters, pending?.voters);
   }
@@ -185,7 +185,7 @@ export class EtcdLines {
   finish(): void {
     for (const { phase, received } of this.#pending.values()) {
       need(phase !== "undone", "lines are skipped, and no crash follows them");
-      this.#context.reader.leaveUnread("a message that no line handles", received?.logged);
+      this.#context.reader.leaveUnread("a message that no line handles", received?.raw);
     }
   }
 }
@@ -239,33 +239,33 @@ function votersAfter(
 /** Undefined for a message of a server to itself, which the spec does not need. */
 function readMessage(logged: Fields, reader: Reader): Message | undefined {
   const { from, to, term, ...rest } = logged;
-  const { type, reject: isRefusal } = rest;
+  const { type, reject: isRejection } = rest;
   const envelope = {
     from: reader.server(from),
     to: reader.server(to),
     term: natural(term, "term"),
-    logged,
+    raw: logged,
   };
   // The spec does not tell a heartbeat from other entries, and only a reply can refuse.
   const read = new Set(nameOf(type).startsWith("MsgHeartbeat") ? [] : ["type"]);
   if (nameOf(type).endsWith("Resp")) read.add("reject");
   const number = (name: string) => natural(read.add(name) && rest[name], name);
   const claim =
-    envelope.from === envelope.to ? undefined : claimOf(type, isRefusal === true, number);
-  if (claim === undefined || claim.kind === "Refusal")
-    reader.leaveUnread(claim ? "refusals" : "messages to oneself", logged);
+    envelope.from === envelope.to ? undefined : claimOf(type, isRejection === true, number);
+  if (claim === undefined || claim.kind === "NegativeReply")
+    reader.leaveUnread(claim ? "rejections" : "messages to oneself", logged);
   else
     for (const key in rest)
       if (!read.has(key)) reader.leaveUnread(`the field ${key} of a ${type}`, rest[key]);
   return claim && { ...envelope, ...claim };
 }
 
-function claimOf(type: unknown, isRefusal: boolean, number: (name: string) => number) {
+function claimOf(type: unknown, isRejection: boolean, number: (name: string) => number) {
   const position = () => ({ index: number("index"), indexTerm: number("logTerm") });
   const isReply = type === "MsgVoteResp" || type === "MsgAppResp" || type === "MsgHeartbeatResp";
-  if (isReply && isRefusal) return { kind: "Refusal" } as const;
-  if (type === "MsgVoteResp") return { kind: "Vote", isYes: true } as const;
-  if (isReply) return { kind: "Ack", isYes: true, index: number("index") } as const;
+  if (isReply && isRejection) return { kind: "NegativeReply" } as const;
+  if (type === "MsgVoteResp") return { kind: "Vote", isPositive: true } as const;
+  if (isReply) return { kind: "Ack", isPositive: true, index: number("index") } as const;
   if (type === "MsgVote") return { kind: "Ask", ...position() } as const;
   if (type === "MsgHeartbeat")
     return { kind: "Entries", count: 0, leaderCommit: number("commit") } as const;

@@ -17,11 +17,11 @@ export class Host {
    * How much of its log the steps have left as it was at the end of its last line. Infinite if that
    * line did not show the log.
    */
-  unchanged = 0;
+  unchangedUpTo = 0;
   /** The index of the last snapshot that has replaced its log. */
-  installed = 0;
+  installedIndex = 0;
   /** The entries that it has received last from a leader of the highest term. */
-  fromLeader: Value | undefined;
+  lastAppendEntries: Value | undefined;
 
   constructor(server: number, isWitness: boolean) {
     this.server = server;

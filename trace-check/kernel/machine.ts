@@ -3,9 +3,9 @@ import type { Entries } from "./entries.ts";
 import type { Spec } from "./spec.ts";
 import { reject } from "./verdict.ts";
 
-export class Machine {
+export class StateMachine {
   /** Whether a line has logged what it got. Only then must each command be in a list. */
-  hasLists = false;
+  logsApplied = false;
   /** It holds the entries up to this index. Undefined after a start, until a line shows it. */
   #position: number | undefined;
   /** The most that it may have on disk: what it has applied, or had as a snapshot at a restart. */
@@ -30,7 +30,7 @@ export class Machine {
 
   /** The most that it holds now. Only lists show each step. */
   get limit(): number {
-    if (!this.hasLists) return Number.POSITIVE_INFINITY;
+    if (!this.logsApplied) return Number.POSITIVE_INFINITY;
     return Math.max(this.#position ?? this.#stored, this.#lastSnapshot);
   }
 
@@ -63,16 +63,16 @@ export class Machine {
   }
 
   /** A line has a list of what the state machine got, which may be empty. */
-  seeList(): void {
+  noteAppliedList(): void {
     if (this.#unlisted !== undefined)
       reject(`no list of applied commands has entry ${this.#unlisted}`);
-    this.hasLists = true;
+    this.logsApplied = true;
   }
 
   /** It gets the entry at this index. @param value undefined if the line leaves it out */
   apply(index: number, value: unknown): void {
     this.#spec.take("Apply", this.#server, index);
-    this.#comeTo(index - 1);
+    this.#skipTo(index - 1);
     this.#requireServed(index - 1);
     const entry = this.#spec.entry(this.#server, index);
     if (value === undefined) this.#entries.use(entry, index, "isApplied");
@@ -85,17 +85,17 @@ export class Machine {
     this.#requireServed(index);
     if (index === this.#position) return;
     this.#spec.take("Apply", this.#server, index);
-    this.#comeTo(index);
+    this.#skipTo(index);
     this.#moveTo(index);
   }
 
   /** It comes to this index from where it is, from its disk or from a snapshot, and gets no entry. */
-  #comeTo(end: number): void {
+  #skipTo(end: number): void {
     for (let index = end; !this.#mayHold(index); index--) {
       if (index === 0)
         reject(`the state machine goes back to entry ${end} without a restart or a snapshot`);
       const entry = this.#spec.entry(this.#server, index);
-      if (this.hasLists) this.#entries.skip(entry, index);
+      if (this.logsApplied) this.#entries.skip(entry, index);
       else if (!this.#entries.isEmpty(entry)) this.#unlisted ??= index;
     }
   }

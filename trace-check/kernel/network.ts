@@ -17,7 +17,7 @@ export interface Copies {
   /** What the last one is in the spec. Undefined if it claims or promises nothing. */
   message: SpecMessage | undefined;
   /** The spec's messages that they stand for, and that have not been received yet. */
-  underWay: SpecMessage[];
+  inFlight: SpecMessage[];
   /** The sender's vector clock when it sent the last one. */
   clock: Value;
   /** Their ids, while no receipt has been compared with them. */
@@ -34,8 +34,8 @@ export class Network {
   readonly #header: Header;
   readonly #context: Context;
   /** Whether a request shows its entries, and whether one without them stands for entries. */
-  #showsEntries = false;
-  #hidesEntries = false;
+  #logsEntries = false;
+  #omitsEntries = false;
 
   constructor(header: Header, context: Context) {
     this.#header = header;
@@ -83,10 +83,10 @@ export class Network {
     if (message !== undefined) this.#compare(logged, message, host, received);
     else if (!claimsNothing(logged.kind)) {
       need(this.#requests.promisesNothing(logged, host, received), "no step sends this message");
-      reader.leaveUnread("replies that promise nothing", logged.logged);
+      reader.leaveUnread("replies that promise nothing", logged.raw);
     }
     // A refusal may be evidence for a read. That needs a server which is in no later term.
-    if (logged.kind === "Refusal" && this.#header.format !== "wire")
+    if (logged.kind === "NegativeReply" && this.#header.format !== "wire")
       need(
         (logged.term ?? 0) <= spec.of("currentTerm", host.server),
         "a refusal has a later term than its sender",
@@ -95,7 +95,7 @@ export class Network {
     if (this.#isIgnored(logged)) return;
     const key = keyOf(logged);
     const clock = spec.clock(host.server);
-    const copies = this.#copies.get(key) ?? { message, underWay: [], clock, unreadIds: [] };
+    const copies = this.#copies.get(key) ?? { message, inFlight: [], clock, unreadIds: [] };
     this.#copies.set(key, copies);
     copies.message = message ?? copies.message;
     copies.clock = clock;
@@ -103,7 +103,7 @@ export class Network {
     for (const each of [message, this.#namedCommit(logged, commits, host)]) {
       if (each === undefined) continue;
       each.isLogged = true;
-      if (!each.isReceived) copies.underWay.push(each);
+      if (!each.isReceived) copies.inFlight.push(each);
     }
   }
 
@@ -117,20 +117,20 @@ export class Network {
       const mayBeUnsent = (claimsNothing(logged.kind) || isEmptyAck) && logged.commit === undefined;
       need(mayBeUnsent, "no earlier line sends this message");
     } else {
-      for (const each of copies.underWay) each.isReceived = true;
-      copies.underWay = [];
+      for (const each of copies.inFlight) each.isReceived = true;
+      copies.inFlight = [];
       copies.unreadIds = [];
     }
     const message = copies?.message;
     if (message?.type === "Entries") {
       this.#compareEntries(logged, message);
-      if (host.fromLeader === undefined || message.term >= termOf(host.fromLeader))
-        host.fromLeader = message.value;
+      if (host.lastAppendEntries === undefined || message.term >= termOf(host.lastAppendEntries))
+        host.lastAppendEntries = message.value;
     }
     if (message === undefined && !claimsNothing(logged.kind)) {
       // In etcd's raft, an acknowledgement that arrives shows that its entries were stored.
       need(!logged.index, "an acknowledgement arrives, and no step has sent it");
-      reader.leaveUnread("replies that promise nothing", logged.logged);
+      reader.leaveUnread("replies that promise nothing", logged.raw);
     }
     this.#requests.receive(logged, message, host, this.steps);
     return copies;
@@ -138,7 +138,7 @@ export class Network {
 
   finish(): void {
     need(
-      !(this.#showsEntries && this.#hidesEntries),
+      !(this.#logsEntries && this.#omitsEntries),
       "a request without entries has some in the spec",
     );
     for (const { unreadIds } of this.#copies.values())
@@ -186,8 +186,8 @@ export class Network {
 
   #compareEntries({ count, entries = [], to }: Message, message: SpecMessage): void {
     needSame("the number of entries", count ?? message.count, message.count);
-    if (count !== undefined) this.#showsEntries = true;
-    else if (message.count > 0) this.#hidesEntries = true;
+    if (count !== undefined) this.#logsEntries = true;
+    else if (message.count > 0) this.#omitsEntries = true;
     if (entries.length === 0) return;
     const own = itemsOf(message.entries);
     const isToWitness = this.#header.witnesses.includes(to);
@@ -222,11 +222,11 @@ export class Network {
 
 /** All that a line shows of a message, but its entries. Those are compared with the spec's. */
 function keyOf(it: Message): string {
-  const { isYes, index = "", indexTerm = "", leaderCommit = "", count = "", isDone } = it;
+  const { isPositive, index = "", indexTerm = "", leaderCommit = "", count = "", isDone } = it;
   const { commit = "", rest = "" } = it;
   // The length shows where an id ends, whatever characters it has.
   const name = it.id === undefined ? undefined : nameOf(it.id);
   const id = name === undefined ? "" : `${name.length}:${name}`;
-  const claim = `${isYes ?? ""} ${index} ${indexTerm} ${leaderCommit} ${count} ${isDone ?? ""}`;
+  const claim = `${isPositive ?? ""} ${index} ${indexTerm} ${leaderCommit} ${count} ${isDone ?? ""}`;
   return `${it.kind} ${it.from} ${it.to} ${it.term} ${claim} ${commit} ${id} ${rest}`;
 }

@@ -18,7 +18,7 @@ export interface Entry {
   readonly others: Fields | undefined;
   readonly configuration: Voters | undefined;
   /** The entry as the line has it. */
-  readonly logged: Fields;
+  readonly raw: Fields;
 }
 
 export function readEntry(logged: unknown, reader: Reader): Entry {
@@ -37,7 +37,7 @@ export function readEntry(logged: unknown, reader: Reader): Entry {
     commandName: own.command === undefined ? undefined : commandNameIn(logged as Fields, reader),
     others: content === null ? others : { ...others, configuration: content },
     configuration,
-    logged: logged as Fields,
+    raw: logged as Fields,
   };
 }
 

@@ -135,7 +135,7 @@ function readVotes(value: unknown, reader: Reader): readonly number[] {
   if (!isObject(value)) return list(value, "votesGranted").map((name) => reader.server(name));
   const granted = Object.keys(value).filter((name) => flag(value[name], "a vote") === true);
   reader.leaveUnread(
-    "refusals",
+    "rejections",
     Object.values(value).filter((vote) => vote !== true),
   );
   return granted.map((name) => reader.server(name));
@@ -158,7 +158,7 @@ function readLog(value: unknown, snapshotIndex: number, reader: Reader): Log {
   // A placeholder has the term 0, or stands at the end of the snapshot.
   if (!hasPlaceholder || from !== snapshotIndex || entries.length === 0) return { from, entries };
   need(from > 0 || entries[0]?.term === 0, "an entry has replaced the placeholder");
-  reader.leaveUnread("placeholders", entries[0]?.logged);
+  reader.leaveUnread("placeholders", entries[0]?.raw);
   return { from: from + 1, entries: entries.slice(1) };
 }
 

@@ -5,7 +5,7 @@ import type { Reader } from "./reader.ts";
 import { need } from "./verdict.ts";
 
 /** The type of the spec's message. The last three claim nothing, so the spec has none for them. */
-export type Kind = "Ask" | "Vote" | "Entries" | "Ack" | "Commit" | "Refusal" | "PreVote" | "Other";
+export type Kind = "Ask" | "Vote" | "Entries" | "Ack" | "Commit" | "NegativeReply" | "PreVote" | "Other";
 
 /** A number is undefined if the line leaves it out. */
 export interface Message {
@@ -16,7 +16,7 @@ export interface Message {
   readonly term: number | undefined;
   readonly id?: unknown;
   /** Whether a reply says yes. Undefined if it says neither yes nor no. */
-  readonly isYes?: boolean | undefined;
+  readonly isPositive?: boolean | undefined;
   /** Its lastLogIndex, prevLogIndex, matchIndex or lastIncludedIndex, and the term at that index. */
   readonly index?: number | undefined;
   readonly indexTerm?: number | undefined;
@@ -30,12 +30,12 @@ export interface Message {
   /** The fields that the kernel does not know, as text. A copy of the message has the same. */
   readonly rest?: string | undefined;
   /** The message as the line has it. */
-  readonly logged: unknown;
+  readonly raw: unknown;
 }
 
 interface Meaning {
   readonly kind: Kind;
-  readonly yes?: string;
+  readonly flagField?: string;
   readonly index?: string;
   readonly indexTerm?: string;
   /** All fields that are read. */
@@ -48,7 +48,7 @@ function meaning(kind: Kind, named: Omit<Meaning, "kind" | "fields">, ...more: s
   return { kind, ...named, fields: new Set([...ENVELOPE, ...Object.values(named), ...more]) };
 }
 
-const ACK = meaning("Ack", { yes: "success", index: "matchIndex" }, "term");
+const ACK = meaning("Ack", { flagField: "success", index: "matchIndex" }, "term");
 const MEANINGS: Readonly<Record<string, Meaning>> = {
   RequestVoteRequest: meaning(
     "Ask",
@@ -56,7 +56,7 @@ const MEANINGS: Readonly<Record<string, Meaning>> = {
     "term",
     "preVote",
   ),
-  RequestVoteResponse: meaning("Vote", { yes: "voteGranted" }, "term", "preVote"),
+  RequestVoteResponse: meaning("Vote", { flagField: "voteGranted" }, "term", "preVote"),
   AppendEntriesRequest: meaning(
     "Entries",
     { index: "prevLogIndex", indexTerm: "prevLogTerm" },
@@ -73,13 +73,13 @@ const MEANINGS: Readonly<Record<string, Meaning>> = {
   ),
   InstallSnapshotResponse: ACK,
 };
-const REJECTION = meaning("Refusal", {}, "term");
+const NEGATIVE_REPLY = meaning("NegativeReply", {}, "term");
 const PRE_VOTE = meaning("PreVote", {});
 const OTHER = meaning("Other", {});
 
 /** Whether the spec has no message for this kind. */
 export function claimsNothing(kind: Kind): boolean {
-  return kind === "Refusal" || kind === "PreVote" || kind === "Other";
+  return kind === "NegativeReply" || kind === "PreVote" || kind === "Other";
 }
 
 /** Whether a message of this type has such a field. */
@@ -103,7 +103,7 @@ export function readMessage(
   reader: Reader,
 ): Message {
   const [own, others] = reader.split("message", logged);
-  const { kind, yes, index, indexTerm, fields } = meaningOf(own, logged as Fields, isWire, reader);
+  const { kind, flagField, index, indexTerm, fields } = meaningOf(own, logged as Fields, isWire, reader);
   let rest = others;
   for (const key in own) if (!fields.has(key)) rest = { ...rest, [key]: own[key] };
 
@@ -123,7 +123,7 @@ export function readMessage(
     to: serverAt("to"),
     term: fields.has("term") ? reader.term(own.term, "term") : undefined,
     id: own.id ?? undefined,
-    isYes: yes === undefined ? undefined : flag(own[yes], yes),
+    isPositive: flagField === undefined ? undefined : flag(own[flagField], flagField),
     // A missing matchIndex is never 0: the request then says what the reply acknowledges.
     index:
       index === undefined
@@ -138,7 +138,7 @@ export function readMessage(
     isDone: kind === "Commit" ? (flag(own.done, "done") ?? true) : undefined,
     commit: commitOf(own, reader),
     rest: rest && canonical(rest),
-    logged,
+    raw: logged,
   };
   if (isClaim) {
     need(message[end] === server, `the message names another server in ${end}`);
@@ -147,7 +147,7 @@ export function readMessage(
     if (message.commit === undefined)
       reader.leaveUnread("a commit that names no entry", [own.commit, own.commitTerm]);
   } else {
-    const what = { Refusal: "refusals", PreVote: "pre-votes" }[kind as string];
+    const what = { NegativeReply: "rejections", PreVote: "pre-votes" }[kind as string];
     const { commit, commitTerm, ...unnamed } = own;
     const unread = message.commit === undefined ? logged : [unnamed, others];
     reader.leaveUnread(what ?? `messages of the type ${nameOf(own.type)}`, unread);
@@ -164,10 +164,10 @@ function meaningOf(own: Fields, logged: Fields, isWire: boolean, reader: Reader)
   if (type === "PreVote") return PRE_VOTE;
   const found = MEANINGS[type] as Meaning;
   if (found.fields.has("preVote") && flag(own.preVote, "preVote") === true) return PRE_VOTE;
-  if (found.yes === undefined) return found;
+  if (found.flagField === undefined) return found;
   // The paper's reply to a snapshot has no field for a yes.
   const ifMissing = isWire && type !== "InstallSnapshotResponse" ? false : undefined;
-  return (flag(own[found.yes], found.yes) ?? ifMissing) === false ? REJECTION : found;
+  return (flag(own[found.flagField], found.flagField) ?? ifMissing) === false ? NEGATIVE_REPLY : found;
 }
 
 function commitOf({ commit, commitTerm }: Fields, reader: Reader): Message["commit"] {

@@ -2,7 +2,7 @@
 import type { ReadAnswer, StatusName } from "./certificate.ts";
 import { natural } from "./json.ts";
 import { fieldOf, itemsOf, record, setOf, type Value } from "./spec.ts";
-import { type Context, noteIfLower } from "./state.ts";
+import { type Context, leaveUnreadIfLower } from "./state.ts";
 import { need, reject } from "./verdict.ts";
 
 const timeOf = fieldOf("time");
@@ -77,7 +77,7 @@ export class Reads {
     const statuses = setOf(evidence.map((name) => find(this.#statuses, name)));
     spec.takeForClients(action, server, args, { statuses });
     need(index <= step.index, "the spec serves a read from an earlier state than the trace");
-    noteIfLower("the index of a read", index, step.index, reader);
+    leaveUnreadIfLower("the index of a read", index, step.index, reader);
     for (let later = Math.min(index, applied) + 1; later <= step.index; later++)
       if (!entries.isEmpty(spec.entry(server, later))) reject(`a read does not see entry ${later}`);
   }

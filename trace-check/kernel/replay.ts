@@ -8,7 +8,7 @@ import { type Header, readHeader } from "./header.ts";
 import { Host } from "./host.ts";
 import { flag, list, natural } from "./json.ts";
 import type { Lines } from "./lines.ts";
-import { Machine } from "./machine.ts";
+import { StateMachine } from "./machine.ts";
 import { Network } from "./network.ts";
 import { type Line, readLine } from "./read-line.ts";
 import { claimsNothing } from "./read-message.ts";
@@ -16,14 +16,14 @@ import { Reader } from "./reader.ts";
 import { Reads } from "./reads.ts";
 import { type Observer, Spec, setOf, type Value } from "./spec.ts";
 import { entriesIn, startOf } from "./start.ts";
-import { type Context, compareState, noteIfLower, noteSnapshot } from "./state.ts";
+import { type Context, compareState, leaveUnreadIfLower, noteSnapshot } from "./state.ts";
 import { Translator } from "./translator.ts";
 import { type Certified, need, reject } from "./verdict.ts";
 
 /** A server, with its state machine and the entries that it has appended since its last line. */
 interface Server {
   readonly host: Host;
-  readonly machine: Machine;
+  readonly machine: StateMachine;
   readonly appended: (readonly [index: number, entry: Value])[];
 }
 
@@ -56,7 +56,7 @@ export class Replay {
     this.#context = { spec, reader, entries };
     this.#servers = [...reader.servers.values()].map((server) => ({
       host: new Host(server, header.witnesses.includes(server)),
-      machine: new Machine(server, spec, entries),
+      machine: new StateMachine(server, spec, entries),
       appended: [],
     }));
     this.#network = new Network(header, this.#context);
@@ -97,9 +97,9 @@ export class Replay {
       !this.#clients.hasAnswers || this.#lines.isInOrder,
       "the certificate reorders a trace with clients",
     );
-    const hasHiddenChange = entries.contents.some(({ isHiddenChange }) => isHiddenChange);
+    const hasUnloggedChange = entries.contents.some(({ isUnloggedChange }) => isUnloggedChange);
     need(
-      !hasHiddenChange || this.#header.votersChange,
+      !hasUnloggedChange || this.#header.votersChange,
       "the certificate changes the voters, and no line shows that",
     );
     const silent = [...reader.servers].filter(([, it]) => this.#server(it).host.lastLine < 0);
@@ -116,7 +116,7 @@ export class Replay {
       values: this.#lines.values,
       unread: [...reader.unread].map(([kind, count]) => ({ kind, count })),
       readAs: reader.readAs,
-      hiddenEntries: entries.contents.filter(({ shown }) => shown === undefined).length,
+      hiddenEntries: entries.contents.filter(({ firstLogged }) => firstLogged === undefined).length,
     };
   }
 
@@ -132,7 +132,7 @@ export class Replay {
     const { sorts, sends, only } = ACTIONS.get(name) ?? reject(`${name} is not an allowed action`);
     const own = this.#open?.server === server ? this.#open : undefined;
     if (only === "recovering" && !host.isRecovering) reject(`${name} needs a restart`);
-    if (only === "logShown" && (own?.state.log ?? own?.state.lastLogIndex) === undefined)
+    if (only === "lineHasLog" && (own?.state.log ?? own?.state.lastLogIndex) === undefined)
       reject(`${name} needs a line that shows the log`);
     let count = 0;
     const args = sorts.map((sort) =>
@@ -145,15 +145,15 @@ export class Replay {
     if (name === "InstallSnapshot") noteSnapshot(this.#network.sentBy(given[0]), host, spec);
     const sent = spec.take(name, server, ...args);
     this.#network.addStep(host, sends && sent);
-    if (name === "Drop" && host.unchanged < Number.POSITIVE_INFINITY)
-      host.unchanged = Math.min(host.unchanged, spec.lastIndex(server));
+    if (name === "Drop" && host.unchangedUpTo < Number.POSITIVE_INFINITY)
+      host.unchangedUpTo = Math.min(host.unchangedUpTo, spec.lastIndex(server));
     if (sorts[0] !== "command") return;
     const index = spec.lastIndex(server);
     const entry = spec.entry(server, index);
     if (this.#header.format === "handlers") appended.push([index, entry]);
     const { voters, newVoters } = votersOf(configurationOf(entry));
-    if (this.#etcd?.showsChangeTo(server, newVoters.length > 0 ? newVoters : voters))
-      entries.contentOf(entry).isHiddenChange = false;
+    if (this.#etcd?.logsChangeTo(server, newVoters.length > 0 ? newVoters : voters))
+      entries.contentOf(entry).isUnloggedChange = false;
   }
 
   /** @param own the line that has begun, if it is this server's */
@@ -195,7 +195,7 @@ export class Replay {
     const { spec, entries } = this.#context;
     need(!this.#hasBegun, "the trace has begun already");
     this.#hasBegun = true;
-    let shownAsCommitted = 0;
+    let loggedAsCommitted = 0;
     for (const position of positions) {
       const {
         server,
@@ -221,13 +221,13 @@ export class Replay {
         state.lastApplied,
       );
       spec.claim("ClaimCommit", server, lastApplied);
-      shownAsCommitted = Math.max(shownAsCommitted, commitIndex, lastApplied, snapshotIndex);
+      loggedAsCommitted = Math.max(loggedAsCommitted, commitIndex, lastApplied, snapshotIndex);
     }
     need(
-      spec.committed() <= shownAsCommitted,
+      spec.committed() <= loggedAsCommitted,
       "the start commits more than the initial states show",
     );
-    entries.committedAtStart = shownAsCommitted;
+    entries.committedAtStart = loggedAsCommitted;
     for (const { host, appended } of this.#servers) {
       appended.length = 0;
       if (host.lastLine < 0)
@@ -289,8 +289,8 @@ export class Replay {
     this.#etcd?.compareVoters(line, this.#header.voters);
     this.#hasComparedState ||=
       (state.role ?? state.log ?? state.votedFor ?? state.commitIndex) !== undefined;
-    const showsRecovery = state.currentTerm !== undefined && state.votedFor !== undefined;
-    if (showsRecovery || this.#header.format === "wire") host.isRecovering = false;
+    const hasTermAndVote = state.currentTerm !== undefined && state.votedFor !== undefined;
+    if (hasTermAndVote || this.#header.format === "wire") host.isRecovering = false;
 
     for (const [index, entry] of appended.splice(0))
       this.#clients.append(line.server, index, entry, line.asked);
@@ -299,10 +299,10 @@ export class Replay {
     const nextRead = () =>
       reads[served++] ??
       reject("the certificate has no evidence for this read, and a lease is none");
-    const held = host.isWitness ? 0 : (state.lastApplied ?? machine.limit);
+    const appliedUpTo = host.isWitness ? 0 : (state.lastApplied ?? machine.limit);
     for (const answered of line.answered) {
       const servedBefore = served;
-      this.#clients.answer(line.server, answered, held, nextRead);
+      this.#clients.answer(line.server, answered, appliedUpTo, nextRead);
       if (served > servedBefore) machine.serve(answered.index as number);
     }
   }
@@ -322,12 +322,12 @@ export class Replay {
     { applied, state: { lastApplied } }: Line,
     indexes: readonly number[],
     host: Host,
-    machine: Machine,
+    machine: StateMachine,
   ): void {
     const { spec, reader } = this.#context;
     if (host.isWitness) reader.leaveUnread("the entries of witnesses", applied);
     else if (applied !== undefined) {
-      machine.seeList();
+      machine.noteAppliedList();
       for (const [position, { index = indexes[position], value }] of applied.entries()) {
         machine.apply(natural(index, "the index of an applied value"), value);
         this.#requireEmptyBefore(index as number, host.server);
@@ -335,6 +335,6 @@ export class Replay {
     }
     if (lastApplied === undefined) return;
     machine.reach(lastApplied);
-    noteIfLower("lastApplied", lastApplied, spec.of("commitIndex", host.server), reader);
+    leaveUnreadIfLower("lastApplied", lastApplied, spec.of("commitIndex", host.server), reader);
   }
 }

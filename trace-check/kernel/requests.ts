@@ -46,7 +46,7 @@ export class Requests {
   /** @param message what the logged message is in the spec */
   receive(logged: Message, message: SpecMessage | undefined, { server }: Host, time: number): void {
     const { kind, from, term, id } = logged;
-    if (kind === "Vote" || kind === "Ack" || kind === "Refusal" || kind === "Other") return;
+    if (kind === "Vote" || kind === "Ack" || kind === "NegativeReply" || kind === "Other") return;
     const count = message?.count ?? 0;
     // A whole snapshot has all entries from the first.
     const end = kind === "Entries" ? (message?.index ?? 0) + count : count;
@@ -79,18 +79,18 @@ export class Requests {
     received: readonly Message[],
   ): boolean {
     // GrantVote needs the request, and a matchIndex says by itself what it promises.
-    const isBare = message.type === "Ack" && reply.index === undefined;
+    const lacksIndex = message.type === "Ack" && reply.index === undefined;
     const fits = (it: Request) =>
       it.term === message.term &&
       (message.type === "Vote" ? it.kind === "Ask" : isFromLeader(it) && it.time < message.step) &&
-      (!isBare || it.end === message.index);
-    const named = this.#named(reply, host);
+      (!lacksIndex || it.end === message.index);
+    const named = this.#namedById(reply, host);
     const own = this.#ofSameCall(reply, received);
     if (named !== undefined)
       need(named.some(fits), "a yes does not answer the request with its id");
-    else if (isBare && own !== undefined)
+    else if (lacksIndex && own !== undefined)
       need(own.end === message.index, "a yes does not answer the request of its line");
-    else if (isBare) {
+    else if (lacksIndex) {
       const time = this.#byEnd[host.server]?.get(`${reply.to} ${message.term} ${message.index}`);
       need(
         time !== undefined && time < message.step,
@@ -106,8 +106,8 @@ export class Requests {
     // etcd's raft logs an acknowledgement before it stores the entries, and sends it only after.
     if (this.#format === "etcd") return reply.kind === "Ack";
     if (reply.index !== undefined) return reply.index === 0;
-    if (reply.isYes === undefined) return true;
-    const named = this.#named(reply, host);
+    if (reply.isPositive === undefined) return true;
+    const named = this.#namedById(reply, host);
     if (reply.kind === "Vote") return named?.some(({ kind }) => kind === "PreVote") === true;
     if (named !== undefined) return named.some((it) => isFromLeader(it) && !it.hasEntries);
     const own = this.#ofSameCall(reply, received);
@@ -119,7 +119,7 @@ export class Requests {
   }
 
   /** The requests that a reply of a wire trace names. Undefined if it has no id. */
-  #named({ id, to }: Message, { server }: Host): readonly Request[] | undefined {
+  #namedById({ id, to }: Message, { server }: Host): readonly Request[] | undefined {
     if (this.#format !== "wire" || id === undefined) return undefined;
     return [id].flat().flatMap((each) => this.#byId[server]?.get(`${to} ${nameOf(each)}`) ?? []);
   }

@@ -24,12 +24,12 @@ export function compareState(state: State, host: Host, context: Context): void {
   compareRole(state, server, context);
   compareEnd(state, server, context);
   if (state.log !== undefined) compareLog(state.log, state.snapshotIndex, host, context);
-  host.unchanged = state.log === undefined ? Number.POSITIVE_INFINITY : spec.lastIndex(server);
+  host.unchangedUpTo = state.log === undefined ? Number.POSITIVE_INFINITY : spec.lastIndex(server);
 
   const { commitIndex, snapshotIndex, snapshotTerm } = state;
   if (commitIndex !== undefined) claimCommitted("commitIndex", commitIndex, server, context);
   if (snapshotIndex) claimCommitted("snapshotIndex", snapshotIndex, server, context);
-  else noteIfLower("snapshotIndex", snapshotIndex, spec.of("commitIndex", server), context.reader);
+  else leaveUnreadIfLower("snapshotIndex", snapshotIndex, spec.of("commitIndex", server), context.reader);
   if (!snapshotIndex) context.reader.leaveUnread("the term of an empty snapshot", snapshotTerm);
   else if (snapshotTerm !== undefined)
     needSame("snapshotTerm", snapshotTerm, spec.termAt(server, snapshotIndex));
@@ -37,16 +37,16 @@ export function compareState(state: State, host: Host, context: Context): void {
 
 /** A snapshot is about to replace a log. The entries up to the last equal term stay as they are. */
 export function noteSnapshot({ entries, count }: SpecMessage, host: Host, spec: Spec): void {
-  host.installed = count;
-  if (entries === undefined || host.unchanged === Number.POSITIVE_INFINITY) return;
+  host.installedIndex = count;
+  if (entries === undefined || host.unchangedUpTo === Number.POSITIVE_INFINITY) return;
   const own = itemsOf(entries);
-  let same = Math.min(host.unchanged, count);
+  let same = Math.min(host.unchangedUpTo, count);
   while (same > 0 && spec.termAt(host.server, same) !== termOf(own[same - 1] as Value)) same--;
-  host.unchanged = same;
+  host.unchangedUpTo = same;
 }
 
 /** A program may know less than the spec allows. Such a value is checked only against that limit. */
-export function noteIfLower(
+export function leaveUnreadIfLower(
   name: string,
   logged: number | undefined,
   limit: number,
@@ -63,7 +63,7 @@ function claimCommitted(
 ): void {
   const limit = spec.of("commitIndex", server);
   if (index !== limit) spec.claim("ClaimCommit", server, index);
-  noteIfLower(name, index, limit, reader);
+  leaveUnreadIfLower(name, index, limit, reader);
 }
 
 function compareVote(
@@ -76,8 +76,8 @@ function compareVote(
   if (votedFor === vote) return;
   if (currentTerm === undefined) reader.leaveUnread("a vote without its term", votedFor);
   // Some programs write the leader of the term into votedFor, after they have voted for another.
-  else if (vote !== 0 && host.fromLeader !== undefined)
-    spec.claim("ClaimLeader", host.server, host.fromLeader, votedFor);
+  else if (vote !== 0 && host.lastAppendEntries !== undefined)
+    spec.claim("ClaimLeader", host.server, host.lastAppendEntries, votedFor);
   else reject("votedFor is another server in the spec");
 }
 
@@ -106,7 +106,7 @@ function compareRole(
     else {
       const limit = itemsOf<number>(spec.of<Value>("matchIndex", server))[peer - 1] as number;
       if (index !== limit) spec.claim("ClaimMatch", server, peer, index);
-      noteIfLower("matchIndex", index, limit, reader);
+      leaveUnreadIfLower("matchIndex", index, limit, reader);
     }
   }
 }
@@ -138,7 +138,7 @@ function compareLog(
   if (log.entries.length === 0 && before < end)
     reader.leaveUnread("the end of an empty log", log.from);
   // The line says that nothing before `from` has changed, unless a snapshot covers it.
-  const kept = Math.max(host.unchanged, snapshotIndex ?? host.installed);
+  const kept = Math.max(host.unchangedUpTo, snapshotIndex ?? host.installedIndex);
   need(before <= kept, "the spec changes entries that the line leaves as they were");
   for (const [offset, logged] of log.entries.entries()) {
     const index = log.from + offset;

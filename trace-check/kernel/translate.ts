@@ -6,7 +6,7 @@ import { obviousName } from "./reader.ts";
 import { sourceOf, valueAt, without } from "./source.ts";
 
 /** What a translation does besides renaming. */
-export interface Losses {
+export interface Effects {
   /** A name of the format gets another meaning. @param correction as `--read` has it */
   replace(correction: string): void;
   /** Fields of an entry are no part of its command. */
@@ -45,7 +45,7 @@ export function rowFor(
 }
 
 /** The message under the format's names. The fields that the row does not read stay in it. */
-export function translate(logged: Fields, { type, fields }: Translation, losses: Losses): Fields {
+export function translate(logged: Fields, { type, fields }: Translation, losses: Effects): Fields {
   const key = typeKeyOf(logged);
   const name = nameOf(logged[key]);
   if ((obviousName("type", name) ?? type) !== type) losses.replace(`${name}=${type}`);
@@ -74,7 +74,7 @@ function translateEntry(
   logged: unknown,
   term: string | undefined,
   command: string | undefined,
-  losses: Losses,
+  losses: Effects,
 ): unknown {
   if (typeof logged !== "object" || logged === null) return logged;
   // A tuple becomes an object, whose names are its places.
@@ -102,7 +102,7 @@ function withoutOwn(
   place: "message" | "entry",
   field: string,
   source: string,
-  losses: Losses,
+  losses: Effects,
 ): Fields {
   const keys = Object.keys(object).filter((key) => obviousName(place, key) === field);
   if (keys.some((key) => key !== source))

@@ -69,16 +69,16 @@ export class Translator {
     }
     // Only the trace itself can give one of the format's own names another meaning.
     const name = typeNameIn(logged);
-    const isTold = (correction: string) => hasCorrection(header, name, correction);
-    const replace = (correction: string) => need(isTold(correction), needsHeader(correction));
+    const isInHeader = (correction: string) => hasCorrection(header, name, correction);
+    const replace = (correction: string) => need(isInHeader(correction), needsHeader(correction));
     // In a message of the format, a missing field has a meaning too.
     for (const [field, text] of obviousName("type", name) ? Object.entries(row.fields) : []) {
       if (field.startsWith("entry.")) continue;
       const { path, read } = sourceOf(text);
       const correction = `${field}=${text}`;
-      if (isInvented(row.type, field, text)) replace(correction);
+      if (isConstantOrDerived(row.type, field, text)) replace(correction);
       else if (valueAt(logged, path as string) !== undefined) this.#present.add(`${name} ${path}`);
-      else if (read(logged) === true && !isTold(correction))
+      else if (read(logged) === true && !isInHeader(correction))
         this.#absent.set(`${name} ${path}`, correction);
     }
     return translate(logged, row, {
@@ -103,7 +103,7 @@ function hasCorrection(header: Fields, type: string, correction: string): boolea
 const ownFieldOf = (path: string | null) => obviousName("message", path?.split(".")[0] ?? "");
 
 /** Whether a source is a constant, or is computed from a field that has a meaning already. */
-function isInvented(type: string, field: string, text: string): boolean {
+function isConstantOrDerived(type: string, field: string, text: string): boolean {
   const { path } = sourceOf(text);
   const own = ownFieldOf(path);
   if (own === undefined) return path === null;

@@ -4,7 +4,7 @@ import { boolean } from "../../../src/trace/shape.ts";
 import type { Translation } from "../../kernel/certificate.ts";
 import { isObject } from "../../kernel/json.ts";
 import { indexOfApplied } from "../../kernel/reader.ts";
-import { type Losses, rowFor, translate } from "../../kernel/translate.ts";
+import { type Effects, rowFor, translate } from "../../kernel/translate.ts";
 import type { Fields } from "../files/fields.ts";
 import { requireSame } from "../files/merge.ts";
 import type { Section } from "../files/sections.ts";
@@ -28,7 +28,7 @@ const CALL = new Spelling(
 const APPLIED = new Spelling("what was applied", "index command");
 
 /** Only a certificate depends on what a translation loses. */
-const ANY_LOSS: Losses = { replace() {}, drop() {} };
+const NO_EFFECTS: Effects = { replace() {}, drop() {} };
 
 /** Gets a message as its line has it. @param end whether the server is its sender or its receiver */
 type TakeLogged = (logged: Fields, server: string, end: "from" | "to") => void;
@@ -191,7 +191,7 @@ class LineReader {
     const paired = isObject(logged) ? shared.requests?.of(logged, server, end) : undefined;
     const hasRows = shared.translations.length > 0 && isObject(logged);
     const row = hasRows ? rowFor(shared.translations, logged, paired?.request) : undefined;
-    const value = row === undefined ? logged : translate(logged as Fields, row, ANY_LOSS);
+    const value = row === undefined ? logged : translate(logged as Fields, row, NO_EFFECTS);
     const message = row?.type === "ignore" ? null : this.parts.message(value, server, end);
     paired?.record(message?.type);
     const at = shared.count++;

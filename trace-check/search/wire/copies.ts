@@ -105,7 +105,7 @@ function isCopy(message: Message, known: Copies): boolean {
     message.kind === known.kind &&
     message.from === known.from &&
     message.to === known.to &&
-    message.isYes === known.isYes &&
+    message.isPositive === known.isYes &&
     message.index === known.index &&
     (message.indexTerm ?? 0) === known.indexTerm &&
     (message.leaderCommit ?? 0) === known.leaderCommit &&
@@ -125,7 +125,7 @@ function newCopies(message: Message, term: number, ids: Copies["ids"]): Copies {
     to: message.to,
     term,
     ids,
-    isYes: message.isYes,
+    isYes: message.isPositive,
     index: message.index,
     indexTerm: message.indexTerm ?? 0,
     leaderCommit: message.leaderCommit ?? 0,
