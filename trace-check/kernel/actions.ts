@@ -1,12 +1,12 @@
 /**
- * The actions that a certificate may take. The proof makes any behavior of them safe. But an action
- * that is too generous could explain a faulty program's lines by a safe run that never happened. So
- * review this table as strictly as the spec.
+ * The actions that a certificate may take. The proof shows that every behavior of them is safe. But
+ * an action that allows too much could explain a faulty program's lines by a safe behavior that
+ * never happened. So review this table as strictly as the spec.
  */
 
 /**
- * The sort of an argument. A certificate gives a message as the number of the step that sent it. It
- * gives no command: each new entry gets a new one, and the lines show what that stands for.
+ * The type of an argument. A certificate gives a message as the number of the step that sent it. It
+ * gives no command: each new entry gets a fresh number, and the lines log the real command.
  */
 export type Sort = "server" | "servers" | "number" | "boolean" | "message" | "command";
 
@@ -15,14 +15,14 @@ export interface Action {
   readonly sorts: readonly Sort[];
   readonly sends?: true;
   /**
-   * - recovering: only after a restart, until a line has shown the term and the vote again.
-   * - lineHasLog: only inside a line that shows the end of the log. Elsewhere, a candidate that has
-   *   lost entries would pass as one that claims less than it has.
+   * - recovering: only after a restart, until a line has logged the term and the vote again.
+   * - lineHasLog: only inside a line that logs the end of the log. Without that, a candidate that
+   *   has lost entries would pass as one that claims less than it has.
    */
   readonly only?: "recovering" | "lineHasLog";
 }
 
-/** `Apply` is missing, because the kernel takes it itself where a line shows it. */
+/** `Apply` is not listed, because the kernel itself takes it where a line logs it. */
 export const ACTIONS = new Map<unknown, Action>([
   // Elections
   ["RaiseTerm", { sorts: ["number"] }],

@@ -1,7 +1,7 @@
 /**
  * A certificate: a behavior of the spec, and the place of each line of the trace in it. Nothing in
- * it is trusted. These types say what a search should write; the kernel checks each value when it
- * uses it. Servers are numbers from 1, in the order of the header, and 0 is nobody.
+ * it is trusted. These types describe what the search should write. The kernel checks each value
+ * when it uses it. Servers are numbered from 1, in the order of the header, and 0 is no server.
  */
 
 /** How the trace numbers its log. Each shift is added, so that the first entry has the index 1. */
@@ -12,13 +12,13 @@ export interface Numbering {
   readonly progress: number;
   /** For the `from` of `[from, entries]`: -1, 0 or 1. */
   readonly logFrom: number;
-  /** Whether each whole log begins with a placeholder. */
+  /** Whether each whole log begins with a placeholder: a dummy entry before the first real one. */
   readonly hasPlaceholder: boolean;
-  /** In a wire trace: the empty entries that the indexes of `applied` do not count, in rising order. */
+  /** In a wire trace: the empty entries that the indexes of `applied` do not count, ascending. */
   readonly uncounted?: readonly number[] | undefined;
 }
 
-/** A log as runs of entries that have one term. */
+/** The terms of a log, run-length encoded. */
 export type Runs = readonly (readonly [term: number, count: number])[];
 
 /** The constant Start of SafeRaft. Each list has one item for each server. */
@@ -32,7 +32,10 @@ export interface Start {
   readonly leader: number;
 }
 
-/** A status of SafeClients, or the read that began with it. */
+/**
+ * Names a status of SafeClients, or the read that began with it. A status is a record of a server's
+ * state at one time, which serves as evidence for a read.
+ */
 export type StatusName = readonly [server: number, time: number];
 
 /** The step of SafeClients that allows the answer to a read. */
@@ -45,25 +48,25 @@ export interface ReadAnswer {
   readonly index: number;
 }
 
-/** What the values of a line stand for. Steps are numbered from 1. */
+/** Which steps and indexes the values of a line correspond to. Steps are numbered from 1. */
 export interface Matches {
   /**
-   * For each sent message but refusals, pre-votes and unknown types: the step that sent it. It is 0
-   * for a reply that promises nothing.
+   * For each sent message: the step that sent it, or 0 for a reply that promises nothing. The list
+   * leaves out negative replies, pre-votes and unknown types.
    */
   readonly sent?: readonly number[] | undefined;
-  /** The steps that told the committed entries which its messages name in `commit`. */
+  /** For the `commit` fields of the line's messages: the steps that announced those commits. */
   readonly commits?: readonly number[] | undefined;
   /** In a handler trace: the index of each applied value. */
   readonly applied?: readonly number[] | undefined;
-  /** For each read that it answers. */
+  /** One item for each read that the line answers. */
   readonly reads?: readonly ReadAnswer[] | undefined;
 }
 
 export type Move =
   /** A line begins: its server restarts, receives messages and takes the requests of clients. */
   | readonly ["begin", line: number]
-  /** That line ends: its sent messages, its state, its applied commands and its answers hold now. */
+  /** That line ends: its sent messages, state, applied commands and answers are checked now. */
   | readonly ["end", matches?: Matches]
   /** A handler trace begins here, with these lines as its initial states. */
   | readonly ["initial", lines: readonly number[]]
@@ -73,23 +76,24 @@ export type Move =
   | readonly [action: string, server: number, ...values: unknown[]];
 
 /**
- * The format's own name for a name of the trace, or undefined. The kernel asks once for each.
+ * Maps a name in the trace to the format's name, or to undefined. The kernel calls it once for each
+ * name.
  *
- * @param object where it has found the name
+ * @param object the object in which the kernel has found the name
  */
 export type Names = (place: string, logged: string, object: unknown) => string | undefined;
 
-/** In a wire trace: how some messages are read that do not have the format's names. */
+/** In a wire trace: how to read one kind of message that does not use the format's names. */
 export interface Translation {
-  /** Their type and the names of their fields, as in `Sync {id,term,to}`. */
+  /** The message's type and the names of its fields, as in `Sync {id,term,to}`. */
   readonly shape: string;
   /** Conditions such as `rpc.kind=vote`, which must all be true. */
   readonly tags?: readonly string[] | undefined;
-  /** The type of the request whose id they must have. */
+  /** If set, the message must have the id of a request of this type. */
   readonly answers?: string | undefined;
   /** The format's type, or "ignore". */
   readonly type: string;
-  /** By the format's name of a field, `entry.term` or `entry.command`: where it is. See source.ts. */
+  /** Maps a field of the format, `entry.term` or `entry.command` to its source. See source.ts. */
   readonly fields: Readonly<Record<string, string>>;
 }
 

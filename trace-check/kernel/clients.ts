@@ -18,37 +18,37 @@ interface Copy {
   owner?: Request;
 }
 
-/** All that clients have asked under one id. */
+/** A client's request, with all attempts that have its id. */
 interface Request {
   /** Undefined for a read. */
   readonly command: unknown;
-  /** Its name in the spec. A request that is asked again after its refusal gets a new one. */
+  /** Its name in the spec. A request that is retried after its rejection gets a new one. */
   number: number;
   attempts: number;
   answers: number;
   rejections: number;
-  /** Of a read: by server, how many statuses it had taken when it was first asked. */
+  /** For a read, by server: how many statuses that server had taken when the read first came. */
   askedAt: Map<number, number>;
-  /** Of a command: the entries that may be its own, and their records in the spec. */
+  /** For a command: the entries that may hold it, and their records in the spec. */
   copies: Copy[];
   carriers: Value[];
 }
 
-/** The requests that have one command. */
+/** The requests that have the same command. */
 interface EqualRequests {
   readonly unanswered: Set<Request>;
-  /** Those that were answered last. A network may repeat a request that a server has forwarded. */
+  /** The one that was answered last. The network may duplicate a forwarded request. */
   last: Request;
   lastRejected?: Request;
-  /** Whether there are more entries than attempts. One of them may be a refused request's. */
+  /** Whether there are more entries than attempts. Then one may belong to a rejected request. */
   hasSurplus?: boolean;
 }
 
-/** An entry is tied to each unanswered request with its command, unless its own line asks for it. */
+/** An entry is tied to each unanswered request with its command, unless its line has one. */
 const MAX_EQUAL_REQUESTS = 100;
 
-/** The same answer may be right for many of these requests. */
-const UNREAD_IDS = "the ids of reads and refusals";
+/** The same answer may be right for many such requests, so their ids are not compared. */
+const UNREAD_IDS = "the ids of reads and rejections";
 
 export class Clients {
   hasAnswers = false;
@@ -56,7 +56,7 @@ export class Clients {
   readonly #byCommand = new Map<string, EqualRequests>();
   #lastNumber = 0;
   #hasRejectedCommand = false;
-  /** Whether an entry is neither empty nor a request's. It may be a refused command in other words. */
+  /** Whether an entry is neither empty nor requested. It may be a rejected command, re-encoded. */
   #hasUnexplainedEntry = false;
   readonly #isOneFile: boolean;
   readonly #reads: Reads;
@@ -69,14 +69,14 @@ export class Clients {
     this.#context = context;
   }
 
-  /** A server takes a request. An id that comes again is a retry. */
+  /** A server receives a client's request. An id that comes again is a retry. */
   ask(server: number, { id, command }: Asked): void {
     let request = this.#requests.get(id);
     if (request !== undefined) {
       const isSameKind = (request.command === undefined) === (command === undefined);
       need(isSameKind && isSame(request.command, command), "one id names two different requests");
     }
-    // A read begins with its first attempt. A command that is refused begins anew.
+    // A read begins with its first attempt. A rejected command starts again as a new request.
     if (request === undefined || (command !== undefined && isRejected(request))) {
       const counts = { number: ++this.#lastNumber, attempts: 0, answers: 0, rejections: 0 };
       request = { command, ...counts, askedAt: new Map(), copies: [], carriers: [] };
@@ -97,7 +97,7 @@ export class Clients {
   }
 
   /**
-   * A leader has appended an entry, and its line has shown what the entry holds.
+   * A leader has appended an entry, and its line has logged what the entry holds.
    *
    * @param asked the requests of that line
    */
@@ -131,7 +131,7 @@ export class Clients {
   /**
    * A server answers a request.
    *
-   * @param applied how far its state machine is, at most
+   * @param applied an upper bound for the index that its state machine has applied
    * @param nextRead gives the certificate's step for the answer, if the request is a read
    */
   answer(
@@ -141,7 +141,8 @@ export class Clients {
     nextRead: () => ReadAnswer,
   ): void {
     const { spec, reader } = this.#context;
-    const request = this.#requests.get(id) ?? reject("no earlier line asks what this line answers");
+    const request =
+      this.#requests.get(id) ?? reject("no earlier line has the request that this line answers");
     this.hasAnswers = true;
     request.answers++;
     if (index === undefined) request.rejections++;
@@ -172,11 +173,11 @@ export class Clients {
 
   finish(): void {
     const mayHaveRun = this.#hasRejectedCommand && this.#hasUnexplainedEntry;
-    need(!mayHaveRun, "a command is refused, and an entry that no request explains may hold it");
+    need(!mayHaveRun, "a command is rejected, and an entry that no request explains may hold it");
     for (const { hasSurplus, lastRejected } of this.#byCommand.values())
       need(
         !(hasSurplus && lastRejected),
-        "a command is refused, and has more entries than attempts",
+        "a command is rejected, and has more entries than attempts",
       );
     for (const [id, request] of this.#requests)
       if (request.answers === request.rejections && request.command !== undefined) {
@@ -185,7 +186,7 @@ export class Clients {
       }
   }
 
-  /** The requested commands in an entry: its command, its fields beside the term, or a batch. */
+  /** The requested commands in an entry: its command, its fields besides the term, or a batch. */
   #commandsIn({ command, commandName = "command", others, raw }: Entry): readonly EqualRequests[] {
     if (this.#byCommand.size === 0) return [];
     const { term, index, ...flat } = raw;
@@ -199,7 +200,7 @@ export class Clients {
 
 const isOpen = ({ attempts, answers }: Request) => answers < attempts;
 
-/** Whether every attempt was refused. Then the command must never run. */
+/** Whether every attempt was rejected. Then the command must never run. */
 const isRejected = ({ attempts, rejections }: Request) => rejections >= attempts;
 
 /** The requests for which a new entry may have been appended. */

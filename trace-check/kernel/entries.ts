@@ -1,6 +1,6 @@
 /**
- * In the spec a command is a number, a new one for each entry. The first line that shows the entry
- * says what that number stands for. Every later line must show the same.
+ * In the spec a command is a number, a new one for each entry. The first line that logs the entry
+ * defines the real command for that number. Every later line must log the same command.
  */
 import { canonical, type Fields, isObject, isSame } from "./json.ts";
 import { type Entry, readEntry, type Voters } from "./read-entry.ts";
@@ -8,18 +8,18 @@ import type { Reader } from "./reader.ts";
 import { fieldOf, itemsOf, termOf, type Value } from "./spec.ts";
 import { need, needSame, reject } from "./verdict.ts";
 
-/** What the lines have shown of one entry. */
+/** What the lines have logged about one entry. */
 export interface Content {
-  /** The first log or message that had it. */
+  /** The entry as it first appeared in a log or a message. */
   firstLogged?: Entry;
-  /** What a state machine got for it, while no log or message had shown it. */
+  /** The value that a state machine applied for it, before it appeared in a log or a message. */
   applied?: { readonly value: unknown };
-  /** Whether it changes the voters in the spec, and whether no line has shown that yet. */
+  /** Whether it changes the voters in the spec, and whether that change is still unlogged. */
   readonly isChange: boolean;
   isUnloggedChange: boolean;
-  /** Whether a state machine went past it without getting it. */
+  /** Whether a state machine skipped it. */
   isSkipped?: true;
-  /** Whether a state machine got it, and whether a client asked for it. */
+  /** Whether a state machine applied it, and whether a client requested it. */
   isApplied?: true;
   isRequested?: true;
   /** Whether its command was compared with a second value of the trace. */
@@ -81,7 +81,7 @@ export class Entries {
     content.isUnloggedChange = false;
     if (content.firstLogged !== undefined) {
       if (!hasSameContent(logged, content.firstLogged))
-        reject(`entry ${index} differs from what an earlier line shows`);
+        reject(`entry ${index} differs from what an earlier line logs`);
       content.isConfirmed = true;
       return;
     }
@@ -90,7 +90,7 @@ export class Entries {
     if (content.isSkipped) this.skip(entry, index);
   }
 
-  /** A state machine gets a value for this entry: its command, or the entry itself. */
+  /** A state machine applies a value for this entry: its command, or the entry itself. */
   apply(value: unknown, entry: Value, index: number): void {
     const content = this.contentOf(entry);
     const { firstLogged } = content;
@@ -114,14 +114,14 @@ export class Entries {
     if (!isEntry) reject(`the applied value is not the committed entry ${index}`);
   }
 
-  /** A state machine or a client takes this entry for a command. */
+  /** Notes that a state machine or a client treats this entry as a command. */
   use(entry: Value, index: number, how: "isApplied" | "isRequested"): void {
     const content = this.contentOf(entry);
     content[how] = true;
     if (content.isSkipped) this.skip(entry, index);
   }
 
-  /** A state machine goes past this entry. If no line has shown it yet, it must turn out empty. */
+  /** A state machine skips this entry. If it is not logged yet, it must turn out to be empty. */
   skip(entry: Value, index: number): void {
     const content = this.contentOf(entry);
     content.isSkipped = true;
@@ -129,12 +129,13 @@ export class Entries {
       reject(`the state machine did not get entry ${index} in its turn`);
   }
 
-  /** Whether lines have shown that a state machine need not get this entry. */
+  /** Whether the entry is logged and has no command, so that a state machine may skip it. */
   isEmpty(entry: Value): boolean {
     const { firstLogged, isChange, isApplied, isRequested } = this.contentOf(entry);
     if (firstLogged === undefined) return false;
     if ((firstLogged.command ?? null) === null && firstLogged.others === undefined) return true;
-    // A command may be "" or "noop", or stand beside a configuration. Its use then shows that.
+    // A real command may be "" or "noop", or come with a configuration. Then it is applied or
+    // requested.
     if (isApplied || (isRequested && !isChange)) return false;
     return firstLogged.configuration !== undefined || looksEmpty(firstLogged);
   }
@@ -164,7 +165,7 @@ export class Entries {
   }
 }
 
-/** A missing command equals null, because many encoders leave that out. */
+/** A missing command equals null, because many encoders omit null. */
 function hasSameContent(one: Entry, other: Entry): boolean {
   if (one.commandName && other.commandName && one.commandName !== other.commandName) return false;
   // The spec has no voters of its own for an entry from before the trace.

@@ -1,6 +1,7 @@
 /**
- * Reads the lines of etcd-io/raft's tracer. It logs how many entries a log or a message has, and not
- * which. It logs a step before the step is stored, so a crash may undo the last lines of a server.
+ * Reads the lines of etcd-io/raft's tracer. It logs the number of entries in a log or a message,
+ * and not their content. It logs a step before the step is stored, so a crash may undo the last
+ * lines of a server.
  */
 import { configurationOf, indexOf, votersOf } from "./entries.ts";
 import { type Fields, isObject, isSame, list, nameOf, natural } from "./json.ts";
@@ -11,16 +12,16 @@ import type { Reader } from "./reader.ts";
 import type { Context } from "./state.ts";
 import { need, reject } from "./verdict.ts";
 
-/** What a server's earlier lines leave to its next one. */
+/** What the kernel remembers from a server's earlier lines, for its next one. */
 interface Pending {
   /** The position of the line with its initial state. */
   readonly initial: number;
   readonly initialEvent: Fields;
-  /** Up to this index, its skipped lines show that its log is its leader's. */
+  /** Up to this index, its skipped lines prove that its log matches its leader's. */
   matched: number;
-  /** A line that receives a message has the state before it. So the next line gets the message. */
+  /** A line that receives a message logs the state before it. So the next line handles it. */
   received: Message | undefined;
-  /** `undone`: lines are skipped, so a crash must follow. `restarting`: an InitState has shown it. */
+  /** `undone`: lines are skipped, so a crash must follow. `restarting`: an InitState followed. */
   phase: "running" | "undone" | "restarting";
   /** The voters that it has applied, and those that its last ChangeConf leads to. */
   voters: readonly number[];
@@ -43,10 +44,10 @@ export class EtcdLines {
     this.#context = context;
   }
 
-  /** Reads a line that the certificate places in the behavior. A server's first one is its start. */
+  /** Reads a line that the certificate places in the behavior. A server's first is its start. */
   read(value: Fields, position: number): Line {
     const { reader } = this.#context;
-    const event = eventOf(value) ?? reject("the line is no event of etcd's raft");
+    const event = eventOf(value) ?? reject("the line is not an event of etcd's raft");
     const { name, nid, state, role, log, msg, conf, ...others } = event;
     if (event !== value) reader.leaveUnread("the fields around an event", { ...value, event: [] });
     reader.leaveUnread("the name and other fields of an event", [name, others]);
@@ -101,7 +102,7 @@ export class EtcdLines {
       state: {
         currentTerm: natural(state.term, "term"),
         votedFor: vote ?? (sent?.kind === "Vote" ? sent.to : 0),
-        role: ROLES.get(nameOf(role)) ?? reject(`${nameOf(role)} is no role`),
+        role: ROLES.get(nameOf(role)) ?? reject(`${nameOf(role)} is not a role`),
         commitIndex: natural(state.commit, "commit"),
         lastLogIndex,
       },
@@ -111,7 +112,7 @@ export class EtcdLines {
   }
 
   /**
-   * Leaves a line out. No line can receive what it sends, so nothing rests on it.
+   * Leaves a line out. No line can receive what it sends, so nothing depends on it.
    *
    * @returns its server, unless its place among that server's lines does not matter
    */
@@ -137,11 +138,11 @@ export class EtcdLines {
     return server;
   }
 
-  /** A crash undoes what was not stored. It does not excuse an election or a commit without a quorum. */
+  /** A crash undoes what was not stored. It excuses no election or commit without a quorum. */
   #requireNoDecision(server: number, { role, state }: Fields, matched: number): void {
     const { spec } = this.#context;
     const { term, commit } = state as Fields;
-    // A follower may learn of a commit, but only for entries that are its leader's.
+    // A follower may learn of a commit, but only for entries that match its leader's.
     const learned = role === "StateLeader" ? 0 : Math.min(matched, spec.committed());
     const limit = Math.max(spec.of("commitIndex", server), learned);
     need(natural(commit, "commit") <= limit, "a skipped line shows a new commit");
@@ -150,13 +151,13 @@ export class EtcdLines {
     need(leads || role !== "StateLeader", "a skipped line shows a new leader");
   }
 
-  /** Whether a leader's lines show a change to these voters: it is announced, or ends a joint phase. */
+  /** Whether a leader logs a change to these voters: it announces it, or it ends a joint phase. */
   logsChangeTo(server: number, voters: readonly number[]): boolean {
     const pending = this.#pending.get(server);
     return isSame(voters, pending?.announced) || isSame(voters, pending?.voters);
   }
 
-  /** A candidate or a leader must go by voters that its log has committed in the spec. */
+  /** A candidate or a leader must use a configuration that its log has committed in the spec. */
   compareVoters({ server, state }: Line, firstVoters: readonly number[]): void {
     const { spec, reader } = this.#context;
     const logged = this.#pending.get(server)?.voters;
@@ -195,7 +196,7 @@ function eventOf(value: Fields): Fields | undefined {
   return isObject(event) && event.nid !== undefined ? event : undefined;
 }
 
-/** A line before a server's initial state must show nothing that this state lacks. */
+/** A line before a server's initial state must log nothing that this state lacks. */
 function requireNothingLost(earlier: Fields, initial: Fields): void {
   const isStart = START_EVENTS.includes(nameOf(earlier.name)) && earlier.role === "StateFollower";
   need(isStart, "a server acts before its start");
@@ -210,7 +211,7 @@ function requireNothingLost(earlier: Fields, initial: Fields): void {
   );
 }
 
-/** Up to which index an event shows that a follower's log is its leader's. */
+/** The index up to which an event proves that a follower's log matches its leader's. */
 function matchedBy({ name, msg }: Fields): number {
   if (!isObject(msg) || msg.reject === true) return 0;
   if (nameOf(name).startsWith("Send"))
@@ -246,7 +247,7 @@ function readMessage(logged: Fields, reader: Reader): Message | undefined {
     term: natural(term, "term"),
     raw: logged,
   };
-  // The spec does not tell a heartbeat from other entries, and only a reply can refuse.
+  // The spec treats a heartbeat as an AppendEntries, and `reject` matters only in a reply.
   const read = new Set(nameOf(type).startsWith("MsgHeartbeat") ? [] : ["type"]);
   if (nameOf(type).endsWith("Resp")) read.add("reject");
   const number = (name: string) => natural(read.add(name) && rest[name], name);

@@ -27,12 +27,12 @@ export interface Section {
   textLines: number;
 }
 
-/** One run of one Raft. A certificate names a line by its position in all sections, from 0. */
+/** One run of one cluster. A certificate names a line by its position in all sections, from 0. */
 export type Execution = readonly Section[];
 
 const CHUNK_BYTES = 256 * 1024 * 1024;
 
-/** Only such a line can be a header or name a group. An escape may stand for a letter. */
+/** Only such a line can be a header or name a group. A letter may be written as an escape. */
 const MAY_BEGIN_SECTION = /format"|group"|\\u00/;
 
 /**
@@ -117,7 +117,7 @@ function linesOf(bytes: Uint8Array): readonly string[] {
   const lines = [""];
   // A string is limited to about 500 million characters, and a file is not.
   for (let start = 0; start < bytes.length; start += CHUNK_BYTES) {
-    // A chunk or a cut file may end inside a character. Otherwise Node is faster without this.
+    // A chunk or a truncated file may end inside a character. Only then use the slower `stream`.
     const stream = bytes.length > CHUNK_BYTES || (bytes.at(-1) as number) > 0x7f;
     const chunk = decoder.decode(bytes.subarray(start, start + CHUNK_BYTES), { stream });
     const text = lines.pop() + chunk;
@@ -126,7 +126,7 @@ function linesOf(bytes: Uint8Array): readonly string[] {
   return lines;
 }
 
-/** A prefix may have braces too, as in `node{id=1}:`. -1 if the line has none at all. */
+/** Where the JSON begins, or -1. A prefix may have braces too, as in `node{id=1}:`. */
 function startOfJson(line: string): number {
   const start = line.search(/\{\s*"/);
   return start < 0 ? line.indexOf("{") : start;

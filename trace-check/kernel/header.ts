@@ -1,4 +1,4 @@
-/** What the headers of an execution say about its cluster. */
+/** The cluster of an execution, as its headers describe it. */
 import type { Certificate } from "./certificate.ts";
 import type { Execution } from "./files.ts";
 import { canonical, type Fields, flag, list, nameOf, natural } from "./json.ts";
@@ -13,16 +13,17 @@ export interface Header {
   readonly size: number;
   readonly voters: readonly number[];
   readonly witnesses: readonly number[];
+  /** Whether a server uses the configuration that it has applied, and not its latest one. */
   readonly goesByApplied: boolean;
   /** 0 for a majority. */
   readonly commitQuorum: number;
-  /** How many entries the servers of a wire trace begin with, if the header says so. */
+  /** How many entries the servers of a wire trace begin with, if the header has that. */
   readonly startIndex: number | undefined;
-  /** Whether the voters may change by an entry that no line shows. */
+  /** Whether the voters may change by an entry that is not logged. */
   readonly votersChange: boolean;
 }
 
-/** Reads the headers, which must all say the same, and gives the servers their numbers. */
+/** Reads the headers, which must all be equal, and gives the servers their numbers. */
 export function readHeader(execution: Execution, certificate: Certificate, reader: Reader): Header {
   const all = execution.map(({ header }) => reader.fields("header", header));
   const first = all[0] ?? reject("the trace has no lines");
@@ -34,8 +35,8 @@ export function readHeader(execution: Execution, certificate: Certificate, reade
   }
   const shared = all.map(({ server, execution, group, ...others }) => canonical(others));
   need(new Set(shared).size === 1, "the headers of the execution differ");
-  // A read needs evidence whatever `reads` says, and the name of the execution only joins its files.
-  // The others decide which steps the spec allows, and no step confirms them.
+  // No step confirms a setting. A read needs evidence whatever `reads` is, `execution` only joins
+  // the files, and the other settings decide which steps the spec allows.
   for (const { format, version, servers, server, startIndex, ...settings } of all)
     reader.leaveUnread("settings in the header", settings);
 

@@ -1,26 +1,26 @@
-/** What the kernel remembers of a server between its lines. */
+/** What the kernel remembers about a server between its lines, besides the spec's state. */
 import type { Value } from "./spec.ts";
 
 export class Host {
   /** Its number in the spec. */
   readonly server: number;
   readonly isWitness: boolean;
-  /** The position of its last line, and the file of all its lines. */
+  /** The position of its last line, the file of all its lines, and its last sequence number. */
   lastLine = -1;
   file: string | undefined;
   seq: number | undefined = 0;
   /** How often it has restarted. */
   incarnation = 0;
-  /** Whether it has restarted, and no line has shown since which term and vote it has kept. */
+  /** Whether it has restarted, and has not logged its term and its vote since. */
   isRecovering = false;
   /**
-   * How much of its log the steps have left as it was at the end of its last line. Infinite if that
-   * line did not show the log.
+   * Up to this index, no step has changed its log since its last line. Infinite if that line did
+   * not have the log.
    */
   unchangedUpTo = 0;
   /** The index of the last snapshot that has replaced its log. */
   installedIndex = 0;
-  /** The entries that it has received last from a leader of the highest term. */
+  /** The last AppendEntries that it has received, among those of the highest term. */
   lastAppendEntries: Value | undefined;
 
   constructor(server: number, isWitness: boolean) {

@@ -4,7 +4,7 @@ import { need, reject } from "./verdict.ts";
 /** A JSON object. */
 export type Fields = Readonly<Record<string, unknown>>;
 
-/** A number that a double may not hold exactly becomes a string of this mark and its digits. */
+/** A number that a double may not hold exactly becomes a string: this prefix and its digits. */
 export const EXACT_NUMBER = "\0#";
 
 /** The compiled spec counts with 32 bits, as TLC does. */
@@ -38,7 +38,7 @@ export function parseLine(text: string): { readonly fields: Fields; readonly val
   const mayBeRounded = counts.hasLargeNumber || text.includes(".") || text.includes("-");
   if ((mayBeRounded && MAY_BE_ROUNDED.test(text)) || text.includes("\\u0000"))
     fields = JSON.parse(text.replace(STRINGS_AND_NUMBERS, exactToken));
-  // Each key has one colon. Other colons stand only inside strings, where few follow a quote.
+  // Each key has one colon. Other colons occur only inside strings, and rarely after a quote.
   const { keys, values } = counts;
   const hasAllKeys =
     countColons(text) === keys || countColons(text.replace(STRINGS, '""')) === keys;
@@ -47,7 +47,7 @@ export function parseLine(text: string): { readonly fields: Fields; readonly val
 }
 
 function exactToken(token: string): string {
-  // A string that begins like the mark gets a second zero, so that it equals no number.
+  // A string that begins like EXACT_NUMBER gets a second zero, so that it equals no number.
   if (token.startsWith('"')) return token.replace(/^"\\u0000/, "$&\\u0000");
   return MAY_BE_ROUNDED.test(token) ? JSON.stringify(EXACT_NUMBER + token) : token;
 }

@@ -1,14 +1,14 @@
-/** A server's state machine. It gets the committed entries in their order, and each once. */
+/** A server's state machine. It applies the committed entries in their order, and each once. */
 import type { Entries } from "./entries.ts";
 import type { Spec } from "./spec.ts";
 import { reject } from "./verdict.ts";
 
 export class StateMachine {
-  /** Whether a line has logged what it got. Only then must each command be in a list. */
+  /** Whether a line has had a list `applied`. Only then must each command be in such a list. */
   logsApplied = false;
-  /** It holds the entries up to this index. Undefined after a start, until a line shows it. */
+  /** It holds the entries up to this index. Undefined after a start, until a line logs it. */
   #position: number | undefined;
-  /** The most that it may have on disk: what it has applied, or had as a snapshot at a restart. */
+  /** The highest index that it may have on disk: applied, or in a snapshot before a restart. */
   #stored = 0;
   /** The snapshots that the server has received, and that it has not loaded. */
   readonly #snapshots = new Set<number>();
@@ -16,7 +16,7 @@ export class StateMachine {
   #lastSnapshot = 0;
   /** The highest index of a read that it has served since it started. */
   #served = 0;
-  /** The first entry that it passed before it had a list, and that is not known to be empty. */
+  /** The first entry that it passed before the first list, and that is not known to be empty. */
   #unlisted: number | undefined;
   readonly #server: number;
   readonly #spec: Spec;
@@ -28,7 +28,7 @@ export class StateMachine {
     this.#entries = entries;
   }
 
-  /** The most that it holds now. Only lists show each step. */
+  /** An upper bound for the index that it holds now. Without lists `applied` there is none. */
   get limit(): number {
     if (!this.logsApplied) return Number.POSITIVE_INFINITY;
     return Math.max(this.#position ?? this.#stored, this.#lastSnapshot);
@@ -37,7 +37,7 @@ export class StateMachine {
   /**
    * It may begin with up to this many entries from before the trace.
    *
-   * @param position where it begins, if a line shows that
+   * @param position where it begins, if a line logs that
    */
   beginWith(index: number, position?: number): void {
     this.#stored = index;
@@ -57,19 +57,19 @@ export class StateMachine {
     this.#lastSnapshot = Math.max(this.#lastSnapshot, index);
   }
 
-  /** It has served a read from the state after this index. No later line may show it before that. */
+  /** It has served a read from the state after this index. No later line may log less. */
   serve(index: number): void {
     this.#served = Math.max(this.#served, index);
   }
 
-  /** A line has a list of what the state machine got, which may be empty. */
+  /** A line has a list `applied`, which may be empty. */
   noteAppliedList(): void {
     if (this.#unlisted !== undefined)
       reject(`no list of applied commands has entry ${this.#unlisted}`);
     this.logsApplied = true;
   }
 
-  /** It gets the entry at this index. @param value undefined if the line leaves it out */
+  /** It applies the entry at this index. @param value undefined if the line leaves it out */
   apply(index: number, value: unknown): void {
     this.#spec.take("Apply", this.#server, index);
     this.#skipTo(index - 1);
@@ -80,7 +80,7 @@ export class StateMachine {
     this.#moveTo(index);
   }
 
-  /** A line shows `lastApplied`. */
+  /** A line logs `lastApplied`. */
   reach(index: number): void {
     this.#requireServed(index);
     if (index === this.#position) return;
@@ -89,7 +89,10 @@ export class StateMachine {
     this.#moveTo(index);
   }
 
-  /** It comes to this index from where it is, from its disk or from a snapshot, and gets no entry. */
+  /**
+   * It reaches this index without applying a logged entry. It starts from its position, its disk or
+   * a snapshot, and skips the entries in between.
+   */
   #skipTo(end: number): void {
     for (let index = end; !this.#mayHold(index); index--) {
       if (index === 0)
@@ -100,13 +103,14 @@ export class StateMachine {
     }
   }
 
-  /** It holds only this many entries. A read that it has served must have needed no more. */
+  /** It holds only this many entries. No read that it has served may have needed more. */
   #requireServed(count: number): void {
     for (; this.#served > count; this.#served--)
       if (!this.#entries.isEmpty(this.#spec.entry(this.#server, this.#served)))
         reject(`a read was served before the state machine had entry ${this.#served}`);
   }
 
+  /** Whether it may be at this index without a step. A snapshot serves only once. */
   #mayHold(index: number): boolean {
     const isThere = this.#position === undefined ? index <= this.#stored : index === this.#position;
     return isThere || this.#snapshots.delete(index);

@@ -12,9 +12,9 @@ import { type SpecMessage, specMessage } from "./spec-message.ts";
 import type { Context } from "./state.ts";
 import { need, needSame, reject } from "./verdict.ts";
 
-/** The sent messages that look the same. A receipt may be a copy of any of them. */
+/** Sent messages with equal logged fields. A received message may be a copy of any of them. */
 export interface Copies {
-  /** What the last one is in the spec. Undefined if it claims or promises nothing. */
+  /** The spec's message for the last one. Undefined if it claims or promises nothing. */
   message: SpecMessage | undefined;
   /** The spec's messages that they stand for, and that have not been received yet. */
   inFlight: SpecMessage[];
@@ -33,7 +33,7 @@ export class Network {
   readonly #requests: Requests;
   readonly #header: Header;
   readonly #context: Context;
-  /** Whether a request shows its entries, and whether one without them stands for entries. */
+  /** Whether some AppendEntries logs its entries, and whether some omits entries that it has. */
   #logsEntries = false;
   #omitsEntries = false;
 
@@ -68,7 +68,7 @@ export class Network {
    * A line sends a message.
    *
    * @param step the step that has sent it in the spec, or 0
-   * @param commits the steps that have told the committed entries which the line's messages name
+   * @param commits the steps that have announced the commits in the line's `commit` fields
    * @param received what the same line has received
    */
   send(
@@ -85,11 +85,11 @@ export class Network {
       need(this.#requests.promisesNothing(logged, host, received), "no step sends this message");
       reader.leaveUnread("replies that promise nothing", logged.raw);
     }
-    // A refusal may be evidence for a read. That needs a server which is in no later term.
+    // A negative reply may be evidence for a read, but only if its sender is not in a later term.
     if (logged.kind === "NegativeReply" && this.#header.format !== "wire")
       need(
         (logged.term ?? 0) <= spec.of("currentTerm", host.server),
-        "a refusal has a later term than its sender",
+        "a rejection has a later term than its sender",
       );
 
     if (this.#isIgnored(logged)) return;
@@ -107,7 +107,7 @@ export class Network {
     }
   }
 
-  /** A line receives a message. Returns what was sent, or undefined if it needs no sender. */
+  /** A line receives a message. Returns its sent copies, or undefined if it needs no sender. */
   receive(logged: Message, host: Host): Copies | undefined {
     const { reader } = this.#context;
     const mayHaveSender = logged.to === host.server && !this.#isIgnored(logged);
@@ -145,7 +145,7 @@ export class Network {
       this.#context.reader.leaveUnread("the id of a lost message", unreadIds);
   }
 
-  /** A message that claims nothing matters only as evidence for a read. A wire trace has no reads. */
+  /** A message that claims nothing is only evidence for a read, and a wire trace has no reads. */
   #isIgnored({ kind, commit }: Message): boolean {
     return this.#header.format === "wire" && claimsNothing(kind) && commit === undefined;
   }
@@ -156,7 +156,7 @@ export class Network {
     needSame("the type of a message", logged.kind, message.type);
     needSame("the sender of a message", logged.from, message.from);
     needSame("the receiver of a message", logged.to, message.to);
-    // A wire trace shows no state. Only this tells what a server still knows after a restart.
+    // A wire trace logs no state. Only this check limits what a server remembers after a restart.
     const isRepeatedVote = message.type === "Vote" && message.isLogged;
     if (this.#header.format === "wire" && !isRepeatedVote)
       need(
@@ -200,7 +200,7 @@ export class Network {
       );
   }
 
-  /** The spec's message for the committed entry that a logged one names: see TellCommit. */
+  /** The spec's message for the commit that a logged message announces: see TellCommit. */
   #namedCommit(
     { commit, to }: Message,
     steps: readonly unknown[],
@@ -216,15 +216,15 @@ export class Network {
       it.index === index &&
       it.indexTerm === term;
     const message = steps.map((step) => this.sentBy(step)).find(fits);
-    return message ?? reject("no step tells the committed entry that the message names");
+    return message ?? reject("no step announces the committed entry that the message names");
   }
 }
 
-/** All that a line shows of a message, but its entries. Those are compared with the spec's. */
+/** All logged fields of a message except its entries. Those are compared with the spec's. */
 function keyOf(it: Message): string {
   const { isPositive, index = "", indexTerm = "", leaderCommit = "", count = "", isDone } = it;
   const { commit = "", rest = "" } = it;
-  // The length shows where an id ends, whatever characters it has.
+  // The length marks where an id ends, whatever characters it has.
   const name = it.id === undefined ? undefined : nameOf(it.id);
   const id = name === undefined ? "" : `${name.length}:${name}`;
   const claim = `${isPositive ?? ""} ${index} ${indexTerm} ${leaderCommit} ${count} ${isDone ?? ""}`;

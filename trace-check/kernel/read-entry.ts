@@ -12,7 +12,7 @@ export interface Entry {
   readonly term: number | undefined;
   readonly index: number | undefined;
   readonly command: unknown;
-  /** The field that has the command. Its name may be content, as in `{"Incr":"x"}`. */
+  /** The field that has the command. Its name may be part of the command, as in `{"Incr":"x"}`. */
   readonly commandName: string | undefined;
   /** All its other fields. They belong to its content, as the command does. */
   readonly others: Fields | undefined;
@@ -28,7 +28,7 @@ export function readEntry(logged: unknown, reader: Reader): Entry {
     ? reader.split("configuration", own.configuration)
     : [{}];
   const configuration = readVoters(members, reader);
-  // A command may have a field of this name that is about something else.
+  // A `configuration` without voters is not a change of members. It belongs to the command.
   const content = (configuration === undefined ? own.configuration : rest) ?? null;
   return {
     term: reader.term(own.term, "an entry's term"),

@@ -30,21 +30,23 @@ export interface State {
   readonly matchIndex?: readonly (readonly [server: number, index: number])[] | undefined;
 }
 
-/** What a state machine got. A wire trace logs the index, and may leave out the value. */
+/** What a state machine applied. A wire trace logs the index, and may leave out the value. */
 export interface Applied {
   readonly index: number | undefined;
   readonly value: unknown;
 }
 
+/** A client's request. */
 export interface Asked {
   readonly id: string;
   /** Undefined for a read. */
   readonly command: unknown;
 }
 
+/** The answer to a client. */
 export interface Answered {
   readonly id: string;
-  /** Undefined for a refusal. */
+  /** Undefined if the server rejects the request. */
   readonly index: number | undefined;
 }
 
@@ -56,7 +58,7 @@ export interface Line {
   readonly received: readonly Message[];
   readonly sent: readonly Message[];
   readonly state: State;
-  /** Undefined says nothing. An empty list says that the line applied nothing. */
+  /** Undefined if it is not logged. An empty list means that the line applied nothing. */
   readonly applied?: readonly Applied[] | undefined;
   readonly asked: readonly Asked[];
   readonly answered: readonly Answered[];
@@ -103,7 +105,7 @@ function oneOrMany(value: unknown): readonly unknown[] {
 
 function readState(own: Fields, reader: Reader): State {
   const snapshotIndex = reader.position(own.snapshotIndex, "snapshotIndex");
-  // It only says what a leader sends next, and the spec allows any choice.
+  // nextIndex only determines what a leader sends next, and the spec allows any choice.
   reader.leaveUnread("nextIndex", own.nextIndex);
   const { role = null, votesGranted = null, matchIndex = null } = own;
   return {
@@ -112,7 +114,7 @@ function readState(own: Fields, reader: Reader): State {
     role:
       role === null
         ? undefined
-        : (reader.ownName("role", nameOf(role), role) ?? reject(`${nameOf(role)} is no role`)),
+        : (reader.ownName("role", nameOf(role), role) ?? reject(`${nameOf(role)} is not a role`)),
     log: own.log === undefined ? undefined : readLog(own.log, snapshotIndex ?? 0, reader),
     lastLogIndex: reader.position(own.lastLogIndex, "lastLogIndex"),
     lastLogTerm: reader.term(own.lastLogTerm, "lastLogTerm"),
@@ -188,6 +190,6 @@ function readAnswered({ id, index, refused }: Fields, reader: Reader): Answered 
       id: nameOf(id),
       index: reader.progress(index, "index") ?? reject("an answer has no index"),
     };
-  reader.leaveUnread("the index of a refusal", index);
+  reader.leaveUnread("the index of a rejection", index);
   return { id: nameOf(id), index: undefined };
 }

@@ -1,11 +1,22 @@
-/** Reads a logged message: what it claims, and which of its fields say that. */
+/** Reads a logged message: what it claims, and which of its fields carry that claim. */
 import { canonical, type Fields, flag, list, nameOf } from "./json.ts";
 import { type Entry, readEntry } from "./read-entry.ts";
 import type { Reader } from "./reader.ts";
 import { need } from "./verdict.ts";
 
-/** The type of the spec's message. The last three claim nothing, so the spec has none for them. */
-export type Kind = "Ask" | "Vote" | "Entries" | "Ack" | "Commit" | "NegativeReply" | "PreVote" | "Other";
+/**
+ * The type of the spec's message: see SpecMessage. The last three claim nothing, so the spec has no
+ * message for them.
+ */
+export type Kind =
+  | "Ask"
+  | "Vote"
+  | "Entries"
+  | "Ack"
+  | "Commit"
+  | "NegativeReply"
+  | "PreVote"
+  | "Other";
 
 /** A number is undefined if the line leaves it out. */
 export interface Message {
@@ -15,9 +26,9 @@ export interface Message {
   readonly to: number;
   readonly term: number | undefined;
   readonly id?: unknown;
-  /** Whether a reply says yes. Undefined if it says neither yes nor no. */
+  /** A reply's voteGranted or success. Undefined if it has no such field. */
   readonly isPositive?: boolean | undefined;
-  /** Its lastLogIndex, prevLogIndex, matchIndex or lastIncludedIndex, and the term at that index. */
+  /** Its lastLogIndex, prevLogIndex, matchIndex or lastIncludedIndex, and the term there. */
   readonly index?: number | undefined;
   readonly indexTerm?: number | undefined;
   readonly leaderCommit?: number | undefined;
@@ -33,6 +44,7 @@ export interface Message {
   readonly raw: unknown;
 }
 
+/** The names of the fields that a type of message has. */
 interface Meaning {
   readonly kind: Kind;
   readonly flagField?: string;
@@ -92,7 +104,7 @@ export interface MessagePlace {
   readonly server: number;
   /** Which end of the message that server is. The line may leave it out. */
   readonly end: "from" | "to";
-  /** In a wire trace, a missing number is 0, and a reply without a yes is a refusal. */
+  /** In a wire trace, a missing number is 0, and a missing voteGranted or success is false. */
   readonly isWire: boolean;
 }
 
@@ -103,7 +115,12 @@ export function readMessage(
   reader: Reader,
 ): Message {
   const [own, others] = reader.split("message", logged);
-  const { kind, flagField, index, indexTerm, fields } = meaningOf(own, logged as Fields, isWire, reader);
+  const { kind, flagField, index, indexTerm, fields } = meaningOf(
+    own,
+    logged as Fields,
+    isWire,
+    reader,
+  );
   let rest = others;
   for (const key in own) if (!fields.has(key)) rest = { ...rest, [key]: own[key] };
 
@@ -124,7 +141,7 @@ export function readMessage(
     term: fields.has("term") ? reader.term(own.term, "term") : undefined,
     id: own.id ?? undefined,
     isPositive: flagField === undefined ? undefined : flag(own[flagField], flagField),
-    // A missing matchIndex is never 0: the request then says what the reply acknowledges.
+    // A missing matchIndex is never 0: the request then determines what the reply acknowledges.
     index:
       index === undefined
         ? undefined
@@ -156,7 +173,7 @@ export function readMessage(
 }
 
 function meaningOf(own: Fields, logged: Fields, isWire: boolean, reader: Reader): Meaning {
-  // Some programs give a request and its reply one name, or none. So the fields belong to the name.
+  // Some programs give a request and its reply one name, or none. So the name includes the fields.
   const isOwn = typeof own.type === "string" && Object.hasOwn(MEANINGS, own.type);
   const name = () => `${nameOf(own.type)} {${Object.keys(logged).sort()}}`;
   const type = isOwn ? (own.type as string) : reader.ownName("type", name(), logged);
@@ -165,9 +182,11 @@ function meaningOf(own: Fields, logged: Fields, isWire: boolean, reader: Reader)
   const found = MEANINGS[type] as Meaning;
   if (found.fields.has("preVote") && flag(own.preVote, "preVote") === true) return PRE_VOTE;
   if (found.flagField === undefined) return found;
-  // The paper's reply to a snapshot has no field for a yes.
+  // The paper's reply to a snapshot has no field `success`.
   const ifMissing = isWire && type !== "InstallSnapshotResponse" ? false : undefined;
-  return (flag(own[found.flagField], found.flagField) ?? ifMissing) === false ? NEGATIVE_REPLY : found;
+  return (flag(own[found.flagField], found.flagField) ?? ifMissing) === false
+    ? NEGATIVE_REPLY
+    : found;
 }
 
 function commitOf({ commit, commitTerm }: Fields, reader: Reader): Message["commit"] {

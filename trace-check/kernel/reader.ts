@@ -5,7 +5,7 @@ import { need, type ReadAs, reject } from "./verdict.ts";
 
 const words = (text: string) => new Set(text.trim().split(/\s+/));
 
-/** The format's own names, by place. They always mean themselves, whatever a certificate says. */
+/** The format's own names, by place. A certificate cannot change their meaning. */
 export const OWN_NAMES = {
   header: words(`format version servers voters witnesses goesByApplied commitQuorum reads
     startIndex votersChange read server execution group`),
@@ -47,7 +47,7 @@ export class Reader {
   readonly readAs: ReadAs[] = [];
   readonly #names: Names;
   readonly #hasMinusOne = { positions: false, progress: false };
-  /** The answers of the table. Each is asked for once, so a name has one meaning in all lines. */
+  /** The results of `#names`. It is called once for a name, so that has one meaning everywhere. */
   readonly #answers = new Map<string, string | undefined>();
 
   constructor(
@@ -93,7 +93,7 @@ export class Reader {
     // These names decide who may lead and commit, so the certificate has no choice.
     if ((place === "header" || name === "Leader") && name !== obvious)
       reject(`the certificate reads ${logged} as ${name}`);
-    if (name !== undefined && !own.has(name)) reject(`${name} is no name of the format`);
+    if (name !== undefined && !own.has(name)) reject(`${name} is not a name of the format`);
     if (name !== undefined) this.readAs.push({ place, logged, name });
     this.#answers.set(key, name);
     return name;
@@ -139,13 +139,13 @@ export class Reader {
     return value === -1 ? 0 : this.#shifted(value, name, this.numbering.positions);
   }
 
-  /** How many entries are committed or applied. A -1 shows that the trace counts them from 0. */
+  /** How many entries are committed or applied. A -1 means that the trace counts from 0. */
   progress(value: unknown, name: string): number | undefined {
     if (value === -1) this.#hasMinusOne.progress = true;
     return this.#shifted(value, name, this.numbering.progress);
   }
 
-  /** Only a -1 shows that a trace counts from 0. A free shift could lower every commit by one. */
+  /** A shift needs a -1 in the trace. Otherwise a certificate could move every commit by one. */
   finish(): void {
     for (const kind of ["positions", "progress"] as const)
       need(
@@ -161,7 +161,7 @@ export class Reader {
   }
 }
 
-/** The index in the log of an applied command, whose number does not count some entries. */
+/** The log index of an applied command, whose logged number skips the uncounted entries. */
 export function indexOfApplied(number: number, uncounted: readonly number[] = []): number {
   return uncounted.reduce((index, each) => (each <= index ? index + 1 : index), number);
 }

@@ -1,4 +1,4 @@
-/** The reads of clients. Each answer is a step of SafeClients, whose rules demand the evidence. */
+/** The reads of clients. Each answer is a step of SafeClients, whose guards require evidence. */
 import type { ReadAnswer, StatusName } from "./certificate.ts";
 import { natural } from "./json.ts";
 import { fieldOf, itemsOf, record, setOf, type Value } from "./spec.ts";
@@ -46,8 +46,8 @@ export class Reads {
   /**
    * A server answers a read from the state after this index.
    *
-   * @param askedAt by each server that was asked, how many statuses it had taken before that
-   * @param applied how far its state machine is, at most
+   * @param askedAt for each server that got the request: how many statuses it had taken by then
+   * @param applied an upper bound for the index that its state machine has applied
    */
   answer(
     server: number,
@@ -73,7 +73,7 @@ export class Reads {
       read[1] > (askedAt.get(read[0]) ?? Number.POSITIVE_INFINITY),
       "a read begins before its request",
     );
-    // The rules ask only that some statuses exist. So fewer of them never allow more.
+    // The guards require only that some statuses exist. So a subset never enables more.
     const statuses = setOf(evidence.map((name) => find(this.#statuses, name)));
     spec.takeForClients(action, server, args, { statuses });
     need(index <= step.index, "the spec serves a read from an earlier state than the trace");

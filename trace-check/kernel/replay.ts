@@ -1,4 +1,4 @@
-/** Replays the moves of a certificate beside the lines of an execution. */
+/** Replays the moves of a certificate in the spec, and compares each line with the result. */
 import { ACTIONS, type Sort } from "./actions.ts";
 import type { Certificate, Matches, Move } from "./certificate.ts";
 import { Clients } from "./clients.ts";
@@ -37,9 +37,9 @@ export class Replay {
   readonly #clients: Clients;
   readonly #etcd: EtcdLines | undefined;
   readonly #translator: Translator | undefined;
-  /** How many of the uncounted entries are known to be empty. */
+  /** How many entries of `numbering.uncounted` have been checked to be empty. */
   #uncounted = 0;
-  /** False until a handler trace has its initial states. The steps before lead to those. */
+  /** False until a handler trace has its initial states. Earlier steps lead to those states. */
   #hasBegun: boolean;
   /** The line that has begun, and has not ended. */
   #open: Line | undefined;
@@ -90,9 +90,9 @@ export class Replay {
     this.#lines.finish(reader);
     need(
       this.#hasComparedState || this.#network.hasCompared,
-      "the trace shows no state and no message of Raft",
+      "the trace logs no state and no message of Raft",
     );
-    // In one file, the order of the lines says what a client could know when it asked.
+    // In one file, the order of the lines determines what a client could know at its request.
     need(
       !this.#clients.hasAnswers || this.#lines.isInOrder,
       "the certificate reorders a trace with clients",
@@ -100,7 +100,7 @@ export class Replay {
     const hasUnloggedChange = entries.contents.some(({ isUnloggedChange }) => isUnloggedChange);
     need(
       !hasUnloggedChange || this.#header.votersChange,
-      "the certificate changes the voters, and no line shows that",
+      "the certificate changes the voters, and no line logs that",
     );
     const silent = [...reader.servers].filter(([, it]) => this.#server(it).host.lastLine < 0);
     for (const [name] of silent) reader.leaveUnread("servers without lines", name);
@@ -133,7 +133,7 @@ export class Replay {
     const own = this.#open?.server === server ? this.#open : undefined;
     if (only === "recovering" && !host.isRecovering) reject(`${name} needs a restart`);
     if (only === "lineHasLog" && (own?.state.log ?? own?.state.lastLogIndex) === undefined)
-      reject(`${name} needs a line that shows the log`);
+      reject(`${name} needs a line that has the log`);
     let count = 0;
     const args = sorts.map((sort) =>
       sort === "command"
@@ -213,7 +213,7 @@ export class Replay {
       );
       const isWhole =
         state.currentTerm !== undefined && (state.log ?? state.lastLogIndex) !== undefined;
-      need(isInitial && isOnlyState && isWhole, "the line is no initial state");
+      need(isInitial && isOnlyState && isWhole, "the line is not an initial state");
       compareState(state, host, this.#context);
       const { commitIndex = 0, lastApplied = 0, snapshotIndex = 0 } = state;
       machine.beginWith(
@@ -225,7 +225,7 @@ export class Replay {
     }
     need(
       spec.committed() <= loggedAsCommitted,
-      "the start commits more than the initial states show",
+      "the start commits more than the initial states do",
     );
     entries.committedAtStart = loggedAsCommitted;
     for (const { host, appended } of this.#servers) {
@@ -245,7 +245,7 @@ export class Replay {
     if (server !== undefined) this.#lines.requireNext(this.#server(server).host);
   }
 
-  /** A line begins: its server restarts, receives its messages, and takes the requests of clients. */
+  /** A line begins: its server restarts, and receives its messages and the requests of clients. */
   #begin(position: unknown): void {
     need(
       this.#hasBegun && this.#open === undefined,
@@ -274,7 +274,7 @@ export class Replay {
     for (const asked of line.asked) this.#clients.ask(line.server, asked);
   }
 
-  /** The line ends. All that it shows must hold in the spec's present state. */
+  /** The line ends. Every value that it logs must agree with the spec's current state. */
   #end({ sent = [], commits = [], applied = [], reads = [] }: Matches): void {
     const line = this.#open ?? reject("no line has begun");
     const { host, machine, appended } = this.#server(line.server);
@@ -298,7 +298,7 @@ export class Replay {
     let served = 0;
     const nextRead = () =>
       reads[served++] ??
-      reject("the certificate has no evidence for this read, and a lease is none");
+      reject("the certificate has no evidence for this read, and a lease is not evidence");
     const appliedUpTo = host.isWitness ? 0 : (state.lastApplied ?? machine.limit);
     for (const answered of line.answered) {
       const servedBefore = served;
@@ -307,7 +307,7 @@ export class Replay {
     }
   }
 
-  /** A server has applied this index. The entries before it that its number leaves out must be empty. */
+  /** A server has applied this index. Each uncounted entry before it must be empty. */
   #requireEmptyBefore(index: number, server: number): void {
     const { spec, reader, entries } = this.#context;
     const { uncounted = [] } = reader.numbering;
@@ -317,7 +317,7 @@ export class Replay {
     }
   }
 
-  /** @param indexes of the applied values, if the line does not have them */
+  /** @param indexes the certificate's indexes for the applied values, if the line has none */
   #apply(
     { applied, state: { lastApplied } }: Line,
     indexes: readonly number[],

@@ -1,6 +1,7 @@
 /**
- * What a yes promises depends on the request that it answers. Without this, a certificate could
- * count a yes to a short request as one to a longer request.
+ * What a positive reply (a granted vote or an acknowledgement) promises depends on the request that
+ * it answers. Without this file, a certificate could count the acknowledgement of a short request
+ * for a longer one.
  */
 import type { Header } from "./header.ts";
 import type { Host } from "./host.ts";
@@ -14,7 +15,7 @@ interface Request {
   readonly kind: Message["kind"];
   readonly from: number;
   readonly term: number | undefined;
-  /** The index up to which a yes to it speaks. It is 0 for a part of a snapshot. */
+  /** The last index that an acknowledgement of it covers. It is 0 for a part of a snapshot. */
   readonly end: number;
   readonly hasEntries: boolean;
   /** How many steps came before the receipt. */
@@ -27,7 +28,7 @@ export class Requests {
   readonly #format: Header["format"];
   /** By server: its requests by their ids, which a reply repeats in a wire trace. */
   readonly #byId: (Map<string, Request[]> | undefined)[] = [];
-  /** By server: the time of its first request with some sender, term and end. */
+  /** By server: when it first received a request with a given sender, term and end. */
   readonly #byEnd: (Map<string, number> | undefined)[] = [];
   /** The request that was received last. */
   #last: Request | undefined;
@@ -67,10 +68,10 @@ export class Requests {
   }
 
   /**
-   * Checks that a vote or an acknowledgement of the spec is what a logged yes promises.
+   * Checks that a vote or an acknowledgement of the spec is what a logged reply promises.
    *
    * @param received what the line of the reply has received
-   * @returns whether an id names the request. The yes then counts in the term of that request.
+   * @returns whether an id names the request. The reply then counts in the term of that request.
    */
   requireAnswer(
     reply: Message,
@@ -78,7 +79,7 @@ export class Requests {
     host: Host,
     received: readonly Message[],
   ): boolean {
-    // GrantVote needs the request, and a matchIndex says by itself what it promises.
+    // GrantVote takes the request as its argument, and a matchIndex is an explicit promise.
     const lacksIndex = message.type === "Ack" && reply.index === undefined;
     const fits = (it: Request) =>
       it.term === message.term &&
@@ -87,20 +88,20 @@ export class Requests {
     const named = this.#namedById(reply, host);
     const own = this.#ofSameCall(reply, received);
     if (named !== undefined)
-      need(named.some(fits), "a yes does not answer the request with its id");
+      need(named.some(fits), "a positive reply does not answer the request with its id");
     else if (lacksIndex && own !== undefined)
-      need(own.end === message.index, "a yes does not answer the request of its line");
+      need(own.end === message.index, "an acknowledgement does not answer the request of its line");
     else if (lacksIndex) {
       const time = this.#byEnd[host.server]?.get(`${reply.to} ${message.term} ${message.index}`);
       need(
         time !== undefined && time < message.step,
-        "a yes answers no request that its server has received",
+        "an acknowledgement answers no request that its server has received",
       );
     }
     return named !== undefined;
   }
 
-  /** Whether a logged reply may stand for no message of the spec. Then no step can count it. */
+  /** Whether a logged reply needs no message in the spec. Then no step can count it. */
   promisesNothing(reply: Message, host: Host, received: readonly Message[]): boolean {
     if (reply.kind !== "Vote" && reply.kind !== "Ack") return false;
     // etcd's raft logs an acknowledgement before it stores the entries, and sends it only after.
@@ -111,10 +112,10 @@ export class Requests {
     if (reply.kind === "Vote") return named?.some(({ kind }) => kind === "PreVote") === true;
     if (named !== undefined) return named.some((it) => isFromLeader(it) && !it.hasEntries);
     const own = this.#ofSameCall(reply, received);
-    // Nothing names its request, so it may answer a heartbeat, if one of its term has arrived.
+    // Its request is unknown. It may answer a heartbeat, if one of its term has arrived.
     if (own === undefined)
       return this.#byEnd[host.server]?.has(`${reply.to} ${reply.term} empty`) === true;
-    // A yes in another term than its snapshot's tells the old leader only that term.
+    // If the reply to a snapshot has a different term, it only reports that term to the old leader.
     return own.end === 0 || (own.kind === "Commit" && own.term !== reply.term);
   }
 
@@ -124,7 +125,7 @@ export class Requests {
     return [id].flat().flatMap((each) => this.#byId[server]?.get(`${to} ${nameOf(each)}`) ?? []);
   }
 
-  /** In a handler trace, a reply to the leader whose request the same call has received. */
+  /** In a handler trace: the request that the same call has received from the reply's receiver. */
   #ofSameCall({ to }: Message, received: readonly Message[]): Request | undefined {
     const last = received.at(-1);
     const isRequest = last?.kind === "Entries" || last?.kind === "Commit";

@@ -10,7 +10,10 @@ export interface Source {
   read(body: unknown): unknown;
 }
 
-/** Parses `a.b`, `a+1`, `a-1`, `!a`, `a=word`, `true` or `false`. A list `+1` lacks its first item. */
+/**
+ * Parses `a.b`, `a+1`, `a-1`, `!a`, `a=word`, `true` or `false`. If `a` is a list, `a+1` is that
+ * list without its first item.
+ */
 export function sourceOf(text: string): Source {
   if (text === "true" || text === "false") return { text, path: null, read: () => text === "true" };
   // The path is the shortest start that leaves an offset, an `=word` or nothing.
@@ -37,7 +40,7 @@ export function valueAt(value: unknown, path: string): unknown {
   return inner;
 }
 
-/** A copy without the value at a path. An object that had nothing else goes too. */
+/** A copy without the value at a path. An inner object that becomes empty is removed too. */
 export function without(object: Fields, path: string): Fields {
   const [name = "", ...inner] = path.split(".");
   const { [name]: value, ...others } = object;

@@ -3,6 +3,10 @@ import { fieldOf, lengthOf, termOf, type Value } from "./spec.ts";
 
 export interface SpecMessage {
   readonly value: Value;
+  /**
+   * Ask is RequestVote, and Vote is a granted vote. Entries is AppendEntries, and Ack acknowledges
+   * it. Commit announces a commit, and is InstallSnapshot if it has entries. Log is a stored log.
+   */
   readonly type: "Ask" | "Vote" | "Entries" | "Ack" | "Commit" | "Log";
   readonly from: number;
   readonly to: number;

@@ -10,7 +10,7 @@ type Compiled = ReturnType<typeof buildSteps>;
 type State = ReturnType<Compiled["blank"]>;
 type Operator = (...operands: unknown[]) => unknown;
 
-/** Gets each step, and each value that the kernel reads from the state. TLC can then repeat them. */
+/** Sees each step, and each value that the kernel reads from the state, for a replay by TLC. */
 export interface Observer {
   begin(size: number, dialect: Value, start: Value): void;
   step(action: string, server: number, args: readonly Value[], sent: Value | undefined): void;
@@ -38,14 +38,14 @@ export function itemsOf<Item = Value>(value: Value | undefined): readonly Item[]
 export const lengthOf = (sequence: Value): number => (sequence as R.FunctionValue).domain.size;
 export const termOf = fieldOf("term");
 
-/** The constants of the execution that is evaluated now. Executions share the compiled code. */
+/** The constants of the current execution. All executions share the compiled code. */
 let constants: { readonly dialect: Value; readonly start: Value };
 const compiled = new Map<string, Compiled>();
 
 function compile(build: typeof buildSteps, size: number): Compiled {
   const key = `${build === buildSteps} ${size}`;
   const Server = setOf(Array.from({ length: size }, (_, position) => position + 1));
-  // The actions read DialectOf and StartOf, and not the last three of these.
+  // The actions read DialectOf and StartOf. They do not read Command, Dialect or Start.
   const values = { Server, Nil: 0, Command: R.EMPTY_SET, Dialect: false, Start: false };
   const supplied = { DialectOf: () => constants.dialect, StartOf: () => constants.start };
   if (!compiled.has(key)) compiled.set(key, build(new Map(Object.entries(values)), supplied));
@@ -79,8 +79,8 @@ export class Spec {
     this.#observer = observer;
     constants = this.#constants;
     const { IsDialect, IsStart, StepsInit } = this.#steps.operators as Record<string, Operator>;
-    need(IsDialect?.(dialect) === true, "the quorums of the header do not meet (IsDialect)");
-    need(IsStart?.(dialect, start) === true, "no run of Raft leads to this start (IsStart)");
+    need(IsDialect?.(dialect) === true, "the quorums of the header do not intersect (IsDialect)");
+    need(IsStart?.(dialect, start) === true, "no behavior of Raft leads to this start (IsStart)");
     const blank = this.#steps.blank();
     this.state = blank;
     StepsInit?.(blank, () => {
@@ -104,16 +104,16 @@ export class Spec {
     return sent;
   }
 
-  /** Takes one of the steps Claim… of SafeSteps. They check a logged value, and change nothing. */
+  /** Takes a step Claim… of SafeSteps: a stuttering step whose guard checks a logged value. */
   claim(action: string, server: number, ...args: Value[]): void {
     this.#require(this.#steps, this.state, action, server, args);
     this.#observer?.step(action, server, args, undefined);
   }
 
   /**
-   * Takes a step of SafeClients. The sets of the returned state have what the step added.
+   * Takes a step of SafeClients. The sets of the returned state contain what the step added.
    *
-   * @param members what its sets have. The caller must leave out nothing that could forbid the step.
+   * @param members the sets before the step. They must contain every member that could disable it.
    */
   takeForClients(
     action: string,
@@ -188,7 +188,7 @@ export class Spec {
     constants = this.#constants;
     const next = spec.blank();
     let after: State | undefined;
-    // A compiled action fills `next`, calls the function if it is enabled, and empties `next` again.
+    // A compiled action fills `next`, calls the callback if it is enabled, and then clears `next`.
     (spec.operators[action] as Operator)(now, next, server, ...args, () => {
       after = spec.copy(next);
     });
@@ -197,7 +197,7 @@ export class Spec {
 }
 
 function dialectOf({ voters, witnesses, goesByApplied, commitQuorum }: Header): Value {
-  // The smallest election quorum that meets every other one, and every commit quorum.
+  // The smallest election quorum that intersects every other one, and every commit quorum.
   const count = new Set(voters).size;
   const electionQuorum = commitQuorum && 1 + Math.max(Math.floor(count / 2), count - commitQuorum);
   const sets = { voters: setOf(voters), witnesses: setOf(witnesses) };

@@ -19,7 +19,7 @@ export const MAX_CERTIFIED_START = 100_000;
  */
 export function startOf(start: Start, header: Header, newCommand: () => number): Value {
   const configuration = record({ index: 0, voters: setOf(header.voters), newVoters: setOf([]) });
-  // An index and a term name one entry, in whichever log it stands.
+  // An index and a term identify one entry, in every log that has it.
   const entries = new Map<string, Value>();
   const logOf = (runs: Runs): Value => {
     const log: Value[] = [];

@@ -1,4 +1,4 @@
-/** Compares the state that a line shows with the spec's. */
+/** Compares the logged state of a server with the spec's. */
 import type { Entries } from "./entries.ts";
 import type { Host } from "./host.ts";
 import type { Log, State } from "./read-line.ts";
@@ -14,7 +14,7 @@ export interface Context {
   readonly entries: Entries;
 }
 
-/** Compares all of a state but lastApplied, which belongs to the state machine. */
+/** Compares every field except lastApplied, which machine.ts checks. */
 export function compareState(state: State, host: Host, context: Context): void {
   const { spec } = context;
   const { server } = host;
@@ -29,7 +29,13 @@ export function compareState(state: State, host: Host, context: Context): void {
   const { commitIndex, snapshotIndex, snapshotTerm } = state;
   if (commitIndex !== undefined) claimCommitted("commitIndex", commitIndex, server, context);
   if (snapshotIndex) claimCommitted("snapshotIndex", snapshotIndex, server, context);
-  else leaveUnreadIfLower("snapshotIndex", snapshotIndex, spec.of("commitIndex", server), context.reader);
+  else
+    leaveUnreadIfLower(
+      "snapshotIndex",
+      snapshotIndex,
+      spec.of("commitIndex", server),
+      context.reader,
+    );
   if (!snapshotIndex) context.reader.leaveUnread("the term of an empty snapshot", snapshotTerm);
   else if (snapshotTerm !== undefined)
     needSame("snapshotTerm", snapshotTerm, spec.termAt(server, snapshotIndex));
@@ -45,7 +51,10 @@ export function noteSnapshot({ entries, count }: SpecMessage, host: Host, spec: 
   host.unchangedUpTo = same;
 }
 
-/** A program may know less than the spec allows. Such a value is checked only against that limit. */
+/**
+ * A program may know less than the spec allows. Such a value is checked only against that upper
+ * limit, so it counts as unread.
+ */
 export function leaveUnreadIfLower(
   name: string,
   logged: number | undefined,
@@ -75,7 +84,7 @@ function compareVote(
   const vote = spec.of("votedFor", host.server);
   if (votedFor === vote) return;
   if (currentTerm === undefined) reader.leaveUnread("a vote without its term", votedFor);
-  // Some programs write the leader of the term into votedFor, after they have voted for another.
+  // Some programs write the term's leader into votedFor, although they voted for another server.
   else if (vote !== 0 && host.lastAppendEntries !== undefined)
     spec.claim("ClaimLeader", host.server, host.lastAppendEntries, votedFor);
   else reject("votedFor is another server in the spec");
@@ -115,7 +124,7 @@ function compareEnd(state: State, server: number, { spec, reader }: Context): vo
   const { lastLogIndex, lastLogTerm, snapshotIndex = 0 } = state;
   if (lastLogIndex === undefined && lastLogTerm === undefined) return;
   const lastIndex = spec.lastIndex(server);
-  // Some programs say 0 for the end of a log that a snapshot has emptied.
+  // Some programs log 0 for the end of a log that a snapshot has emptied.
   if (lastLogIndex === 0 && snapshotIndex > 0 && snapshotIndex === lastIndex) {
     reader.leaveUnread("the end of an empty log", [lastLogIndex, lastLogTerm]);
     return;
@@ -137,7 +146,7 @@ function compareLog(
   needSame("the end of the log", end, spec.lastIndex(server));
   if (log.entries.length === 0 && before < end)
     reader.leaveUnread("the end of an empty log", log.from);
-  // The line says that nothing before `from` has changed, unless a snapshot covers it.
+  // The line claims that nothing before `from` has changed, unless a snapshot covers it.
   const kept = Math.max(host.unchangedUpTo, snapshotIndex ?? host.installedIndex);
   need(before <= kept, "the spec changes entries that the line leaves as they were");
   for (const [offset, logged] of log.entries.entries()) {

@@ -9,7 +9,7 @@ import { sourceOf, valueAt, without } from "./source.ts";
 export interface Effects {
   /** A name of the format gets another meaning. @param correction as `--read` has it */
   replace(correction: string): void;
-  /** Fields of an entry are no part of its command. */
+  /** These fields of an entry are not part of its command, so they are dropped. */
   drop(fields: Fields): void;
 }
 
@@ -77,7 +77,7 @@ function translateEntry(
   losses: Effects,
 ): unknown {
   if (typeof logged !== "object" || logged === null) return logged;
-  // A tuple becomes an object, whose names are its places.
+  // A tuple becomes an object whose keys are its positions.
   let entry: Fields = isObject(logged) ? logged : { ...logged };
   if (term !== undefined) {
     if ((obviousName("entry", term) ?? "term") !== "term") losses.replace(`entry.term=${term}`);

@@ -25,9 +25,9 @@ export class Translator {
   readonly #used = new Set<Translation>();
   /** The type of the last message with each id, by its server, its end and its peer. */
   readonly #requests: Map<string, string | undefined> | undefined;
-  /** The paths that messages have, with their type. */
+  /** The paths that occur in some message, each with the type of that message. */
   readonly #present = new Set<string>();
-  /** By such a path: the correction that has read its absence as true. */
+  /** By such a path: the correction that has read a missing value as true. */
   readonly #absent = new Map<string, string>();
 
   constructor(table: readonly Translation[], reader: Reader) {
@@ -51,7 +51,7 @@ export class Translator {
     return message;
   }
 
-  /** `!x` is a constant if no message has `x`. */
+  /** If no message has `x`, then `!x` is a constant, and a constant needs the header. */
   finish(): void {
     for (const [path, correction] of this.#absent)
       need(this.#present.has(path), needsHeader(correction));
@@ -111,12 +111,12 @@ function isConstantOrDerived(type: string, field: string, text: string): boolean
   return text !== path || !(own === field || isFree);
 }
 
-/** Otherwise a row could write `Success` past the checks, or pick one message by its id. */
+/** Otherwise a row could bypass the checks with `Success`, or select one message by its id. */
 function requireWellFormed({ fields, tags = [] }: Translation): void {
   for (const field of Object.keys(fields))
     need(
       OWN_NAMES.message.has(field) || field === "entry.term" || field === "entry.command",
-      `${field} is no name of the format`,
+      `${field} is not a name of the format`,
     );
   for (const tag of tags)
     need(ownFieldOf(sourceOf(tag).path) === undefined, `the tag ${tag} uses a name of the format`);

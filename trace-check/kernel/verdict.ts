@@ -1,4 +1,4 @@
-/** What the kernel answers. Every check either holds or throws, and a throw means "not certified". */
+/** The kernel's verdict. Every check either holds or throws, and a throw means "not certified". */
 
 /** Values of a trace that the kernel did not compare. */
 export interface Unread {
@@ -6,9 +6,9 @@ export interface Unread {
   readonly count: number;
 }
 
-/** A name of the trace that was read as one of the format's own. */
+/** A name in the trace that was read as a name of the format, such as `voted_for`. */
 export interface ReadAs {
-  /** Where the name stands: in a line, a state, a message, an entry, or as a type or a role. */
+  /** Where the name occurs: in a line, a state, a message, an entry, or as a type or a role. */
   readonly place: string;
   readonly logged: string;
   readonly name: string;
@@ -23,11 +23,11 @@ export interface Certified {
   readonly values: number;
   readonly unread: readonly Unread[];
   readonly readAs: readonly ReadAs[];
-  /** How many entries of the behavior no line shows. */
+  /** How many entries of the behavior are not logged in any line. */
   readonly hiddenEntries: number;
 }
 
-/** This certificate does not explain the trace. Another one may, so it accuses nobody. */
+/** This certificate does not explain the trace. Another one may, so the trace may be correct. */
 export interface NotCertified {
   readonly isCertified: false;
   readonly file: string;
@@ -38,22 +38,22 @@ export interface NotCertified {
 
 export type Verdict = Certified | NotCertified;
 
-/** Why the kernel stops. */
+/** The kernel rejects the certificate. The message is the reason. */
 export class Rejection extends Error {
   override name = "Rejection";
 }
 
-/** Stops the kernel. */
+/** Rejects the certificate. */
 export function reject(reason: string): never {
   throw new Rejection(reason);
 }
 
-/** Stops the kernel unless the condition holds. */
+/** Rejects the certificate unless the condition holds. */
 export function need(condition: boolean, reason: string): asserts condition {
   if (!condition) reject(reason);
 }
 
-/** Stops the kernel unless a logged value is the spec's. */
+/** Rejects the certificate unless a logged value equals the spec's value. */
 export function needSame(name: string, logged: unknown, expected: unknown): void {
   if (logged !== expected) reject(`${name} is ${logged} in the trace, and ${expected} in the spec`);
 }

@@ -1,4 +1,4 @@
-/** The kernel's one function. README.md in this folder says what its answer means. */
+/** The kernel's entry point. README.md in this folder explains what its verdict means. */
 import type { Certificate } from "./certificate.ts";
 import type { Execution } from "./files.ts";
 import { Lines } from "./lines.ts";
@@ -13,8 +13,8 @@ import { need, Rejection, type Verdict } from "./verdict.ts";
 export const MAX_EXTRA_MOVES = 200_000;
 
 /**
- * Checks that a certificate explains every line of an execution. It never throws: whatever goes
- * wrong, the trace is not certified.
+ * Checks that a certificate explains every line of an execution. It never throws: after any error,
+ * the verdict is "not certified".
  */
 export function verify(
   execution: Execution,

@@ -224,7 +224,7 @@ test.each([
   [{ fields: { success: "true" } }, "the header needs it"],
   [{ fields: { success: "!nothing" } }, "the header needs it"],
   [{ fields: { success: "term=1" } }, "the header needs it"],
-  [{ fields: { Success: "true" } }, "Success is no name of the format"],
+  [{ fields: { Success: "true" } }, "Success is not a name of the format"],
   [{ fields: {}, tags: ["id=2"] }, "uses a name of the format"],
 ])("a table cannot invent what a message of the format leaves out: %j", async (row, reason) => {
   expect(await withInventedYes(row)).toMatchObject({ reason: expect.stringContaining(reason) });

@@ -115,9 +115,9 @@ function learns(commit: number, role = "StateFollower"): Run {
 
 // biome-ignore format: one case a line
 export const ETCD: readonly Case[] = [
-  ["a line of another logger as an event", "no event of etcd's raft", (ok) => (ok ? skips(idle(), { level: "info" }) : idle().line({ level: "info" }))],
+  ["a line of another logger as an event", "not an event of etcd's raft", (ok) => (ok ? skips(idle(), { level: "info" }) : idle().line({ level: "info" }))],
   ["an event without a state", "the event has no state", (ok) => idle().line(event(2, "Ready", ok ? {} : { state: undefined }))],
-  ["an unknown role", "StateChief is no role", (ok) => idle().line(event(2, "Ready", ok ? {} : { role: "StateChief" }))],
+  ["an unknown role", "StateChief is not a role", (ok) => idle().line(event(2, "Ready", ok ? {} : { role: "StateChief" }))],
   ["a commit without a quorum", "does not enable ClaimCommit", (ok) => idle().line(event(2, "Commit", { state: { term: 0, vote: "0", commit: ok ? 0 : 1 } }))],
   ["a first event that is no start", "does not begin with its start", (ok) => etcd(ok ? "InitState" : "Commit").line(event(1, "Ready"))],
   ["an action before the start", "acts before its start", (ok) => beginsAfter(ok ? "InitState" : "BecomeLeader")],
@@ -134,7 +134,7 @@ export const ETCD: readonly Case[] = [
   ["a received message that nobody sent", "no earlier line sends", (ok) => votes({ ...ASK, index: ok ? 0 : 1 })],
   ["a candidate with other voters", "other voters than in the spec", (ok) => asks(ASK, { conf: [ok ? VOTERS : ["1"], []] })],
   ["a change that is no object", "a change is not an object", (ok) => grows(ok ? [ADDS("2")] : [ADDS("2"), null])],
-  ["another change than the announced one", "no line shows that", (ok) => grows([ADDS(ok ? "2" : "3")])],
+  ["another change than the announced one", "no line logs that", (ok) => grows([ADDS(ok ? "2" : "3")])],
   ["a commit in a skipped line", "shows a new commit", (ok) => crashes({ state: { term: 1, vote: "0", commit: ok ? 0 : 1 } })],
   ["a follower's commit in a skipped line that no message covers", "shows a new commit", (ok) => learns(ok ? 1 : 0)],
   ["a leader's commit in a skipped line", "shows a new commit", (ok) => learns(1, ok ? "StateFollower" : "StateLeader")],

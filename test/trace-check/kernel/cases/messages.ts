@@ -83,10 +83,10 @@ export const MESSAGES: readonly Case[] = [
   ["a request that hides its entries beside one that shows them", "a request without entries has some", (ok) => handlers().elected().sends().call(1, { sent: { ...APPEND, entries: undefined } }, ["SendEntries", 1, 2, 0, ok ? 0 : 1, 0])],
   ["a part of a snapshot as the whole", "done is false", (ok) => sendsSnapshot({ done: false }, !ok)],
   ["a snapshot with a later term", "the term of a message", (ok) => sendsSnapshot({ term: ok ? 1 : 2 })],
-  ["a named entry that is not committed", "no step tells the committed entry", (ok) => names(ok ? 1 : 2, 1)],
-  ["a named entry of another term", "no step tells the committed entry", (ok) => names(1, ok ? 1 : 2)],
+  ["a named entry that is not committed", "no step announces the committed entry", (ok) => names(ok ? 1 : 2, 1)],
+  ["a named entry of another term", "no step announces the committed entry", (ok) => names(1, ok ? 1 : 2)],
   ["a message from before a restart", "before a restart", (ok) => sendsLate(wire().take(...CAMPAIGN), ["AskForVote", 1, 2], { restarted: !ok, sent: ASK })],
-  ["a refusal from a later term", "a refusal has a later term", (ok) => handlers().asks().receives(2, refusal(ok ? 0 : 1))],
+  ["a refusal from a later term", "a rejection has a later term", (ok) => handlers().asks().receives(2, refusal(ok ? 0 : 1))],
 
   ["a received message that nobody sent", "no earlier line sends", (ok) => wire().asks().call(2, { received: { ...ASK, term: ok ? 1 : 2 } })],
   ["a received message with another id", "no earlier line sends", (ok) => wire().asks({ id: 7 }).call(2, { received: { ...ASK, id: ok ? 7 : 8 } })],
