@@ -1,4 +1,4 @@
-/** Judges a trace by handler, or a trace of etcd's raft, while its lines are read. */
+/** Checks a handler trace, or a trace of etcd's raft, while its lines are read. */
 import { requireHeap } from "../src/support/heap.ts";
 import { decodeEtcd } from "./read/etcd-raft/read.ts";
 import { mergeStreams } from "./read/files/causal-order.ts";
@@ -42,8 +42,8 @@ export async function* handlerCalls(section: Section, indexing: Indexing): Async
 }
 
 /**
- * Reads the files of one execution, merges their calls, and judges them up to the first failure. If
- * only the end shows that an earlier line fails, the files are judged again.
+ * Reads the files of one execution, merges their calls, and checks them up to the first failure.
+ * If an earlier line fails only at the end of the trace, the files are checked again.
  *
  * @throws TraceFormatError
  */
@@ -122,9 +122,9 @@ function slipsIn(checker: CallChecker, firstCalls: ReadonlyMap<string, Call>): r
   });
 }
 
-/** The memory that the judge may need for one step, and for one entry of an initial snapshot. */
+/** The memory that the checker may need for one step, and for one entry of an initial snapshot. */
 const BYTES_PER_STEP = 300;
-const BYTES_PER_HIDDEN_ENTRY = 16;
+const BYTES_PER_UNLOGGED_ENTRY = 16;
 const STEPS_BETWEEN_CHECKS = 10_000;
 
 /**
@@ -134,7 +134,7 @@ const STEPS_BETWEEN_CHECKS = 10_000;
 class MemoryCheck {
   readonly #checker: CallChecker;
   #checkedAt = 0;
-  #hidden = 0;
+  #unlogged = 0;
 
   constructor(checker: CallChecker) {
     this.#checker = checker;
@@ -146,11 +146,11 @@ class MemoryCheck {
    * @throws HeapFullError
    */
   beforeAdmitting(calls: readonly Call[]): void {
-    let hidden = 0;
+    let unlogged = 0;
     for (const { isInitial, state } of calls)
-      if (isInitial) hidden += Math.min(state.snapshotIndex ?? 0, MAX_INITIAL_INDEX);
-    this.#hidden += hidden;
-    if (hidden > 0) requireHeap(BYTES_PER_HIDDEN_ENTRY * this.#hidden);
+      if (isInitial) unlogged += Math.min(state.snapshotIndex ?? 0, MAX_INITIAL_INDEX);
+    this.#unlogged += unlogged;
+    if (unlogged > 0) requireHeap(BYTES_PER_UNLOGGED_ENTRY * this.#unlogged);
   }
 
   /** Assumes that the next interval has as many steps as the last one. @throws HeapFullError */

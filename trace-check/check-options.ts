@@ -1,4 +1,4 @@
-/** What a caller gives to `checkPaths`, and what it is told about each trace. */
+/** What a caller gives to `checkPaths`, and what it gets for each trace. */
 
 import type { CertifiedPart } from "./certifying.ts";
 import type { ConformanceOptions } from "./executions.ts";
@@ -12,18 +12,20 @@ export interface CheckOptions extends ConformanceOptions {
   readonly engine: Engine;
   /** By default those of the package, which are read only if a trace needs them. */
   readonly words?: Words;
-  /** Whether to count how often each rule allowed and refused a step. */
+  /** Whether to count how often each rule allowed a step, and how often it did not. */
   readonly countRules?: boolean;
   /** Is called for each trace that diverges. With `needsEvents`, also for each valid trace. */
   readonly onVerdict?: (checked: CheckedTrace) => void;
   readonly needsEvents?: boolean;
-  /** For a wire trace that Lockstep has written: by each field, the name that the program gives it. */
+  /**
+   * For a wire trace that Lockstep has written: by each field, the name that the program gives it.
+   */
   readonly fieldNames?: Readonly<Record<string, string>>;
   /** Writes a minimal diverging trace to a file. Returns the file and its number of events. */
   readonly minimise?: (checked: CheckedTrace) => Promise<Explanation["minimal"]>;
-  /** Whether to judge calls and messages without a certificate. They then count as not certified. */
+  /** Whether to check calls and messages without a certificate. They are then not certified. */
   readonly skipsCertificates?: boolean;
-  /** Gets the lines of each certificate that the kernel has accepted. A trace of steps needs none. */
+  /** Gets the lines of each certificate that the kernel has accepted. A step trace needs none. */
   readonly onCertificate?: (lines: Iterable<string>) => void;
   /** Is called after each trace, with the totals so far. */
   readonly onProgress?: (traces: number, events: number) => void;
@@ -34,7 +36,7 @@ export interface CheckedTrace {
   readonly loaded: LoadedTrace;
   readonly verdict: Verdict;
   readonly explanation: Explanation | null;
-  /** The judge of a trace by handler. Its events then stand for the calls that the judge kept. */
+  /** The checker of a handler trace. Its events then stand for the calls that the checker kept. */
   readonly calls?: CallChecker;
   /** Whether it is certified, and what was unread. */
   readonly certificates?: CertifiedPart["counts"];

@@ -1,6 +1,6 @@
 /**
- * Checks the traces at some paths. Each trace is read, judged, certified or explained, and added
- * to the result.
+ * Checks the traces at some paths. Each trace is read, gets a verdict, is certified or explained,
+ * and is added to the result.
  */
 import { EnvironmentError } from "../src/support/environment-error.ts";
 import { HeapFullError } from "../src/support/heap.ts";
@@ -41,7 +41,8 @@ import { inThreads } from "./threads.ts";
 import { checkIfStateless, checkWire, type WireResult } from "./wire.ts";
 
 /**
- * What one trace adds to the result. `judged` is there if it diverges, or if its events are needed.
+ * What one trace adds to the result. `checked` is there if it diverges, or if its events are
+ * needed.
  */
 type TraceResult = readonly [
   counts: Partial<CheckResult>,
@@ -105,7 +106,7 @@ export async function checkPaths(
   return { ...result, engine: enginesOf(result) };
 }
 
-/** Who has judged. A wire trace has a judge of its own, whatever the engine. */
+/** Which checker gave the verdict. A wire trace has its own, whatever the engine. */
 function enginesOf({ engine, traces, basis }: CheckResult): string {
   const byMessages = basis.byMessages ?? 0;
   const engines = [
@@ -122,7 +123,7 @@ class Check {
   readonly #rules: readonly string[] | null;
   /** 0 if traces of steps must be loaded whole for the engine. */
   readonly #workers: number;
-  /** The current batch: traces of steps to judge, and judged calls for the engine to confirm. */
+  /** The current batch: step traces to check, and checked calls for the engine to confirm. */
   readonly #steps: (LoadedSteps & { readonly name: string })[] = [];
   readonly #calls: CheckedCalls[] = [];
   #eventsWaiting = 0;
@@ -175,7 +176,7 @@ class Check {
     }
   }
 
-  /** The sections of a file that are still to be judged. An exact, valid trace of steps leaves none. */
+  /** The sections of a file that are still to be checked. An exact, valid step trace has none. */
   async open(input: Source): Promise<readonly Section[]> {
     const source = await rereadable(input);
     const mayBeSteps = this.#workers > 0 && this.#options.from === undefined;
@@ -192,7 +193,7 @@ class Check {
     if (format === "steps" && allow?.length) this.tally.add({ notes: [ALLOW_NEEDS_CALLS] });
   }
 
-  /** Reads the sections of one execution, and judges them or adds them to the batch. */
+  /** Reads the sections of one execution, and checks them or adds them to the batch. */
   async add(sections: readonly Section[]): Promise<void> {
     const format = formatOf(sections, this.#options);
     this.#noteUnusedOptions(format);
@@ -213,7 +214,7 @@ class Check {
   }
 
   /**
-   * Judges a trace of steps while it is read, or else loads it into the batch.
+   * Checks a step trace while it is read, or else loads it into the batch.
    *
    * @throws TraceFormatError
    */
@@ -226,7 +227,7 @@ class Check {
     this.#eventsWaiting += loaded.trace.events.length;
   }
 
-  /** Replays the calls of a trace by handler, and adds it to the batch. @throws TraceFormatError */
+  /** Replays the calls of a handler trace, and adds it to the batch. @throws TraceFormatError */
   async #addCalls(sections: readonly Section[]): Promise<void> {
     const options = this.#options;
     const { engine, needsEvents, minimise } = options;
@@ -239,8 +240,8 @@ class Check {
         : await checkAndCertifyCalls(sections, settings);
     } catch (error) {
       if (!(error instanceof TraceFormatError)) throw error;
-      // The replay has refused the trace. If it shows no state, its messages may still be enough
-      // for a verdict. Null means that the refusal stands.
+      // The replay has found the trace invalid. If it logs no state, its messages may still be
+      // enough for a verdict. Null means that the error stands.
       const byMessages = await checkIfStateless(sections, options, error.message);
       if (byMessages === null) throw error;
       return await this.#reportWire(sections, byMessages);
@@ -270,8 +271,7 @@ class Check {
   }
 
   /**
-   * Lets the engine judge the waiting traces of steps and confirm the waiting calls, and reports
-   * them.
+   * Lets the engine check the waiting step traces and confirm the waiting calls, and reports them.
    */
   async endBatch(): Promise<void> {
     const { engine } = this.#options;
@@ -332,7 +332,7 @@ class Check {
   }
 
   /**
-   * Takes the verdict from the judge, and explains a failure. The failing call is the last event.
+   * Takes the verdict from the checker, and explains a failure. The failing call is the last event.
    */
   #resultOfCalls({ checker: calls, group, part }: CheckedCalls): TraceResult {
     const { needsEvents } = this.#options;
@@ -347,7 +347,7 @@ class Check {
     return [countsOf(calls), { loaded, verdict, explanation, calls }, part];
   }
 
-  /** Adds one trace to the result, and tells the caller of `checkPaths`. */
+  /** Adds one trace to the result, and reports it to the caller of `checkPaths`. */
   async #report(...[counts, checked, part = NOT_SOUGHT]: TraceResult): Promise<void> {
     const { minimise, onVerdict, onCertificate, onProgress } = this.#options;
     const minimal = (checked?.explanation && (await minimise?.(checked))) ?? null;

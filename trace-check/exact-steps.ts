@@ -1,4 +1,4 @@
-/** The fast way for a trace of steps. It can only pass a trace: `steps.ts` gives any other verdict. */
+/** The fast way for a step trace. It can only pass a trace: `steps.ts` gives any other verdict. */
 import { FormatError, TraceFormatError } from "../src/trace/error.ts";
 import { mergeStreams } from "./read/files/causal-order.ts";
 import { executionOf, isOfExecution } from "./read/files/merge.ts";
@@ -23,8 +23,8 @@ interface ExactOptions {
 }
 
 /**
- * Judges a trace while each of its files is read once, and returns its counts. Null unless the files
- * are exact and the trace is valid.
+ * Checks a trace while each of its files is read once, and returns its counts. Null unless the
+ * files are exact and the trace is valid.
  */
 export async function checkExactSteps(sources: readonly Source[], options: ExactOptions) {
   try {
@@ -47,7 +47,7 @@ export async function checkExactExecution(
   return await checkExactSteps(sources, { rules, isExecution: true });
 }
 
-/** Decodes an exact file and judges nothing, for a benchmark. @throws if the file is not exact */
+/** Decodes an exact file without a check, for a benchmark. @throws if the file is not exact */
 export async function decodeExactSteps(source: Source): Promise<void> {
   const exact = await ExactFile.open(source);
   if (exact === null) throw new NotExact();
@@ -94,7 +94,9 @@ async function* asLines(
   for await (const events of batches) yield events.map((event) => asLine(file, event, receipts));
 }
 
-/** An event with what the merge asks of a line. No error of this way is shown, so none has a line. */
+/**
+ * An event with the fields that the merge needs. This path reports no errors, so it has no line.
+ */
 function asLine(file: string, event: DecodedEvent, receipts: Receipts) {
   const { server, seq } = event;
   const received = event.received === undefined ? undefined : receipts.idOf(event.received);

@@ -14,9 +14,9 @@ import { countsOf } from "./search/calls/summary.ts";
 import { checkSteps } from "./steps.ts";
 import { checkWire } from "./wire.ts";
 
-/** How traces are read and judged. */
+/** How traces are read and checked. */
 export interface ConformanceOptions {
-  /** Reads another program's own format. By default, files are traces of steps or by handler. */
+  /** Reads another program's own format. By default, files are step traces or handler traces. */
   readonly from?: "etcd-raft" | undefined;
   /** Whether a safe difference from the paper fails. */
   readonly strict?: boolean | undefined;
@@ -34,7 +34,7 @@ export interface Task extends ConformanceOptions {
   readonly rules: readonly string[] | null;
 }
 
-/** Which judge gets an execution. The header of its first section decides. */
+/** Which checker gets an execution. The header of its first section decides. */
 export function formatOf(
   [first]: readonly Section[],
   { from }: ConformanceOptions,
@@ -44,7 +44,7 @@ export function formatOf(
   return isWireHeader(header) ? "wire" : "steps";
 }
 
-/** Whether an execution is a trace by handler, or a trace of etcd's raft. */
+/** Whether an execution is a handler trace, or a trace of etcd's raft. */
 export function hasCalls(sections: readonly Section[], options: ConformanceOptions): boolean {
   return formatOf(sections, options) === "calls";
 }
@@ -80,12 +80,12 @@ export function executionKey(header: unknown, { from }: ConformanceOptions): str
   if (from !== undefined || name === undefined || name === null) return null;
   const text = typeof name === "object" ? JSON.stringify(name) : String(name);
   // Files of different formats or groups are never joined, whatever their names. In the key, a
-  // trace by handler has the format true, and a trace of steps false.
+  // handler trace has the format true, and a step trace false.
   const format = isWireHeader(header) ? "wire" : hasGroups;
   return JSON.stringify([format, text, hasGroups ? groupOf(header) : null]);
 }
 
-/** The counts of a valid trace of steps. Null if it must be loaded whole. @throws TraceFormatError */
+/** The counts of a valid step trace. Null if it must be loaded whole. @throws TraceFormatError */
 export async function validSteps(sections: readonly Section[], rules: readonly string[] | null) {
   // A file that is a whole trace had the fast way before its sections were sought.
   const isExecution = executionKey(sections[0]?.header.value, {}) !== null;
@@ -94,7 +94,7 @@ export async function validSteps(sections: readonly Section[], rules: readonly s
 }
 
 /**
- * The work of a thread: judges and certifies the files of one trace, and returns its counts. Null
+ * The work of a thread: checks and certifies the files of one trace, and returns its counts. Null
  * unless they are exactly one valid trace. The main thread then reads them again, to explain the
  * failure.
  *

@@ -1,4 +1,4 @@
-/** Judges a trace by handler line by line, while it is recorded. It does not need Node. */
+/** Checks a handler trace line by line, while it is recorded. It does not need Node. */
 
 import type { Basis } from "./read/basis.ts";
 import { atLine, HEADER_LINE } from "./read/files/traces.ts";
@@ -23,14 +23,14 @@ export interface LineFailure {
   readonly message: string;
 }
 
-/** The judge of one execution whose lines come in the order of time. */
+/** The checker of one execution whose lines come in the order of time. */
 export class HandlerChecker {
   /** The last line, with the format's own names and with indexes from 1. */
   call: Call | null = null;
   failure: LineFailure | null = null;
   readonly #checker: CallChecker;
   readonly #reader: CallReader;
-  /** The lines that were read and not judged. */
+  /** The lines that were read and not checked. */
   readonly #waiting: Call[] = [];
   #line = HEADER_LINE;
 
@@ -53,15 +53,15 @@ export class HandlerChecker {
     this.#reader = new CallReader(name, this.#checker.cluster.header, this.#checker.indexing);
   }
 
-  /** Judges the next line, parsed. Lines after a failure are not read. @throws TraceFormatError */
+  /** Checks the next line, parsed. Lines after a failure are not read. @throws TraceFormatError */
   take(value: unknown): LineFailure | null {
     this.read(value);
     return this.catchUp();
   }
 
   /**
-   * Reads the next line, and leaves its verdict to `catchUp`. Many lines in a row are judged faster
-   * than lines between which other code runs.
+   * Reads the next line, and leaves its verdict to `catchUp`. It is faster to check many lines in a
+   * row than to run other code between them.
    *
    * @throws TraceFormatError
    */
@@ -74,7 +74,7 @@ export class HandlerChecker {
     this.call = call.isInitial ? call : indexing.fromOne(call);
   }
 
-  /** Judges the lines that `read` has read, up to the first that fails. @throws TraceFormatError */
+  /** Checks the lines that `read` has read, up to the first that fails. @throws TraceFormatError */
   catchUp(): LineFailure | null {
     const checker = this.#checker;
     for (const call of this.#waiting.splice(0)) {
@@ -83,7 +83,7 @@ export class HandlerChecker {
     return this.failure;
   }
 
-  /** Keeps the judge's failure, if it has one, as that of this line. */
+  /** Keeps the checker's failure, if it has one, as that of this line. */
   #noteFailure(line: number): LineFailure | null {
     const checker = this.#checker;
     if (checker.failure === null) return null;
@@ -93,8 +93,7 @@ export class HandlerChecker {
   }
 
   /**
-   * Says that no line follows. An earlier line fails now if it lacks a command that no later one
-   * has.
+   * Ends the trace. An earlier line fails now if it lacks a command that no later line has.
    */
   finish(): LineFailure | null {
     this.catchUp();
@@ -112,7 +111,7 @@ export class HandlerChecker {
     return [...this.#checker.cluster.notes.all];
   }
 
-  /** What the lines so far have shown, and what they have not. */
+  /** What the lines so far have logged, and what they have not. */
   get basis(): Basis {
     return basisOf(this.#checker);
   }

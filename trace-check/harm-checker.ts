@@ -1,6 +1,6 @@
 /**
- * The second judge alone, line by line. It goes on where a rule of Raft is broken. It does not need
- * Node.
+ * The invariant check alone, line by line. It continues after a rule of Raft is broken. It does not
+ * need Node.
  */
 import type { LineFailure } from "./handler-checker.ts";
 import { atLine, HEADER_LINE } from "./read/files/traces.ts";
@@ -29,7 +29,7 @@ export class HarmChecker {
     this.#outcome = new InvariantChecker(read, this.#indexing);
   }
 
-  /** Judges the next line, parsed. Lines after a failure are not read. @throws TraceFormatError */
+  /** Checks the next line, parsed. Lines after a failure are not read. @throws TraceFormatError */
   take(value: unknown): LineFailure | null {
     if (this.failure !== null) return this.failure;
     const line = ++this.#line;
@@ -40,7 +40,7 @@ export class HarmChecker {
     });
   }
 
-  /** Says that no line follows. An earlier line fails now if no later one has cleared it. */
+  /** Ends the trace. An earlier line fails now if no later one has cleared it. */
   finish(): LineFailure | null {
     // No rule of Raft was checked, so each counts as waived.
     return this.failure ?? this.#note(this.#outcome.end({ isWaived: true }));

@@ -3,7 +3,7 @@
  * part that a web page can bundle. The page's worker imports `viewer.ts`.
  *
  * To check traces, call `checkPaths(["traces/"], { engine: createFileEngine(4), words: readWords()
- * })`. It reads the traces, lets the engine judge them, and explains the first divergence of each.
+ * })`. It reads the traces, lets the engine check them, and explains the first divergence of each.
  */
 
 export * from "./browser.ts";

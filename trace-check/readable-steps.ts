@@ -1,4 +1,4 @@
-/** Loads a trace of steps for a viewer. Unlike the check, it keeps the lines before an error. */
+/** Loads a step trace for a viewer. Unlike the check, it keeps the lines before an error. */
 import { TraceFormatError } from "../src/trace/error.ts";
 import type { TraceEvent } from "../src/trace/format.ts";
 import { executionKey, groupSectionsOf, hasCalls } from "./executions.ts";
@@ -82,14 +82,14 @@ function firstDiverging(traces: readonly TraceToCheck[]): TraceToCheck | null {
 /**
  * The sections of a file that has only traces of steps.
  *
- * @throws TraceFormatError also for a trace by handler
+ * @throws TraceFormatError also for a handler trace
  */
 async function stepSectionsOf(source: Source): Promise<readonly Section[]> {
   const sections = await groupSectionsOf(source, {});
   const byHandler = sections.find((section) => hasCalls([section], {}));
   if (byHandler === undefined) return sections;
   const location = { file: source.file, line: byHandler.header.line };
-  invalid(location, "format", "this is a trace by handler", "Open it with lockstep explore FILE");
+  invalid(location, "format", "this is a handler trace", "Open it with lockstep explore FILE");
 }
 
 /** The sections of each trace. Executions of several files come last, as in the check. */

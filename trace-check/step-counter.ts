@@ -1,4 +1,4 @@
-/** Counts what a report says of a trace of steps, besides its verdict. */
+/** Counts what a report says of a step trace, besides its verdict. */
 import { EMPTY_TUPLE, field, fieldName } from "../src/tla/engine/runtime.ts";
 import { FunctionValue, type SetValue, type Value } from "../src/tla/engine/values.ts";
 import { noActions, type TraceHeader, VARIABLES } from "../src/trace/format.ts";

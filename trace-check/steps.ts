@@ -1,4 +1,4 @@
-/** Reads the events of a trace of steps, and judges them while they are read. */
+/** Reads the events of a step trace, and checks them while they are read. */
 import type { TraceEvent } from "../src/trace/format.ts";
 import { isSeveralSteps } from "../src/trace/lint-steps.ts";
 import { mergeStreams } from "./read/files/causal-order.ts";
@@ -40,7 +40,7 @@ export function openSteps(sections: readonly Section[]) {
     let isEmpty = true;
     const takeLine = (line: StepLine) => {
       isEmpty = false;
-      // This may change the command of an entry, so it must come before the events are judged.
+      // This may change the command of an entry, so it must come before the events are checked.
       references.compareEntries(line.events);
       return line.events.every((event) => take(event, line) !== false);
     };
@@ -82,7 +82,7 @@ export async function faultsOf(sections: readonly Section[]): Promise<readonly u
 }
 
 /**
- * Judges a trace while it is read, and returns its counts. Null means that it must be loaded whole:
+ * Checks a trace while it is read, and returns its counts. Null means that it must be loaded whole:
  * it diverges, or its logger has its own message ids.
  *
  * @throws TraceFormatError
@@ -104,7 +104,7 @@ export async function checkSteps(sections: readonly Section[], rules: readonly s
   return isValid() ? { ...counts, notes, ...certified(readers.map((it) => it.values)) } : null;
 }
 
-/** A whole trace of steps, with the notes and the counts of its decoders. */
+/** A whole step trace, with the notes and the counts of its decoders. */
 export interface LoadedSteps extends LoadedTrace {
   readonly notes: string[];
   readonly values: readonly UnreadValues[];
@@ -137,7 +137,7 @@ export async function loadSteps(sections: readonly Section[]): Promise<LoadedSte
   // `origins` maps each position in `trace` to one in `loaded.trace`.
   const { origins, ...split } = splitSteps(loaded.trace);
   const trace = { ...head, ...split };
-  // The split trace may pass, or diverge at another event. So it is judged again.
+  // The split trace may pass, or diverge at another event. So it is checked again.
   const divergingStep = checkLoadedTrace(trace).divergence?.event;
   const origin = divergingStep === undefined ? undefined : origins[divergingStep];
   const mistake = origin === undefined ? null : mistakeAt(loaded, origin);

@@ -7,7 +7,7 @@ import { type Task, validCounts } from "./executions.ts";
 
 /**
  * The counts of a valid trace. Null for any other, and if a thread fails: the main thread then
- * judges the trace itself.
+ * checks the trace itself.
  */
 type TaskResult = Awaited<ReturnType<typeof validCounts>>;
 
@@ -71,7 +71,7 @@ function startWorker(module: URL, waiting: WaitingTask[]): void {
     current?.resolve(result);
     takeNext();
   });
-  // An exit follows each error. The main thread then judges that trace itself.
+  // An exit follows each error. The main thread then checks that trace itself.
   worker.on("error", () => {});
   worker.on("exit", () => {
     current?.resolve(null);

@@ -1,4 +1,6 @@
-/** Runs the kernel alone, on traces and a file of certificates. No rule and no search takes part. */
+/**
+ * Runs the kernel alone, on traces and a file of certificates. No rule and no search takes part.
+ */
 import { errorText } from "../src/support/unknown.ts";
 import type { Certificate } from "./kernel/certificate.ts";
 import { type Execution, executionsOf, type Section, sectionsOf } from "./kernel/files.ts";
@@ -14,7 +16,9 @@ import { KernelRun } from "./search/tlc/kernel-run.ts";
 /** The kernel's verdict on one execution. */
 export type Verified = Verdict & { readonly trace: string };
 
-/** A file of certificates may have this many characters for each of its traces, and this many more. */
+/**
+ * A file of certificates may have this many characters for each of its traces, and this many more.
+ */
 const CHARACTERS_PER_CHARACTER = 20;
 const EXTRA_CHARACTERS = 10_000_000;
 
@@ -68,7 +72,7 @@ async function readTrace(source: Source): Promise<readonly Section[]> {
       invalid(place, "", `it cannot be read: ${errorText(error)}`, "Let lockstep check say more"),
     );
   if (sections.some(({ header }) => header.format === "lockstep-raft-trace"))
-    invalid(place, "", "a trace of steps is its own certificate", "Use lockstep check");
+    invalid(place, "", "a step trace is its own certificate", "Use lockstep check");
   return sections;
 }
 
@@ -81,7 +85,10 @@ function linesIn({ moves }: Certificate): number {
   return count;
 }
 
-/** The verdict of the first certificate that the kernel accepts, or else of the one that gets furthest. */
+/**
+ * The verdict of the first certificate that the kernel accepts, or else of the one that gets
+ * furthest.
+ */
 async function bestVerdict(
   execution: Execution,
   candidates: readonly Certificate[],

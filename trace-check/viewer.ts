@@ -36,7 +36,7 @@ export async function checkForViewer(
 }
 
 /**
- * The calls or the messages of a trace. Null for a trace of steps, which a viewer replays itself.
+ * The calls or the messages of a trace. Null for a step trace, which a viewer replays itself.
  */
 export function recordingOfChecked(checked: CheckedTrace): Recording | null {
   const { loaded, verdict, calls, explanation } = checked;

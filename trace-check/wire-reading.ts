@@ -1,5 +1,5 @@
 /**
- * Judges a wire trace under the names and the numbering that it uses. Most traces need one pass.
+ * Checks a wire trace under the names and the numbering that it uses. Most traces need one pass.
  * Only a missing field, an unknown type or a failure is a reason to look for other names.
  */
 import { TraceFormatError } from "../src/trace/error.ts";
@@ -18,9 +18,9 @@ const UNCOUNTED =
   "the applied commands are numbered without the empty entries, and were read in that way";
 
 /**
- * Judges all events, and leaves the reader with the reading that it has used.
+ * Checks all events, and leaves the reader with the reading that it has used.
  *
- * @throws TraceFormatError if the trace cannot be judged
+ * @throws TraceFormatError if the trace cannot be checked
  */
 export async function checkBestReading(
   sections: readonly Section[],
@@ -33,13 +33,13 @@ export async function checkBestReading(
       throw error;
     });
   const { isByHandler } = reader.header;
-  const told = isByHandler ? [] : [...reader.corrections, ...(options.read ?? [])];
-  const corrections = parseCorrections(told);
+  const given = isByHandler ? [] : [...reader.corrections, ...(options.read ?? [])];
+  const corrections = parseCorrections(given);
   if (typeof corrections === "string") {
     const { file, header } = sections[0] as Section;
     invalid({ file, line: header.line }, "read", corrections, "Correct it");
   }
-  let checked = told.length === 0 ? await attempt() : undefined;
+  let checked = given.length === 0 ? await attempt() : undefined;
   const isClear = checked !== undefined && "checker" in checked && checked.checker.isClear;
   const names = isByHandler || isClear ? NOTHING_RECOGNISED : await recognise(reader, corrections);
   reader.translations = names.translations;
@@ -64,9 +64,9 @@ export async function checkBestReading(
 }
 
 /**
- * Gives all events to a judge, and lets it apply its rules.
+ * Gives all events to a checker, and lets it apply its rules.
  *
- * @throws TraceFormatError if the trace cannot be judged
+ * @throws TraceFormatError if the trace cannot be checked
  */
 async function checkEvents(sections: readonly Section[], reader: WireReader, keepsEvents: boolean) {
   const { file, header } = sections[0] as Section;
@@ -90,7 +90,7 @@ async function checkEvents(sections: readonly Section[], reader: WireReader, kee
   const ending = checker.end();
   const { commitQuorum, votersChange } = reader.header;
   if (commitQuorum !== null && (votersChange || checker.coverage.ChangeConfiguration > 0)) {
-    const problem = "changes of the voters cannot be judged with other quorums than majorities";
+    const problem = "changes of the voters cannot be checked with other quorums than majorities";
     invalid(atHeader, "commitQuorum", problem, "Leave it out, or keep the voters as they are");
   }
   return { checker, ...ending, notes, all };

@@ -1,4 +1,4 @@
-/** Reads and judges the wire trace of one execution. */
+/** Reads and checks the wire trace of one execution. */
 import { TraceFormatError } from "../src/trace/error.ts";
 import type { Section } from "./read/files/sections.ts";
 import { invalid, type LoadedTrace } from "./read/files/traces.ts";
@@ -40,14 +40,16 @@ export interface WireOptions {
 }
 
 export interface WireResult {
-  /** How many lines were judged. A certificate must explain as many. */
+  /** How many lines were checked. A certificate must explain as many. */
   readonly lines: number;
   /** What reports call the execution. */
   readonly name: string;
   readonly counts: Partial<CheckResult> & Pick<CheckResult, "allowed">;
   /** How the rules have read it. Its certificate reads it in the same way. */
   readonly reading: Pick<WireReader, "translations" | "uncounted">;
-  /** Why that reading may be wrong, or may have missed something; null if there is no such doubt. */
+  /**
+   * Why that reading may be wrong, or may have missed something; null if there is no such doubt.
+   */
   readonly doubt: string | null;
   /** Present if the trace fails, or if its events are needed. */
   readonly checked?: {
@@ -58,8 +60,8 @@ export interface WireResult {
 }
 
 /**
- * Judges a trace by handler whose replay has failed, if it shows no state. The replay takes a line
- * for a whole call, and that accuses a Raft with threads.
+ * Checks a handler trace whose replay has failed, if it logs no state. The replay takes a line for
+ * a whole call, and so may blame a correct Raft that has threads.
  *
  * @param fault what the replay has found
  * @returns null if the verdict of the replay stands
@@ -74,7 +76,7 @@ export async function checkIfStateless(
     if (await showsState(sections)) return null;
     const outcome = await checkWire(sections, options);
     if (outcome.checked?.explanation) return outcome;
-    const note = `${fault} The trace has no state, so threads may explain that, and only its messages are judged. If each line is a whole call, add --strict`;
+    const note = `${fault} The trace has no state, so threads may explain that, and only its messages are checked. If each line is a whole call, add --strict`;
     const notes = [...(outcome.counts.notes ?? []), note];
     return { ...outcome, counts: { ...outcome.counts, notes } };
   } catch (error) {
@@ -84,7 +86,7 @@ export async function checkIfStateless(
 }
 
 /**
- * Reads and judges the files of one execution. The first rule that is broken and not allowed fails
+ * Reads and checks the files of one execution. The first rule that is broken and not allowed fails
  * it.
  *
  * @throws TraceFormatError
@@ -141,9 +143,9 @@ export async function checkWire(
 }
 
 /**
- * Whether a leader lacks a majority that it would have with `votersChange` in the header. That needs
- * an even number of voters: only then does a removal make the majority smaller. The option excuses
- * other faults too, but they are no reason to recommend it.
+ * Whether a leader lacks a majority that it would have with `votersChange` in the header. That
+ * needs an even number of voters: only then does a removal make the majority smaller. The option
+ * excuses other faults too, but they are not a reason to recommend it.
  */
 async function mayBeUnsentChange(reader: WireReader, { members }: Ended, finding: WireFinding) {
   if (!finding.lacksMajority) return false;
@@ -157,7 +159,7 @@ async function mayBeUnsentChange(reader: WireReader, { members }: Ended, finding
 }
 
 /**
- * Refuses the trace if its finding may come only from what it leaves out.
+ * Throws if the trace's finding may come only from what it leaves out.
  *
  * @throws TraceFormatError
  */
@@ -167,11 +169,11 @@ function requireNoDoubt(
   allow: readonly string[],
   eventAt: (at: At) => WireEvent,
 ): void {
-  const refusalOf = (each: WireFinding) => {
+  const errorFor = (each: WireFinding) => {
     try {
       gaps.requireNoDoubt(ended, each, eventAt(each.at));
       if (retry.names.lacksMessages && restsOnMessages(each.rule)) {
-        const problem = `${each.rule} cannot be judged: some messages of Raft may not have been read`;
+        const problem = `${each.rule} cannot be checked: some messages of Raft may not have been read`;
         invalid(eventAt(each.at), "", problem, "Say with --read what they are");
       }
       return null;
@@ -180,12 +182,12 @@ function requireNoDoubt(
       throw error;
     }
   };
-  const refusal = refusalOf(finding);
-  if (refusal === null) return;
-  const doubtful = facts.findings.firsts.filter(refusalOf).map(({ rule }) => rule);
+  const error = errorFor(finding);
+  if (error === null) return;
+  const doubtful = facts.findings.firsts.filter(errorFor).map(({ rule }) => rule);
   const rules = [...new Set([...gaps.rulesWithoutLogEnd, ...doubtful])];
   const canBeAllowed = !rules.some((rule) => HARMS.includes(rule));
-  throw withRemedies(refusal, retry, canBeAllowed ? rules.filter((it) => !allow.includes(it)) : []);
+  throw withRemedies(error, retry, canBeAllowed ? rules.filter((it) => !allow.includes(it)) : []);
 }
 
 /** How often an allowed rule was broken, and where first. */

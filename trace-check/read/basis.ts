@@ -15,7 +15,7 @@ export interface Basis {
   notCompared: string[];
   /** How many requests of clients their traces cannot decide, if any. These are not certified. */
   undecided?: number;
-  /** How many traces were judged by their messages alone, if any were. */
+  /** How many traces were checked by their messages alone, if any were. */
   byMessages?: number;
   /** By each rule for messages: how many of these traces have a line that it applies to. */
   tested?: Record<string, number>;

@@ -179,7 +179,7 @@ test("a failure has the program's own names", async () => {
   const lines = rewritten(script.lines, renamed({ ...LAB_NAMES, success: "Success" }));
   const [failure] = (await checkTraces({ lines })).divergences;
   expect(failure?.instead).toBe(
-    "It refuses unless its entry at PreLogIdx has the term PreLogTerm.",
+    "It rejects the request unless its entry at PreLogIdx has the term PreLogTerm.",
   );
   expect(failure?.event).toContain("Success true");
 });

@@ -26,7 +26,7 @@ test.each(["late-request", "late-step-down", "no-log", "reply-with-old-term"])(
   async (name) => {
     const report = await checkTraces(sample(`by-handler-${name}`));
     expect(report).toMatchObject({ certified: true, coveredByProof: true, engine: "wire" });
-    expect(report.notes.at(-1)).toContain("only its messages are judged");
+    expect(report.notes.at(-1)).toContain("only its messages are checked");
     expect((await checkTraces(sample(`by-handler-${name}`), { strict: true })).passed).toBe(false);
   },
 );

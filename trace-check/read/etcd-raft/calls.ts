@@ -52,7 +52,7 @@ export class EtcdCalls {
     const incarnation = incarnations[pending.restarts] as Incarnation;
     const isRestart = line === incarnation.restart;
     // The line of the restart comes after the end of the crashed incarnation, and must stay.
-    // `crash` is set only if the trace ends before a restart has shown what the disk had.
+    // `crash` is set only if the trace ends before a restart has logged what the disk had.
     if (!isRestart && line > Math.min(incarnation.end, crash?.line ?? line)) {
       if (name !== "InitState" && name !== "ApplyConfChange") this.lostLines++;
       return null;

@@ -24,7 +24,10 @@ export class Incarnation {
   batch: Batch = { incarnation: this, end: Number.POSITIVE_INFINITY };
   /** The last batch with a message that was received, and that could leave only after the write. */
   received: Batch | undefined;
-  /** The last line in which it has won an election or has committed. Those need a quorum, stored or not. */
+  /**
+   * The last line in which it has won an election or has committed. Those need a quorum, stored or
+   * not.
+   */
   decided = 0;
   #readys: EtcdEvent[] = [];
 

@@ -9,7 +9,7 @@ interface SurveyedServer {
   start: EtcdEvent;
   readonly incarnations: Incarnation[];
   last: EtcdEvent;
-  /** The line before an InitState whose stored state has not been shown yet. */
+  /** The line before an InitState whose stored state has not been logged yet. */
   crash: EtcdEvent | null;
 }
 
@@ -67,7 +67,7 @@ export class Survey {
       incarnation.endBatch(event);
     } else if (name === "InitState") surveyed.crash ??= surveyed.last;
     else if (surveyed.crash !== null && name !== "ApplyConfChange") {
-      // This line shows what the disk had. The old incarnation ends, and a new one begins with it.
+      // This line logs what the disk had. The old incarnation ends, and a new one begins with it.
       incarnation.crash(surveyed.crash, event);
       surveyed.crash = null;
       surveyed.incarnations.push(new Incarnation());

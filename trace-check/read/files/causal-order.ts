@@ -53,7 +53,7 @@ export class CausalOrder<Line extends { readonly server: string }> {
 
   /**
    * The next line, or undefined if more lines must be added first. A line whose wait can never end
-   * is returned too, so that the judge can report it.
+   * is returned too, so that the checker can report it.
    *
    * @param mayContinue whether more lines of a server can still be added. Null means any server.
    */

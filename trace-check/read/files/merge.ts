@@ -1,4 +1,4 @@
-/** Merges the files of one execution, one for each server, into one trace of steps. */
+/** Merges the files of one execution, one for each server, into one step trace. */
 import type { TraceEvent, TraceHeader } from "../../../src/trace/format.ts";
 import { withAllInitial } from "../../../src/trace/initial.ts";
 import { sameServers } from "../../../src/trace/same-servers.ts";

@@ -26,7 +26,7 @@ export interface Section {
   /** The file, with the header's line if other sections come before it. */
   readonly name: string;
   readonly header: ParsedLine;
-  /** The lines that may be initial states. A judge needs them before the first call. */
+  /** The lines that may be initial states. A checker needs them before the first call. */
   readonly initial: ParsedLine[];
   /** Whether a line of the file may have the field `group`. */
   readonly mayHaveGroups: boolean;
@@ -113,7 +113,7 @@ export async function sectionsOf(input: Source): Promise<readonly Section[]> {
   }
   const { begun, first, banner, mayHaveGroups, mayHaveReads } = finder;
   if (first === undefined) throw new TraceFormatError(file, HEADER_LINE, emptyFile());
-  if (begun.length === 0) refuseText(file, first);
+  if (begun.length === 0) invalidText(file, first);
   if (banner > 0) notices.add(`${file}: ${counted(banner, "line")} before the header left out`);
   // The files of an execution are read only after all other files. They must not fill the memory.
   if (begun.some(({ header }) => "execution" in fieldsOf(header.value))) kept = null;
@@ -174,8 +174,8 @@ class HeaderFinder {
     // After that header, `valuesIn` reports the lines that are not JSON.
     if (last === undefined) {
       if (value !== undefined) this.begun.push({ header: { value, line }, initial: [] });
-      else if (text.startsWith("{")) refuseText(this.#file, each);
-      else if (++this.banner > MAX_BANNER_LINES) refuseText(this.#file, this.first ?? each);
+      else if (text.startsWith("{")) invalidText(this.#file, each);
+      else if (++this.banner > MAX_BANNER_LINES) invalidText(this.#file, this.first ?? each);
     } else if (isInitial(value)) last.initial.push({ value, line });
     else if (isHeader(value) && !isRepeated)
       this.begun.push({ header: { value, line }, initial: [] });
@@ -246,7 +246,7 @@ async function* valuesIn(
           notices.add(`${file}:${line}: the last line is cut off, so it was left out: ${why}`);
         } else if (kind.isLog && !text.includes("{")) skipped++;
         // Even in a log, a line with "{" may be a broken line of the trace. It must not be skipped.
-        else refuseText(file, each);
+        else invalidText(file, each);
       } catch (error) {
         if (onError === undefined || !(error instanceof TraceFormatError)) throw error;
         onError(error);
@@ -278,6 +278,6 @@ function isHeader(value: unknown): boolean {
 }
 
 /** Reports why a line is not JSON. @throws TraceFormatError */
-function refuseText(file: string, { text, line, hasEnd }: TextLine): void {
+function invalidText(file: string, { text, line, hasEnd }: TextLine): void {
   atLine(file, line, () => parseLine(text, hasEnd));
 }

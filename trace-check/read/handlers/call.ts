@@ -1,5 +1,5 @@
 /**
- * A trace by handler: a header, and then one line for each call of a handler of a Raft, with what
+ * A handler trace: a header, and then one line for each call of a Raft's handler. A line has what
  * came in, what was sent, and the server's state afterwards. `docs/handler-traces.md` documents it.
  */
 
@@ -41,7 +41,7 @@ export type LoggedEntry = Logged<{
 }>;
 
 /**
- * Where a line shows an entry. Two logs must show the same fields, but a message may have others.
+ * Where a line logs an entry. Two logs must show the same fields, but a message may have others.
  */
 export type EntryPlace = "log" | "message";
 
@@ -100,7 +100,7 @@ export interface LoggedLog {
 /** A server's state after a call, as far as it was logged. */
 export type LoggedState = Logged<{
   currentTerm: number;
-  /** Null if the server has not voted. Undefined says nothing about its vote. */
+  /** Null if the server has not voted. Undefined if its vote is not logged. */
   votedFor: string | null;
   role: Role;
   log: LoggedLog;
@@ -120,7 +120,7 @@ export interface Asked {
   readonly id: string;
   /** The command as canonical JSON; null for a read. */
   readonly command: string | null;
-  /** Whether a read was logged with a command too. It is judged as a read. */
+  /** Whether a read was logged with a command too. It is checked as a read. */
   readonly hasIgnoredCommand?: boolean | undefined;
   /** The client and the serial number that the command names. An equal command is then a retry. */
   readonly serial?: string | undefined;
@@ -133,7 +133,7 @@ export interface Answered {
   readonly id: string;
   /**
    * Where the command is committed, or how much the state machine had applied when it served the
-   * read. Null for a refusal: the command will never run.
+   * read. Null for a rejection: the command will never run.
    */
   readonly index: number | null;
 }
@@ -154,7 +154,7 @@ export interface Call {
   /** Undefined if there are none. It is never an empty list. */
   readonly otherSent?: readonly OtherMessage[] | undefined;
   readonly state: LoggedState;
-  /** An empty list says that the call applied nothing. Undefined says nothing about that. */
+  /** An empty list means that the call applied nothing. Undefined if that is not logged. */
   readonly applied?: readonly AppliedValue[] | undefined;
   readonly asked?: readonly Asked[] | undefined;
   readonly answered?: readonly Answered[] | undefined;
@@ -204,7 +204,7 @@ export interface HandlerHeader {
   readonly ignored?: readonly string[];
 }
 
-/** Whether a first line belongs to a trace by handler, even if the header is missing. */
+/** Whether a first line belongs to a handler trace, even if the header is missing. */
 export function isHandlerHeader(value: unknown): boolean {
   const { format, state, action } = fieldsOf(value);
   if (format === undefined) return state !== undefined && action === undefined;

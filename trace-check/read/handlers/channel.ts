@@ -14,7 +14,7 @@ const KEPT_BY_FIELDS = 256;
 /** At least this many recent messages of a type can be found by their ids. */
 export const KEPT_BY_ID = 2000;
 
-/** A channel tells this many types apart. A program may put a number into the name of each. */
+/** A channel distinguishes this many types. A program may put a number into the name of each. */
 const MAX_TYPES = 256;
 
 /**
@@ -107,7 +107,8 @@ export class Channel<Stamp> {
     // Otherwise a forgotten line may have sent a message that looks the same.
     const isFirst = id !== undefined || isBeyond(message, this.#forgottenReach);
     const term = termOf(message);
-    // Indexes are compared only within the highest term. A message that hides one may have any.
+    // Indexes are compared only within the highest term. A message that omits its index may have
+    // any.
     const reach = (own: number, others: number) => {
       if (term === before.maxTerm) return Math.max(own, others);
       return term > before.maxTerm ? own : others;
@@ -252,7 +253,7 @@ function termOf(message: AnyMessage): number {
   return "isOther" in message ? 0 : message.term;
 }
 
-/** The last index that a message names. Undefined if it leaves that out. A refusal names none. */
+/** The last index that a message names. Undefined if it omits that. A rejection names none. */
 function indexOf(message: AnyMessage): number | undefined {
   if ("isOther" in message) return undefined;
   const { prevLogIndex, entries, matchIndex, success } = message;

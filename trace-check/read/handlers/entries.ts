@@ -21,7 +21,7 @@ export function hasNoContent({ command, fields, configuration }: LoggedEntry): b
 
 /**
  * Whether a program may skip this entry, and not give it to its state machine. That is true of a
- * change of the members, of an empty entry, and also of one whose content no line has shown.
+ * change of the members, of an empty entry, and also of one whose content no line has logged.
  */
 export function maySkip(entry: LoggedEntry): boolean {
   return entry.configuration !== undefined || hasNoContent(entry) || isEmptyEntry(entry);
@@ -38,7 +38,7 @@ export function isEmptyEntry({ command, fields }: LoggedEntry): boolean {
 }
 
 /**
- * Whether it is a guess that an entry may be skipped. It is no guess for
+ * Whether it is a guess that an entry may be skipped. It is not a guess for
  * `"command":null`, for no content, or for a bare change of members.
  */
 export function looksEmpty(entry: LoggedEntry): boolean {
@@ -110,7 +110,8 @@ export function carries(entry: LoggedEntry, { json, entry: whole }: AppliedValue
     ([name, value]) => name !== "index" && (isEmpty || !isEmptyCommand(value)),
   );
   if (entry.command === undefined && fields.some(([, value]) => value === json)) return true;
-  // Otherwise the value must be the entry as an object: they agree, and have some content in common.
+  // Otherwise the value must be the entry as an object: they agree, and have some content in
+  // common.
   if (whole === undefined || !termsAgree(whole, entry)) return false;
   const addsMembers = whole.configuration !== undefined && entry.configuration === undefined;
   if (addsMembers || !agrees(entry, whole)) return false;

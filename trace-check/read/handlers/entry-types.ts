@@ -25,13 +25,15 @@ export function typesAgree(one: EntryTypes | undefined, other: EntryTypes | unde
   return true;
 }
 
-/** The types of both. It is `known` itself if `shown` has nothing new. */
+/** The types of both. It is `known` itself if `logged` has nothing new. */
 export function joinedTypes(
   known: EntryTypes | undefined,
-  shown: EntryTypes | undefined,
+  logged: EntryTypes | undefined,
 ): EntryTypes | undefined {
-  if (known === undefined || shown === undefined) return known ?? shown;
-  return [...shown.keys()].every((path) => known.has(path)) ? known : new Map([...known, ...shown]);
+  if (known === undefined || logged === undefined) return known ?? logged;
+  return [...logged.keys()].every((path) => known.has(path))
+    ? known
+    : new Map([...known, ...logged]);
 }
 
 /** The types as JSON. */

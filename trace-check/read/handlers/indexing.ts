@@ -69,7 +69,7 @@ export class Indexing {
       if ((each.lastLogTerm ?? each.prevLogTerm) !== 0) continue;
       const index = each.lastLogIndex ?? each.prevLogIndex;
       this.#hasPositionsFromOne ||= index === 0;
-      // Term 0 at index 1 names the placeholder, unless a line has shown term 0 at index 0.
+      // Term 0 at index 1 names the placeholder, unless a line has logged term 0 at index 0.
       this.#isPlaceholderAtOne ||=
         index === 1 && !this.#hasPositionsFromOne && this.#hasPlaceholder === true;
     }
@@ -94,7 +94,7 @@ export class Indexing {
 
   /** Converts a call so that the first entry has index 1. */
   fromOne(call: Call): Call {
-    // An initial state fixes nothing: it may have commits before any line has shown the numbering.
+    // An initial state fixes nothing: it may have commits before any line has logged the numbering.
     this.#isFixed ||= !call.isInitial && (call.state.commitIndex ?? 0) > 1;
     if (!this.#needsConverting && this.#hasPlaceholder !== true) return call;
     const converted = this.#converted.get(call) ?? {
@@ -127,7 +127,7 @@ export class Indexing {
     const first = this.#startOf(state.log, logged) - Number(this.#hasPlaceholder);
     // After a snapshot, the placeholder stands at the index of the snapshot.
     const start = this.#hasPlaceholder ? (state.snapshotIndex ?? 0) + 1 : 1;
-    // A real entry in the place of the placeholder stays, so that the judge reports it.
+    // A real entry in the place of the placeholder stays, so that the checker reports it.
     const isOverwritten = start === 1 && first === 0 && Boolean(state.log.entries[0]?.term);
     const skipped = isOverwritten ? 0 : Math.max(0, start - first);
     return { ...state, log: { from: first + skipped, entries: state.log.entries.slice(skipped) } };

@@ -62,7 +62,7 @@ export function serialOf(command: unknown): string | undefined {
 }
 
 /**
- * Reads an answer to a client: a refusal, or an index.
+ * Reads an answer to a client: a rejection, or an index.
  *
  * @param readIndex reads an index as the program counts it
  * @throws FormatError

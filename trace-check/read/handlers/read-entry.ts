@@ -13,7 +13,7 @@ import { type EntryTypes, hasTypes, readTypes } from "./entry-types.ts";
 /** The first of these that an entry has is its command. */
 const COMMAND_NAMES = ["command", "data", "value", "op", "cmd"];
 
-/** The fields of the format. Their case is no part of a command. */
+/** The fields of the format. Their case is not part of a command. */
 const OWN_NAMES = new Set(["term", "index", "command", "configuration"]);
 
 const CONFIGURATION = new Spelling("a configuration", "voters newVoters learners");

@@ -115,7 +115,7 @@ export class MessageReader {
     this.#ignored.add(this.#ignored.size < MAX_IGNORED || this.#ignored.has(what) ? what : "…");
   }
 
-  /** Adds a notice if only its fields have shown the type of a message. */
+  /** Adds a notice if only its fields reveal the type of a message. */
   #noteGuess(name: unknown, type: string): void {
     if (typeNamed(name) !== undefined || this.#guessed.size >= MAX_IGNORED) return;
     this.#guessed.add(
@@ -173,7 +173,7 @@ export class MessageReader {
     // A commitTerm of 0 names no entry.
     const commitTerm = this.integer(fields.commitTerm, "commitTerm") || undefined;
     if (fields.commit && commitTerm === undefined) this.ignore(`${type}.commit without commitTerm`);
-    // A Go struct also logs the fields of a refusal, as 0, in a successful reply.
+    // A Go struct also logs the fields of a rejection, as 0, in a successful reply.
     const isSuccess = success === true;
     if (isSuccess && fields.lastLogIndex) this.ignore(`${type}.lastLogIndex of a success`);
     if (isSuccess && fields.prevLogIndex) this.ignore(`${type}.prevLogIndex of a success`);
@@ -195,7 +195,7 @@ export class MessageReader {
       prevLogIndex: isSuccess ? undefined : this.integer(fields.prevLogIndex, "prevLogIndex"),
       prevLogTerm: this.integer(fields.prevLogTerm, "prevLogTerm"),
       leaderCommit: this.integer(fields.leaderCommit, "leaderCommit"),
-      // A refusal acknowledges nothing, whatever index it has.
+      // A rejection acknowledges nothing, whatever index it has.
       matchIndex: success === false ? undefined : this.integer(fields.matchIndex, "matchIndex"),
       lastIncludedIndex: this.integer(fields.lastIncludedIndex, "lastIncludedIndex"),
       lastIncludedTerm: this.integer(fields.lastIncludedTerm, "lastIncludedTerm"),

@@ -1,9 +1,9 @@
 /**
- * A server may refuse an attempt that another server has forwarded, and the network may repeat that
- * attempt. In separate files, the second refusal cannot be told from that of a later attempt.
+ * A server may reject an attempt that another server has forwarded, and the network may repeat that
+ * attempt. In separate files, the second rejection looks like the rejection of a later attempt.
  */
 export class RelayedRejections {
-  /** By server: its attempts of one request, less its refusals. */
+  /** By server: its attempts of one request, less its rejections. */
   readonly #open = new Map<string, number>();
 
   ask(server: string): void {
@@ -11,8 +11,8 @@ export class RelayedRejections {
   }
 
   /**
-   * Counts a refusal, and returns whether it may be a copy of the server's last one. The first
-   * refusal without an attempt at that server is no copy: it answers a forwarded attempt.
+   * Counts a rejection, and returns whether it may be a copy of the server's last one. The first
+   * rejection without an attempt at that server is not a copy: it answers a forwarded attempt.
    */
   takeAndMayRepeat(server: string): boolean {
     const open = this.#open.get(server) ?? 0;

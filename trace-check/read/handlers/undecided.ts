@@ -1,6 +1,6 @@
 /**
- * Counts the requests of clients that break no rule only because the trace shows too little. A trace
- * with such a request is not certified. The count may be too high, but not too low.
+ * Counts the requests of clients that break no rule only because the trace shows too little. A
+ * trace with such a request is not certified. The count may be too high, but not too low.
  */
 import type { FileLocation } from "../files/traces.ts";
 
@@ -9,7 +9,7 @@ const RECENT_IDS = 10_000;
 
 export class Undecided {
   count = 0;
-  /** The line that is being judged. Null after the last one. */
+  /** The line that is being checked. Null after the last one. */
   line: FileLocation | null = null;
   /** The line that raised the first doubt. Null if there is none, or if the end raised it. */
   first: FileLocation | null = null;

@@ -5,9 +5,9 @@ import { formsOf, type MessageName, MODULE } from "../../../src/trace/protocol/i
 import { describeValue } from "../../../src/trace/shape.ts";
 import { fieldNamed, normalizeName } from "./spelling.ts";
 
-/** The messages that a trace by handler can have. */
+/** The messages that a handler trace can have. */
 export const MESSAGE_TYPES = [...MODULE.Raft.messages, ...MODULE.RaftSnapshots.messages];
-/** The type of a message in a trace by handler. */
+/** The type of a message in a handler trace. */
 export type MessageType = (typeof MESSAGE_TYPES)[number];
 
 /** The names of all fields that any form of this message has, separated by spaces. */

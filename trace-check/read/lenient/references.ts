@@ -18,7 +18,7 @@ export class References {
   readonly #fields = new WeakMap<object, Map<string, string>>();
   /** By index and term: the first value seen for each extra field, and whether it was in a log. */
   readonly #first = new Map<string, Map<string, { json: string; isInLog: boolean }>>();
-  /** By term, the highest index of an entry that a log has shown. */
+  /** By term, the highest index of an entry that a line has logged. */
   readonly #highestInLog = new Map<number, number>();
   #hasFields = false;
 
@@ -57,7 +57,7 @@ export class References {
         const remedy = "Write the id under which the message was sent";
         if (ids.has(received)) Object.assign(event, { received: ids.get(received) });
         // No logger wrote this id, but a message got it as the format's id. It must not match by
-        // chance. Any other unknown id stays, and the judge reports that nobody sent it.
+        // chance. Any other unknown id stays, and the checker reports that nobody sent it.
         else if (this.writtenIds.has(received))
           invalid(line, "received", `no message has the id ${describeValue(received)}`, remedy);
       }
@@ -106,7 +106,8 @@ export class References {
       const json = own.get(name) ?? (isInLog && known.isInLog ? "empty" : null);
       known.isInLog ||= isInLog && json !== null;
       if (json === null || json === known.json) continue;
-      // This changes the entry in the event, which is judged afterwards. The report shows the text.
+      // This changes the entry in the event, which is checked afterwards. The report shows the
+      // text.
       Object.assign(entry, { command: `${entry.command} (${name} is ${json}, not ${known.json})` });
     }
   }

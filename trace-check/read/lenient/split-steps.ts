@@ -1,7 +1,7 @@
 /**
  * One logged event may include the steps that follow automatically, such as becoming leader after
  * the last vote. This file splits such an event into steps, in the order of spec/TRACE.md. Raft.tla
- * then judges each step.
+ * then checks each step.
  */
 
 import type { TraceChanges, TraceEvent, TraceMessage } from "../../../src/trace/format.ts";

@@ -1,5 +1,5 @@
 /**
- * Decodes a trace of steps leniently. It accepts a number as a name, an object as a command, a
+ * Decodes a step trace leniently. It accepts a number as a name, an object as a command, a
  * whole log, and several requests in one event, and converts them to the format's own form. It
  * rejects a line that still breaks the format's rules.
  */
@@ -111,7 +111,7 @@ export class StepReader {
       hasLines ||= lines.length > 0;
       yield onError === undefined ? lines.map(decode) : this.#decodeValid(lines, decode, onError);
     }
-    // The file of one server may have no events. `openSteps` refuses an execution that has none.
+    // The file of one server may have no events. `openSteps` throws if no file has any.
     if (!hasLines && this.header.server === undefined)
       throw new TraceFormatError(file, header.line, noEvents());
     const differences = Object.entries({
@@ -199,7 +199,7 @@ export class StepReader {
     const events = isBroadcast ? oneForEachMessage(whole, this.values) : [whole];
     this.#added.set(server, added + events.length - 1);
     return events.map((event, position) => {
-      // A `seq` that is no number stays, so that the format check reports it.
+      // A `seq` that is not a number stays, so that the format check reports it.
       const seq = typeof event.seq === "number" ? event.seq + added + position : event.seq;
       const withId = (message: MutableFields, offset: number) => {
         const id = `${server}:${seq}:${offset + 1}`;

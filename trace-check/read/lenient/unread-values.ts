@@ -1,4 +1,4 @@
-/** Counts the values of a trace of steps, and those among them that nothing compares. */
+/** Counts the values of a step trace, and those among them that nothing compares. */
 import type { Unread } from "../../kernel/verdict.ts";
 
 export class UnreadValues {

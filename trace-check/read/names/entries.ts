@@ -19,8 +19,8 @@ const MAX_PATHS = 100;
 
 /** Learns the form of entries, which are objects or tuples. */
 export class EntryReader {
-  readonly #toldTerm: string | undefined;
-  readonly #toldCommand: readonly string[] | undefined;
+  readonly #correctedTerm: string | undefined;
+  readonly #correctedCommand: readonly string[] | undefined;
   /** For each path: whether all its values could be the entry's term. */
   readonly #paths = new Map<string, boolean>();
   readonly #compared = new Set<string>();
@@ -29,8 +29,8 @@ export class EntryReader {
   #hasEntries = false;
 
   constructor({ fields }: Corrections) {
-    this.#toldTerm = fields.get("entry.term");
-    this.#toldCommand = fields.get("entry.command")?.split(",");
+    this.#correctedTerm = fields.get("entry.term");
+    this.#correctedCommand = fields.get("entry.command")?.split(",");
   }
 
   /** The entries of a request have terms from its `prevLogTerm` to its `term`. */
@@ -60,7 +60,7 @@ export class EntryReader {
       (path) => /^\d+$|^[^.]*term[^.]*$/i.test(path) && this.#paths.get(path),
     );
     const found = named.length > 0 ? named : fitting;
-    this.#termPath = this.#toldTerm ?? (found.length === 1 ? found[0] : undefined);
+    this.#termPath = this.#correctedTerm ?? (found.length === 1 ? found[0] : undefined);
   }
 
   /**
@@ -102,8 +102,10 @@ export class EntryReader {
    */
   #isCompared(path: string, value: unknown, isNumbers: boolean): boolean {
     if (path === this.#termPath) return false;
-    if (this.#toldCommand !== undefined)
-      return this.#toldCommand.some((told) => path === told || path.startsWith(`${told}.`));
+    if (this.#correctedCommand !== undefined)
+      return this.#correctedCommand.some(
+        (corrected) => path === corrected || path.startsWith(`${corrected}.`),
+      );
     // A position in a tuple has no name, so the type of its value decides.
     if (/^\d+$/.test(path)) return isNumbers || typeof value === "string" || Array.isArray(value);
     return OPERATION.test(lastName(path));
@@ -116,8 +118,8 @@ export class EntryReader {
     const has = `An entry has ${paths.join(", ") || "no fields"}`;
     if (!paths.includes(this.#termPath ?? ""))
       return `The term of an entry was not found. ${has}. Add --read entry.term=PATH.`;
-    if (this.#toldCommand === undefined || this.#compared.size > 0) return null;
-    return `No entry has ${this.#toldCommand.join(" or ")}. ${has}. Correct --read entry.command.`;
+    if (this.#correctedCommand === undefined || this.#compared.size > 0) return null;
+    return `No entry has ${this.#correctedCommand.join(" or ")}. ${has}. Correct --read entry.command.`;
   }
 
   /** How entries were read; null if there were none. */

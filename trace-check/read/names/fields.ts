@@ -34,7 +34,7 @@ const NAMES: Readonly<Record<Field, readonly RegExp[]>> = {
     /^commit(t?ed)?(index|idx|length|len|logs?)?$/,
   ],
   success: [/^(is)?(suc+es+(ful)?|succeeded)$/, /^(accept(ed)?|ok)$/, /^reject(ed)?$/],
-  // Authors mean different things by this name, and the judge takes it as a promise.
+  // Authors mean different things by this name, and the checker takes it as a promise.
   matchIndex: [],
   lastIncludedIndex: [/^(lastincluded?|(last)?snapshot(last)?|last)(log)?(index|idx)$/],
   lastIncludedTerm: [/^(lastincluded?|(last)?snapshot(last)?|last)(log)?term$/],
@@ -93,7 +93,9 @@ export function isBody(value: unknown): value is Body {
 
 const MAX_DEPTH = 6;
 
-/** The values in nested objects, with their paths. It does not enter a path that `isWhole` names. */
+/**
+ * The values in nested objects, with their paths. It does not enter a path that `isWhole` names.
+ */
 export function leavesOf(
   body: object,
   isWhole: (path: string) => boolean = () => false,

@@ -27,9 +27,9 @@ const BOOKKEEPING =
   /^(inreplyto|from|to|src|dest|leader|candidate|(msg|leader|candidate|node)?id)$/;
 /** A flag that marks a pre-vote. */
 export const PRE_VOTE = /^(is)?prevote$/;
-/** Names for a yes that may also mean only that the request was handled. */
-const VAGUE_YES = /^(is)?(ok|accept(ed)?|voted)$/;
-/** A word that refuses, such as the value of `status`. */
+/** Names of a success flag that may also mean only that the request was handled. */
+const VAGUE_SUCCESS = /^(is)?(ok|accept(ed)?|voted)$/;
+/** A word for a rejection, such as the value of `status`. */
 export const REJECTION = /^no$|nack|fail|reject|refus|den[iy]|stale|conflict|mismatch/i;
 const MAX_PATHS = 100;
 const MAX_WORDS = 8;
@@ -74,19 +74,20 @@ export function typeNameOf(
   }
   // An answer that is passed on has its client's id, which a request of Raft may have too.
   const isForClient = CLIENT_NAME.test(plain(String(body.type)));
-  const asks = has("prevLogTerm") || has("lastLogTerm");
+  const isRequestLike = has("prevLogTerm") || has("lastLogTerm");
   // A body with the fields of both a request and a reply is a reply only if it names a request.
-  const answers = (has("success") || has("voteGranted")) && (!asks || Boolean(body.in_reply_to));
+  const answers =
+    (has("success") || has("voteGranted")) && (!isRequestLike || Boolean(body.in_reply_to));
   // A reply may have a name such as "vote", and a verdict with an unknown name.
   const namesRequest =
     request?.isRequest &&
     Boolean(body.in_reply_to) &&
-    !asks &&
+    !isRequestLike &&
     !isForClient &&
     !has("entries") &&
     !has("lastIncludedIndex");
   // A reply with a name such as "ok" gets the name of its request, so that each kind has a type.
-  if (topicOf(parts.join()) === null && request?.isRequest && !isForClient && !asks)
+  if (topicOf(parts.join()) === null && request?.isRequest && !isForClient && !isRequestLike)
     parts.push(request.name, "reply");
   else if ((answers || namesRequest) && !REPLY.test(plain(parts.join()))) parts.push("reply");
   const isPreVote =
@@ -95,7 +96,7 @@ export function typeNameOf(
   return [...(isPreVote ? ["pre-vote"] : []), ...parts].join("/");
 }
 
-function refuses(path: string, value: unknown): boolean {
+function isRejectionWord(path: string, value: unknown): boolean {
   return typeof value === "string" && path !== "type" && REJECTION.test(value);
 }
 
@@ -117,7 +118,7 @@ export class LearnedType {
   /** The type of the first message that one of these has answered. */
   #request: LearnedType | undefined;
   #skipsFirstEntry = false;
-  /** By the path of a flag: the field that had a refusing word while that flag was true. */
+  /** By the path of a flag: the field that had a word for a rejection while that flag was true. */
   readonly #contradictions = new Map<string, string>();
 
   /** @param knownAs its meaning, if that needs no guess */
@@ -176,10 +177,10 @@ export class LearnedType {
       if (typeof value === "string" && seen && seen.words.size < MAX_WORDS)
         seen.words.add(value.slice(0, 80));
     }
-    const [refusal] = leaves.find(([path, it]) => refuses(path, it)) ?? [];
-    for (const [path, value] of refusal === undefined ? [] : leaves)
+    const [rejection] = leaves.find(([path, it]) => isRejectionWord(path, it)) ?? [];
+    for (const [path, value] of rejection === undefined ? [] : leaves)
       if (value === true && this.#paths.has(path))
-        this.#contradictions.set(path, refusal as string);
+        this.#contradictions.set(path, rejection as string);
     const isNews = this.#paths.size > known || (this.#request === undefined && request);
     this.#request ??= request;
     if (isNews) this.#interpret();
@@ -202,7 +203,7 @@ export class LearnedType {
       const [path, other] = this.#found(field);
       // If several paths fit, none is guessed. `#problemOf` then asks the user.
       const isClear = path !== undefined && other === undefined;
-      const text = this.#told(field) ?? (isClear ? this.#guess(field, path) : undefined);
+      const text = this.#correction(field) ?? (isClear ? this.#guess(field, path) : undefined);
       if (text !== undefined) this.sources.set(field, sourceOf(text));
     }
   }
@@ -218,7 +219,7 @@ export class LearnedType {
   }
 
   /** The user's `--read` for a field. One for this type comes before one for all types. */
-  #told(field: Field): string | undefined {
+  #correction(field: Field): string | undefined {
     const { fields } = this.#corrections;
     return fields.get(`${this.name}:${field}`) ?? fields.get(field);
   }
@@ -273,7 +274,7 @@ export class LearnedType {
     let left = this.#pathsBesides(this.#fields.filter((field) => !doubtful.includes(field)));
     return doubtful.map((field) => {
       const found = this.#found(field);
-      // A yes with a vague name is doubted because of another flag, so that one is proposed.
+      // A success flag with a vague name is in doubt because of another flag. Propose that flag.
       const isVague = this.#paths.get(this.sources.get(field)?.path ?? "")?.types.has("boolean");
       const named = left.filter(([path]) => found.includes(path) !== (isVague === true));
       const proposed = propose(field, named) ?? (isVague ? undefined : propose(field, left));
@@ -306,8 +307,9 @@ export class LearnedType {
     const flag = this.unknownFlags[0] ?? this.#contradictions.get(source.path);
     const name = lastName(source.path);
     // A request for a vote may succeed as a call, and get no vote.
-    const mayMeanCall = VAGUE_YES.test(name) || (field === "voteGranted" && /suc+es/.test(name));
-    const isVague = isVerdict && !this.#told(field) && mayMeanCall;
+    const mayMeanCall =
+      VAGUE_SUCCESS.test(name) || (field === "voteGranted" && /suc+es/.test(name));
+    const isVague = isVerdict && !this.#correction(field) && mayMeanCall;
     if (isVague && flag !== undefined) return `${field} may be ${source.path} or ${flag}`;
     // One entry without a list may have been split into its fields.
     const isInside = (path: string) => path.startsWith(`${source.path}.`);
@@ -337,7 +339,10 @@ export class LearnedType {
   }
 }
 
-/** The proposals for all doubts, as values of `--read`. One names its type if others have the field too. */
+/**
+ * The proposals for all doubts, as values of `--read`. One names its type if others have the field
+ * too.
+ */
 export function proposalsFor(
   types: readonly LearnedType[],
   doubtsOf = (type: LearnedType) => type.doubts,

@@ -9,8 +9,8 @@ export interface Seen {
   readonly words: Set<string>;
 }
 
-const YES = /ok|suc+es|grant|accept|match|fit|yes|true/i;
-const NO = /^no|^un|mis|fail|reject|refus|den[iy]|stale|conflict|err/i;
+const POSITIVE = /ok|suc+es|grant|accept|match|fit|yes|true/i;
+const NEGATIVE = /^no|^un|mis|fail|reject|refus|den[iy]|stale|conflict|err/i;
 /** The parts of a name that show which number it is. */
 const PARTS = [/term|epoch/, /prev|pre|before/, /last/, /commit|decid/, /snap|includ/];
 
@@ -27,10 +27,10 @@ export function propose(
   if (field === "success" || field === "voteGranted") {
     const [flag] = having("boolean")[0] ?? [];
     if (flag !== undefined)
-      return { path: flag, text: NO.test(lastName(flag)) ? `!${flag}` : flag };
+      return { path: flag, text: NEGATIVE.test(lastName(flag)) ? `!${flag}` : flag };
     const [path, seen] = having("string")[0] ?? [];
-    const words = [...(seen?.words ?? [])].filter((word) => !NO.test(word));
-    const word = words.find((each) => YES.test(each)) ?? words[0];
+    const words = [...(seen?.words ?? [])].filter((word) => !NEGATIVE.test(word));
+    const word = words.find((each) => POSITIVE.test(each)) ?? words[0];
     return path === undefined || word === undefined ? undefined : { path, text: `${path}=${word}` };
   }
   const likeness = (path: string) =>

@@ -1,6 +1,6 @@
 /**
- * Reads the parts of a line of JSON from its bytes. Each method accepts only one spelling. After any
- * other, `hasFailed` is true and later results mean nothing. No method moves past a newline.
+ * Reads the parts of a line of JSON from its bytes. Each method accepts only one spelling. After
+ * any other, `hasFailed` is true and later results mean nothing. No method moves past a newline.
  */
 
 const [QUOTE, BACKSLASH, ZERO, NINE, SPACE] = [0x22, 0x5c, 0x30, 0x39, 0x20];
@@ -86,7 +86,9 @@ export class Cursor {
     return undefined;
   }
 
-  /** Digits without a leading zero. The caller's next `expect` fails on a fraction or an exponent. */
+  /**
+   * Digits without a leading zero. The caller's next `expect` fails on a fraction or an exponent.
+   */
   integer(minimum: number): number {
     const { bytes, at: start } = this;
     let at = start;

@@ -1,6 +1,6 @@
 /**
- * Reads a file of steps in one pass, if it is exact: UTF-8, one header in its first line, and events
- * in the format's own names and values. The lenient decoder reads any other file.
+ * Reads a file of steps in one pass, if it is exact: UTF-8, one header in its first line, and
+ * events in the format's own names and values. The lenient decoder reads any other file.
  */
 import { isUtf8 } from "node:buffer";
 import { requireHeap } from "../../../src/support/heap.ts";
@@ -23,8 +23,8 @@ import { LineScanner } from "./line-scanner.ts";
 export class NotExact extends Error {}
 
 /**
- * Receipts are counted this far ahead of the event that is judged. A message that is received later
- * than that seems not to be sent. The lenient decoder then judges the trace, after a pass of its own.
+ * Receipts are counted this far ahead of the event that is checked. A message that is received
+ * later seems not to be sent. The lenient decoder then checks the trace, after a pass of its own.
  */
 const LOOK_AHEAD_BYTES = 32 * 1024 * 1024;
 
@@ -47,7 +47,7 @@ export class ExactFile {
     this.#blocks = blocks;
   }
 
-  /** Reads the header. Null if it is not that of a trace of steps. @throws NotExact, FormatError */
+  /** Reads the header. Null if it is not that of a step trace. @throws NotExact, FormatError */
   static async open(source: Source): Promise<ExactFile | null> {
     const blocks = blocksOf(source);
     const { value: first = Buffer.alloc(0) } = await blocks.next();

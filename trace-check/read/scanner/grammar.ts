@@ -1,5 +1,5 @@
 /**
- * The usual line of a trace of steps, as tables that are derived from the protocol. It is what
+ * The usual line of a step trace, as tables that are derived from the protocol. It is what
  * `JSON.stringify` makes of the recorder's event: no spaces, and the fields in the format's order.
  */
 import { ACTIONS, VARIABLES } from "../../../src/trace/format.ts";

@@ -79,7 +79,9 @@ export class LineScanner extends ValueScanner {
     return event;
   }
 
-  /** The id of a message, with its quotes. Undefined unless another server than `own` has sent it. */
+  /**
+   * The id of a message, with its quotes. Undefined unless another server than `own` has sent it.
+   */
   receivedId(own?: ScannedServer): MessageKey | undefined {
     this.expectByte(BYTE.quote);
     const sender = this.server();
@@ -186,7 +188,9 @@ export class LineScanner extends ValueScanner {
     return tuple([from, entries]);
   }
 
-  /** Notes the new length of the log. False if the change leaves a hole, or a Restart lacks a part. */
+  /**
+   * Notes the new length of the log. False if the change leaves a hole, or a Restart lacks a part.
+   */
   #takeLogChange({ progress }: ScannedServer, { action, fields }: DecodedEvent): boolean {
     const change = (fields[AT.log] as FunctionValue).values;
     const snapshot = fields[AT.snapshotIndex] as FunctionValue;

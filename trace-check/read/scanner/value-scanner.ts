@@ -1,4 +1,6 @@
-/** Reads the values in a usual line as values of the spec, with the checks of src/trace/values.ts. */
+/**
+ * Reads the values in a usual line as values of the spec, with the checks of src/trace/values.ts.
+ */
 import { isUtf8 } from "node:buffer";
 import { EMPTY_TUPLE, record, setOf, tuple } from "../../../src/tla/engine/runtime.ts";
 import type { Value } from "../../../src/tla/engine/values.ts";

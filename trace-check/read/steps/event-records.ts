@@ -82,7 +82,7 @@ export const ENTRY = recordShape(["command", "term"]);
 export const APPLIED = recordShape(["command"]);
 export const CONFIGURATION = recordShape(["learners", "newVoters", "voters"]);
 
-/** By type, the forms of a message. The form of a refusal is second. */
+/** By type, the forms of a message. The form of a rejection is second. */
 export const FORMS = new Map(
   MESSAGES.map((type) => {
     // No trace logs the entries that a snapshot includes.
@@ -95,9 +95,9 @@ export const FORMS = new Map(
         position: names.indexOf(name),
       }));
       const blank = names.map((name): Value => (name === "type" ? type : NOTHING));
-      return { blank, fields, shape: recordShape(names), isRefusal: form.success === "false" };
+      return { blank, fields, shape: recordShape(names), isRejection: form.success === "false" };
     });
-    return [type, forms.sort((a, b) => Number(a.isRefusal) - Number(b.isRefusal))];
+    return [type, forms.sort((a, b) => Number(a.isRejection) - Number(b.isRejection))];
   }),
 );
 
@@ -118,7 +118,9 @@ export interface DecodedEvent {
   readonly server: string;
   readonly seq: number;
   readonly action: TraceAction;
-  /** The values of its record. An optional field is an empty sequence, or a sequence of its value. */
+  /**
+   * The values of its record. An optional field is an empty sequence, or a sequence of its value.
+   */
   readonly fields: Value[];
   received: MessageKey | undefined;
   sent: readonly Value[];
@@ -187,7 +189,9 @@ export function addPeerParameters({ action, fields, sent }: DecodedEvent): void 
 
 const RECEIVING = new Set(ACTIONS.filter((action) => ACTION[action].receives));
 
-/** The spec's record of an event. It takes over the event's fields, so call it only once for each. */
+/**
+ * The spec's record of an event. It takes over the event's fields, so call it only once for each.
+ */
 export function eventRecord({ action, fields }: DecodedEvent, messages: MessagesOfEvent): Value {
   const { received, sent, kept } = messages;
   if (received !== undefined) fields[AT.received] = tuple([received]);
@@ -218,8 +222,8 @@ function addChanges(values: Value[], names: Names, changed: TraceChanges): void 
 
 /** Converts a message to a record of the spec. The spec has no message ids. */
 function messageRecord(names: Names, message: TraceMessage): Value {
-  const isRefusal = "success" in message && !message.success;
-  const form = FORMS.get(message.type)?.[isRefusal ? 1 : 0];
+  const isRejection = "success" in message && !message.success;
+  const form = FORMS.get(message.type)?.[isRejection ? 1 : 0];
   const { blank, fields, shape } = form as NonNullable<typeof form>;
   const values = blank.slice();
   for (const { name, position, domain } of fields)
@@ -246,7 +250,7 @@ const SHAPES = new Map<string, ReturnType<typeof recordShape>>();
 /** Indexes by peer, as an optional record with the spec's names of the peers. */
 function indexesOf(names: Names, indexes: Readonly<Record<string, number>>): Value {
   const peers = Object.keys(indexes).map((peer) => names.server(peer));
-  // To the spec, any empty sequence is no value. This one shows that the line has the variable.
+  // To the spec, any empty sequence is not a value. This one marks that the line has the variable.
   if (peers.length === 0) return tuple([]);
   return tuple([record(shapeOfPeers(peers), Object.values(indexes))]);
 }

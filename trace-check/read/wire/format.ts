@@ -79,7 +79,7 @@ const OWN_OPTIONS = new Spelling("the header", "", {
   read: "read",
 });
 
-/** Reads the first line of a wire trace, or of a trace by handler. @throws FormatError */
+/** Reads the first line of a wire trace, or of a handler trace. @throws FormatError */
 export function readWireHeader(value: unknown): WireHeader {
   const header = readHandlerHeader(value);
   if (!isWireHeader(value))

@@ -47,12 +47,13 @@ export class Guesses {
     this.unread = this.plausible.filter((type) => this.#looksWhole(type) && isLacking(type));
   }
 
-  /** The fields that cannot be read. The format also reads digits in a string, but no word as a yes. */
+  /** The fields that cannot be read. The format reads digits in a string, but no word as true. */
   doubtsOf(type: LearnedType): readonly Doubt[] {
     return type.doubts.filter(({ field, proposal }) => {
-      const told = correctionOf(this.#corrections, type, field);
-      if (told === undefined) return !hasOwn(type, field) || proposal?.includes("=") === true;
-      // A correction may be misspelled. A missing yes has a meaning, so only the others count.
+      const correction = correctionOf(this.#corrections, type, field);
+      if (correction === undefined) return !hasOwn(type, field) || proposal?.includes("=") === true;
+      // A correction may be misspelled. A missing success flag has a meaning, so only other
+      // fields count.
       const path = type.sources.get(field)?.path ?? field;
       const isFound = path === field || type.paths.some((it) => `${it}.`.startsWith(`${path}.`));
       return !isFound && !hasOwn(type, field) && !/success|voteGranted|done/.test(field);
@@ -91,7 +92,7 @@ export class Guesses {
 
   /** Whether an unknown field may be one that no message of its kind shows. */
   #mayHideField(type: LearnedType): boolean {
-    const isShown = (field: Field) =>
+    const isLogged = (field: Field) =>
       this.read.some(
         (other) =>
           other.kind === type.kind &&
@@ -101,7 +102,7 @@ export class Guesses {
     // A string or a list may hold a number of a request too, and gets no proposal.
     return this.doubtsOf(type).some(
       ({ field, proposal }) =>
-        (type.isRequest || proposal !== undefined || type.sources.has(field)) && !isShown(field),
+        (type.isRequest || proposal !== undefined || type.sources.has(field)) && !isLogged(field),
     );
   }
 
@@ -147,7 +148,9 @@ export class Guesses {
     return this.#groupsOf(type).some(({ request }) => request !== undefined);
   }
 
-  /** Whether a plausible type goes into the table. A guess needs all its fields, and its request. */
+  /**
+   * Whether a plausible type goes into the table. A guess needs all its fields, and its request.
+   */
   #isRead(type: LearnedType): boolean {
     if (this.isKnown(type)) return true;
     if (this.doubtsOf(type).length > 0) return false;

@@ -22,13 +22,18 @@ export interface Recognition {
   /** The values of `--read` that may end these doubts. */
   readonly proposals: readonly string[];
   /**
-   * What the table says and the user has not, as values of `--read`. No message shows what a name
-   * means: `ok` may be a yes, or only a receipt. So a pass with a guess gets no certificate.
+   * The rows of the table that the user has not confirmed, as values of `--read`. No message proves
+   * what a name means: `ok` may be an acknowledgement, or only a receipt. So a pass with a guess
+   * gets no certificate.
    */
   readonly guessed: readonly string[];
-  /** Whether some messages seem to be Raft's, and are not read. A rule may be false only for that. */
+  /**
+   * Whether some messages seem to be Raft's, and are not read. A rule may be false only for that.
+   */
   readonly lacksMessages: boolean;
-  /** Whether the table may leave out something that the rules need. A pass then gets no certificate. */
+  /**
+   * Whether the table may leave out something that the rules need. A pass then gets no certificate.
+   */
   readonly isUnsure: boolean;
   /** The program's own name of each field, if it is not the format's. */
   readonly fieldNames: FieldNames;
@@ -133,7 +138,9 @@ class Table {
     return having.length > 0 && having.every((it) => it.sources.get(field as Field)?.text === text);
   }
 
-  /** The corrections that fit nothing, and would so make each reply a yes, or two entries equal. */
+  /**
+   * The corrections that fit nothing. They would make each reply positive, or two entries equal.
+   */
   #misspelled(): readonly string[] {
     const negated = this.#guesses.read.flatMap((type) =>
       [...type.sources].flatMap(([field, { text, path }]) => {
@@ -193,7 +200,8 @@ class Table {
       const isMisplaced = field === "done" && !isBeside(path, type, "lastIncludedIndex");
       return !isOwn && !doubtful.includes(field) && !isMisplaced;
     });
-    // The format reads this name at the top, and it limits a yes just as much further down.
+    // The format reads this name at the top, and further down it limits an
+    // acknowledgement just as much.
     const matchIndex = type.paths.find(
       (path) =>
         lastName(path) === "matchindex" && path.includes(".") && isBeside(path, type, "success"),

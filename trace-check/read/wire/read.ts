@@ -19,7 +19,7 @@ import { RequestsById } from "./survey.ts";
 
 const UNREAD = { note: "note", group: "group", time: "time" };
 const LINE = new Spelling("a line", "server restarted received sent applied seq t", UNREAD);
-/** A line by handler comes here only if these further fields are empty. */
+/** A line of a handler trace comes here only if these further fields are empty. */
 const CALL = new Spelling(
   "a call",
   "server restarted received sent applied state initial asked answered",
@@ -30,7 +30,11 @@ const APPLIED = new Spelling("what was applied", "index command");
 /** Only a certificate depends on what a translation loses. */
 const NO_EFFECTS: Effects = { replace() {}, drop() {} };
 
-/** Gets a message as its line has it. @param end whether the server is its sender or its receiver */
+/**
+ * Gets a message as its line has it.
+ *
+ * @param end whether the server is its sender or its receiver
+ */
 type TakeLogged = (logged: Fields, server: string, end: "from" | "to") => void;
 
 /** The lines of one server so far. */

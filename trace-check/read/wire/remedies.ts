@@ -1,4 +1,4 @@
-/** Adds to the refusal of a wire trace the options that would give it a verdict. */
+/** Adds to the error for an invalid wire trace the options that would give it a verdict. */
 import { FormatError, TraceFormatError } from "../../../src/trace/error.ts";
 import type { Recognition } from "./other-names.ts";
 

@@ -1,4 +1,4 @@
-/** A trace by handler that shows no state is a wire trace in another form. */
+/** A handler trace that logs no state is a wire trace in another form. */
 
 import type { Section } from "../files/sections.ts";
 import { normalizeName } from "../lenient/spelling.ts";

@@ -1,4 +1,6 @@
-/** Sorts the messages of a wire trace by their names, and lets `read/names/` learn from each sort. */
+/**
+ * Sorts the messages of a wire trace by their names, and lets `read/names/` learn from each sort.
+ */
 import { FormatError } from "../../../src/trace/error.ts";
 import { OWN_NAMES } from "../../kernel/reader.ts";
 import { valueAt } from "../../kernel/source.ts";
@@ -143,7 +145,7 @@ export class Survey {
 
   #typeOf(logged: Fields, request: LearnedType | undefined, format: Meaning | undefined) {
     const given = String(nameOfType(logged) ?? "(no type)");
-    // The format tells a pre-vote by its flag, message by message.
+    // The format recognizes a pre-vote by its flag, message by message.
     const leaves = fieldsOf(logged).filter(([path]) => !PRE_VOTE.test(lastName(path)));
     // Each server may count its own ids. So a name that the format knows outweighs an equal id.
     const asked = typeNamed(given) === undefined ? request : undefined;
@@ -159,7 +161,7 @@ export class Survey {
   }
 }
 
-/** All that a type learns from a message: its nested names, its flags, and where it refuses. */
+/** All that a type learns from a message: its nested names, its flags, and its rejections. */
 function outlineOf(value: unknown, depth = 0): string {
   if (typeof value === "string") return REJECTION.test(value) ? "no" : "text";
   if (typeof value === "number") return "0";

@@ -23,7 +23,7 @@ export function answerText(answer: Answer, call: Call): string {
 }
 
 /**
- * A message that comes after this many later ones shows no order here. That hides nothing: a
+ * A message that comes after this many later ones gives no order here. No violation is lost: a
  * request whose verdict needs this order is counted as undecided.
  */
 const KEPT_MESSAGES = 256;

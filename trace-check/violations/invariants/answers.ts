@@ -1,6 +1,6 @@
 /**
  * Checks that the answers to clients fit one order: AcknowledgedIsCommitted. It gives reads to
- * `Reads`, and commands to `Refusals`.
+ * `Reads`, and commands to `Rejections`.
  */
 import type { Answered, Asked, Call, HandlerHeader } from "../../read/handlers/call.ts";
 import { flatNameOf, isEmptyEntry } from "../../read/handlers/entries.ts";
@@ -32,14 +32,15 @@ interface AskedRequest {
   /** Whether its command names its client and a serial number. */
   readonly hasSerial: boolean;
   /**
-   * Whether a server that is not shown as leader took it. A network may repeat what that forwards.
+   * Whether a server that is not logged as leader got it. The network may repeat what that
+   * forwards.
    */
   mayBeForwarded: boolean;
   /** An earlier attempt may have been acknowledged up to this index, and be forgotten. */
   readonly forgottenUpTo: number;
   /** How many times it was asked. */
-  asks: number;
-  /** How many of those attempts are not refused. */
+  timesRequested: number;
+  /** How many of those attempts are not rejected. */
   attempts: number;
   /** Null for a read, and in one file. */
   readonly relayed: RelayedRejections | null;
@@ -57,13 +58,13 @@ export class Answers {
   hasRequests = false;
   /** The acknowledgement with the highest index. */
   lastWrite: Answer | null = null;
-  /** By command: it was refused and it ran. */
-  readonly #ranRefused: PendingViolations;
+  /** By command: it was rejected and it ran. */
+  readonly #ranAfterRejection: PendingViolations;
   /** By id: its answer is behind one that was given before its known attempts. */
   readonly #behind: PendingViolations;
   /** By id: it is acknowledged at more indexes than it has known attempts. */
   readonly #doubled: PendingViolations;
-  /** By index: answers that are right only if a later line shows the entry as a batch. */
+  /** By index: answers that are right only if a later line logs the entry as a batch. */
   readonly #awaitingBatch = new Map<number, { violation: Violation; repeat: () => void }[]>();
   readonly #onPending: (violation: Violation) => void;
   readonly #undecided: Undecided;
@@ -76,7 +77,7 @@ export class Answers {
   readonly #order: AnsweredBefore;
   readonly #reads: Reads;
   readonly #copies: Copies;
-  readonly #refusals: Rejections;
+  readonly #rejections: Rejections;
   readonly #requests = new Recent<string, AskedRequest>(({ command }) => {
     this.#forgottenUpTo = Math.max(this.#forgottenUpTo, command?.index ?? 0);
   });
@@ -106,21 +107,23 @@ export class Answers {
       if (this.#hasTime) throw violation;
       onPending(violation);
     };
-    this.#ranRefused = new PendingViolations(undecided, onViolation);
+    this.#ranAfterRejection = new PendingViolations(undecided, onViolation);
     this.#behind = new PendingViolations(undecided, onViolation);
     this.#doubled = new PendingViolations(undecided, onViolation);
-    this.#refusals = new Rejections(committed, undecided, this.#ranRefused);
+    this.#rejections = new Rejections(committed, undecided, this.#ranAfterRejection);
   }
 
   /** How many requests, commands and indexes it remembers. */
   get size(): number {
-    return this.#requests.size + this.#numbered.size + this.#refusals.size + this.#reads.size;
+    return this.#requests.size + this.#numbered.size + this.#rejections.size + this.#reads.size;
   }
 
   /** The violations that no line has cleared so far. */
   get pendingViolations(): Violation[] {
     const awaiting = [...this.#awaitingBatch.values()].flat().map((it) => it.violation);
-    const others = [this.#ranRefused, this.#behind, this.#doubled].flatMap((it) => it.violations);
+    const others = [this.#ranAfterRejection, this.#behind, this.#doubled].flatMap(
+      (it) => it.violations,
+    );
     return [...others, ...awaiting];
   }
 
@@ -137,19 +140,20 @@ export class Answers {
   takeRequests(call: Call, hasTime: boolean): void {
     if (call.isInitial) return;
     this.#hasTime = hasTime;
-    // A line that is judged after a later one had to wait. From then on, messages are followed too.
+    // A line that is checked after a later one had to wait. From then on, messages are followed
+    // too.
     this.#isInTimeOrder &&= hasTime && call.line > this.#lastLine;
     this.#lastLine = call.line;
     this.#order.receive(call, this.#isInTimeOrder);
     if (call.asked === undefined) return;
     this.hasRequests ||= call.asked.length > 0;
     // A trace without requests does not pay for this hook. `Copies.ask` counts the earlier entries.
-    this.#committed.onCommand ??= this.#onCommandShown.bind(this);
+    this.#committed.onCommand ??= this.#onCommandLogged.bind(this);
     for (const asked of call.asked) this.#ask(asked, call);
   }
 
   /**
-   * Judges the answers of a line.
+   * Checks the answers of a line.
    *
    * @param machine that of the line's server; null for a witness
    * @throws Violation
@@ -194,25 +198,26 @@ export class Answers {
       request.before = before;
       this.#behind.clear(id);
     }
-    request.asks++;
+    request.timesRequested++;
     request.attempts++;
     request.relayed?.ask(call.server);
     request.mayBeForwarded ||= call.state.role !== "Leader";
-    if (request.asks >= request.indexes.length || request.mayBeForwarded) this.#doubled.clear(id);
+    if (request.timesRequested >= request.indexes.length || request.mayBeForwarded)
+      this.#doubled.clear(id);
   }
 
-  /** Tells the checks of commands about an attempt. */
+  /** Reports an attempt to the checks of commands. */
   #askCommand(command: Command, asked: Asked, call: Call): void {
     const { json } = command;
     const { flatName } = asked;
     if (flatName !== undefined) this.#flat.close(flatName, json);
     this.#copies.ask(json, asked, call);
-    this.#refusals.ask(command);
+    this.#rejections.ask(command);
   }
 
   /** A request without any attempt yet. @param before the highest answer before it */
   #newRequest(asked: Asked, before: Answer | null, call: Call): AskedRequest {
-    const command = asked.command === null ? null : this.#refusals.commandOf(asked.command);
+    const command = asked.command === null ? null : this.#rejections.commandOf(asked.command);
     const hasSerial = command !== null && asked.serial !== undefined;
     const forgottenUpTo = this.#forgottenUpTo;
     const line = originOf(call);
@@ -224,7 +229,7 @@ export class Answers {
       before,
       beforeRetry: undefined,
       forgottenUpTo,
-      asks: 0,
+      timesRequested: 0,
       attempts: 0,
       relayed: command === null || this.#hasTime ? null : new RelayedRejections(),
       indexes: [],
@@ -233,17 +238,17 @@ export class Answers {
   }
 
   /**
-   * Judges one answer. An answer to an unknown request only counts as earlier than later requests.
+   * Checks one answer. An answer to an unknown request only counts as earlier than later requests.
    *
    * @throws Violation
    */
   #answer({ id, index }: Answered, call: Call, machine: StateMachine | null): void {
     const request = this.#requests.get(id);
-    // Null for a read, and also for an unknown request. `isRead` tells these apart.
+    // Null for a read, and also for an unknown request. `isRead` distinguishes these.
     const command = request?.command ?? null;
-    // An answer without an index is a refusal.
+    // An answer without an index is a rejection.
     if (index === null) {
-      if (request !== undefined) this.#refuse(request, id, call);
+      if (request !== undefined) this.#reject(request, id, call);
       return;
     }
     const { file, line, server } = call;
@@ -260,22 +265,22 @@ export class Answers {
   }
 
   /**
-   * One attempt of a request is refused.
+   * One attempt of a request is rejected.
    *
    * @throws Violation if that was the last, and the command has run
    */
-  #refuse(request: AskedRequest, id: string, call: Call): void {
+  #reject(request: AskedRequest, id: string, call: Call): void {
     if (request.relayed?.takeAndMayRepeat(call.server)) {
       this.#undecided.add(id);
       return;
     }
-    // No attempt is left to refuse.
+    // No attempt is left to reject.
     if (request.attempts === 0) return;
     if (--request.attempts === 0 || request.isAnswered) this.#requests.close(id, request);
     const { command } = request;
     if (command !== null) {
-      this.#copies.refuse(command.json);
-      this.#refusals.refuse(command, id, call);
+      this.#copies.reject(command.json);
+      this.#rejections.reject(command, id, call);
     }
     this.#requireNotBothAnswers(request, id, call);
   }
@@ -299,14 +304,14 @@ export class Answers {
   }
 
   /**
-   * Judges an acknowledgement. A line that leaves out the log or the commit index may answer a
-   * batch that is not shown yet. Its violation then waits, and is checked again when a line shows
+   * Checks an acknowledgement. A line that leaves out the log or the commit index may answer a
+   * batch that is not logged yet. Its violation then waits, and is checked again when a line logs
    * the entry.
    */
   #acknowledgeOrAwait(request: AskedRequest, command: Command, answer: Answer, call: Call): void {
     const { index } = answer;
-    const isHidden = call.state.log === undefined || call.state.commitIndex === undefined;
-    const mayBeBatch = isHidden && this.#committed.isOnlyAnswered(index);
+    const isUnlogged = call.state.log === undefined || call.state.commitIndex === undefined;
+    const mayBeBatch = isUnlogged && this.#committed.isOnlyAnswered(index);
     const known = request.indexes.length;
     try {
       this.#acknowledge(request, command, answer, call);
@@ -337,7 +342,7 @@ export class Answers {
       ]);
     };
     if (index < 1) throw violation("The first entry of a log has index 1.");
-    this.#refusals.acknowledge(command, index, call);
+    this.#rejections.acknowledge(command, index, call);
     // This throws if another command is known at the index. The rest checks whose entry it is.
     this.#committed.recordCommand(index, commandAsValue(command.json), "answer", call);
     this.#reads.onAcknowledged(index);
@@ -354,7 +359,8 @@ export class Answers {
     const hasCopy = this.#committed.takeCopy(index, command.json);
     const { before, line, forgottenUpTo } = request;
     if (hasCopy && (before === null || index > before.index)) return;
-    // The entry is another request's, or is older than this one. A forgotten attempt may explain that.
+    // The entry is another request's, or is older than this one. A forgotten attempt may explain
+    // that.
     if (index <= forgottenUpTo) this.#undecided.add(id);
     else if (!hasCopy) {
       const taken = "Each copy of that command in the entry has answered another request.";
@@ -369,44 +375,45 @@ export class Answers {
 
   /** Each attempt makes at most one entry, unless a network has repeated a forwarded one. */
   #requireEnoughAttempts(request: AskedRequest, id: string, violation: Accuse): void {
-    const { indexes, asks, hasSerial, forgottenUpTo } = request;
+    const { indexes, timesRequested, hasSerial, forgottenUpTo } = request;
     // With a serial number, a state machine can drop the copies. `asks` lacks forgotten attempts.
-    if (indexes.length <= asks || hasSerial || Math.min(...indexes) <= forgottenUpTo) return;
+    if (indexes.length <= timesRequested || hasSerial || Math.min(...indexes) <= forgottenUpTo)
+      return;
     const facts = `It was also acknowledged at index ${indexes[0]}, so it is in more entries than it has attempts. Log each attempt of a client.`;
     if (request.mayBeForwarded) this.#undecided.add(id);
     else this.#doubled.report(id, id, violation(facts, indexes[0]));
   }
 
-  /** A command must not be acknowledged if all its attempts were refused. */
+  /** A command must not be acknowledged if all its attempts were rejected. */
   #requireNotBothAnswers(
     { command, attempts, indexes }: AskedRequest,
     id: string,
     call: Call,
   ): void {
     if (command === null || attempts > 0 || indexes[0] === undefined) return;
-    this.#refusals.reportBothAnswers(command, id, indexes[0], call);
+    this.#rejections.reportBothAnswers(command, id, indexes[0], call);
   }
 
   /**
-   * Gives the checks a committed command that is shown for the first time, and repeats the answers
+   * Gives the checks a committed command that is logged for the first time, and repeats the answers
    * that waited for it.
    *
    * @param answered the command that was counted here by its answer, if the entry proves to be a
    * batch
    */
-  #onCommandShown(index: number, call: Call, answered?: string): void {
+  #onCommandLogged(index: number, call: Call, answered?: string): void {
     const entry = this.#committed.at(index);
     const flat = this.#flat.size === 0 ? undefined : this.#flat.get(flatNameOf(entry));
     if (answered !== undefined) this.#copies.retract(answered);
     this.#copies.commit(entry, flat);
     const isEmpty = isEmptyEntry(entry);
-    if (isEmpty && this.#refusals.isAwaited(flat ?? entry.command ?? ""))
+    if (isEmpty && this.#rejections.isAwaited(flat ?? entry.command ?? ""))
       this.#committed.markAsked(index);
-    this.#reads.onCommandShown(index, call);
+    this.#reads.onCommandLogged(index, call);
     const awaiting = this.#awaitingBatch.get(index) ?? [];
     this.#awaitingBatch.delete(index);
     for (const { repeat } of awaiting) repeat();
     // A leader's own empty entry need not be a client's empty command.
-    if (!isEmpty) this.#refusals.commit(entry, flat, index, call);
+    if (!isEmpty) this.#rejections.commit(entry, flat, index, call);
   }
 }

@@ -206,7 +206,7 @@ export function distinct(positions: readonly Position[]): Position[] {
   );
 }
 
-/** The last index of the log that a line shows. Infinity if it shows none, so any index fits. */
+/** The last index of the log that a line logs. Infinity if it logs none, so any index fits. */
 export function endOfLog({ state }: Call): number {
   const { snapshotIndex = 0 } = state;
   return Math.max(loggedEnd(state) ?? Number.POSITIVE_INFINITY, snapshotIndex);

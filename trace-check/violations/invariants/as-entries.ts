@@ -14,7 +14,7 @@ import { type KnownLog, LOOKAHEAD, nextCommand } from "./applied-list.ts";
  * Rewrites a list so that it has one value for each entry after `start`. Returns null if that
  * changes nothing.
  *
- * @param reached the index that the list must reach, if a line shows it
+ * @param reached the index that the list must reach, if a line logs it
  */
 export function asEntries(
   log: KnownLog,
@@ -57,7 +57,7 @@ export function nextNewCommand(log: KnownLog, after: number, last: number): numb
 
 /**
  * How many values from `offset` on are the commands of the batch at an index, which may lack its
- * retries. Null if the entry is no batch, or if the values are others.
+ * retries. Null if the entry is not a batch, or if the values are others.
  */
 function partsAt(values: readonly AppliedValue[], offset: number, log: KnownLog, index: number) {
   const { command } = log.at(index);

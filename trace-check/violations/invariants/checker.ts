@@ -1,5 +1,5 @@
 /**
- * The second judge. It compares the logged values with each other, by the properties of
+ * The invariant check. It compares the logged values with each other, by the properties of
  * spec/Outcome.tla. It knows no rule of Raft and nothing of the mapping to SafeRaft. So it finds
  * only harm that has already happened. No option turns it off.
  */
@@ -26,11 +26,11 @@ interface ServerRecord {
   readonly log: ObservedLog;
   /** Null for a witness, which has no commands. */
   readonly machine: StateMachine | null;
-  /** The term that it leads if it is shown as leader; undefined if no line has shown one. */
+  /** The term that it leads if it is logged as leader; undefined if no line has logged one. */
   term: number | undefined;
 }
 
-/** A server's log, as the judge of its state machine reads it. */
+/** A server's log, as the checker of its state machine reads it. */
 class LogView implements KnownLog {
   readonly #log: ObservedLog;
   readonly #committed: Committed;
@@ -89,7 +89,7 @@ export class InvariantChecker {
   }
 
   /**
-   * Judges the next line. The lines of a server come in their order, and a receipt after its
+   * Checks the next line. The lines of a server come in their order, and a receipt after its
    * sending.
    *
    * @param call with indexes from 1
@@ -105,7 +105,7 @@ export class InvariantChecker {
     }
   }
 
-  /** Judges an initial state. Its line says nothing about the order in time. */
+  /** Checks an initial state. Its line has no place in the order of time. */
   takeInitial(call: Call): Violation | null {
     const isInTimeOrder = false;
     return this.take(call, isInTimeOrder);
@@ -119,7 +119,7 @@ export class InvariantChecker {
   end({ isWaived } = { isWaived: false }): Violation | null {
     this.#answers.end();
     const write = this.#answers.lastWrite;
-    if (write !== null && !this.#kept.isShown(write, isWaived)) this.#undecided.add(write.id);
+    if (write !== null && !this.#kept.isLogged(write, isWaived)) this.#undecided.add(write.id);
     const all = this.#answers.pendingViolations;
     if (this.#kept.violation !== null) all.push(this.#kept.violation);
     // If lists are logged later than lastApplied, the trace may have ended between the two.
@@ -127,7 +127,7 @@ export class InvariantChecker {
       for (const { machine } of this.#servers.values())
         if (machine?.skipped) all.push(machine.skipped.violation);
     }
-    // An initial state is no call that could fail, and must not hide one that does.
+    // An initial state is not a call that could fail, and must not hide one that does.
     const ofCalls = all.filter(({ call }) => !call.isInitial);
     return ofCalls.sort((a, b) => a.call.line - b.call.line)[0] ?? null;
   }
@@ -194,7 +194,7 @@ export class InvariantChecker {
     }
   }
 
-  /** Checks what a state machine got. Its server has then shown those entries as committed. */
+  /** Checks what a state machine got. Its server has then logged those entries as committed. */
   #takeApplied(machine: StateMachine, log: ObservedLog, call: Call): void {
     machine.take(call);
     if (machine.skipped?.violation.call === call)

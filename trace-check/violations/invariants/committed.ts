@@ -34,11 +34,11 @@ interface Slot {
   file: string;
   line: number;
   server: string;
-  /** All that logs and messages have shown of the entry. */
+  /** All that is logged about the entry, in logs and in messages. */
   entry: LoggedEntry;
   /** The entry as the first log showed it. A message may have other fields than a log. */
   inLog: LoggedEntry | undefined;
-  /** Is used only while no log or message has shown the entry's content. */
+  /** Is used only while no log or message has had the entry's content. */
   claimed: ClaimedCommand | undefined;
   /**
    * 1 if a request was acknowledged for the whole entry, and 0 if none was. For a batch, how many
@@ -60,7 +60,7 @@ export class Committed {
   /** No index above this one is known to have a command. */
   lastCommand = 0;
   /**
-   * Is called when the command at an index is first shown, and again if the `answered` one proves
+   * Is called when the command at an index is first logged, and again if the `answered` one proves
    * to be in a batch.
    */
   onCommand: ((index: number, call: Call, answered?: string) => void) | null = null;
@@ -77,7 +77,7 @@ export class Committed {
     return this.#slots.length + MAX_GAP;
   }
 
-  /** What is known about the entry at an index. It has no content if no line has shown any. */
+  /** What is known about the entry at an index. It has no content if no line has logged any. */
   at(index: number): LoggedEntry {
     const slot = this.#slots[index];
     if (slot === undefined) return UNKNOWN;
@@ -94,8 +94,8 @@ export class Committed {
     return this.#slots.flatMap((_, index) => this.at(index));
   }
 
-  /** Whether a log or a message has shown the content of an index. */
-  isShown(index: number): boolean {
+  /** Whether a log or a message has had the content of an index. */
+  isLogged(index: number): boolean {
     return !hasNoContent(this.#slots[index]?.entry ?? UNKNOWN);
   }
 
@@ -111,8 +111,9 @@ export class Committed {
    */
   isExplained(value: AppliedValue, index: number): boolean {
     // A number counts for the whole entry, and a map for the commands of a batch: see `Slot`.
-    const told = this.#slots[index]?.acknowledged ?? 0;
-    if (typeof told === "number" ? told > 0 : told.has(value.json)) return true;
+    const acknowledged = this.#slots[index]?.acknowledged ?? 0;
+    if (typeof acknowledged === "number" ? acknowledged > 0 : acknowledged.has(value.json))
+      return true;
     return this.#slots.some((_, other) => {
       const entry = this.at(other);
       // `maySkip` also keeps out entries without content, which `carries` matches with any value.
@@ -160,7 +161,7 @@ export class Committed {
     if (slot === undefined) return true;
     const copies = batchOf(this.at(index))?.get(json);
     const before = slot.acknowledged;
-    // An entry that is no batch answers one request.
+    // An entry that is not a batch answers one request.
     if (copies === undefined) {
       slot.acknowledged = 1;
       return before === 0;
@@ -173,7 +174,7 @@ export class Committed {
   }
 
   /**
-   * Records an entry that a line shows as committed, and compares it with all earlier lines.
+   * Records an entry that a line logs as committed, and compares it with all earlier lines.
    *
    * @throws Violation
    */
@@ -181,7 +182,7 @@ export class Committed {
     const slot = this.#slots[index];
     if (slot !== undefined) {
       this.#requireSameEntry(slot, index, entry, place, call);
-      this.#addShownParts(slot, index, entry, call);
+      this.#addLoggedParts(slot, index, entry, call);
       return;
     }
     const added = this.#add(index, entry, call);
@@ -219,7 +220,7 @@ export class Committed {
    *
    * @throws Violation
    */
-  #addShownParts(slot: Slot, index: number, entry: LoggedEntry, call: Call): void {
+  #addLoggedParts(slot: Slot, index: number, entry: LoggedEntry, call: Call): void {
     const { entry: known, claimed } = slot;
     const addsConfiguration = entry.configuration !== undefined && !known.configuration;
     const addsTypes = joinedTypes(known.types, entry.types) !== known.types;
@@ -259,7 +260,7 @@ export class Committed {
     const claimed = { file: call.file, line: call.line, server: call.server, value, isAnswer };
     const known = this.at(index);
     const origin = this.originAt(index) as Origin;
-    // A claim that repeats the stored one passes. `#addShownParts` compares that one with the
+    // A claim that repeats the stored one passes. `#addLoggedParts` compares that one with the
     // entry.
     if (!fitsClaim(known, claimed) && slot.claimed?.value.json !== value.json)
       throw wrongCommandAt(index, claimed, entryJson(known), origin, call);
@@ -336,20 +337,20 @@ function joined(one: LoggedEntry, other: LoggedEntry): LoggedEntry {
  * The violation for a claimed command that is not the committed one.
  *
  * @param entry the committed entry, as JSON
- * @param shown the line that shows it
+ * @param logged the line that logs it
  */
 function wrongCommandAt(
   index: number,
   claimed: ClaimedCommand,
   entry: string,
-  shown: Origin,
+  logged: Origin,
   call: Call,
 ) {
   const { json } = claimed.value;
   const did = claimed.isAnswer
     ? `told a client that ${valueText(json)} is committed at index ${index}`
     : `applied ${valueText(json)} at index ${index}`;
-  const facts = `${claimed.server} ${did} (${lineText(claimed, call)}). ${shown.server} shows ${valueText(entry)} as committed there (${lineText(shown, call)}).`;
+  const facts = `${claimed.server} ${did} (${lineText(claimed, call)}). ${logged.server} shows ${valueText(entry)} as committed there (${lineText(logged, call)}).`;
   const property = claimed.isAnswer ? "AcknowledgedIsCommitted" : "OneEntryPerIndex";
-  return new Violation(property, call, facts, shown === call ? [json, entry] : [entry, json]);
+  return new Violation(property, call, facts, logged === call ? [json, entry] : [entry, json]);
 }

@@ -17,7 +17,7 @@ interface CommandCount {
   hasSerial: boolean;
   /** Whether a follower was asked. A network may repeat the message that forwards a command. */
   isForwarded: boolean;
-  /** How many attempts were not refused. */
+  /** How many attempts were not rejected. */
   attempts: number;
   /** How many committed entries, or parts of a batch, have this command. */
   copies: number;
@@ -54,12 +54,12 @@ export class Copies {
     }
   }
 
-  refuse(command: string): void {
+  reject(command: string): void {
     const tally = this.#tallies.get(command);
     if (tally !== undefined) tally.attempts--;
   }
 
-  /** An entry was counted by its answer, and is now shown to be a batch. */
+  /** An entry was counted by its answer, and now turns out to be a batch. */
   retract(command: string): void {
     const tally = this.#tallies.get(command);
     if (tally !== undefined) tally.copies--;

@@ -1,4 +1,6 @@
-/** The entries that were in a log before the trace began. No request of the trace has caused them. */
+/**
+ * The entries that were in a log before the trace began. No request of the trace has caused them.
+ */
 import type { LoggedEntry, LoggedLog } from "../../read/handlers/call.ts";
 import { agrees, hasNoContent } from "../../read/handlers/entries.ts";
 

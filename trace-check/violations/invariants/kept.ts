@@ -17,11 +17,11 @@ export class Kept {
   }
 
   /**
-   * Whether more than a guess says that some server has the entry.
+   * Whether some server is known to have the entry, without a guess.
    *
    * @param isWaived whether an allowed rule was false, so that any line may have changed a log
    */
-  isShown({ index }: Answer, isWaived: boolean): boolean {
+  isLogged({ index }: Answer, isWaived: boolean): boolean {
     return [...this.#logs.values()].some(
       (log) => log.mayHave(index) && log.isKnown(index, isWaived),
     );

@@ -1,6 +1,6 @@
 /**
- * One server's log as its lines show it. An entry moves to `Committed` once it is shown as
- * committed.
+ * One server's log, as far as its lines reveal it. An entry moves to `Committed` once it is logged
+ * as committed.
  */
 import {
   type Call,
@@ -60,7 +60,7 @@ export class ObservedLog {
   readonly #sent = new EntriesByIndex();
   /** The entries that it may still have, or that another leader may have replaced unseen. */
   readonly #doubtful = new EntriesByIndex();
-  /** The highest index that it has shown as committed or applied since its last start. */
+  /** The highest index that it has logged as committed or applied since its last start. */
   #decided = 0;
   /** The highest term in its lines since its last start. */
   #term = 0;
@@ -71,14 +71,14 @@ export class ObservedLog {
   /** The index of the last whole snapshot that it received. */
   #received = 0;
 
-  /** The end of its log; undefined if no line has shown it since the log may have changed. */
-  #shownEnd: number | undefined = 0;
-  /** The last lastApplied and snapshotIndex that lines have shown since its last start. */
+  /** The end of its log; undefined if no line has logged it since the log may have changed. */
+  #loggedUpTo: number | undefined = 0;
+  /** The last lastApplied and snapshotIndex that lines have logged since its last start. */
   #inMachine = 0;
   #inSnapshot = 0;
   /** Whether the line that showed the end also showed the entries. */
   #showsEntries = false;
-  /** Whether it has restarted, and no line since has shown its log. */
+  /** Whether it has restarted, and no line since has had its log. */
   #isUnseen = false;
 
   /** @param hasContents false for a witness, of whose entries only the terms count */
@@ -110,15 +110,15 @@ export class ObservedLog {
   /** Whether its lines leave it possible that it has the committed entry at an index. */
   mayHave(index: number): boolean {
     if (!this.#hasContents) return false;
-    if (this.#shownEnd === undefined || index <= this.#absorbed) return true;
+    if (this.#loggedUpTo === undefined || index <= this.#absorbed) return true;
     const own = this.#stored.get(index);
-    if (own === undefined) return index <= this.#shownEnd;
+    if (own === undefined) return index <= this.#loggedUpTo;
     const committed = this.#committed.at(index);
     return termsAgree(own, committed) && agrees(committed, own);
   }
 
   /**
-   * Whether `mayHave` rests on what lines have shown.
+   * Whether `mayHave` rests on what lines have logged.
    *
    * @param mayBreakRules whether the log may have changed in any way in a line that leaves it out
    */
@@ -131,7 +131,7 @@ export class ObservedLog {
   }
 
   /**
-   * Follows the log of a line, and gives `Committed` the entries that the line shows as committed.
+   * Follows the log of a line, and gives `Committed` the entries that the line logs as committed.
    *
    * @throws Violation
    */
@@ -186,7 +186,7 @@ export class ObservedLog {
   }
 
   /**
-   * Moves the entries up to an index to `Committed`, because a line shows them as committed.
+   * Moves the entries up to an index to `Committed`, because a line logs them as committed.
    *
    * @throws Violation
    */
@@ -215,14 +215,14 @@ export class ObservedLog {
   }
 
   /**
-   * Follows the end of the log. It becomes unknown if a line hides the log, and may have added
+   * Follows the end of the log. It becomes unknown if a line omits the log, and may have added
    * entries.
    */
   #noteEnd(call: Call): void {
     const { state, isRestart } = call;
     const end = loggedEnd(state);
-    if (end !== undefined || mayAddEntries(call, this.#shownEnd ?? 0)) {
-      this.#shownEnd = end;
+    if (end !== undefined || mayAddEntries(call, this.#loggedUpTo ?? 0)) {
+      this.#loggedUpTo = end;
       this.#showsEntries = state.log !== undefined;
     }
     this.#isUnseen = end === undefined && (isRestart || this.#isUnseen);
@@ -260,7 +260,7 @@ export class ObservedLog {
     }
     if (state.log !== undefined) return;
     const lastTerm = this.#stored.get(this.#stored.end)?.term ?? 0;
-    // The line hides the log. A crash may have lost entries. A leader of a later term than the last
+    // The line omits the log. A crash may have lost entries. A leader of a later term than the last
     // entry's may have replaced them, unless this server is that leader.
     if (isRestart || (lastTerm < term && this.#ledTerm < term)) this.#doubtUpTo(LAST);
   }
@@ -300,6 +300,6 @@ function mayAddEntries(
   const isAboutEntries = ({ type, success }: LoggedMessage) =>
     !type.includes("Vote") && success !== false;
   if (sent.some(isAboutEntries)) return true;
-  // A request that the call refuses adds nothing. One without a logged reply may have been stored.
+  // A request that the call rejects adds nothing. One without a logged reply may have been stored.
   return received !== null && isAboutEntries(received) && !sent.some((it) => it.success === false);
 }

@@ -7,7 +7,7 @@ export class PendingViolations {
   readonly #undecided: Undecided;
   readonly #onNew: (violation: Violation) => void;
 
-  /** @param onNew is told of each violation before it is kept, and throws it if it is final */
+  /** @param onNew gets each violation before it is kept, and throws it if it is final */
   constructor(undecided: Undecided, onNew: (violation: Violation) => void) {
     this.#undecided = undecided;
     this.#onNew = onNew;

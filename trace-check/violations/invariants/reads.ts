@@ -19,15 +19,15 @@ interface EarlyRead {
 
 export class Reads {
   readonly #committed: Committed;
-  /** By index, a read that lacks an entry whose command no line has shown yet. */
+  /** By index, a read that lacks an entry whose command no line has logged yet. */
   readonly #missed = new Map<number, { readonly id: string; readonly onMissed: OnMissed }>();
   readonly #undecided: Undecided;
   /**
-   * A cache: the last run of entries that were all shown to have no command, and the last of them
+   * A cache: the last run of entries that were all logged without a command, and the last of them
    * for which that is a guess. The run is (after, last]. `doubtful` is 0 if none is a guess.
    */
   #emptyRun = { after: 0, last: 0, doubtful: 0 };
-  /** By server, the highest read at an index that no line has shown its state machine to have. */
+  /** By server, the highest read at an index that its state machine may not have reached. */
   readonly #early = new Map<string, Answer>();
   /** How many reads were served early before any line showed applying. */
   #doubtsBeforeApplying = 0;
@@ -63,11 +63,11 @@ export class Reads {
   }
 
   /**
-   * Judges the read that lacks the entry at an index, now that a line shows its command.
+   * Checks the read that lacks the entry at an index, now that a line logs its command.
    *
    * @throws Violation
    */
-  onCommandShown(index: number, call: Call): void {
+  onCommandLogged(index: number, call: Call): void {
     const missed = this.#missed.get(index);
     if (missed === undefined) return;
     this.#missed.delete(index);
@@ -75,7 +75,7 @@ export class Reads {
     else if (this.#committed.isDoubtful(index)) this.#undecided.add(missed.id);
   }
 
-  /** Whether a read may lack a command that an answer has shown. */
+  /** Whether a read may lack a command that an answer has revealed. */
   mayBeBehind({ id, index }: Answer, before: Answer): boolean {
     return this.#lastPossibleCommand(id, index, before.index) !== null;
   }
@@ -107,13 +107,13 @@ export class Reads {
    * @throws Violation
    */
   requireApplied(answer: Answer, machine: StateMachine | null, call: Call): void {
-    // `reach` is a generous estimate, and a read can fail only beyond it. `shownReach` is the least
-    // that the state machine has. Without lastApplied, a read of a command beyond that is
+    // `reach` is a generous estimate, and a read can fail only beyond it. `loggedReach` is the
+    // least that the state machine has. Without lastApplied, a read of a command beyond that is
     // undecided.
     const reach = machine?.reachAfter(call) ?? 0;
     const { server, state } = call;
     if (machine !== null && state.lastApplied === undefined) {
-      const shown = machine.shownReach;
+      const shown = machine.loggedReach;
       if (this.#lastPossibleCommand(answer.id, shown, answer.index) !== null) this.#doubt(answer);
     }
     if (reach >= answer.index) return;
@@ -125,7 +125,7 @@ export class Reads {
       this.#requireEmpty(answer.id, reach, answer.index, call, (index, shown) => {
         if (machine === null || this.#showsApplying)
           throw this.#notApplied({ answer, index }, why, shown);
-        // The program may never set lastApplied. `takeLine` fails this read once a line shows
+        // The program may never set lastApplied. `takeLine` fails this read once a line logs
         // applying.
         this.#readAtZero ??= { answer, index };
         this.#doubt(answer);
@@ -139,7 +139,7 @@ export class Reads {
   }
 
   /**
-   * Compares a line with a read that its server served before its state machine was shown to be
+   * Compares a line with a read that its server served before its state machine was logged as
    * that far. The read fails if the state machine is still behind.
    *
    * @throws Violation
@@ -157,14 +157,14 @@ export class Reads {
     const isListed = Boolean(call.applied?.length);
     // A restart or a snapshot may take the state machine back.
     const isReset = call.isRestart || call.received?.type === "InstallSnapshotRequest";
-    // This line shows no position, so the read waits for a later one.
+    // This line logs no position, so the read waits for a later one.
     if (!isReset && lastApplied === undefined && !isListed) return;
     this.#early.delete(call.server);
     if (isReset) return;
     // The commands of this list were applied after the read, so only the start of the list counts.
     const reachAtRead = isListed ? Math.min(machine.listedFrom, reach) : reach;
     const index = this.#lastPossibleCommand(early.id, reachAtRead, early.index);
-    // An entry that no line has shown may be empty, so it cannot fail the read.
+    // An entry that no line has logged may be empty, so it cannot fail the read.
     if (index === null || hasNoContent(this.#committed.at(index))) return;
     const why = isListed
       ? "This line shows that it had not applied that far."
@@ -182,7 +182,7 @@ export class Reads {
   }
 
   /**
-   * The last index in (after, last] that is not shown to be empty; null if there is none. If one of
+   * The last index in (after, last] that is not known to be empty; null if there is none. If one of
    * them only looks empty, the read `id` counts as undecided.
    */
   #lastPossibleCommand(id: string, after: number, last: number): number | null {
@@ -213,19 +213,19 @@ export class Reads {
 
   /**
    * The entries in (after, last] must have no command. `onMissed` is called for one that has: now,
-   * or when a later line shows it. A cached run of empty entries is not searched again.
+   * or when a later line logs it. A cached run of empty entries is not searched again.
    */
   #requireEmpty(id: string, after: number, last: number, call: Call, onMissed: OnMissed): void {
     const end = Math.min(last, this.#committed.lastPossible);
     const run = this.#emptyRun;
     const isInRun = run.after <= after && after <= run.last;
-    let areAllShown = true;
+    let areAllLogged = true;
     let doubtful = isInRun && run.doubtful > after ? run.doubtful : 0;
     for (let index = end; index > (isInRun ? run.last : after); index--) {
       const entry = this.#committed.at(index);
       if (hasNoContent(entry)) {
-        areAllShown = false;
-        // Only one read waits at an index. Another read is not judged later, so it is undecided.
+        areAllLogged = false;
+        // Only one read waits at an index. Another read is not checked later, so it is undecided.
         const first = this.#missed.get(index);
         if (first === undefined) this.#missed.set(index, { id, onMissed });
         else if (first.id !== id) this.#undecided.add(id);
@@ -235,8 +235,8 @@ export class Reads {
       } else if (index > doubtful && this.#committed.isDoubtful(index)) doubtful = index;
     }
     if (doubtful > 0) this.#undecided.add(id);
-    // An entry that is not shown may still prove to be a command, so such a run is not cached.
-    if (areAllShown)
+    // An entry that is not logged may still prove to be a command, so such a run is not cached.
+    if (areAllLogged)
       this.#emptyRun = { after, last: isInRun ? Math.max(end, run.last) : end, doubtful };
   }
 }

@@ -1,4 +1,4 @@
-/** Checks RefusedNeverRuns: follows each command from its attempts to its entry or its refusal. */
+/** Checks RefusedNeverRuns: follows each command from its attempts to its entry or rejection. */
 import type { Call, LoggedEntry } from "../../read/handlers/call.ts";
 import { batchOf } from "../../read/handlers/entries.ts";
 import { commandAsValue } from "../../read/handlers/read-entry.ts";
@@ -11,9 +11,9 @@ import { lineText, type Origin, originOf, Violation, valueText } from "./violati
 /** One command. Requests with different ids may ask for the same one. */
 export interface Command {
   readonly json: string;
-  /** How many times it was asked for and not refused. */
+  /** How many times it was requested and not rejected. */
   attempts: number;
-  refusal: (Origin & { readonly id: string }) | null;
+  rejection: (Origin & { readonly id: string }) | null;
   /** Where it was committed after it was asked for. */
   index: number | null;
   isAcknowledged: boolean;
@@ -23,13 +23,13 @@ export class Rejections {
   readonly #commands = new Recent<string, Command>();
   readonly #committed: Committed;
   readonly #undecided: Undecided;
-  /** By command: it was refused and it ran. */
-  readonly #ranRefused: PendingViolations;
+  /** By command: it was rejected and it ran. */
+  readonly #ranAfterRejection: PendingViolations;
 
-  constructor(committed: Committed, undecided: Undecided, ranRefused: PendingViolations) {
+  constructor(committed: Committed, undecided: Undecided, ranAfterRejection: PendingViolations) {
     this.#committed = committed;
     this.#undecided = undecided;
-    this.#ranRefused = ranRefused;
+    this.#ranAfterRejection = ranAfterRejection;
   }
 
   /** How many commands it remembers. */
@@ -40,7 +40,7 @@ export class Rejections {
   /** The record of a command that is not acknowledged yet, or a new one. */
   commandOf(json: string): Command {
     const known = this.#commands.get(json);
-    return known ?? { json, attempts: 0, refusal: null, index: null, isAcknowledged: false };
+    return known ?? { json, attempts: 0, rejection: null, index: null, isAcknowledged: false };
   }
 
   /** Whether a client waits for this command. */
@@ -48,37 +48,41 @@ export class Rejections {
     return (this.#commands.get(json)?.attempts ?? 0) !== 0;
   }
 
-  /** Counts an attempt. The command may now run, also if it was refused before. */
+  /** Counts an attempt. The command may now run, also if it was rejected before. */
   ask(command: Command): void {
     command.attempts++;
-    command.refusal = null;
-    this.#ranRefused.clear(command.json);
+    command.rejection = null;
+    this.#ranAfterRejection.clear(command.json);
     if (!command.isAcknowledged) this.#commands.open(command.json, command);
   }
 
   /**
-   * Counts a refusal. A refusal is about one attempt. The command may run as long as another one is
-   * not refused.
+   * Counts the rejection of one attempt. The command may run as long as another one is
+   * not rejected.
    */
-  refuse(command: Command, id: string, call: Call): void {
+  reject(command: Command, id: string, call: Call): void {
     if (--command.attempts > 0) return;
-    command.refusal = { ...originOf(call), id };
+    command.rejection = { ...originOf(call), id };
     if (!command.isAcknowledged) this.#commands.close(command.json, command);
-    this.#requireNotRefused(command, call);
+    this.#requireNotRejected(command, call);
   }
 
-  /** A client is told that its command is committed. @throws Violation if it was refused */
+  /** A command is acknowledged to its client. @throws Violation if it was rejected */
   acknowledge(command: Command, index: number, call: Call): void {
     command.index = index;
     command.isAcknowledged = true;
-    this.#requireNotRefused(command, call);
+    this.#requireNotRejected(command, call);
     this.#commands.delete(command.json);
   }
 
   /** An acknowledged request has run, even if another request has an equal command. */
   reportBothAnswers({ json }: Command, id: string, index: number, call: Call): void {
-    const facts = `Every attempt of ${id} was refused, and its client was also told that ${valueText(json)} is committed at index ${index}.`;
-    this.#ranRefused.report(json, id, new Violation("RefusedNeverRuns", call, facts, [null, json]));
+    const facts = `Every attempt of ${id} was rejected, and its client was also told that ${valueText(json)} is committed at index ${index}.`;
+    this.#ranAfterRejection.report(
+      json,
+      id,
+      new Violation("RefusedNeverRuns", call, facts, [null, json]),
+    );
   }
 
   /**
@@ -104,30 +108,30 @@ export class Rejections {
     for (const part of batchOf(entry)?.keys() ?? []) this.#ran(part, index, call);
   }
 
-  /** Returns false if no client waits for this command, and none was refused. */
+  /** Returns false if no client waits for this command, and none was rejected. */
   #ran(json: string, index: number, call: Call): boolean {
     const command = this.#commands.get(json);
     if (command === undefined) return false;
     command.index = index;
-    this.#requireNotRefused(command, call);
+    this.#requireNotRejected(command, call);
     return true;
   }
 
   /**
-   * Reports a command that is both refused and committed, unless the entry may be another
+   * Reports a command that is both rejected and committed, unless the entry may be another
    * request's.
    */
-  #requireNotRefused(command: Command, call: Call): void {
-    const { refusal, index, json } = command;
-    if (refusal === null || index === null) return;
+  #requireNotRejected(command: Command, call: Call): void {
+    const { rejection, index, json } = command;
+    if (rejection === null || index === null) return;
     // Where equal commands are committed, nothing shows which request an entry came from.
     if (!command.isAcknowledged && this.#committed.isExplained(commandAsValue(json), index)) {
       this.#commands.delete(json);
-      this.#undecided.add(refusal.id);
+      this.#undecided.add(rejection.id);
       return;
     }
-    const facts = `${refusal.server} told the client of ${refusal.id} that ${valueText(json)} will never run (${lineText(refusal, call)}). That command is committed at index ${index}.`;
+    const facts = `${rejection.server} told the client of ${rejection.id} that ${valueText(json)} will never run (${lineText(rejection, call)}). That command is committed at index ${index}.`;
     const violation = new Violation("RefusedNeverRuns", call, facts, [null, json]);
-    this.#ranRefused.report(json, refusal.id, violation);
+    this.#ranAfterRejection.report(json, rejection.id, violation);
   }
 }

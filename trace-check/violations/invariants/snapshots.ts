@@ -26,19 +26,20 @@ export class Snapshots {
    * Infinity if there is none, and 0 if the index of one is not logged.
    */
   lowestUnseen = Number.POSITIVE_INFINITY;
-  /** Whether a line has shown snapshotIndex since the last start. */
-  #isShown = true;
-  /** The snapshotIndex at its last start: the first that a line has shown since, if any has. */
+  /** Whether a line has logged snapshotIndex since the last start. */
+  #isLogged = true;
+  /** The snapshotIndex at its last start: the first that a line has logged since, if any has. */
   #atStart = 0;
-  /** Whether it received a snapshot whose index is not logged, and has not shown it yet. */
+  /** Whether it received a snapshot without a logged index, and no state has had that index yet. */
   #isAwaiting = false;
 
   /** Where a state machine that is not on disk may begin after a start. */
   startsOf({ state }: Call): number[] {
-    const indexes = this.#isShown
+    const indexes = this.#isLogged
       ? [this.#atStart]
       : [state.snapshotIndex ?? this.own, this.#atStart];
-    // Without lastApplied, a snapshot is the only sign of commands that were applied and not listed.
+    // Without lastApplied, a snapshot is the only sign of commands that were applied and not
+    // listed.
     if (state.lastApplied === undefined) indexes.push(this.own);
     return indexes.filter((index) => index !== this.incomplete?.index);
   }
@@ -73,7 +74,7 @@ export class Snapshots {
    */
   start({ state }: Call, applied: number): void {
     this.#atStart = state.snapshotIndex ?? this.own;
-    this.#isShown = false;
+    this.#isLogged = false;
     const index = this.incomplete?.index ?? 0;
     if (index <= applied || this.covers(index)) this.incomplete = null;
   }
@@ -105,12 +106,12 @@ export class Snapshots {
    */
   takeSnapshotIndex({ state: { snapshotIndex } }: Call): boolean {
     if (snapshotIndex === undefined) return false;
-    // A snapshot that is first shown after a start may be from a call that was not logged.
-    const isNew = this.#isShown && snapshotIndex > this.own;
+    // A snapshot that is first logged after a start may be from a call that was not logged.
+    const isNew = this.#isLogged && snapshotIndex > this.own;
     if (snapshotIndex !== this.own) this.incomplete = null;
-    if (!this.#isShown) this.#atStart = snapshotIndex;
+    if (!this.#isLogged) this.#atStart = snapshotIndex;
     this.own = snapshotIndex;
-    this.#isShown = true;
+    this.#isLogged = true;
     return isNew && !this.received.includes(snapshotIndex);
   }
 

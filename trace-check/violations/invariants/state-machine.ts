@@ -5,7 +5,7 @@
  *
  * A position is an index of the log, and a point in a sequence of `sequences.ts`. The index
  * compares a list with the log. The point compares it with the lists of other servers, which also
- * works if no line shows the log. `reached` is the line's lastApplied if that has grown, and is
+ * works if no line has the log. `reached` is the line's lastApplied if that has grown, and is
  * otherwise undefined.
  */
 import type { AppliedValue, Call } from "../../read/handlers/call.ts";
@@ -101,7 +101,7 @@ export class StateMachine {
   }
 
   /** How far it is at least, by its lists and its last lastApplied. A snapshot may take it back. */
-  get shownReach(): number {
+  get loggedReach(): number {
     const listed = this.#keptOnDisk === null ? this.listedUpTo : 0;
     return Math.min(Math.max(listed, this.#lastApplied), this.#snapshots.lowestUnseen);
   }
@@ -124,7 +124,7 @@ export class StateMachine {
       this.#rewind(lastApplied);
     // Undefined unless lastApplied has grown.
     const reached = (lastApplied ?? 0) > this.#lastApplied ? lastApplied : undefined;
-    // A missing list says nothing about the commands. An empty list says that none was applied.
+    // A missing list leaves the commands unknown. An empty list means that none was applied.
     if (applied === undefined) {
       if (reached !== undefined) this.#unlistedUpTo = reached;
     } else {
@@ -134,8 +134,8 @@ export class StateMachine {
     }
     this.#lastApplied = lastApplied ?? this.#lastApplied;
     if (this.#lastApplied > 0) this.#shared.gaps.hasCounted = true;
-    // A snapshot that this line makes may have what the line has applied, so it is judged after the
-    // list.
+    // A snapshot that this line makes may have what the line has applied, so it is checked after
+    // the list.
     this.#takeSnapshots(call);
   }
 
@@ -146,15 +146,15 @@ export class StateMachine {
   #takeSnapshots(call: Call): void {
     const snapshots = this.#snapshots;
     const before = snapshots.own;
-    // The line shows where the state machine is, so no received snapshot is unseen any more.
+    // The line logs where the state machine is, so no received snapshot is unseen any more.
     if (call.state.lastApplied !== undefined || call.applied?.length)
       snapshots.lowestUnseen = Number.POSITIVE_INFINITY;
     if (snapshots.takeSnapshotIndex(call)) this.#compact(call);
     const { own, lowestUnseen } = snapshots;
-    // It has kept an old snapshot that it received, and no line says whether it loaded that.
+    // It has kept an old snapshot that it received, and no line logs whether it loaded that.
     if (own !== before && own === lowestUnseen && own < this.listedUpTo)
       this.#positions = [this.#at(own), ...this.#positions];
-    // A sent snapshot that the server has neither shown nor received must come from its state
+    // A sent snapshot that the server has neither logged nor received must come from its state
     // machine.
     for (const { lastIncludedIndex: index = 0 } of call.sent) {
       if (index <= own || snapshots.covers(index)) continue;
@@ -176,7 +176,7 @@ export class StateMachine {
   }
 
   /**
-   * Adds a position if later lines have shown the entries of commands that were listed without an
+   * Adds a position if later lines have logged the entries of commands that were listed without an
    * index.
    */
   #catchUp(): void {
@@ -380,7 +380,7 @@ export class StateMachine {
     }
     const ends = fits.flatMap((fit) => fit.ends.map((index) => ({ index, point: pointOf(fit) })));
     this.#positions = distinct(ends.sort((a, b) => a.index - b.index).slice(0, MAX_POSITIONS));
-    // After a start, a lastApplied from before that start is no place for a later list to begin.
+    // After a start, a lastApplied from before that start is not a place for a later list to begin.
     if (this.#keptOnDisk !== null && this.#unlistedUpTo > this.#lastApplied) this.#unlistedUpTo = 0;
   }
 
@@ -421,7 +421,7 @@ export class StateMachine {
       // lastApplied, `end` is only the lowest possible end.
       if (isExact && reached !== undefined && !isNoOp(value))
         shared.committed.recordCommand(index, value, "applied", call);
-      else shared.gaps.noteUnshown(index);
+      else shared.gaps.noteUnlogged(index);
     }
   }
 

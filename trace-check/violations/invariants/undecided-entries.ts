@@ -15,8 +15,8 @@ export class UndecidedEntries {
   readonly #committed: Committed;
   /** By index, the entries that a state machine did not get, since they seem to have no command. */
   readonly #leftOut = new Map<number, LoggedEntry>();
-  /** The indexes that a list passed before any line had shown their commands. */
-  readonly #unshown = new Set<number>();
+  /** The indexes that a list passed before any line had logged their commands. */
+  readonly #unlogged = new Set<number>();
   readonly #unlisted = new Set<number>();
   readonly #notInSnapshot = new Set<number>();
   /** The highest index behind which a list began after a restart, by a guess. 0 if none did. */
@@ -30,14 +30,16 @@ export class UndecidedEntries {
   get count(): number {
     const indexes = new Set([
       ...this.#doubtful,
-      ...this.#shownLate,
+      ...this.#loggedLate,
       ...this.#unlistedGaps,
       ...this.#snapshotGaps,
     ]);
     return this.#resumedAt + [...indexes].filter((index) => index > this.#resumedAt).length;
   }
 
-  /** After a restart, a list begins behind this index. No line shows that it had to begin there. */
+  /**
+   * After a restart, a list begins behind this index. No line proves that it had to begin there.
+   */
   noteResumed(index: number): void {
     this.#resumedAt = Math.max(this.#resumedAt, index);
   }
@@ -60,8 +62,8 @@ export class UndecidedEntries {
     if (index !== null) this.#notInSnapshot.add(index);
   }
 
-  noteUnshown(index: number): void {
-    this.#unshown.add(index);
+  noteUnlogged(index: number): void {
+    this.#unlogged.add(index);
   }
 
   /** Notes the entries in (after, last] that these values may leave out. */
@@ -73,7 +75,7 @@ export class UndecidedEntries {
     for (let index = after + 1; index <= end; index++) {
       const entry = log.at(index);
       const value = values[used];
-      if (hasNoContent(entry)) this.noteUnshown(index);
+      if (hasNoContent(entry)) this.noteUnlogged(index);
       else if (value !== undefined && carries(entry, value)) used++;
       else if (maySkip(entry)) this.#leftOut.set(index, entry);
     }
@@ -84,7 +86,7 @@ export class UndecidedEntries {
     return this.hasListed ? [...this.#unlisted] : [];
   }
 
-  /** If no line shows applying, each snapshot would seem to be ahead of its state machine. */
+  /** If no line logs applying, each snapshot would seem to be ahead of its state machine. */
   get #snapshotGaps(): readonly number[] {
     return this.hasListed || this.hasCounted ? [...this.#notInSnapshot] : [];
   }
@@ -96,11 +98,11 @@ export class UndecidedEntries {
     );
   }
 
-  /** The entries that a list passed unseen, and that a later line shows to matter. */
-  get #shownLate(): readonly number[] {
+  /** The entries that a list passed unseen, and that matter according to a later line. */
+  get #loggedLate(): readonly number[] {
     const committed = this.#committed;
     const matters = (index: number) =>
       committed.hasCommand(index) || committed.isDoubtful(index) || looksEmpty(committed.at(index));
-    return [...this.#unshown].filter((index) => committed.isShown(index) && matters(index));
+    return [...this.#unlogged].filter((index) => committed.isLogged(index) && matters(index));
   }
 }

@@ -1,7 +1,7 @@
 /**
  * Commands that a state machine applied before any line showed their entries. Without lastApplied,
  * their indexes are unknown. So the state machine's position is only a lower bound, until a later
- * line shows the entries.
+ * line logs the entries.
  */
 import type { AppliedValue } from "../../read/handlers/call.ts";
 import { carries } from "../../read/handlers/entries.ts";

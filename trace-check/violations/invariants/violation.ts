@@ -1,4 +1,4 @@
-/** What the second judge reports. The properties are those of spec/Outcome.tla. */
+/** What the invariant check reports. The properties are those of spec/Outcome.tla. */
 import type { Call } from "../../read/handlers/call.ts";
 
 /** By property: the section of the paper, and what must hold. */

@@ -21,7 +21,7 @@ export class ApplyOrder {
   }
 
   /**
-   * The indexes must rise. A gap is no fault, because a logger may leave out entries.
+   * The indexes must rise. A gap is not a fault, because a logger may leave out entries.
    *
    * @param term orders the finding among the others
    */

@@ -1,6 +1,7 @@
 /**
  * Compares what a server has received with what its peer has sent: "The two ends of a message" in
- * spec/Wire.tla. The two may use different ids for a request, so no id of one is looked up at the other.
+ * spec/Wire.tla. The two may use different ids for a request, so no id of one is looked up at the
+ * other.
  */
 import type { LoggedMessage } from "../../read/handlers/call.ts";
 import type { At, MessageEvent } from "../../read/wire/format.ts";
@@ -11,20 +12,21 @@ import { type Claim, type Credit, eventsOf, type Facts, type WireServer } from "
 import { nameOf } from "./logs.ts";
 import { endOf, isBetter, namedBy, type WireRequest } from "./requests.ts";
 
-const refusalKey = ({ type, to }: Pick<LoggedMessage, "type" | "to">, term: number) =>
+const rejectionKey = ({ type, to }: Pick<LoggedMessage, "type" | "to">, term: number) =>
   `${type} ${term} ${to}`;
 
-/** Notes that a server logs the replies that it sends. A refusal may be evidence later. */
+/** Notes that a server logs the replies that it sends. A rejection may be evidence later. */
 export function noteSentReply(
   server: WireServer,
   { message, at }: MessageEvent,
   isPositive: boolean,
 ) {
   server.replyTypes.add(message.type);
-  if (!isPositive) obtain(server.refusals, refusalKey(message, message.term), () => []).push(at);
+  if (!isPositive)
+    obtain(server.rejections, rejectionKey(message, message.term), () => []).push(at);
 }
 
-/** @param requests those that the yes may answer */
+/** @param requests those that the reply may answer */
 export function noteSentPositiveReply(
   server: WireServer,
   { message, at }: MessageEvent,
@@ -45,7 +47,7 @@ export function noteSentPositiveReply(
   else for (const end of ends) exchange.accepted.add(end);
 }
 
-/** Call it only for a yes that has the term of each request that it may answer. */
+/** Call it only for a positive reply that has the term of each request that it may answer. */
 export function noteReceivedPositiveReply(
   server: WireServer,
   { message, at }: MessageEvent,
@@ -85,9 +87,9 @@ export function noteReceivedVoteRequest(
   { from }: LoggedMessage,
   request: WireRequest,
 ): void {
-  const { asks } = server.tenure(request.term).exchange(from);
-  const last = asks.at(-1);
-  if (last === undefined || isBetter(request, last)) asks.push(request);
+  const { voteRequests } = server.tenure(request.term).exchange(from);
+  const last = voteRequests.at(-1);
+  if (last === undefined || isBetter(request, last)) voteRequests.push(request);
 }
 
 function addIfHigher(claims: Claim[], index: number, at: At): void {
@@ -96,8 +98,8 @@ function addIfHigher(claims: Claim[], index: number, at: At): void {
 
 /**
  * Whether the lines of a sender reach up to a receipt. They may be cut at their end, also in a file
- * that was merged from several. A handler logs its sends only when it returns, so it is never certain
- * by handler.
+ * that was merged from several. A handler logs its sends only when it returns, so in a handler
+ * trace this is never certain.
  */
 export function isWholeAt(facts: Facts, sender: WireServer, receiver: WireServer, at: At): boolean {
   const shareFile = sender.firstAt < receiver.lastAt && receiver.firstAt < sender.lastAt;
@@ -105,7 +107,9 @@ export function isWholeAt(facts: Facts, sender: WireServer, receiver: WireServer
   return at < sender.lastAt || at === sender.answeredAt;
 }
 
-/** The highest index that a follower's own lines let it acknowledge. Infinite if they may be cut. */
+/**
+ * The highest index that a follower's own lines let it acknowledge. Infinite if they may be cut.
+ */
 export function reachOf(
   facts: Facts,
   { from, at }: Credit,
@@ -152,12 +156,13 @@ function checkReplies(link: Link, received: Exchange): void {
   const sent = sender.tenures.get(term)?.exchanges.get(receiver.name);
   const accuseOf = (type: LoggedMessage["type"], claim: Claim, what: string, other?: At) => {
     if (!isWholeAt(facts, sender, receiver, claim.at)) return;
-    // The refusal that was changed is most likely the last one before the receipt.
-    const refusals = sender.refusals.get(refusalKey({ type, to: receiver.name }, term)) ?? [];
+    // The rejection that was changed is most likely the last one before the receipt.
+    const rejections = sender.rejections.get(rejectionKey({ type, to: receiver.name }, term)) ?? [];
     const isFirst = facts.findings.wouldBeFirst({ rule: "WasSent", term, at: claim.at });
-    const refusal = isFirst ? refusals.findLast((it) => it < claim.at) : undefined;
-    const evidence = [...eventsOf(claim), refusal ?? other ?? claim.at];
-    const why = refusal === undefined ? "has sent none" : "has sent a refusal, and no such reply";
+    const rejection = isFirst ? rejections.findLast((it) => it < claim.at) : undefined;
+    const evidence = [...eventsOf(claim), rejection ?? other ?? claim.at];
+    const why =
+      rejection === undefined ? "has sent none" : "has sent a rejection, and no such reply";
     accuse(
       link,
       claim.at,
@@ -188,9 +193,9 @@ function checkReplies(link: Link, received: Exchange): void {
     accuseOf(type, { index: NO_INDEX, at: received.acknowledgement }, "an acknowledgement");
 }
 
-function checkRequests(link: Link, { asks }: Exchange): void {
+function checkRequests(link: Link, { voteRequests }: Exchange): void {
   const sent = link.sender.sent.get(link.receiver.name)?.ofTerm(true, link.term)?.best;
-  const ask = sent && asks.find((it) => isBetter(it, sent));
+  const ask = sent && voteRequests.find((it) => isBetter(it, sent));
   if (sent === undefined || ask === undefined) return;
   const what = `a request for votes that claims ${nameOf(namedBy(ask))}`;
   accuse(link, ask.at, [sent.at], what, `has claimed only ${nameOf(namedBy(sent))}`);

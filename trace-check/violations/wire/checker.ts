@@ -1,16 +1,16 @@
 /**
- * Judges a Raft from its messages alone, by the rules of spec/Wire.tla.
+ * Checks a Raft from its messages alone, by the rules of spec/Wire.tla.
  *
  * Threads may put any delay between a decision and its `sent`, and between a `received` and its
- * handler. So the judge orders two decisions only by their terms, or by the lines of one server. It
- * never orders lines of different servers. The layout of the files says only whether the lines of a
- * sender may be cut: see `both-ends.ts`.
+ * handler. So the checker orders two decisions only by their terms, or by the lines of one server.
+ * It never orders lines of different servers. The layout of the files says only whether the lines
+ * of a sender may be cut: see `both-ends.ts`.
  *
  * It works in two stages. `take` adds each event to `Facts`, through the files `collect-*.ts`, and
  * checks the rules that need no later line. `end` checks the others: `leaders.ts` for each leader,
- * `committed.ts` across the terms, and `followers.ts`, `claims.ts` and `both-ends.ts` for each server.
- * A rule does not throw. It adds a finding, and `check.ts` reports the first one that is not
- * allowed.
+ * `committed.ts` across the terms, and `followers.ts`, `claims.ts` and `both-ends.ts` for each
+ * server. A rule does not throw. It adds a finding, and `check.ts` reports the first one that is
+ * not allowed.
  *
  * A server's *tenure* is what it did in one term, in any role.
  */
@@ -122,7 +122,7 @@ export class WireChecker {
       collectOwnVote(facts, server, event);
   }
 
-  /** Records that a server has applied an index. `Commits` judges that at the end. */
+  /** Records that a server has applied an index. `Commits` checks that at the end. */
   #apply(server: WireServer, event: AppliedEvent): void {
     const { at, index, command: logged } = event;
     const { name, lastLed } = server;
@@ -140,7 +140,7 @@ export class WireChecker {
       at,
       // Equal commands share one object, to save memory.
       command: all.find(hasSameCommand)?.command ?? command,
-      isEarly: index > server.told,
+      isEarly: index > server.announcedCommit,
       term,
     };
     all.push(applied);
@@ -212,8 +212,8 @@ export class WireChecker {
 
 /**
  * Records the id of a pre-vote, or of a message that Raft does not have. The reply to a pre-vote
- * may look like a vote. Its id tells them apart. A message of an unknown type may also name a commit
- * in a field of its own.
+ * may look like a vote, and only its id distinguishes them. A message of an unknown type may also
+ * name a commit in a field of its own.
  *
  * @throws FormatError
  */
@@ -236,14 +236,14 @@ function hearNamedCommit(
   const { commit, commitTerm } = message;
   if (commit === undefined || commitTerm === undefined) return;
   server.highestNamed = Math.max(server.highestNamed, commit);
-  server.told = Math.max(server.told, commit);
+  server.announcedCommit = Math.max(server.announcedCommit, commit);
   facts.named.set(commitTerm, Math.max(facts.named.get(commitTerm) ?? NO_INDEX, commit));
 }
 
 /**
  * The index of the last entry that all servers begin with. Entries of a term before the first
  * request were there from the start, such as a first configuration. A single voter may have led
- * such terms, so its entries are judged like others.
+ * such terms, so its entries are checked like others.
  */
 function startOf({ header, numbering, logs, firstTerm, longestCandidate }: Facts): number {
   const isAlone = header.voters.length === 1;

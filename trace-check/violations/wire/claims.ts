@@ -139,7 +139,7 @@ function requireSnapshotTerm(
   { term, index, at }: WireRequest,
   snapshot: WireRequest | undefined,
 ): void {
-  // SafeRaft lets a candidate claim less than it has, and a trace by handler is judged by SafeRaft.
+  // SafeRaft lets a candidate claim less than it has, and SafeRaft decides on a handler trace.
   if (snapshot === undefined || snapshot.at > at || facts.header.isByHandler) return;
   const text = `${server.name} has received a snapshot that ends with ${nameOf(namedBy(snapshot))}, and in term ${term} it claims a log that ends with ${nameOf({ index, term: 0 })}`;
   facts.findings.add({ rule: "KeepsPromise", term, at, evidence: [snapshot.at], text });

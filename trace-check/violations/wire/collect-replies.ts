@@ -1,7 +1,7 @@
 /**
- * Adds a yes to the facts: a granted vote, or a successful reply to entries. A refusal claims
- * nothing. A yes counts in the term of its request, because a thread may read the term of the reply
- * at any time.
+ * Adds a positive reply to the facts: a granted vote, or an acknowledgement of entries. A rejection
+ * claims nothing. A positive reply counts in the term of its request, because a thread may read the
+ * term of the reply at any time.
  *
  * A reply may fit several requests. Its sender is then held only to what all of them demand, and
  * its receiver may rely on any.
@@ -15,13 +15,13 @@ import { type Claim, type Facts, heartbeatKey, type WireServer } from "./facts.t
 import type { Gaps } from "./gaps.ts";
 import { endOf, isBetter, isChecked, type WireRequest } from "./requests.ts";
 
-/** A yes, and the requests that it may answer. */
-interface Yes {
+/** A positive reply, and the requests that it may answer. */
+interface PositiveReply {
   readonly message: LoggedMessage;
   readonly at: At;
   /** Without an id, these are only the first and the best request of the reply's term. */
   readonly requests: readonly WireRequest[];
-  /** Undefined if the requests are of different terms, or if the yes may answer a pre-vote. */
+  /** Undefined if the requests are of different terms, or if the reply may answer a pre-vote. */
   readonly term: number | undefined;
 }
 
@@ -31,7 +31,7 @@ export function isPositiveReply({ type, voteGranted, success }: LoggedMessage): 
 }
 
 /**
- * A sent yes binds its sender. A received one counts for the candidate or the leader.
+ * A positive reply binds its sender. Once received, it counts for the candidate or the leader.
  *
  * @throws FormatError
  */
@@ -41,18 +41,19 @@ export function collectPositiveReply(
   server: WireServer,
   event: MessageEvent,
 ): void {
-  const yes = pair(server, event);
-  if (yes === undefined) return;
-  gaps.sawYes(event, yes.requests.length > 0);
+  const reply = pair(server, event);
+  if (reply === undefined) return;
+  gaps.notePositiveReply(event, reply.requests.length > 0);
   const isSent = event.kind === "sent";
-  if (isSent) noteSentPositiveReply(server, event, yes.requests);
-  else if (yes.term === yes.message.term) noteReceivedPositiveReply(server, event, yes.requests);
-  if (yes.message.type === "RequestVoteResponse") {
-    recordVote(facts, yes);
-    if (isSent) grant(facts, server, yes);
-    else countVote(server, yes);
-  } else if (isSent) acknowledge(facts, server, yes);
-  else countAcknowledgement(server, yes);
+  if (isSent) noteSentPositiveReply(server, event, reply.requests);
+  else if (reply.term === reply.message.term)
+    noteReceivedPositiveReply(server, event, reply.requests);
+  if (reply.message.type === "RequestVoteResponse") {
+    recordVote(facts, reply);
+    if (isSent) grant(facts, server, reply);
+    else countVote(server, reply);
+  } else if (isSent) acknowledge(facts, server, reply);
+  else countAcknowledgement(server, reply);
 }
 
 /** Of the messages that a server sends to itself, only a vote binds it. */
@@ -61,18 +62,18 @@ export function collectOwnVote(
   server: WireServer,
   { message, at }: MessageEvent,
 ): void {
-  const yes = { message, at, requests: [], term: message.term };
-  recordVote(facts, yes);
-  grant(facts, server, yes);
+  const reply = { message, at, requests: [], term: message.term };
+  recordVote(facts, reply);
+  grant(facts, server, reply);
 }
 
 /**
- * Finds the requests that a yes may answer: by its id, or else by its term. Undefined for the reply
- * to a pre-vote.
+ * Finds the requests that a positive reply may answer: by its id, or else by its term. Undefined
+ * for the reply to a pre-vote.
  *
  * @throws FormatError
  */
-function pair(server: WireServer, { kind, message, at }: MessageEvent): Yes | undefined {
+function pair(server: WireServer, { kind, message, at }: MessageEvent): PositiveReply | undefined {
   const isSent = kind === "sent";
   const peer = isSent ? message.to : message.from;
   // A sent reply answers a received request, and a received reply a sent one.
@@ -95,7 +96,7 @@ function pair(server: WireServer, { kind, message, at }: MessageEvent): Yes | un
       "Give a reply the id of its request. Log a request before it leaves, and before the Raft gets it";
     throw new FormatError("id", problem, remedy);
   }
-  // Without a certain term, the yes does not bind its sender. Its receiver may still count it.
+  // Without a certain term, the reply does not bind its sender. Its receiver may still count it.
   const mayBePreVote = isVote && named.some((it) => it.kind === "preVote");
   const isSure = !mayBePreVote && requests.every((it) => it.term === first.term);
   const term = isSure ? first.term : undefined;
@@ -103,7 +104,7 @@ function pair(server: WireServer, { kind, message, at }: MessageEvent): Yes | un
 }
 
 /** Checks VoteIsFree. The lines of the voter and those of the candidate both show a vote. */
-function recordVote(facts: Facts, { message: { from, to }, at, term }: Yes): void {
+function recordVote(facts: Facts, { message: { from, to }, at, term }: PositiveReply): void {
   if (term === undefined) return;
   const tenure = facts.server(from).tenure(term);
   tenure.vote ??= { to, at };
@@ -116,17 +117,17 @@ function recordVote(facts: Facts, { message: { from, to }, at, term }: Yes): voi
  * Records a sent vote. `checkPromises` later compares the voter's log with the best log that the
  * vote may be for.
  */
-function grant(facts: Facts, server: WireServer, yes: Yes): void {
-  const { message, at, requests, term } = yes;
+function grant(facts: Facts, server: WireServer, reply: PositiveReply): void {
+  const { message, at, requests, term } = reply;
   if (term === undefined) return;
-  checkAndShowTerm(facts, server, yes, term);
+  checkAndShowTerm(facts, server, reply, term);
   if (requests.length === 0) return;
   const request = requests.reduce((best, each) => (isBetter(each, best) ? each : best));
   server.tenure(term).ballots.push({ request, at, candidate: message.to });
 }
 
 /** A candidate has received a vote. It counts in the term of each request that it may answer. */
-function countVote(server: WireServer, { message, at, requests }: Yes): void {
+function countVote(server: WireServer, { message, at, requests }: PositiveReply): void {
   for (const { term } of message.id === undefined ? [message] : requests) {
     const { voters } = server.tenure(term);
     if (!voters.has(message.from)) voters.set(message.from, at);
@@ -134,18 +135,18 @@ function countVote(server: WireServer, { message, at, requests }: Yes): void {
 }
 
 /**
- * Checks KeepsShownTerm: a server that had shown a later term when the request came must refuse it.
- * Then records that the yes shows this term.
+ * Checks KeepsShownTerm: a server that had shown a later term when the request came must reject it.
+ * Then records that the reply shows this term.
  */
 function checkAndShowTerm(
   facts: Facts,
   server: WireServer,
-  { at, requests }: Yes,
+  { at, requests }: PositiveReply,
   term: number,
 ): void {
   const [request] = requests;
   const shown = request?.shownBefore;
-  // The yes may answer any of the requests. So it is wrong only if each came after a later term.
+  // The reply may answer any of the requests. So it is wrong only if each came after a later term.
   if (request && shown && requests.every((it) => (it.shownBefore?.term ?? 0) > term)) {
     const text = `${server.name} showed term ${shown.term}, and then received and accepted a request of term ${term}`;
     const evidence = [shown.at, request.at];
@@ -155,12 +156,12 @@ function checkAndShowTerm(
 }
 
 /**
- * Records what a sent acknowledgement promises. The rules in followers.ts judge that at the end.
+ * Records what a sent acknowledgement promises. The rules in followers.ts check that at the end.
  */
-function acknowledge(facts: Facts, server: WireServer, yes: Yes): void {
-  const { message, at, requests, term } = yes;
+function acknowledge(facts: Facts, server: WireServer, reply: PositiveReply): void {
+  const { message, at, requests, term } = reply;
   const { id, matchIndex, to } = message;
-  // Some Rafts say yes to a heartbeat without a look at their log. So only entries are promised.
+  // Some Rafts acknowledge a heartbeat without checking their log. So only entries are promised.
   const hasEntries = id !== undefined && requests.every((it) => it.count > 0);
   if (id !== undefined && !hasEntries && matchIndex === undefined) {
     // `#isValidCredit` in leaders.ts withdraws the leader's credit if the server lacked the entry.
@@ -172,7 +173,7 @@ function acknowledge(facts: Facts, server: WireServer, yes: Yes): void {
   // Without matchIndex, the server is held only to the shortest request that it may answer.
   const index = matchIndex ?? requests.reduce((low, it) => Math.min(low, endOf(it)), Infinity);
   // As in SafeRaft, an acknowledgement of 0 does not bind its sender to the term.
-  if (index > 0) checkAndShowTerm(facts, server, yes, term);
+  if (index > 0) checkAndShowTerm(facts, server, reply, term);
   // A matchIndex below the entry that a request names does not claim to have that entry.
   if (hasEntries && requests.every((it) => index >= it.index))
     server.acceptances.push({ at, requests });
@@ -202,14 +203,14 @@ function recordPromise(server: WireServer, term: number, claim: Claim): void {
  * Gives a leader credit for a received acknowledgement, for each request that it may answer. Credit
  * for a heartbeat may be withdrawn at the end.
  */
-function countAcknowledgement(server: WireServer, { message, at, requests }: Yes): void {
+function countAcknowledgement(server: WireServer, { message, at, requests }: PositiveReply): void {
   const { id, matchIndex, from } = message;
   const isBare = id === undefined && matchIndex === undefined;
   const credit = (term: number, index: number, request?: At, heartbeat?: string) => {
     const tenure = server.tenure(term);
     server.acknowledged = Math.max(server.acknowledged, index);
-    // Only the count of a leader is judged. A design may also send acknowledgements to followers.
-    if (tenure.led === undefined) server.told = Math.max(server.told, index);
+    // Only the count of a leader is checked. A design may also send acknowledgements to followers.
+    if (tenure.led === undefined) server.announcedCommit = Math.max(server.announcedCommit, index);
     const credited = isBare ? tenure.creditedBare : tenure.credited;
     const highest = credited.get(from) ?? NO_INDEX;
     // A bare credit may count for more than an equal one before it: see `reachOf`.
@@ -222,7 +223,7 @@ function countAcknowledgement(server: WireServer, { message, at, requests }: Yes
   if (id === undefined && matchIndex !== undefined) credit(message.term, matchIndex);
   for (const request of requests) {
     const isHeartbeat = request.kind === "entries" && request.count === 0;
-    // Some Rafts say yes to a heartbeat without a look at their log. Only an id can find the
+    // Some Rafts acknowledge a heartbeat without checking their log. Only an id can find the
     // sender's line, so a reply without one keeps its credit.
     const isDoubtful = isHeartbeat && matchIndex === undefined;
     const named = id === undefined ? undefined : request.at;

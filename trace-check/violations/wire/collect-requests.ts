@@ -83,7 +83,7 @@ function checkAndShowTerm(facts: Facts, server: WireServer, { term, at }: WireRe
 }
 
 /**
- * Records the log that a candidate claims. It is judged at the end, as if the candidate voted for
+ * Records the log that a candidate claims. It is checked at the end, as if the candidate voted for
  * that log.
  */
 function askForVote(server: WireServer, request: WireRequest): void {
@@ -138,7 +138,7 @@ function showLog(facts: Facts, { kind, message, at }: MessageEvent, request: Wir
     if (stretch === undefined) continue;
     const content = isForWitness ? { term, configuration } : entry;
     const shown = logs.carry(stretch, inTerm, at, index, content);
-    // `#changeChecks` in leaders.ts judges a change of the voters at this line of its leader.
+    // `#changeChecks` in leaders.ts checks a change of the voters at this line of its leader.
     if (kind === "sent" && term === inTerm) shown.firstSent ??= at;
   }
 }
@@ -173,15 +173,18 @@ function claimCommit(
 /** What the receiver may have from now on. No line shows whether it really took the request. */
 function hear(server: WireServer, message: LoggedMessage, request: WireRequest): void {
   const { entries = NO_ENTRIES, leaderCommit = NO_INDEX } = message;
-  server.told = Math.max(server.told, request.kind === "snapshot" ? request.index : leaderCommit);
+  server.announcedCommit = Math.max(
+    server.announcedCommit,
+    request.kind === "snapshot" ? request.index : leaderCommit,
+  );
   // `compared` is how far the requests of this term reach. `recordPromise` notes an acknowledgement
   // beyond it.
   const tenure = server.tenure(request.term);
   tenure.compared = Math.max(tenure.compared, request.index + request.count);
   // `HasHeard` of spec/Wire.tla: only such a request can end a promise of this server.
   const showsLog = request.indexTerm > 0 || request.count > 0 || request.kind === "snapshot";
-  const mustRefuse = request.term < (server.shown?.term ?? 0);
-  if (showsLog && !mustRefuse) tenure.heard ??= request.at;
+  const mustReject = request.term < (server.shown?.term ?? 0);
+  if (showsLog && !mustReject) tenure.heard ??= request.at;
   if (request.kind === "snapshot") {
     server.snapshots.push(request);
     server.applyOrder.sawSnapshot(request.index);

@@ -48,7 +48,7 @@ export class Commits {
   readonly #reaches: TermReach[] = [];
 
   /**
-   * Judges the leader of each term, the earliest first. It carries two values from term to term.
+   * Checks the leader of each term, the earliest first. It carries two values from term to term.
    * `reach` is the most that may be committed, and excuses later commits up to there. `mustStay` is
    * the highest entry that a leader has decided, which each later leader must have.
    */
@@ -93,7 +93,10 @@ export class Commits {
     return highest;
   }
 
-  /** The committed entry at an index, or else that of the last leader. Undefined if no line shows it. */
+  /**
+   * The committed entry at an index, or else that of the last leader. Undefined if no line shows
+   * it.
+   */
   entryAt(index: number): LoggedEntry | undefined {
     const { logs } = this.#ended.facts;
     const term = [...this.#committers(index)].at(-1) ?? this.#reaches.at(-1)?.term;
@@ -200,7 +203,10 @@ export class Commits {
     facts.findings.add({ rule: "MayApply", ...finding, lacksMajority });
   }
 
-  /** The last request with entries that a server has received before a line. It shows a commit index. */
+  /**
+   * The last request with entries that a server has received before a line. It shows a commit
+   * index.
+   */
   #lastRequestBefore(server: string, at: At): At[] {
     const { receipts } = this.#ended.facts.server(server);
     const last = receipts[firstPosition(receipts, (it) => it.request.at > at) - 1];
@@ -225,11 +231,12 @@ export class Commits {
       if (!point || !shown || carries(shown.entry, command)) return;
       other ??= { term, point, shown };
     }
-    // No term can have committed the index. `#requireCommitted` has judged that.
+    // No term can have committed the index. `#requireCommitted` has checked that.
     if (other === undefined) return;
     const { term, point, shown } = other;
     const text = `${server} applies ${commandText(command.json)} at index ${index}, but the committed ${nameOf(point)} has ${commandText(shown.entry.command)}`;
-    // The cause of a wrong entry may lie in a later term than its commit, and should be named first.
+    // The cause of a wrong entry may lie in a later term than its commit, and should be named
+    // first.
     const late = Math.max(term, shownTerm);
     facts.findings.add({ rule: "MayApply", term: late, at, evidence: [shown.at], text });
   }

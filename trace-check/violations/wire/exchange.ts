@@ -17,7 +17,9 @@ export class Exchange {
   /** Its last vote for the peer, and its last acknowledgement. */
   sentVote: At | undefined;
   sentAcknowledgement: At | undefined;
-  /** The highest index that it may have acknowledged, and the same for replies that no id limits. */
+  /**
+   * The highest index that it may have acknowledged, and the same for replies that no id limits.
+   */
   reach = NO_INDEX;
   bareReach = NO_INDEX;
   /** The last index of each request that it has accepted by id. */
@@ -27,13 +29,13 @@ export class Exchange {
   acknowledgement: At | undefined;
   /** Each received matchIndex that is higher than all before it. */
   readonly matched: Claim[] = [];
-  /** By the last index of the request: the first received yes that has an id and no matchIndex. */
+  /** By the last index of the request: the first received acknowledgement with only an id. */
   readonly confirmed = new Map<number, Claim & { readonly sentUpTo: number }>();
   /** Of the AppendEntries that it has received: the rising last indexes, and the rising commits. */
   readonly ends: Claim[] = [];
   readonly commits: Claim[] = [];
   /** Each received request for votes that claims more than all before it. */
-  readonly asks: WireRequest[] = [];
+  readonly voteRequests: WireRequest[] = [];
 }
 
 /** What the order of the lines of different servers shows. */

@@ -1,4 +1,4 @@
-/** What the lines of a wire trace have shown. The rules read this when the trace has ended. */
+/** What the lines of a wire trace have logged. The rules read this when the trace has ended. */
 import type { AppliedValue } from "../../read/handlers/call.ts";
 import type { At, WireHeader } from "../../read/wire/format.ts";
 import { NO_INDEX } from "../../read/wire/format.ts";
@@ -22,11 +22,13 @@ export interface Credit extends Claim {
    * If it answers a heartbeat: its id. It then counts only if its sender may have had the entry.
    */
   readonly heartbeat?: string | undefined;
-  /** Whether the reply has no id and no matchIndex. It then counts only as far as its sender got. */
+  /**
+   * Whether the reply has no id and no matchIndex. It then counts only as far as its sender got.
+   */
   readonly isBare?: boolean;
 }
 
-/** The follower's lines set this key, and the judge of the leader looks it up. */
+/** The follower's lines set this key, and the check of the leader looks it up. */
 export const heartbeatKey = (leader: string, id: string) => `${leader} ${id}`;
 
 /** A request for votes that a server has sent, or granted. */
@@ -85,7 +87,7 @@ export interface Receipt {
   readonly runs: readonly LogPoint[];
 }
 
-/** A yes that a server has sent, with the requests that it may answer. */
+/** A positive reply that a server has sent, with the requests that it may answer. */
 export interface Acceptance {
   readonly at: At;
   readonly requests: readonly WireRequest[];
@@ -100,8 +102,8 @@ export class WireServer {
   answeredAt: At | undefined;
   readonly tenures = new Map<number, Tenure>();
   readonly restarts: At[] = [];
-  /** The highest index that a message has told it to be committed. */
-  told = NO_INDEX;
+  /** The highest index that a received message has announced as committed. */
+  announcedCommit = NO_INDEX;
   readonly unknown = new UnknownMessages();
   /** The highest index that any server has acknowledged to it. */
   acknowledged = NO_INDEX;
@@ -121,14 +123,14 @@ export class WireServer {
    * The highest committed entry that a message to it has named with its term, besides a snapshot.
    */
   highestNamed = NO_INDEX;
-  /** Each yes that says that it has the entry before new ones. */
+  /** Each acknowledgement that claims that it has the entry before the new ones. */
   readonly acceptances: Acceptance[] = [];
-  /** By `heartbeatKey`: its last yes to that heartbeat. If any yes is founded, the last is. */
+  /** By `heartbeatKey`: its last acknowledgement of that heartbeat. If any is valid, this is. */
   readonly heartbeats = new Map<string, Acceptance>();
   /** The types of the replies that it has logged as sent. */
   readonly replyTypes = new Set<string>();
-  /** The refusals that it has sent, by type, term and receiver. */
-  readonly refusals = new Map<string, At[]>();
+  /** The rejections that it has sent, by type, term and receiver. */
+  readonly rejections = new Map<string, At[]>();
 
   constructor(name: string) {
     this.name = name;
@@ -155,7 +157,7 @@ export interface Applied {
   /** Undefined if the line has no command, or if the server is a witness. */
   readonly command: AppliedValue | undefined;
   /**
-   * Whether no earlier line of the server lets it know that the index is committed. The judge of a
+   * Whether no earlier line of the server lets it know that the index is committed. The check of a
    * leader clears this if the leader's own count does.
    */
   isEarly: boolean;

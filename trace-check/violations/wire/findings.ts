@@ -44,7 +44,10 @@ export class Findings {
     this.#byRule.set(finding.rule, known);
   }
 
-  /** Whether a finding there would be the first of its rule. Only that one is worth a search for evidence. */
+  /**
+   * Whether a finding there would be the first of its rule. Only that one is worth a search for
+   * evidence.
+   */
   wouldBeFirst(place: Place): boolean {
     const known = this.#byRule.get(place.rule);
     return known === undefined || compare(place, known.first) < 0;
@@ -55,7 +58,9 @@ export class Findings {
     return [...this.#byRule.values()].map(({ first }) => first).sort(compare);
   }
 
-  /** Whether the messages contradict each other about a log. What the logs show is then no evidence. */
+  /**
+   * Whether the messages contradict each other about a log. What the logs show is then no evidence.
+   */
   get hasBrokenLog(): boolean {
     return this.#byRule.has("LogMatching") || this.#byRule.has("LeaderAppendOnly");
   }

@@ -37,7 +37,8 @@ export function checkAcknowledgements(
     accuseOfAccepting(ended, server, acceptance);
   }
   for (const [term, { uncompared }] of server.tenures) {
-    // A follower may answer with its commit index. This term must not count: the answer commits in it.
+    // A follower may answer with its commit index. This term must not count: the answer commits in
+    // it.
     if (uncompared === undefined || uncompared.index <= committedBy(term - 1)) continue;
     if (members.mayLeadAlone.has(server.name)) continue;
     const text = `${server.name} acknowledges index ${uncompared.index} in term ${term}, but no request of that term has shown it that index`;
@@ -51,7 +52,7 @@ export function checkAcknowledgements(
   }
 }
 
-/** Reports a yes to entries behind an entry that the server does not have. */
+/** Reports an acknowledgement of entries that follow an entry which the server lacks. */
 function accuseOfAccepting(ended: Ended, server: WireServer, { at, requests }: Acceptance): void {
   const { findings } = ended.facts;
   const holdings = ended.holdingsOf(server.name);
@@ -141,7 +142,7 @@ function accuse(
   const { term } = request;
   const claimed = { index: request.index, term: request.indexTerm };
   const isOwn = candidate === server.name;
-  // SafeRaft lets a candidate claim less than it has, and a trace by handler is judged by SafeRaft.
+  // SafeRaft lets a candidate claim less than it has, and SafeRaft decides on a handler trace.
   if (isOwn && facts.header.isByHandler) return;
   const isEmpty = claimed.term === 0 && claimed.index <= Math.max(0, facts.numbering.empty);
   const end = isEmpty ? "is empty" : `ends with ${nameOf(claimed)}`;

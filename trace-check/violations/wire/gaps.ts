@@ -1,6 +1,6 @@
 /**
- * What a wire trace leaves out. A rule that may be false only because of it accuses nobody: the
- * trace is refused, and the error names what to log.
+ * What a wire trace leaves out. If a rule may be false only because of such a gap, no server is
+ * blamed. The trace is invalid then, and the error names what to log.
  */
 import { withArticle } from "../../../src/support/counted.ts";
 import { FormatError } from "../../../src/trace/error.ts";
@@ -73,7 +73,7 @@ export class Gaps {
   /** By type: the first message that is logged as sent. */
   readonly #sent = new Map<string, FileLocation>();
   readonly #received = new Set<string>();
-  /** By type: the first yes without an id that fits no request of its own term. */
+  /** By type: the first positive reply without an id that fits no request of its own term. */
   readonly #orphans = new Map<string, FileLocation>();
 
   constructor(isByHandler: boolean) {
@@ -92,7 +92,7 @@ export class Gaps {
   }
 
   /**
-   * Notes a missing field. In a wire trace it counts as 0. In a trace by handler it is unknown, so
+   * Notes a missing field. In a wire trace it counts as 0. In a handler trace it is unknown, so
    * it is an error, except in a heartbeat and for leaderCommit.
    */
   #lack(field: Field, event: MessageEvent): void {
@@ -104,11 +104,11 @@ export class Gaps {
   }
 
   /**
-   * Notes a yes that cannot be paired with one request for certain.
+   * Notes a positive reply that cannot be paired with one request for certain.
    *
    * @param hasRequest whether any request fits it
    */
-  sawYes(event: MessageEvent, hasRequest: boolean): void {
+  notePositiveReply(event: MessageEvent, hasRequest: boolean): void {
     const { type, id, matchIndex } = event.message;
     if (id !== undefined) return;
     if (!hasRequest && matchIndex === undefined && !this.#orphans.has(type))
@@ -131,7 +131,7 @@ export class Gaps {
   }
 
   /**
-   * Refuses a trace that logs messages of a type only as sent.
+   * Throws if a trace logs messages of a type only as sent.
    *
    * @param cannot begins the error
    * @throws TraceFormatError
@@ -144,14 +144,14 @@ export class Gaps {
   }
 
   /**
-   * A rule may be false only because the trace leaves something out. This then refuses the trace,
-   * and accuses nobody.
+   * A rule may be false only because the trace leaves something out. Then this throws, and blames
+   * no server.
    *
    * @param where the event that breaks the rule
    * @throws TraceFormatError
    */
   requireNoDoubt(ended: Ended, { rule, term }: WireFinding, where: FileLocation): void {
-    const cannot = `${rule} cannot be judged`;
+    const cannot = `${rule} cannot be checked`;
     for (const [field, first] of this.#neverLogged) {
       if (!RESTING_ON[field]?.includes(rule)) continue;
       const others = this.#neverLogged.flatMap(([other]) => (other === field ? [] : other));
@@ -228,7 +228,9 @@ function requireKnownChanges(
   );
 }
 
-/** A clause that says that another server than the leader has collected the votes of a term; or null. */
+/**
+ * A clause that names a server, not the leader, that has collected the votes of a term; or null.
+ */
 export function appointmentIn({ leaders, servers }: Facts, term: number): string | null {
   const leader = leaders.get(term)?.server;
   const ballots = leader?.tenures.get(term)?.ballots ?? [];

@@ -1,4 +1,7 @@
-/** The entries that one server may have at each of its lines: "What a server may have" in spec/Wire.tla. */
+/**
+ * The entries that one server may have at each of its lines: "What a server may have" in
+ * spec/Wire.tla.
+ */
 
 import type { At } from "../../read/wire/format.ts";
 import { byKey, firstPosition, obtain } from "./collections.ts";
@@ -100,7 +103,9 @@ export class Holdings {
     }
   }
 
-  /** Adds the entries of a request, and returns the last. Undefined if the server had to reject it. */
+  /**
+   * Adds the entries of a request, and returns the last. Undefined if the server had to reject it.
+   */
   #take(members: Members, { request, runs }: Receipt): Gain | undefined {
     if ((request.shownBefore?.term ?? 0) > request.term) return undefined;
     const needsNoMessage =
@@ -153,7 +158,10 @@ export class Holdings {
     return Math.min(again, this.#inSnapshotSince(point.index)) < at ? undefined : last;
   }
 
-  /** The first request before a line that carries an entry. It searches, so call it only for a report. */
+  /**
+   * The first request before a line that carries an entry. It searches, so call it only for a
+   * report.
+   */
   receiptOf({ index, term }: LogPoint, at: At): WireRequest | undefined {
     return this.#server.receipts.find(
       ({ request, runs }) =>

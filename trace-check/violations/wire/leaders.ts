@@ -35,7 +35,7 @@ interface Need extends Claim {
   readonly check: () => void;
 }
 
-/** Judges the leader of one term, in the order of its own lines. */
+/** Checks the leader of one term, in the order of its own lines. */
 export class Leadership {
   readonly #ended: Ended;
   readonly #term: number;
@@ -60,8 +60,8 @@ export class Leadership {
   }
 
   /**
-   * Checks the election, and then each commit, change and applied entry against the acknowledgements that the
-   * leader had received before it.
+   * Checks the election, and then each commit, change and applied entry against the
+   * acknowledgements that the leader had received before it.
    *
    * @returns how much may be committed when this term ends
    */
@@ -115,7 +115,7 @@ export class Leadership {
     this.#accuse({ rule: "IsMajority", at: led, evidence, text, lacksMajority: true });
   }
 
-  /** A yes to a heartbeat does not count if its sender cannot have had the entry. */
+  /** An acknowledgement of a heartbeat does not count if its sender cannot have had the entry. */
   #isValidCredit({ from, index, heartbeat }: Credit): boolean {
     const { facts, members, start } = this.#ended;
     if (heartbeat === undefined || index <= start) return true;
@@ -130,7 +130,7 @@ export class Leadership {
     return members.mayHaveWritten(from, entryTerm);
   }
 
-  /** A yes without an id counts only for a request that its sender had received. */
+  /** An acknowledgement without an id counts only for a request that its sender had received. */
   #bounded(credit: Credit): Credit {
     if (!credit.isBare) return credit;
     const reach = reachOf(this.#ended.facts, credit, this.#server, this.#term);
@@ -202,7 +202,9 @@ export class Leadership {
     }));
   }
 
-  /** Records whether the leader can know that the index is committed. `Commits` reports it if not. */
+  /**
+   * Records whether the leader can know that the index is committed. `Commits` reports it if not.
+   */
   #checkApplied(applied: Applied): void {
     const { index } = applied;
     applied.isEarly = !this.#isCommitted(index);
@@ -242,11 +244,11 @@ export class Leadership {
     // Only the first finding of a rule is shown, and a search among the credits takes long.
     const isFirst = facts.findings.countOf("IsCommitted") === 0;
     const point = facts.logs.pointAt(term, index);
-    const says = `${this.#server.name} calls ${point ? nameOf(point) : `entry ${index}`} committed in term ${term}`;
+    const claim = `${this.#server.name} calls ${point ? nameOf(point) : `entry ${index}`} committed in term ${term}`;
     const evidence = this.#evidence;
     // A quorum has the entry, but it is of an earlier term.
     if (index <= this.#lastOld && this.#hasQuorum(index)) {
-      const text = `${says}, but no majority has acknowledged an entry of term ${term} (Figure 8 of the paper)`;
+      const text = `${claim}, but no majority has acknowledged an entry of term ${term} (Figure 8 of the paper)`;
       this.#accuse({ rule: "EntryIsOfThisTerm", at, evidence, text, lacksMajority: true });
       return;
     }
@@ -258,14 +260,14 @@ export class Leadership {
     );
     const reply = ignored?.isBare ? "without an id" : "to a heartbeat";
     const why = ignored
-      ? `; ${ignored.from} said yes ${reply}, but had not received that entry`
+      ? `; ${ignored.from} replied with success ${reply}, but had not received that entry`
       : "";
     const voters = members.mayChange ? votersOf(members.inLog(term, index - 1)) : "";
     const behind = [...this.#acknowledged.values()]
       .filter((it) => it.index < index)
       .map((it) => `${it.from} up to index ${it.index}`);
     const others = behind.length === 0 ? "" : ` (${behind.join(", ")})`;
-    const text = `${says}, but ${who} acknowledged it${others}${why}${voters}`;
+    const text = `${claim}, but ${who} acknowledged it${others}${why}${voters}`;
     this.#accuse({
       rule: "IsCommitted",
       at,
@@ -287,7 +289,7 @@ export class Leadership {
   /** Checks a change of the voters by the rules of section 6, at the line that first sends it. */
   #checkChange({ index, members: next, previous }: Phase, at: At): void {
     const now = previous?.members;
-    // Null stands for voters that no message shows. Such a change cannot be judged.
+    // Null stands for voters that no message shows. Such a change cannot be checked.
     if (!previous || !now || !next) return;
     const term = this.#term;
     const change = `${this.#server.name} changes the voters from ${votersText(now)} to ${votersText(next)} in ${nameOf({ index, term })}`;

@@ -170,7 +170,7 @@ export class Members {
   /** Whether these servers can commit an entry of the leader's own term, at this index. */
   canCommit(servers: readonly string[], term: number, index: number): boolean {
     const { voters, commitQuorum, goesByApplied } = this.#facts.header;
-    // `checkEvents` refuses a trace that has both a commitQuorum and changes of the voters.
+    // `checkEvents` throws if a trace has both a commitQuorum and changes of the voters.
     if (commitQuorum !== null) return countIn(servers, voters) >= commitQuorum;
     const phase = this.inLog(term, index - 1);
     if (this.#isQuorum(servers, phase)) return true;

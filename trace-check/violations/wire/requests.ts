@@ -33,7 +33,7 @@ export interface RequestsOfTerm {
   best: WireRequest;
 }
 
-/** An id that names more different requests is no id. */
+/** An id that names more different requests is not an id. */
 const MAX_REQUESTS_PER_ID = 64;
 
 export const endOf = ({ index, count }: WireRequest) => index + count;
@@ -88,7 +88,7 @@ export class RequestRoute {
   named(id: string): readonly WireRequest[] {
     const known = this.#byId.get(id);
     if (known !== undefined) return Array.isArray(known) ? known : [known];
-    // An id that is no string is kept as canonical JSON. The items of a list are converted
+    // An id that is not a string is kept as canonical JSON. The items of a list are converted
     // likewise.
     const list = id.startsWith("[") ? parseJson(id) : undefined;
     if (!Array.isArray(list)) return [];

@@ -18,7 +18,7 @@ const RESTARTS =
   "A server that restarts must have its disk. A server with an empty disk needs a new name.";
 const PRE_VOTES = 'Give pre-votes and their replies "preVote":true.';
 
-/** The hint for a missing majority that a change of the voters would explain, if no message shows any. */
+/** The advice for a missing majority that an unlogged change of the voters would explain. */
 export const UNSENT_CHANGE =
   'A leader that has removed a voter, and has not yet sent that change, looks the same. If your test changes the voters, write "votersChange":true in the header. A real lack of a majority can then pass too.';
 
@@ -34,7 +34,7 @@ export const WIRE_RULES = {
   KeepsShownTerm: {
     section: "5.1",
     sentence: "A server never goes back behind a term that it has shown to others.",
-    instead: "It stores its term before it sends, and refuses requests of an earlier term.",
+    instead: "It stores its term before it sends, and rejects requests of an earlier term.",
     hint: `${PRE_VOTES} ${RESTARTS}`,
   },
   VoteIsFree: {
@@ -94,7 +94,7 @@ export const WIRE_RULES = {
   PreviousTermMatches: {
     section: "5.3",
     sentence: "A server accepts entries only behind an entry that it has.",
-    instead: "It refuses unless its entry at prevLogIndex has the term prevLogTerm.",
+    instead: "It rejects the request unless its entry at prevLogIndex has the term prevLogTerm.",
     hint: "If a server gets a snapshot in another way, log that as an InstallSnapshotRequest.",
   },
   AcknowledgedIndex: {
@@ -106,7 +106,7 @@ export const WIRE_RULES = {
   LatestChangeIsCommitted: {
     section: "6",
     sentence: "A change of the voters begins only when the one before it is committed.",
-    instead: "A leader refuses a change while another is under way.",
+    instead: "A leader rejects a change while another is under way.",
     hint: REPLIES,
   },
   OwnTermIsCommitted: {
@@ -169,7 +169,10 @@ export const WIRE_RULES = {
 
 export type WireRuleName = keyof typeof WIRE_RULES;
 
-/** `--allow` does not apply to these. Harm is done, or the other rules have no log or message to rely on. */
+/**
+ * `--allow` does not apply to these. Harm is done, or the other rules have no log or message to
+ * rely on.
+ */
 export const HARMS: readonly string[] = [
   "OneLeaderPerTerm",
   "LogMatching",

@@ -48,7 +48,10 @@ export function testedRules(
   return Object.fromEntries(Object.entries(isTested).map(([rule, is]) => [rule, Number(is)]));
 }
 
-/** Whether a server votes, for itself or for another, in a later term than it has acknowledged entries in. */
+/**
+ * Whether a server votes, for itself or for another, in a later term than it has acknowledged
+ * entries in.
+ */
 function votesAfterPromise({ name, tenures }: WireServer, isForItself: boolean): boolean {
   let first = Number.POSITIVE_INFINITY;
   for (const [term, { promise }] of tenures) if (promise) first = Math.min(first, term);

@@ -1,4 +1,6 @@
-/** A Raft may number its applied commands without its empty entries. This finds out whether it does. */
+/**
+ * A Raft may number its applied commands without its empty entries. This finds out whether it does.
+ */
 
 import { indexOfApplied } from "../../kernel/reader.ts";
 import { carries, maySkip } from "../../read/handlers/entries.ts";

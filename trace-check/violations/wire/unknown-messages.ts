@@ -17,12 +17,15 @@ export function noteUnknown(server: WireServer, event: OtherEvent): void {
   if (!event.hasContent || commit !== undefined) return;
   const { sent, received } = server.unknown;
   if (event.isSent)
-    sent.set(type, received.size > 0 ? ANY_INDEX : Math.max(server.told, server.acknowledged));
+    sent.set(
+      type,
+      received.size > 0 ? ANY_INDEX : Math.max(server.announcedCommit, server.acknowledged),
+    );
   else obtain(received, `${from} ${type}`, () => ({ first: event, last: event })).last = event;
 }
 
-/** From which line on a server may have been told of which commit. Both numbers rise. */
-function toldByUnknown({ facts, members }: Ended, server: WireServer): Claim[] {
+/** From which line on a server may have learned of which commit. Both numbers rise. */
+function announcedByUnknown({ facts, members }: Ended, server: WireServer): Claim[] {
   const all = [...server.unknown.received.values()].map(({ first, last }) => {
     const { from = "", type } = first.message;
     const sender = facts.servers.get(from);
@@ -38,12 +41,14 @@ function toldByUnknown({ facts, members }: Ended, server: WireServer): Claim[] {
 /** Clears `isEarly` of each applied entry whose commit such a message may have carried. */
 export function excuseByUnknown(ended: Ended): void {
   const { facts } = ended;
-  const told = new Map<string, Claim[]>();
+  const announced = new Map<string, Claim[]>();
   for (const [index, all] of facts.applied) {
     for (const applied of all) {
       if (!applied.isEarly) continue;
       const { server, at } = applied;
-      const rising = obtain(told, server, () => toldByUnknown(ended, facts.server(server)));
+      const rising = obtain(announced, server, () =>
+        announcedByUnknown(ended, facts.server(server)),
+      );
       const first = rising[firstPosition(rising, (it) => it.index >= index)];
       if (first !== undefined && first.at < at) applied.isEarly = false;
     }
