@@ -45,6 +45,8 @@ const RELEASED_NAMES = [
   "isRefusal",
   "if it refuses",
   "it refuses only if",
+  // A stem in the patterns that read the traces of other programs.
+  "refus",
 ];
 
 /** Released fields that are also words of English. They may stand only as code, or in quotes. */

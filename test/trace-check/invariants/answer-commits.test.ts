@@ -11,7 +11,7 @@ const answers = (server: string, id: string, index: number) => ({
   server,
   answered: [{ id, index }],
 });
-const refuses = (id: string) => ({ server: "n1", answered: [{ id, refused: true }] });
+const rejects = (id: string) => ({ server: "n1", answered: [{ id, refused: true }] });
 const entry = (command: unknown, term = 1) => ({ term, command });
 
 test.each([
@@ -29,7 +29,7 @@ test.each([
   ["other", null],
 ])("an answer commits the %s command before it", (first, property) => {
   const log = shows("n1", "Leader", 1, entry(first), entry("x"));
-  const lines = [asks("v", "refused"), refuses("v"), asks("w", "x"), log, answers("n1", "w", 2)];
+  const lines = [asks("v", "refused"), rejects("v"), asks("w", "x"), log, answers("n1", "w", 2)];
   expect(outcomeOf(lines)).toBe(property);
 });
 
@@ -47,7 +47,7 @@ test("a follower with old entries may pass an answer on", () => {
 test.each([
   ["another request has the entry's fields", [asks("w", { key: "k", amount: 5 })], null],
   ["no other request explains the entry", [], "RefusedNeverRuns"],
-])("a field equals a refused command, and %s", (_, other, property) => {
+])("a field equals a rejected command, and %s", (_, other, property) => {
   const state = { log: [{ term: 1, key: "k", amount: 5 }], commitIndex: 1 };
-  expect(outcomeOf([asks("v", 5), refuses("v"), ...other, { server: "n1", state }])).toBe(property);
+  expect(outcomeOf([asks("v", 5), rejects("v"), ...other, { server: "n1", state }])).toBe(property);
 });

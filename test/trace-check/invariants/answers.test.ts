@@ -1,4 +1,4 @@
-/** The second judge alone, on the answers to clients. */
+/** The invariant check alone, on the answers to clients. */
 import { expect, test } from "vitest";
 import { MAX_CLOSED } from "../../../trace-check/violations/invariants/recent.ts";
 import { invariantChecker, outcomeOf } from "./invariants-alone.ts";
@@ -62,7 +62,7 @@ test.each([
     null,
   ],
   [
-    "a read that lacks an entry whose command is shown later",
+    "a read that lacks an entry whose command is logged later",
     [
       asks("n1", "q"),
       answers("n1", "q", 1),
@@ -106,32 +106,32 @@ test.each([
     "AcknowledgedIsCommitted",
   ],
   [
-    "a refused command that runs later",
+    "a rejected command that runs later",
     [asks("n1", "w", "a"), answers("n1", "w", "refused"), commits("n2", "a")],
     "RefusedNeverRuns",
   ],
   [
-    "a command that is refused after it ran",
+    "a command that is rejected after it ran",
     [asks("n1", "w", "a"), commits("n2", "a"), answers("n1", "w", "refused")],
     "RefusedNeverRuns",
   ],
   [
-    "a refused command that is asked for again",
+    "a rejected command that is asked for again",
     [asks("n2", "w", "a"), answers("n2", "w", "refused"), ...written],
     null,
   ],
   [
-    "a refused command that another client asks for too",
+    "a rejected command that another client asks for too",
     [asks("n2", "v", "a"), ...written, answers("n2", "v", "refused")],
     null,
   ],
   [
-    "a request that is acknowledged and refused, beside one with an equal command",
+    "a request that is acknowledged and rejected, beside one with an equal command",
     [asks("n2", "v", "a"), ...written, answers("n1", "w", "refused")],
     "RefusedNeverRuns",
   ],
   [
-    "a refused command that equals an earlier one",
+    "a rejected command that equals an earlier one",
     [...written, asks("n2", "v", "a"), answers("n2", "v", "refused"), commits("n2", null, "a")],
     null,
   ],
@@ -187,7 +187,7 @@ test("its memory for clients grows with the open requests, and not with the trac
   expect(take(answers("n2", "new", 1))).toBe("ReadsAreFresh");
 });
 
-test("in several files, a later line may be the retry of a refused command that ran", () => {
+test("in several files, a later line may be the retry of a rejected command that ran", () => {
   const ran = [asks("n1", "w", "a"), answers("n1", "w", "refused"), commits("n2", "a")];
   expect(outcomeOf(ran, { isInTimeOrder: false })).toBe("RefusedNeverRuns");
   expect(outcomeOf([...ran, asks("n3", "w", "a")], { isInTimeOrder: false })).toBeNull();

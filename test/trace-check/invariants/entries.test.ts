@@ -1,4 +1,4 @@
-/** The second judge alone, on leaders, committed entries and state machines. */
+/** The invariant check alone, on leaders, committed entries and state machines. */
 import { expect, test } from "vitest";
 import { outcomeOf } from "./invariants-alone.ts";
 
@@ -168,7 +168,7 @@ const TWINS: readonly (readonly [string, string, (isSafe: boolean) => readonly o
     (isSafe) => [line({}, ["a", "b"]), other({}, ["a"]), other({}, [isSafe ? "b" : "c"])],
   ],
   [
-    "commands whose entries are shown after they were applied",
+    "commands whose entries are logged after they were applied",
     "AppliedInOrder",
     (isSafe) => [line({}, ["a"]), line({}, ["b"]), known, line({}, [isSafe ? "c" : "d"])],
   ],

@@ -1,4 +1,7 @@
-/** The second judge without the first, so that a test needs no election and no messages. */
+/**
+ * The invariant check without the conformance check, so that a test needs no election and no
+ * messages.
+ */
 import { readHandlerHeader } from "../../../trace-check/read/handlers/call.ts";
 import { Indexing } from "../../../trace-check/read/handlers/indexing.ts";
 import { CallReader } from "../../../trace-check/read/handlers/read-call.ts";

@@ -1,4 +1,7 @@
-/** TLC evaluates spec/Outcome.tla on random traces. The second judge must fail the same first line. */
+/**
+ * TLC evaluates spec/Outcome.tla on random traces. The invariant check must fail the same first
+ * line.
+ */
 import { copyFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -83,11 +86,14 @@ function asCall(line: ModuleLine) {
     asked: line.asked.map(({ id, command }) =>
       command === "" ? { id, read: true } : { id, command },
     ),
-    answered: line.answered.map(({ isRefused, ...answer }) => ({ ...answer, refused: isRefused })),
+    answered: line.answered.map(({ isRejected, ...answer }) => ({
+      ...answer,
+      refused: isRejected,
+    })),
   });
 }
 
-/** The first line that the second judge fails, or 0, and the property that is false. */
+/** The first line that the invariant check fails, or 0, and the property that is false. */
 function byChecker(trace: readonly ModuleLine[]): { first: number; property: string | null } {
   const { checker, take } = invariantChecker({ header: { witnesses: [WITNESS] } });
   for (const [position, line] of trace.entries()) {
@@ -97,7 +103,7 @@ function byChecker(trace: readonly ModuleLine[]): { first: number; property: str
   return { first: 0, property: checker.end()?.property ?? null };
 }
 
-test("the second judge gives the verdicts of spec/Outcome.tla", {
+test("the invariant check gives the verdicts of spec/Outcome.tla", {
   timeout: TLC_MILLISECONDS,
 }, async () => {
   const traces = Array.from({ length: TRACES }, (_, seed) => randomTrace(seed + 1));
@@ -107,7 +113,7 @@ test("the second judge gives the verdicts of spec/Outcome.tla", {
   for (const [position, { line, names }] of (await byTlc(traces)).entries()) {
     const { first, property = null } = checked[position] ?? {};
     expect
-      .soft(first, `seed ${position + 1}: ${names} by TLC, ${property} by the judge`)
+      .soft(first, `seed ${position + 1}: ${names} by TLC, ${property} by the checker`)
       .toBe(line);
     if (property === null) expect.soft(names, `seed ${position + 1}`).toEqual([]);
     else expect.soft(names, `seed ${position + 1}`).toContain(property);

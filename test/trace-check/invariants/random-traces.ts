@@ -20,7 +20,7 @@ export interface ModuleLine {
   readonly lastApplied: number;
   readonly applied: readonly (readonly string[])[];
   readonly asked: readonly { id: string; command: string; hasSerial: boolean }[];
-  readonly answered: readonly { id: string; index: number; isRefused: boolean }[];
+  readonly answered: readonly { id: string; index: number; isRejected: boolean }[];
 }
 
 interface Request {
@@ -42,11 +42,11 @@ export function randomTrace(seed: number): readonly ModuleLine[] {
   const lines: ModuleLine[] = [];
   let term = 1;
   let answeredUpTo = 0;
-  /** The highest index that a server with commands has shown as committed. */
+  /** The highest index that a server with commands has logged as committed. */
   let committed = 0;
 
   /** The entries up to here are in some line, so no command can be added to them. */
-  let shown = 0;
+  let logged = 0;
 
   const add = (request: Omit<Request, "id" | "attempts">): Request => {
     requests.push({ ...request, id: `q${requests.length}`, attempts: 0 });
@@ -56,7 +56,7 @@ export function randomTrace(seed: number): readonly ModuleLine[] {
   /** Returns the index of the entry. */
   const append = (command: string): number => {
     const last = truth.at(-1);
-    if (last === undefined || truth.length === shown || last.commands.length === 0)
+    if (last === undefined || truth.length === logged || last.commands.length === 0)
       return truth.push({ term, commands: [command] });
     truth[truth.length - 1] = { term, commands: [...last.commands, command] };
     return truth.length;
@@ -79,7 +79,7 @@ export function randomTrace(seed: number): readonly ModuleLine[] {
     if (request.attempts === 0) return [];
     if (command !== "" && (request.index === 0) !== slips(15)) {
       request.attempts--;
-      return [{ id, index: 0, isRefused: true }];
+      return [{ id, index: 0, isRejected: true }];
     }
     if (request.index > lastApplied && !slips(3)) return [];
     if (command !== "" && request.index > committed) return [];
@@ -87,7 +87,7 @@ export function randomTrace(seed: number): readonly ModuleLine[] {
     const wrong = between(Number(command !== ""), command === "" ? truth.length : right);
     const index = slips(6) ? wrong : right;
     answeredUpTo = Math.max(answeredUpTo, index);
-    return [{ id, index, isRefused: false }];
+    return [{ id, index, isRejected: false }];
   };
 
   const spoiled = (applied: ModuleLine["applied"]) => {
@@ -99,7 +99,7 @@ export function randomTrace(seed: number): readonly ModuleLine[] {
 
   // A log from before the trace has the command of a request that is in no new entry.
   if (seed % 5 === 0) {
-    shown = truth.push({ term, commands: ["set old"] });
+    logged = truth.push({ term, commands: ["set old"] });
     add({ command: "set old", index: 0 });
     const flags = { isInitial: true, isRestart: false, isLeader: false, isWitness: false };
     const nothing = { commitIndex: 0, lastApplied: 0, applied: [], asked: [], answered: [] };
@@ -117,7 +117,7 @@ export function randomTrace(seed: number): readonly ModuleLine[] {
     term += Number(random(6) === 0);
     const asked = [...new Set(random(3) === 0 ? [ask(), ask()] : [ask()])];
     for (const request of asked) request.attempts++;
-    shown = truth.length;
+    logged = truth.length;
     const wrong = { term: term + random(2), commands: ["y"] };
     const log = isWiped ? [] : truth.map((entry) => (slips(150) ? wrong : entry));
     const applyFrom = isWiped ? 0 : (before?.lastApplied ?? 0);

@@ -45,8 +45,8 @@ test.each(SAMPLES)("%s fails line by line too", (name, line, rule) => {
 test.each([
   ["noop-inside-command", '{"type":"noop"}', '{"type":"clear"}', "applied"],
   ["noop-inside-command", '{"type":"noop"}', '{"type":"delete","key":"noop"}', "applied"],
-  // The leader appends the refused command, behind the equal one from before the trace.
-  ["refused-equals-initial-entry", '"command":null', '"command":"incr"', "RefusedStaysOut"],
+  // The leader appends the rejected command, behind the equal one from before the trace.
+  ["rejected-equals-initial-entry", '"command":null', '"command":"incr"', "RefusedStaysOut"],
 ])("%s passes, and fails if %s is %s", async (name, right, wrong, property) => {
   const text = readFileSync(path(name), "utf8");
   const lines = parsed(text.replaceAll(right, wrong));
@@ -55,8 +55,8 @@ test.each([
   expect(verdictOf(await checkTraces({ lines }))).toBe(property);
 });
 
-test("only the entry from before the trace may have a refused command", () => {
-  const calls = parsed(readFileSync(path("refused-equals-initial-entry"), "utf8")).slice(1, 5);
+test("only the entry from before the trace may have a rejected command", () => {
+  const calls = parsed(readFileSync(path("rejected-equals-initial-entry"), "utf8")).slice(1, 5);
   const committing = (term: number) => {
     const state = { log: [{ term, command: "incr" }], commitIndex: 1 };
     return outcomeOf([...calls, { server: "n1", state }]);
@@ -65,7 +65,7 @@ test("only the entry from before the trace may have a refused command", () => {
   expect(committing(2)).toBe("RefusedNeverRuns");
 });
 
-test.each(FORMATS)("the second judge fails a check with --format %s", async (format) => {
+test.each(FORMATS)("the invariant check fails a check with --format %s", async (format) => {
   for (const name of ["empty-entry-becomes-command", "skips-a-command"]) {
     const { exitCode, stdout } = await check("--format", format, path(name));
     expect(exitCode).toBe(1);

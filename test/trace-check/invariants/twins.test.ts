@@ -6,8 +6,8 @@ import { outcomeOf } from "./invariants-alone.ts";
 
 const leader = (entries: readonly object[], state: object = {}, more: object = {}) => {
   const log = entries.map((entry) => ({ term: 1, ...entry }));
-  const shown = { currentTerm: 1, role: "Leader", log, commitIndex: log.length, ...state };
-  return { server: "n1", state: shown, ...more };
+  const logged = { currentTerm: 1, role: "Leader", log, commitIndex: log.length, ...state };
+  return { server: "n1", state: logged, ...more };
 };
 const asks = (request: object) => leader([], {}, { asked: [{ id: "a", ...request }] });
 const commits = (command: unknown, ...entries: object[]) => [
@@ -46,8 +46,9 @@ const reportAlone = (calls: readonly object[]) => reportOn(calls, { voters: ["n1
 
 type Twins = readonly [name: string, outcome: string, (isExact: boolean) => readonly object[]];
 
-// A safe program writes exactly the lines of each certified twin. It has another name for the command,
-// logs only the command of an applied entry, leaves out an unchanged entry, or repeats a refusal.
+// A safe program writes exactly the lines of each certified twin. It has another name for the
+// command, logs only the command of an applied entry, leaves out an unchanged entry, or repeats a
+// rejection.
 // biome-ignore format: one case a line
 const TWINS: readonly Twins[] = [
   ["an added index", "uncertified", (isExact) => commits({ op: "clear" }, { op: "clear", index: isExact ? 1 : "users" })],
@@ -60,7 +61,7 @@ const TWINS: readonly Twins[] = [
   ["an index that is not the position", "uncertified", (isExact) => [leader([{ command: "x", index: isExact ? 1 : 2 }])]],
   ["a snapshot that is gone", "certified", (isExact) => [leader([{ command: "x" }]), compacted, { server: "n1", restarted: true, state: { snapshotIndex: 0, log: isExact ? [{ term: 1, command: "x" }] : [2, []] } }]],
   ["a second answer", "certified", (isExact) => [asks({ read: true }), ...Array(isExact ? 1 : 2).fill(leader([], {}, { answered: [{ id: "a", refused: true }] }))]],
-  ["a refusal with an index", "unread: the index of a rejection", (isExact) => [asks({ command: "x" }), leader([], {}, { answered: [{ id: "a", refused: true, index: isExact ? undefined : 1 }] })]],
+  ["a rejection with an index", "unread: the index of a rejection", (isExact) => [asks({ command: "x" }), leader([], {}, { answered: [{ id: "a", refused: true, index: isExact ? undefined : 1 }] })]],
   ["a term of no snapshot", "unread: the term of an empty snapshot", (isExact) => [leader([], { snapshotIndex: 0, snapshotTerm: isExact ? undefined : 5 })]],
   ["a lastApplied that is 0 again", "LastAppliedGrows", (isExact) => [...applies({ command: "a" }, "a"), leader([{ command: "a" }], { lastApplied: isExact ? 1 : 0 })]],
   ["a batch with an operation", "uncertified 1+0", (isExact) => commits("x", { command: ["x"], ...(isExact ? {} : { op: "del" }) })],

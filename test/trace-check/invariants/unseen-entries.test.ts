@@ -1,4 +1,6 @@
-/** The second judge alone, on entries that the lines show only in part. twins.test.ts has more. */
+/**
+ * The invariant check alone, on entries that the lines show only in part. twins.test.ts has more.
+ */
 import { expect, test } from "vitest";
 import { invariantChecker, outcomeOf } from "./invariants-alone.ts";
 
@@ -52,13 +54,13 @@ test.each([
 
 test("a late initial state does not hide the violation of a call", () => {
   const { checker, take } = invariantChecker({ isInTimeOrder: false });
-  const refuses = (id: string) =>
+  const rejects = (id: string) =>
     line({}, { asked: [{ id, command: id }], answered: [{ id, refused: true }] });
   const log = logOf({ command: "a" }, { command: "b" });
-  take(refuses("a"));
+  take(rejects("a"));
   take({ server: "n2", initial: true, state: { currentTerm: 1, log: [log[0]], commitIndex: 1 } });
   expect(checker.end()).toBeNull();
-  take(refuses("b"));
+  take(rejects("b"));
   take(line({ log, commitIndex: 2 }));
   expect(checker.end()).toMatchObject({ property: "RefusedNeverRuns", call: { line: 5 } });
 });

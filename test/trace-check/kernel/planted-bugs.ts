@@ -3,19 +3,19 @@ import type { Edit } from "./changed-copy.ts";
 
 export type Bug = readonly [name: string, ...Edit];
 
-const CALL = "handlers/read-call.ts";
-const MESSAGE = "handlers/read-message.ts";
-const ETCD = "etcd-raft/calls.ts";
+const CALL = "read/handlers/read-call.ts";
+const MESSAGE = "read/handlers/read-message.ts";
+const ETCD = "read/etcd-raft/calls.ts";
 
 /** In the decoders, the mapping and the rules. Each should let an unsafe trace pass the rules. */
 // biome-ignore format: one bug a line
 export const BEFORE_THE_VERDICT: readonly Bug[] = [
-  ["the last line of a file is dropped", "reading/lines.ts", "if (lines.length > 0) yield «lines.splice(0)»", "lines.splice(0).slice(0, -1)"],
-  ["a line with a restart is dropped", "reading/lines.ts", 'if («text !== ""» && line < endLine)', `text !== "" && !text.includes('"restarted"')`],
-  ["a file ends after 10 lines", "reading/lines.ts", "const { endLine = «Infinity» } = source", "11"],
-  ["large integers are rounded", "reading/json.ts", "«LARGE_INTEGER.test(token)» && !Number.isSafeInteger(Number(token))\n        ?", "false"],
-  ["a leader is read as a follower", "lenient-decoding/values.ts", 'value === "Leader") return «value»', '"Follower"'],
-  ["each list loses its last item", "lenient-decoding/values.ts", "for (const item of «list») items.push", "list.slice(0, Math.max(1, list.length - 1))"],
+  ["the last line of a file is dropped", "read/files/lines.ts", "if (lines.length > 0) yield «lines.splice(0)»", "lines.splice(0).slice(0, -1)"],
+  ["a line with a restart is dropped", "read/files/lines.ts", 'if («text !== ""» && line < endLine)', `text !== "" && !text.includes('"restarted"')`],
+  ["a file ends after 10 lines", "read/files/lines.ts", "const { endLine = «Infinity» } = source", "11"],
+  ["large integers are rounded", "read/files/json.ts", "«LARGE_INTEGER.test(token)» && !Number.isSafeInteger(Number(token))\n        ?", "false"],
+  ["a leader is read as a follower", "read/lenient/values.ts", 'value === "Leader") return «value»', '"Follower"'],
+  ["each list loses its last item", "read/lenient/values.ts", "for (const item of «list») items.push", "list.slice(0, Math.max(1, list.length - 1))"],
   ["the term is not read", CALL, 'currentTerm: «this.#parts.integer(fields.currentTerm, "currentTerm")»', "undefined"],
   ["the vote is not read", CALL, "«votedFor === undefined» ? undefined", "true"],
   ["the role is not read", CALL, 'role: «readOptional(fields.role, "role", roleOfCall)»', "undefined"],
@@ -30,33 +30,33 @@ export const BEFORE_THE_VERDICT: readonly Bug[] = [
   ["a sent vote is dropped", CALL, 'if («!("isOther" in message)») sent.push(message)', '!("isOther" in message) && !(message.voteGranted && message.to !== "n1")'],
   ["matchIndex of a reply is one too low", MESSAGE, ': «this.integer(fields.matchIndex, "matchIndex")»', "fields.matchIndex && fields.matchIndex - 1"],
   ["leaderCommit is read as 0", MESSAGE, '«this.integer(fields.leaderCommit, "leaderCommit")»', "fields.leaderCommit && 0"],
-  ["each acknowledgement is a refusal", MESSAGE, 'const success = «readOptional(fields.success, "success", boolean)»', "fields.success && false"],
+  ["each acknowledgement is a rejection", MESSAGE, 'const success = «readOptional(fields.success, "success", boolean)»', "fields.success && false"],
   ["each vote is granted", MESSAGE, '«readOptional(fields.voteGranted, "voteGranted", boolean)»', "fields.voteGranted === undefined ? undefined : true"],
   ["a request's entries are not read", MESSAGE, 'readOptional(«fields.entries», "entries"', "undefined"],
-  ["all commands are equal", "handlers/read-entry.ts", "? undefined : «canonicalJson(object.command)»", `'"x"'`],
-  ["other fields of an entry are dropped", "handlers/read-entry.ts", "«fields.set(name, canonicalJson(value))»", "null"],
-  ["each answer is a refusal", "handlers/read-clients.ts", 'if («readOptional(fields.refused, "refused", boolean) === true»)', "true"],
+  ["all commands are equal", "read/handlers/read-entry.ts", "? undefined : «canonicalJson(object.command)»", `'"x"'`],
+  ["other fields of an entry are dropped", "read/handlers/read-entry.ts", "«fields.set(name, canonicalJson(value))»", "null"],
+  ["each answer is a rejection", "read/handlers/read-clients.ts", 'if («readOptional(fields.refused, "refused", boolean) === true»)', "true"],
   ["etcd's commit is read as the start's", ETCD, "commitIndex: «event.commit»", "Math.min(event.commit, start.commit)"],
   ["etcd's vote is not read", ETCD, "votedFor: «event.vote»", "undefined"],
   ["etcd's large index is read as 0", ETCD, "reject ? undefined : «index»", "index > 50 ? 0 : index"],
   ["etcd's last line is dropped", ETCD, "«line > surveyed.last.line») return null", "line >= surveyed.last.line"],
-  ["the wire rules miss a sent vote", "wire/read.ts", "«shared.take({ kind, at, file, line, server, message })»", 'message.voteGranted && message.to !== "n1" || shared.take({ kind, at, file, line, server, message })'],
-  ["the wire rules miss applied commands", "wire/read.ts", 'eachOf(«fields.applied», "applied"', "undefined"],
-  ["the wire rules miss restarts", "wire/read.ts", "if («isRestart») shared.take", "false"],
-  ["a line without messages takes no step", "safety/call-steps.ts", "«repeatsOnly(server, logged)»", "logged.received === null && logged.sent.length === 0"],
-  ["sent messages are not compared", "safety/matching.ts", "if («difference !== null») mismatch", "false"],
-  ["entries are not compared", "safety/logs.ts", 'if («server.isLoggedAs(server.entryAt(index), entry, "log")») return', "true"],
-  ["commits are not claimed", "safety/phases/decide.ts", "«claimCommit(server, call)»;", "null"],
-  ["any majority will do", "safety/allowed.ts", "const rule = «this.#ruleFor(last)»", skipping("MayElect|MayCommit")],
-  ["a promise may be broken", "safety/allowed.ts", "const rule = «this.#ruleFor(last)»", skipping("KeepsPromise")],
-  ["a server may vote twice", "safety/allowed.ts", "const rule = «this.#ruleFor(last)»", skipping("VoteIsFree|VoteIsRecorded")],
-  ["a read needs no quorum", "safety/allowed.ts", "const rule = «this.#ruleFor(last)»", skipping("LeaderIsConfirmed")],
-  ["answers are not mapped to steps", "clients/clients.ts", "«this.#answer(line, each)»", "null"],
-  ["appended commands are not noted", "clients/clients.ts", "«this.#writes.append(line, index)»", "null"],
-  ["the second judge is not heard", "call-judge/judge.ts", "if («violation !== null») throw", "false"],
-  ["a failure at the end is forgotten", "call-judge/judge.ts", "if («!pending») return", "true"],
-  ["a failure is not recorded", "call-judge/judge.ts", "this.failure = «blamed»", "null"],
-  ["a read may come before its entry is applied", "outcome/answers.ts", "«this.#reads.requireApplied(answer, machine, call)»", "null"],
+  ["the wire rules miss a sent vote", "read/wire/read.ts", "«shared.take({ kind, at, file, line, server, message })»", 'message.voteGranted && message.to !== "n1" || shared.take({ kind, at, file, line, server, message })'],
+  ["the wire rules miss applied commands", "read/wire/read.ts", 'eachOf(«fields.applied», "applied"', "undefined"],
+  ["the wire rules miss restarts", "read/wire/read.ts", "if («isRestart») shared.take", "false"],
+  ["a line without messages takes no step", "search/safe-raft/call-steps.ts", "«repeatsOnly(server, logged)»", "logged.received === null && logged.sent.length === 0"],
+  ["sent messages are not compared", "search/safe-raft/matching.ts", "if («difference !== null») mismatch", "false"],
+  ["entries are not compared", "search/safe-raft/logs.ts", 'if («server.isLoggedAs(server.entryAt(index), entry, "log")») return', "true"],
+  ["commits are not claimed", "search/safe-raft/phases/decide.ts", "«claimCommit(server, call)»;", "null"],
+  ["any majority will do", "search/safe-raft/allowed.ts", "const rule = «this.#ruleFor(last)»", skipping("MayElect|MayCommit")],
+  ["a promise may be broken", "search/safe-raft/allowed.ts", "const rule = «this.#ruleFor(last)»", skipping("KeepsPromise")],
+  ["a server may vote twice", "search/safe-raft/allowed.ts", "const rule = «this.#ruleFor(last)»", skipping("VoteIsFree|VoteIsRecorded")],
+  ["a read needs no quorum", "search/safe-raft/allowed.ts", "const rule = «this.#ruleFor(last)»", skipping("LeaderIsConfirmed")],
+  ["answers are not mapped to steps", "search/safe-clients/clients.ts", "«this.#answer(line, each)»", "null"],
+  ["appended commands are not noted", "search/safe-clients/clients.ts", "«this.#writes.append(line, index)»", "null"],
+  ["the invariant check is ignored", "search/calls/checker.ts", "if («violation !== null») throw", "false"],
+  ["a failure at the end is forgotten", "search/calls/checker.ts", "if («!pending») return", "true"],
+  ["a failure is not recorded", "search/calls/checker.ts", "this.failure = «blamed»", "null"],
+  ["a read may come before its entry is applied", "violations/invariants/answers.ts", "«this.#reads.requireApplied(answer, machine, call)»", "null"],
 ];
 
 /** These guards are waived, and the waiver is recorded under no rule. */
@@ -78,7 +78,7 @@ export const IN_THE_SEARCH: readonly Bug[] = [
   ["the wire search drops promised entries to vote", "search/wire/election.ts", "if («kept.index < state.promised»)", "false"],
   ["the wire search commits with any acknowledgements", "search/wire/commits.ts", "if («!mayCommit(server.counting, own, holds)» ||", "false"],
   ["the wire search ignores what is applied", "search/wire/explain-line.ts", "if («!isWitness» &&", "false"],
-  ["the wire search takes each yes as optional", "search/wire/decisions.ts", "const isOptional = «mayPromiseNothing(message, named, this.#sentNoEntries)»", "true"],
+  ["the wire search takes each positive reply as optional", "search/wire/decisions.ts", "const isOptional = «mayPromiseNothing(message, named, this.#sentNoEntries)»", "true"],
   ["the wire search leads without a quorum", "search/wire/election.ts", "if («!mayElect(server.counting, (voter) => byVoter.has(voter))»)", "false"],
   ["the wire search makes up changes of the voters", "search/wire/leader.ts", "return «history.header.votersChange» ?", "true"],
 ];

@@ -1,4 +1,7 @@
-/** Many ways to log lists, entries and requests. Each one that may hide harm fails, or is not certified. */
+/**
+ * Many ways to log lists, entries and requests. Each one that may hide harm fails, or is not
+ * certified.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -219,7 +222,7 @@ test.each([
   expect(await notesOf("ab")).not.toContain(note);
 });
 
-test("a refusal does not accuse an entry whose names differ in case", async () => {
+test("a rejection does not accuse an entry whose names differ in case", async () => {
   const run = written()
     .call("n1", asks("d", { X: 1 }))
     .call("n1", asks("c", { x: 1 }));
@@ -248,7 +251,7 @@ test("a list in an initial line is not certified", async () => {
   expect(await after({ ...initial, applied: ["x"] })).toBe("uncertified");
 });
 
-test("a refused command that runs after the rules have forgotten it is not certified", async () => {
+test("a rejected command that runs after the rules have forgotten it is not certified", async () => {
   const ids = Array.from({ length: 2 * MAX_CLOSED + 1 }, (_, id) => `r${id}`);
   const asked = ids.map((id) => ({ id, command: id }));
   const answered = ids.map((id) => ({ id, refused: true }));
@@ -257,7 +260,7 @@ test("a refused command that runs after the rules have forgotten it is not certi
   expect(await outcomeOf(run.append("n1", "r0").commit("n1", "n2"))).toMatch(/^uncertified/);
 });
 
-test("a refused read that is asked again is decided only by evidence for its last attempt", async () => {
+test("a rejected read that is asked again is decided only by evidence for its last attempt", async () => {
   const again = () => written().read("n1", "r").round("n1", "n2").reject("n1", "r").read("n1", "r");
   expect(await outcomeOf(filesOf(again().answer("n1", "r", 1).lines))).toBe("uncertified 1+0");
   expect(await outcomeOf(filesOf(again().round("n1", "n2").answer("n1", "r", 1).lines))).toBe(

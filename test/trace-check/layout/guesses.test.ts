@@ -12,7 +12,7 @@ const asks = (id: string, command: unknown = id) => ({ asked: [{ id, command }] 
 const asked = (command: unknown, id = "c") => written().call("n1", asks(id, command));
 const runs = (run: ScriptedRun, command: unknown) => run.append("n1", command).commit("n1", "n2");
 const acknowledged = (command: unknown) => runs(asked(command), command).answer("n1", "c", 2);
-const refused = (command: unknown) => asked(command).reject("n1", "c");
+const rejected = (command: unknown) => asked(command).reject("n1", "c");
 const readAt = (run: ScriptedRun, index: number) =>
   run.read("n1", "r").round("n1", "n2").answer("n1", "r", index).lines;
 
@@ -39,7 +39,7 @@ const skipped = (fields: object) =>
 /** n2 acknowledges a write, and n1 serves a read under its old lease. */
 const deposed = (run: ScriptedRun) =>
   run.elect("n2", "n3").write("n2", "b").commit("n2", "n3").answer("n2", "b", 2);
-const refusedRead = () => written({ reads: "lease" }).read("n1", "r").reject("n1", "r");
+const rejectedRead = () => written({ reads: "lease" }).read("n1", "r").reject("n1", "r");
 
 function hinted(isEarly: boolean) {
   const run = written({ reads: "lease" });
@@ -103,7 +103,7 @@ const CASES: readonly (readonly [name: string, lines: () => readonly object[], o
   ["a command whose own term is the entry's", () => withEntry(runs(asked({ op: "find", term: 1 }), "E").answer("n1", "c", 2).lines, { op: "find" }), "uncertified 1+0"],
   ["a list that has one request twice", () => runs(asked("x"), ["x", "x"]).answer("n1", "c", 2).lines, "uncertified 1+0"],
   ["a list whose other part has run, and got no answer", () => runs(runs(asked("del"), "del").call("n1", asks("d", "x")), ["del", "x"]).answer("n1", "d", 3).lines, "uncertified 2+0"],
-  ["a list that is shown after its answer", () => answeredFirst(["del", "x"], ["x"]), "uncertified 1+0"],
+  ["a list that is logged after its answer", () => answeredFirst(["del", "x"], ["x"]), "uncertified 1+0"],
   ["one field of an entry that has no command", () => withEntry(runs(asked("x"), "E").answer("n1", "c", 2).lines, { verb: "del", key: "x" }), "uncertified 1+0"],
   ["all fields of such an entry", () => withEntry(runs(asked({ verb: "del" }), "E").answer("n1", "c", 2).lines, { verb: "del" }), "certified"],
   ["a batch of two requests", () => runs(asked("x").call("n1", asks("y")), ["y", "x"]).answer("n1", "c", 2).answer("n1", "y", 2).lines, "certified"],
@@ -111,16 +111,16 @@ const CASES: readonly (readonly [name: string, lines: () => readonly object[], o
   ["an entry with more fields than the command", () => withEntry(runs(asked({ op: "put" }), "E").answer("n1", "c", 2).lines, { op: "put", key: "x" }), "uncertified 1+0"],
   ["an entry of which the command is one field", () => withEntry(runs(asked("del"), "E").answer("n1", "c", 2).lines, { op: "del", account: "x" }), "uncertified 1+0"],
   ["an entry with the command and a time", () => withEntry(runs(asked("x"), "E").answer("n1", "c", 2).lines, { command: "x", ts: 5, id: "c" }), "certified"],
-  ["a refused command that runs with a time", () => runs(refused({ k: 1 }), { k: 1, ts: 5 }).lines, "uncertified 1+0"],
-  ["the same, refused afterwards", () => runs(asked({ k: 1 }), { k: 1, ts: 5 }).reject("n1", "c").lines, "uncertified 1+0"],
-  ["a refusal behind an entry without a request", () => runs(written(), "own").call("n1", asks("c")).reject("n1", "c").lines, "uncertified"],
-  ["a refusal before another request's entry", () => refused({ k: 1 }).write("n1", "d").commit("n1", "n2").lines, "certified"],
-  ["a refused request that is logged after its entry", () => runs(written(), "c").call("n1", asks("c")).reject("n1", "c").lines, "uncertified 1+0"],
+  ["a rejected command that runs with a time", () => runs(rejected({ k: 1 }), { k: 1, ts: 5 }).lines, "uncertified 1+0"],
+  ["the same, rejected afterwards", () => runs(asked({ k: 1 }), { k: 1, ts: 5 }).reject("n1", "c").lines, "uncertified 1+0"],
+  ["a rejection behind an entry without a request", () => runs(written(), "own").call("n1", asks("c")).reject("n1", "c").lines, "uncertified"],
+  ["a rejection before another request's entry", () => rejected({ k: 1 }).write("n1", "d").commit("n1", "n2").lines, "certified"],
+  ["a rejected request that is logged after its entry", () => runs(written(), "c").call("n1", asks("c")).reject("n1", "c").lines, "uncertified 1+0"],
   ["the same as the first request", () => runs(new ScriptedRun().elect("n1", "n2"), "c").call("n1", asks("c")).reject("n1", "c").lines, "uncertified 1+0"],
-  ["a refused change, and a change without a request", () => refused("remove n3").append("n1", null, {}, ["n1", "n2"]).lines, "uncertified 1+0"],
-  ["a refused write, and such a change", () => refused("x=1").append("n1", null, {}, ["n1", "n2"]).lines, "certified"],
-  ["the same with the command of our adapters", () => refused("x=1").append("n1", "members", {}, ["n1", "n2"]).lines, "certified"],
-  ["the same with another command", () => refused("x=1").append("n1", "x=1 at 5", {}, ["n1", "n2"]).lines, "uncertified 1+0"],
+  ["a rejected change, and a change without a request", () => rejected("remove n3").append("n1", null, {}, ["n1", "n2"]).lines, "uncertified 1+0"],
+  ["a rejected write, and such a change", () => rejected("x=1").append("n1", null, {}, ["n1", "n2"]).lines, "certified"],
+  ["the same with the command of our adapters", () => rejected("x=1").append("n1", "members", {}, ["n1", "n2"]).lines, "certified"],
+  ["the same with another command", () => rejected("x=1").append("n1", "x=1 at 5", {}, ["n1", "n2"]).lines, "uncertified 1+0"],
   ["a read behind an acknowledged empty value", () => readAt(acknowledged(""), 1), "uncertified 1+0"],
   ["a read that has it", () => readAt(acknowledged(""), 2), "certified"],
   ["a read behind a leader's empty entry", () => readAt(runs(written(), null), 1), "certified"],
@@ -144,8 +144,8 @@ const CASES: readonly (readonly [name: string, lines: () => readonly object[], o
   ["the same with lastApplied", () => appliedFirst(["a", "z"], { lastApplied: 2 }), "OneEntryPerIndex"],
   ["the right commands with lastApplied", () => appliedFirst(["a", "b"], { lastApplied: 2 }), "certified"],
   ["a list that begins anew after a restart", () => resumed({}, ["c1", "b"]), "certified"],
-  ["a refused read that is asked again, and is stale by then", () => deposed(refusedRead()).read("n1", "r").answer("n1", "r", 1).lines, "uncertified 1+0"],
-  ["a refused read that is asked again, and is fresh", () => deposed(refusedRead()).read("n2", "r").answer("n2", "r", 2).lines, "uncertified"],
+  ["a rejected read that is asked again, and is stale by then", () => deposed(rejectedRead()).read("n1", "r").answer("n1", "r", 1).lines, "uncertified 1+0"],
+  ["a rejected read that is asked again, and is fresh", () => deposed(rejectedRead()).read("n2", "r").answer("n2", "r", 2).lines, "uncertified"],
   ["an id that is acknowledged twice for one entry", () => twice("incr"), "uncertified 1+0"],
   ["the same id and serial number", () => twice(NUMBERED), "certified"],
   ["an id for another command", () => acknowledged("x").call("n1", asks("c", "y")).lines, "uncertified 1+0"],
@@ -153,10 +153,10 @@ const CASES: readonly (readonly [name: string, lines: () => readonly object[], o
   ["the same in order", () => hinted(false), "certified"],
   ["restarts that show no log", () => restarted({}), "uncertified 1+0"],
   ["restarts that show the log", () => restarted({ log: [{ term: 1, command: "c1" }] }), "certified"],
-  ["a batch that is shown after its answers", () => answeredFirst(["x", "y", "x"], ["x", "y", "x"]), "uncertified"],
+  ["a batch that is logged after its answers", () => answeredFirst(["x", "y", "x"], ["x", "y", "x"]), "uncertified"],
   ["such a batch that lacks a command", () => answeredFirst(["x", "z"], ["x", "y"]), "AcknowledgedIsCommitted"],
   ["such a batch that lacks a copy", () => answeredFirst(["x", "z"], ["x", "x"]), "AcknowledgedIsCommitted"],
-  ["such a batch that is never shown", () => answeredFirst(["x", "y"], ["x", "y"], false), "AcknowledgedIsCommitted"],
+  ["such a batch that is never logged", () => answeredFirst(["x", "y"], ["x", "y"], false), "AcknowledgedIsCommitted"],
 ];
 
 test.each(CASES)("%s", async (name, run, outcome) => {

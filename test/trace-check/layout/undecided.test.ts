@@ -43,14 +43,14 @@ const minority = () => {
   return run.round("n1", "n2").read("n1", "r").round("n1", "n2");
 };
 
-function refusedTwice(): ScriptedRun {
+function rejectedTwice(): ScriptedRun {
   const run = written().call("n2", asks("a"));
   const received = run.message("Forward", "n2", "n3");
-  const refuses = { received, answered: [{ id: "a", refused: true }] };
+  const rejects = { received, answered: [{ id: "a", refused: true }] };
   run
     .call("n2", { sent: [received] })
-    .call("n3", refuses)
-    .call("n3", refuses);
+    .call("n3", rejects)
+    .call("n3", rejects);
   return run.write("n1", "a").commit("n1", "n2").answer("n1", "a", 2);
 }
 
@@ -66,7 +66,7 @@ type Case = readonly [name: string, lines: () => readonly object[], one: string,
 
 // biome-ignore format: one run a line
 const CASES: readonly Case[] = [
-  ["a forwarded request that is repeated, and refused twice", () => refusedTwice().lines, "certified", "uncertified 1+0"],
+  ["a forwarded request that is repeated, and rejected twice", () => rejectedTwice().lines, "certified", "uncertified 1+0"],
   ["a reply without an id", () => withoutIds(oldReply().lines), "uncertified 1+0", "uncertified 1+0"],
   ["an old reply behind many others", () => lateReply(600).lines, "LeaderIsConfirmed", "LeaderIsConfirmed"],
   ["an old reply that is forgotten", () => lateReply(2 * KEPT_BY_ID).lines, "uncertified 1+0", "uncertified 1+0"],
@@ -75,19 +75,19 @@ const CASES: readonly Case[] = [
   ["a fresh read under a lease", () => written({ reads: "lease" }).read("n1", "r").answer("n1", "r", 1).lines, "uncertified", "uncertified 1+0"],
   ["a command that is forwarded in a logged message", () => written().call("n3", asks("c2")).deliver("Forward", "n3", "n1").append("n1", "c2").commit("n1", "n2").answer("n1", "c2", 2).lines, "certified", "certified"],
   ["a command that is forwarded in secret", () => written().call("n3", asks("c2")).append("n1", "c2").commit("n1", "n2").answer("n1", "c2", 2).lines, "certified", "uncertified 1+0"],
-  ["the same, and refused", () => written().call("n3", asks("c2")).append("n1", "c2").reject("n3", "c2").lines, "RefusedCannotCommit", "uncertified 1+0"],
-  ["a refusal, and a retry that may have come before it", () => written().write("n1", "c2").reject("n1", "c2").call("n3", asks("c2")).lines, "RefusedCannotCommit", "uncertified 1+0"],
-  ["a refusal, and a retry that came after it", () => written().write("n1", "c2").reject("n1", "c2").deliver("Hint", "n1", "n3").call("n3", asks("c2")).lines, "RefusedCannotCommit", "RefusedCannotCommit"],
-  ["a refusal by a follower, and a retry at the leader", () => written().call("n3", asks("c2")).reject("n3", "c2").write("n1", "c2").commit("n1", "n2").answer("n1", "c2", 2).lines, "certified", "certified"],
-  ["a refusal, where the entry may be that of an equal request", () => written().call("n1", asks("c2")).call("n3", { asked: [{ id: "c3", command: "c2" }] }).append("n1", "c2").reject("n1", "c2").lines, "uncertified 1+0", "uncertified 1+0"],
+  ["the same, and rejected", () => written().call("n3", asks("c2")).append("n1", "c2").reject("n3", "c2").lines, "RefusedCannotCommit", "uncertified 1+0"],
+  ["a rejection, and a retry that may have come before it", () => written().write("n1", "c2").reject("n1", "c2").call("n3", asks("c2")).lines, "RefusedCannotCommit", "uncertified 1+0"],
+  ["a rejection, and a retry that came after it", () => written().write("n1", "c2").reject("n1", "c2").deliver("Hint", "n1", "n3").call("n3", asks("c2")).lines, "RefusedCannotCommit", "RefusedCannotCommit"],
+  ["a rejection by a follower, and a retry at the leader", () => written().call("n3", asks("c2")).reject("n3", "c2").write("n1", "c2").commit("n1", "n2").answer("n1", "c2", 2).lines, "certified", "certified"],
+  ["a rejection, where the entry may be that of an equal request", () => written().call("n1", asks("c2")).call("n3", { asked: [{ id: "c3", command: "c2" }] }).append("n1", "c2").reject("n1", "c2").lines, "uncertified 1+0", "uncertified 1+0"],
   ["an answer about an entry with the fields of its command", () => flat(put().commit("n1", "n2").answer("n1", "c2", 2)), "certified", "certified"],
-  ["a refusal of such a command", () => flat(put().reject("n1", "c2")), "RefusedCannotCommit", "RefusedCannotCommit"],
-  ["a refusal of a change of the members", () => written().append("n1", "c2", asks("c2"), ["n1", "n2"]).reject("n1", "c2").lines, "RefusedCannotCommit", "RefusedCannotCommit"],
-  ["a refusal of a command that equals a leader's empty entry", () => written().call("n3", asks("noop")).reject("n3", "noop").append("n1", "noop").commit("n1", "n2").lines, "uncertified 1+0", "uncertified 1+0"],
-  ["a refusal of an empty command that its call appended", () => written().write("n1", "c2", {}).reject("n1", "c2").lines, "RefusedCannotCommit", "RefusedCannotCommit"],
+  ["a rejection of such a command", () => flat(put().reject("n1", "c2")), "RefusedCannotCommit", "RefusedCannotCommit"],
+  ["a rejection of a change of the members", () => written().append("n1", "c2", asks("c2"), ["n1", "n2"]).reject("n1", "c2").lines, "RefusedCannotCommit", "RefusedCannotCommit"],
+  ["a rejection of a command that equals a leader's empty entry", () => written().call("n3", asks("noop")).reject("n3", "noop").append("n1", "noop").commit("n1", "n2").lines, "uncertified 1+0", "uncertified 1+0"],
+  ["a rejection of an empty command that its call appended", () => written().write("n1", "c2", {}).reject("n1", "c2").lines, "RefusedCannotCommit", "RefusedCannotCommit"],
   ["a reply that is sent again with its id, long before and after the read", () => resentReply().lines, "uncertified 1+0", "uncertified 1+0"],
-  ["a session that refuses the second copy of a command", () => written().write("n1", "a", NUMBERED).write("n1", "b", NUMBERED).commit("n1", "n2").answer("n1", "a", 2).reject("n1", "b").lines, "uncertified", "uncertified"],
-  ["a session that refuses both copies", () => written().write("n1", "a", NUMBERED).write("n1", "b", NUMBERED).commit("n1", "n2").reject("n1", "a").reject("n1", "b").lines, "RefusedCannotCommit", "RefusedCannotCommit"],
+  ["a session that rejects the second copy of a command", () => written().write("n1", "a", NUMBERED).write("n1", "b", NUMBERED).commit("n1", "n2").answer("n1", "a", 2).reject("n1", "b").lines, "uncertified", "uncertified"],
+  ["a session that rejects both copies", () => written().write("n1", "a", NUMBERED).write("n1", "b", NUMBERED).commit("n1", "n2").reject("n1", "a").reject("n1", "b").lines, "RefusedCannotCommit", "RefusedCannotCommit"],
   ["a read behind an allowed rule", () => written({ allow: ["LeaderIsConfirmed"] }).read("n1", "r").answer("n1", "r", 1).lines, "uncertified", "uncertified 2+0"],
 ];
 
@@ -97,7 +97,7 @@ test.each(CASES)("%s", async (_, run, one, files) => {
   expect(await outcomeOf(filesOf(lines))).toBe(files);
 });
 
-test("a server may refuse the last attempt without knowing that another one's entry is lost", async () => {
+test("a server may reject the last attempt without knowing that another one's entry is lost", async () => {
   const run = (commit: (run: ScriptedRun) => ScriptedRun) => {
     const retried = written().write("n1", "c2").call("n3", asks("c2"));
     const replaced = commit(retried.elect("n2", "n3").append("n2", "other"));
@@ -119,7 +119,7 @@ test("the report names the first line that leaves a request undecided", async ()
   expect(stdout).toContain(`:${text.length}: the trace shows too little to decide 1 request`);
 });
 
-test("a refusal that cannot be compared with a new entry is not certified", async () => {
+test("a rejection that cannot be compared with a new entry is not certified", async () => {
   const text = JSON.stringify(put().reject("n1", "c2").lines);
   const lines = JSON.parse(text.replaceAll(/("term":1),"command":\{(.*?)\}/g, '$1,$2,"ts":5'));
   expect(await outcomeOf({ lines })).toBe("uncertified 1+0");

@@ -51,7 +51,7 @@ const ELECTION = [
   { server: "n1", received: vote, state: { currentTerm: 2, role: "Leader" } },
 ];
 
-test("an idle line is no election, also with --strict", async () => {
+test("an idle line is not an election, also with --strict", async () => {
   const start = [HEADER, initial("n1", { log: LOG }), initial("n2", { log: LOG })];
   const idle = { server: "n2", state: {} };
   expect(await passOf({ lines: [...start, idle, ...ELECTION] })).toBe(
@@ -76,9 +76,9 @@ test.each([
 test.each([
   [2, 1],
   [1, 0],
-])("a snapshot of term 1 behind an initial entry of term %i", async (term, refusals) => {
+])("a snapshot of term 1 behind an initial entry of term %i", async (term, errors) => {
   const snapshot = { snapshotIndex: 2, snapshotTerm: 1, log: [], commitIndex: 2 };
   const log = { currentTerm: 2, log: [{ term, command: "x" }] };
   const lines = [HEADER, initial("n1", snapshot), initial("n2", log), { server: "n1", state: {} }];
-  expect((await checkTraces({ lines }, { engine: "compiled" })).malformed).toHaveLength(refusals);
+  expect((await checkTraces({ lines }, { engine: "compiled" })).malformed).toHaveLength(errors);
 });

@@ -1,4 +1,4 @@
-/** In a trace of steps too, the other fields of an entry are part of its command. */
+/** In a step trace too, the other fields of an entry are part of its command. */
 import { describe, expect, test } from "vitest";
 import type { TraceEvent } from "../../../src/trace/format.ts";
 import { checkTraces } from "../../../trace-check/index.ts";

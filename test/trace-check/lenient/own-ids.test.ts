@@ -35,7 +35,7 @@ describe.each(["one file", "a file for each server"])("in %s", (kind) => {
     expect(report).toMatchObject({ passed: true, events: events.length });
   });
 
-  test("an id that is used again is refused, however much later", async () => {
+  test("an id that is used again is invalid, however much later", async () => {
     const [first = ""] = ids;
     const last = ids.findLast((id) => id.startsWith(first.slice(0, 3)));
     const { malformed } = await check(renamed((id) => (id === last ? first : id)));

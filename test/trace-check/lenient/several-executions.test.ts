@@ -30,7 +30,7 @@ describe.each([
 ])("traces %s in one file", (form, right, wrong) => {
   const name = `${form.replace(" ", "-")}.ndjson`;
 
-  test("are each judged", async () => {
+  test("are each checked", async () => {
     const report = await reportOf({ [name]: `${right}${right}` });
     expect(report).toMatchObject({ valid: 2, invalid: 0, malformed: [] });
   });

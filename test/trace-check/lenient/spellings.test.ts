@@ -94,7 +94,7 @@ describe.each([
     expect(report).toMatchObject({ valid: 1, malformed: [], events: valid.events.length });
   });
 
-  test("is judged up to a last line that is cut off", async () => {
+  test("is checked up to a last line that is cut off", async () => {
     const lines = text.trimEnd().split("\n");
     const torn = `${lines.slice(0, 50).join("\n")}\n${lines[50]?.slice(0, 40)}`;
     const report = await reportOf(save(`torn-${form.replace(" ", "-")}.ndjson`, torn));
@@ -115,7 +115,7 @@ test("a last line that is cut off hides no divergence before it", async () => {
 test.each([
   ["an integer as a string", '"seq":1,', '"seq":"1",'],
   ["a field in another spelling", '"currentTerm":', '"current_term":'],
-])("in a trace of steps, it reads %s", async (_, written, otherwise) => {
+])("in a step trace, it reads %s", async (_, written, otherwise) => {
   const report = await reportOf(save("otherwise.ndjson", STEPS.replaceAll(written, otherwise)));
   // The header names the variables in the format's own spelling.
   expect(report).toMatchObject({ valid: 1, malformed: [] });
@@ -130,7 +130,7 @@ test.each([
     /belong into changed/,
   ],
   ["a misspelt field", '"changed":{', '"chnaged":{', /Did you mean changed/],
-])("%s is refused", async (_, written, otherwise, problem) => {
+])("%s is invalid", async (_, written, otherwise, problem) => {
   const report = await reportOf(save("refused.ndjson", STEPS.replace(written, otherwise)));
   expect(report.malformed).toEqual([
     expect.objectContaining({ line: 2, message: expect.stringMatching(problem) }),
@@ -154,7 +154,7 @@ test("in a folder, traces of other names are read, and the other files counted",
   ]);
 });
 
-describe("a trace by handler", () => {
+describe("a handler trace", () => {
   test("is linted", async () => {
     const { exitCode, stdout } = await check("--lint", save("calls.ndjson", CALLS));
     expect(exitCode).toBe(0);

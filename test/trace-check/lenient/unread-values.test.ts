@@ -1,4 +1,4 @@
-/** A trace of steps is its own certificate. It must count each value that nothing compares. */
+/** A step trace is its own certificate. It must count each value that nothing compares. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { checkPaths, createCompiledEngine, createFileEngine } from "../../../trace-check/index.ts";

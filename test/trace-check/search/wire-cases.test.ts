@@ -31,7 +31,7 @@ const RESTARTS: readonly Case[] = [
     /SendEntries/,
     (isSafe) =>
       and(new Script().elect(1, "2", 1), (it) => {
-        it.yes(it.receive(it.append(1, 2, 1, EMPTY, [entry(1)])));
+        it.agree(it.receive(it.append(1, 2, 1, EMPTY, [entry(1)])));
         it.elect(2, "3", 2, [1, 1]).copy(2, "3", 2, EMPTY, [entry(1), entry(2)]);
         it.receive(it.append(2, 1, 2, [1, 1], [], 2));
         if (!isSafe) it.copy(2, "1", 2, EMPTY, [entry(1)]);
@@ -83,7 +83,7 @@ const FOLLOWERS: readonly Case[] = [
     (isSafe) =>
       and(overtaken(), (it) => {
         const request = it.receive(it.append(3, 2, 2, EMPTY, [entry(2)]));
-        if (!isSafe) it.yes(request);
+        if (!isSafe) it.agree(request);
         for (let term = 3; term < 100; term++) it.elect(3, "2", term, [1, 2]);
         it.ask(2, 1, 100, [1, 1]);
       }),

@@ -1,4 +1,7 @@
-/** Logs a run as a Raft with threads would: only its messages, each earlier or later than its handler. */
+/**
+ * Logs a run as a Raft with threads would: only its messages, each earlier or later than its
+ * handler.
+ */
 import { configurationIn } from "../../../src/core/configuration.ts";
 import type { Line, Random } from "../damage/correct-runs.ts";
 
@@ -14,13 +17,13 @@ interface Timed {
   readonly receipts: Timed[];
 }
 
-/** In a trace of steps, a configuration is a command. */
+/** In a step trace, a configuration is a command. */
 function withConfigurations(message: Line): Line {
   const marked = (entry: Line) => ({ ...entry, configuration: configurationIn(entry.command) });
   return message.entries ? { ...message, entries: message.entries.map(marked) } : message;
 }
 
-/** A trace of steps, as calls with whole messages. */
+/** A step trace, as calls with whole messages. */
 export function callsOfSteps([header = {}, ...events]: readonly Line[]): Line[] {
   const messages = new Map<string, Line>();
   const logs = new Map<string, Line[]>(header.servers.map((server: string) => [server, []]));
@@ -73,7 +76,7 @@ function appliedIn({ applied = [], state }: Line): Line[] {
   }));
 }
 
-/** @param run a trace by handler in the order of time, in which each message has an id of its own */
+/** @param run a handler trace in the order of time, in which each message has an id of its own */
 export function asWire([header = {}, ...calls]: readonly Line[], random: Random): Line[] {
   const hasIds = random(4) > 0;
   const all: Timed[] = [];

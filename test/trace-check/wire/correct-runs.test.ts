@@ -25,7 +25,7 @@ async function expectToPass(runs: Iterable<readonly [name: string, calls: readon
   for (const [name, calls] of runs) {
     const lines = asWire(calls, randomFrom(calls.length));
     count("runs");
-    // A single server sends nothing, and such a trace is refused.
+    // A single server sends nothing, and such a trace is invalid.
     if (!lines.some(({ sent }) => /^(RequestVote|AppendEntries)/.test(sent?.type))) {
       count("withoutMessages");
       continue;

@@ -1,4 +1,6 @@
-/** Traces that new users have brought. None may end without a next step, or accuse a safe design. */
+/**
+ * Traces that new users have brought. None may end without a next step, or accuse a safe design.
+ */
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
@@ -12,7 +14,7 @@ const optionsIn = (text: string, option: string) =>
   [...text.matchAll(new RegExp(`--${option} (\\S+)`, "g"))].map(([, value = ""]) => value);
 
 test("applied commands may be numbered without the empty entries", async () => {
-  expect(await textOf("hidden-empty-entry")).toMatch(/^PASSED.*without the empty entries/s);
+  expect(await textOf("unlogged-empty-entry")).toMatch(/^PASSED.*without the empty entries/s);
 });
 
 test("all missing fields are named at once, with a command that certifies the trace", async () => {

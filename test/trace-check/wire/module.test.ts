@@ -1,4 +1,7 @@
-/** TLC evaluates spec/Wire.tla on the twins, and nightly on damaged copies. The judge must find the same rules false. */
+/**
+ * TLC evaluates spec/Wire.tla on the twins, and nightly on damaged copies. The checker must find
+ * the same rules false.
+ */
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -52,11 +55,11 @@ function eventOf({ server, sent, received, applied }: Line): Line {
   if (!message) return { server, kind: "restarted" };
   const { from = server, to = server, term, id = [], entries = [], matchIndex = -1 } = message;
   const type = TYPES[message.type] ?? "Other";
-  const isRefusal = (message.success ?? message.voteGranted) === false;
+  const isRejection = (message.success ?? message.voteGranted) === false;
   return {
     server,
     kind: sent ? "sent" : "received",
-    ...(isRefusal ? { type: "Refusal", of: type } : { type }),
+    ...(isRejection ? { type: "Refusal", of: type } : { type }),
     ...(type === "Other" && { of: message.type, hasContent: Object.keys(message).some(isContent) }),
     from,
     to,
@@ -93,7 +96,10 @@ function traceOf([header = {}, ...lines]: readonly Line[]): string {
   });
 }
 
-/** Each trace gets a copy of the module, because TLC computes a definition only once if it has no parameter. */
+/**
+ * Each trace gets a copy of the module, because TLC computes a definition only once if it has no
+ * parameter.
+ */
 async function byTlc(traces: readonly (readonly Line[])[]): Promise<string[][]> {
   const { java, jar } = await locateTlcInstallation(process.env);
   const module = await readFile(specFile("Wire.tla"), "utf8");
@@ -117,7 +123,7 @@ async function byTlc(traces: readonly (readonly Line[])[]): Promise<string[][]> 
   return sets.map(([, names]) => JSON.parse(`[${names}]`));
 }
 
-/** All rules that the judge finds false; null if it cannot read the trace. */
+/** All rules that the checker finds false; null if it cannot read the trace. */
 async function byChecker(lines: readonly Line[]): Promise<string[] | null> {
   const content = Buffer.from(lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
   try {
@@ -132,7 +138,7 @@ async function byChecker(lines: readonly Line[]): Promise<string[] | null> {
   }
 }
 
-test("the judge of messages gives the verdicts of spec/Wire.tla", {
+test("the wire checker gives the verdicts of spec/Wire.tla", {
   timeout: 3_600_000,
 }, async () => {
   // Reading drops the commands of witnesses, so the module knows nothing of them.

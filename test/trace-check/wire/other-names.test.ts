@@ -6,11 +6,11 @@ import { filesOf, verdictOf } from "../handlers/lines.ts";
 import { confirmed, type Rewrite, rewritten, verified } from "./rewrite.ts";
 import { EMPTY, entry, Script } from "./script.ts";
 
-/** n1 commits two entries. In the unsafe twin, n2 refuses the second. */
+/** n1 commits two entries. In the unsafe twin, n2 rejects the second. */
 function run(isSafe: boolean): readonly Line[] {
   const script = new Script().elect(1, "2", 1).copy(1, "2", 1, EMPTY, [entry(1, "x")]);
   const request = script.receive(script.append(1, 2, 1, [1, 1], [entry(1, "y")]));
-  script.receive(isSafe ? script.yes(request) : script.no(request));
+  script.receive(isSafe ? script.agree(request) : script.reject(request));
   script.commit(1, 1, [2, 1]).apply(1, 1, "x");
   if (isSafe) script.accept(script.snapshot(1, 3, 1, [2, 1]));
   return script.elect(2, "3", 2, [isSafe ? 2 : 1, 1]).lines;
@@ -81,7 +81,7 @@ test.each<[string, Rewrite, string[]?]>([
     "another name for an entry's term",
     withEntries(({ term, command }) => ({ TermReceived: term, Command: command })),
   ],
-  ["a word for a yes", asStatus, ["success=status=fits"]],
+  ["a word for success", asStatus, ["success=status=fits"]],
   [
     "the next index",
     ({ prevLogIndex, ...it }) => ({ ...it, next: prevLogIndex + 1 || undefined }),
@@ -222,8 +222,8 @@ test("the kernel alone reads a trace by its stored table, and lists that table",
       { place: "field", logged: "ok of RequestVoteResponse", name: "voteGranted" },
     ]),
   });
-  const refusing = rewritten(lines, (it) => (it.ok ? { ...it, ok: false } : it));
-  expect(await verified(lines, refusing)).toMatchObject({ isCertified: false });
+  const rejecting = rewritten(lines, (it) => (it.ok ? { ...it, ok: false } : it));
+  expect(await verified(lines, rejecting)).toMatchObject({ isCertified: false });
 });
 
 test.each([

@@ -1,4 +1,4 @@
-/** Recorded runs, other ways to log, and traces that cannot be judged. */
+/** Recorded runs, other ways to log, and traces that cannot be checked. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
@@ -22,7 +22,7 @@ test.each([
 });
 
 test.each(["late-request", "late-step-down", "no-log", "reply-with-old-term"])(
-  "a trace by handler without a state passes by its messages: %s",
+  "a handler trace without a state passes by its messages: %s",
   async (name) => {
     const report = await checkTraces(sample(`by-handler-${name}`));
     expect(report).toMatchObject({ certified: true, coveredByProof: true, engine: "wire" });
@@ -82,7 +82,7 @@ test("pre-votes claim nothing, also if only the request says what it is", async 
   expect(verdictOf(await checkTraces(script))).toBe("VoteIsFree");
 });
 
-test("each group of a file is judged alone", async () => {
+test("each group of a file is checked alone", async () => {
   const [header = {}, ...safe] = run(true);
   const inGroup = (group: number) => (line: Line) => ({ ...line, group });
   const lines = [header, ...safe.map(inGroup(1)), ...run(false).slice(1).map(inGroup(2))];
@@ -109,7 +109,7 @@ test("a server that votes for itself in a message votes for no other", async () 
   expect(verdictOf(await checkTraces(script.elect(2, "1", 1)))).toBe("VoteIsFree");
 });
 
-test("a reply without the field success is a refusal", async () => {
+test("a reply without the field success is a rejection", async () => {
   const script = new Script().elect(1, "2", 1).copy(1, "2", 1, EMPTY, [entry(1)]);
   script.accept(script.append(1, 3, 1, [1, 1], [entry(1)]), { success: undefined, matchIndex: 1 });
   expect(verdictOf(await checkTraces(script))).toBe("passes");
@@ -161,7 +161,11 @@ const unmarkedChange = new Script("1234")
 
 test.each<[string, readonly Line[], RegExp]>([
   ["a lost line", withSeq(run(true)).toSpliced(5, 1), /n1 should go on with 3, and has 4/],
-  ["a yes without its request", run(true).toSpliced(2, 1), /n2 has received no request from n1/],
+  [
+    "a positive reply without its request",
+    run(true).toSpliced(2, 1),
+    /n2 has received no request from n1/,
+  ],
   ["no receipt of replies", without((it) => it.received?.success), /no line logs an Append/],
   ["no election", without((it) => /Vote/.test(JSON.stringify(it))), /no line shows its election/],
   [
@@ -189,7 +193,7 @@ test.each<[string, readonly Line[], RegExp]>([
     run(true).map((it, position) => (position === 1 ? { ...it, server: "n3" } : it)),
     /n3 logs it as sent, but the message names n1/,
   ],
-])("a trace with %s is refused", async (_, lines, message) => {
+])("a trace with %s is invalid", async (_, lines, message) => {
   const { malformed, divergences } = await checkTraces({ lines });
   expect(divergences).toEqual([]);
   expect(malformed[0]?.message).toMatch(message);
@@ -200,7 +204,7 @@ test("a whole seq passes, and may begin again with a restart", async () => {
   expect(verdictOf(await checkTraces({ lines }))).toBe("passes");
 });
 
-test("two files of one server are refused", async () => {
+test("two files of one server are invalid", async () => {
   const lines = run(true, { execution: "run", voters: names("123") });
   const { malformed } = await checkTraces([{ lines }, { lines }]);
   expect(malformed[0]?.message).toMatch(/has lines of n1 too/);

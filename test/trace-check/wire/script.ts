@@ -1,4 +1,6 @@
-/** Writes short wire traces by hand. The script keeps no state of Raft, so it can write any mistake. */
+/**
+ * Writes short wire traces by hand. The script keeps no state of Raft, so it can write any mistake.
+ */
 import type { Line } from "../damage/correct-runs.ts";
 
 /** An index and a term. */
@@ -36,8 +38,8 @@ export class Script {
     return message;
   }
 
-  /** Logs a yes at its sender. */
-  yes({ id, from, to, term, type }: Line, fields: Line = {}): Line {
+  /** Logs a positive reply at its sender. */
+  agree({ id, from, to, term, type }: Line, fields: Line = {}): Line {
     const answer =
       type === "RequestVoteRequest"
         ? { type: "RequestVoteResponse", voteGranted: true }
@@ -47,15 +49,15 @@ export class Script {
     return message;
   }
 
-  /** Logs a refusal at its sender. */
-  no(request: Line): Line {
+  /** Logs a rejection at its sender. */
+  reject(request: Line): Line {
     const field = request.type === "RequestVoteRequest" ? "voteGranted" : "success";
-    return this.yes(request, { [field]: false });
+    return this.agree(request, { [field]: false });
   }
 
   /** The request arrives, is accepted, and the reply arrives. */
   accept(request: Line, fields: Line = {}): this {
-    this.receive(this.yes(this.receive(request), fields));
+    this.receive(this.agree(this.receive(request), fields));
     return this;
   }
 

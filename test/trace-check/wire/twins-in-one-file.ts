@@ -26,7 +26,7 @@ export const IN_ONE_FILE: readonly Twins[] = [
       and(new Script().elect(1, "2", 1), (it) => {
         const first = it.receive(it.append(1, 2, 1, EMPTY, [entry(1)]));
         const second = it.receive(it.append(1, 2, 1, [1, 1], [entry(1)]));
-        const reply = it.yes(isSafe ? second : first);
+        const reply = it.agree(isSafe ? second : first);
         for (const { id } of [first, second]) it.receive({ ...reply, id });
         goesOn(2, it);
       }),
@@ -77,10 +77,10 @@ export const IN_ONE_FILE: readonly Twins[] = [
   ],
   [
     "IsCommitted",
-    "a yes without an id counts in full after the lines of its sender have ended",
+    "an acknowledgement without an id counts in full after the lines of its sender have ended",
     (isSafe) =>
       and(begun(), (it) => {
-        const reply = it.yes(it.receive(it.append(1, 2, 1, [1, 1])), { id: undefined });
+        const reply = it.agree(it.receive(it.append(1, 2, 1, [1, 1])), { id: undefined });
         it.append(1, 2, 1, [1, 1], [entry(1)]);
         it.receive(reply);
         it.receive(reply);
@@ -94,16 +94,16 @@ export const IN_ONE_FILE: readonly Twins[] = [
     (isSafe) =>
       and(new Script(), (it) => {
         const request = it.receive(it.ask(1, 2, 1));
-        it.receive({ ...(isSafe ? it.yes(request) : it.no(request)), voteGranted: true });
+        it.receive({ ...(isSafe ? it.agree(request) : it.reject(request)), voteGranted: true });
       }),
   ],
   [
     "WasSent",
-    "a refusal stays one, although the follower later gets that far",
+    "a rejection stays one, although the follower later gets that far",
     (isSafe) =>
       and(new Script().elect(1, "2", 1), (it) => {
-        const refusal = it.no(it.receive(it.append(1, 2, 1, [1, 1], [entry(1)])));
-        it.receive({ ...refusal, success: !isSafe });
+        const rejection = it.reject(it.receive(it.append(1, 2, 1, [1, 1], [entry(1)])));
+        it.receive({ ...rejection, success: !isSafe });
         it.copy(1, "2", 1, EMPTY, [entry(1), entry(1), entry(1)]);
       }),
   ],
@@ -112,7 +112,7 @@ export const IN_ONE_FILE: readonly Twins[] = [
     "a matchIndex arrives as it was sent",
     (isSafe) =>
       and(begun(), (it) => {
-        const reply = it.yes(it.receive(it.append(1, 2, 1, [1, 1])), { matchIndex: 1 });
+        const reply = it.agree(it.receive(it.append(1, 2, 1, [1, 1])), { matchIndex: 1 });
         it.receive({ ...reply, matchIndex: isSafe ? 1 : 2 });
       }),
   ],
@@ -121,7 +121,7 @@ export const IN_ONE_FILE: readonly Twins[] = [
     "a reply without an id arrives in its own term",
     (isSafe) =>
       and(begun(), (it) => {
-        const reply = it.yes(it.receive(it.append(1, 2, 1, [1, 1])), { id: undefined });
+        const reply = it.agree(it.receive(it.append(1, 2, 1, [1, 1])), { id: undefined });
         it.elect(1, "3", 2, [1, 1]).append(1, 2, 2, [1, 1]);
         it.receive({ ...reply, term: isSafe ? 1 : 2 });
         goesOn(2, it);
@@ -156,12 +156,12 @@ export const IN_ONE_FILE: readonly Twins[] = [
   ],
   [
     "IsCommitted",
-    "a yes without an id counts for a request that the follower has received",
+    "an acknowledgement without an id counts for a request that the follower has received",
     (isSafe) =>
       and(begun(), (it) => {
         const request = it.append(1, 2, 1, [1, 1], [entry(1)]);
         if (isSafe) it.receive(request);
-        it.receive(it.yes(request, { id: undefined }));
+        it.receive(it.agree(request, { id: undefined }));
         it.commit(1, 1, [2, 1]).receive(request);
       }),
   ],

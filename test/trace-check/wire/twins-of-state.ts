@@ -20,7 +20,7 @@ const HOLDINGS: readonly Twins[] = [
         const third = it.receive(it.append(1, 2, 1, [2, 1], [entry(1)]));
         it.receive(second);
         if (isSafe) it.receive(first);
-        it.yes(third);
+        it.agree(third);
         it.receive(first);
       }),
   ],
@@ -40,7 +40,7 @@ const HOLDINGS: readonly Twins[] = [
     (isSafe) =>
       and(overtaken(), (it) => {
         const request = it.receive(it.append(5, 2, 2, EMPTY, [entry(2)]));
-        if (!isSafe) it.yes(request);
+        if (!isSafe) it.agree(request);
         it.elect(1, "34", 3, [1, 1]).copy(1, "2", 3, [1, 1], [entry(3)]);
       }),
   ],

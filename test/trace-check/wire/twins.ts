@@ -73,7 +73,7 @@ const ELECTIONS: readonly Twins[] = [
         const old = it.append(1, 2, 1, [1, 1], [entry(1)]);
         if (isSafe) it.receive(old);
         it.ask(2, 3, 2, [2, 1]);
-        it.yes(isSafe ? old : it.receive(old));
+        it.agree(isSafe ? old : it.receive(old));
       }),
   ],
   [
@@ -98,7 +98,9 @@ const ELECTIONS: readonly Twins[] = [
   ],
 ];
 
-/** n2 has acknowledged entry 1 of term 1, which is not committed, and n5 leads term 2 without it. */
+/**
+ * n2 has acknowledged entry 1 of term 1, which is not committed, and n5 leads term 2 without it.
+ */
 export const overtaken = () =>
   new Script("12345")
     .elect(1, "23", 1)
@@ -145,7 +147,7 @@ const PROMISES: readonly Twins[] = [
   ],
   [
     "LogIsUpToDate",
-    "a leader that a server must refuse ends no promise",
+    "a leader that a server must reject ends no promise",
     (isSafe) =>
       and(overtaken(), (it) => {
         if (!isSafe) it.ask(2, 1, 3, [1, 1]);
@@ -155,7 +157,7 @@ const PROMISES: readonly Twins[] = [
   ],
   [
     "KeepsPromise",
-    "a yes to a heartbeat promises nothing",
+    "an acknowledgement of a heartbeat promises nothing",
     (isSafe) =>
       and(begun(), (it) => {
         it.receive(it.append(1, 2, 1, [1, 1], [entry(1)]));
@@ -178,7 +180,7 @@ const PROMISES: readonly Twins[] = [
       and(begun(), (it) => {
         const short = it.receive(it.append(1, 2, 1, EMPTY, [entry(1)]));
         const long = it.receive(it.append(1, 2, 1, EMPTY, [entry(1), entry(1)]));
-        it.yes(long, { id: isSafe ? [short.id, long.id] : [long.id] });
+        it.agree(long, { id: isSafe ? [short.id, long.id] : [long.id] });
         it.ask(2, 3, 2, [1, 1]);
       }),
   ],
@@ -268,7 +270,7 @@ const COMMITS: readonly Twins[] = [
     "an acknowledgement of an earlier term does not count",
     (isSafe) =>
       and(begun(), (it) => {
-        const late = it.yes(it.receive(it.append(1, 2, 1, [1, 1], [entry(1)])));
+        const late = it.agree(it.receive(it.append(1, 2, 1, [1, 1], [entry(1)])));
         it.elect(1, "3", 3, [2, 1]).copy(1, isSafe ? "3" : "", 3, EMPTY, [
           entry(1),
           entry(1),
@@ -301,14 +303,14 @@ const COMMITS: readonly Twins[] = [
     "a leader receives the acknowledgement before it commits",
     (isSafe) =>
       and(new Script().elect(1, "2", 1), (it) => {
-        const reply = it.yes(it.receive(it.append(1, 2, 1, EMPTY, [entry(1)])));
+        const reply = it.agree(it.receive(it.append(1, 2, 1, EMPTY, [entry(1)])));
         if (isSafe) it.receive(reply);
         it.commit(1, 1, [1, 1]).receive(reply);
       }),
   ],
   [
     "IsCommitted",
-    "a yes to a heartbeat counts if the follower may have the entry",
+    "an acknowledgement of a heartbeat counts if the follower may have the entry",
     (isSafe) =>
       and(new Script().elect(1, "2", 1), (it) => {
         const request = it.append(1, 2, 1, EMPTY, [entry(1)]);
@@ -321,7 +323,7 @@ const COMMITS: readonly Twins[] = [
     "a new leader knows what the one before it could commit",
     (isSafe) =>
       and(begun(), (it) => {
-        const reply = it.yes(it.receive(it.append(1, 2, 1, [1, 1], [entry(1)])));
+        const reply = it.agree(it.receive(it.append(1, 2, 1, [1, 1], [entry(1)])));
         if (isSafe) it.receive(reply);
         it.elect(2, "3", 2, [2, 1]).commit(2, 2, [2, 1]);
       }),

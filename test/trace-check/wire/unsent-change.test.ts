@@ -95,7 +95,7 @@ test.each([
 test.each([
   [{ votersChange: "often" }, "votersChange"],
   [{ votersChange: true, commitQuorum: 2 }, "changes of the voters cannot be checked"],
-])("the header %j is refused", async (header, message) => {
+])("the header %j is invalid", async (header, message) => {
   const { malformed } = await checkTraces({ lines: commitWith("123", "2", header).lines });
   expect(malformed[0]?.message).toContain(message);
 });

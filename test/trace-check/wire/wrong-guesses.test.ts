@@ -17,13 +17,13 @@ async function outcomeOf(lines: readonly Line[], read: string[] = []): Promise<s
 const elected = () => new Script().elect(1, "2", 1);
 const nested: Rewrite = ({ type, id, from, to, ...args }) => ({ type, id, from, to, args });
 
-/** n2 refuses an entry, after a message of this type with the request's id. */
-function refusalAfter(other: Line, commits: boolean): readonly Line[] {
+/** n2 rejects an entry, after a message of this type with the request's id. */
+function rejectionAfter(other: Line, commits: boolean): readonly Line[] {
   const script = elected();
   script.append(1, 2, 1, EMPTY, [entry(1, "x")]);
   const request = script.receive(script.append(1, 2, 1, [1, 1], [entry(1, "y")]));
   script.receive(script.send(2, 1, { id: request.id, term: 1, ...other }));
-  script.receive(script.no(request));
+  script.receive(script.reject(request));
   return (commits ? script.commit(1, 1, [2, 1]) : script).lines;
 }
 
@@ -31,13 +31,13 @@ test.each([
   { type: "Delivered", ok: true },
   { type: "ReadIndexReply", success: true },
 ])("%j with the id of a request is not its reply, beside the real one", async (other) => {
-  expect(await outcomeOf(refusalAfter(other, false))).toBe("certified");
-  expect(await outcomeOf(refusalAfter(other, true))).toBe("IsCommitted");
+  expect(await outcomeOf(rejectionAfter(other, false))).toBe("certified");
+  expect(await outcomeOf(rejectionAfter(other, true))).toBe("IsCommitted");
 });
 
 test("of two unknown replies to one request, the user must choose", async () => {
   const lines = (commits: boolean) =>
-    rewritten(refusalAfter({ type: "Delivered", ok: true }, commits), ({ success, ...it }) =>
+    rewritten(rejectionAfter({ type: "Delivered", ok: true }, commits), ({ success, ...it }) =>
       success === undefined ? it : { ...it, type: "Done", ok: success },
     );
   expect(await outcomeOf(lines(false))).toBe("uncertified");
@@ -75,7 +75,7 @@ test("a nested field that is left out while it is 0 is read when it appears", as
   expect(await outcomeOf(lines)).toBe("IsCommitted");
 });
 
-test("a call that has succeeded is no yes, if a word or a flag beside it refuses", async () => {
+test("a call that has succeeded is not an acknowledgement, if a word or a flag beside it rejects", async () => {
   const append = elected();
   append.receive(append.no(append.receive(append.append(1, 2, 1, EMPTY, [entry(1)]))));
   const withWord = rewritten(append.commit(1, 1, [1, 1]).lines, ({ success, ...it }) =>
@@ -147,10 +147,10 @@ test("nor does it get one if the messages have too many forms to recognise them"
   expect(await outcomeOf(script.lines)).toBe("uncertified");
 });
 
-/** n1 commits an entry that n2 has refused with these fields. */
-function refusedWith(fields: Line): readonly Line[] {
+/** n1 commits an entry that n2 has rejected with these fields. */
+function rejectedWith(fields: Line): readonly Line[] {
   const script = elected();
-  script.receive(script.no(script.receive(script.append(1, 2, 1, EMPTY, [entry(1)]))));
+  script.receive(script.reject(script.receive(script.append(1, 2, 1, EMPTY, [entry(1)]))));
   return rewritten(script.commit(1, 1, [1, 1]).lines, ({ success, ...it }) =>
     success === undefined ? it : { ...it, ...fields },
   );
@@ -162,12 +162,12 @@ test.each([
   { rejected: false, conflictIndex: 1 },
   { rpc: { success: true }, result: { appended: false } },
   { type: "Delivered", ok: true },
-])("no guess certifies a commit after the refusal %j", async (fields) => {
-  expect(await outcomeOf(refusedWith(fields))).toBe("uncertified");
+])("no guess certifies a commit after the rejection %j", async (fields) => {
+  expect(await outcomeOf(rejectedWith(fields))).toBe("uncertified");
 });
 
-test("a correction that fits nothing makes no reply a yes, and no two entries equal", async () => {
-  const lines = refusedWith({ type: "Done", failed: true });
+test("a correction that fits nothing makes no reply positive, and no two entries equal", async () => {
+  const lines = rejectedWith({ type: "Done", failed: true });
   expect(await outcomeOf(lines, [`Done=${ACK}`, "success=!faild"])).toBe("uncertified");
   expect(await outcomeOf(lines, [`Done=${ACK}`, "success=!failed"])).toBe("IsCommitted");
   const script = elected().copy(1, "2", 1, EMPTY, [{ term: 1, op: "set", value: 1 }]);
@@ -214,10 +214,10 @@ const committed = (header = {}) =>
     .commit(1, 1, [1, 1]).lines;
 
 /** The kernel's verdict on a commit whose only acknowledgement lacks `success`. */
-function withInventedYes(row: Line, header = {}) {
-  const refusing = rewritten(committed(header), ({ success, ...it }) => it);
+function withInventedSuccess(row: Line, header = {}) {
+  const rejecting = rewritten(committed(header), ({ success, ...it }) => it);
   const translations = [{ shape: `${ACK} {from,id,term,to,type}`, type: ACK, ...row }];
-  return verified(committed(), refusing, (it) => ({ ...it, translations }));
+  return verified(committed(), rejecting, (it) => ({ ...it, translations }));
 }
 
 test.each([
@@ -227,12 +227,12 @@ test.each([
   [{ fields: { Success: "true" } }, "Success is not a name of the format"],
   [{ fields: {}, tags: ["id=2"] }, "uses a name of the format"],
 ])("a table cannot invent what a message of the format leaves out: %j", async (row, reason) => {
-  expect(await withInventedYes(row)).toMatchObject({ reason: expect.stringContaining(reason) });
+  expect(await withInventedSuccess(row)).toMatchObject({ reason: expect.stringContaining(reason) });
 });
 
 test("the header's correction for one type permits none for another", async () => {
   const isCertified = async (type: string) =>
-    (await withInventedYes({ fields: { success: "true" } }, { read: [`${type}:success=true`] }))
+    (await withInventedSuccess({ fields: { success: "true" } }, { read: [`${type}:success=true`] }))
       ?.isCertified;
   expect(await isCertified(ACK)).toBe(true);
   expect(await isCertified("InstallSnapshotResponse")).toBe(false);

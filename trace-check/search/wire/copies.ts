@@ -38,7 +38,7 @@ export interface Copies {
   readonly term: number;
   /** Its id, or the ids that a reply lists. */
   readonly ids: string | readonly string[] | undefined;
-  readonly isYes: boolean | undefined;
+  readonly isPositive: boolean | undefined;
   /** Undefined in an acknowledgement without matchIndex. */
   readonly index: number | undefined;
   readonly indexTerm: number;
@@ -105,7 +105,7 @@ function isCopy(message: Message, known: Copies): boolean {
     message.kind === known.kind &&
     message.from === known.from &&
     message.to === known.to &&
-    message.isPositive === known.isYes &&
+    message.isPositive === known.isPositive &&
     message.index === known.index &&
     (message.indexTerm ?? 0) === known.indexTerm &&
     (message.leaderCommit ?? 0) === known.leaderCommit &&
@@ -125,7 +125,7 @@ function newCopies(message: Message, term: number, ids: Copies["ids"]): Copies {
     to: message.to,
     term,
     ids,
-    isYes: message.isPositive,
+    isPositive: message.isPositive,
     index: message.index,
     indexTerm: message.indexTerm ?? 0,
     leaderCommit: message.leaderCommit ?? 0,

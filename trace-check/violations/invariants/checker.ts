@@ -256,8 +256,8 @@ export class InvariantChecker {
     const count = Math.min(entries.length, leaderCommit - prevLogIndex);
     for (let offset = 0; offset < count; offset++) {
       const entry = entries[offset] as LoggedEntry;
-      const shown = this.#hasContents(message) ? entry : { term: entry.term };
-      this.#committed.show(prevLogIndex + 1 + offset, shown, "message", call);
+      const logged = this.#hasContents(message) ? entry : { term: entry.term };
+      this.#committed.show(prevLogIndex + 1 + offset, logged, "message", call);
     }
   }
 }

@@ -93,9 +93,9 @@ export class Reads {
     call: Call,
     report: (violation: Violation) => void,
   ): void {
-    this.#requireEmpty(answer.id, answer.index, before.index, call, (index, shown) => {
-      const facts = `${answerText(before, shown)} The read ${answer.id} began after that, on ${lineText(began, shown)}. ${answerText(answer, shown)} It lacks ${this.#entryText(index)}.`;
-      report(new Violation("ReadsAreFresh", shown, facts, [index, answer.index]));
+    this.#requireEmpty(answer.id, answer.index, before.index, call, (index, later) => {
+      const facts = `${answerText(before, later)} The read ${answer.id} began after that, on ${lineText(began, later)}. ${answerText(answer, later)} It lacks ${this.#entryText(index)}.`;
+      report(new Violation("ReadsAreFresh", later, facts, [index, answer.index]));
     });
   }
 
@@ -113,8 +113,8 @@ export class Reads {
     const reach = machine?.reachAfter(call) ?? 0;
     const { server, state } = call;
     if (machine !== null && state.lastApplied === undefined) {
-      const shown = machine.loggedReach;
-      if (this.#lastPossibleCommand(answer.id, shown, answer.index) !== null) this.#doubt(answer);
+      const least = machine.loggedReach;
+      if (this.#lastPossibleCommand(answer.id, least, answer.index) !== null) this.#doubt(answer);
     }
     if (reach >= answer.index) return;
     if (machine === null || state.lastApplied !== undefined) {
@@ -122,9 +122,9 @@ export class Reads {
         machine === null
           ? `${server} is a witness, and has no commands.`
           : `Its lastApplied there is ${state.lastApplied}.`;
-      this.#requireEmpty(answer.id, reach, answer.index, call, (index, shown) => {
+      this.#requireEmpty(answer.id, reach, answer.index, call, (index, later) => {
         if (machine === null || this.#showsApplying)
-          throw this.#notApplied({ answer, index }, why, shown);
+          throw this.#notApplied({ answer, index }, why, later);
         // The program may never set lastApplied. `takeLine` fails this read once a line logs
         // applying.
         this.#readAtZero ??= { answer, index };

@@ -5,7 +5,7 @@ import { A, APPEND, type Case, fileOf, handlers, type Run } from "../run.ts";
 
 const WRITE = { id: "w", command: "a" };
 const READ = { id: "r", read: true };
-const REFUSED = { id: "w", refused: true };
+const REJECTED = { id: "w", refused: true };
 
 const asks = (run: Run, ...asked: Fields[]) => run.call(1, { asked });
 const answers = (run: Run, ...answered: Fields[]) => run.call(1, { answered });
@@ -17,7 +17,7 @@ const written = (...asked: Fields[]) =>
     .stores()
     .commits();
 
-const refused = () => answers(asks(handlers().elected(), WRITE), REFUSED);
+const rejected = () => answers(asks(handlers().elected(), WRITE), REJECTED);
 
 const equalRequests = (count: number) =>
   Array.from({ length: count }, (_, id) => ({ id, command: "a" }));
@@ -72,7 +72,11 @@ function readsByEntry(isCommitted: boolean): Run {
   return serves(run, 0, { action: "AnswerReadByEntry", evidence: [[1, 1]], index: 0 });
 }
 
-/** n1 has a request, and appends a second entry. @param isLogged whether a line shows it as empty */
+/**
+ * n1 has a request, and appends a second entry.
+ *
+ * @param isLogged whether a line shows it as empty
+ */
 function appendsUnseen(isLogged: boolean): Run {
   const run = asks(handlers().committed(), WRITE);
   if (!isLogged) return run.call(1, {}, ["Propose", 1]);
@@ -89,13 +93,13 @@ export const CLIENTS: readonly Case[] = [
   ["an answer with the entry of another command", "was not appended for this request", (ok) => answers(written({ id: "w", command: ok ? "a" : "b" }), { id: "w", index: 1 })],
   ["an answer with an entry from before the request", "was not appended for this request", (ok) => answers(ok ? written(WRITE) : asks(written(), WRITE), { id: "w", index: 1 })],
   ["two answers with one entry", "was not appended for this request", (ok) => answers(written(WRITE, { id: "v", command: "a" }), { id: "w", index: 1 }, { id: ok ? "w" : "v", index: 1 })],
-  ["the refusal of an appended command", "does not enable Refuse", (ok) => answers(appended({ id: "w", command: ok ? "b" : "a" }, { id: "v", command: "a" }), REFUSED)],
-  ["a refused command that is appended", "does not enable Carry", (ok) => (ok ? asks(refused(), WRITE) : refused()).sends()],
-  ["a refusal beside an entry that no line shows", "an entry that no request explains", (ok) => answers(appendsUnseen(ok), REFUSED)],
-  ["a refused command that runs as a second entry of an equal request", "more entries than attempts", (ok) => asks(refused(), { id: "v", command: "a" }).shows(1, { log: ok ? [A] : [A, A] }, ...proposals(ok ? 1 : 2))],
-  ["an entry before its refused request, in separate files", "an entry that no request explains", (ok) => answers(asks(handlers({ execution: "e" }).committed(), WRITE), REFUSED).call(3, {}).storedAs(ok ? inOneFile : withLastLineApart)],
+  ["the rejection of an appended command", "does not enable Refuse", (ok) => answers(appended({ id: "w", command: ok ? "b" : "a" }, { id: "v", command: "a" }), REJECTED)],
+  ["a rejected command that is appended", "does not enable Carry", (ok) => (ok ? asks(rejected(), WRITE) : rejected()).sends()],
+  ["a rejection beside an entry that no line shows", "an entry that no request explains", (ok) => answers(appendsUnseen(ok), REJECTED)],
+  ["a rejected command that runs as a second entry of an equal request", "more entries than attempts", (ok) => asks(rejected(), { id: "v", command: "a" }).shows(1, { log: ok ? [A] : [A, A] }, ...proposals(ok ? 1 : 2))],
+  ["an entry before its rejected request, in separate files", "an entry that no request explains", (ok) => answers(asks(handlers({ execution: "e" }).committed(), WRITE), REJECTED).call(3, {}).storedAs(ok ? inOneFile : withLastLineApart)],
   ["too many equal requests", "too many unanswered requests", (ok) => appended(...equalRequests(ok ? 100 : 101))],
-  ["another order than the clients have seen", "reorders a trace with clients", (ok) => (ok ? handlers().elected() : refused()).call(2, {}).call(3, {}).swapped()],
+  ["another order than the clients have seen", "reorders a trace with clients", (ok) => (ok ? handlers().elected() : rejected()).call(2, {}).call(3, {}).swapped()],
 
   ["a read without its step", "no evidence for this read", (ok) => serves(confirms(reading()), 1).matching(ok ? {} : { reads: [] })],
   ["a read without a quorum", "does not enable AnswerRead", (ok) => serves(confirms(reading()), 1, ok ? {} : { evidence: [[1, 1]] })],

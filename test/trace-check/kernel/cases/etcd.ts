@@ -100,7 +100,9 @@ const crashes = (fields: Fields) =>
 
 const COMMITTED = { state: { term: 1, vote: "0", commit: 1 }, log: 1 };
 
-/** Entry 1 is committed. Server 2 gets a heartbeat, commits that entry in this role, and crashes. */
+/**
+ * Entry 1 is committed. Server 2 gets a heartbeat, commits that entry in this role, and crashes.
+ */
 function learns(commit: number, role = "StateFollower"): Run {
   const msg = { ...ASK, type: "MsgHeartbeat", entries: 0, commit };
   const run = stored().line(
@@ -119,7 +121,7 @@ export const ETCD: readonly Case[] = [
   ["an event without a state", "the event has no state", (ok) => idle().line(event(2, "Ready", ok ? {} : { state: undefined }))],
   ["an unknown role", "StateChief is not a role", (ok) => idle().line(event(2, "Ready", ok ? {} : { role: "StateChief" }))],
   ["a commit without a quorum", "does not enable ClaimCommit", (ok) => idle().line(event(2, "Commit", { state: { term: 0, vote: "0", commit: ok ? 0 : 1 } }))],
-  ["a first event that is no start", "does not begin with its start", (ok) => etcd(ok ? "InitState" : "Commit").line(event(1, "Ready"))],
+  ["a first event that is not a start", "does not begin with its start", (ok) => etcd(ok ? "InitState" : "Commit").line(event(1, "Ready"))],
   ["an action before the start", "acts before its start", (ok) => beginsAfter(ok ? "InitState" : "BecomeLeader")],
   ["a log that is lost before the start", "had more before its start", (ok) => beginsAfter("InitState", { log: ok ? 0 : 1 })],
   ["a server whose lines are all skipped", "a server has no start", (ok) => skips(idle(), event(ok ? 2 : 3, "InitState"))],
@@ -133,7 +135,7 @@ export const ETCD: readonly Case[] = [
   ["an unknown message", "writes no MsgMagic", (ok) => asks({ ...ASK, type: ok ? "MsgVote" : "MsgMagic" })],
   ["a received message that nobody sent", "no earlier line sends", (ok) => votes({ ...ASK, index: ok ? 0 : 1 })],
   ["a candidate with other voters", "other voters than in the spec", (ok) => asks(ASK, { conf: [ok ? VOTERS : ["1"], []] })],
-  ["a change that is no object", "a change is not an object", (ok) => grows(ok ? [ADDS("2")] : [ADDS("2"), null])],
+  ["a change that is not an object", "a change is not an object", (ok) => grows(ok ? [ADDS("2")] : [ADDS("2"), null])],
   ["another change than the announced one", "no line logs that", (ok) => grows([ADDS(ok ? "2" : "3")])],
   ["a commit in a skipped line", "shows a new commit", (ok) => crashes({ state: { term: 1, vote: "0", commit: ok ? 0 : 1 } })],
   ["a follower's commit in a skipped line that no message covers", "shows a new commit", (ok) => learns(ok ? 1 : 0)],

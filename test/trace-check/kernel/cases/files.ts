@@ -17,7 +17,9 @@ function inTwoFiles(run: Run, secondHeader: Fields = {}): Run {
   ]);
 }
 
-/** n1 shows an entry with the command 1 in a request, and again in its log. The texts replace the 1. */
+/**
+ * n1 shows an entry with the command 1 in a request, and again in its log. The texts replace the 1.
+ */
 function showsTwice(first: string, second: string): Run {
   const entry = { term: 1, command: 1 };
   const run = handlers().elected();
@@ -73,7 +75,7 @@ export const FILES: readonly Case[] = [
   ["a field of the header that the certificate renames", "reads seeds as voters", (ok) => idle({ seeds: ["n1"] }).with({ names: () => (ok ? undefined : "voters") })],
   ["a shift that no line shows", "no line counts from 0", (ok) => handlers().shows(1, { ...FOLLOWER, ...(ok && { commitIndex: -1 }) }).with({ numbering: { ...FROM_ONE, progress: 1 } })],
   ["an applied command under an unknown name", "has fields, and no command", (ok) => wire().committed().call(1, { applied: { index: 1, [ok ? "command" : "data"]: "a" } })],
-  ["a yes without an id that no heartbeat explains", "no step sends this message", (ok) => (ok ? wire().elected().call(1, { sent: { ...APPEND, entries: [] } }, ["SendEntries", 1, 2, 0, 0, 0]) : wire().elected().sends()).receives(2, { sent: { ...ACK, matchIndex: undefined } }).matching({ sent: [0] })],
+  ["an acknowledgement without an id that no heartbeat explains", "no step sends this message", (ok) => (ok ? wire().elected().call(1, { sent: { ...APPEND, entries: [] } }, ["SendEntries", 1, 2, 0, 0, 0]) : wire().elected().sends()).receives(2, { sent: { ...ACK, matchIndex: undefined } }).matching({ sent: [0] })],
   ["a line that looks like a header", "leaves out this line", (ok) => (ok ? idle() : idle().write({ server: "n1", format: "json" }))],
   ["a command again after an initial state", "goes back to entry 0", (ok) => handlers().begins({ server: "n1", initial: true, state: { currentTerm: 1, log: APPEND.entries, lastApplied: ok ? 0 : 1, commitIndex: 1 } }).from({ currentTerm: [1, 0, 0], log: [[[1, 1]], [], []], commitIndex: [1, 0, 0], committed: [[1, 1]], firstTerm: 2 }).shows(2, FOLLOWER).call(1, { applied: ["a"] }).matching({ applied: [1] })],
   ["a name that the certificate invents", "ballot is not a name of the format", (ok) => handlers().shows(1, { ...FOLLOWER, vote: null }).with({ names: () => (ok ? "votedFor" : "ballot") })],

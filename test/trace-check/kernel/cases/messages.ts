@@ -26,13 +26,13 @@ function hasTwo(run: Run, id?: number): Run {
   return run.receives(2, {}, ["Take", 2, LAST], ["Take", 2, LAST]);
 }
 
-/** n2 says yes without matchIndex. In the spec it acknowledges this index. */
-const saysYes = (run: Run, index: number, id?: number, fields: Fields = {}) =>
+/** n2 acknowledges without matchIndex. In the spec it acknowledges this index. */
+const acknowledges = (run: Run, index: number, id?: number, fields: Fields = {}) =>
   run.call(2, { sent: { ...ACK, ...BARE, id }, ...fields }, ["Acknowledge", 2, 1, index]);
 
-/** n2 receives that request again, and says yes in the same line. */
+/** n2 receives that request again, and acknowledges it in the same line. */
 const answersAtOnce = (index: number) =>
-  saysYes(hasTwo(handlers()), index, undefined, { received: { ...APPEND, entries: [A, B] } });
+  acknowledges(hasTwo(handlers()), index, undefined, { received: { ...APPEND, entries: [A, B] } });
 
 /** n1 has committed A, and sends it as a snapshot. */
 const sendsSnapshot = (changes: Fields, isDone = true) =>
@@ -65,7 +65,7 @@ function oneIdFor(terms: number): Run {
 }
 
 const unpromised = (run: Run, sent: Fields) => run.receives(2, { sent }).matching({ sent: [0] });
-const refusal = (term: number) => ({ sent: { ...VOTE, voteGranted: false, term } });
+const rejection = (term: number) => ({ sent: { ...VOTE, voteGranted: false, term } });
 
 // biome-ignore format: one case a line
 export const MESSAGES: readonly Case[] = [
@@ -86,12 +86,12 @@ export const MESSAGES: readonly Case[] = [
   ["a named entry that is not committed", "no step announces the committed entry", (ok) => names(ok ? 1 : 2, 1)],
   ["a named entry of another term", "no step announces the committed entry", (ok) => names(1, ok ? 1 : 2)],
   ["a message from before a restart", "before a restart", (ok) => sendsLate(wire().take(...CAMPAIGN), ["AskForVote", 1, 2], { restarted: !ok, sent: ASK })],
-  ["a refusal from a later term", "a rejection has a later term", (ok) => handlers().asks().receives(2, refusal(ok ? 0 : 1))],
+  ["a rejection from a later term", "a rejection has a later term", (ok) => handlers().asks().receives(2, rejection(ok ? 0 : 1))],
 
   ["a received message that nobody sent", "no earlier line sends", (ok) => wire().asks().call(2, { received: { ...ASK, term: ok ? 1 : 2 } })],
   ["a received message with another id", "no earlier line sends", (ok) => wire().asks({ id: 7 }).call(2, { received: { ...ASK, id: ok ? 7 : 8 } })],
   ["a received message with another unknown field", "no earlier line sends", (ok) => wire().asks({ x: 7 }).call(2, { received: { ...ASK, x: ok ? 7 : 8 } })],
-  ["a refusal that arrives as a vote", "no earlier line sends", (ok) => wire().asks().receives(2, refusal(1)).call(1, { received: { ...VOTE, voteGranted: !ok } })],
+  ["a rejection that arrives as a vote", "no earlier line sends", (ok) => wire().asks().receives(2, rejection(1)).call(1, { received: { ...VOTE, voteGranted: !ok } })],
   ["a message that another server receives", "another server in to", (ok) => wire().asks().receives(ok ? 2 : 3, {})],
   ["a named entry that nobody sent", "no earlier line sends", (ok) => wire().asks().call(2, { received: { type: "Ping", from: "n1", commit: ok ? 0 : 1, commitTerm: 1 } })],
   ["a command that changes on its way", "entry 1 differs", (ok) => wire().elected().sends().call(2, { received: { ...APPEND, entries: [ok ? A : B] } })],
@@ -99,12 +99,12 @@ export const MESSAGES: readonly Case[] = [
   ["a request that no step sends", "no step sends this message", (ok) => { const run = wire().asks(); return ok ? run : run.matching({ sent: [0] }); }],
   ["a vote as the reply to a pre-vote", "no step sends this message", (ok) => unpromised(wire().asks().call(1, { sent: { ...ASK, id: 7, preVote: ok } }, ["AskForVote", 1, 2]), { ...VOTE, id: 7 })],
   ["an acknowledged index as no promise", "no step sends this message", (ok) => unpromised(wire().elected().sends(), { ...ACK, matchIndex: ok ? 0 : 1 })],
-  ["a yes to entries as no promise, by its id", "no step sends this message", (ok) => unpromised(wire().elected().sends({ id: 7 }), { ...ACK, ...BARE, id: 7, success: !ok })],
-  ["a yes to entries as no promise, by its line", "no step sends this message", (ok) => unpromised(handlers().elected().sends(), { ...ACK, ...BARE, success: !ok })],
-  ["a yes that promises less than the request with its id", "the request with its id", (ok) => saysYes(hasTwo(wire(), 7), ok ? 2 : 1, 7)],
-  ["a yes with an unknown id", "the request with its id", (ok) => saysYes(hasTwo(wire(), 7), 2, ok ? 7 : 8)],
-  ["a yes to a request from before a restart", "the request with its id", (ok) => saysYes(hasTwo(wire(), 7), 2, 7, { restarted: !ok })],
-  ["a yes that promises less than the request of its line", "the request of its line", (ok) => answersAtOnce(ok ? 2 : 1)],
-  ["a late yes that fits no request", "no request that its server has received", (ok) => saysYes(hasTwo(handlers()), ok ? 2 : 1)],
+  ["an acknowledgement as no promise, by its id", "no step sends this message", (ok) => unpromised(wire().elected().sends({ id: 7 }), { ...ACK, ...BARE, id: 7, success: !ok })],
+  ["an acknowledgement as no promise, by its line", "no step sends this message", (ok) => unpromised(handlers().elected().sends(), { ...ACK, ...BARE, success: !ok })],
+  ["an acknowledgement that promises less than the request with its id", "the request with its id", (ok) => acknowledges(hasTwo(wire(), 7), ok ? 2 : 1, 7)],
+  ["an acknowledgement with an unknown id", "the request with its id", (ok) => acknowledges(hasTwo(wire(), 7), 2, ok ? 7 : 8)],
+  ["an acknowledgement of a request from before a restart", "the request with its id", (ok) => acknowledges(hasTwo(wire(), 7), 2, 7, { restarted: !ok })],
+  ["an acknowledgement that promises less than the request of its line", "the request of its line", (ok) => answersAtOnce(ok ? 2 : 1)],
+  ["a late acknowledgement that fits no request", "no request that its server has received", (ok) => acknowledges(hasTwo(handlers()), ok ? 2 : 1)],
   ["too many requests with one id", "too many requests have one id", (ok) => oneIdFor(ok ? 64 : 65)],
 ];

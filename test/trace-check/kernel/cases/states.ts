@@ -19,16 +19,16 @@ const asked = () => handlers().asks();
 const stored = () => handlers().elected().sends().stores();
 const committed = (entry?: Fields) => handlers().committed(entry);
 
-/** n1 is the only voter, and has committed two entries that no line has shown. */
+/** n1 is the only voter, and has committed two entries that no line has logged. */
 const alone = (run: Run) =>
   run
     .asks()
     .take(["Lead", 1], ["Propose", 1], ["Propose", 1])
     .take(["Acknowledge", 1, 1, 2], ["CountAck", 1, LAST], ["Commit", 1, 2]);
-const hidden = () => alone(handlers({ voters: ["n1"] }));
+const unlogged = () => alone(handlers({ voters: ["n1"] }));
 
 /** The same, and its log has these two. */
-const withLog = (first: Fields) => hidden().shows(1, { log: [first, B] });
+const withLog = (first: Fields) => unlogged().shows(1, { log: [first, B] });
 
 /** n1 applies values at these indexes. */
 const applies = (run: Run, values: Record<number, unknown>, fields: Fields = {}) =>
@@ -104,11 +104,11 @@ export const STATES: readonly Case[] = [
   ["a lastApplied that is not committed", "does not enable Apply", (ok) => stored().shows(1, { lastApplied: ok ? 0 : 1 })],
   ["another applied command", "is not the committed entry 1", (ok) => applies(committed(), { 1: ok ? "a" : "b" })],
   ["an applied entry of another term", "is not the committed entry 1", (ok) => applies(committed(), { 1: { ...A, term: ok ? 1 : 2 } })],
-  ["an applied command that a later log lacks", "is not the committed entry 1", (ok) => applies(hidden(), { 1: ok ? "a" : "b" }).shows(1, { log: [A, B] })],
-  ["two applied values for an entry that no log shows", "apply different values at 1", (ok) => applies(applies(hidden(), { 1: "a" }), { 1: ok ? "a" : "b" }, { restarted: true })],
+  ["an applied command that a later log lacks", "is not the committed entry 1", (ok) => applies(unlogged(), { 1: ok ? "a" : "b" }).shows(1, { log: [A, B] })],
+  ["two applied values for an entry that no log shows", "apply different values at 1", (ok) => applies(applies(unlogged(), { 1: "a" }), { 1: ok ? "a" : "b" }, { restarted: true })],
   ["an entry that is applied twice", "goes back to entry 0", (ok) => applies(applies(committed(), { 1: "a" }), { 1: "a" }, { restarted: ok })],
   ["a skipped command", "did not get entry 1", (ok) => applies(withLog(ok ? EMPTY : A), { 2: "b" })],
-  ["a skipped entry that turns out to be a command", "did not get entry 1", (ok) => applies(hidden(), { 2: "b" }).shows(1, { log: [ok ? EMPTY : A, B] })],
+  ["a skipped entry that turns out to be a command", "did not get entry 1", (ok) => applies(unlogged(), { 2: "b" }).shows(1, { log: [ok ? EMPTY : A, B] })],
   ["a skipped no-op that was applied before", "did not get entry 1", (ok) => applies(applies(withLog({ term: 1, command: "noop" }), { 2: "b" }), ok ? {} : { 1: "noop" }, { restarted: true })],
   ["a command that lastApplied passes before the first list", "no list of applied commands has entry 1", (ok) => applies(withLog(ok ? EMPTY : A).shows(1, { lastApplied: 1 }), { 2: "b" })],
   ["a jump of the state machine without a whole snapshot", "did not get entry 1", catchesUp],
