@@ -77,14 +77,14 @@ test("a nested field that is left out while it is 0 is read when it appears", as
 
 test("a call that has succeeded is not an acknowledgement, if a word or a flag beside it rejects", async () => {
   const append = elected();
-  append.receive(append.no(append.receive(append.append(1, 2, 1, EMPTY, [entry(1)]))));
+  append.receive(append.reject(append.receive(append.append(1, 2, 1, EMPTY, [entry(1)]))));
   const withWord = rewritten(append.commit(1, 1, [1, 1]).lines, ({ success, ...it }) =>
     success === undefined ? it : { ...it, ok: true, status: "rejected" },
   );
   expect(await outcomeOf(withWord)).toBe("refused");
   expect(JSON.stringify(await checkTraces({ lines: withWord }))).not.toContain("success=ok");
   const vote = new Script();
-  vote.receive(vote.no(vote.receive(vote.ask(1, 2, 1))));
+  vote.receive(vote.reject(vote.receive(vote.ask(1, 2, 1))));
   const withFlag = rewritten(vote.commit(1, 1, EMPTY).lines, ({ voteGranted, ...it }) =>
     voteGranted === undefined ? it : { ...it, success: true, agreed: false },
   );

@@ -82,8 +82,8 @@ export class CopiesTable {
 }
 
 /** The kernel does not read this term. A pre-vote has the term that its sender would begin. */
-function termOfSender({ kind, logged }: Message): number {
-  const { term } = logged as Fields;
+function termOfSender({ kind, raw }: Message): number {
+  const { term } = raw as Fields;
   return typeof term === "number" ? term - Number(kind === "PreVote") : 0;
 }
 

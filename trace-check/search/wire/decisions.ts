@@ -217,12 +217,12 @@ function termAmong(requests: readonly Received[], { term }: Copies): number | un
 }
 
 function mayPromiseNothing(
-  { index, isYes, to, term }: Copies,
+  { index, isPositive, to, term }: Copies,
   named: readonly Received[] | undefined,
   sentNoEntries: ReadonlySet<string>,
 ) {
   if (index !== undefined) return index === 0;
-  if (isYes === undefined) return true;
+  if (isPositive === undefined) return true;
   if (named === undefined) return sentNoEntries.has(`${to} ${term}`);
   return named.some(({ message }) => message.entries.length === 0 && !message.isDone);
 }
