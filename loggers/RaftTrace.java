@@ -202,7 +202,7 @@ public final class RaftTrace implements AutoCloseable {
       return add("answered", Map.of("id", id, "index", index));
     }
 
-    /** The client is told that its request will never run. */
+    /** The server replies to the client that its request will never run. */
     public Clients refused(Object id) {
       return add("answered", Map.of("id", id, "refused", true));
     }
@@ -246,7 +246,7 @@ public final class RaftTrace implements AutoCloseable {
     if (logged != null) writeChange(String.valueOf(server), logged::changeBeforeCompaction);
   }
 
-  /** Logs a change that no call has shown, if there is one. */
+  /** Logs a change that no call has logged, if there is one. */
   private void writeChange(String server, Supplier<Json> change) throws IOException {
     try {
       Json log = change.get();
@@ -328,7 +328,10 @@ public final class RaftTrace implements AutoCloseable {
       life(server).applied(index, command);
     }
 
-    /** Logs that a server starts again from its storage. It ends the old life, and returns the new one. */
+    /**
+     * Logs that a server starts again from its storage. It ends the old incarnation, and returns
+     * the new one.
+     */
     public synchronized Life restarted(Object server) {
       Life old = life(server);
       Life next = new Life(old.server, old.seq);
@@ -449,7 +452,7 @@ public final class RaftTrace implements AutoCloseable {
   /**
    * A server's log as the trace has it. A call compares the end of the log, the entries that the received
    * message names, and some older ones in turn. So its time does not grow with the log, and a change of
-   * an old entry of a long log may show some calls late. A compaction and closing compare all. With
+   * an old entry of a long log may be logged some calls late. A compaction and closing compare all. With
    * LOCKSTEP_WHOLE_LOG=1, each call compares all.
    */
   private final class LoggedLog {

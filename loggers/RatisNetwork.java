@@ -201,7 +201,7 @@ public final class RatisNetwork implements AutoCloseable {
           reply -> Map.of("type", "TimeoutNowResponse"));
     }
 
-    /** A wire trace does not judge reads, so a follower's read gets no faults. */
+    /** Reads are not checked in a wire trace, so a follower's read gets no faults. */
     @Override
     public CompletableFuture<ReadIndexReplyProto> readIndexAsync(ReadIndexRequestProto request) throws IOException {
       return server(receiver(request.getServerRequest())).readIndexAsync(request);

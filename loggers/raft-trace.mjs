@@ -120,7 +120,7 @@ export class RaftTrace {
    * the entries, or their commands, that the call gave to the state machine, in order. `clients` has
    * the requests that the call took and the answers that it gave, such as
    * `{ asked: [{ id: "c7", command }, { id: "r3", read: true }], answered: [{ id: "c5", index: 4 }] }`.
-   * The index of a read is how much the state machine had applied. A refusal has `refused: true`.
+   * The index of a read is how much the state machine had applied. A rejection has `refused: true`.
    */
   call(
     /** @type {string | number} */ server,
@@ -238,8 +238,8 @@ export class RaftTrace {
  *   trace.sent("n2", sentTo("n1", reply, 7));
  *
  * A request's id must be unique for its sender and receiver, also across restarts. If callbacks of a
- * stopped server may still run, give its `life` as the server. A call for a life that has ended logs
- * nothing and returns false: drop the message then.
+ * stopped server may still run, give its `life` as the server. A call for an incarnation that has
+ * ended logs nothing and returns false: drop the message then.
  *
  * Worker threads share no objects. Let the thread of each server open its own file, with the same execution.
  */
@@ -278,14 +278,14 @@ export class WireTrace {
     return this.#log(server, "applied", { index, command: command ?? null });
   }
 
-  /** The current life of a server: the time between two restarts. */
+  /** The current incarnation of a server: the time between two restarts. */
   life(/** @type {string | number} */ server) {
     return { server, restarts: this.#restarts.get(String(server)) ?? 0 };
   }
 
   /**
-   * Ends the life of a server, and returns its next one. Call it before the new server reads the
-   * storage, and before you copy the storage for it.
+   * Ends the incarnation of a server, and returns its next one. Call it before the new server reads
+   * the storage, and before you copy the storage for it.
    */
   restarted(/** @type {string | number | Life} */ server) {
     const name = typeof server === "object" ? server.server : server;
@@ -353,7 +353,7 @@ function openTrace(
 /**
  * A server's log as the trace has it. A call compares the end of the log, the entries that the received
  * message names, and some older ones in turn. So its time does not grow with the log, and a change of
- * an old entry of a long log may show some calls late. A compaction, a restart and closing compare
+ * an old entry of a long log may be logged some calls late. A compaction, a restart and closing compare
  * all. With LOCKSTEP_WHOLE_LOG=1, each call compares all.
  */
 class LoggedLog {
@@ -529,7 +529,7 @@ function protobufFields(/** @type {any} */ value) {
   const kind = value?.constructor;
   if (typeof kind?.toObject !== "function" || typeof kind.encode !== "function") return null;
   const fields = kind.toObject(value, { defaults: true, longs: String, enums: String });
-  // A field that is not set is no sign of a message's type.
+  // A field that is not set is not a sign of a message's type.
   return Object.fromEntries(Object.entries(fields).filter(([, each]) => each !== null));
 }
 

@@ -88,7 +88,7 @@ pub enum Client {
     AskedToRead { id: String },
     /// A command is committed at this index, or a read saw a state machine that had applied this much.
     Answered { id: String, index: u64 },
-    /// The client is told that its request will never run.
+    /// The server replies to the client that its request will never run.
     Refused { id: String },
 }
 
@@ -264,8 +264,8 @@ impl RaftTrace {
 /// trace.sent("n2", reply.with_id(7))?;
 /// ```
 ///
-/// If threads of a stopped server may still run, give its `Life` as the server. A call for a life that has
-/// ended logs nothing and returns `Ok(false)`: drop the message then.
+/// If threads of a stopped server may still run, give its `Life` as the server. A call for an
+/// incarnation that has ended logs nothing and returns `Ok(false)`: drop the message then.
 pub struct WireTrace(Mutex<WireFile>);
 
 struct WireFile {
@@ -275,7 +275,7 @@ struct WireFile {
     restarts: HashMap<String, u64>,
 }
 
-/// A server between two restarts. A name stands for whichever life is the current one.
+/// An incarnation: a server between two restarts. A name stands for the current incarnation.
 #[derive(Clone, Debug)]
 pub struct Life {
     server: String,
@@ -375,13 +375,13 @@ impl WireTrace {
         self.log(server.into(), "applied", &format!("{{\"index\":{index},\"command\":{command}}}"))
     }
 
-    /// The current life of a server.
+    /// The current incarnation of a server.
     pub fn life(&self, server: &str) -> Life {
         self.locked().life(server)
     }
 
-    /// Ends the life of a server, and gives its next one. Call it before the new server reads the storage,
-    /// and before you copy the storage for it.
+    /// Ends the incarnation of a server, and returns its next one. Call it before the new server
+    /// reads the storage, and before you copy the storage for it.
     pub fn restarted(&self, server: impl Into<Life>) -> io::Result<Life> {
         let Life { server, .. } = server.into();
         let mut wire = self.locked();
@@ -440,7 +440,7 @@ fn names_json(names: &[&str]) -> String {
 
 /// A server's log as the trace has it. A call compares the end of the log, the entries that the received
 /// message names, and 8 older ones in turn. So its time does not grow with the log, and a change of an
-/// old entry of a long log may show some calls late. `before_compaction` and `finish` compare all.
+/// old entry of a long log may be logged some calls late. `before_compaction` and `finish` compare all.
 /// With LOCKSTEP_WHOLE_LOG=1, each call compares all.
 struct LoggedLog {
     first: u64,

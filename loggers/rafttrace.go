@@ -99,7 +99,7 @@ func AskedToRead(id interface{}) Message { return ofClient("asked", id, "read", 
 // machine that has applied exactly this much.
 func Answered(id, index interface{}) Message { return ofClient("answered", id, "index", index) }
 
-// Refused says that the client is told that its request will never run.
+// Refused is the reply to a client that its request will never run.
 func Refused(id interface{}) Message { return ofClient("answered", id, "refused", true) }
 
 func ofClient(list string, id interface{}, field string, value interface{}) Message {
@@ -261,7 +261,7 @@ func (t *Trace) BeforeCompaction(server interface{}) error {
 	}))
 }
 
-// writeChange logs a change that no call has shown, if there is one.
+// writeChange logs a change that no call has logged, if there is one.
 func (t *Trace) writeChange(server string, late *lateChange) error {
 	if late == nil {
 		return nil
@@ -322,7 +322,7 @@ type WireTrace struct {
 	lives map[string]int
 }
 
-// Life is a server between two restarts.
+// Life is an incarnation: a server between two restarts.
 type Life struct {
 	server string
 	number int
@@ -361,15 +361,15 @@ func (w *WireTrace) Applied(server, index, command interface{}) error {
 	})
 }
 
-// Life gives the current life of a server.
+// Life returns the current incarnation of a server.
 func (w *WireTrace) Life(server interface{}) Life {
 	w.trace.mutex.Lock()
 	defer w.trace.mutex.Unlock()
 	return Life{fmt.Sprint(server), w.lives[fmt.Sprint(server)]}
 }
 
-// Restarted ends the life of a server, and gives its next one. Call it before the new server reads the
-// storage, and before you copy the storage for it.
+// Restarted ends the incarnation of a server, and returns its next one. Call it before the new
+// server reads the storage, and before you copy the storage for it.
 func (w *WireTrace) Restarted(server interface{}) (Life, error) {
 	w.trace.mutex.Lock()
 	defer w.trace.mutex.Unlock()
@@ -583,7 +583,7 @@ const byMemory, byValue = 200, 8
 
 // loggedLog is a server's log as the trace has it. A call compares the end of the log, the entries that
 // the received message names, and some older ones in turn. So its time does not grow with the log, and a
-// change of an old entry of a long log may show some calls late. A compaction and Close compare all. With
+// change of an old entry of a long log may be logged some calls late. A compaction and Close compare all. With
 // LOCKSTEP_WHOLE_LOG=1, each call compares all.
 type loggedLog struct {
 	encoder               *encoder
@@ -610,7 +610,7 @@ func (l *loggedLog) change(log reflect.Value, received map[string]interface{}) (
 	return l.replace(same)
 }
 
-// lateChange is a change of an old entry that no call has shown.
+// lateChange is a change of an old entry that no call has logged.
 type lateChange struct {
 	log interface{}
 	err error
@@ -1443,7 +1443,7 @@ func addFields(fields map[string]interface{}, taken map[string]bool, value refle
 	return nil
 }
 
-// isProtobuf is false for a struct that only embeds a message of protobuf: its own fields are no caches.
+// isProtobuf is false for a struct that only embeds a message of protobuf: its own fields are not caches.
 func isProtobuf(value reflect.Value) bool {
 	if !value.Addr().MethodByName("ProtoReflect").IsValid() {
 		return false

@@ -57,7 +57,7 @@ type Network struct {
 	phaseEnd   time.Time
 }
 
-// Node is one life of a server in a network.
+// Node is one incarnation of a server in a network.
 type Node struct {
 	network *Network
 	life    Life
@@ -147,8 +147,8 @@ func (n *Network) EndFaults() {
 	n.random, n.isCutOff = nil, nil
 }
 
-// Start begins a life of a server. If the server has run before, it logs a restart. The old server must
-// no longer be reachable through your transport.
+// Start begins an incarnation of a server. If the server has run before, it logs a restart. The old
+// server must no longer be reachable through your transport.
 func (n *Network) Start(server interface{}) *Node {
 	node := &Node{network: n, life: n.trace.Life(server)}
 	if n.node(fmt.Sprint(server)) != nil {
@@ -329,7 +329,8 @@ func (n *Network) roundTrip(from, to string, id int64, request encoded, fresh in
 		return nil, err
 	}
 	withEnds(response, to, from)
-	// If the peer has restarted meanwhile, either life may have replied. Then the reply is lost.
+	// If the peer has restarted meanwhile, either incarnation may have replied. Then the reply is
+	// lost.
 	if !receiver.sent(To(from, response).WithID(id)) || !n.travel(to, from) {
 		return nil, errNoReply
 	}

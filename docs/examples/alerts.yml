@@ -33,7 +33,7 @@ groups:
         expr: lockstep_other_history_servers > 0
         for: 10s
         annotations:
-          summary: "{{ $labels.instance }} refuses a server with other data: see its log."
+          summary: "{{ $labels.instance }} rejects a server with other data: see its log."
       - alert: LockstepSlowDisk
         expr: histogram_quantile(0.99, rate(lockstep_persist_seconds_bucket[5m])) > 0.1
         for: 5m

@@ -80,8 +80,8 @@ for await (const line of createInterface({ input: process.stdin })) {
     step(() => raft.receive(server, body), body);
   } else {
     const command = JSON.stringify({ ...body, client: src, via: server.id });
-    const refuse = () => send(src, { type: "error", code: 11, in_reply_to: body.msg_id });
-    step(() => raft.propose(server, [command]) ?? refuse());
+    const reject = () => send(src, { type: "error", code: 11, in_reply_to: body.msg_id });
+    step(() => raft.propose(server, [command]) ?? reject());
   }
 }
 process.exit();

@@ -36,8 +36,8 @@ type reportedCall struct {
 	Service, Offers map[string]any `json:",omitempty"`
 }
 
-// runningServer is one life of one server. It remembers what it has reported, and then reports
-// only the changes.
+// runningServer is one incarnation of one server. It remembers what it has reported, and then
+// reports only the changes.
 type runningServer struct {
 	raft          *Raft
 	snapshotIndex int

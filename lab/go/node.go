@@ -37,8 +37,9 @@ type AppendEntriesResponse struct {
 	Term    int
 	Success bool
 	// The paper's caller knows which request a response belongs to. Here the response must say it.
-	// On success: the last index that the request covered. On refusal: any hint that you like, such as
-	// the book's lastLogIndex. Such a hint may lower the leader's NextIndex, and never changes its MatchIndex.
+	// On success: the last index that the request covered. On rejection: any conflict hint that you
+	// like, such as the book's lastLogIndex. A conflict hint may lower the leader's NextIndex, and
+	// never changes its MatchIndex.
 	MatchIndex int
 }
 
@@ -158,7 +159,7 @@ func (n *Node) ServeRead(id string) {
 	n.effects.Answered = append(n.effects.Answered, map[string]any{"id": id})
 }
 
-// RefuseRead tells the client to ask another server.
+// RefuseRead rejects a read, so that the client asks another server.
 func (n *Node) RefuseRead(id string) {
 	n.effects.Answered = append(n.effects.Answered, map[string]any{"id": id, "refused": true})
 }

@@ -18,7 +18,7 @@ type Disk struct {
 func (r *Raft) OnElectionTimeout() {
 }
 
-// Chapters 3 and 5; §5.2, §5.4.1. Send a response also if you refuse.
+// Chapters 3 and 5; §5.2, §5.4.1. Send a response also if you reject the request.
 func (r *Raft) OnRequestVote(sender string, request RequestVoteRequest) {
 }
 

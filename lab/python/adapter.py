@@ -63,7 +63,8 @@ def lacks_promise(early, late, index):
 
 
 class Server:
-    """One life of one server. It remembers what it has reported, and then reports only the changes."""
+    """One incarnation of one server. It remembers what it has reported, and then reports only
+    the changes."""
 
     def __init__(self, name, servers):
         self.raft = Raft(name, servers)

@@ -43,8 +43,9 @@ class AppendEntriesResponse:
     term: int
     success: bool
     # The paper's caller knows which request a response belongs to. Here the response must say it.
-    # On success: the last index that the request covered. On refusal: any hint that you like, such as
-    # the book's lastLogIndex. Such a hint may lower the leader's next_index, and never changes its match_index.
+    # On success: the last index that the request covered. On rejection: any conflict hint that you
+    # like, such as the book's lastLogIndex. A conflict hint may lower the leader's next_index, and
+    # never changes its match_index.
     match_index: int = 0
 
 
@@ -136,7 +137,7 @@ class Node:
         self.effects.setdefault("answered", []).append({"id": read_id})
 
     def refuse_read(self, read_id):
-        """Tells the client to ask another server."""
+        """Rejects a read, so that the client asks another server."""
         self.effects.setdefault("answered", []).append({"id": read_id, "refused": True})
 
     def on_client_read(self, read_id):

@@ -64,7 +64,10 @@ function lacksPromise(early: Spare, late: Spare, index: number): boolean {
   return false;
 }
 
-/** One life of one server. It remembers what it has reported, and then reports only the changes. */
+/**
+ * One incarnation of one server. It remembers what it has reported, and then reports only the
+ * changes.
+ */
 class Server {
   readonly #raft: InstanceType<typeof Raft>;
   readonly #host: ServiceHost;

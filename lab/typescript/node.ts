@@ -34,8 +34,9 @@ export interface AppendEntriesResponse {
   success: boolean;
   /**
    * The paper's caller knows which request a response belongs to. Here the response must say it.
-   * On success: the last index that the request covered. On refusal: any hint that you like, such as
-   * the book's lastLogIndex. Such a hint may lower the leader's nextIndex, and never changes its matchIndex.
+   * On success: the last index that the request covered. On rejection: any conflict hint that you
+   * like, such as the book's lastLogIndex. A conflict hint may lower the leader's nextIndex, and
+   * never changes its matchIndex.
    */
   matchIndex: number;
 }
@@ -171,7 +172,7 @@ export class Node<Disk> {
     this.effects.answered.push({ id });
   }
 
-  /** Tells the client to ask another server. */
+  /** Rejects a read, so that the client asks another server. */
   refuseRead(id: string): void {
     this.effects.answered.push({ id, refused: true });
   }

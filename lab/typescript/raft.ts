@@ -25,7 +25,7 @@ export class Raft extends Node<Disk> {
   /** Chapter 3; §5.2. The election timer has elapsed. A leader never gets this call. */
   onElectionTimeout(): void {}
 
-  /** Chapters 3 and 5; §5.2, §5.4.1. Send a response also if you refuse. */
+  /** Chapters 3 and 5; §5.2, §5.4.1. Send a response also if you reject the request. */
   onRequestVote(sender: string, request: RequestVoteRequest): void {}
 
   /** Chapter 3; §5.2. The response may be from an earlier election. */

@@ -12,7 +12,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const EXIT_CODES: Readonly<Record<string, readonly number[]>> = {
   passes: [0],
   fails: [1],
-  refused: [2],
+  rejected: [2],
   caught: [1, 2],
 };
 

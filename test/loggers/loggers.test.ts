@@ -101,7 +101,7 @@ describe.each(Object.entries(LANGUAGES))("the logger for %s", (name, { isHere, t
   // Their compilers take seconds. `npm test` has these loggers in compiled/whole-commands.test.ts.
   const define = !isHere ? test.skip : name === "java" || name === "rust" ? nightly : test;
 
-  define("logs a Raft that nobody wrote for it, so that its steps are judged", async () => {
+  define("logs a Raft that nobody wrote for it, so that its steps are checked", async () => {
     trace(file, "run 1");
     expect(await lockstepAgain(["check", "--engine", "compiled", file])).toMatchObject({
       exitCode: 0,
@@ -160,7 +160,7 @@ async function expectVerdicts(home: string, count: number): Promise<void> {
     const { exitCode, stdout } = await lockstepAgain(["check", "--engine", "compiled", file]);
     expect
       .soft(exitCode, `${trace}: ${stdout}`)
-      .toBe(trace.includes("corrupt") ? 1 : trace.includes("refused") ? 2 : 0);
+      .toBe(trace.includes("corrupt") ? 1 : trace.includes("rejected") ? 2 : 0);
     if (trace.includes("shared"))
       expect(linesOf(file).filter(({ restarted }) => !restarted)).toHaveLength(3);
   }
@@ -169,7 +169,7 @@ async function expectVerdicts(home: string, count: number): Promise<void> {
 describe.for(CASES)("ordinary values and long logs in %s", ([name, count, ...commands]) => {
   const runs = LANGUAGES[name]?.isHere;
   const define = !runs ? test.skip : commands.length === 1 ? test : nightly;
-  define("are written whole, or refused", async () => {
+  define("are written whole, or rejected", async () => {
     await expectVerdicts(afterCommands(`cases-${name}`, "cases", commands), count);
   });
 });

@@ -9,7 +9,7 @@ RestartAndForget(s) ==
 
 ForgetfulNext == Next \/ \E s \in Server : RestartAndForget(s)
 
-\* Raft keeps the term and the vote on disk.
+\* Raft persists the term and the vote.
 Restart(s) ==
   /\ role' = [role EXCEPT ![s] = "follower"]
   /\ UNCHANGED <<term, votedFor, votes>>

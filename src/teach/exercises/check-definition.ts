@@ -1,4 +1,4 @@
-/** Judges an answer in TLA+: first what it reads, then each criterion in each of its models. */
+/** Checks an answer in TLA+: first what it reads, then each criterion in each of its models. */
 import { definitionsByName, type SpecTree } from "../../tla/compiler/tree.ts";
 import type { SourceLocation } from "../../tla/engine/errors.ts";
 import { type PrintedValue, showValue } from "../../tla/engine/printed-value.ts";
@@ -80,7 +80,7 @@ export function checkDefinition(
   if (!isComplete)
     return unchecked("refused", "Your answer leads to too many states.", "Let no value grow.");
   const checked = question.criteria.map((criterion) => criterion.checked);
-  return right([...checked, "Nothing else was checked, so this is no proof."]);
+  return right([...checked, "Nothing else was checked, so this is not a proof."]);
 }
 
 /** All models have the same modules, so each is parsed once. */
@@ -157,7 +157,7 @@ function textsOf(
   };
 }
 
-/** The judgement for a counterexample. The first tuple of the violated `cases` fills in `says`. */
+/** The verdict for a counterexample. The first tuple of the violated `cases` fills in `says`. */
 function failed(
   search: Search,
   model: string,
@@ -190,7 +190,7 @@ function failed(
   return wrong(fault, message, details, steps);
 }
 
-/** Without the judge's own variables and marks. Empty if a log is too long to be drawn. */
+/** Without the checker's own variables and marks. Empty if a log is too long to be drawn. */
 function shownSteps(trace: readonly ShownStep[]): readonly ShownStep[] {
   if (trace.some(({ state }) => isTooLong(state.get("log")))) return [];
   return trace.map(({ action, state }, index) => ({
@@ -244,9 +244,9 @@ function errorOfAnswer(
   const trace = shownSteps(error.trace);
   const [message = "", rest] = error.message.split(ADDED_BY_SEARCH);
   const start = definitionsByName(spec).get(defines)?.place;
-  // Without `rest`, no evaluation has failed. The error keeps its place, unless that is hidden.
+  // Without `rest`, no evaluation has failed. The error keeps its place, unless the reader cannot see it.
   if (rest === undefined || start === undefined) {
-    // A module of null means the configuration, which the judge wrote too.
+    // A module of null means the configuration, which is generated too.
     const isHidden = error.place?.module === "Checker" || error.place?.module === null;
     return { ...error, place: isHidden ? null : error.place, trace };
   }
@@ -254,7 +254,8 @@ function errorOfAnswer(
   const shown = found ?? start;
   const place = { ...shown, text: lineOf(modules[root] ?? "", shown.line) };
   const caution = found === null ? `\nThe line below is only where ${defines} begins.` : "";
-  // The engine refuses an error that TLC may not meet. For the reader, it is still an error.
+  // The engine reports an error that TLC may not meet as unsupported. For the reader, it is still
+  // an error.
   const isMistake = error.kind !== "refused" || error.message.includes("not certain that TLC");
   // The first criterion of such a question tests `\in Int`, which throws for other values.
   const isNoNumber = question.isNumber && message.includes("element of Int");

@@ -1,4 +1,4 @@
-/** Judges the exercises whose answer is one word. It computes the truth, and stores no answer. */
+/** Checks the exercises whose answer is one word. It computes the truth, and stores no answer. */
 import { TraceReplay } from "../../fuzz/replay/replay-trace.ts";
 import { forgetRule } from "../../fuzz/sim/forgotten-rules.ts";
 import { parseValue } from "../../tla/engine/printed-value.ts";
@@ -49,7 +49,7 @@ EXTENDS Copies
 CONSTANT Holders
 Differs == {s \in Server : copy[s] # None} # Holders
 ====`;
-  // The counterexample to `Differs` is a run to the last of these sets.
+  // The counterexample to `Differs` is a behavior that leads to the last of these sets.
   const reached = checkTexts(parser, {
     root: "Checker",
     modules: { ...modules, Checker: checker },

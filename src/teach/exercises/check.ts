@@ -1,5 +1,5 @@
 /**
- * Judges an answer to an exercise of the book by what it means. Nothing in this folder uses an API
+ * Checks an answer to an exercise of the book by what it means. Nothing in this folder uses an API
  * of Node, so the page and `lockstep exercise` run the same function.
  *
  * 1. unchanged.ts: only the answer has changed.
@@ -57,7 +57,7 @@ export function checkExercise(
     if (frame === null) throw new ChangedFileError(`${root}.tla`);
     modules[root] = frame.before + attempt.answer + frame.after;
     const parts = { ...frame, answer: attempt.answer };
-    // The form of the answer is checked before the parser runs. `change` is a judgement if the
+    // The form of the answer is checked before the parser runs. `change` is a verdict if the
     // answer would alter the model.
     const change = changeOfModel(root, parts);
     if (change !== null) return change;
@@ -76,6 +76,6 @@ export function checkExercise(
 }
 
 function known<Part>(part: Part | undefined): Part {
-  if (part === undefined) throw new Error("An exercise of the list has no judge.");
+  if (part === undefined) throw new Error("An exercise of the list has no checker.");
   return part;
 }

@@ -75,7 +75,7 @@ Ends_ == {<<v_, c_, Len(log[v_]), LastTerm(v_), Len(log[c_]), LastTerm(c_)>> : v
 
 const REJECTIONS = {
   models: [`${logs(3, 210, 104)} MaxMessages = 1`],
-  steps: "INIT Refused_ NEXT Stay_",
+  steps: "INIT Rejected_ NEXT Stay_",
   isMadeUp: true,
 };
 
@@ -111,7 +111,7 @@ State_(l_, f_, len_, last_, match_, next_, commit_, third_, rise_) ==
       /\ network = {[type |-> "response", from |-> f_, to |-> l_, term |-> now_,
                      success |-> FALSE, lastLogIndex |-> last_]}
 Upto_(n_) == IF n_ <= 5 THEN 0..n_ ELSE {0, 1, n_ \div 2, n_ - 1, n_}
-Refused_ == \E len_ \in {1, 2, 3, 4, 12, 103} : \E last_ \in Upto_(len_ + 1) :
+Rejected_ == \E len_ \in {1, 2, 3, 4, 12, 103} : \E last_ \in Upto_(len_ + 1) :
   \E match_ \in Upto_(len_) : \E back_ \in Upto_(len_ - match_) :
     LET next_ == len_ + 1 - back_
     IN  \/ State_(S_[1], S_[2], len_, last_, match_, next_, 0, 0, 0)

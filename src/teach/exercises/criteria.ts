@@ -5,8 +5,9 @@
  * The formulas stand in a module that extends the exercise's. Their names end in `_`, so that they
  * do not collide with the reader's own definitions.
  */
+
+import { FOLLOWER_READ, OLD_ENTRIES, RESTART } from "./criteria-of-behaviors.ts";
 import { JUMP_BACK, REJECT_CANDIDATE } from "./criteria-of-inputs.ts";
-import { FOLLOWER_READ, OLD_ENTRIES, RESTART } from "./criteria-of-runs.ts";
 import { SNAPSHOT_ACKNOWLEDGEMENT, SNAPSHOT_NEEDED } from "./criteria-of-snapshots.ts";
 import { copies, type Question, SERVER_LIST, servers } from "./question.ts";
 

@@ -160,7 +160,7 @@ class Reads {
   }
 
   /**
-   * Reads `applied[index]`. Only here can an `own` variable be allowed: `#judge` doubts any other
+   * Reads `applied[index]`. Only here can an `own` variable be allowed: `#check` doubts any other
    * use of it. `[s \in S |-> e][x]` reads `e` only for `x`.
    */
   #readAt(applied: Formula, index: Formula, place: SourceLocation): void {
@@ -275,7 +275,7 @@ class Reads {
   }
 
   #doubt(variable: string, place: SourceLocation): void {
-    const message = `The judge cannot tell whose ${variable} ${this.#name} reads here.`;
+    const message = `The checker cannot tell whose ${variable} ${this.#name} reads here.`;
     const why = `${this.#knowledge.why} Use a parameter of ${this.#name} as the server.`;
     this.found.push({ isCertain: false, message, why, place });
   }

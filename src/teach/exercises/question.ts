@@ -1,9 +1,10 @@
 /**
  * The form of a question whose answer is TLA+, and the parts from which criteria.ts builds them.
- * `textsOf` in judge-definition.ts turns these texts into a module and a configuration.
+ * `textsOf` in check-definition.ts turns these texts into a module and a configuration.
  *
- * Every name that they define must end in `_`. The judge hides such variables from the reader, and
- * removes the `_` from the names of actions. So the reader sees `ClientWrites_` as `ClientWrites`.
+ * Every name that they define must end in `_`. The checker hides such variables from the reader,
+ * and removes the `_` from the names of actions. So the reader sees `ClientWrites_` as
+ * `ClientWrites`.
  */
 
 import type { Knowledge } from "./knowledge.ts";
@@ -22,13 +23,13 @@ export type Criterion = {
   readonly isMadeUp?: boolean;
   /** What only this criterion needs, before the definitions of its question. */
   readonly definitions?: string;
-  /** What a right answer is told. It claims no more than the models show. */
+  /** The message for a right answer. It claims no more than the models show. */
   readonly checked: string;
 } & (
   | {
       /** Their names, with one space between two. */
       readonly invariants: string;
-      /** What a wrong answer is told. By default, that the invariant is violated. */
+      /** The message for a wrong answer. By default, that the invariant is violated. */
       readonly says?: string;
     }
   | { readonly property: string; readonly says: string }

@@ -1,6 +1,6 @@
 /**
  * Makes sure that only the answer has changed. In a clone, the reader edits the same files that the
- * judge reads. So the judge knows a checksum of each original.
+ * checker reads. So the checker knows a checksum of each original.
  */
 import { tokensOf } from "../../tla/parser/tokens.ts";
 import { tokensOfAnswer } from "./answer-form.ts";

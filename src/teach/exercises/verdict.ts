@@ -1,4 +1,4 @@
-/** What the judge gets, and what it returns. Both can be posted to and from a worker. */
+/** What the checker gets, and what it returns. Both can be posted to and from a worker. */
 import type { ShownStep, TextError } from "../../tla/model-check/texts/check-texts.ts";
 
 export interface Attempt {
@@ -12,7 +12,7 @@ export interface Attempt {
 
 /**
  * - `unsafe`: the design violates its invariant.
- * - `too-strict`, `too-weak`: the answer refuses what it must allow, or allows what it must refuse.
+ * - `too-strict`, `too-weak`: the answer forbids what it must allow, or allows what it must forbid.
  * - `forbidden`: it uses what the question rules out, such as what no server can know.
  * - `edited`: more than the answer has changed.
  * - `different`: it answers another question, or it is the wrong number or choice.
@@ -32,12 +32,12 @@ export type AnswerVerdict =
   | (Explained & { readonly result: "wrong"; readonly kind: Fault })
   | TextError;
 
-/** The judgement on a right answer. */
+/** The verdict on a right answer. */
 export function right(details: readonly string[], trace: readonly ShownStep[] = []): AnswerVerdict {
   return { result: "right", message: "Your answer is right.", details, trace };
 }
 
-/** The judgement on a wrong answer. */
+/** The verdict on a wrong answer. */
 export function wrong(
   kind: Fault,
   message: string,
@@ -47,7 +47,7 @@ export function wrong(
   return { result: "wrong", kind, message, details, trace };
 }
 
-/** An error that has no line: the answer was not judged. */
+/** An error that has no line: the answer was not checked. */
 export function unchecked(kind: TextError["kind"], message: string, advice: string): TextError {
   return { result: "error", kind, message, advice, place: null, trace: [] };
 }

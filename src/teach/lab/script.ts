@@ -3,7 +3,7 @@
  *
  * No message arrives by itself. It waits in the world until `takeSent` removes it, and is lost
  * unless the script then delivers it. So a `takeSent()` whose result is unused empties the network.
- * The judges check every move, and a scenario without an expectation fails only by them.
+ * Every move is checked. A scenario without an expectation fails only by these checks.
  */
 import type { Summary } from "../../fuzz/adapter/answer.ts";
 import type { AdapterHost } from "../../fuzz/adapter/host.ts";

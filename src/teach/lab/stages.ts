@@ -1,4 +1,7 @@
-/** The stages of the lab. The judges check every move, so a scenario states only the progress that it expects. */
+/**
+ * The stages of the lab. Every move is checked, so a scenario states only the progress that it
+ * expects.
+ */
 import type { SimulationParameters } from "../../fuzz/sim/parameters.ts";
 import { CLIENT_NUMBERS } from "./clients.ts";
 import { ELECTIONS } from "./scenarios/elections.ts";
@@ -22,12 +25,12 @@ export interface Stage {
   readonly parameters: Partial<SimulationParameters>;
   /** What its clients send besides or instead of plain commands. */
   readonly clients?: "key-value" | "reads";
-  /** The edition whose rules judge it. By default the newest. */
+  /** The edition whose rules apply to it. By default the newest. */
   readonly edition?: number;
 }
 
 /**
- * The edition of a new folder. A later edition adds scenarios and judges. A folder keeps its
+ * The edition of a new folder. A later edition adds scenarios and checks. A folder keeps its
  * edition, so that an update of Lockstep changes no grade.
  */
 export const EDITION = 3;

@@ -70,8 +70,8 @@ export function replayOf(stage: Stage, schedule: Schedule): LabTest {
 }
 
 /**
- * The program with the judge of a stage. Only the stage of reads gets the offer of reads, whatever
- * the adapter offers, because the other stages must pass without them.
+ * The program with the checker of a stage. Only the stage of reads gets the offer of reads,
+ * whatever the adapter offers, because the other stages must pass without them.
  */
 function inStage(program: Program, { clients, edition = EDITION }: Stage): Program {
   const { reads = "quorum", ...offers } = program.subject.offers;
@@ -119,8 +119,8 @@ async function testScenario(scenario: Played, program: Program): Promise<TestOut
 }
 
 /**
- * The story of a failure, shrunk if possible. A hang is not shrunk, since each try would cost a timeout. Nor
- * is a scenario's own expectation, which needs all moves of the scenario.
+ * The counterexample of a failure, shrunk if possible. A hang is not shrunk, since each try would
+ * cost a timeout. Nor is a scenario's own expectation, which needs all moves of the scenario.
  */
 async function explain(
   scenario: Played,

@@ -32,7 +32,7 @@ export interface Answer {
   readonly exercise: string;
   /** What the reader writes into the exercise's module; undefined if the answer is in the command. */
   readonly definition: string | undefined;
-  /** What the judge gets: that definition, or the last word of the command. */
+  /** What the checker gets: that definition, or the last word of the command. */
   readonly answer: string;
   /** The command of the exercise. */
   readonly command: string;

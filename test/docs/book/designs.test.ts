@@ -26,7 +26,7 @@ const AN_HOUR = 3_600_000;
 /** A row of the table. */
 interface Check extends Bounds {
   readonly name: string;
-  /** The number of random runs; undefined for a search of all states. */
+  /** The number of random behaviors; undefined for a search of all states. */
   readonly runs: number | undefined;
 }
 
@@ -125,9 +125,9 @@ nightly.each([
   ["LostVote.cfg", "Restarts.cfg"],
   ["LateResponse.cfg", "Messages.cfg"],
   ["LateRequest.cfg", "Messages.cfg"],
-])("the failure of %s is found by as many random runs as %s gets", async (failing, safe) => {
+])("the failure of %s is found by as many random behaviors as %s gets", async (failing, safe) => {
   const check = CHECKS.find(({ name, runs }) => name === safe && runs !== undefined);
-  if (check === undefined) throw new Error(`${safe} has no random runs.`);
+  if (check === undefined) throw new Error(`${safe} has no random behaviors.`);
   const model = largerModel(named(failing), check, named(safe).holding);
   expect(named(safe).holding).toContain((await search(model, check.runs)).violated);
 });

@@ -72,11 +72,11 @@ public class Cases {
     corrupt("record", new Put("k"), new Delete("k"));
     single("optional", "Leader", Optional.of("a"));
     single("atomic", new AtomicReference<>("Leader"), "a");
-    try (var trace = new RaftTrace("refused.txt", List.of("a"), null)) {
+    try (var trace = new RaftTrace("rejected.txt", List.of("a"), null)) {
       trace.call("a", state("Leader", "a", new Entry(1, new Random())), null, List.of());
       throw new AssertionError("a value with hidden fields was logged");
     } catch (IllegalArgumentException expected) {
-      // The logger has refused it.
+      // The logger has rejected it.
     }
     var a = new RaftTrace("java-shared.ndjson", List.of("a", "b"), "run");
     var b = new RaftTrace("java-shared.ndjson", List.of("a", "b"), "run");

@@ -51,7 +51,7 @@ class Server {
 new RaftTrace("js-getters.ndjson", { servers: ["a"] }).call("a", new Server());
 replicate("corrupt-nan", entry(Number.NaN), entry(Number.POSITIVE_INFINITY));
 replicate("corrupt-map", entry(new Map([[{ a: 1 }, 1]])), entry(new Map([[{ a: 2 }, 1]])));
-const trace = new RaftTrace("refused.txt", { servers: ["a"] });
+const trace = new RaftTrace("rejected.txt", { servers: ["a"] });
 for (const hidden of [new Server(), new WeakMap(), new Error("x"), () => 1]) {
   throws(() => trace.call("a", state("Leader", entry(hidden))), /cannot be logged whole/);
 }

@@ -31,7 +31,7 @@ for name, sent, stored in [("class", Put("k"), Delete("k")), ("private", Put("k"
 
 for hidden in [object(), lambda: 1, ValueError("x"), {1: 1, "1": 2}]:
     try:
-        RaftTrace("refused.txt", ["a"]).call("a", dict(log=[Entry(1, hidden)]))
+        RaftTrace("rejected.txt", ["a"]).call("a", dict(log=[Entry(1, hidden)]))
     except TypeError:
         continue
     raise AssertionError(f"{hidden} was logged")

@@ -149,7 +149,7 @@ public class Whole {
     run("corrupt-copy", 300, text, replace, copy, end);
     run("corrupt-view", 300, text, replace, ways.get("view"), end);
     run("announced-reuse", 300, text, announce, change, remove, end);
-    run("refused-hidden-fields", 1, text, s -> {
+    run("rejected-hidden-fields", 1, text, s -> {
       s.log.add(new Mutable(new Put(new Random())));
       try {
         s.call();

@@ -22,8 +22,8 @@ interface Language {
   readonly probe: string;
   readonly commands: readonly string[];
   readonly traces: number;
-  /** What the trace of a refused call says. */
-  readonly refusal: string;
+  /** The error that the trace has for a rejected call. */
+  readonly error: string;
 }
 
 const LANGUAGES: Readonly<Record<string, Language>> = {
@@ -31,7 +31,7 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
     probe: "go version",
     commands: ["go run -trimpath whole.go"],
     traces: 37,
-    refusal: "log.3.Command.Key: a chan int",
+    error: "log.3.Command.Key: a chan int",
   },
   java: {
     probe: "javac -version",
@@ -41,13 +41,13 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
       `env LOCKSTEP_TYPES=ignore java ${QUICK_START} Whole`,
     ],
     traces: 33,
-    refusal: "log.2.command.key: A java.util.Random",
+    error: "log.2.command.key: A java.util.Random",
   },
   rust: {
     probe: "rustc --version",
     commands: ["rustc --edition 2021 whole.rs", "./whole"],
     traces: 6,
-    refusal: "snapshot_index has changed",
+    error: "snapshot_index has changed",
   },
 };
 
@@ -108,9 +108,9 @@ describe.for(Object.entries(LANGUAGES))("the logger for %s", ([, language]) => {
     for (const trace of traces) {
       const file = join(home, trace);
       const { exitCode, stdout } = await lockstepAgain(["check", "--engine", "compiled", file]);
-      const expected = trace.includes("corrupt") ? 1 : trace.includes("refused") ? 2 : 0;
+      const expected = trace.includes("corrupt") ? 1 : trace.includes("rejected") ? 2 : 0;
       expect.soft(exitCode, `${trace}: ${stdout}`).toBe(expected);
-      if (expected === 2) expect(readFileSync(file, "utf8")).toContain(language.refusal);
+      if (expected === 2) expect(readFileSync(file, "utf8")).toContain(language.error);
     }
   });
 

@@ -198,7 +198,7 @@ func compactions() {
 	for _, position := range []int{0, 1} {
 		run(fmt.Sprint("corrupt-close-", position), 300, text, func(s *server) { s.log[position].Command = "evil" })
 	}
-	run("refused-channel", 1, text, func(s *server) {
+	run("rejected-channel", 1, text, func(s *server) {
 		s.log = append(s.log, Entry{1, Set{errors.New("fine")}}, Entry{1, Set{make(chan int)}})
 		s.call()
 	})

@@ -46,7 +46,7 @@ fn compact(name: &str, change: fn(&mut State)) -> Result<()> {
     let mut state = State { log, commit_index: 300, last_applied: 300, ..leader() };
     trace.call("a", &state, None, &[])?;
     change(&mut state);
-    assert_eq!(trace.before_compaction("a", &state).is_err(), name.contains("refused"));
+    assert_eq!(trace.before_compaction("a", &state).is_err(), name.contains("rejected"));
     state.log.drain(..100);
     (state.snapshot_index, state.snapshot_term) = (100, 1);
     trace.call("a", &state, None, &[])?;
@@ -68,7 +68,7 @@ fn main() -> Result<()> {
     compact("appends-and-compacts", |state| state.log.push(Entry { term: 1, command: None }))?;
     compact("corrupt-command", |state| state.log[4].command = Some("evil".into()))?;
     compact("corrupt-last-of-snapshot", |state| state.log[99].command = None)?;
-    compact("refused-too-late", |state| state.snapshot_index = 100)?;
+    compact("rejected-too-late", |state| state.snapshot_index = 100)?;
     ends("end-grows.ndjson", [1, 2])?;
     ends("corrupt-end-shrinks.ndjson", [2, 1])?;
     let mut trace = RaftTrace::open("end-of-log.txt", &["a"], None)?;

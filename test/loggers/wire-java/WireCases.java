@@ -42,8 +42,8 @@ public final class WireCases {
     wrapped("votes-once.ndjson", "n1", 1);
     wrapped("votes-twice.ndjson", "n3", 1);
     threads();
-    lives();
-    refusals();
+    incarnations();
+    errors();
     faults();
     stoppedServers();
   }
@@ -119,24 +119,24 @@ public final class WireCases {
     }
   }
 
-  static void lives() throws IOException {
+  static void incarnations() throws IOException {
     RaftTrace.Wire.Life next;
-    try (RaftTrace.Wire wire = open("lives.ndjson")) {
+    try (RaftTrace.Wire wire = open("incarnations.ndjson")) {
       RaftTrace.Wire.Life old = wire.life("n1");
-      expect(old.sent(ping(1)), "a life logs");
+      expect(old.sent(ping(1)), "an incarnation logs");
       next = wire.restarted("n1");
-      expect(!old.sent(ping(2)) && !old.received(ping(3)) && !old.applied(1, "x"), "an old life does not log");
+      expect(!old.sent(ping(2)) && !old.received(ping(3)) && !old.applied(1, "x"), "an old incarnation does not log");
       next.received(ping(4));
     }
     expect(!next.sent(ping(5)), "a closed trace does not log");
     // As a process that comes back after a crash.
-    try (RaftTrace.Wire wire = open("lives.ndjson")) {
+    try (RaftTrace.Wire wire = open("incarnations.ndjson")) {
       wire.sent("n1", ping(6));
       wire.sent("n2", ping(7));
     }
   }
 
-  static void refusals() throws IOException {
+  static void errors() throws IOException {
     FaultyNetwork network = new FaultyNetwork(open("not-whole.ndjson"), 1, 10_000);
     network.heal();
     FaultyNetwork.Endpoint n1 = network.start("n1");
@@ -198,7 +198,7 @@ public final class WireCases {
     Files.writeString(Path.of("failed-calls.json"), failed.toString());
   }
 
-  /** A handler of the old life ends after the restart. Its reply must not count. */
+  /** A handler of the old incarnation ends after the restart. Its reply must not count. */
   static void stoppedServers() throws Exception {
     try (FaultyNetwork network = new FaultyNetwork(open("stopped.ndjson"), 1, 1000)) {
       network.heal();

@@ -86,8 +86,8 @@ describe.skipIf(spawnSync("javac", ["-version"]).status !== 0)("the wire logger 
     }
   });
 
-  test("logs nothing of an old life, and sees that its process has restarted", () => {
-    expect(eventsOf("lives")).toEqual([
+  test("logs nothing of an old incarnation, and sees that its process has restarted", () => {
+    expect(eventsOf("incarnations")).toEqual([
       "n1 1 sent 1",
       "n1 2 restarted",
       "n1 3 received 4",

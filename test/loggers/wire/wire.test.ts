@@ -27,7 +27,7 @@ function linesOf(file: string) {
 
 describe.for(LANGUAGES)("the wire trace of %s", ([name, isHere, ...commands]) => {
   const define = !isHere ? test.skip : name === "rust" ? nightly : test;
-  define("has each line of many threads, and is judged", async () => {
+  define("has each line of many threads, and is checked", async () => {
     const folder = withLoggers("threads");
     for (const command of commands) expect(run(command, folder)).toEqual({ status: 0, output: "" });
 

@@ -12,7 +12,7 @@ const files = Object.fromEntries(
   Object.entries(FILES).map(([path, text]) => [path.replace("specs/", ""), text]),
 );
 
-/** Judges an answer that has `§` before its slip. That place is returned as it should be reported. */
+/** Checks an answer that has `§` before its slip. That place is returned as it should be reported. */
 function checkMarked(id: string, marked: string) {
   const module = `Exercise${id}`;
   const before = splitExercise(files[`${module}.tla`] ?? "")?.before ?? "";
@@ -34,7 +34,7 @@ test.each([
   ["8", "§ClientStep == last\nIsNew(r) == r > ClientStep", "Choose another name."],
   ["10", "§p == 1\nIsSmallChange(a, b) == TRUE", "Choose another name."],
   ["8", "IsNew(r) == r > last # newer §ones", "A comment begins with"],
-  // These are no forbidden reads.
+  // These are not forbidden reads.
   ["5", "Refuses(v, c) == §LastTerm(log[v]) > LastTerm(log[c])", "Give the server itself"],
   ["6b", "NextAfterRefusal(l, f, n) == Min(§nextIndex[l, f] - 1, n + 1)", "write f[a][b]"],
   // An error of evaluation has its own line.
@@ -81,7 +81,7 @@ test("an answer with an unclear read is neither passed nor called wrong", () => 
     "6b",
     "NextAfterRefusal(l, f, n) == §matchIndex[<<l>>[1]][f] + 1",
   );
-  const message = "The judge cannot tell whose matchIndex NextAfterRefusal reads here.";
+  const message = "The checker cannot tell whose matchIndex NextAfterRefusal reads here.";
   expect(verdict).toMatchObject({ result: "error", kind: "refused", place, message });
 });
 

@@ -3,7 +3,7 @@ import type { Fault } from "../../../src/teach/exercises/check.ts";
 
 export interface Answers {
   readonly right: readonly string[];
-  /** With its fault, and a part of what the reader is told. */
+  /** With its fault, and a part of the message for the reader. */
   readonly wrong: readonly (readonly [answer: string, fault: Fault, says?: string])[];
 }
 

@@ -1,16 +1,16 @@
 /**
- * Each exercise gets the book's answer, other right answers, and wrong ones. An exercise is judged
- * again only if the judge, its files or its answers have changed. At night all are.
+ * Each exercise gets the book's answer, other right answers, and wrong ones. An exercise is checked
+ * again only if the checker, its files or its answers have changed. At night all are.
  */
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { ACKS, allSteps, READS } from "../../../src/teach/exercises/behaviors.ts";
 import { checkExercise } from "../../../src/teach/exercises/check.ts";
 import { CHECKSUMS } from "../../../src/teach/exercises/checksums.ts";
 import { EXERCISES, type Exercise, splitExercise } from "../../../src/teach/exercises/exercises.ts";
 import { alike, logs } from "../../../src/teach/exercises/question.ts";
-import { ACKS, allSteps, READS } from "../../../src/teach/exercises/runs.ts";
 import { checksumOf, originalModules } from "../../../src/teach/exercises/unchanged.ts";
 import { checkTexts } from "../../../src/tla/model-check/texts/check-texts.ts";
 import { parserInNode } from "../../../src/tla/parser/in-node.ts";
@@ -92,7 +92,7 @@ nightly.each([
   ["Acks", ACKS, "AcksNext", logs(3, 4, 2)],
   ["Acks", ACKS, "AcksNext", logs(5, 3, 1)],
   ["Reads", READS, "Writes", logs(4, 2, 2)],
-])("the judge's steps reach as many states as those of %s", (root, design, next, constants) => {
+])("the checker's steps reach as many states as those of %s", (root, design, next, constants) => {
   const statesWith = (definitions: string, steps: string) => {
     const result = checkTexts(parser, {
       root: "Checker",

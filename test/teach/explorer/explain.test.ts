@@ -141,7 +141,7 @@ const isOfMembers = (name: string): boolean =>
 const SHOWN = ACTIONS.filter((name) => !isOfMembers(name));
 
 describe("the page's explanation agrees with the compiled spec", () => {
-  test("for every action, when it is taken and when it is refused", () => {
+  test("for every action, when it is taken and when it is not enabled", () => {
     const actions = new Set(moments.map(({ option }) => option.choice.action));
     expect([...actions].sort()).toEqual([...SHOWN].sort());
     for (const { now, after, options, option } of moments) {

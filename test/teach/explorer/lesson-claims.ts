@@ -34,13 +34,13 @@ export interface Moment {
   readonly visibleText: string;
 }
 
-/** @param refused the impossible step that the panel shows in place of the one that was taken */
-export function momentAt(session: Session, position: number, refused?: string): Moment {
+/** @param notEnabled the step that the panel shows in place of the one that was taken */
+export function momentAt(session: Session, position: number, notEnabled?: string): Moment {
   const { path, spec: side } = session;
   const frame = path.at(position);
   const forgotten = frame.forgotten?.rule ?? null;
   const view = viewOf(frame.state, side.servers, side.names);
-  const option = refused === undefined ? null : disabledOption(session, position, refused);
+  const option = notEnabled === undefined ? null : disabledOption(session, position, notEnabled);
   const options = [...optionsOf(frame, side), ...(option === null ? [] : [option])];
   const asked = { spec: side, definitions, forgotten, now: frame.state, after: null };
   const impossible = options

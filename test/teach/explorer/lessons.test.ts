@@ -16,9 +16,9 @@ describe("each lesson", () => {
       let violated: readonly string[] = [];
       lesson.pages.forEach((page, i) => {
         violated = page.violated ?? violated;
-        const moment = momentAt(session, positions[i] ?? 0, page.refused);
-        if (page.refused !== undefined) {
-          const [server = "", action] = page.refused.split(" ");
+        const moment = momentAt(session, positions[i] ?? 0, page.notEnabled);
+        if (page.notEnabled !== undefined) {
+          const [server = "", action] = page.notEnabled.split(" ");
           expect(moment.impossible).toContainEqual(expect.objectContaining({ server, action }));
         }
         expect([...moment.violated].sort(), `page ${i + 1}`).toEqual([...violated].sort());
@@ -91,7 +91,7 @@ test("every kind of claim is made somewhere, and a wrong one is found", () => {
   const lesson = LESSONS.find(({ id }) => id === "figure-8");
   if (lesson === undefined) throw new Error("there is no figure-8");
   const { session, positions } = playLesson(lesson);
-  const moment = momentAt(session, positions[4] ?? 0, lesson.pages[4]?.refused);
+  const moment = momentAt(session, positions[4] ?? 0, lesson.pages[4]?.notEnabled);
   for (const wrong of [
     "s2 leads term 3",
     "s1 leads term 2",

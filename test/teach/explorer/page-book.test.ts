@@ -49,6 +49,16 @@ describe.skipIf(CHROMIUM === null)(`the book in Chromium${WITHOUT_CHROMIUM}`, ()
     await page.getByRole("group", { name: "Exercise 12" }).getByText("mystery").waitFor();
   });
 
+  nightly.each([
+    ["06b-append-entries.md&at=after-a-refusal", "After a rejection"],
+    ["07-restarts.md&at=a-vote-on-disk", "A persistent vote"],
+    ["summary.md&at=a-request-for-a-vote-arrives-handlerequestvoterequest", "RequestVote arrives"],
+  ])("the released link %s leads to its renamed heading", async (address, name) => {
+    const page = await chromium.open(`#book=${address}`);
+    const heading = page.getByRole("heading", { name });
+    await expect.poll(async () => (await heading.boundingBox())?.y).toBeLessThan(300);
+  });
+
   sampled([390, 1280], (width) => width === 390)(
     "nothing is cut at a width of %i",
     async (width) => {

@@ -6,7 +6,7 @@ import { lockstepAgain } from "../../cli/program.ts";
 import { nightly } from "../../nightly.ts";
 import { shownPage } from "./shown-page.ts";
 
-describe.skipIf(CHROMIUM === null)(`a trace by handler in Chromium${WITHOUT_CHROMIUM}`, () => {
+describe.skipIf(CHROMIUM === null)(`a handler trace in Chromium${WITHOUT_CHROMIUM}`, () => {
   const chromium = shownPage();
 
   test("opens at the call that fails, and goes back to the one before", async () => {

@@ -13,7 +13,7 @@ describe.skipIf(CHROMIUM === null)(
     const chromium = shownPage();
     let page: Page;
 
-    test("if the code refuses a step, the page says why, and marks none of its variables", async () => {
+    test("if a step is not enabled in the code, the page says why, and marks none of its variables", async () => {
       page = await chromium.open();
       const input = page.locator("input[type=file]").first();
       await input.setInputFiles(join(SPEC, "counterexamples", "ForgetTakesCommands.ndjson"));

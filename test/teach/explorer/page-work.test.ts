@@ -195,7 +195,7 @@ describe.skipIf(CHROMIUM === null)(`a new reader without a network${WITHOUT_CHRO
     await page.getByRole("heading", { name: "This link cannot be read" }).waitFor();
   });
 
-  nightly("is told if the browser stores nothing, and can still work", async () => {
+  nightly("gets a warning if the browser stores nothing, and can still work", async () => {
     const [task] = tasksOf(FILES);
     const page = await visit(PAGE_URL + (task ? workAddress(task, {}) : ""));
     await page.evaluate(() => {

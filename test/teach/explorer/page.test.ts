@@ -12,7 +12,7 @@ import { shownPage } from "./shown-page.ts";
 
 const SPEC = resolve(import.meta.dirname, "../../../spec");
 
-/** The properties whose lamps are red. */
+/** The properties that the page marks as violated. */
 async function violated(page: Page): Promise<readonly string[]> {
   const properties = page.locator(".property-button.violated");
   const names = await properties.evaluateAll((all) =>
@@ -93,7 +93,7 @@ describe.skipIf(CHROMIUM === null)(`the page in Chromium${WITHOUT_CHROMIUM}`, ()
   });
 
   sampled(["IsAcknowledgement", "VoteIsGranted"], (rule) => rule === "VoteIsGranted")(
-    "TLC’s counterexample without %s plays by itself until the lamp is red",
+    "TLC’s counterexample without %s plays by itself until the property is violated",
     async (rule) => {
       page = await chromium.open();
       await page.getByRole("button", { name: "Rules", exact: true }).click();
@@ -235,7 +235,7 @@ describe.skipIf(CHROMIUM === null)(`the page in Chromium${WITHOUT_CHROMIUM}`, ()
     page = await chromium.open("#n=3&s=T1");
     await page.locator('[data-message="s1:1:1"]').click();
     await page.getByRole("button", { name: "Lose it" }).click();
-    await page.getByText("This is no action of the specification").waitFor();
+    await page.getByText("This is not an action of the specification").waitFor();
     await page.locator('[data-server="s3"]').click();
     await page.getByRole("button", { name: "Crash s3" }).click();
     const box = await page.locator(".stage").boundingBox();

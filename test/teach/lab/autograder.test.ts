@@ -57,7 +57,7 @@ test.each([
   [[], "Name a zip archive"],
   [["--out", "a.zip", "--minutes", "41"], "--minutes"],
   [["--out", "a.zip", "--settings", "none.json"], "does not exist"],
-])("lab autograder %j is refused", async (args, message) => {
+])("lab autograder %j is an error", async (args, message) => {
   expect(await lab("autograder", ...args)).toMatchObject({
     exitCode: 2,
     stderr: expect.stringContaining(message),

@@ -46,7 +46,7 @@ export const BUGS: readonly (readonly [
     "leader_commit, self.last_index())",
   ],
   [
-    "counts a refusal as an acknowledgement",
+    "counts a rejection as an acknowledgement",
     "        if response.success:",
     "        self.match_index[sender] = max(self.match_index[sender], response.match_index)\n        if response.success:",
   ],

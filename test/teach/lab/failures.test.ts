@@ -59,7 +59,7 @@ describe.runIf(IS_HERE.python)("a failure", LONG, () => {
     expect(stdout).not.toContain("Hint:");
   });
 
-  nightly("says that the same request is refused again and again", async () => {
+  nightly("reports that the same request is rejected again and again", async () => {
     const files = raftWith("min(before - 1, response.match_index)", "before - 1");
     const { stdout } = await lab(
       "test",

@@ -158,7 +158,7 @@ describe.runIf(IS_HERE.python)("lab grade", LONG, () => {
     }
   });
 
-  test("a missing compiler is no failure of a student", async () => {
+  test("a missing compiler is not a failure of a student", async () => {
     write({ "in-go/student/raft.go": "" });
     const env = { PATH: dirname(join(cwd, "no-tools")) };
     expect(await lockstepAgain(["lab", "grade", "in-go"], { cwd, env })).toMatchObject({
@@ -182,7 +182,7 @@ test.each([
   [["alone/empty"], "has no subfolder"],
   [["alone", "--one", "--settings", "none.json"], "does not exist"],
   [["alone", "--one", "--settings", "alone/points.json"], '"points" must give'],
-])("lab grade %j is refused", async (args, message) => {
+])("lab grade %j is an error", async (args, message) => {
   write({ "alone/raft.py": "", "alone/empty/x": "", "alone/points.json": '{"points":{"x":1}}' });
   expect(await lab("grade", ...args)).toMatchObject({
     exitCode: 2,

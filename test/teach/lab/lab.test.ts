@@ -70,7 +70,7 @@ test.each([
   ['{"stages":[]}', '"stages" must list one or more of elections'],
   ['{"stages":["election"]}', '"stages" must list one or more of elections'],
   ['{"stages":["elections"]}', 'has no stage reads. Add it to "stages"'],
-])("lab.json with %s is refused", async (text, message) => {
+])("lab.json with %s is invalid", async (text, message) => {
   mkdirSync(join(cwd, "settings"), { recursive: true });
   writeFileSync(join(cwd, "settings", "raft.py"), "");
   writeFileSync(join(cwd, "settings", "lab.json"), text);

@@ -21,7 +21,7 @@ describe.runIf(IS_HERE.python)("a usual mistake", LONG, () => {
     expect(await firstFailure(files, { stages })).toEqual({ stage, test, property });
   };
   // One mistake for each of the lab's own checks.
-  const QUICK = /refuses a vote|never calls|every entry/;
+  const QUICK = /rejects a candidate|never calls|every entry/;
   const quick = MISTAKES.filter(({ name }) => QUICK.test(name));
   test.each(quick)("fails a named scenario: $name", failsItsScenario);
   nightly.each([...MISTAKES.filter((each) => !quick.includes(each)), ...UNSAFE])(
@@ -29,7 +29,7 @@ describe.runIf(IS_HERE.python)("a usual mistake", LONG, () => {
     failsItsScenario,
   );
 
-  const BY_CHANCE = /refuses a vote|other number|out of the snapshot|for the latest/;
+  const BY_CHANCE = /rejects a candidate|other number|out of the snapshot|for the latest/;
   nightly.each(MISTAKES.filter(({ name }) => BY_CHANCE.test(name)))(
     "fails in random runs too: $name",
     async ({ files, stage, property }) => {
@@ -43,7 +43,7 @@ describe.runIf(IS_HERE.python)("a usual mistake", LONG, () => {
   );
 });
 
-// The judges are the same for all languages. These show that each skeleton feeds them.
+// The checks are the same for all languages. These show that each skeleton feeds them.
 describe.each([
   ["go", "service.go", ", snapshot.Sessions", ", s.sessions", "key-value", "RequestsRunOnce"],
   ["go", "raft.go", "read.round <= m.Round", "true", "reads", "LeaderIsConfirmed"],
@@ -140,7 +140,7 @@ describe.runIf(IS_HERE.python)("a planted bug", LONG, () => {
 describe.runIf(IS_HERE.go)("the Raft with four faults", LONG, () => {
   const REPAIRS = {
     "a refused vote does not reset the election timer": [
-      ["r.ResetElectionTimer() // MISTAKE: also when the vote is refused", ""],
+      ["r.ResetElectionTimer() // MISTAKE: also when the vote is not granted", ""],
     ],
     "a replaced leader does not reset the election timer": [
       ["r.ResetElectionTimer() // MISTAKE: also for a deposed leader", ""],

@@ -31,7 +31,7 @@ export const GLOBAL_DISK = raft(
 
 export const MISTAKES: readonly Mistake[] = [
   {
-    name: "resets the timer when it refuses a vote",
+    name: "resets the timer when it rejects a candidate",
     stage: "elections",
     test: "a refused vote does not reset the election timer",
     property: "TimerKeepsRunning",
@@ -304,7 +304,7 @@ export const MISTAKES: readonly Mistake[] = [
     "asks only its first peer again": "if self.reads and peer == self.peers[0]:",
     "asks again only three times":
       "self.asked = getattr(self, 'asked', []) + [(peer, self.round)]\n            if self.reads and self.asked.count((peer, self.round)) <= 3:",
-    "refuses the reads that wait at a heartbeat":
+    "rejects the reads that wait at a heartbeat":
       "while self.reads: self.refuse_read(self.reads.pop()[0])\n            if self.reads:",
   }).map(([name, line]) => ({
     name,

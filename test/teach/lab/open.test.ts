@@ -8,7 +8,7 @@ import { IS_HERE, LONG, labFolders } from "./folders.ts";
 
 const { cwd, folderWith } = labFolders();
 
-// npm test opens a trace by handler in the same view.
+// npm test opens a handler trace in the same view.
 describe.runIf(CHROMIUM !== null && IS_HERE.python)(`--open${WITHOUT_CHROMIUM}`, LONG, () => {
   const chromium = shownPage();
 

@@ -60,7 +60,7 @@ export const leaderDies: Lesson = {
     },
     {
       moves: elected("s2", "s3"),
-      text: "The others elect a leader. s2 leads term 2. The log of s2 is empty: x=1 is only on the disk of s1.",
+      text: "The others elect a leader. s2 leads term 2. The log of s2 is empty: only s1 has persisted x=1.",
       clients: [{ server: "s1", command: "x=1", answer: null }],
     },
     {

@@ -20,7 +20,7 @@ export const election: Lesson = {
     },
     {
       moves: ["s2 HandleRequestVoteRequest s1"],
-      text: "s2 receives the request, adopts its larger term, and checks three rules. TermIsStale is false: the request is not old. VoteIsFree is true: s2 has given no vote in this term. LogIsUpToDate is true: the log of s1 is as good as its own. So s2 has voted for s1.",
+      text: "s2 receives this RequestVote message, adopts its larger term, and checks three rules. TermIsStale is false: the request is not old. VoteIsFree is true: s2 has given no vote in this term. LogIsUpToDate is true: the log of s1 is as good as its own. So s2 has voted for s1.",
       question: {
         ask: "s1 has its own vote, and the vote of s2 is on its way. How many votes does s1 need?",
         answers: [
@@ -119,11 +119,11 @@ export const splitVote: Lesson = {
         "s4 HandleRequestVoteRequest s1",
         "s3 HandleRequestVoteRequest s2",
       ],
-      text: "The other two requests arrive too late. VoteIsFree is false, so both are refused.",
+      text: "The other two requests arrive too late. VoteIsFree is false, so both are rejected.",
     },
     {
       moves: [],
-      refused: "s1 BecomeLeader",
+      notEnabled: "s1 BecomeLeader",
       text: "BecomeLeader is impossible for s1 and s2. IsMajority is false, since each has 2 of 4 votes. Press “Spec and code” to see the formula.",
     },
     {
@@ -152,7 +152,7 @@ export const betterTerm: Lesson = {
   pages: [
     {
       moves: elected("s1", "s2"),
-      text: "s1 leads term 1. s3 does not know that: the request for its vote is still on its way.",
+      text: "s1 leads term 1. s3 does not know that: the RequestVote message of s1 is still on its way.",
     },
     {
       moves: ["s3 Timeout"],
@@ -160,7 +160,7 @@ export const betterTerm: Lesson = {
     },
     {
       moves: ["s1 HandleRequestVoteRequest s3"],
-      text: "s1 is asked for its vote in term 1. VoteIsFree is false, since s1 has voted for itself. So it refuses. Each server has one vote in a term, so term 1 cannot get a second leader.",
+      text: "s1 is asked for its vote in term 1. VoteIsFree is false, since s1 has voted for itself. So it rejects the request. Each server has one vote in a term, so term 1 cannot get a second leader.",
     },
     {
       moves: ["s3 HandleRequestVoteResponse s1", "s3 Timeout"],
@@ -175,7 +175,7 @@ export const betterTerm: Lesson = {
               "Every server that sees a larger term adopts it and becomes a follower, even a leader. In the new term its vote is free, and the log of s3 is as good as its own.",
           },
           {
-            text: "It refuses: there is a leader already",
+            text: "It rejects s3: there is a leader already",
             isRight: false,
             because:
               "Only in term 1. Terms are Raft’s clock: a smaller term is over. Raft gives up a good leader rather than have two servers disagree on who leads.",
@@ -194,7 +194,7 @@ export const betterTerm: Lesson = {
     },
     {
       moves: ["s3 HandleRequestVoteResponse s1", "s3 BecomeLeader"],
-      text: "s3 leads term 2. No term ever had two leaders. A late message that s1 sent as leader of term 1 may still arrive. Every server that knows term 2 refuses it.",
+      text: "s3 leads term 2. No term ever had two leaders. A late message that s1 sent as leader of term 1 may still arrive. Every server that knows term 2 rejects it.",
     },
   ],
 };
@@ -202,13 +202,13 @@ export const betterTerm: Lesson = {
 export const rememberedVote: Lesson = {
   id: "restart",
   title: "A restart that must remember its vote",
-  about: "What a server writes to disk. Without the vote, one term can get two leaders.",
+  about: "What a server persists. Without the vote, one term can get two leaders.",
   section: "5, Figure 2",
   servers: 3,
   pages: [
     {
       moves: ["s1 Timeout", "s2 HandleRequestVoteRequest s1"],
-      text: "s1 is a candidate in term 1. s2 has voted for s1. Before s2 answered, it wrote its term and its vote to disk. This lesson shows why.",
+      text: "s1 is a candidate in term 1. s2 has voted for s1. Before s2 answered, it persisted its term and its vote: it wrote them to disk. This lesson shows why.",
     },
     {
       moves: ["s1 HandleRequestVoteResponse s2", "s1 BecomeLeader"],
@@ -231,12 +231,12 @@ export const rememberedVote: Lesson = {
             because: "To s2 its vote looks free. So it gives it again, in the same term.",
           },
           {
-            text: "It refuses, since s1 leads",
+            text: "It rejects s3, since s1 leads",
             isRight: false,
             because: "s2 does not know that. It remembers neither its vote nor the leader.",
           },
           {
-            text: "It refuses: it remembers that it was in term 1",
+            text: "It rejects s3: it remembers that it was in term 1",
             isRight: false,
             because:
               "The request is of term 1 too, so the term does not forbid a vote. Only the vote for s1 would, and s2 has forgotten it.",
@@ -250,7 +250,7 @@ export const rememberedVote: Lesson = {
     },
     {
       moves: ["s3 HandleRequestVoteResponse s2", "s3 BecomeLeader"],
-      text: "s3 leads term 1, and s1 still leads term 1. Election Safety is violated. Press its name above to see the formula and the two elections. This is why a server writes its vote to disk before it sends it.",
+      text: "s3 leads term 1, and s1 still leads term 1. Election Safety is violated. Press its name above to see the formula and the two elections. This is why a server persists its vote before it sends it.",
       violated: ["OneVoteATerm", "ElectionSafety"],
     },
   ],

@@ -64,7 +64,7 @@ export const figure7Logs: Lesson = {
       moves: [...SEVEN_TERMS, "s1 Timeout"],
       text: "Seven leaders have crashed, and left the logs of the paper’s Figure 7. Each entry shows its term. The paper writes (a) for s2, (b) for s3, and so on. Now s1 is a candidate in term 8.",
       question: {
-        ask: "Which servers refuse to vote for s1?",
+        ask: "Which servers will not vote for s1?",
         answers: [
           {
             text: "s4 and s5",

@@ -38,7 +38,7 @@ export const figure7: Lesson = {
             text: "No: its own log is more up-to-date",
             isRight: true,
             because:
-              "The last entries are of the same term, and the log of s3 is longer. A leader must have every committed entry, since followers get entries only from it. Every majority has a server with them all, which refuses a candidate that lacks one.",
+              "The last entries are of the same term, and the log of s3 is longer. A leader must have every committed entry, since followers get entries only from it. Every majority has a server with them all, which rejects a candidate that lacks one.",
           },
           {
             text: "Yes: first come, first served",
@@ -63,7 +63,7 @@ export const figure7: Lesson = {
     },
     {
       moves: ["s3 HandleRequestVoteRequest s2"],
-      text: "LogIsUpToDate is false, so s3 refuses. It adopts the larger term all the same: s3 is a follower in term 2.",
+      text: "LogIsUpToDate is false, so s3 rejects s2. It adopts the larger term all the same: s3 is a follower in term 2.",
     },
     {
       moves: ["s2 HandleRequestVoteResponse s3", ...elected("s3", "s2")],
@@ -76,7 +76,7 @@ export const figure7: Lesson = {
         "s3 SendAppendEntries s2",
         "s2 HandleAppendEntriesRequest s3",
       ],
-      text: "A client sends the command “c” to s3, which sends it on to s2. s2 refuses it, since it lacks “b”, the entry before. So s3 sends both. “b” is on s1, s2 and s3. “c” is on s2 and s3. A follower can also have entries that its leader lacks. The leader overwrites those, as in the lesson on a replaced leader. The next lesson shows logs of both kinds.",
+      text: "A client sends the command “c” to s3, which sends it on to s2. s2 rejects it, since it lacks “b”, the entry before. So s3 sends both. “b” is on s1, s2 and s3. “c” is on s2 and s3. A follower can also have entries that its leader lacks. The leader overwrites those, as in the lesson on a replaced leader. The next lesson shows logs of both kinds.",
     },
   ],
 };

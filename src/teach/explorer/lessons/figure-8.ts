@@ -59,7 +59,7 @@ const MAY_S1_COMMIT: Question = {
       text: "Yes: it is on a majority",
       isRight: false,
       because:
-        "That is the trap of Figure 8. The three servers refuse a candidate only if its log is less up-to-date than theirs. The last entry of s5 is of term 2, newer than x. Go on and see.",
+        "That is the trap of Figure 8. The three servers reject a candidate only if its log is less up-to-date than theirs. The last entry of s5 is of term 2, newer than x. Go on and see.",
     },
     {
       text: "Yes: s1 accepted x itself, in term 1",
@@ -108,7 +108,7 @@ export const figure8: Lesson = {
     },
     {
       moves: [],
-      refused: "s1 AdvanceCommitIndex 1",
+      notEnabled: "s1 AdvanceCommitIndex 1",
       text: "AdvanceCommitIndex is impossible for s1. EntryIsOfThisTerm is false: the entry is of term 1, and s1 leads term 3. So s1 tells no client that x is done.",
     },
     {
@@ -252,7 +252,7 @@ export const figure8Saved: Lesson = {
         "s2 HandleRequestVoteRequest s5",
         "s3 HandleRequestVoteRequest s5",
       ],
-      text: "Now (d) cannot happen. s5 restarts and asks for votes in term 4. s2 and s3 refuse. LogIsUpToDate is false: their last entry is of term 3, and that of s5 is of term 2. s4 has voted for s5, but 2 of 5 votes is no majority. Every property holds, and this time x is safe.",
+      text: "Now (d) cannot happen. s5 restarts and asks for votes in term 4. s2 and s3 reject it. LogIsUpToDate is false: their last entry is of term 3, and that of s5 is of term 2. s4 has voted for s5, but 2 of 5 votes is not a majority. Every property holds, and this time x is safe.",
       violated: [],
     },
   ],

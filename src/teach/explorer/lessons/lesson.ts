@@ -24,10 +24,10 @@ export interface LessonPage {
   readonly moves: readonly string[];
   readonly text: string;
   /**
-   * A step that is impossible here, in the same notation. Its guards are shown in place of the last
-   * step.
+   * A step that is not enabled here, in the same notation. Its guards are shown in place of the
+   * last step.
    */
-  readonly refused?: string;
+  readonly notEnabled?: string;
   /** At most two. */
   readonly clients?: readonly Client[];
   readonly question?: Question;

@@ -35,7 +35,7 @@ export const addedServer: Lesson = {
             text: "It could become leader with its empty log",
             isRight: false,
             because:
-              "Voters refuse a candidate whose log is less up-to-date than theirs. So s4 cannot win before it has every committed entry.",
+              "Voters reject a candidate whose log is less up-to-date than theirs. So s4 cannot win before it has every committed entry.",
           },
           {
             text: "The members of a cluster cannot change while it runs",
@@ -88,7 +88,7 @@ export const jointConsensus: Lesson = {
     },
     {
       moves: [],
-      refused: "s1 ChangeConfiguration s1,s4,s5",
+      notEnabled: "s1 ChangeConfiguration s1,s4,s5",
       text: "ChangeConfiguration is impossible for s1 in one step. IsOneVoterApart is false: two voters would go, and two would come. If that were allowed, s2 and s3 could elect a leader by the old members, while s1, s4 and s5 commit by the new ones.",
     },
     {
@@ -120,7 +120,7 @@ export const jointConsensus: Lesson = {
     },
     {
       moves: [...sent("s1", ["s4"], "0+2"), ...sent("s1", ["s5"], "0+2")],
-      refused: "s1 AdvanceCommitIndex 2",
+      notEnabled: "s1 AdvanceCommitIndex 2",
       text: "s4 and s5 have the whole log. AdvanceCommitIndex is impossible for s1: of the old set, it counts 1 of 3, no majority.",
     },
     {
@@ -175,7 +175,7 @@ export const withoutJoint: Lesson = {
             because: "s2 has never received the entry with those members.",
           },
           {
-            text: "None: it is no member any more",
+            text: "None: it is no longer a member",
             isRight: false,
             because: "s2 does not know that. In its log it is one of three members.",
           },
@@ -220,7 +220,7 @@ export const flawOf2015: Lesson = {
     },
     {
       moves: [],
-      refused: "s2 ChangeConfiguration s2,s3,s4",
+      notEnabled: "s2 ChangeConfiguration s2,s3,s4",
       text: "s2 wants to remove s1. ChangeConfiguration is impossible for s2. OwnTermIsCommitted is false: a leader must first commit an entry of its own term. This is the rule that was missing until 2015.",
       question: {
         ask: "What does an entry of its own term change?",
@@ -229,7 +229,7 @@ export const flawOf2015: Lesson = {
             text: "The change that s1 began can no longer win",
             isRight: true,
             because:
-              "A majority then has an entry of term 2. It refuses s1, whose last entry is of term 1. So only one of the two changes can survive.",
+              "A majority then has an entry of term 2. It rejects s1, whose last entry is of term 1. So only one of the two changes can survive.",
           },
           {
             text: "s2 learns what s1 has in its log",

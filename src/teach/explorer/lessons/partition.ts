@@ -51,8 +51,8 @@ export const twoLeaders: Lesson = {
     },
     {
       moves: ["s1 ClientRequest a", ...sent("s1", ["s2"])],
-      refused: "s1 AdvanceCommitIndex 1",
-      text: "A client that reaches only the smaller side sends the command “a” to s1. “a” is on s1 and s2. AdvanceCommitIndex is impossible for s1: 2 of 5 is no majority. So the client gets no answer, rather than a false one.",
+      notEnabled: "s1 AdvanceCommitIndex 1",
+      text: "A client that reaches only the smaller side sends the command “a” to s1. “a” is on s1 and s2. AdvanceCommitIndex is impossible for s1: 2 of 5 is not a majority. So the client gets no answer, rather than a false one.",
       clients: [{ server: "s1", command: "a", answer: null }],
     },
     {

@@ -30,7 +30,7 @@ export const disturbance: Lesson = {
             text: "Nothing: it finds a leader and follows it",
             isRight: false,
             because:
-              "The leader is of term 1. s3 is in term 4, and refuses the requests of smaller terms.",
+              "The leader is of term 1. s3 is in term 4, and rejects the requests of smaller terms.",
           },
           {
             text: "It leads: its term is the largest",

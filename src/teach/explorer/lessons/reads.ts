@@ -66,8 +66,8 @@ export const reads: Lesson = {
     },
     {
       moves: ["s1 ConfirmLeadership"],
-      refused: "s1 AnswerRead 1 1",
-      text: "s1 asks both others: do I still lead? Neither hears it. AnswerRead is impossible for s1: only s1 itself confirms, and 1 of 3 is no majority. So the client waits. That is the price: without a majority, no answer.",
+      notEnabled: "s1 AnswerRead 1 1",
+      text: "s1 asks both others: do I still lead? Neither hears it. AnswerRead is impossible for s1: only s1 itself confirms, and 1 of 3 is not a majority. So the client waits. That is the price: without a majority, no answer.",
       clients: [{ server: "s1", command: "x?", answer: null }],
       question: {
         ask: "Suppose that the network works again, and that the question reaches s2, which leads term 2. What happens?",

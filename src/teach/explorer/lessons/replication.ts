@@ -98,9 +98,9 @@ export const slowFollower: Lesson = {
     },
     {
       moves: ["heal", "s1 SendAppendEntries s3 1+1", "s3 HandleAppendEntriesRequest s1"],
-      text: "The network works again. The leader does not know what s3 lacks, so it first tries only the newest entry. PreviousEntryExists is false: the request continues after index 1, and the log of s3 is empty. So s3 refuses. A log has no gaps.",
+      text: "The network works again. The leader does not know what s3 lacks, so it first tries only the newest entry. PreviousEntryExists is false: the request continues after index 1, and the log of s3 is empty. So s3 rejects it. A log has no gaps.",
       question: {
-        ask: "The refusal says where the log of s3 ends. What will the leader do next?",
+        ask: "The rejection says where the log of s3 ends. What will the leader do next?",
         answers: [
           {
             text: "Go back, and send from there",
@@ -124,7 +124,7 @@ export const slowFollower: Lesson = {
     },
     {
       moves: ["s1 HandleAppendEntriesResponse s3"],
-      text: "The refusal arrives. nextIndex of s1 for s3 is 1: the leader will send its entries from there.",
+      text: "The rejection arrives. nextIndex of s1 for s3 is 1: the leader will send its entries from there.",
     },
     {
       moves: ["s1 SendAppendEntries s3", "s3 HandleAppendEntriesRequest s1"],

@@ -52,11 +52,11 @@ export const snapshots: Lesson = {
     },
     {
       moves: ["s1 CompactLog 2"],
-      text: "MayCompact is true: index 2 is applied. s1 saves a snapshot of its state up to index 2, and deletes those two entries. It keeps the index and term of the last one, for later requests. The third entry stays in the log. (The specification keeps whole logs, to check the properties. This page shows what a server has.)",
+      text: "MayCompact is true: index 2 is applied. s1 persists a snapshot of its state up to index 2, and deletes those two entries. It keeps the index and term of the last one, for later requests. The third entry stays in the log. (The specification keeps whole logs, to check the properties. This page shows what a server has.)",
     },
     {
       moves: ["heal"],
-      refused: "s1 SendAppendEntries s3 0+3",
+      notEnabled: "s1 SendAppendEntries s3 0+3",
       text: "s3 is back. The log of s3 is empty, so it needs the entry at index 1, which the leader has deleted. SendAppendEntries is impossible for s1 where the request begins before the end of the snapshot.",
     },
     {
@@ -78,7 +78,7 @@ export const snapshots: Lesson = {
     },
     {
       moves: ["crash s3", "s3 Restart"],
-      text: "s3 crashes and restarts. Its snapshot and its log were on its disk. Everything in a snapshot is committed, so the commit index of s3 is 2. Without a snapshot it would be 0. s3 still has the third entry, but no longer knows that it is committed. The leader will tell it.",
+      text: "s3 crashes and restarts. Its snapshot and its log are persistent state. Everything in a snapshot is committed, so the commit index of s3 is 2. Without a snapshot it would be 0. s3 still has the third entry, but no longer knows that it is committed. The leader will tell it.",
       violated: [],
     },
   ],

@@ -1,4 +1,4 @@
-/** A trace by handler. Its calls are not steps of Raft.tla, so the command has judged them. */
+/** A handler trace. Its calls are not steps of Raft.tla, so the command has checked them. */
 import { changeLog, type Recording, type ShownEntry } from "../../../../trace-check/browser.ts";
 import type { Frame, TakenStep } from "./frame.ts";
 import { choice } from "./move.ts";

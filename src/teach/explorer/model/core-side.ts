@@ -53,7 +53,7 @@ export function createCluster(
  * Takes a step by calling the implementation's function for its action.
  *
  * @param forgotten the rule that the implementation forgets; null for none
- * @returns the result, or a sentence that says why the implementation refuses the step
+ * @returns the result, or a sentence that says why the step is not enabled in the code
  */
 export function takeInCore(
   cluster: Cluster,
@@ -73,8 +73,8 @@ export function takeInCore(
   const server =
     step.action === "Restart" ? restart(options, storedOf(before)) : copyOf(before, rules);
   server.observer = observer;
-  const refused = step.action === "Restart" ? null : takeOrStop(server, step, forgotten);
-  if (refused !== null) return refused;
+  const reason = step.action === "Restart" ? null : takeOrStop(server, step, forgotten);
+  if (reason !== null) return reason;
   const { messages, electionTimerReset } = takeOutput(server);
   server.observer = null;
   const [seenStep] = seen;

@@ -46,7 +46,7 @@ export interface Timer {
 }
 
 export interface Frame {
-  /** What to draw in place of `state`. Only a trace by handler has it. */
+  /** What to draw in place of `state`. Only a handler trace has it. */
   readonly view?: ClusterView;
   /** The spec's state. If the spec has no result for the step, it is the state before. */
   readonly state: State;
@@ -154,7 +154,7 @@ function takeStep(frame: Frame, choice: Choice, spec: SpecSide): Frame | string 
   if (before === undefined) return `there is no server ${choice.server}`;
   const taken = takeInCore(cluster, { ...choice, received }, forgotten?.rule ?? null);
   if (typeof taken === "string") return taken;
-  // The code has taken the step. It is now logged as an event, and the spec judges that event.
+  // The code has taken the step. It is now logged as an event, and checked against the spec.
   const seq = (frame.seqs.get(choice.server) ?? 0) + 1;
   const event = eventOf(spec.servers, before, taken, received as Message | null, seq);
   const checked = check(spec, frame, event, received);

@@ -39,7 +39,7 @@ export function withKept(
 ): State {
   if (forgotten !== RULE) return { ...after, [keptBy(server)]: undefined };
   const all = union(historyOf(now), historyOf(after));
-  // An erased configuration is not on disk, so it does not survive a restart.
+  // An erased configuration is not persistent, so it does not survive a restart.
   const kept = isRestart ? EMPTY_SET : knownTo(server, now);
   const whole = { ...after, configurations: all, [keptBy(server)]: kept };
   return { ...whole, [keptBy(server)]: knownTo(server, whole) };
@@ -75,7 +75,7 @@ function historyOf({ configurations = EMPTY_SET }: State): Value {
 }
 
 /**
- * The name under which a state has what a server keeps. It is no variable of the spec, so
+ * The name under which a state has what a server keeps. It is not a variable of the spec, so
  * `withKept` must write it after each of that server's steps.
  */
 function keptBy(server: string): string {

@@ -103,8 +103,8 @@ export class RecordedPath extends Path {
   }
 
   /**
-   * Fills `#states` and `violated`, and returns the divergence. It judges like the checker, but
-   * continues after a violated property. Only the first violating step is recorded, since later
+   * Fills `#states` and `violated`, and returns the divergence. It works like the trace checker,
+   * but continues after a violated property. Only the first violating step is recorded, since later
    * ones begin in a wrong state.
    */
   #check(): Divergence | null {

@@ -71,7 +71,8 @@ export function replaySteps(session: Session, steps: readonly Planned[]): Sessio
 /**
  * Delivers a message. If it is the last copy and is needed later, it is duplicated first.
  *
- * @returns the session after that; the reason if a move is refused; null if no such message is under way
+ * @returns the session after that; the reason if a move is not enabled; null if no such message is
+ * under way
  */
 function receive(
   session: Session,

@@ -92,7 +92,7 @@ function Explorer({ page }: { readonly page: PageState }) {
               <StepPanel
                 session={session}
                 frame={frame}
-                refused={lessonPageAt(page)?.refused ?? null}
+                notEnabled={lessonPageAt(page)?.notEnabled ?? null}
               />
             )}
             {page.tab === "properties" && <PropertiesPanel page={page} />}

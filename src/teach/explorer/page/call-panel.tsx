@@ -1,4 +1,4 @@
-/** One line of a trace by handler, with the verdict of `lockstep check` on it. */
+/** One line of a handler trace, with the verdict of `lockstep check` on it. */
 import type { CallsPath } from "../model/calls-path.ts";
 import { WhyNot } from "./divergence.tsx";
 import { MovePanel } from "./move-panel.tsx";

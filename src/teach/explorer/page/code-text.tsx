@@ -10,7 +10,7 @@ const KEYWORD =
   /(\/\/[^\n]*|\/\*[\s\S]*?\*\/)|("[^"]*"|`[^`]*`)|\b(export|function|const|let|if|else|return|throw|new|for|of|true|false|null|void)\b/g;
 const CALL = /\brules\.(\w+)\(?/g;
 
-/** What the code's rules answered in a step, or when it refused one. */
+/** What the code's rules returned in a step, or for a step that is not enabled. */
 export type Answers = Pick<StepFacts, "calls" | "against" | "forgotten">;
 
 interface Props {

@@ -30,8 +30,8 @@ function noteUnreadable(error: unknown): void {
 }
 
 /**
- * Shows one of the traces. The page's own reader of steps tries first. If it refuses a file, the
- * whole checker judges all files in a worker.
+ * Shows one of the traces. The page's own reader of step traces tries first. If it cannot read a
+ * file, the whole checker checks all files in a worker.
  */
 async function openSources(sources: readonly Source[]): Promise<void> {
   const steps = await loadReadableSteps(sources);
@@ -48,7 +48,7 @@ async function openSources(sources: readonly Source[]): Promise<void> {
     return;
   }
   const { notes } = showsChecked ? checked : steps;
-  // The reader of steps also refuses good traces of other kinds, so the checker has the last word.
+  // The reader of step traces also fails on valid traces of other kinds, so the checker decides.
   const { traces: readable, malformed } = checked ?? steps;
   const traces = readable + new Set(malformed.map(({ file }) => file)).size;
   const all = [
@@ -101,7 +101,7 @@ function openSteps(trace: TraceToCheck, { notes, isEmbedded, hasMalformed }: Ori
   const path = new RecordedPath(trace);
   const [firstViolation] = path.violated.values();
   const failsAt = path.divergesAt ?? firstViolation;
-  // Only the beginning of a malformed trace was judged, so the lack of a failure is not a pass.
+  // Only the beginning of a malformed trace was checked, so the lack of a failure is not a pass.
   const note = hasMalformed && failsAt === undefined ? NO_VERDICT : outcome(path, firstViolation);
   store.show(
     { spec: path.spec, path, position: failsAt ?? 0, branches: [] },

@@ -26,7 +26,7 @@ export function Legend() {
           a full purple clock: its timeout has elapsed; but you may have it elapse at any moment
         </Shape>
         <Shape shape={<Pill radius={8} />}>
-          round: a vote is asked for, given (✓) or refused (✗)
+          round: a vote is requested, granted (✓) or rejected (✗)
         </Shape>
         <Shape shape={<Pill radius={2} />}>
           square: a leader’s request with so many entries (beat: none), or the answer: the log

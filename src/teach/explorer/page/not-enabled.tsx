@@ -24,7 +24,7 @@ export function NotEnabled({ session, frame, words }: Props) {
   const server = cluster?.get(event.server);
   const step = { ...move.choice, received: message };
   const calls = server === undefined ? [] : rulesAskedFor(server, step, forgotten?.rule ?? null);
-  // The code stops at the first rule that refuses.
+  // The code stops at the first rule that is false.
   const against = new Set(calls.slice(-1).flatMap(({ rule, answer }) => (answer ? [] : rule)));
   return (
     <div class="step">

@@ -1,4 +1,4 @@
-/** The properties as lamps. A lamp turns red at the step that violates its property. */
+/** A button for each property. It turns red at the step that violates the property. */
 
 import { useState } from "preact/hooks";
 import { text } from "../../../tla/engine/generated/explained-raft.ts";

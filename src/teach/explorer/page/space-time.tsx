@@ -73,7 +73,7 @@ export function SpaceTime({ session, initialWidth = 1200, hasCaption = false }: 
       <rect class="now" x={x(current) - STEP / 2} y={0} width={STEP} height={height} />
       {spec.servers.map((server) => (
         <g key={server}>
-          <line class="life" x1={LEFT} x2={width} y1={y(server)} y2={y(server)} />
+          <line class="lifeline" x1={LEFT} x2={width} y1={y(server)} y2={y(server)} />
           <text x={4} y={y(server) + 4}>
             {server}
           </text>

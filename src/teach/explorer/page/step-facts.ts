@@ -21,7 +21,7 @@ export interface StepFacts {
   readonly explained: Explained | null;
   readonly before: TracedState;
   readonly after: TracedState;
-  /** The implementation's next state, or a sentence that says why it refuses the step. */
+  /** The implementation's next state, or a sentence that says why the step is not enabled. */
   readonly core: TracedState | string;
   readonly calls: readonly RuleCall[];
   /** What was forgotten when the step was taken. */

@@ -17,12 +17,12 @@ import { ruleNamed } from "./texts.ts";
 import { moveWords } from "./words.ts";
 
 interface Props extends Moment {
-  /** An impossible step to show in place of the one that was taken; null for none. */
-  readonly refused: string | null;
+  /** A step that is not enabled, to show in place of the one that was taken; null for none. */
+  readonly notEnabled: string | null;
 }
 
-export function StepPanel({ session, frame, refused }: Props) {
-  if (refused !== null) return <NotEnabled session={session} frame={frame} words={refused} />;
+export function StepPanel({ session, frame, notEnabled }: Props) {
+  if (notEnabled !== null) return <NotEnabled session={session} frame={frame} words={notEnabled} />;
   const facts = factsOf(session, frame);
   if (facts === null) return <NoStep frame={frame} />;
   const { step, explained } = facts;
@@ -157,9 +157,9 @@ function NoStep({ frame }: { readonly frame: Frame }) {
     <div class="step empty">
       <h2>{moveWords(frame.move, null)}</h2>
       <p>
-        This is no action of the specification, and no step of the code. In the specification’s
-        network a message that was sent may be received never, once, again, and at any time; and a
-        server that is down is one that takes no step. So every fault is in it already.
+        This is not an action of the specification, nor a step of the code. The specification
+        already allows every fault. In its network, a message may arrive never, once or many times,
+        and at any time. A server that is down just takes no step.
       </p>
     </div>
   );

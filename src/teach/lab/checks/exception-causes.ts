@@ -43,7 +43,7 @@ export function causeOfException(
   { hasService }: { hasService: boolean },
 ): LikelyCause | null {
   const last = moves.at(-1);
-  // The first start of a server is no move, and no rule of Raft applies to it.
+  // The first start of a server is not a move, and no rule of Raft applies to it.
   if (property !== "NeverThrows" || !last?.move) return null;
   // The earlier stages have tested the Raft, and any of its handlers may call the service.
   if (hasService) return { diagnosis: `The rule for this stage: ${SERVICE}`, instead: "" };

@@ -1,4 +1,4 @@
-/** What the lab judges besides the specification, from what the skeleton has observed. */
+/** What the lab checks besides the specification, from what the skeleton has observed. */
 import type { Fields, Summary } from "../../../fuzz/adapter/answer.ts";
 import type { AdvisedViolation, ExtraChecker } from "../../../fuzz/adapter/extra-checker.ts";
 import type { MoveRecord } from "../../../fuzz/adapter/move-record.ts";
@@ -12,7 +12,7 @@ import { checkSaving } from "./saving.ts";
 import { ServiceChecker } from "./service.ts";
 import { checkTimer } from "./timers.ts";
 
-/** The judge of one run. An adapter of one's own is judged only by the fields that it gives. */
+/** The checker of one run. For a student's own adapter, it checks only the fields that are there. */
 export class LabChecker implements ExtraChecker {
   readonly clients: ServiceClients | undefined;
   readonly causeOf: ExtraChecker["causeOf"] = (property, moves) =>
@@ -36,12 +36,12 @@ export class LabChecker implements ExtraChecker {
   }
 
   /**
-   * The first fault of a move. Several judges remember earlier moves, so each move must come here
+   * The first fault of a move. Several checks remember earlier moves, so each move must come here
    * once, in order.
    *
    * @param before the state of the server before the move
    * @param answer what the adapter has answered. Without `applied`, `timerReset` or
-   * `sentBeforeSave`, the judge of that field is skipped.
+   * `sentBeforeSave`, the check of that field is skipped.
    */
   check(
     record: MoveRecord,
@@ -56,7 +56,7 @@ export class LabChecker implements ExtraChecker {
     return (
       (applied === undefined ? null : checkApplied(record, before, seen)) ??
       (typeof isReset === "boolean" ? checkTimer(record, before, isReset) : null) ??
-      // A folder of an earlier edition keeps its verdicts, so it does not get the newer judges.
+      // A folder of an earlier edition keeps its verdicts, so it does not get the newer checks.
       (this.#edition >= 2 ? this.#checkSent(record, sentBeforeSave) : null) ??
       (this.#edition >= 3 ? checkLuck(record, before, noted, terms) : null) ??
       this.#service?.check(record, service, commands) ??

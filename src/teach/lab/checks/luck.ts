@@ -1,6 +1,6 @@
 /**
- * The specification judges one run, and allows a step that earlier messages happen to justify. The
- * lab judges code, which takes the same step in a run without that luck, and loses data there.
+ * The conformance check sees one run, and allows a step that earlier messages happen to justify.
+ * The lab checks code. That takes the same step in a run without that luck, and loses data there.
  */
 import { type Summary, withNormalizedNames } from "../../../fuzz/adapter/answer.ts";
 import type { AdvisedViolation } from "../../../fuzz/adapter/extra-checker.ts";

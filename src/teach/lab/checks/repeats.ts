@@ -9,7 +9,7 @@ export const MOST_REPEATED = 8;
 interface Progress {
   /** The highest matchIndex in the follower's responses. */
   readonly acknowledged: number;
-  /** After a refusal or a late response, a correct leader may go back until it gets further. */
+  /** After a rejection or a late response, a correct leader may go back until it gets further. */
   readonly mayGoBack: boolean;
 }
 

@@ -24,8 +24,8 @@ export function checkSaving(
 }
 
 /**
- * What a message promises, in words; null if nothing. A leader may send its entries while it saves
- * them, and a refusal promises nothing.
+ * What a message promises, in words; null if nothing. A leader may send its entries while it
+ * persists them, and a rejection promises nothing.
  */
 function promiseOf({ type, to, content }: Packet): string | null {
   const { votegranted, success } = withNormalizedNames(content);

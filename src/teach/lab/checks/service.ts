@@ -1,4 +1,4 @@
-/** Judges a key-value service by a model that executes each committed request once. */
+/** Checks a key-value service against a model that executes each committed request once. */
 import { isObject } from "../../../fuzz/adapter/answer.ts";
 import type { AdvisedViolation } from "../../../fuzz/adapter/extra-checker.ts";
 import type { MoveRecord } from "../../../fuzz/adapter/move-record.ts";

@@ -1,6 +1,6 @@
 /**
- * Judges the election timer by Figure 2. A wrong timer never makes Raft unsafe, so the specification
- * does not see it. But it can delay an election for ever.
+ * Checks the election timer against Figure 2. A wrong timer never makes Raft unsafe, so the
+ * specification does not see it. But it can delay an election for ever.
  */
 import { type Summary, withNormalizedNames } from "../../../fuzz/adapter/answer.ts";
 import type { AdvisedViolation } from "../../../fuzz/adapter/extra-checker.ts";
@@ -22,7 +22,7 @@ export function checkTimer(
       property: "TimerIsReset",
       explanation: `${id} ${event.text}, but did not reset its election timer. It may soon begin a needless election.`,
       advice:
-        "Call {resetElectionTimer} when you grant a vote, and at each request of the current leader, also one that you refuse (chapter 3; Figure 2).",
+        "Call {resetElectionTimer} when you grant a vote, and at each request of the current leader, also one that you reject (chapter 3; Figure 2).",
     };
   }
   // A candidate that becomes a follower may start its timer anew.
@@ -47,11 +47,12 @@ function eventOf({ host: { state }, call, received, sent = [] }: MoveRecord, bef
   if (type === "RequestVoteRequest") {
     const grants = sent.some(({ content }) => withNormalizedNames(content).votegranted === true);
     // Figure 2 does not say what a further request does, from the candidate that has the vote.
-    if (!grants) return state.vote === from ? null : mustNotReset(`refused its vote to ${from}`);
+    if (!grants)
+      return state.vote === from ? null : mustNotReset(`did not grant its vote to ${from}`);
     const isNew = state.term !== before.term || state.vote !== before.vote;
     return isNew ? mustReset(`granted its vote to ${from}`) : null;
   }
-  // Of the other messages, only the requests of a leader are judged.
+  // Of the other messages, only the requests of a leader are checked.
   if (leaderTerm === null || !type.endsWith("Request")) return null;
   if (leaderTerm < state.term)
     return mustNotReset(`heard from ${from}, which led the earlier term ${leaderTerm}`);

@@ -98,7 +98,7 @@ export const ELECTIONS: readonly Scenario[] = [
       s.expect(
         s.state("s1").role === "Follower",
         "s1 still leads an old term.",
-        "{onAppendEntries} must refuse it with the current term, and {onAppendEntriesResponse} must adopt that term (chapter 3; §5.1).",
+        "{onAppendEntries} must reject it with the current term, and {onAppendEntriesResponse} must adopt that term (chapter 3; §5.1).",
       );
     },
   },

@@ -1,4 +1,7 @@
-/** Clients retry, and each request must run once. The judge compares all data and replies with a model. */
+/**
+ * Clients retry, and each request must run once. The checker compares all data and replies with a
+ * model.
+ */
 import type { ClientName, Sending } from "../clients.ts";
 import type { Scenario, Script } from "../script.ts";
 

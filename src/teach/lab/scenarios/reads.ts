@@ -34,7 +34,7 @@ async function servedAfterLosses(s: Script, follower: string): Promise<void> {
     );
     s.expect(
       asked.answer?.index !== undefined,
-      `s1 still leads, but refused the read ${asked.id} after its messages were lost.`,
+      `s1 still leads, but rejected the read ${asked.id} after its messages were lost.`,
       "Let a read wait while you lead, and ask each peer again in every {onHeartbeatTimeout} (chapter 9; §8).",
     );
   }
@@ -76,7 +76,7 @@ export const READS: readonly Scenario[] = [
         "s1",
         ["s2", "s3"],
         () => asked.answer !== null,
-        `s2 neither served nor refused the read ${asked.id}.`,
+        `s2 neither served nor rejected the read ${asked.id}.`,
         "In {onClientRead}, a server that does not lead must call {refuseRead} (chapter 9; §8).",
       );
     },

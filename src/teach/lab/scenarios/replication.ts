@@ -76,7 +76,7 @@ export const REPLICATION: readonly Scenario[] = [
       await s.elect("s1", "s2", "s4");
       await s.propose("s1");
       await s.deliver(late);
-      // These refusals carry the current term.
+      // These rejections carry the current term.
       await s.deliver(await s.repliesTo("s1", requests));
       await s.move("heartbeat", "s1");
       await s.replicate("s1", "s4");
@@ -95,7 +95,8 @@ export const REPLICATION: readonly Scenario[] = [
       await s.move("heartbeat", "s2");
       await s.repliesTo("s2", s.holdFor("s1"));
       await s.commit("s2", "s3");
-      // This refusal may send the leader far back, so that its next request ends before the conflict.
+      // This rejection may send the leader far back, so that its next request ends before the
+      // conflict.
       await s.deliver(await s.repliesTo("s2", first));
       await s.settle("s2", "s1");
     },
@@ -114,7 +115,7 @@ export const REPLICATION: readonly Scenario[] = [
       await s.move("timeout", "s3");
       await s.campaign("s3", "s1");
       await s.elect("s1", "s2");
-      // s2 has not heard of the last commit. Its refusal may send the leader back to the start.
+      // s2 has not heard of the last commit. Its rejection may send the leader back to the start.
       await s.deliver(await s.repliesTo("s1", first));
       await s.commit("s1", "s2");
     },
@@ -126,7 +127,7 @@ export const REPLICATION: readonly Scenario[] = [
       await leaveOneBehind(s, MOST_REPEATED + 2);
       await s.commit("s1", "s2", "s3");
       await s.commit("s1", "s2", "s3");
-      // The judge of repeats sees these requests, although no commit has needed them.
+      // The check of repeats sees these requests, although no commit has needed them.
       for (let beat = 0; beat < QUIET_HEARTBEATS; beat++) {
         await s.move("heartbeat", "s1");
         await s.exchange(["s1", "s2", "s3"]);
@@ -168,7 +169,7 @@ export const REPLICATION: readonly Scenario[] = [
       for (let count = 0; count < 3; count++) await s.propose("s1");
       await s.elect("s2", "s3");
       await s.commit("s2", "s3");
-      // The refusal of this heartbeat makes s1 a follower, which can start an election.
+      // The rejection of this heartbeat makes s1 a follower, which can start an election.
       await s.move("heartbeat", "s1");
       await s.exchange(["s1", "s3"]);
       await s.campaign("s1", "s3");

@@ -5,7 +5,7 @@ import { leaveOneBehind } from "./replication.ts";
 
 const MOST_ROUNDS = 10;
 
-/** s3 lacks a committed entry, so this voter must refuse it. The first try may only teach s3 the term. */
+/** s3 lacks a committed entry, so this voter must reject it. At first s3 may only learn the term. */
 async function rejectS3(s: Script, voter: string): Promise<void> {
   await s.campaign("s3", voter);
   await s.campaign("s3", voter);
@@ -30,7 +30,7 @@ async function goBackIntoSnapshot(s: Script, withSnapshot: "s1" | "s2"): Promise
   await s.move("heartbeat", "s2");
   await s.repliesTo("s2", s.holdFor("s1"));
   for (let count = 0; count < 2; count++) await s.commit("s2", "s3");
-  // This refusal may send the leader back into the snapshot.
+  // This rejection may send the leader back into the snapshot.
   await s.deliver(await s.repliesTo("s2", first));
   await s.settle("s2", "s1");
 }

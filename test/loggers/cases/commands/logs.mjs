@@ -35,12 +35,12 @@ replicate("fails-other-numbers", Int8Array.of(-1), Uint8Array.of(255));
 replicate("passes-other-class-ignored", new Put(), new Delete(), { types: "ignore" });
 
 overwrite("fails-class-of-entry", Put, Delete, (Kind) => new Kind());
-overwrite("refused-private", "x", { secret: new Secret() });
-match(readFileSync("refused-private.ndjson", "utf8"), /log\.1\.command\.secret\.#key: /);
-overwrite("refused-symbol", "x", new Map([[Symbol("k"), 1]]));
+overwrite("rejected-private", "x", { secret: new Secret() });
+match(readFileSync("rejected-private.ndjson", "utf8"), /log\.1\.command\.secret\.#key: /);
+overwrite("rejected-symbol", "x", new Map([[Symbol("k"), 1]]));
 const circle = {};
 circle.self = circle;
-overwrite("refused-circle", "x", circle);
+overwrite("rejected-circle", "x", circle);
 
 const waiting = (key) =>
   Object.defineProperty({ key, [Symbol("resolve")]: () => {} }, "done", {

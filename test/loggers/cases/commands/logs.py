@@ -51,8 +51,8 @@ overwrite("fails-true-for-1", {"set": 1}, {"set": True})
 overwrite("fails-class-of-entry", PutEntry, DeleteEntry, lambda kind: kind())
 overwrite("passes-local-field", "x", "x", Waiting)
 overwrite("passes-not-logged", Named(), Named())
-overwrite("refused-lock", "x", {"lock": threading.Lock()})
-assert "log.1.command.lock: " in pathlib.Path("refused-lock.ndjson").read_text()
+overwrite("rejected-lock", "x", {"lock": threading.Lock()})
+assert "log.1.command.lock: " in pathlib.Path("rejected-lock.ndjson").read_text()
 
 class Indexed(dict):
     """As a sorted or a frozen dict of a library."""
@@ -80,7 +80,7 @@ overwrite("passes-private-metadata", "x", "x", Described)
 overwrite("fails-not-logged-as-text", WithoutComma(1), WithoutComma(2))
 overwrite("passes-own-sequence", Batch(1), Batch(1))
 overwrite("fails-attribute-of-own-sequence", Batch(1), Batch(2))
-overwrite("refused-keys-of-entry", "x", "y", lambda command: {"term": 1, pathlib.PurePath("command"): command, "command": "z"})
+overwrite("rejected-keys-of-entry", "x", "y", lambda command: {"term": 1, pathlib.PurePath("command"): command, "command": "z"})
 
 def compact(server, trace):
     server.log, server.snapshot_index, server.snapshot_term = server.log[100:], 100, 1

@@ -101,7 +101,7 @@ func TestLosesTheReplyOfAnOldLife(t *testing.T) {
 	lines := record(t, func(network *rafttrace.Network, a, b *rafttrace.Node) {
 		restarts := a.Wrap("b", func(string, any, any) bool { return network.Start("b") != nil })
 		expect(t, !restarts("Raft.AppendEntries", &Args{}, &Reply{}), "the reply arrives")
-		expect(t, !b.Wrap("a", echo)("Raft.AppendEntries", &Args{}, &Reply{}), "the old life sends")
+		expect(t, !b.Wrap("a", echo)("Raft.AppendEntries", &Args{}, &Reply{}), "the old incarnation sends")
 		b.Applied(1, "x")
 	})
 	expect(t, len(lines) == 3 && lines[2].Restarted, lines)

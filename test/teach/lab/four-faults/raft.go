@@ -39,7 +39,7 @@ func (r *Raft) OnElectionTimeout() {
 }
 func (r *Raft) OnRequestVote(sender string, q RequestVoteRequest) {
 	r.see(q.Term)
-	r.ResetElectionTimer() // MISTAKE: also when the vote is refused
+	r.ResetElectionTimer() // MISTAKE: also when the vote is not granted
 	last := r.TermAt(r.LastIndex())
 	fresh := q.LastLogTerm > last || q.LastLogTerm == last && q.LastLogIndex >= r.LastIndex()
 	ok := q.Term == r.CurrentTerm && (r.VotedFor == "" || r.VotedFor == sender) && fresh

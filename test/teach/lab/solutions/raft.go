@@ -1,4 +1,4 @@
-// A solution of the lab. It replicates only at heartbeats, and goes back one entry at each refusal.
+// A solution of the lab. It replicates only at heartbeats, and goes back one entry at each rejection.
 
 package main
 

@@ -122,7 +122,7 @@ class WalkCluster implements ScheduledCluster<TraceMessage> {
     if (this.#crashed.has(to) || !this.#take(choice(`Handle${type}`, to), message)) return false;
     const server = this.#walk.trial.server(to);
     // A real server acts at once: a candidate with a majority begins to lead, and a leader sends
-    // again after a refusal.
+    // again after a rejection.
     if (server.role === "Candidate" && canBecomeLeader(server)) {
       this.#take(choice("BecomeLeader", to));
       this.#takeCommands(server, this.#random.below(3));

@@ -15,13 +15,23 @@ import { OwnWorkbench } from "./work/workbench.tsx";
 /** How far each page was scrolled, so that a reader comes back from a lesson to the same line. */
 const scrolled = new Map<string, number>();
 
+/** Released links name these headings by their earlier anchors. */
+const RENAMED_HEADINGS = new Map([
+  ["after-a-refusal", "after-a-rejection"],
+  ["a-vote-on-disk", "a-persistent-vote"],
+  [
+    "a-request-for-a-vote-arrives-handlerequestvoterequest",
+    "requestvote-arrives-handlerequestvoterequest",
+  ],
+]);
+
 export function Book({ file, heading, work }: BookPlace) {
   const files = useFiles(isOfManual(file) ? "manual" : "book");
   const key = work ?? file;
   useLayoutEffect(() => {
     if (files === null) return undefined;
     if (heading === null) window.scrollTo(0, scrolled.get(key) ?? 0);
-    else document.getElementById(heading)?.scrollIntoView();
+    else document.getElementById(RENAMED_HEADINGS.get(heading) ?? heading)?.scrollIntoView();
     const remember = (): void => void scrolled.set(key, window.scrollY);
     window.addEventListener("scroll", remember);
     return () => window.removeEventListener("scroll", remember);

@@ -1,4 +1,4 @@
-/** The worker that judges dropped traces with the code of `lockstep check`. */
+/** The worker that checks dropped traces with the code of `lockstep check`. */
 import type { MalformedTrace, Source } from "../../../../../trace-check/browser.ts";
 import { checkForViewer, notesOf, recordingOfChecked } from "../../../../../trace-check/viewer.ts";
 import { type Embedded, embeddedSteps } from "../../model/embedded.ts";

@@ -6,14 +6,14 @@ import { type Task, type Texts, textsFor } from "./tasks.ts";
 export interface Work {
   /** Only the texts that differ from the book's. */
   readonly changed: Texts;
-  /** False if the browser refused to store them. */
+  /** False if the browser did not store them. */
   readonly isKept: boolean;
   change(texts: Texts): void;
 }
 
 const PREFIX = "lockstep book: ";
 
-/** What the browser refused to store. It lasts until the tab is closed. */
+/** What the browser did not store. It lasts until the tab is closed. */
 const unstored = new Map<string, Texts>();
 
 const listeners = new Set<() => void>();

@@ -1,5 +1,5 @@
 /**
- * The steps with which the judge searches the designs that extend Acks.tla. Each of them calls an
+ * The steps with which the checker searches the designs that extend Acks.tla. Each of them calls an
  * action of the book. So every counterexample is a behavior of the reader's design.
  */
 import { SERVER_LIST } from "./question.ts";
@@ -81,8 +81,9 @@ Steps_ ==
 }
 
 /**
- * Chosen runs reach more servers, terms and entries than a search of all states can. `PlanInit_`
- * chooses one of `plans`, and `Planned_` takes its next step. Plans name servers by their numbers.
+ * Chosen behaviors reach more servers, terms and entries than a search of all states can.
+ * `PlanInit_` chooses one of `plans`, and `Planned_` takes its next step. Plans name servers by
+ * their numbers.
  *
  * A plan is a sequence of steps, and `\o` joins its parts. A step that is not enabled ends its plan
  * without an error. `Most_` is the size of a majority, and `LastMost_` has the last servers that

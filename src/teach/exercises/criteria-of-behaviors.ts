@@ -1,6 +1,14 @@
-/** The questions whose answer changes the steps of a design with logs. See runs.ts for the steps. */
+/** The criteria of answers that change the steps of a design with logs. behaviors.ts has the steps. */
+
+import {
+  ACKS,
+  allSteps,
+  LONG_LOG_PLANS,
+  OLD_ENTRY_PLANS,
+  plannedSteps,
+  READS,
+} from "./behaviors.ts";
 import { logs, type Question } from "./question.ts";
-import { ACKS, allSteps, LONG_LOG_PLANS, OLD_ENTRY_PLANS, plannedSteps, READS } from "./runs.ts";
 
 const ALL_OF_ACKS = "INIT CommitsInit NEXT Next_ VIEW Alike_";
 const PLANNED = "INIT PlanInit_ NEXT Next_";
@@ -59,13 +67,13 @@ export const OLD_ENTRIES: Question = {
       fault: "unsafe",
       invariants: "LeaderCompleteness",
       checked:
-        "It also holds in some runs like those of this chapter, with up to 11 servers and 11 terms.",
+        "It also holds in some behaviors like those of this chapter, with up to 11 servers and 11 terms.",
     },
     {
       ...OLD_ENTRY_RUNS,
       ...UNCOMMITTED_ENTRY,
       checked:
-        "In these runs too, the leader of term 2 commits an old entry if every server has its term and its log.",
+        "In these behaviors too, the leader of term 2 commits an old entry if every server has its term and its log.",
     },
   ],
 };
@@ -84,7 +92,7 @@ const WITH_RESTARTS = {
 Next_ == Steps_ \/ \E s_ \in Server : Restart(s_) \/ LeaderRestarts_(s_)`,
 };
 
-/** A restart ends the run, since the rest of its plan may need the leader. */
+/** A restart ends the behavior, since the rest of its plan may need the leader. */
 const RESTARTS_WITH_LONG_LOGS = {
   models: [3, 4, 7].map((count) => logs(count, 7, 8)),
   steps: PLANNED,
@@ -130,12 +138,13 @@ export const RESTART: Question = {
     {
       ...RESTARTS_WITH_LONG_LOGS,
       ...LOSES_MORE,
-      checked: "A restart changes only the role in some runs with up to 7 servers and 8 entries.",
+      checked:
+        "A restart changes only the role in some behaviors with up to 7 servers and 8 entries.",
     },
     {
       ...RESTARTS_WITH_LONG_LOGS,
       ...CANNOT_RESTART,
-      checked: "In these runs too, a leader can restart.",
+      checked: "In these behaviors too, a leader can restart.",
     },
   ],
 };
@@ -197,12 +206,12 @@ export const FOLLOWER_READ: Question = {
       ...READS_OF_LONG_LOGS,
       fault: "unsafe",
       invariants: "NoStaleRead",
-      checked: "It also holds in some runs with up to 7 servers and 8 entries.",
+      checked: "It also holds in some behaviors with up to 7 servers and 8 entries.",
     },
     {
       ...READS_OF_LONG_LOGS,
       ...NEEDLESS_WAIT,
-      checked: "In these runs too, a follower that has caught up may answer.",
+      checked: "In these behaviors too, a follower that has caught up may answer.",
     },
   ],
 };
