@@ -452,8 +452,8 @@ public final class RaftTrace implements AutoCloseable {
   /**
    * A server's log as the trace has it. A call compares the end of the log, the entries that the received
    * message names, and some older ones in turn. So its time does not grow with the log, and a change of
-   * an old entry of a long log may be logged some calls late. A compaction and closing compare all. With
-   * LOCKSTEP_WHOLE_LOG=1, each call compares all.
+   * an old entry of a long log may be logged some calls late. A compaction and closing compare all.
+   * With LOCKSTEP_WHOLE_LOG=1, each call compares all.
    */
   private final class LoggedLog {
     final int first;

@@ -440,8 +440,8 @@ fn names_json(names: &[&str]) -> String {
 
 /// A server's log as the trace has it. A call compares the end of the log, the entries that the received
 /// message names, and 8 older ones in turn. So its time does not grow with the log, and a change of an
-/// old entry of a long log may be logged some calls late. `before_compaction` and `finish` compare all.
-/// With LOCKSTEP_WHOLE_LOG=1, each call compares all.
+/// old entry of a long log may be logged some calls late. `before_compaction` and `finish` compare
+/// all. With LOCKSTEP_WHOLE_LOG=1, each call compares all.
 struct LoggedLog {
     first: u64,
     committed: u64,

@@ -583,8 +583,8 @@ const byMemory, byValue = 200, 8
 
 // loggedLog is a server's log as the trace has it. A call compares the end of the log, the entries that
 // the received message names, and some older ones in turn. So its time does not grow with the log, and a
-// change of an old entry of a long log may be logged some calls late. A compaction and Close compare all. With
-// LOCKSTEP_WHOLE_LOG=1, each call compares all.
+// change of an old entry of a long log may be logged some calls late. A compaction and Close
+// compare all. With LOCKSTEP_WHOLE_LOG=1, each call compares all.
 type loggedLog struct {
 	encoder               *encoder
 	first, committed      int
@@ -1443,7 +1443,8 @@ func addFields(fields map[string]interface{}, taken map[string]bool, value refle
 	return nil
 }
 
-// isProtobuf is false for a struct that only embeds a message of protobuf: its own fields are not caches.
+// isProtobuf is false for a struct that only embeds a message of protobuf: its own fields are
+// not caches.
 func isProtobuf(value reflect.Value) bool {
 	if !value.Addr().MethodByName("ProtoReflect").IsValid() {
 		return false

@@ -244,7 +244,7 @@ function errorOfAnswer(
   const trace = shownSteps(error.trace);
   const [message = "", rest] = error.message.split(ADDED_BY_SEARCH);
   const start = definitionsByName(spec).get(defines)?.place;
-  // Without `rest`, no evaluation has failed. The error keeps its place, unless the reader cannot see it.
+  // Without `rest`, no evaluation has failed. The error keeps a place that the reader can see.
   if (rest === undefined || start === undefined) {
     // A module of null means the configuration, which is generated too.
     const isHidden = error.place?.module === "Checker" || error.place?.module === null;

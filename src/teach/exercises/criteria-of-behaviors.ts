@@ -1,4 +1,4 @@
-/** The criteria of answers that change the steps of a design with logs. behaviors.ts has the steps. */
+/** Criteria for answers that change the steps of a design with logs. See behaviors.ts. */
 
 import {
   ACKS,

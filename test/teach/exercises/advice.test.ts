@@ -12,7 +12,7 @@ const files = Object.fromEntries(
   Object.entries(FILES).map(([path, text]) => [path.replace("specs/", ""), text]),
 );
 
-/** Checks an answer that has `§` before its slip. That place is returned as it should be reported. */
+/** Checks an answer that has `§` before its slip. Also returns that place, as a report has it. */
 function checkMarked(id: string, marked: string) {
   const module = `Exercise${id}`;
   const before = splitExercise(files[`${module}.tla`] ?? "")?.before ?? "";

@@ -12,7 +12,7 @@ import { checkSaving } from "./saving.ts";
 import { ServiceChecker } from "./service.ts";
 import { checkTimer } from "./timers.ts";
 
-/** The checker of one run. For a student's own adapter, it checks only the fields that are there. */
+/** The checker of one run. For a student's own adapter, it checks only the fields given. */
 export class LabChecker implements ExtraChecker {
   readonly clients: ServiceClients | undefined;
   readonly causeOf: ExtraChecker["causeOf"] = (property, moves) =>

@@ -1,4 +1,4 @@
-/** Two usual mistakes in reads. The general advice would only repeat what the student already does. */
+/** Two usual mistakes in reads. The general advice asks for what the student already does. */
 import { withNormalizedNames } from "../../../fuzz/adapter/answer.ts";
 import type { LikelyCause } from "../../../fuzz/adapter/extra-checker.ts";
 import type { MoveRecord } from "../../../fuzz/adapter/move-record.ts";

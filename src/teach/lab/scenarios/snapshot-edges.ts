@@ -5,7 +5,10 @@ import { leaveOneBehind } from "./replication.ts";
 
 const MOST_ROUNDS = 10;
 
-/** s3 lacks a committed entry, so this voter must reject it. At first s3 may only learn the term. */
+/**
+ * s3 lacks a committed entry, so this voter must reject it. In the first try, s3 may only learn the
+ * term.
+ */
 async function rejectS3(s: Script, voter: string): Promise<void> {
   await s.campaign("s3", voter);
   await s.campaign("s3", voter);

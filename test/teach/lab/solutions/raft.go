@@ -1,4 +1,5 @@
-// A solution of the lab. It replicates only at heartbeats, and goes back one entry at each rejection.
+// A solution of the lab. It replicates only at heartbeats, and goes back one entry at each
+// rejection.
 
 package main
 

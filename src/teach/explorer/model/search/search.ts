@@ -103,8 +103,8 @@ export async function search(options: SearchOptions): Promise<SearchResult> {
     // Shrinking counts no steps, so it asks the caller before each attempt.
     const beforeAttempt = async () => await options.yieldControl({ walks, steps });
     const shrunk = await shrink(start, taken, rule.name, isWanted, beforeAttempt);
-    // Only the oracles have checked the shrunk walk. If the spec does not confirm it, the whole walk
-    // is tried.
+    // Only the oracles have checked the shrunk walk. If the spec does not confirm it, the whole
+    // walk is tried.
     const found = confirmed(start, shrunk, isWanted) ?? confirmed(start, taken, isWanted);
     if (found === null) continue;
     results.push(found);

@@ -1,4 +1,4 @@
-/** The worker that checks a model or an exercise. It has the parser, the compiler and the engine. */
+/** The worker that checks a model or an exercise. It has the parser, compiler and engine. */
 import wasm from "lockstep:parser";
 import { errorText } from "../../../../support/unknown.ts";
 import type { Progress } from "../../../../tla/engine/search.ts";
