@@ -49,6 +49,23 @@ const RELEASED_NAMES = [
   "refus",
 ];
 
+/** Released names that may stand only in some folders, because several are words of English. */
+const RELEASED_BY_FOLDER: readonly (readonly [RegExp, RegExp])[] = [
+  // Readers have copies of the book's specs, and a checksum covers their names.
+  [
+    /^(docs\/book|(src|test)\/teach\/exercises)\//,
+    /(Refuses?|ElectUnlessRefused|NextAfterRefusal)\b/g,
+  ],
+  [/^(lab|(src|test)\/teach\/lab)\//, /\b([rR]efuseRead|refuse_read)\b/g],
+  // Results of grading have the names of the lab's scenarios.
+  [/^(src|test)\/teach\/lab\//, /a refused vote does not reset|a replaced leader are refused/g],
+  [
+    /^(test\/)?loggers\//,
+    /\b(Refused|Life|refuse|_?refusing|refuseOtherType|_refuse_other_type)\b/g,
+  ],
+  [/^docs\/examples\/alerts/, /LockstepRefusesClients/g],
+];
+
 /** Released fields that are also words of English. They may stand only as code, or in quotes. */
 const RELEASED_FIELDS = ["refused", "refusal", "judges", "story"];
 
@@ -65,7 +82,11 @@ const OF_SOCKETS = /connection (is |was )?refused/gi;
 export function privateWordsIn(file: string, text: string): string[] {
   if (findIn(text).length === 0) return [];
   const prose = /\.(m?js|tsx?)$/.test(file) ? withoutFields(file, text) : commentsIfTla(file, text);
-  return findIn(prose).map((found) => `${file}:${found}`);
+  const left = RELEASED_BY_FOLDER.reduce(
+    (rest, [folder, names]) => (folder.test(file) ? rest.replaceAll(names, "") : rest),
+    prose,
+  );
+  return findIn(left).map((found) => `${file}:${found}`);
 }
 
 function findIn(text: string): string[] {
