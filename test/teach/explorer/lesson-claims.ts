@@ -155,7 +155,7 @@ export const CLAIMS: readonly Claim[] = [
       ),
   ],
   [
-    /(\d) of (\d)[\w ]*[:,]? (?:is |are )?(a|no) majority/g,
+    /(\d) of (\d)[\w ]*?[:,]? (?:is |are )?(a|no|not a) majority/g,
     (_moment, some, all, article) => 2 * Number(some) > Number(all) === (article === "a"),
   ],
   [/Every property holds/g, ({ violated }) => violated.length === 0],
