@@ -152,7 +152,7 @@ export const betterTerm: Lesson = {
   pages: [
     {
       moves: elected("s1", "s2"),
-      text: "s1 leads term 1. s3 does not know that: the RequestVote message of s1 is still on its way.",
+      text: "s1 leads term 1. s3 does not know that: the vote request from s1 is still on its way.",
     },
     {
       moves: ["s3 Timeout"],
