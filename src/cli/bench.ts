@@ -1,5 +1,6 @@
 /** `lockstep bench`: measures speed, beside other programs. */
 
+import { isClone, requireClone } from "../support/clone.ts";
 import { withCommas } from "../support/counted.ts";
 import { suggestion } from "../support/suggest.ts";
 import {
@@ -10,17 +11,12 @@ import {
   runBenchmark,
 } from "./bench/benchmark.ts";
 import { checkBenchmark } from "./bench/check.ts";
-import { clusterBenchmark } from "./bench/cluster.ts";
 import { coreBenchmark } from "./bench/core.ts";
-import { execBenchmark } from "./bench/exec.ts";
 import { exploreBenchmark } from "./bench/explore.ts";
-import { failoverBenchmark } from "./bench/failover.ts";
 import { hourBenchmark } from "./bench/hour.ts";
 import { membersBenchmark } from "./bench/members.ts";
 import { restartBenchmark } from "./bench/restart.ts";
 import { simBenchmark } from "./bench/sim.ts";
-import { tracingBenchmark } from "./bench/tracing.ts";
-import { validationBenchmark } from "./bench/validation.ts";
 import { wireBenchmark } from "./bench/wire.ts";
 import { badInput, type Command, EXIT } from "./command.ts";
 import { jsonText } from "./io.ts";
@@ -34,13 +30,44 @@ const BENCHMARKS: readonly Benchmark[] = [
   checkBenchmark,
   exploreBenchmark,
   restartBenchmark,
-  clusterBenchmark,
-  tracingBenchmark,
-  validationBenchmark,
+  {
+    name: "cluster",
+    summary: "three processes with fsync on loopback, beside hashicorp/raft and etcd (needs Go)",
+    needsClone: true,
+    measure: async (bench) => (await import("./bench/cluster.ts")).clusterBenchmark.measure(bench),
+  },
+  {
+    name: "tracing",
+    summary: "what tracing costs a cluster of three processes with fsync (needs Go)",
+    isOnRequest: true,
+    needsClone: true,
+    measure: async (bench) => (await import("./bench/tracing.ts")).tracingBenchmark.measure(bench),
+  },
+  {
+    name: "validation",
+    summary: "whether checking keeps up with a traced cluster of 64 clients (needs Go)",
+    isOnRequest: true,
+    needsClone: true,
+    measure: async (bench) =>
+      (await import("./bench/validation.ts")).validationBenchmark.measure(bench),
+  },
   hourBenchmark,
   membersBenchmark,
-  failoverBenchmark,
-  execBenchmark,
+  {
+    name: "failover",
+    summary: "time without writes when a leader stops or is killed, or a link is cut one way",
+    isOnRequest: true,
+    needsClone: true,
+    measure: async (bench) =>
+      (await import("./bench/failover.ts")).failoverBenchmark.measure(bench),
+  },
+  {
+    name: "exec",
+    summary: "fuzz --exec on a Raft in Python, with and without the check of each move",
+    isOnRequest: true,
+    needsClone: true,
+    measure: async (bench) => (await import("./bench/exec.ts")).execBenchmark.measure(bench),
+  },
   wireBenchmark,
 ];
 
@@ -115,10 +142,17 @@ export const benchCommand: Command = {
       );
       return EXIT.holds;
     }
+    for (const { name, needsClone } of benchmarks) {
+      if (needsClone && positionals.length > 0) requireClone(`bench ${name}`);
+    }
     const results = [];
     for (const benchmark of benchmarks) {
       const { name } = benchmark;
       const say = (line: string): void => io.stderr(`${name}: ${line}\n`);
+      if (benchmark.needsClone && !isClone()) {
+        say("left out, because it needs a clone of Lockstep");
+        continue;
+      }
       const measured = await runBenchmark(benchmark, settings, say);
       const figures = measured.map((figure) => ({ ...figure, reached: isReached(figure) }));
       results.push({ name, figures });

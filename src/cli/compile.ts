@@ -1,22 +1,12 @@
 /** `lockstep compile`: compiles the specs to the modules that the engine runs without Java. */
 
-import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { requireClone } from "../support/clone.ts";
 import { packageFolder } from "../support/environment.ts";
 import { ParseError } from "../tla/compiler/sany.ts";
-import { compileSpecs } from "../tla/compiler/targets.ts";
 import { RefusedError } from "../tla/engine/errors.ts";
-import { locateModelChecker, type ModelChecker } from "../tla/model-check/check-model.ts";
-import {
-  currentTree,
-  PARSED_FILE,
-  parsedText,
-  parseModule,
-  readParsed,
-} from "../tla/model-check/compiled/parsed-models.ts";
-import { readManifest } from "../tla/model-check/manifest.ts";
-import { modulePath } from "../tla/setup/spec-folders.ts";
+import { locateModelChecker } from "../tla/model-check/check-model.ts";
 import { badInput, type Command, type CommandIo, EXIT } from "./command.ts";
 import { jsonText } from "./io.ts";
 import { JSON_OPTION, optionsHelp, parseFlags } from "./option-table.ts";
@@ -30,13 +20,12 @@ const OPTIONS = {
 
 const HELP = `Writes the files that are generated from the spec:
 
-  spec/generated/            the actions, with the names that the events of a trace have; the models
-                             as SANY, the parser of TLC, reads them, for \`--engine compiled\`
-  spec/trace.schema.json     the schema of a trace's lines
+  spec/generated/                  the actions, with the names that the events of a trace have
+  spec/trace.schema.json           the schema of a trace's lines
   src/trace/protocol/generated.ts  the names of actions, messages, variables and rules
-  src/tla/engine/generated/      the spec in TypeScript, for \`lockstep check\`
+  src/tla/engine/generated/        the spec in TypeScript, for \`lockstep check\`
 
-It needs Java if something has changed. After a change of the spec, run it before you build.
+It needs a clone and Java. After a change of the spec, run it before you build.
 
 Usage: lockstep compile [OPTIONS]
 
@@ -48,7 +37,7 @@ Examples:
   lockstep compile --check
 
 Exit codes: 0 every file is up to date; 1 with --check, a file is out of date; 2 a spec is not valid
-TLA+, or uses something that the compiler does not cover; 3 there is no Java or no TLC.
+TLA+, or uses something that the compiler does not cover; 3 there is no clone, no Java or no TLC.
 `;
 
 interface Compiled {
@@ -72,13 +61,9 @@ export const compileCommand: Command = {
 };
 
 async function compileAll(isCheck: boolean, io: CommandIo): Promise<readonly Compiled[]> {
+  requireClone("compile");
+  const { compileSpecs } = await import("../tla/compiler/targets.ts");
   const folder = packageFolder();
-  const generated = join(folder, "src", "tla", "engine", "generated");
-  if (!existsSync(generated)) {
-    throw badInput(
-      `${folder} is not a clone of lockstep. An installed package has everything compiled: run lockstep compile in a clone.`,
-    );
-  }
   const parser = await locateModelChecker(io.env);
   const update = async (module: string, file: string, text: string): Promise<Compiled> => {
     const path = join(folder, file);
@@ -87,22 +72,7 @@ async function compileAll(isCheck: boolean, io: CommandIo): Promise<readonly Com
     return { module, file, bytes: text.length, isCurrent: before === text };
   };
   const specs = await compileSpecs({ ...parser, specFolder: join(folder, "spec") });
-  return [
-    ...(await Promise.all(specs.map(({ module, file, text }) => update(module, file, text)))),
-    await update("spec/models/*.tla", PARSED_FILE, await parseModels(parser, io)),
-  ];
-}
-
-/** The text of the parsed models. SANY parses only the modules that have changed. */
-async function parseModels(parser: ModelChecker, io: CommandIo): Promise<string> {
-  const parsed = await readParsed().catch(() => null);
-  const roots = new Set(readManifest().map(({ module }) => module));
-  return await parsedText([...roots], async (module) => {
-    const current = await currentTree(parsed, module);
-    if (current !== null) return current;
-    io.stderr(`SANY reads ${modulePath(module)}\n`);
-    return await parseModule(module, parser);
-  });
+  return await Promise.all(specs.map(({ module, file, text }) => update(module, file, text)));
 }
 
 /** Rethrows an error in a spec as bad input. */

@@ -39,7 +39,8 @@ Examples:
   lockstep doctor
   lockstep doctor --json
 
-Exit codes: 0 everything needed is here; 3 something is missing.
+Exit codes: 0 Node, Java and TLC are here; 3 one of them is missing. The last line also says if z3
+is missing.
 `;
 
 /** One thing that was looked for. */

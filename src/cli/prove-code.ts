@@ -1,5 +1,5 @@
 /** `lockstep prove Code`: proves that the TypeScript of the core takes only steps of the spec. */
-import { existsSync, readdirSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import {
@@ -13,6 +13,7 @@ import { HOST_QUERIES } from "../prove/code-proof/host-queries.ts";
 import type { CodeOptions, CodeResult, FunctionResult } from "../prove/code-proof/prove-code.ts";
 import type { Explanation } from "../prove/code-replay/counterexample.ts";
 import { readProof } from "../prove/prover/modules.ts";
+import { isClone } from "../support/clone.ts";
 import { packageFolder } from "../support/environment.ts";
 import { EnvironmentError } from "../support/environment-error.ts";
 import { statsOf } from "../support/folders.ts";
@@ -33,7 +34,7 @@ const CORE = join(packageFolder(), "src", "core");
 export function canProveCode(): boolean {
   try {
     createRequire(join(packageFolder(), "package.json")).resolve("ts-morph");
-    return existsSync(CORE);
+    return isClone();
   } catch {
     return false;
   }

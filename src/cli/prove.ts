@@ -9,6 +9,7 @@ import { proofFile, proofNames, prove, rulesOf } from "../prove/prover/prove.ts"
 import { fileOf as smtFileOf } from "../prove/prover/script.ts";
 import { statementOf } from "../prove/prover/statement.ts";
 import { digest } from "../prove/prover/terms.ts";
+import { requireClone } from "../support/clone.ts";
 import { packageFolder } from "../support/environment.ts";
 import { statsOf } from "../support/folders.ts";
 import { ParseError } from "../tla/compiler/sany.ts";
@@ -188,6 +189,7 @@ async function proveTheCode(names: readonly string[], flags: Flags, io: CommandI
     throw badInput(`Prove ${CODE} without ${other === undefined ? "other names" : `--${other}`}.`);
   }
   requireNonEmpty("--core", flags.core);
+  requireClone(`prove ${CODE}`);
   const { z3, workers, seed, only, attempts } = await optionsOf(flags, io);
   const options = {
     z3,

@@ -1,4 +1,4 @@
-// Makes dist/lockstep.mjs: the commands that judge other people's Rafts, in one file that needs
+// Makes dist/lockstep.mjs: the commands that check other people's Rafts, in one file that needs
 // only Node. This is plain JavaScript, because it is part of the build; see prepare.mjs.
 // @ts-check
 import { createHash } from "node:crypto";
@@ -73,7 +73,7 @@ function singleFile() {
 const parts = {};
 
 /**
- * Leaves out what the single file refuses to run.
+ * Leaves out what the single file does not run.
  * @type {import("esbuild").Plugin}
  */
 const leaveOut = {

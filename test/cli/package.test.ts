@@ -8,11 +8,12 @@ import {
   readFileSync,
   renameSync,
   rmSync,
+  statSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join, relative } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { findProgram } from "../../src/support/environment.ts";
 import { fileLinks, readDocument } from "../docs/documents.ts";
@@ -97,8 +98,27 @@ function lockstep(...args: string[]): Promise<ProgramResult> {
   return lockstepAgain(args, { main, cwd: elsewhere });
 }
 
+/** An import in the output of tsc. The first group is set for `import(...)`. */
+const RELATIVE_IMPORT = /(?:^(?:import|export|\})[^"\n]*|(\bimport\())"(\.\.?\/[^"]+)"/gm;
+
+/** The commands in the manual's table of what needs a clone. */
+function commandsForClone(): readonly string[] {
+  const [section = ""] =
+    /^## What needs a clone$.*?^## /ms.exec(readDocument("docs/install.md")) ?? [];
+  return section.match(/(?<=`lockstep )[^`]+/g) ?? [];
+}
+
+/** The command behind a dynamic import of a module that only a clone has. */
+function commandThatImports(module: string, path: string): string | undefined {
+  return {
+    "dist/src/cli/bench.js": `bench ${basename(path, ".js")}`,
+    "dist/src/cli/compile.js": "compile",
+    "dist/src/cli/prove-code.js": "prove Code",
+  }[module];
+}
+
 describe("what the packages of a clone need", () => {
-  test("is none of their scripts: npm warns about each that is neither allowed nor refused", () => {
+  test("is none of their scripts: npm warns about each that is not in allowScripts", () => {
     const { allowScripts } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
     const lock = JSON.parse(readFileSync(join(ROOT, "package-lock.json"), "utf8"));
     const packages = Object.entries<{ readonly hasInstallScript?: boolean }>(lock.packages);
@@ -160,14 +180,38 @@ describe("the package, installed elsewhere", () => {
     expect((await lockstep("check", "--engine", "compiled", "own")).exitCode).toBe(0);
   });
 
-  test("writes the explorer's page, and has nothing to compile", async () => {
+  test("writes the explorer's page", async () => {
     expect((await lockstep("explore", "--out", "page.html")).exitCode).toBe(0);
     expect(readFileSync(join(elsewhere, "page.html"), "utf8")).toContain("<title>");
-    for (const args of [["compile"], ["compile", "--check"]]) {
-      const { exitCode, stderr } = await lockstep(...args);
-      expect(exitCode).toBe(2);
-      expect(stderr).toMatch(/^.* is not a clone of lockstep.*\n$/);
+  });
+
+  test("asks for a clone in each command that the manual lists", async () => {
+    for (const command of commandsForClone()) {
+      const { exitCode, stderr } = await lockstep(...command.split(" "));
+      expect(stderr).toContain(`lockstep ${command} needs a clone of Lockstep. Clone`);
+      expect(exitCode, command).toBe(3);
     }
+  });
+
+  test("has every module that it imports, except those of the commands for a clone", () => {
+    const modules = filesBelow(installed).filter((file) => /^dist.*\.(js|d\.ts)$/.test(file));
+    const commands = modules.flatMap((module) =>
+      [...readFileSync(join(installed, module), "utf8").matchAll(RELATIVE_IMPORT)].flatMap(
+        ([, isDynamic, path = ""]) => {
+          const name = module.endsWith(".d.ts") ? path.replace(/\.[jt]s$/, ".d.ts") : path;
+          if (existsSync(join(installed, dirname(module), name))) return [];
+          return (isDynamic && commandThatImports(module, path)) || `${module} imports ${path}`;
+        },
+      ),
+    );
+    expect(new Set(commands)).toEqual(new Set(commandsForClone()));
+  });
+
+  test("stays small: raise a bound only for files that users run or read", () => {
+    const files = filesBelow(installed).filter((file) => !file.startsWith("node_modules"));
+    const bytes = files.reduce((sum, file) => sum + statSync(join(installed, file)).size, 0);
+    expect(files.length).toBeLessThan(2250);
+    expect(bytes).toBeLessThan(17_000_000);
   });
 
   test("is a library too: the core and the trace's recorder, with their types", async () => {

@@ -1,12 +1,13 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { isCurrent, readParsed } from "../../src/tla/model-check/compiled/parsed-models.ts";
 import { folderOf, type Model } from "../../src/tla/model-check/manifest.ts";
+import { specFolders } from "../../src/tla/setup/spec-folders.ts";
 import { TLC } from "../../src/tla/setup/tlc.ts";
 import { isLong } from "../nightly.ts";
 import { fileOfDigests } from "../record.ts";
 import { isMeasuring } from "./measurements.ts";
+import { digestOfModule } from "./module-digest.ts";
 
 /** Runs TLC on a model, and fails unless the result is the expected one. */
 type Ask = () => Promise<void>;
@@ -25,10 +26,10 @@ export function onRecord(
   always: readonly string[],
 ): (key: string, model: Model, texts: readonly string[], ask: Ask) => Promise<void> {
   const unlessKnown = recordOfDigests(join(import.meta.dirname, `${name}.on-record.json`), always);
-  return async (key, model, texts, ask) => unlessKnown(key, await digestOf(model, texts), ask);
+  return (key, model, texts, ask) => unlessKnown(key, digestOf(model, texts), ask);
 }
 
-/** The record itself, for models that `lockstep compile` has not seen. A null digest always asks. */
+/** The record itself, for models outside the manifest. A null digest always asks. */
 export function recordOfDigests(
   file: string,
   always: readonly string[],
@@ -43,14 +44,11 @@ export function recordOfDigests(
   };
 }
 
-const parsed = await readParsed();
-
-/** Null where the module is another than the one that `lockstep compile` has seen. */
-async function digestOf(model: Model, texts: readonly string[]): Promise<string | null> {
+function digestOf(model: Model, texts: readonly string[]): string {
   const { module, config, expected, distinctStates, generatedStates, depth, notTaken } = model;
-  if (!(await isCurrent(parsed, module))) return null;
+  const modules = digestOfModule(module, [folderOf(model), ...specFolders()]);
   const figures = { expected, distinctStates, generatedStates, depth, notTaken };
   const configuration = readFileSync(resolve(folderOf(model), config), "utf8");
-  const all = [TLC.sha256, parsed?.digests[module], configuration, figures, ...texts];
+  const all = [TLC.sha256, modules, configuration, figures, ...texts];
   return createHash("sha256").update(JSON.stringify(all)).digest("hex");
 }

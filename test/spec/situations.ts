@@ -12,7 +12,7 @@ import type { CompiledSpec, State } from "../../src/tla/engine/spec.ts";
 import type { Value } from "../../src/tla/engine/values.ts";
 import { forced } from "../../src/tla/engine/values.ts";
 import type { ModelChecker } from "../../src/tla/model-check/check-model.ts";
-import { parseModule } from "../../src/tla/model-check/compiled/parsed-models.ts";
+import { parseModule } from "../../src/tla/model-check/compiled/with-sany.ts";
 import { type Model, modelsFolder } from "../../src/tla/model-check/manifest.ts";
 import { runTlc } from "../../src/tla/model-check/run-tlc.ts";
 import { specFile, specFolders } from "../../src/tla/setup/spec-folders.ts";

@@ -59,6 +59,8 @@ export interface Benchmark {
   readonly summary: string;
   /** Whether it runs only if it is named. */
   readonly isOnRequest?: boolean;
+  /** Whether it runs a program of test/. The npm package then leaves out its code too. */
+  readonly needsClone?: boolean;
   measure(bench: Bench): Promise<readonly Figure[]>;
 }
 

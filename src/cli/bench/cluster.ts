@@ -14,9 +14,7 @@ const SECONDS = 4;
 export const TRACED_TARGET = { least: 0.85 };
 
 /** Clusters of three processes with fsync: Lockstep, without and with a trace, beside others. */
-export const clusterBenchmark: Benchmark = {
-  name: "cluster",
-  summary: "three processes with fsync on loopback, beside hashicorp/raft and etcd (needs Go)",
+export const clusterBenchmark: Pick<Benchmark, "measure"> = {
   async measure(bench) {
     const load = await buildLoad(bench);
     const etcd = findProgram("etcd");

@@ -1,4 +1,4 @@
-import { cpSync, existsSync } from "node:fs";
+import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { ADAPTER_SIZES, connectAdapter } from "../../fuzz/adapter/campaign.ts";
 import type { CheckMode } from "../../fuzz/adapter/checked-trace.ts";
@@ -16,14 +16,9 @@ const SEEDS = 30;
  * The same runs of the lab's solution in Python, with and without the checker. Two processes work,
  * so it measures wall time.
  */
-export const execBenchmark: Benchmark = {
-  name: "exec",
-  summary: "fuzz --exec on a Raft in Python, with and without the check of each move",
-  isOnRequest: true,
+export const execBenchmark: Pick<Benchmark, "measure"> = {
   measure: async (bench) => {
     const solution = join(packageFolder(), "test", "teach", "lab", "solutions", "raft.py");
-    if (!existsSync(solution))
-      throw new EnvironmentError("This benchmark needs the lab's solution. Run it in a clone.");
     cpSync(join(packageFolder(), "lab", "python"), bench.folder, { recursive: true });
     cpSync(solution, join(bench.folder, "raft.py"));
     const child = bench.closeAtEnd(

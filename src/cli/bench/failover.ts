@@ -53,10 +53,7 @@ async function makeFollowerUnreachable(cluster: Cluster, client: ClusterWriter):
 }
 
 /** How long writes pause if one of three servers stops, is killed, or becomes unreachable. */
-export const failoverBenchmark: Benchmark = {
-  name: "failover",
-  summary: "time without writes when a leader stops or is killed, or a link is cut one way",
-  isOnRequest: true,
+export const failoverBenchmark: Pick<Benchmark, "measure"> = {
   async measure(bench) {
     const start = async (peer: Peer, Client: new (cluster: Cluster) => ClusterWriter) => {
       const cluster = await Cluster.of(peer, bench);

@@ -14,10 +14,7 @@ const WARMUP_SECONDS = 15;
 const TURN_SECONDS = 2;
 
 /** What tracing costs a cluster of three processes with fsync. */
-export const tracingBenchmark: Benchmark = {
-  name: "tracing",
-  summary: "what tracing costs a cluster of three processes with fsync (needs Go)",
-  isOnRequest: true,
+export const tracingBenchmark: Pick<Benchmark, "measure"> = {
   async measure(bench) {
     const load = await buildLoad(bench);
     const figures: Figure[] = [];

@@ -28,10 +28,7 @@ interface Measured {
  * execution on one thread, and for several executions on all cores. The check runs after the
  * cluster has stopped.
  */
-export const validationBenchmark: Benchmark = {
-  name: "validation",
-  summary: "whether checking keeps up with a traced cluster of 64 clients (needs Go)",
-  isOnRequest: true,
+export const validationBenchmark: Pick<Benchmark, "measure"> = {
   async measure(bench) {
     const load = await buildLoad(bench);
     return figuresOf(await repeat(bench, `${CLIENTS} clients`, () => measureOnce(bench, load)));

@@ -22,7 +22,7 @@ import { integerOption } from "../options.ts";
 import { counted, progressReporter } from "../progress.ts";
 import { PROOF_WORKERS, throwAsBadInput } from "../prove.ts";
 import { canProveCode, codeDocument } from "../prove-code.ts";
-import { tuneV8 } from "../tune-v8.ts";
+import { tuneForSearch, tuneV8 } from "../tune-v8.ts";
 import { chooseZ3 } from "../z3.ts";
 import {
   type Checker,
@@ -189,9 +189,10 @@ function tlcOn(checker: ModelChecker): ModelEngine {
   };
 }
 
-/** The compiled spec. Null if the spec has changed, because parsing it again needs Java. */
+/** The compiled spec. Null if the spec has a construct that only SANY parses, which needs Java. */
 async function compiledEngine(why: EnvironmentError): Promise<ModelEngine | null> {
-  // The compiler asks for Java only if it must parse. It then gets `why`, which is recognized
+  tuneForSearch();
+  // The compiler asks for Java only if it needs SANY. It then gets `why`, which is recognized
   // below.
   const compiler = new ModelCompiler(() => Promise.reject(why));
   const model = readManifest().find(({ name }) => name === SMOKE_MODEL);

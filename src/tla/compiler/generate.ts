@@ -1,8 +1,8 @@
 /**
  * The compiler's main file: turns a spec and a configuration into the text of a JavaScript module.
  *
- * 1. Parsing. sany.ts runs SANY, read.ts turns its XML into a tree (tree.ts), and packed.ts stores
- *    trees compactly. configuration.ts reads a .cfg, and overrides.ts resolves its replacements.
+ * 1. Parsing. sany.ts runs SANY, and read.ts turns its XML into a tree (tree.ts).
+ *    configuration.ts reads a .cfg, and overrides.ts resolves its replacements.
  * 2. Analysis. analysis.ts finds which states a definition reads, what is primed, and what is always
  *    evaluated. operators.ts is the table of all operators. accepted.ts rejects what the tests have
  *    not compared with TLC.

@@ -1,7 +1,4 @@
-/**
- * The syntax tree: a spec as SANY resolved it, with every name bound to its definition. The names
- * of these fields, such as `place` for a node's location, are stored in spec/generated/parsed.json.
- */
+/** The syntax tree: a spec as SANY resolves it, with every name bound to its definition. */
 import { RefusedError, type SourceLocation, showLocation } from "../engine/errors.ts";
 
 /** SANY's number of a definition, declaration or parameter. */

@@ -3,9 +3,9 @@ import { appendFileSync, cpSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { packageFolder } from "../../../src/support/environment.ts";
-import { digestOf } from "../../../src/tla/model-check/compiled/parsed-models.ts";
 import { nightly } from "../../nightly.ts";
 import { recordBeside } from "../../record.ts";
+import { digestOfModule } from "../../spec/module-digest.ts";
 import { digestsOfTools, type Inputs, type ProofRecord, proveWhatChanged } from "./proof-record.ts";
 import { treeOf, writeModules } from "./tools.ts";
 
@@ -31,7 +31,7 @@ Steps == <<>>`;
 /** Gives a function that proves the counter with this spec. */
 function counter(spec: string) {
   const folder = writeModules({ Counter: spec, CounterProof: PROOF });
-  const inputs = { modules: digestOf("CounterProof", [folder]), prover: "1", solver: "1" };
+  const inputs = { modules: digestOfModule("CounterProof", [folder]), prover: "1", solver: "1" };
   return (known?: ProofRecord, changed: Partial<Inputs> = {}) =>
     proveWhatChanged(known, { ...inputs, ...changed }, () =>
       treeOf(join(folder, "CounterProof.tla")),
@@ -86,5 +86,5 @@ test("the digests notice a change of the prover, of its parser and of its solver
   expect(changedBy("prove/prover/translator.ts")).toEqual(["prover"]);
   expect(changedBy("tla/compiler/xml.ts")).toEqual(["prover"]);
   expect(changedBy("prove/prover/solver.ts")).toEqual(["prover", "solver"]);
-  expect(changedBy("tla/compiler/packed.ts")).toEqual([]);
+  expect(changedBy("tla/compiler/hoisting.ts")).toEqual([]);
 });

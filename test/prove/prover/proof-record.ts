@@ -9,9 +9,9 @@ import { type ProveOptions, prove } from "../../../src/prove/prover/prove.ts";
 import type { ProofTree } from "../../../src/prove/prover/syntax.ts";
 import { digest } from "../../../src/prove/prover/terms.ts";
 import { packageFolder } from "../../../src/support/environment.ts";
-import { digestOf } from "../../../src/tla/model-check/compiled/parsed-models.ts";
 import { specFolders } from "../../../src/tla/setup/spec-folders.ts";
 import { TLC } from "../../../src/tla/setup/tlc.ts";
+import { digestOfModule } from "../../spec/module-digest.ts";
 import { Z3 } from "./tools.ts";
 
 /** The digests of what goes into a proof. */
@@ -96,7 +96,7 @@ export function digestsOfTools(src = join(packageFolder(), "src")): Omit<Inputs,
 
 /** The inputs of one of our proofs, by its name. */
 export function inputsOf(name: string): Inputs {
-  return { modules: digestOf(`${name}Proof`, specFolders()), ...digestsOfTools() };
+  return { modules: digestOfModule(`${name}Proof`, specFolders()), ...digestsOfTools() };
 }
 
 function digestOfFiles(files: readonly string[]): string {

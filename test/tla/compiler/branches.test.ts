@@ -10,7 +10,7 @@ import { nightly } from "../../nightly.ts";
 async function compileGenerated(folder: string): Promise<void> {
   // V8 counts blocks only in code that it loads after it was asked to.
   const { locateModelChecker } = await import("../../../src/tla/model-check/check-model.ts");
-  const { parseModule } = await import("../../../src/tla/model-check/compiled/parsed-models.ts");
+  const { parseModule } = await import("../../../src/tla/model-check/compiled/with-sany.ts");
   const { parseConfiguration } = await import("../../../src/tla/compiler/configuration.ts");
   const { generate } = await import("../../../src/tla/compiler/generate.ts");
   const { RefusedError } = await import("../../../src/tla/engine/errors.ts");
@@ -34,7 +34,7 @@ async function compileGenerated(folder: string): Promise<void> {
 
 /** Files that read SANY's output or a configuration, and those that only our own specs use. */
 const NOT_MEASURED =
-  /\/(protocol\/.*|sany|xml|read|packed|configuration.*|shapes|exports|targets|explained|conjunct-text)\.[jt]s$/;
+  /\/(protocol\/.*|sany|xml|read|configuration.*|shapes|exports|targets|explained|conjunct-text)\.[jt]s$/;
 
 /** A block that only throws, or only fills in what SANY never leaves out. */
 const NEEDS_NO_TEST =

@@ -11,7 +11,7 @@ import { compileModel } from "../../../src/tla/compiler/model.ts";
 import { RefusedError } from "../../../src/tla/engine/errors.ts";
 import { locateModelChecker } from "../../../src/tla/model-check/check-model.ts";
 import { exploreCompiled } from "../../../src/tla/model-check/compiled/explore-model.ts";
-import { parseModule } from "../../../src/tla/model-check/compiled/parsed-models.ts";
+import { parseModule } from "../../../src/tla/model-check/compiled/with-sany.ts";
 import { runTlc } from "../../../src/tla/model-check/run-tlc.ts";
 import type { TlcReport } from "../../../src/tla/model-check/tlc-report.ts";
 import { SHORT_SEARCH_FLAGS, TlcPool } from "../../../src/tla/setup/tlc-pool.ts";

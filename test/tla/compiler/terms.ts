@@ -24,7 +24,7 @@ import { stored } from "../../../src/tla/engine/rule-sets.ts";
 import { show } from "../../../src/tla/engine/show.ts";
 import { FunctionValue, forced, SetValue, type Value } from "../../../src/tla/engine/values.ts";
 import type { ModelChecker } from "../../../src/tla/model-check/check-model.ts";
-import { parseModule } from "../../../src/tla/model-check/compiled/parsed-models.ts";
+import { parseModule } from "../../../src/tla/model-check/compiled/with-sany.ts";
 import { SHORT_SEARCH_FLAGS } from "../../../src/tla/setup/tlc-pool.ts";
 import {
   DEFINITIONS,

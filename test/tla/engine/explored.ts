@@ -9,8 +9,9 @@ import { exportXml } from "../../../src/tla/compiler/sany.ts";
 import type { SpecTree } from "../../../src/tla/compiler/tree.ts";
 import type { LoadedModel } from "../../../src/tla/engine/load.ts";
 import type { Exploration } from "../../../src/tla/engine/search.ts";
-import { currentTree, readParsed } from "../../../src/tla/model-check/compiled/parsed-models.ts";
+import { readTree } from "../../../src/tla/parser/in-node.ts";
 import { locateJava } from "../../../src/tla/setup/java.ts";
+import { specFolders } from "../../../src/tla/setup/spec-folders.ts";
 import { locateTlc } from "../../../src/tla/setup/tlc.ts";
 import { exploreEachWay } from "./each-way.ts";
 
@@ -62,14 +63,11 @@ export async function testModels(): Promise<ReadonlyMap<string, Model>> {
 
 const trees = new Map<string, Promise<SpecTree>>();
 
-/**
- * The committed tree if it is current. Otherwise SANY parses the module, which takes half a second.
- */
+/** Our parser reads the spec's own models. SANY reads the others, which takes half a second. */
 export async function treeOf(model: Model): Promise<SpecTree> {
   const folder = dirname(model.module);
   const name = basename(model.module, ".tla");
-  const committed = await currentTree(await readParsed(), name, [folder, ...model.libraries]);
-  if (committed !== null) return committed;
+  if (specFolders().includes(folder)) return await readTree(name, [folder, ...model.libraries]);
   const { java } = await locateJava();
   const jar = await locateTlc();
   return readSpec(await exportXml({ java, jar, file: model.module, libraries: model.libraries }));

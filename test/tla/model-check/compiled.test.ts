@@ -3,30 +3,20 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { packageFolder } from "../../../src/support/environment.ts";
-import { parseConfiguration } from "../../../src/tla/compiler/configuration.ts";
-import { generate } from "../../../src/tla/compiler/generate.ts";
-import { pack, unpack } from "../../../src/tla/compiler/packed.ts";
 import { RefusedError } from "../../../src/tla/engine/errors.ts";
 import { checkModel, locateModelChecker } from "../../../src/tla/model-check/check-model.ts";
 import { exploreModel } from "../../../src/tla/model-check/compiled/explore-model.ts";
-import {
-  currentTree,
-  isCurrent,
-  parseModule,
-  readParsed,
-} from "../../../src/tla/model-check/compiled/parsed-models.ts";
 import { ModelCompiler } from "../../../src/tla/model-check/compiled/spec-of-model.ts";
 import { type Model, readManifest } from "../../../src/tla/model-check/manifest.ts";
-import { locateJava } from "../../../src/tla/setup/java.ts";
 import { specFile, specFolders } from "../../../src/tla/setup/spec-folders.ts";
-import { locateTlc } from "../../../src/tla/setup/tlc.ts";
-import { nightly, sampled } from "../../nightly.ts";
+import { isLong, nightly, sampled } from "../../nightly.ts";
 import { TLC_MILLISECONDS } from "../../spec/checker.ts";
+import { compare, sanyOf, warmSanyOf } from "../parser/against-sany.ts";
 
 const models = readManifest();
 
-/** `npm test` parses these modules again. The long run parses every module. */
-const REPARSED = ["MCReplicatedLogForgetMayApply"];
+/** `npm test` compares these modules with SANY. The long run compares every module. */
+const COMPARED = ["MCReplicatedLogForgetMayApply"];
 
 function modelNamed(name: string): Model {
   const model = models.find((each) => each.name === name);
@@ -38,48 +28,20 @@ function withoutParser(): ModelCompiler {
   return new ModelCompiler(() => Promise.reject(new Error("SANY was asked for")));
 }
 
-/**
- * The engine does not support some models, such as those of liveness. Its reason names the place.
- */
-function codeOrError(input: Parameters<typeof generate>[0]): string {
-  try {
-    return generate(input);
-  } catch (error) {
-    if (error instanceof RefusedError) return error.message;
-    throw error;
-  }
-}
+describe("our parser on the models", async () => {
+  const modules = [...new Set(models.map(({ module }) => module))];
+  const checker = await locateModelChecker(process.env);
+  const sany = isLong ? warmSanyOf(checker) : sanyOf(checker);
 
-describe("the committed parse of the models", () => {
-  test("matches the current modules: otherwise run `lockstep compile`", async () => {
-    const parsed = await readParsed();
-    const stale: string[] = [];
-    for (const { module } of models) {
-      if (!(await isCurrent(parsed, module))) stale.push(module);
-    }
-    expect(stale).toEqual([]);
+  test("reads all of them, so none needs Java", async () => {
+    const compiler = withoutParser();
+    for (const module of modules) expect((await compiler.treeOf(module)).rootModule).toBe(module);
   });
 
-  const modules = [...new Set(models.map(({ module }) => module))];
-  sampled(modules, (module) => REPARSED.includes(module))(
-    "%s gives the code that it gives when SANY reads it now",
-    async (module) => {
-      const parser = { java: (await locateJava()).java, jar: await locateTlc() };
-      const read = await parseModule(module, parser);
-      const committed = await currentTree(await readParsed(), module);
-      if (committed === null) throw new Error(`${module} is not committed`);
-      for (const { config } of models.filter((model) => model.module === module)) {
-        const configuration = parseConfiguration(await readFile(specFile(config), "utf8"));
-        // Without its properties, a model of liveness has code to compare too.
-        for (const each of [configuration, { ...configuration, properties: [] }]) {
-          expect(codeOrError({ spec: committed, configuration: each }), config).toBe(
-            codeOrError({ spec: read, configuration: each }),
-          );
-        }
-      }
-      expect(unpack(pack([read, read]), module)).toEqual(unpack(pack([read]), module));
-    },
-  );
+  sampled(modules, (module) => COMPARED.includes(module))("%s has SANY's tree", async (module) => {
+    const comparison = await compare(sany, specFile(`${module}.tla`), specFolders());
+    expect(comparison).toEqual({ outcome: "same tree", detail: "" });
+  });
 
   describe("when a module has changed", () => {
     let copy = "";

@@ -13,7 +13,7 @@ import {
   sourceOf,
 } from "../../../src/tla/compiler/tree.ts";
 import type { SourceLocation } from "../../../src/tla/engine/errors.ts";
-import { axiomsIn } from "../../../src/tla/model-check/compiled/parsed-models.ts";
+import { axiomsIn } from "../../../src/tla/model-check/compiled/with-sany.ts";
 import { readTree } from "../../../src/tla/parser/in-node.ts";
 import { MistakeError, UnreadError } from "../../../src/tla/parser/mistake.ts";
 import { STANDARD_TEXTS } from "../../../src/tla/parser/standard-modules.ts";

@@ -11,14 +11,13 @@ import { MissingModuleError, MistakeError, UnreadError } from "../../parser/mist
 import { specFile, specFolders } from "../../setup/spec-folders.ts";
 import type { ModelChecker } from "../check-model.ts";
 import type { Model } from "../manifest.ts";
-import { currentTree, type ParsedModels, parseModule, readParsed } from "./parsed-models.ts";
+import { parseModule } from "./with-sany.ts";
 
 /** Compiles models, each module read once. */
 export class ModelCompiler {
   readonly #folders: readonly string[];
   readonly #parser: (why: Error) => Promise<ModelChecker>;
   readonly #trees = new Map<string, Promise<SpecTree>>();
-  #parsed: Promise<ParsedModels | null> | null = null;
 
   /** `parser` is called only for a module that our own parser does not read, or rejects. */
   constructor(parser: (why: Error) => Promise<ModelChecker>, folders = specFolders()) {
@@ -46,9 +45,6 @@ export class ModelCompiler {
   }
 
   async #read(module: string): Promise<SpecTree> {
-    this.#parsed ??= readParsed();
-    const committed = await currentTree(await this.#parsed, module, this.#folders);
-    if (committed !== null) return committed;
     try {
       return await readTree(module, this.#folders);
     } catch (error) {
