@@ -117,6 +117,17 @@ function commandThatImports(module: string, path: string): string | undefined {
   }[module];
 }
 
+/** The links of all packed pages. Both paths begin at the package's folder. */
+function linksOfPages(): readonly { page: string; file: string }[] {
+  const pages = filesBelow(installed).filter((file) => file.endsWith(".md"));
+  return pages.flatMap((page) =>
+    fileLinks(readFileSync(join(installed, page), "utf8")).map(({ file }) => ({
+      page,
+      file: join(dirname(page), file.split("#")[0] ?? ""),
+    })),
+  );
+}
+
 describe("what the packages of a clone need", () => {
   test("is none of their scripts: npm warns about each that is not in allowScripts", () => {
     const { allowScripts } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
@@ -272,12 +283,14 @@ describe("the package, installed elsewhere", () => {
     }
     for (const name of [".ci", ".github"]) expect(names).not.toContain(name);
     // Linked pages, and sources in Java and Go, are at the same paths as in a clone.
-    for (const name of ["test", "src"]) {
+    const linked = new Set(linksOfPages().map(({ file }) => file));
+    for (const name of ["test", "src", "trace-check"]) {
       // docs/findings.md links to the evidence against other libraries, which needs no Lockstep.
       const files = filesBelow(join(installed, name)).filter(
         (file) => !file.startsWith("peers/findings/"),
       );
-      expect(files.filter((file) => !/(README\.md|\.csv|\.java|host\.go)$/.test(file))).toEqual([]);
+      const others = files.filter((file) => !/(README\.md|\.csv|\.java|host\.go)$/.test(file));
+      expect(others.filter((file) => !linked.has(join(name, file)))).toEqual([]);
     }
   });
 
@@ -290,14 +303,8 @@ describe("the package, installed elsewhere", () => {
   });
 
   test("has every file that its pages link to", () => {
-    const pages = filesBelow(installed).filter((file) => file.endsWith(".md"));
-    expect(pages).toContain("docs/embedding.md");
-    const missing = pages.flatMap((page) =>
-      fileLinks(readFileSync(join(installed, page), "utf8"))
-        .map(({ file }) => join(dirname(page), file.split("#")[0] ?? ""))
-        .filter((file) => !existsSync(join(installed, file)))
-        .map((file) => `${page} leads to ${file}`),
-    );
-    expect(missing).toEqual([]);
+    const links = linksOfPages();
+    expect(links.map(({ page }) => page)).toContain("docs/embedding.md");
+    expect(links.filter(({ file }) => !existsSync(join(installed, file)))).toEqual([]);
   });
 });
