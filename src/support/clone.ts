@@ -18,7 +18,7 @@ export function isClone(): boolean {
 export function requireClone(command: string): void {
   if (isClone()) return;
   throw new EnvironmentError(
-    `lockstep ${command} needs a clone of Lockstep. Clone the repository, run npm install in it, ` +
-      `and then run npx lockstep ${command} there.`,
+    "this command needs a clone of Lockstep. Clone the repository, run npm install in it, and " +
+      `then run npx lockstep ${command} there.`,
   );
 }

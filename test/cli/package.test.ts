@@ -199,7 +199,7 @@ describe("the package, installed elsewhere", () => {
   test("asks for a clone in each command that the manual lists", async () => {
     for (const command of commandsForClone()) {
       const { exitCode, stderr } = await lockstep(...command.split(" "));
-      expect(stderr).toContain(`lockstep ${command} needs a clone of Lockstep. Clone`);
+      expect(stderr).toMatch(new RegExp(`needs a clone of Lockstep.* lockstep ${command} there`));
       expect(exitCode, command).toBe(3);
     }
   });
