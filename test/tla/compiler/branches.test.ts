@@ -25,7 +25,10 @@ async function compileGenerated(folder: string): Promise<void> {
     for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
     const spec = await parseModule("Root", checker, [folder]);
     try {
-      generate({ spec, configuration: parseConfiguration(files["Root.cfg"] ?? "") });
+      const configuration = parseConfiguration(files["Root.cfg"] ?? "");
+      generate({ spec, configuration });
+      // random-models.test.ts requires the same result from the cached code.
+      generate({ spec, configuration, isCached: true });
     } catch (error) {
       if (!(error instanceof RefusedError)) throw error;
     }
@@ -73,8 +76,9 @@ nightly(
     }
     session.disconnect();
     // What is left throws, or serves the options of our own specs: shapes, alternatives, foreign
-    // definitions and typed output. test/trace-check compares those with TLC. For a new line, add a text
-    // to constructs.ts.
+    // definitions and typed output. test/trace-check compares those with TLC. Some branches of the
+    // cached code are left too: test/tla/engine compares that code with the plain code on whole
+    // specs. For a new line, add a text to constructs.ts.
     await expect(`${unreached.sort().join("\n")}\n`).toMatchFileSnapshot("unreached.txt");
   },
 );
