@@ -51,6 +51,8 @@ const RELEASED_NAMES = [
 
 /** Released names that may stand only in some folders, because several are words of English. */
 const RELEASED_BY_FOLDER: readonly (readonly [RegExp, RegExp])[] = [
+  // A constant of MCHypotheses.tla.
+  [/^test\/prove\/prover\/availability/, /\bStories\b/g],
   // Readers have copies of the book's specs, and a checksum covers their names.
   [
     /^(docs\/book|(src|test)\/teach\/exercises)\//,
@@ -72,7 +74,7 @@ const RELEASED_FIELDS = ["refused", "refusal", "judges", "story"];
 const RELEASED = new RegExp(`\\b(${RELEASED_NAMES.join("|")})\\b`, "g");
 const FIELD = `(${RELEASED_FIELDS.join("|")})`;
 const QUOTED_FIELD = new RegExp(
-  `(?<=["'\`.])${FIELD}\\b(?! [a-z])|\\b${FIELD}(?=["'\`(=_]|: )`,
+  `(?<=["'\`.])${FIELD}\\b(?! [a-z])|\\b${FIELD}(?=["'\`(=_]|\\??: )`,
   "g",
 );
 /** The operating system's own words. */

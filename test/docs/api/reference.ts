@@ -56,7 +56,7 @@ export function apiReference(entries: ReadonlyMap<string, readonly Described[]>)
     if (again.length > 0)
       parts.push(`It also exports these, which another section describes: ${names}.`);
     const own = exports.filter((each) => !again.includes(each));
-    parts.push(...own.map(section));
+    parts.push(...own.map((each) => aliasSection(each, own) ?? section(each)));
     for (const { declarations } of own) shown.add(declarations[0]);
   }
   parts.push(UNEXPORTED, ...unexportedConstants([...entries.values()].flat()).map(section));
@@ -68,6 +68,13 @@ export function descriptionOf({ declarations: [first] }: Described): string {
   const node = Node.isVariableDeclaration(first) ? first.getVariableStatement() : first;
   const docs = Node.isJSDocable(node) ? node.getJsDocs() : [];
   return linesOf(docs.at(-1)?.getDescription() ?? "");
+}
+
+/** For a second name of an export, which needs no second description. */
+function aliasSection({ name, declarations: [first] }: Described, all: readonly Described[]) {
+  const declared = first !== undefined && Node.hasName(first) ? first.getName() : name;
+  const isAlias = declared !== name && all.some((other) => other.name === declared);
+  return isAlias ? `### ${name}\n\nAnother name of \`${declared}\`.` : undefined;
 }
 
 function section(described: Described): string {

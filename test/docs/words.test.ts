@@ -1,0 +1,36 @@
+/** Code and text use the field's words. docs/glossary.md has them. */
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { MANUAL, ROOT, readDocument } from "./documents.ts";
+import { privateWordsIn } from "./words.ts";
+
+const FOLDERS = ["src", "trace-check", "spec", "docs", "lab", "loggers", "adapters", "test"];
+const TEXT = /\.(m?js|tsx?|md|tla|cfg|py|go|java|rs|css|yml|svg|txt)$|(rules|schema)\.json$/;
+const NOT_WRITTEN_HERE = /^(node_modules|target|dist|generated|\..*)$/;
+
+function textsIn(folder: string): string[] {
+  return readdirSync(join(ROOT, folder), { withFileTypes: true }).flatMap((entry) => {
+    const path = `${folder}/${entry.name}`;
+    if (entry.isDirectory()) return NOT_WRITTEN_HERE.test(entry.name) ? [] : textsIn(path);
+    return TEXT.test(entry.name) && !path.startsWith("test/docs/words.") ? [path] : [];
+  });
+}
+
+test("no file has a private word", () => {
+  const files = ["README.md", "ARCHITECTURE.md", "CHANGELOG.md", "action.yml"].concat(
+    FOLDERS.flatMap(textsIn),
+  );
+  expect(files).toEqual(expect.arrayContaining(MANUAL));
+  expect(files.flatMap((file) => privateWordsIn(file, readDocument(file)))).toEqual([]);
+});
+
+test.for([
+  ["a.ts", "function judgeCalls() {}", ["judge"]],
+  ["a.ts", "// The server refused the vote.", ["refused"]],
+  ["a.md", "A trace by handler has a story.", ["story", "trace by handler"]],
+  ["a.ts", "const { refused } = answer;", []],
+  ["a.md", "The history has the field `refused`, and `HandlerJudge` reads it.", []],
+] as const)("%s: %s", ([file, text, words]) => {
+  expect(privateWordsIn(file, text).map((line) => line.split('"')[1])).toEqual(words);
+});
