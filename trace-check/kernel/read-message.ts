@@ -172,11 +172,16 @@ export function readMessage(
   return message;
 }
 
-function meaningOf(own: Fields, logged: Fields, isWire: boolean, reader: Reader): Meaning {
+/** The format's type of a message. Undefined if it has none. */
+export function typeOf(own: Fields, logged: Fields, reader: Reader): string | undefined {
   // Some programs give a request and its reply one name, or none. So the name includes the fields.
   const isOwn = typeof own.type === "string" && Object.hasOwn(MEANINGS, own.type);
   const name = () => `${nameOf(own.type)} {${Object.keys(logged).sort()}}`;
-  const type = isOwn ? (own.type as string) : reader.ownName("type", name(), logged);
+  return isOwn ? (own.type as string) : reader.ownName("type", name(), logged);
+}
+
+function meaningOf(own: Fields, logged: Fields, isWire: boolean, reader: Reader): Meaning {
+  const type = typeOf(own, logged, reader);
   if (type === undefined) return OTHER;
   if (type === "PreVote") return PRE_VOTE;
   const found = MEANINGS[type] as Meaning;

@@ -65,8 +65,7 @@ export class Replay {
     this.#etcd = header.format === "etcd" ? new EtcdLines(this.#context) : undefined;
     this.#hasBegun = header.format === "wire";
     const { translations = [] } = certificate;
-    if (this.#hasBegun && translations.length > 0)
-      this.#translator = new Translator(translations, reader);
+    if (this.#hasBegun) this.#translator = new Translator(translations, reader);
     entries.committedAtStart = entriesIn(certificate.start.committed);
     if (this.#hasBegun)
       for (const { host, machine } of this.#servers) machine.beginWith(spec.lastIndex(host.server));

@@ -35,6 +35,7 @@ export function rowFor(
   logged: Fields,
   request: string | undefined,
 ): Translation | undefined {
+  if (table.length === 0) return undefined;
   const shape = shapeOf(logged);
   return table.find(
     (row) =>

@@ -1,12 +1,15 @@
 /** Reads messages by the certificate's table of translations, and records each row that it uses. */
 import type { Translation } from "./certificate.ts";
-import { type Fields, isObject, list, nameOf } from "./json.ts";
+import { hasCorrection, requireCorrections } from "./corrections.ts";
+import { type Fields, isObject, nameOf } from "./json.ts";
+import { MissingFields } from "./missing.ts";
 import {
   type Kind,
   type Message,
   type MessagePlace,
   readMessage,
   readsField,
+  typeOf,
 } from "./read-message.ts";
 import { OWN_NAMES, obviousName, type Reader } from "./reader.ts";
 import { sourceOf, valueAt } from "./source.ts";
@@ -29,6 +32,9 @@ export class Translator {
   readonly #present = new Set<string>();
   /** By such a path: the correction that has read a missing value as true. */
   readonly #absent = new Map<string, string>();
+  /** By each correction with `=word` that was used: whether some message has that word. */
+  readonly #words = new Map<string, boolean>();
+  readonly #missing = new MissingFields();
 
   constructor(table: readonly Translation[], reader: Reader) {
     table.forEach(requireWellFormed);
@@ -46,13 +52,25 @@ export class Translator {
     const [own] = reader.split("message", logged);
     const key = `${server} ${nameOf(own[other])} ${nameOf(own.id)}`;
     const row = rowFor(this.#table, logged, this.#requests?.get(`${other} ${key}`));
-    const message = readMessage(row ? this.#translate(logged, row, header) : logged, place, reader);
+    const fields = row ? this.#translate(logged, row, header) : logged;
+    const message = readMessage(fields, place, reader);
+    // A handler trace without states is read here too, and takes no corrections.
+    if (header.format === "lockstep-raft-wire") {
+      const [translated] = row ? reader.split("message", fields) : [own];
+      const type = row?.type ?? typeOf(own, logged, reader) ?? "ignore";
+      const reading = { logged, own, row, type, message };
+      requireCorrections(header, reading);
+      if (message.kind !== "PreVote") this.#missing.note(reading, translated);
+    }
     if (message.id !== undefined) this.#requests?.set(`${end} ${key}`, REQUESTS[message.kind]);
     return message;
   }
 
-  /** If no message has `x`, then `!x` is a constant, and a constant needs the header. */
   finish(): void {
+    this.#missing.finish();
+    for (const [correction, occurs] of this.#words)
+      need(occurs, `no message has the word of ${correction}. Use a word that the trace has`);
+    // If no message has `x`, then `!x` is a constant, and a constant needs the header.
     for (const [path, correction] of this.#absent)
       need(this.#present.has(path), needsHeader(correction));
   }
@@ -66,6 +84,11 @@ export class Translator {
       reader.readAs.push({ place: "message", logged: condition, name: type });
       for (const [name, source] of Object.entries(fields))
         reader.readAs.push({ place: "field", logged: `${source} of ${type}`, name });
+    }
+    for (const [field, text] of Object.entries(row.fields)) {
+      const correction = `${field}=${text}`;
+      if (text.includes("=") && this.#words.get(correction) !== true)
+        this.#words.set(correction, sourceOf(text.replace(/^!/, "")).read(logged) === true);
     }
     // Only the trace itself can give one of the format's own names another meaning.
     const name = typeNameIn(logged);
@@ -90,14 +113,6 @@ export class Translator {
 
 const needsHeader = (correction: string) =>
   `${correction} changes the meaning of a name of the format, so the header needs it in "read"`;
-
-/** Whether the header has a correction for all types or for this one, as in `raft/vote:term=t`. */
-function hasCorrection(header: Fields, type: string, correction: string): boolean {
-  return list(header.read, "read").some((it) => {
-    if (!`${it}`.endsWith(`:${correction}`)) return it === correction;
-    return `/${`${it}`.slice(0, -correction.length - 1)}/`.includes(`/${type}/`);
-  });
-}
 
 /** The format's field at the top of a path. */
 const ownFieldOf = (path: string | null) => obviousName("message", path?.split(".")[0] ?? "");

@@ -1,5 +1,5 @@
 /** Loads a copy of the source in which changes can be switched on. */
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join, relative, resolve } from "node:path";
@@ -64,6 +64,8 @@ export type Edit = readonly [file: string, text: string, replacement: string];
 /** Puts the edits of a file behind switches. Each has the number of its position in the list. */
 export function withEdits(file: string, source: string, edits: readonly Edit[]): string {
   const insertions = edits.flatMap(([name, text, replacement], number): Insertion[] => {
+    if (!existsSync(join(ROOT, "trace-check", name)))
+      throw new Error(`trace-check/${name} does not exist. Update the edit.`);
     if (`trace-check/${name}` !== file) return [];
     const plain = text.replace(/[«»]/g, "");
     const count = source.split(plain).length - 1;

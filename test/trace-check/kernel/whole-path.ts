@@ -11,7 +11,7 @@ export type Checker = typeof calls & typeof executions & typeof certify & typeof
 
 export const REAL: Checker = { ...calls, ...executions, ...certify, ...wire };
 
-const MODULES = ["calls", "executions", "search/certify", "wire/check"];
+const MODULES = ["calls", "executions", "search/certify", "wire"];
 
 /** Checks a trace while some edits are switched on. */
 export type ChangedCheck = (trace: Trace, edits: readonly Edit[]) => Promise<Outcome>;

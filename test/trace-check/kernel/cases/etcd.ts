@@ -123,6 +123,7 @@ export const ETCD: readonly Case[] = [
   ["a commit without a quorum", "does not enable ClaimCommit", (ok) => idle().line(event(2, "Commit", { state: { term: 0, vote: "0", commit: ok ? 0 : 1 } }))],
   ["a first event that is not a start", "does not begin with its start", (ok) => etcd(ok ? "InitState" : "Commit").line(event(1, "Ready"))],
   ["an action before the start", "acts before its start", (ok) => beginsAfter(ok ? "InitState" : "BecomeLeader")],
+  ["an event without a state before the start", "the event has no state", (ok) => beginsAfter("InitState", ok ? {} : { state: undefined })],
   ["a log that is lost before the start", "had more before its start", (ok) => beginsAfter("InitState", { log: ok ? 0 : 1 })],
   ["a server whose lines are all skipped", "a server has no start", (ok) => skips(idle(), event(ok ? 2 : 3, "InitState"))],
   ["a skipped line, and then no crash", "no crash follows them", (ok) => (ok ? restarted(undone()) : undone()).line(event(1, "BecomeFollower"))],

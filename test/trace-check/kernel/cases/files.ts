@@ -83,5 +83,6 @@ export const FILES: readonly Case[] = [
   ["another name that would replace the format's own", "currentTerm is 1 in the trace", (ok) => handlers().shows(1, { ...FOLLOWER, currentTerm: ok ? 0 : 1, term: 0 }).with({ names: () => "currentTerm" })],
   ["too many unknown names", "more than 1000 unknown names", (ok) => idle().call(2, Object.fromEntries(numbered(ok ? 1000 : 1001).map((name) => [name, 0])))],
   ["an unknown numbering", "an unknown numbering", (ok) => handlers().committed().shows(1, { log: [ok ? 0 : -1, APPEND.entries] }).with({ numbering: { ...FROM_ONE, logFrom: ok ? 1 : 2 } })],
+  ["uncounted entries in falling order", "not in rising order", (ok) => wire().asks().with({ numbering: { ...FROM_ONE, uncounted: ok ? [1, 2] : [2, 1] } })],
   ["a state in a wire trace", "a wire trace has no states", (ok) => wire().asks().call(2, ok ? {} : { state: FOLLOWER })],
 ];

@@ -8,11 +8,13 @@ import { ETCD } from "./etcd.ts";
 import { FILES } from "./files.ts";
 import { MESSAGES } from "./messages.ts";
 import { STATES } from "./states.ts";
+import { TRANSLATIONS } from "./translations.ts";
 
 export const CASES: Readonly<Record<string, readonly Case[]>> = {
   files: FILES,
   certificates: CERTIFICATES,
   messages: MESSAGES,
+  translations: TRANSLATIONS,
   states: STATES,
   clients: CLIENTS,
   etcd: ETCD,
