@@ -22,6 +22,11 @@ test("each of at least 50 bugs has its place in the source", () => {
   }
 });
 
+test("an edit of an unknown file is an error", () => {
+  const edit: Edit = ["gone.ts", "«true»", "false"];
+  expect(() => withEdits("trace-check/wire.ts", "", [edit])).toThrow("does not exist");
+});
+
 /** Each bug checks all traces, so the long recorded runs are left out. */
 async function unsafeTraces(): Promise<readonly Trace[]> {
   const short = (await storedTraces()).filter(({ files }) =>

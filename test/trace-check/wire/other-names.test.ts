@@ -113,6 +113,11 @@ test.each<[string, Rewrite, string[]?]>([
     });
     expect(report.notes.join()).toContain("read with");
     expect((await checkTraces(filesOf(lines), { read })).certified).toBe(true);
+    const inHeader = [{ ...lines[0], read }, ...lines.slice(1)];
+    expect(await checkTraces({ lines: inHeader })).toMatchObject({
+      uncertified: [],
+      certified: true,
+    });
     const twin = { lines: rewritten(run(false), rewrite) };
     for (const each of [given, read])
       expect(verdictOf(await checkTraces(twin, { read: each }))).toBe("IsCommitted");
