@@ -204,6 +204,13 @@ describe("the package, installed elsewhere", () => {
     }
   });
 
+  test("doctor does not say that everything is here without z3", async () => {
+    const main = join(installed, "dist", "src", "cli", "main.js");
+    const env = { ...process.env, LOCKSTEP_Z3: "wasm", NODE_PATH: "" };
+    const { stdout } = await runProgram(process.execPath, [main, "doctor"], { env });
+    expect(stdout).toMatch(/npm install z3-solver@.*PASSED, but z3 is missing/s);
+  });
+
   test("has every module that it imports, except those of the commands for a clone", () => {
     const modules = filesBelow(installed).filter((file) => /^dist.*\.(js|d\.ts)$/.test(file));
     const commands = modules.flatMap((module) =>
