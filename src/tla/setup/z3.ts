@@ -62,8 +62,8 @@ export async function findNativeZ3({ env, builds = Z3_BUILDS }: Z3Options): Prom
 }
 
 /**
- * Like `findNativeZ3`, but it fetches a missing z3. A failed download is no error: the result says
- * why it failed. Several processes may call this at once.
+ * Like `findNativeZ3`, but it fetches a missing z3. A failed download is not an error: the result
+ * says why it failed. Several processes may call this at once.
  */
 export async function locateNativeZ3(options: Z3Options): Promise<NativeZ3> {
   const { env, builds = Z3_BUILDS, onProgress = () => {}, insists = false } = options;
@@ -94,7 +94,7 @@ export async function locateNativeZ3(options: Z3Options): Promise<NativeZ3> {
   }
 }
 
-/** The version of a z3, such as "5.3.0". Undefined if the program does not run, or is no z3. */
+/** The version of a z3, such as "5.3.0". Undefined if the program does not run, or is not z3. */
 export async function versionOfZ3(program: string): Promise<string | undefined> {
   try {
     const { stdout } = await promisify(execFile)(program, ["--version"], { timeout: 20_000 });
