@@ -88,7 +88,7 @@ Entry == [term : Nat \ {0}, command : Command \cup {NoOp}]
 
 IsLog(entries) == \A index \in 1 .. Len(entries) : entries[index] \in Entry
 
-\* Of one server: all but the entries of its log, whose number alone matters ...
+\* The types of one server's variables.  Of its log, only the length is checked here ...
 ServerTypeOKButEntries(s) ==
   /\ currentTerm[s] \in Nat
   /\ votedFor[s] \in Server \cup {Nil}
@@ -233,7 +233,7 @@ NextIndexChoices(s, match) == (match + 1) .. (LastIndex(s) + 1)
 
 (* Commitment, sections 5.3 and 5.4.2 *)
 
-\* The servers that hold the entry at index for all the leader s knows.
+\* The servers that hold the entry at index as far as the leader s knows.
 HoldersOf(s, index) == {s} \cup {p \in Peers(s) : matchIndex[s][p] >= index}
 
 \* Only an entry of the leader's own term is committed by counting (Figure 8).
@@ -287,7 +287,7 @@ Init ==
   /\ committed    = <<>>
 
 \* votesGranted, nextIndex and matchIndex last as long as the role they belong to.
-\* An action that may end a role says this once role' is known.
+\* An action that may end a role uses this operator, after it has set role'.
 VolatileStateEndsWithRole(s) ==
   /\ votesGranted' = IF role'[s] = Candidate THEN votesGranted
                      ELSE [votesGranted EXCEPT ![s] = {}]
@@ -296,7 +296,7 @@ VolatileStateEndsWithRole(s) ==
   /\ matchIndex'   = IF role'[s] = Leader THEN matchIndex
                      ELSE [matchIndex EXCEPT ![s] = [p \in Server |-> 0]]
 
-\* What the larger of the two terms makes of s, on receiving m.
+\* The term, the vote and the role of s, after it has seen the term of m.
 TermAfter(s, m) == IF TermIsLarger(s, m) THEN m.term ELSE currentTerm[s]
 VoteAfter(s, m) == IF TermIsLarger(s, m) THEN VoteInLargerTerm(s) ELSE votedFor[s]
 RoleAfter(s, m) == IF TermIsLarger(s, m) THEN RoleInLargerTerm(s) ELSE role[s]
@@ -318,7 +318,7 @@ HearLeader(s, m) ==
   /\ role'        = [role EXCEPT ![s] = IF TermIsStale(s, m) THEN @ ELSE RoleUnderLeader(s, m)]
   /\ VolatileStateEndsWithRole(s)
 
-\* s receives a response that means nothing to it any more.
+\* s receives a response that is out of date.
 Ignore == Send({}) /\ UNCHANGED <<persistentVars, volatileVars, historyVars>>
 
 -----------------------------------------------------------------------------

@@ -15,7 +15,7 @@ EXTENDS Raft
 \* The number of indexes that two logs have in common.
 CommonLength(i, j) == Min(Len(log[i]), Len(log[j]))
 
-\* The majority of the paper, whatever a model makes of the rule IsMajority.
+\* The majority of the paper, even if a model replaces the rule IsMajority.
 IsTrueMajority(servers) == 2 * Cardinality(servers) > Cardinality(Server)
 
 \* s holds the entry that is committed at index.
@@ -31,8 +31,8 @@ HoldsCommitted(s, index) ==
 ElectionSafety ==
   \A e, f \in elections : e.term = f.term => e = f
 
-\* The same of a step, since `elections` cannot tell that one server won a term twice: who
-\* becomes leader does so in a term that nobody has won before.
+\* The same for a step: a server becomes leader only in a term that nobody has won before.
+\* `elections` is a set, so it cannot show that one server has won a term twice.
 ElectionSafetyStep ==
   \A s \in Server :
     role[s] # Leader /\ role'[s] = Leader =>
@@ -48,8 +48,8 @@ LeaderAppendOnlyStep ==
 
 \* Log Matching: if two logs contain an entry with the same index and term, then
 \* (1) they store the same command there, and (2) the logs are identical in all
-\* preceding entries.  Clause (2) is said of the one entry before, from which all the
-\* others follow by induction, so that evaluating it is linear in the log.
+\* preceding entries.  Clause (2) is stated only for the previous entry.  The others
+\* follow by induction, and its cost is then linear in the length of the log.
 EntriesMatch(i, j, index) ==
   log[i][index].term = log[j][index].term =>
     /\ log[i][index].command = log[j][index].command
@@ -72,7 +72,7 @@ LeaderCompleteness == \A s \in Server : LeaderIsComplete(s)
 
 \* State Machine Safety: if a server has applied a log entry at a given index to its
 \* state machine, no other server will ever apply a different log entry for the same
-\* index.  Said of what a server takes for committed, and so may apply.
+\* index.  This is stated for the entries up to commitIndex, which a server may apply.
 ServerIsSafe(s) ==
   /\ commitIndex[s] <= Len(committed)
   /\ \A index \in 1 .. commitIndex[s] : HoldsCommitted(s, index)
@@ -81,8 +81,8 @@ StateMachineSafety == \A s \in Server : ServerIsSafe(s)
 
 AppliedIndexes(s) == 1 .. Min(lastApplied[s], Len(log[s]))
 
-\* The same of what servers have applied, word for word: at an index that two of them
-\* have applied, they hold the same entry.
+\* The same for applied entries, in the paper's words: if two servers have applied an
+\* index, they hold the same entry.
 AppliedEntriesAgree ==
   \A s \in Server : \A index \in AppliedIndexes(s) : \A p \in Server :
     index \in AppliedIndexes(p) => log[s][index] = log[p][index]
@@ -109,7 +109,7 @@ TermsBeginWithElectionsStep ==
       /\ \E p \in Server : currentTerm'[s] = currentTerm[p] + 1
       /\ role'[s] = Candidate
 
-\* A candidate votes for itself (section 5.2), and who leads was one: both have this vote.
+\* A candidate votes for itself (section 5.2).  A leader was a candidate, so it has that vote too.
 LeaderVotedForItself ==
   \A s \in Server : role[s] # Follower => votedFor[s] = s
 
@@ -126,7 +126,7 @@ FollowersIssueNoRequestsStep ==
 (* Commitment                                                              *)
 (***************************************************************************)
 
-\* Committed entries are durable: each stays on a majority of the servers, for good
+\* Committed entries are durable: each stays on a majority of the servers, for ever
 \* (section 5.3; all of the log is on stable storage).
 EntryIsOnMajority(index) == IsTrueMajority({s \in Server : HoldsCommitted(s, index)})
 
@@ -139,9 +139,9 @@ OnlyOwnTermIsCountedStep ==
     role[s] = Leader /\ role'[s] = Leader /\ commitIndex'[s] > commitIndex[s] =>
       log'[s][commitIndex'[s]].term = currentTerm[s]
 
-\* s sends nothing in this step and receives nothing, as far as the network shows it.  What
-\* is sent is new there.  What is received stays there in Network, and is gone in models
-\* that keep only what can still matter; these also drop what s asked before a restart.
+\* s sends nothing in this step and receives nothing, as far as the network shows it.
+\* Sending adds a message.  Receiving removes one only in the reduced models.  Those also
+\* drop the requests of s when it restarts.
 ExchangesNothing(s) ==
   /\ \A m \in messages' \ messages : m.from # s
   /\ \A m \in messages \ messages' : m.type \in RequestTypes => m.from = s

@@ -19,7 +19,7 @@
 (* A record may be received never, once, again, and at any time: loss,     *)
 (* duplication, delay and reordering are in its meaning, as in Network.    *)
 (*                                                                         *)
-(* Every behaviour of Raft is one of RaftReduced: REDUCTION.md argues it,  *)
+(* Every behavior of Raft is one of RaftReduced: REDUCTION.md argues it,   *)
 (* and models/MCRefinesReduced checks it.  Both lean on two properties,    *)
 (* one vote a term and Log Matching; a model relies on RaftReduced only if *)
 (* it has them among its properties.  Forgotten rules therefore use        *)

@@ -236,8 +236,8 @@ NewVotersAgree(servers, c)  == IsJoint(c) => IsMajority(servers, c.newVoters)
 IsQuorum(servers, c, size)  == IF size = 0 THEN IsMajority(servers, c.voters) /\ NewVotersAgree(servers, c)
                                ELSE Cardinality(servers \cap c.voters) >= size
 
-\* Whose quorums count?  By append: the latest configuration, but the previous one may still commit up
-\* to the change itself.  By apply: a committed configuration, at most one change behind the log.
+\* If a change takes effect when it is appended, the latest configuration counts.  The previous one may still
+\* commit up to the change.  If it takes effect when applied, a committed one counts, at most one change old.
 LatestCounts(s)       == GoesByApplied(s) => Latest(s).index <= commitIndex[s]
 PreviousElects(s)     == GoesByApplied(s)
 PreviousCommits(s, i) == GoesByApplied(s) \/ i <= Latest(s).index
@@ -369,7 +369,7 @@ TakeBack(s, t, n) ==
   /\ matchIndex'   = [matchIndex EXCEPT ![s] = Each(0)]
   /\ Send({}) /\ UNCHANGED <<shown, lastLed, log, promised, history>>
 
-\* A log on disk is modelled as a message to oneself: a restart may recover it at any later time.
+\* A persisted log is modelled as a message to oneself: a restart may recover it at any later time.
 StoreLog(s) ==
   /\ Tell([type |-> "Log", from |-> s, to |-> s, term |-> currentTerm[s], entries |-> log[s]])
   /\ UNCHANGED <<shown, promised>>

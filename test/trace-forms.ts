@@ -1,4 +1,4 @@
-/** Ways to save a trace of steps. Everything that takes a trace must read all of them. */
+/** Ways to save a step trace. Everything that takes a trace must read all of them. */
 import { gzipSync } from "node:zlib";
 
 /** By file name: converts the text of a trace to the content of that file. */

@@ -12,7 +12,7 @@ export interface CheckOptions extends ConformanceOptions {
   readonly engine: Engine;
   /** By default those of the package, which are read only if a trace needs them. */
   readonly words?: Words;
-  /** Whether to count how often each rule allowed a step, and how often it did not. */
+  /** Whether to count how often each rule applied, and how often it did not. */
   readonly countRules?: boolean;
   /** Is called for each trace that diverges. With `needsEvents`, also for each valid trace. */
   readonly onVerdict?: (checked: CheckedTrace) => void;

@@ -60,8 +60,10 @@ interface CheckedCalls {
 /** How many events to have in memory before TLC gets them. */
 const EVENTS_PER_BATCH = 100_000;
 
-const ALLOW_NEEDS_CALLS = "--allow does not apply to traces of steps";
+const ALLOW_NEEDS_CALLS = "--allow does not apply to step traces";
 const READ_NEEDS_WIRE = "--read applies only to wire traces";
+const TLC_NEEDS_VERIFY =
+  "TLC has not checked the wire traces. For that, add --certificate FILE, and run lockstep verify --engine tlc";
 
 /** An engine that fails on more traces than these is itself broken. */
 const MAX_ENGINE_FAULTS = 3;
@@ -121,7 +123,7 @@ class Check {
   readonly tally: Tally;
   readonly #options: CheckOptions;
   readonly #rules: readonly string[] | null;
-  /** 0 if traces of steps must be loaded whole for the engine. */
+  /** 0 if step traces must be loaded whole for the engine. */
   readonly #workers: number;
   /** The current batch: step traces to check, and checked calls for the engine to confirm. */
   readonly #steps: (LoadedSteps & { readonly name: string })[] = [];
@@ -264,6 +266,7 @@ class Check {
 
   async #reportWire(sections: readonly Section[], wire: WireResult): Promise<void> {
     await this.endBatch();
+    if (this.#options.engine.confirm) this.tally.add({ notes: [TLC_NEEDS_VERIFY] });
     const part = this.#options.skipsCertificates
       ? NOT_SOUGHT
       : await certifyMessages(sections, wire);

@@ -80,7 +80,7 @@ function firstDiverging(traces: readonly TraceToCheck[]): TraceToCheck | null {
 }
 
 /**
- * The sections of a file that has only traces of steps.
+ * The sections of a file that has only step traces.
  *
  * @throws TraceFormatError also for a handler trace
  */

@@ -1,11 +1,11 @@
 ----------------------------- MODULE MCComplete -----------------------------
 (***************************************************************************)
-(* Random behaviours of RaftComplete, without a schedule: any server may   *)
+(* Random behaviors of RaftComplete, without a schedule: any server may    *)
 (* take any action, and any message may be lost, late or repeated.         *)
 (*                                                                         *)
 (* If all steps were equally likely, servers would only time out and       *)
 (* restart. So a die makes some steps rare. It is a variable, so that a    *)
-(* behaviour can be printed and repeated.                                  *)
+(* behavior can be printed and repeated.                                   *)
 (***************************************************************************)
 EXTENDS RaftComplete, MCRaft
 

@@ -4,7 +4,7 @@
 (* and appends two entries that reach nobody; s2 leads term 2, and its one *)
 (* entry cuts the tail of s1.                                              *)
 (* The property NoTailIsCut is wrong on purpose: its counterexample is the *)
-(* behaviour to see.                                                       *)
+(* behavior to see.                                                        *)
 (* s1 begins the first term and sends nothing; s2 begins the second, with  *)
 (* the vote of s3, and sends its log to s1.                                *)
 (***************************************************************************)

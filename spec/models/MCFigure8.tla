@@ -6,7 +6,7 @@
 (* figure; it may not commit it by counting; s2, which has an entry of     *)
 (* term 2, leads term 4 and overwrites it, (d).  The property              *)
 (* MajorityIsForGood is wrong on purpose: its counterexample is the        *)
-(* behaviour to see.  Two servers take turns at leading. Entries are       *)
+(* behavior to see.  Two servers take turns at leading. Entries are        *)
 (* appended in the first two terms and not yet sent there; terms 3 and 4   *)
 (* send to s3 alone.                                                       *)
 (***************************************************************************)

@@ -2,7 +2,7 @@
 (***************************************************************************)
 (* What the models of RaftLiveness share: bounds.  They are guards on what *)
 (* happens before timing is kind and on clients; there is no CONSTRAINT    *)
-(* and no SYMMETRY, which would hide behaviours from a liveness check.     *)
+(* and no SYMMETRY, which would hide behaviors from a liveness check.      *)
 (* What happens once timing is kind has no bound.  That the search ends    *)
 (* shows that it needs none: elections do not go on without an end.        *)
 (***************************************************************************)

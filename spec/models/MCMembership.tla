@@ -79,7 +79,7 @@ BoundedMembershipSpec == Init /\ [][BoundedMembershipNext]_vars
 (***************************************************************************)
 (* A later beginning: `leader` has led the first term for a while.  The    *)
 (* entries that it has appended are on all servers and known to be         *)
-(* committed.  Raft reaches this state.  What is left out are behaviours   *)
+(* committed.  Raft reaches this state.  What is left out are behaviors    *)
 (* in which the first term began otherwise.                                *)
 (***************************************************************************)
 

@@ -4,7 +4,7 @@
 (* remove itself by a joint phase, of which any server may have heard or   *)
 (* not.  Once timing is kind, the change is completed and s1 is out, or it *)
 (* is as if it had never begun.  There is no CONSTRAINT and no SYMMETRY,   *)
-(* which would hide behaviours from a liveness check.                      *)
+(* which would hide behaviors from a liveness check.                       *)
 (***************************************************************************)
 EXTENDS RaftMembershipLiveness, MCRaft
 

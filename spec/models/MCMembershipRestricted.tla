@@ -1,6 +1,6 @@
 ----------------------- MODULE MCMembershipRestricted ------------------------
 (***************************************************************************)
-(* A part of the behaviours of RaftMembership, in the manner of            *)
+(* A part of the behaviors of RaftMembership, in the manner of             *)
 (* MCRestricted: the protocol is unchanged, only which of the enabled      *)
 (* steps are taken is restricted.                                          *)
 (*                                                                         *)

@@ -1,6 +1,6 @@
 ------------------------------- MODULE MCPaced ------------------------------
 (***************************************************************************)
-(* For random behaviours. If servers may time out and restart on every     *)
+(* For random behaviors. If servers may time out and restart on every      *)
 (* step, they use up all terms before anything is committed. Here they do  *)
 (* so on some steps only.                                                  *)
 (***************************************************************************)

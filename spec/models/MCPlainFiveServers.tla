@@ -1,6 +1,6 @@
 -------------------------- MODULE MCPlainFiveServers --------------------------
 (***************************************************************************)
-(* Random behaviours of Raft.tla itself, every message kept: 5 servers, 5  *)
+(* Random behaviors of Raft.tla itself, every message kept: 5 servers, 5   *)
 (* terms and logs of up to 5 entries.                                      *)
 (***************************************************************************)
 EXTENDS MCPlain

@@ -12,7 +12,7 @@ CONSTANTS
 ASSUME SomeTermIsBegun == MaxTerm \in Nat \ {0}
 ASSUME MaxLogIsALength == MaxLog \in Nat
 
-\* A leader that may send any slice loses no behaviour by a fixed nextIndex, since no
+\* A leader that may send any slice loses no behavior by a fixed nextIndex, since no
 \* guard reads it.
 LowestNextIndex(s, match) == {match + 1}
 

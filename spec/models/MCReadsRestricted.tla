@@ -1,6 +1,6 @@
 -------------------------- MODULE MCReadsRestricted --------------------------
 (***************************************************************************)
-(* A part of the behaviours of RaftReads, in the manner of MCRestricted:   *)
+(* A part of the behaviors of RaftReads, in the manner of MCRestricted:    *)
 (* the protocol is unchanged, only which of the enabled steps are taken is *)
 (* restricted.                                                             *)
 (*                                                                         *)

@@ -1,6 +1,6 @@
 ------------------------- MODULE MCReducedFiveServers -------------------------
 (***************************************************************************)
-(* Random behaviours of 5 servers in 5 terms with logs of up to 5 entries: *)
+(* Random behaviors of 5 servers in 5 terms with logs of up to 5 entries:  *)
 (* more than can be exhausted.                                             *)
 (***************************************************************************)
 EXTENDS MCReduced

@@ -1,5 +1,5 @@
 ---------------------------- MODULE MCRefinesSafe ---------------------------
-(* Every behaviour of Raft.tla within the bounds, with SafeRaft beside it. *)
+(* Every behavior of Raft.tla within the bounds, with SafeRaft beside it.  *)
 EXTENDS RaftIsSafeRaft, MCRaft
 
 NoConfigurations == {}

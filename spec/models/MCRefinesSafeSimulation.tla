@@ -1,5 +1,5 @@
 ----------------------- MODULE MCRefinesSafeSimulation ----------------------
-(* The random behaviours of MCComplete, with SafeRaft beside them.         *)
+(* The random behaviors of MCComplete, with SafeRaft beside them.          *)
 EXTENDS RaftIsSafeRaft, MCComplete
 
 BothNext == IF InStep THEN RandomNext /\ SafeWaits ELSE Follow /\ UNCHANGED <<die, unread, cutOff>>

@@ -1,6 +1,6 @@
 ------------------------ MODULE MCSnapshotsRestricted ------------------------
 (***************************************************************************)
-(* A part of the behaviours of RaftSnapshots, in the manner of             *)
+(* A part of the behaviors of RaftSnapshots, in the manner of              *)
 (* MCRestricted: the protocol is unchanged, only which of the enabled      *)
 (* steps are taken is restricted.                                          *)
 (*                                                                         *)

@@ -4,7 +4,7 @@
 (* servers stand in term 1, each votes for itself and none wins; one of    *)
 (* them begins term 2 and is elected.  The invariant                       *)
 (* NobodyIsElectedAfterwards is wrong on purpose: its counterexample is    *)
-(* the behaviour to see.  Term 2 begins only once all stand in term 1. No  *)
+(* the behavior to see.  Term 2 begins only once all stand in term 1. No   *)
 (* entries.                                                                *)
 (***************************************************************************)
 EXTENDS MCRestricted

@@ -9,7 +9,7 @@ EXTENDS SafeRaft
 \* A command is a number: a new one for each entry that a leader appends.
 ASSUME Command \subseteq Nat
 
-\* A logged variable may say less than the server was shown, never more.
+\* A logged variable may be lower than the specification's value, but never higher.
 MatchIndexIsTrue(s, p, i) == i <= matchIndex[s][p]
 VoteIsGranted(s, p)       == p \in votesGranted[s]
 LastAppliedGrows(s, i)    == lastApplied[s] <= i

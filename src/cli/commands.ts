@@ -44,7 +44,7 @@ export const COMMANDS: readonly ListedCommand[] = [
   },
   {
     name: "replay",
-    summary: "Run behaviours of TLC, or traces, on the implementation.",
+    summary: "Run behaviors of TLC, or traces, on the implementation.",
     load: async () => (await import("./replay.ts")).replayCommand,
   },
   {

@@ -64,7 +64,7 @@ function verdictLines(proofs: readonly NamedProof[], io: CommandIo): string[] {
       : `${proved}, but only if these unchecked axioms are true: ${unchecked.join(", ")}.`,
     ...live.map(
       ({ name }) =>
-        `This command has not shown a behaviour that meets the hypotheses for liveness in ${name}. Without one, those theorems say nothing.`,
+        `This command has not shown a behavior that meets the hypotheses for liveness in ${name}. Without one, those theorems say nothing.`,
     ),
   ];
   const color = unchecked.length + live.length === 0 ? "green" : "yellow";
@@ -125,7 +125,7 @@ function statementLines(proof: NamedProof, flags: Flags): string[] {
     `  ASSUME ${visible(text).replaceAll("\n", "\n         ")}   \\* ${module}.tla, line ${line}`;
   const theorem = (each: Statement["theorems"][number]) => [
     ...block("THEOREM", each),
-    ...(each.isLiveness ? ["    \\* NOT SHOWN: that any behaviour meets its hypotheses"] : []),
+    ...(each.isLiveness ? ["    \\* NOT SHOWN: that any behavior meets its hypotheses"] : []),
   ];
   return [
     `${titleOf(name, flags)} proves:`,

@@ -1,4 +1,4 @@
-/** `lockstep replay`: runs behaviours of TLC, or traces, on the core, action by action. */
+/** `lockstep replay`: runs behaviors of TLC, or traces, on the core, action by action. */
 
 import {
   executionKey,
@@ -35,7 +35,7 @@ const OPTIONS = {
     stepsPerSecond, divergences[], malformed[]`,
 };
 
-const HELP = `Runs recorded behaviours on the implementation, src/core, step by step, and compares every state.
+const HELP = `Runs recorded behaviors on the implementation, src/core, step by step, and compares every state.
 The behaviours come from TLC or from a trace.
 
 Usage: lockstep replay PATH... [OPTIONS]
@@ -43,8 +43,8 @@ Usage: lockstep replay PATH... [OPTIONS]
 PATH is one of these, or a folder of them:
   a file that TLC wrote with -simulate file=...
   the output of TLC, with -tool or without: the counterexample in it
-  a trace of steps (spec/TRACE.md), in any form that lockstep check reads
-A behaviour must name its steps, in the variables step and sent: those of
+  a step trace (spec/TRACE.md), in any form that lockstep check reads
+A behavior must name its steps, in the variables step and sent: those of
 spec/models/MCBehaviours.tla and of every model that extends MCRestricted.tla do.
 
 Options:
@@ -75,7 +75,7 @@ export const replayCommand: Command = {
     requireNonEmptyPaths(paths);
     if (paths.length === 0) {
       throw badInput(
-        "name a behaviour, a trace, or a folder of them: lockstep replay PATH... (see --help).",
+        "name a behavior, a trace, or a folder of them: lockstep replay PATH... (see --help).",
       );
     }
     const began = performance.now();
@@ -194,7 +194,7 @@ function summaryText(result: ReplayResult, io: CommandIo): string {
   const verdict = isGood ? styled(io, "green", "PASSED") : styled(io, "red", "FAILED");
   const without = result.forgotten === null ? "" : ` (the core without ${result.forgotten})`;
   const counts = [
-    counted(result.behaviours, "behaviour"),
+    counted(result.behaviours, "behavior"),
     counted(result.traces, "trace"),
     counted(result.steps, "step"),
     counted(result.invalid, "divergence"),

@@ -22,6 +22,10 @@ export function arrowsIn(picture: string): Map<string, string[]> {
   const folders = rows.flatMap((text, row) =>
     [...text.matchAll(FOLDER)].map(({ 0: name, index }) => ({ name, row, start: index })),
   );
+  const unknown = picture.replaceAll(FOLDER, "").match(/[^\s─│└┘├┬┴▶▲]/);
+  if (unknown !== null) throw new Error(`The picture has the unknown character ${unknown[0]}.`);
+  if (new Set(folders.map(({ name }) => name)).size < folders.length)
+    throw new Error("The picture has a folder twice.");
   const folderAt = (row: number, column: number): string => {
     const found = folders.find(
       (it) => it.row === row && column >= it.start && column < it.start + it.name.length,

@@ -68,4 +68,6 @@ test("a line may branch and turn, and an arrow must end at a folder", () => {
     "c/": [],
   });
   expect(() => arrowsIn("a/ ─▶")).toThrow("points at no folder");
+  expect(() => arrowsIn("a/ ◀─ b/")).toThrow("unknown character");
+  expect(() => arrowsIn("a/ ─▶ b/ ─▶ a/")).toThrow("a folder twice");
 });

@@ -146,7 +146,9 @@ describe("without Java", () => {
     const { exitCode, stdout } = await lockstepAgain(args, { env: withoutJava() });
     expect(exitCode).toBe(0);
     expect(stdout).toMatch(/^✓ ForgetVoteIsFree: ElectionSafety is violated, as expected/);
-    expect(stdout).toMatch(/2 {2}Timeout\(server = s\d\)\n +role\[s\d\]: Follower → Candidate/);
+    expect(stdout).toMatch(
+      /2 {2}Timeout\(server = s\d\)\n( {8}.*\n)* +role\[s\d\]: Follower → Candidate/,
+    );
   });
 
   // `npm test` runs the loop with Java: test/docs/readme.test.ts.

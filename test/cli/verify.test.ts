@@ -154,7 +154,7 @@ test.each([
   ["a missing certificate", () => [trace, join(folder, "none")], "none"],
   ["a missing trace", () => [join(folder, "none.ndjson"), certificate], "none.ndjson"],
   ["one path", () => [trace], "name a trace and its certificate"],
-  ["a trace of steps", () => ["spec/examples", certificate], "is its own certificate"],
+  ["a step trace", () => ["spec/examples", certificate], "is its own certificate"],
 ])("%s is bad input", async (_, args, problem) => {
   expect(await verify(...args())).toEqual({ exitCode: 2, text: expect.stringContaining(problem) });
 });
@@ -206,3 +206,10 @@ nightly(
     );
   },
 );
+
+test("check says that it has not given a wire trace to TLC", async () => {
+  const wire = "test/peers/recorded/hashicorp-wire.ndjson.gz";
+  const note = "TLC has not checked the wire traces";
+  expect((await check(wire, "--engine", "tlc")).stdout).toContain(note);
+  expect((await check(wire)).stdout).not.toContain(note);
+});

@@ -12,7 +12,7 @@ const HANDLERS = "docs/examples/one-write.ndjson";
 const CERTIFICATE = "docs/examples/one-write.certificate";
 
 /** A link to a file, and then a block of code. */
-const EXCERPT = /^\[`(\S+)`\]\(\S+\)\n\n```\w+\n([\s\S]*?)\n```$/gm;
+const EXCERPT = /^\[`(\S+)`\]\((\S+)\)\n\n```\w+\n([\s\S]*?)\n```$/gm;
 
 const folder = mkdtempSync(join(tmpdir(), "lockstep-one-write-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -24,7 +24,8 @@ test("each block of code stands in the file that the page names", () => {
   const excerpts = [...page.matchAll(EXCERPT)];
   expect(excerpts.length).toBe(page.match(/^```(?!console)\w+$/gm)?.length);
   const withoutSpaces = (text: string) => text.replaceAll(/\s/g, "");
-  for (const [, file = "", block = ""] of excerpts) {
+  for (const [, file = "", link = "", block = ""] of excerpts) {
+    expect(join("docs", link)).toBe(join(file));
     const text = withoutSpaces(readDocument(file));
     const missing = block.split(ELLIPSIS).filter((part) => !text.includes(withoutSpaces(part)));
     expect(missing, file).toEqual([]);

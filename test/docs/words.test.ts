@@ -7,7 +7,8 @@ import { privateWordsIn } from "./words.ts";
 
 const FOLDERS = ["src", "trace-check", "spec", "docs", "lab", "loggers", "adapters", "test"];
 const TEXT = /\.(m?js|tsx?|md|tla|cfg|py|go|java|rs|css|yml|svg|txt)$|(rules|schema)\.json$/;
-const NOT_WRITTEN_HERE = /^(node_modules|target|dist|generated|\..*)$/;
+/** A folder that is named by a commit has the files of that release. */
+const NOT_WRITTEN_HERE = /^(node_modules|target|dist|generated|[\da-f]{7}|\..*)$/;
 
 function textsIn(folder: string): string[] {
   return readdirSync(join(ROOT, folder), { withFileTypes: true }).flatMap((entry) => {
@@ -29,6 +30,7 @@ test.for([
   ["a.ts", "function judgeCalls() {}", ["judge"]],
   ["a.ts", "// The server refused the vote.", ["refused"]],
   ["a.md", "A trace by handler has a story.", ["story", "trace by handler"]],
+  ["a.md", "It was refused: too late.", ["refused"]],
   ["a.ts", "const { refused } = answer;", []],
   ["a.md", "The history has the field `refused`, and `HandlerJudge` reads it.", []],
 ] as const)("%s: %s", ([file, text, words]) => {

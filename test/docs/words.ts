@@ -8,6 +8,7 @@ const PRIVATE_WORDS: readonly (readonly [RegExp, string])[] = [
   [/\bstor(y|ies)\b/, "counterexample, or report"],
   [/\bplot(s|ted)?\b/, "fault scenario"],
   [/\btraces?,? by handler\b/, "handler trace"],
+  [/\btraces? of steps\b/, "step trace"],
   [/\blamps?\b/, "property"],
   [/\b(a|its|each|every|no|that|this|one) yes\b|\byeses\b/, "granted vote, or acknowledgement"],
   [/\b(an|its|each|every) ask\b/, "request"],
@@ -51,6 +52,8 @@ const RELEASED_NAMES = [
 
 /** Released names that may stand only in some folders, because several are words of English. */
 const RELEASED_BY_FOLDER: readonly (readonly [RegExp, RegExp])[] = [
+  // These files quote code that has a released field.
+  [/^(docs\/api-reference|test\/fuzz\/whole-servers\/defects)\./, /\brefus(ed|al): /g],
   // A constant of MCHypotheses.tla.
   [/^test\/prove\/prover\/availability/, /\bStories\b/g],
   // Readers have copies of the book's specs, and a checksum covers their names.
@@ -74,7 +77,7 @@ const RELEASED_FIELDS = ["refused", "refusal", "judges", "story"];
 const RELEASED = new RegExp(`\\b(${RELEASED_NAMES.join("|")})\\b`, "g");
 const FIELD = `(${RELEASED_FIELDS.join("|")})`;
 const QUOTED_FIELD = new RegExp(
-  `(?<=["'\`.])${FIELD}\\b(?! [a-z])|\\b${FIELD}(?=["'\`(=_]|\\??: )`,
+  `(?<=["'\`.])${FIELD}\\b(?! [a-z])|\\b${FIELD}(?=["'\`(=_]|\\?: )`,
   "g",
 );
 /** The operating system's own words. */
@@ -92,7 +95,7 @@ export function privateWordsIn(file: string, text: string): string[] {
 }
 
 function findIn(text: string): string[] {
-  if (!/judg|refus|stor[yi]|plot|by handler|lamp|yes| ask|life/i.test(text)) return [];
+  if (!/judg|refus|stor[yi]|plot|by handler|of steps|lamp|yes| ask|life/i.test(text)) return [];
   const words = text
     .replaceAll(RELEASED, "")
     .replaceAll(QUOTED_FIELD, "")

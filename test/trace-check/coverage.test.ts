@@ -34,8 +34,8 @@ describe("coverage", () => {
     expect(coverageOf(result(all, rules)).rules.map(([rule]) => rule)).toEqual(["MayApply"]);
     const used = Object.fromEntries(SNAPSHOT_ACTIONS.map((action) => [action, 1]));
     expect(coverageGaps(result({ ...all, ...used }, rules))).toEqual([
-      "the rule MayCompact was never true",
-      "the rule MayCompact was never false",
+      "the rule MayCompact never applied",
+      "the rule MayCompact always applied",
     ]);
   });
 
@@ -46,8 +46,8 @@ describe("coverage", () => {
       TakesCommands: { granted: 1, refused: 0 },
     };
     expect(coverageGaps(result(all, rules))).toEqual([
-      "the rule VoteIsFree was never true",
-      "the rule LogIsUpToDate was never false",
+      "the rule VoteIsFree never applied",
+      "the rule LogIsUpToDate always applied",
     ]);
   });
 });

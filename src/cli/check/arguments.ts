@@ -42,7 +42,7 @@ export const CHECK_OPTIONS = {
   "read FIELD=PATH...": `say where the messages of a wire trace have a field, or with TYPE=KIND what
     a type of messages is`,
   "require-certificate": "exit with 1 if the verdict is UNCERTIFIED",
-  "certificate FILE": `write the certificate of each certified trace to FILE. A trace of steps is its
+  "certificate FILE": `write the certificate of each certified trace to FILE. A step trace is its
     own certificate`,
   verbose: `also show every note, every kind of unread value, the names that were read as the
     format's own, and the table of actions`,
@@ -54,15 +54,15 @@ export const CHECK_OPTIONS = {
   json: "the same as --format json",
   "report FORMAT=FILE...": "write another report to a file",
   open: `show the divergence in the browser: in the HTML report. If only one trace diverges and it
-    is a trace of steps, it opens in the explorer`,
+    is a step trace, it opens in the explorer`,
   minimise: `write few events of each trace that still diverge in the same way: no single one of
     them can go, unless the report says that the search gave up`,
   "out DIR": "the folder for --minimise (check-minimal)",
   "resume FILE": `remember the results in FILE; the next check continues there, and skips files that
     have not changed`,
-  coverage: "also count how often each rule allowed a step, and how often it forbade one",
-  "require-coverage":
-    "fail if an action is in no trace, or a rule never allowed or never forbade a step",
+  coverage: `also count how often each rule applied: its condition was true, or its value made a
+    difference`,
+  "require-coverage": "fail if an action is in no trace, or a rule never applied or always applied",
   lint: "check only the form of the traces and likely mistakes of the logger; compare no step",
 };
 

@@ -50,7 +50,7 @@ const SMALL_BYTES = 32 * 1024;
 const OPTIONS = { ...CHECK_OPTIONS, ...HISTORY_OPTION };
 
 const HELP = `Compares recorded executions with the specification. spec/SafeRaft.tla must allow a handler trace,
-or a trace of etcd's raft. In a trace of steps, every event must be a step of spec/Raft.tla.
+or a trace of etcd's raft. In a step trace, every event must be a step of spec/Raft.tla.
 
 Usage: lockstep check PATH... [OPTIONS]
        lockstep check --history FILE [--json]

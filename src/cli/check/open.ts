@@ -45,12 +45,12 @@ function opener(env: Environment): [string, ...string[]] {
 export interface ExplorerReport extends Report {
   /**
    * Writes the page, which opens at the divergence.
-   * @returns its path, or null unless exactly one trace diverged and that is a trace of steps
+   * @returns its path, or null unless exactly one trace diverged and that is a step trace
    */
   write(): string | null;
 }
 
-/** Keeps the first trace of steps that diverges. */
+/** Keeps the first step trace that diverges. */
 export function explorerReport(): ExplorerReport {
   let diverging = 0;
   let trace: TraceToCheck | null = null;

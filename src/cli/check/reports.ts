@@ -100,7 +100,7 @@ function shivizTo(write: Write): Report {
   };
 }
 
-/** A document in this format holds one behaviour, and no more. */
+/** A document in this format holds one behavior, and no more. */
 function itfTo(write: Write): Report {
   // The trace that `finish` writes. Null if there is nothing to write.
   let only: CheckedTrace | null = null;

@@ -24,7 +24,7 @@ export const CUSTOM_MODEL_OPTIONS = {
   "format itf": "print the counterexample in the Informal Trace Format",
   "out FOLDER": `where the counterexample of a model on Raft.tla goes, as a trace for lockstep
     replay and explore (counterexamples)`,
-  "simulate N": `explore N random behaviours of up to 50 states, not all states; --out writes them
+  "simulate N": `explore N random behaviors of up to 50 states, not all states; --out writes them
     to a folder, for lockstep replay`,
 };
 
@@ -113,7 +113,7 @@ export function parseModelArguments(args: readonly string[]) {
     isItf: values.format === "itf",
     /** The folder for a custom model's counterexample. Null means `counterexamples`. */
     out: values.out ?? null,
-    /** How many random behaviours to explore. Null means an exhaustive search. */
+    /** How many random behaviors to explore. Null means an exhaustive search. */
     simulate: integerOption("--simulate", values.simulate, 1, 1_000_000_000) ?? null,
     /** The name of the model that `--new` creates. */
     newModel: values.new ?? null,

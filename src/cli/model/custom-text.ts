@@ -66,7 +66,7 @@ export function customVerdictText(
 
 function customResultText({ configuration, model }: CustomModel, verdict: CustomVerdict): string {
   if (verdict.result === "pass" && model.simulate !== undefined) {
-    return `nothing is violated in ${counted(model.simulate.behaviours, "random behaviour")}`;
+    return `nothing is violated in ${counted(model.simulate.behaviours, "random behavior")}`;
   }
   if (verdict.violated === "Deadlock") return "deadlock";
   return resultText(verdict, `one of ${configuration.properties.join(", ")}`);

@@ -32,7 +32,7 @@ export async function checkCustomModel(options: ModelArguments, io: CommandIo): 
     const workers = options.workers ?? (engine === "tlc" ? 1 : availableParallelism());
     const { megabytes } = options;
     const onProgress = modelProgressReporter(custom.model, workers, io);
-    // Only a simulation writes its behaviours, and only if --out is given.
+    // Only a simulation writes its behaviors, and only if --out is given.
     const behavioursFolder = options.simulate === null ? undefined : (options.out ?? undefined);
     const onPrint = (line: string) => io.stderr(`${line}\n`);
     const searched = await searchCustomModel(
@@ -84,7 +84,7 @@ export function modelFromFiles(
   }
 }
 
-/** Applies `--simulate`: random behaviours in place of an exhaustive search. */
+/** Applies `--simulate`: random behaviors in place of an exhaustive search. */
 function withSimulation(
   custom: CustomModel,
   { simulate: behaviours }: ModelArguments,

@@ -34,7 +34,7 @@ import { locateChecker } from "./locate.ts";
 import { createModel } from "./new.ts";
 import { listing, modelProgressReporter, verdictText } from "./text.ts";
 
-const HELP = `Runs TLC, the TLA+ model checker, on models of the spec: every behaviour within a model's
+const HELP = `Runs TLC, the TLA+ model checker, on models of the spec: every behavior within a model's
 bounds. It compares the result, the violated property and the number of states with
 spec/models/manifest.json. A model also fails if one of its actions never happened.
 

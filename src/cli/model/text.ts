@@ -78,7 +78,7 @@ export function verdictText(
   return `${lines.join("\n")}\n`;
 }
 
-/** Random behaviours may revisit states, and TLC does not count the distinct ones then. */
+/** Random behaviors may revisit states, and TLC does not count the distinct ones then. */
 export function countsText({ distinctStates, generatedStates }: ModelVerdict): string {
   if (generatedStates === null) return "";
   const states = counted(generatedStates, "state");

@@ -1,4 +1,4 @@
-/** Converts a behaviour that TLC printed to the trace that an implementation would log for it. */
+/** Converts a behavior that TLC printed to the trace that an implementation would log for it. */
 import { parseState, showValue } from "../../tla/engine/printed-value.ts";
 import { RAFT_VARIABLES, type TraceEvent } from "../../trace/format.ts";
 import { ACTION } from "../../trace/protocol/index.ts";
@@ -18,7 +18,7 @@ export interface StateText {
 /**
  * The text of a trace, with one event for each step.
  *
- * @param name the behaviour's name, for error messages
+ * @param name the behavior's name, for error messages
  * @throws ReplayInputError if the states do not name the steps of Raft that led to them
  */
 export function behaviourTrace(
@@ -49,7 +49,7 @@ function stateOf({ variables }: BehaviourState, server: string): ServerState {
   return Object.fromEntries(state);
 }
 
-/** The events of a behaviour, one for each step. A receipt refers to the latest equal message. */
+/** The events of a behavior, one for each step. A receipt refers to the latest equal message. */
 function eventsOf(states: readonly BehaviourState[]): readonly TraceEvent[] {
   const [initial] = states;
   if (initial === undefined) return [];

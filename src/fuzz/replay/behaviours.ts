@@ -5,7 +5,7 @@ import type { ReplayStep } from "./take-step.ts";
 import { messagesOf, stepOf, TlaFormatError, variableOf } from "./tla-data.ts";
 import { readStates, type WrittenState } from "./tlc-output.ts";
 
-/** A state of a behaviour, and the step that led to it. */
+/** A state of a behavior, and the step that led to it. */
 export interface BehaviourState {
   /** From 1. */
   readonly number: number;
@@ -31,7 +31,7 @@ type ServerVariables = {
 const MAX_CACHED = 20_000;
 
 /**
- * Reads the states of TLC's behaviours. They repeat many values, so parsed texts are cached.
+ * Reads the states of TLC's behaviors. They repeat many values, so parsed texts are cached.
  * Variables that a replay does not need (`messages`, the history) are not parsed at all.
  */
 export class BehaviourReader {
@@ -39,7 +39,7 @@ export class BehaviourReader {
   readonly #messages = new Map<string, readonly MessageContent[]>();
   readonly #steps = new Map<string, ReplayStep | null>();
 
-  /** The states of all behaviours of the file, in its order. @throws ReplayInputError */
+  /** The states of all behaviors of the file, in its order. @throws ReplayInputError */
   async *read(file: string): AsyncGenerator<BehaviourState> {
     for await (const written of readStates(file)) yield this.state(file, written);
   }
@@ -50,7 +50,7 @@ export class BehaviourReader {
     const sent = this.#value(file, written, "sent", this.#messages, messagesOf);
     if ((step === null) !== (written.number === 1)) {
       const what = step === null ? "says that it is the initial state" : "has a step before it";
-      throw this.#fault(file, written, `${what}. A behaviour begins with its state 1`);
+      throw this.#fault(file, written, `${what}. A behavior begins with its state 1`);
     }
     const read = SERVER_VARIABLES.map((name) => {
       const convert = (text: string) => variableOf(name, text);

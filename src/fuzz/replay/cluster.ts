@@ -19,7 +19,7 @@ import { messageOf, type ReplayStep, takeStep } from "./take-step.ts";
 export interface Difference {
   /** `role[s1]`, `sent`, or the name of an action that the core cannot take. */
   readonly name: string;
-  /** In the behaviour or the trace. */
+  /** In the behavior or the trace. */
   readonly recorded: unknown;
   /** In the core. */
   readonly core: unknown;

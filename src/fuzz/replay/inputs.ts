@@ -28,7 +28,7 @@ type IsTrace = (file: string, isNamed: boolean) => Promise<boolean>;
 /** How much of a file is read to detect its kind. */
 const BEGINNING_BYTES = 4096;
 
-/** Matches TLC's output: a behaviour of `-simulate file=...`, or its log with or without -tool. */
+/** Matches TLC's output: a behavior of `-simulate file=...`, or its log with or without -tool. */
 const TLC_OUTPUT = /^STATE_1 ==|^@!@!@STARTMSG|^TLC2 Version|^State 1: </m;
 
 /**
@@ -52,7 +52,7 @@ export async function* listInputs(
       yield input;
     }
     if (isEmpty) {
-      const what = "no trace (*.ndjson) and no behaviour of TLC is below this folder";
+      const what = "no trace (*.ndjson) and no behavior of TLC is below this folder";
       yield new ReplayInputError(path, 0, `${what}. Name one that has some`);
     }
   }

@@ -1,4 +1,4 @@
-/** Replays behaviours of TLC in the core, and compares every state. */
+/** Replays behaviors of TLC in the core, and compares every state. */
 
 import type { Action, Rules } from "../../core/index.ts";
 import type { BehaviourReader, BehaviourState } from "./behaviours.ts";
@@ -9,11 +9,11 @@ import { isSame, SERVER_VARIABLES } from "./server-state.ts";
 import type { ReplayStep } from "./take-step.ts";
 
 /**
- * Replays the behaviours of a file in order, one state at a time. After a divergence, the rest of
- * that behaviour is skipped.
+ * Replays the behaviors of a file in order, one state at a time. After a divergence, the rest of
+ * that behavior is skipped.
  *
  * @param rules the core's rules: Raft's own, or with one removed
- * @throws ReplayInputError if the file has no behaviour, or one that cannot be read
+ * @throws ReplayInputError if the file has no behavior, or one that cannot be read
  */
 export async function* replayBehaviours(
   file: string,
@@ -33,12 +33,12 @@ export async function* replayBehaviours(
   }
   if (replay === null) {
     const expected = "neither a trace (its first line a header) nor an output of TLC with states";
-    throw new ReplayInputError(file, 0, `it holds no behaviour: it is ${expected}. Check the path`);
+    throw new ReplayInputError(file, 0, `it holds no behavior: it is ${expected}. Check the path`);
   }
   yield replay.result();
 }
 
-/** The replay of one behaviour. */
+/** The replay of one behavior. */
 class BehaviourReplay {
   readonly #file: string;
   readonly #number: number;

@@ -5,14 +5,14 @@ import { RAFT_ACTIONS } from "../../trace/format.ts";
 import type { Difference, StepDivergence } from "./cluster.ts";
 import type { ReplayStep } from "./take-step.ts";
 
-/** The first step of an execution in which the core does something else. */
+/** The first step of an execution in which the core differs from the spec. */
 export interface ReplayDivergence {
   readonly file: string;
   /** The line where the state or the event begins. */
   readonly line: number;
-  /** The number of the behaviour in TLC's file, from 1; null for a trace. */
+  /** The number of the behavior in TLC's file, from 1; null for a trace. */
   readonly behaviour: number | null;
-  /** In a behaviour, the number of the state after the step. In a trace, the event's seq. */
+  /** In a behavior, the number of the state after the step. In a trace, the event's seq. */
   readonly step: number;
   /** Null if the initial state differs. */
   readonly server: string | null;
@@ -23,7 +23,7 @@ export interface ReplayDivergence {
   readonly differences: readonly Difference[];
 }
 
-/** The result of one behaviour or trace. */
+/** The result of one behavior or trace. */
 export interface Replayed {
   readonly kind: "behaviour" | "trace";
   /** The actions that the core took, the diverging one included, in their order. */
@@ -67,7 +67,7 @@ export interface ReplayResult {
   readonly malformed: readonly MalformedInput[];
 }
 
-/** Adds up the results of behaviours and traces. */
+/** Adds up the results of behaviors and traces. */
 export class ReplayTally {
   readonly #coverage = new Map<Action, number>(RAFT_ACTIONS.map((action) => [action, 0]));
   readonly #divergences: ReplayDivergence[] = [];
@@ -111,7 +111,7 @@ export class ReplayTally {
 /** Describes a divergence for the user. */
 export function divergenceText(divergence: ReplayDivergence): string {
   const { file, line, behaviour, step, server, action } = divergence;
-  const where = behaviour === null ? `${server} #${step}` : `behaviour ${behaviour}, state ${step}`;
+  const where = behaviour === null ? `${server} #${step}` : `behavior ${behaviour}, state ${step}`;
   const parameters = Object.entries({
     ...(behaviour === null || server === null ? {} : { server }),
     ...divergence.parameters,

@@ -149,7 +149,7 @@ function parameterFault(
   return null;
 }
 
-/** Behaviours and traces do not have the data of a snapshot. */
+/** Behaviors and traces do not have the data of a snapshot. */
 const UNKNOWN_DATA = "";
 
 /** Builds a message of the core. `configuration` is used only for a snapshot. */

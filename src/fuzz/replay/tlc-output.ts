@@ -5,7 +5,7 @@ const CHUNK_BYTES = 256 * 1024;
 
 /** A state as TLC wrote it, not parsed yet. */
 export interface WrittenState {
-  /** From 1, where a behaviour begins. */
+  /** From 1, where a behavior begins. */
   readonly number: number;
   /** The line that it begins on. */
   readonly line: number;
@@ -24,8 +24,8 @@ const MODULE_END = /^={4,}$/;
 const VARIABLE = /^\/\\ (\w+) =(?: |$)/;
 
 /**
- * The states of all behaviours in an output of TLC, in the order of the file. Each state with the
- * number 1 begins a behaviour. Lines outside of states are ignored.
+ * The states of all behaviors in an output of TLC, in the order of the file. Each state with the
+ * number 1 begins a behavior. Lines outside of states are ignored.
  *
  * @throws ReplayInputError if the file cannot be read, is cut off, or skips a state
  */
@@ -104,7 +104,7 @@ class StateReader {
       throw new ReplayInputError(
         this.#file,
         this.#line,
-        "the behaviour is cut off: its end (====) is missing. Let TLC write it anew",
+        "the behavior is cut off: its end (====) is missing. Let TLC write it anew",
       );
     }
     return this.#close();
@@ -129,7 +129,7 @@ class StateReader {
       throw new ReplayInputError(
         this.#file,
         this.#line,
-        `state ${number} has ${before}: a behaviour has all its states, from 1. Let TLC write it anew`,
+        `state ${number} has ${before}: a behavior has all its states, from 1. Let TLC write it anew`,
       );
     }
     this.#lastStateNumber = number;

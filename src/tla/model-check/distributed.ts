@@ -52,7 +52,7 @@ export async function whyNotDistributed(
   folder: string,
   model: Pick<Model, "config" | "simulate" | "expected">,
 ): Promise<string | null> {
-  if (model.simulate !== undefined) return "its behaviours are random, and not shared out";
+  if (model.simulate !== undefined) return "its behaviors are random, and not shared out";
   if (model.expected !== "pass") {
     return `TLC's distributed mode does not name a violated property, and this model must violate ${model.expected}`;
   }

@@ -1,5 +1,5 @@
 /**
- * Behaviours that TLC generates go through the core without a difference, and a planted
+ * Behaviors that TLC generates go through the core without a difference, and a planted
  * difference is found. LOCKSTEP_BEHAVIOURS says how many.
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -13,7 +13,7 @@ import { findChecker, TLC_MILLISECONDS } from "../../spec/checker.ts";
 import { generateBehaviours } from "./tlc-behaviours.ts";
 
 const WANTED = Number(process.env.LOCKSTEP_BEHAVIOURS ?? (isLong ? 10_000 : 60));
-/** The behaviours are made in batches of this size, to limit the disk space. */
+/** The behaviors are made in batches of this size, to limit the disk space. */
 const BATCH = 1000;
 
 const checker = await findChecker();
@@ -92,7 +92,7 @@ describe.skipIf(typeof checker === "string")("what TLC generates", () => {
     async (rule) => {
       const { exitCode, reported } = await replay("--forget", rule, join(scratch, "seed-1"));
       const isCaught = rule !== "MayApply";
-      // A core that may apply more than the spec agrees with a behaviour that applies less.
+      // A core that may apply more than the spec agrees with a behavior that applies less.
       expect({ exitCode, isCaught: reported.invalid > 0 }).toEqual({
         exitCode: isCaught ? 1 : 0,
         isCaught,
@@ -127,7 +127,7 @@ describe.skipIf(typeof checker === "string")("what TLC generates", () => {
     writeFileSync(file, text.slice(0, text.lastIndexOf("STATE_")));
     const { exitCode, reported } = await replay(file);
     expect(exitCode).toBe(2);
-    expect(reported.malformed[0]?.message).toContain("the behaviour is cut off");
+    expect(reported.malformed[0]?.message).toContain("the behavior is cut off");
   });
 });
 

@@ -121,7 +121,7 @@ describe.each(Object.entries(FORMS))("%s", (_form, write) => {
   });
 });
 
-test("a file without a behaviour is invalid", async () => {
+test("a file without a behavior is invalid", async () => {
   await expect(replay("nothing of TLC\n")).rejects.toThrow(ReplayInputError);
 });
 

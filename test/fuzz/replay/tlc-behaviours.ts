@@ -5,10 +5,10 @@ import type { ModelChecker } from "../../../src/tla/model-check/check-model.ts";
 import { modelsFolder } from "../../../src/tla/model-check/manifest.ts";
 
 /**
- * Makes TLC generate random behaviours of spec/models/MCBehaviours.
+ * Makes TLC generate random behaviors of spec/models/MCBehaviours.
  *
  * @param folder also gets TLC's own files
- * @returns the folder with one file for each behaviour
+ * @returns the folder with one file for each behavior
  */
 export async function generateBehaviours(
   { java, jar }: ModelChecker,

@@ -186,9 +186,9 @@ Stages == <<Done>>
 StageServers == Server
 ${lists}`;
     const { stdout } = await prove(writeProof({ next: "Next == x' = x /\\ y' = 1", rest }));
-    expect(stdout).toMatch(/=> <>\[\]Done\n.*NOT SHOWN: that any behaviour meets its hypotheses/);
+    expect(stdout).toMatch(/=> <>\[\]Done\n.*NOT SHOWN: that any behavior meets its hypotheses/);
     expect(stdout).toContain("Spec => []Safe\nIt assumes:");
-    expect(stdout).toMatch(/PROVED .*\nThis command has not shown a behaviour/);
+    expect(stdout).toMatch(/PROVED .*\nThis command has not shown a behavior/);
   }
 });
 

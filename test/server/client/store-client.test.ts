@@ -41,7 +41,7 @@ async function faultOf(promise: Promise<unknown>): Promise<ClientError> {
   return error;
 }
 
-/** Returns the behaviours one after another, and then always the last. */
+/** Returns the behaviors one after another, and then always the last. */
 function inSequence(...behaviours: Behaviour[]): () => Behaviour {
   return () => (behaviours.length > 1 ? behaviours.shift() : behaviours[0]) ?? "answers";
 }

@@ -213,7 +213,7 @@ test("a counterexample on Raft.tla names its steps, and replays as it is pasted"
   const [, file = ""] = /npx lockstep replay (.*)/.exec(stdout) ?? [];
   const replayed = await run(replayCommand, [file]);
   expect(replayed).toMatchObject({ code: 0 });
-  expect(replayed.stdout).toContain("PASSED: 0 behaviours, 1 trace, 4 steps");
+  expect(replayed.stdout).toContain("PASSED: 0 behaviors, 1 trace, 4 steps");
   const page = join(folder, "page.html");
   const explored = await run(exploreCommand, [join(folder, "Lead.cfg"), "--out", page]);
   expect(explored).toMatchObject({ code: 0 });

@@ -1,4 +1,4 @@
-/** Short executions by handler: the explanations of bugs, and behaviour that is not a bug. */
+/** Short executions by handler: the explanations of bugs, and behavior that is not a bug. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";

@@ -86,9 +86,9 @@ function asCall(line: ModuleLine) {
     asked: line.asked.map(({ id, command }) =>
       command === "" ? { id, read: true } : { id, command },
     ),
-    answered: line.answered.map(({ isRejected, ...answer }) => ({
+    answered: line.answered.map(({ isRefused, ...answer }) => ({
       ...answer,
-      refused: isRejected,
+      refused: isRefused,
     })),
   });
 }

@@ -20,7 +20,7 @@ export interface ModuleLine {
   readonly lastApplied: number;
   readonly applied: readonly (readonly string[])[];
   readonly asked: readonly { id: string; command: string; hasSerial: boolean }[];
-  readonly answered: readonly { id: string; index: number; isRejected: boolean }[];
+  readonly answered: readonly { id: string; index: number; isRefused: boolean }[];
 }
 
 interface Request {
@@ -79,7 +79,7 @@ export function randomTrace(seed: number): readonly ModuleLine[] {
     if (request.attempts === 0) return [];
     if (command !== "" && (request.index === 0) !== slips(15)) {
       request.attempts--;
-      return [{ id, index: 0, isRejected: true }];
+      return [{ id, index: 0, isRefused: true }];
     }
     if (request.index > lastApplied && !slips(3)) return [];
     if (command !== "" && request.index > committed) return [];
@@ -87,7 +87,7 @@ export function randomTrace(seed: number): readonly ModuleLine[] {
     const wrong = between(Number(command !== ""), command === "" ? truth.length : right);
     const index = slips(6) ? wrong : right;
     answeredUpTo = Math.max(answeredUpTo, index);
-    return [{ id, index, isRejected: false }];
+    return [{ id, index, isRefused: false }];
   };
 
   const spoiled = (applied: ModuleLine["applied"]) => {

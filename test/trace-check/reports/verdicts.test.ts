@@ -89,7 +89,7 @@ describe("PASSED", () => {
 
   test("leaves out nothing with --verbose", async () => {
     const text = textReport(crowded, undefined, true);
-    for (const part of [" 1  k0\n", "note  third", "IsMajority was never false"])
+    for (const part of [" 1  k0\n", "note  third", "IsMajority always applied"])
       expect(text).toContain(part);
     expect(text).toMatch(/^ {2}voted_for +votedFor +state$/m);
     expect((await check(good, "--verbose")).stdout).toMatch(/^ {2}BecomeLeader +1$/m);

@@ -229,7 +229,8 @@ function coverageHtml(result: CheckResult): readonly string[] {
   const { actions, rules } = coverageOf(result);
   const answers = rules.map(([rule, { granted, refused }]) => [rule, granted, refused]);
   const tables = [table("Actions", ["Action", "Taken"], actions)];
-  if (result.rules !== null) tables.push(table("Rules", ["Rule", "True", "False"], answers));
+  if (result.rules !== null)
+    tables.push(table("Rules", ["Rule", "Applied", "Did not apply"], answers));
   const gaps = coverageGaps(result).map((gap) => `<li>${text(gap)}</li>`);
   return [
     '<section aria-label="Coverage"><h2>What the traces tried</h2>',

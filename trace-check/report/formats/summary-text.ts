@@ -114,17 +114,17 @@ function namesTable({ readAs }: CheckResult): readonly string[] {
 }
 
 function coverageTables(result: CheckResult): readonly (readonly string[])[] {
-  const { actions, rules, neverTaken, neverTrue, neverFalse } = coverageOf(result);
+  const { actions, rules, neverTaken, neverApplied, alwaysApplied } = coverageOf(result);
   const answers = rules.map(([rule, { granted, refused }]) =>
     row(rule, withCommas(granted), withCommas(refused)),
   );
   return [
     actions.map(([action, count]) => row(action, withCommas(count))),
-    result.rules === null ? [] : [row("rule", "true", "false"), ...answers],
+    result.rules === null ? [] : [row("rule", "applied", "did not"), ...answers],
     [
       ...listed("not seen in these traces", neverTaken),
-      ...listed("rules that never allowed a step", neverTrue),
-      ...listed("rules that never forbade one", neverFalse),
+      ...listed("rules that never applied", neverApplied),
+      ...listed("rules that always applied", alwaysApplied),
     ],
   ];
 }

@@ -4,8 +4,8 @@ import type { TraceAction } from "../../../src/trace/format.ts";
 import { MODULE } from "../../../src/trace/protocol/index.ts";
 
 /**
- * For a condition: how often it was true (`granted`) and false (`refused`). For a rule that
- * computes a value: how often it made a difference, and how often it made none.
+ * How often each rule applied (`granted`), and how often it did not (`refused`). A condition applies
+ * if it is true. A rule that computes a value applies if that value makes a difference.
  */
 export type RuleCounts = Readonly<Record<string, { granted: number; refused: number }>>;
 
@@ -43,18 +43,18 @@ export function coverageOf({ coverage, rules: counts }: CoverageCounts) {
     actions,
     rules,
     neverTaken: actions.flatMap(([action, count]) => (count === 0 ? action : [])),
-    neverTrue: never("granted"),
-    neverFalse: never("refused").filter((rule) => !NEVER_FALSE.includes(rule)),
+    neverApplied: never("granted"),
+    alwaysApplied: never("refused").filter((rule) => !NEVER_FALSE.includes(rule)),
   };
 }
 
 /** One line for each action, and each result of a rule, that the traces did not cover. */
 export function coverageGaps(counts: CoverageCounts): readonly string[] {
-  const { neverTaken, neverTrue, neverFalse } = coverageOf(counts);
+  const { neverTaken, neverApplied, alwaysApplied } = coverageOf(counts);
   return [
     ...neverTaken.map((action) => `no trace has the action ${action}`),
-    ...neverTrue.map((rule) => `the rule ${rule} was never true`),
-    ...neverFalse.map((rule) => `the rule ${rule} was never false`),
+    ...neverApplied.map((rule) => `the rule ${rule} never applied`),
+    ...alwaysApplied.map((rule) => `the rule ${rule} always applied`),
   ];
 }
 

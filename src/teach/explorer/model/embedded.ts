@@ -2,7 +2,7 @@
 import type { MalformedTrace, Recording, TraceToCheck } from "../../../../trace-check/browser.ts";
 import type { TraceVariable } from "../../../trace/format.ts";
 
-/** A trace of steps. */
+/** A step trace. */
 export interface EmbeddedSteps extends Pick<TraceToCheck, "name" | "header" | "events"> {
   /** The entries of `TraceToCheck.loggedBy`, because JSON has no Map. */
   readonly loggedBy?: readonly (readonly [string, readonly TraceVariable[]])[];

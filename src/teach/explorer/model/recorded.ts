@@ -1,4 +1,4 @@
-/** A recorded trace of steps, checked against the spec, as a path. */
+/** A recorded step trace, checked against the spec, as a path. */
 
 import {
   type Divergence,

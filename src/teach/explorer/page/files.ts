@@ -37,7 +37,7 @@ async function openSources(sources: readonly Source[]): Promise<void> {
   const steps = await loadReadableSteps(sources);
   // Other kinds of traces need all of the checker, which is loaded only now.
   const checked = steps.malformed.length === 0 ? null : await checkInWorker(sources);
-  // Only `steps` has the beginning of a malformed trace of steps.
+  // Only `steps` has the beginning of a malformed step trace.
   const showsChecked =
     checked?.shown && ("calls" in checked.shown || checked.malformed.length === 0);
   const shown = showsChecked ? checked.shown : steps.trace && embeddedSteps(steps.trace);
@@ -96,7 +96,7 @@ interface Origin {
 
 const NO_VERDICT = "no verdict, because a trace is malformed.";
 
-/** Shows a trace of steps at the step where it diverges from the spec. */
+/** Shows a step trace at the step where it diverges from the spec. */
 function openSteps(trace: TraceToCheck, { notes, isEmbedded, hasMalformed }: Origin): void {
   const path = new RecordedPath(trace);
   const [firstViolation] = path.violated.values();
