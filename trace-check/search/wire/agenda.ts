@@ -138,15 +138,3 @@ export class Agenda {
     requests.push({ position, send, end, mostCommitted });
   }
 }
-
-/** How many items of a list come before the first that is too late. */
-export function countBefore<Item>(items: readonly Item[], isLate: (item: Item) => boolean): number {
-  let low = 0;
-  let high = items.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (isLate(items[middle] as Item)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
-}

@@ -3,7 +3,8 @@
  * not. That does no harm, because it may drop again what it has not acknowledged. Only a truncation
  * is a real choice.
  */
-import { countBefore, type News, type Request } from "./agenda.ts";
+import { firstPosition } from "../../violations/wire/collections.ts";
+import type { News, Request } from "./agenda.ts";
 import { NONE } from "./copies.ts";
 import type { Decision } from "./decisions.ts";
 import type { Entry } from "./log-tree.ts";
@@ -67,7 +68,7 @@ export function matchCommits(server: Server): void {
 
 /** The latest of these that have arrived and bring something new, the highest first. */
 function usable({ now, state }: Server, list: readonly News[]): readonly News[] {
-  const end = countBefore(list, ({ position }) => position > now);
+  const end = firstPosition(list, ({ position }) => position > now);
   if (end === 0) return NONE;
   return list
     .slice(Math.max(0, end - RECENT_NEWS), end)

@@ -1,5 +1,6 @@
 /** A server goes through its terms. It stays in each as long as its lines allow. */
-import { countBefore, type Inbox } from "./agenda.ts";
+import { firstPosition } from "../../violations/wire/collections.ts";
+import type { Inbox } from "./agenda.ts";
 import { type Decision, turnOf } from "./decisions.ts";
 import { askForVote, grantVote } from "./election.ts";
 import { absorb, acknowledge } from "./follower.ts";
@@ -18,14 +19,14 @@ export function advanceTo(server: Server, term: number): void {
   const { state, agenda, now } = server;
   const isLater = (it: Decision) =>
     (it.incarnation - state.incarnation || it.term - term || turnOf(it) - now) >= 0;
-  decideBefore(server, countBefore(agenda.decisions, isLater));
+  decideBefore(server, firstPosition(agenda.decisions, isLater));
   enter(server, term);
 }
 
 /** The next term that the server leads, or of which a message has arrived. */
 export function nextTerm({ agenda, state, now }: Server, below = Infinity): number | undefined {
   const { terms, inboxes } = agenda;
-  for (let at = countBefore(terms, (term) => term > state.term); at < terms.length; at++) {
+  for (let at = firstPosition(terms, (term) => term > state.term); at < terms.length; at++) {
     const term = terms[at] as number;
     const { opensAt, anyOpensAt } = inboxes.get(term) as Inbox;
     if (term >= below || anyOpensAt > now) break;
