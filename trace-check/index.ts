@@ -21,13 +21,7 @@ export { isTraceFile, listTraces } from "./read/files/list.ts";
 export { executionsOf, type Section, sectionsOf } from "./read/files/sections.ts";
 export { type Corrections, parseCorrections } from "./read/names/corrections.ts";
 export { EntryReader, listOf } from "./read/names/entries.ts";
-export {
-  type Body,
-  FIELDS_OF,
-  type Field,
-  isBody,
-  type Kind,
-} from "./read/names/fields.ts";
+export { type Body, FIELDS_OF, type Field, type Kind } from "./read/names/fields.ts";
 export { fieldsOf, LearnedType, proposalsFor, typeNameOf } from "./read/names/message-type.ts";
 export { Receipts } from "./read/steps/receipts.ts";
 export { minimiseCalls } from "./report/explain/calls/minimise.ts";

@@ -1,6 +1,7 @@
 /** The nodes of a run: it starts, pauses and restarts them, and checks what they write. */
 
-import { type Body, isBody } from "../../../trace-check/index.ts";
+import type { Body } from "../../../trace-check/index.ts";
+import { isObject } from "../../support/unknown.ts";
 import { excerpt } from "../adapter/protocol.ts";
 import type { Timers } from "./timers.ts";
 
@@ -250,7 +251,7 @@ function parseEnvelope(line: string): Envelope | string {
       : "Write one message on each line, and all other text to standard error";
     return `wrote a line that is not JSON: ${excerpt(line)}\n${remedy}`;
   }
-  if (!isBody(value) || typeof value.dest !== "string" || !isBody(value.body))
+  if (!isObject(value) || typeof value.dest !== "string" || !isObject(value.body))
     return `wrote a line without "dest" or "body": ${excerpt(line)}\nWrite all other text to standard error`;
   if (typeof value.src !== "string")
     return `wrote a message without "src": ${excerpt(line)}\nEvery message needs the node_id of its sender there`;

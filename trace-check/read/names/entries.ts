@@ -1,8 +1,9 @@
 /** Reads an author's log entries. */
 
+import { isObject } from "../../../src/support/unknown.ts";
 import { valueAt } from "../../kernel/source.ts";
 import type { Corrections } from "./corrections.ts";
-import { isBody, lastName, leavesOf, pathsFor } from "./fields.ts";
+import { lastName, leavesOf, pathsFor } from "./fields.ts";
 
 /** An entry of a wire trace. */
 export interface WireEntry {
@@ -139,6 +140,6 @@ export function listOf(entries: unknown): readonly unknown[] {
 }
 
 function sortKeys(_name: string, value: unknown): unknown {
-  if (!isBody(value)) return value;
+  if (!isObject(value)) return value;
   return Object.fromEntries(Object.entries(value).sort(([one], [other]) => (one < other ? -1 : 1)));
 }

@@ -1,4 +1,5 @@
 /** The fields of a Raft message, and the names that authors give them. */
+import { isObject } from "../../../src/support/unknown.ts";
 
 /** A JSON object. */
 export type Body = Readonly<Record<string, unknown>>;
@@ -87,10 +88,6 @@ export function lastName(path: string): string {
   return plain(path.slice(path.lastIndexOf(".") + 1));
 }
 
-export function isBody(value: unknown): value is Body {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
 const MAX_DEPTH = 6;
 
 /**
@@ -103,7 +100,7 @@ export function leavesOf(
 ): (readonly [path: string, value: unknown])[] {
   return Object.entries(body).flatMap(([name, value]) => {
     const path = prefix + name;
-    const enters = isBody(value) && depthOf(path) < MAX_DEPTH && !isWhole(path);
+    const enters = isObject(value) && depthOf(path) < MAX_DEPTH && !isWhole(path);
     return enters ? leavesOf(value, isWhole, `${path}.`) : [[path, value] as const];
   });
 }
