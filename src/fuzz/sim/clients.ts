@@ -84,10 +84,6 @@ export class Clients {
     }));
   }
 
-  get count(): number {
-    return this.#clients.length;
-  }
-
   /**
    * What the client asks for: its current request again, or its next. Null for an unknown client.
    */
@@ -117,10 +113,6 @@ export class Clients {
       operation: request.operation?.operation ?? { type: "get", key: "" },
     });
     return request.command;
-  }
-
-  isWaiting(clientIndex: number): boolean {
-    return (this.#clients[clientIndex]?.current ?? null) !== null;
   }
 
   /**

@@ -14,10 +14,6 @@ export class Clock {
     this.#rate = rate;
   }
 
-  get rate(): number {
-    return this.#rate;
-  }
-
   /** From now on the clock is right. */
   repair(): void {
     this.#rate = 1000;

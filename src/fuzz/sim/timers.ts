@@ -25,6 +25,7 @@ export class Timers {
   readonly #leads: boolean[];
   /** By server that leads: when its election timeout elapses. */
   readonly #leaderDeadlines: number[];
+  /** The shortest election timeout. A leader waits as long for its followers. */
   #electionTimeout: number;
   #electionSpread: number;
   #heartbeatEvery: number;
@@ -61,11 +62,6 @@ export class Timers {
     const minTimeout = Math.max(10 * roundTrip, 3 * this.#heartbeatEvery);
     this.#electionTimeout = Math.max(this.#electionTimeout, minTimeout);
     this.#electionSpread = this.#electionTimeout;
-  }
-
-  /** The shortest election timeout. A leader waits as long for its followers. */
-  get electionTimeout(): number {
-    return this.#electionTimeout;
   }
 
   get heartbeatEvery(): number {

@@ -6,10 +6,6 @@ import type { Violation } from "./violation.ts";
 export class Acknowledged {
   readonly #entries = new Map<Index, Entry>();
 
-  get count(): number {
-    return this.#entries.size;
-  }
-
   /** Records that a server has acknowledged the entry at `index` to a client. */
   add(index: Index, entry: Entry): Violation | null {
     const known = this.#entries.get(index);

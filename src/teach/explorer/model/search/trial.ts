@@ -90,11 +90,6 @@ export class Trial {
     return this.#verdict.ignoredCount - this.#otherViolationsAtStart;
   }
 
-  /** The servers that believe they lead. */
-  get leaders(): readonly Server[] {
-    return this.running.filter(({ role }) => role === "Leader");
-  }
-
   server(id: ServerId): Server {
     const server = this.running[serverIndexOf(id)];
     if (server === undefined) throw new RangeError(`there is no server ${id}`);
