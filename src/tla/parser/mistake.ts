@@ -17,11 +17,8 @@ export class MistakeError extends Error {
 
 /** A module names another one, which was not found. */
 export class MissingModuleError extends MistakeError {
-  readonly missing: string;
-
   constructor(place: SourceLocation, missing: string, advice: string | null) {
     super(place, `There is no module ${missing}.`, advice);
-    this.missing = missing;
   }
 }
 
