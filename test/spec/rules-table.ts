@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { resolve } from "node:path";
+import { dirname, relative, resolve, sep } from "node:path";
 import { parseConfiguration } from "../../src/tla/compiler/configuration.ts";
 import { type Model, readManifest } from "../../src/tla/model-check/manifest.ts";
-import { modulePath, specFile } from "../../src/tla/setup/spec-folders.ts";
+import { specFile } from "../../src/tla/setup/spec-folders.ts";
 import { type RuleDescription, readRules } from "./rule-names.ts";
 
 const README = resolve(import.meta.dirname, "../../spec/README.md");
@@ -115,7 +115,7 @@ const MAIN = [
 ];
 
 function linkTo(module: string): string {
-  return modulePath(module).slice("spec/".length);
+  return relative(dirname(README), specFile(`${module}.tla`)).replaceAll(sep, "/");
 }
 
 /** A table of spec/README.md, between two comments. */

@@ -1,6 +1,6 @@
 /** Where the modules of the specification are. A file's name is unique in all of `spec/`. */
 import { existsSync, readdirSync, realpathSync } from "node:fs";
-import { join, relative, sep } from "node:path";
+import { join, sep } from "node:path";
 import { packageFolder } from "../../support/environment.ts";
 
 const FOLDERS = ["", "traces", "generated", "proofs", "models", "models/forgotten"];
@@ -36,13 +36,6 @@ export function specFile(name: string, folders = specFolders()): string {
   const file = findFile(name, folders);
   if (file === undefined) throw new Error(`There is no ${name} in ${folders.join(", ")}.`);
   return file;
-}
-
-/** The path of a module as a report shows it, such as `spec/traces/TraceRaft.tla`. */
-export function modulePath(module: string): string {
-  const file = findFile(`${module}.tla`, specFolders());
-  if (file === undefined) return `${module}.tla`;
-  return relative(packageFolder(), file).replaceAll(sep, "/");
 }
 
 /**

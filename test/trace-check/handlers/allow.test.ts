@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { checkTraces, HandlerChecker } from "../../../src/check.ts";
 import { fieldsOf } from "../../../trace-check/read/files/fields.ts";
-import { RULES_OF_SAFE_DESIGNS } from "../../../trace-check/report/explain/calls/allow-advice.ts";
+import { EXPLAINED_RULES } from "../../../trace-check/report/explain/rules/index.ts";
 import { allowableRules } from "../../../trace-check/search/calls/allowable.ts";
 import { UNSAFE } from "../clients/cases.ts";
 import { check } from "../reports/run-check.ts";
@@ -32,6 +32,11 @@ test.each(["IsMajority", "MayCommit"])("%s is counted, and the check continues",
     allowed: [{ rule, count: 2, first: { file: HALF, line: 9 } }],
   });
 });
+
+/** The names of the rules that safe designs are known to break. */
+const RULES_OF_SAFE_DESIGNS: readonly string[] = [...EXPLAINED_RULES]
+  .filter(([, { safeDesign }]) => safeDesign !== undefined)
+  .map(([name]) => name);
 
 test("the failure names the option, and only for a rule that safe designs break", async () => {
   expect((await checkTraces(HALF)).divergences[0]?.allow).toContain("--allow IsMajority");

@@ -4,11 +4,6 @@ import type { CallChecker, Failure } from "../../../search/calls/checker.ts";
 import { isRule } from "../../../search/safe-raft/allowed.ts";
 import { EXPLAINED_RULES } from "../rules/index.ts";
 
-/** The names of the rules that safe designs are known to break. */
-export const RULES_OF_SAFE_DESIGNS: readonly string[] = [...EXPLAINED_RULES]
-  .filter(([, { safeDesign }]) => safeDesign !== undefined)
-  .map(([name]) => name);
-
 /**
  * Explains how the check can continue after this failure. Null if there is no advice.
  *
