@@ -89,7 +89,7 @@ describe("PASSED", () => {
 
   test("leaves out nothing with --verbose", async () => {
     const text = textReport(crowded, undefined, true);
-    for (const part of [" 1  k0\n", "note  third", "IsMajority always applied"])
+    for (const part of [" 1  k0\n", "note  third", "IsMajority was never false"])
       expect(text).toContain(part);
     expect(text).toMatch(/^ {2}voted_for +votedFor +state$/m);
     expect((await check(good, "--verbose")).stdout).toMatch(/^ {2}BecomeLeader +1$/m);
@@ -188,12 +188,12 @@ describe("--certificate", () => {
   });
 
   test.each([
-    [["--certificate", good], "would overwrite a trace"],
-    [["--certificate", file, "--resume", join(folder, "unused")], "--resume keeps no certificates"],
-    [["--certificate", file, `--report=json=${file}`], "both name"],
-    [["--certificate", folder], "of --certificate"],
-    [["--certificate", file, "--lint"], "--lint checks no step"],
-  ])("%j is invalid", async (args, message) => {
+    ["would overwrite a trace", ["--certificate", good]],
+    ["--resume keeps no certificates", ["--certificate", file, "--resume", join(folder, "unused")]],
+    ["both name", ["--certificate", file, `--report=json=${file}`]],
+    ["of --certificate", ["--certificate", folder]],
+    ["--lint checks no step", ["--certificate", file, "--lint"]],
+  ])("is invalid with the error: %s", async (message, args) => {
     await expect(check(good, ...args)).rejects.toThrow(message);
     expect(existsSync(join(folder, "unused"))).toBe(false);
   });
