@@ -116,7 +116,7 @@ nightly(
       ["\\in elections' => p = e.leader", "\\in elections' => TRUE"],
     ] as const) {
       const mutations = await mutatedSteps(traces, (text) => text.replace(whole, part));
-      expect(mutations.filter(differs).length).toBeGreaterThan(0);
+      expect.soft(mutations.filter(differs).length, part).toBeGreaterThan(0);
     }
   },
 );

@@ -32,7 +32,7 @@ export function Blocks({ blocks, file, files }: Props) {
       );
     }
     // A command that checks a trace which the page has.
-    const traced = /^\$ npx lockstep check .* (\S+\.ndjson)$/m.exec(block.text)?.[1] ?? "";
+    const traced = /^\$ npx lockstep check (?:.* )?(\S+\.ndjson)$/m.exec(block.text)?.[1] ?? "";
     const trace = traced && files[pathFromBook(packagePathOf(traced, "specs/"))];
     if (trace) return <TraceCommand key={index} code={block} path={traced} trace={trace} />;
     // The line above an excerpt links to its file. The next command with that file checks it, or
