@@ -47,6 +47,7 @@ export const PARTS = [
   ...cut("damage", "trace-check/damage/damage", [/seeds (1|251) to/]),
   { name: "kernel", paths: ["trace-check/kernel/"] },
   { name: "wire", paths: ["trace-check/wire/"] },
+  { name: "search", paths: ["trace-check/search/"] },
   { name: "loggers", paths: ["loggers/"] },
   { name: "trace-check", paths: ["trace-check/", "trace/"] },
   { name: "ratis", paths: ["peers/ratis"] },

@@ -162,6 +162,9 @@ async function mutatedSteps(
       "-nowarning",
       "-seed",
       "1",
+      // TLC's random choices depend on a state's fingerprint too, and by default that is random.
+      "-fp",
+      "0",
       "-metadir",
       "states",
       "-config",
