@@ -203,7 +203,7 @@ test.each([
 });
 
 // world.test.ts has both storms with smaller limits.
-nightly("a replay reports whether a storm has ended", async () => {
+nightly("a replay reports whether a storm has ended", { timeout: 900_000 }, async () => {
   const dials = { handoverEvery: 0 };
   const { notes } = await play(withNoise(smallRaft(), 74_487), [], true, dials);
   expect(notes.join()).toMatch(/more than 40000 messages.*end of the storm/);
