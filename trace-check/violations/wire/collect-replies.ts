@@ -42,9 +42,13 @@ export function collectPositiveReply(
   event: MessageEvent,
 ): void {
   const reply = pair(server, event);
-  if (reply === undefined) return;
-  gaps.notePositiveReply(event, reply.requests.length > 0);
   const isSent = event.kind === "sent";
+  if (reply === undefined) {
+    // Such a reply binds nobody. But it was sent, so WasSent must not report its receipt.
+    if (isSent && answersOnlyUnknown(server, event)) noteSentPositiveReply(server, event, []);
+    return;
+  }
+  gaps.notePositiveReply(event, reply.requests.length > 0);
   if (isSent) noteSentPositiveReply(server, event, reply.requests);
   else if (reply.term === reply.message.term)
     noteReceivedPositiveReply(server, event, reply.requests);
@@ -54,6 +58,12 @@ export function collectPositiveReply(
     else countVote(server, reply);
   } else if (isSent) acknowledge(facts, server, reply);
   else countAcknowledgement(server, reply);
+}
+
+/** Whether the id of a sent reply names no pre-vote. It then names a message of an unknown type. */
+function answersOnlyUnknown(server: WireServer, { message: { to, id } }: MessageEvent): boolean {
+  const named = id === undefined ? [] : server.route(false, to).named(id);
+  return named.every(({ kind }) => kind !== "preVote");
 }
 
 /** Of the messages that a server sends to itself, only a vote binds it. */
