@@ -103,7 +103,7 @@ export function handleRequestVoteRequest(server: Server, message: RequestVoteReq
 }
 
 /**
- * Counts the answer to this server's request for a vote.
+ * Counts the answer to this server's RequestVote.
  *
  * @action HandleRequestVoteResponse §5.2
  * @requires server.matchIndex.has(message.from)

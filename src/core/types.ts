@@ -41,7 +41,7 @@ export interface RequestVoteRequest extends MessageHeader {
   readonly lastLogTerm: Term;
 }
 
-/** The answer to a request for a vote. */
+/** The answer to a RequestVote. */
 export interface RequestVoteResponse extends MessageHeader {
   readonly type: "RequestVoteResponse";
   readonly voteGranted: boolean;

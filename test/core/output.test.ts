@@ -137,7 +137,7 @@ describe("receive reports that it", () => {
     expect(server.commitIndex).toBe(0);
   });
 
-  test("dropped a non-member's request for a vote, also after a late request of a member", () => {
+  test("dropped a non-member's RequestVote, also after a late request of a member", () => {
     const server = follower();
     give(server, HEARTBEAT);
     give(server, { ...VOTE_REQUEST, from: "s3" });

@@ -26,9 +26,12 @@ test("each block of code stands in the file that the page names", () => {
   const withoutSpaces = (text: string) => text.replaceAll(/\s/g, "");
   for (const [, file = "", link = "", block = ""] of excerpts) {
     expect(join("docs", link)).toBe(join(file));
-    const text = withoutSpaces(readDocument(file));
-    const missing = block.split(ELLIPSIS).filter((part) => !text.includes(withoutSpaces(part)));
-    expect(missing, file).toEqual([]);
+    let rest = withoutSpaces(readDocument(file));
+    for (const part of block.split(ELLIPSIS).map(withoutSpaces)) {
+      const start = rest.indexOf(part);
+      expect(start, `${file} has this after the parts before it: ${part}`).not.toBe(-1);
+      rest = rest.slice(start + part.length);
+    }
   }
 });
 

@@ -83,7 +83,7 @@ describe("an event is described by what it did, and not by what it should have d
       { action: "Restart", changed: { log: [4, []] } },
     ],
     [
-      "sent s2, and not s3, its vote in term 1, to s3's request for a vote in term 1",
+      "sent s2, and not s3, its vote in term 1, to s3's RequestVote in term 1",
       {
         action: "HandleRequestVoteRequest",
         sent: [

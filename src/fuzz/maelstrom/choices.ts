@@ -7,7 +7,7 @@ export function across(side: readonly string[]): Choice {
   return ({ from, to }) => side.includes(from) !== side.includes(to);
 }
 
-/** A request for a vote is sent. */
+/** A RequestVote is sent. */
 export function isCampaign({ event, kind }: Moment): boolean {
   return event === "sent" && kind === "RequestVoteRequest";
 }

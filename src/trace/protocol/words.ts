@@ -196,7 +196,7 @@ export const MESSAGE_WORDS: {
 } = {
   RequestVoteRequest: {
     tag: 1,
-    noun: ({ term }) => `request for a vote in term ${term}`,
+    noun: ({ term }) => `RequestVote in term ${term}`,
     label: () => "vote?",
     sentence: ({ from, to, term, lastLogIndex, lastLogTerm }) =>
       `${from} asks ${to} for its vote in term ${term}; its log ends at ${lastLogIndex}, of term ${lastLogTerm}`,

@@ -4,7 +4,7 @@ import type { Request } from "./small-raft.ts";
 
 type Raft = (request: Request) => AdapterAnswer;
 
-/** A request for a vote begins the storm. Each of its first `count` messages causes three more. */
+/** A RequestVote begins the storm. Each of its first `count` messages causes three more. */
 export function withNoise(raft: Raft, count: number): Raft {
   let left = count;
   return (call) => {

@@ -42,7 +42,7 @@ export class Script {
     return this.call(server, { role: "Follower", commitIndex: 0, ...changes }, { restarted: true });
   }
 
-  /** The request for a vote is sent. @param replies whether the vote is sent too */
+  /** The RequestVote is sent. @param replies whether the vote is sent too */
   ask(from: string, to: string, replies = true): this {
     const { currentTerm: term, log } = this.state(from);
     const last = { lastLogIndex: log.length, lastLogTerm: log.at(-1)?.term ?? 0 };

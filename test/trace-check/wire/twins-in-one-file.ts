@@ -129,7 +129,7 @@ export const IN_ONE_FILE: readonly Twins[] = [
   ],
   [
     "WasSent",
-    "a request for votes arrives with the log that it claimed",
+    "a RequestVote arrives with the log that it claimed",
     (isSafe) =>
       and(begun(), (it) => {
         it.receive({ ...it.ask(2, 1, 2, [1, 1]), lastLogIndex: isSafe ? 1 : 2 });

@@ -111,7 +111,7 @@ test("a follower that asks for a snapshot sends none", async () => {
   expect(await outcomeOf(script.lines)).toBe("certified");
 });
 
-test("an unknown flag in a guessed request for a vote accuses nobody", async () => {
+test("an unknown flag in a guessed RequestVote accuses nobody", async () => {
   const lines = rewritten(elected().elect(3, "2", 1).lines, (it) => {
     const { lastLogTerm, voteGranted, ...rest } = it;
     if (voteGranted) return { ...rest, type: "Nod", ok: true };

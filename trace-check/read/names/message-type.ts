@@ -306,7 +306,7 @@ export class LearnedType {
     if (source.path === null) return null;
     const flag = this.unknownFlags[0] ?? this.#contradictions.get(source.path);
     const name = lastName(source.path);
-    // A request for a vote may succeed as a call, and get no vote.
+    // A RequestVote may succeed as a call, and get no vote.
     const mayMeanCall =
       VAGUE_SUCCESS.test(name) || (field === "voteGranted" && /suc+es/.test(name));
     const isVague = isVerdict && !this.#correction(field) && mayMeanCall;

@@ -60,7 +60,7 @@ export class Guesses {
     });
   }
 
-  /** The flag that may make a guessed request for a vote a pre-vote. */
+  /** The flag that may make a guessed RequestVote a pre-vote. */
   possiblePreVote(type: LearnedType): string | undefined {
     const isOpen = correctionOf(this.#corrections, type, "preVote") === undefined;
     const isGuess = type.kind === "RequestVoteRequest" && !this.isKnown(type);

@@ -69,7 +69,7 @@ function answerText(
       ? `acknowledged index ${answer.matchIndex} to ${request}`
       : `rejected ${request}`;
   if (type === "AppendEntriesResponse") return `did not answer ${request}`;
-  return `gave ${received?.from ?? "the candidate"} no answer to its request for a vote`;
+  return `gave ${received?.from ?? "the candidate"} no answer to its RequestVote`;
 }
 
 /** Describes how a leader's new entry, or the entries of a request, changed the log. */

@@ -83,7 +83,7 @@ export class Route {
    */
   acksWithoutIndex: Map<number, Message> | undefined;
   /**
-   * The only vote, or request for a vote, on this route. It is set once a line sends or receives
+   * The only vote, or RequestVote, on this route. It is set once a line sends or receives
    * it.
    */
   ballot: Message | undefined;

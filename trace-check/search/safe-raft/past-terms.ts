@@ -18,7 +18,7 @@ export function pastOf({ past, term }: Server): PastTerm {
 
 /**
  * Remembers the first moment at which the server could vote for a candidate. A line without
- * votedFor received a request for a vote. The vote may be sent much later, once it is stored.
+ * votedFor received a RequestVote. The vote may be sent much later, once it is stored.
  */
 export function notePossibleVote(server: Server, candidate: number, voteRequest: Message): void {
   if (
@@ -49,7 +49,7 @@ export function recordUnloggedVote(server: Server, vote: number, term: number): 
 }
 
 /**
- * Sends a request for a vote, dated back to the moment when the server began that election.
+ * Sends a RequestVote, dated back to the moment when the server began that election.
  * Undefined if no such moment is kept, or if the step is not enabled.
  */
 export function voteRequestOf(server: Server, to: Server, term: number): Message | undefined {

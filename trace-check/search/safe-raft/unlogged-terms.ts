@@ -1,6 +1,6 @@
 /**
  * Handles lines without currentTerm. The spec then has the lowest term that the server can be in.
- * The real term may be higher: the server may ignore a request for a vote, or send a message
+ * The real term may be higher: the server may ignore a RequestVote, or send a message
  * several terms later.
  */
 import { type Call, type LoggedMessage, loggedLastTerm } from "../../read/handlers/call.ts";

@@ -19,7 +19,7 @@ export interface Decision {
   /** The positions of the first and of the last line at which it can be taken. */
   readonly earliest: number;
   readonly latest: number;
-  /** The request for votes that it sends or grants. */
+  /** The RequestVote that it sends or grants. */
   readonly claim: Copies | undefined;
   /** For an acknowledgement: what it may stand for, the highest index first. */
   readonly readings: readonly Reading[];

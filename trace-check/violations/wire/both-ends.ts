@@ -81,7 +81,7 @@ export function noteReceivedEntries(
   addIfHigher(exchange.commits, leaderCommit, request.at);
 }
 
-/** Notes the log that a received request for votes claims. */
+/** Notes the log that a received RequestVote claims. */
 export function noteReceivedVoteRequest(
   server: WireServer,
   { from }: LoggedMessage,
@@ -197,7 +197,7 @@ function checkRequests(link: Link, { voteRequests }: Exchange): void {
   const sent = link.sender.sent.get(link.receiver.name)?.ofTerm(true, link.term)?.best;
   const ask = sent && voteRequests.find((it) => isBetter(it, sent));
   if (sent === undefined || ask === undefined) return;
-  const what = `a request for votes that claims ${nameOf(namedBy(ask))}`;
+  const what = `a RequestVote that claims ${nameOf(namedBy(ask))}`;
   accuse(link, ask.at, [sent.at], what, `has claimed only ${nameOf(namedBy(sent))}`);
 }
 

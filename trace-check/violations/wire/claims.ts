@@ -40,7 +40,7 @@ export function meansIndexes({ facts: { servers, logs, leaders } }: Ended): bool
 }
 
 /**
- * Checks ClaimsOwnLog for each request for votes that a server has sent.
+ * Checks ClaimsOwnLog for each RequestVote that a server has sent.
  *
  * @param isExact the result of `meansIndexes`
  */

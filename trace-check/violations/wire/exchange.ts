@@ -34,7 +34,7 @@ export class Exchange {
   /** Of the AppendEntries that it has received: the rising last indexes, and the rising commits. */
   readonly ends: Claim[] = [];
   readonly commits: Claim[] = [];
-  /** Each received request for votes that claims more than all before it. */
+  /** Each received RequestVote that claims more than all before it. */
   readonly voteRequests: WireRequest[] = [];
 }
 

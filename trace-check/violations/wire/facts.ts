@@ -31,7 +31,7 @@ export interface Credit extends Claim {
 /** The follower's lines set this key, and the check of the leader looks it up. */
 export const heartbeatKey = (leader: string, id: string) => `${leader} ${id}`;
 
-/** A request for votes that a server has sent, or granted. */
+/** A RequestVote that a server has sent, or granted. */
 export interface Ballot {
   readonly request: WireRequest;
   /** The request itself, or the vote. */
@@ -180,7 +180,7 @@ export class Facts {
    * By index: who applied it. A server has one record for each different command, up to a limit.
    */
   readonly applied = new Map<number, Applied[]>();
-  /** By term: the highest lastLogIndex of a request for votes, with an entry of an earlier term. */
+  /** By term: the highest lastLogIndex of a RequestVote, with an entry of an earlier term. */
   readonly longestCandidate = new Map<number, number>();
   /**
    * By the entry's term: the highest entry that a message has named as committed, besides a

@@ -120,7 +120,7 @@ export class Gaps {
     return this.#neverLogged.length === 0;
   }
 
-  /** The rules that nothing can confirm if the requests for votes do not say where the log ends. */
+  /** The rules that nothing can confirm if the RequestVotes do not say where the log ends. */
   get rulesWithoutLogEnd(): readonly string[] {
     const isLacking = this.#neverLogged.some(([field]) => field.startsWith("lastLog"));
     return isLacking ? (RESTING_ON.lastLogIndex ?? []) : [];

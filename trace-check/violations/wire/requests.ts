@@ -29,7 +29,7 @@ export interface WireRequest {
 /** All requests of one kind and one term on a route, for a reply that has no id. */
 export interface RequestsOfTerm {
   readonly first: WireRequest;
-  /** The request for votes with the best log, or the request that reaches the highest index. */
+  /** The RequestVote with the best log, or the request that reaches the highest index. */
   best: WireRequest;
 }
 
@@ -101,7 +101,7 @@ export class RequestRoute {
   }
 }
 
-/** Whether a request for votes claims a later log than another, or entries reach further. */
+/** Whether a RequestVote claims a later log than another, or entries reach further. */
 export function isBetter(one: WireRequest, other: WireRequest): boolean {
   if (one.kind === "vote" && one.indexTerm !== other.indexTerm)
     return one.indexTerm > other.indexTerm;

@@ -53,7 +53,7 @@ function sendsLate(run: Run, step: Move, fields: Fields): Run {
   return run.call(step[1] as number, fields).matching({ sent: [lastSent] });
 }
 
-/** A server receives pre-votes and requests for votes with one id, in this many terms. */
+/** A server receives pre-votes and RequestVotes with one id, in this many terms. */
 function oneIdFor(terms: number): Run {
   const run = wire().asks();
   for (let term = 2; term < 2 + terms; term++) {

@@ -15,7 +15,7 @@ export function messageText(message: LoggedMessage): string {
     case "PreVote":
       return "a pre-vote message";
     case "RequestVoteRequest":
-      return `a request for a vote ${inTerm}`;
+      return `a RequestVote ${inTerm}`;
     case "RequestVoteResponse":
       if (message.voteGranted === undefined) return `a reply ${inTerm}`;
       return `${message.voteGranted ? "a vote" : "a vote rejection"} ${inTerm}`;

@@ -81,7 +81,7 @@ function sendReply(sending: Sending, { received }: Call, request: Message | null
 }
 
 /**
- * Sends a request for a vote. It may claim another log than the candidate has, and the spec allows
+ * Sends a RequestVote. It may claim another log than the candidate has, and the spec allows
  * an older one.
  */
 function requestVote({ server, logged, to }: Sending): Message {
@@ -95,7 +95,7 @@ function requestVote({ server, logged, to }: Sending): Message {
   return server.take("AskForVoteWith", to, lastLogIndex, lastLogTerm);
 }
 
-/** Sends the reply to a request for a vote. Null if the reply grants none. */
+/** Sends the reply to a RequestVote. Null if the reply grants none. */
 function sendVote({ server, logged, to }: Sending, request: Message | null): Message | null {
   if (logged.voteGranted === false) return null;
   // A reply that does not say whether it grants the vote shows no vote by itself.
