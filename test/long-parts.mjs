@@ -46,6 +46,7 @@ export const PARTS = [
   { name: "tla", paths: ["tla/"] },
   ...cut("damage", "trace-check/damage/damage", [/seeds (1|251) to/]),
   { name: "kernel", paths: ["trace-check/kernel/"] },
+  { name: "wire-module", paths: ["trace-check/wire/module"] },
   { name: "wire", paths: ["trace-check/wire/"] },
   { name: "search", paths: ["trace-check/search/"] },
   { name: "loggers", paths: ["loggers/"] },
