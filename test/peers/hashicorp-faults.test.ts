@@ -1,6 +1,8 @@
-/** Runs of hashicorp/raft rarely have this failure, so its lines are written by hand. */
+/** Runs of hashicorp/raft rarely have these failures, so they are written by hand or recorded. */
+import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { Explanation } from "../../trace-check/index.ts";
+import { checkTraces, type Explanation } from "../../trace-check/index.ts";
+import type { Line } from "../trace-check/damage/correct-runs.ts";
 import {
   acknowledge,
   append,
@@ -8,6 +10,7 @@ import {
   committed,
   HEADER,
   LOG,
+  linesOf,
   reportOn,
   verdictOf,
   vote,
@@ -71,4 +74,15 @@ test("a later snapshot under an old term fails at its receiver, and names its se
   expect(isKnownFault(failure, [HEADER, ...calls])).toBe(true);
   // The name of the rule is not enough: the sender's line must show the old term.
   expect(isKnownFault(failure, [HEADER, ...installs(2, 4)])).toBe(false);
+});
+
+test("a change that starts from the members of a late snapshot is a known fault", async () => {
+  const file = join(import.meta.dirname, "recorded", "hashicorp-changes-old-members.ndjson.gz");
+  const failure = (await checkTraces(file)).divergences[0] as Explanation;
+  expect(failure).toMatchObject({ server: "n1", property: "IsOneVoterApart" });
+  const lines: Line[] = linesOf(file);
+  expect(isKnownFault(failure, lines)).toBe(true);
+  // The name of the rule is not enough: the server must have received such a snapshot.
+  const withoutSnapshots = lines.map((line) => ({ ...line, received: undefined }));
+  expect(isKnownFault(failure, withoutSnapshots)).toBe(false);
 });

@@ -29,5 +29,6 @@ export function isKnownFault({ line, server, property }: Explanation, trace: rea
     if (at >= 0) lastChange = from + at;
     forgotMembers ||= each.received?.lastIncludedIndex < lastChange;
   }
-  return forgotMembers && /Counts|Majority/.test(property ?? "");
+  // The server counts the old members, or derives its next change from them.
+  return forgotMembers && /Counts|Majority|IsOneVoterApart/.test(property ?? "");
 }
