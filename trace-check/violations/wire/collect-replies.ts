@@ -45,7 +45,7 @@ export function collectPositiveReply(
   const isSent = event.kind === "sent";
   if (reply === undefined) {
     // Such a reply binds nobody. But it was sent, so WasSent must not report its receipt.
-    if (isSent && answersOnlyUnknown(server, event)) noteSentPositiveReply(server, event, []);
+    if (isSent && !mayGrantPreVote(server, event)) noteSentPositiveReply(server, event, []);
     return;
   }
   gaps.notePositiveReply(event, reply.requests.length > 0);
@@ -60,10 +60,11 @@ export function collectPositiveReply(
   else countAcknowledgement(server, reply);
 }
 
-/** Whether the id of a sent reply names no pre-vote. It then names a message of an unknown type. */
-function answersOnlyUnknown(server: WireServer, { message: { to, id } }: MessageEvent): boolean {
-  const named = id === undefined ? [] : server.route(false, to).named(id);
-  return named.every(({ kind }) => kind !== "preVote");
+/** Whether a sent reply is a vote whose id names a pre-vote. In Wire.tla, that is not an event. */
+function mayGrantPreVote(server: WireServer, { message: { type, to, id } }: MessageEvent): boolean {
+  if (type !== "RequestVoteResponse" || id === undefined) return false;
+  const named = server.route(false, to).named(id);
+  return named.some(({ kind }) => kind === "preVote");
 }
 
 /** Of the messages that a server sends to itself, only a vote binds it. */
