@@ -46,6 +46,80 @@ test("a nested matchIndex hides no commit beyond it", async () => {
   expect(await outcomeOf(lines(2), "matchIndex=matchIndex")).toBe("certified");
 });
 
+test.each([
+  ["acked", (index: number) => ({ acked: index })],
+  ["reach.0", (index: number) => ({ reach: [index, "entries"] })],
+])("an index under the unlike name %s hides no commit beyond it", async (path, fieldsOf) => {
+  const lines = (index: number) => {
+    const script = elected();
+    const request = script.append(1, 2, 1, EMPTY, [entry(1)]);
+    return script.accept(request, fieldsOf(index)).commit(1, 1, [1, 1]).lines;
+  };
+  expect(await outcomeOf(lines(0))).toContain(`--read matchIndex=${path}`);
+  expect(await outcomeOf(lines(0), `matchIndex=${path}`)).toBe("IsCommitted");
+  expect(await outcomeOf(lines(1), `matchIndex=${path}`)).toBe("certified");
+});
+
+/** n1 sends an entry twice, and no server acknowledges it. `fieldsOf` logs the commit index. */
+function commitsAlone(commit: number, fieldsOf: (commit: number, to: string) => Line) {
+  const script = elected();
+  script.append(1, 2, 1, EMPTY, [entry(1)]);
+  script.append(1, 3, 1, EMPTY, [entry(1)], commit);
+  return rewritten(script.lines, ({ leaderCommit, ...it }) =>
+    leaderCommit === undefined ? it : { ...it, ...fieldsOf(leaderCommit, it.to) },
+  );
+}
+
+test("an object that is named commit hides no early commit", async () => {
+  const lines = (commit: number) => commitsAlone(commit, (index) => ({ commit: { index } }));
+  expect(await outcomeOf(lines(1))).toContain("--read leaderCommit=commit.index");
+  expect(await outcomeOf(lines(1), "leaderCommit=commit.index")).toBe("IsCommitted");
+  expect(await outcomeOf(lines(0))).toBe("certified");
+});
+
+test("a second name hides no early commit if one message has both names", async () => {
+  const both = (decided: number, to: string) => ({ decided, leaderCommit: to === "n2" ? 0 : null });
+  expect(await outcomeOf(commitsAlone(1, both))).toContain("log it under one name");
+  expect(await outcomeOf(commitsAlone(0, both))).toBe("certified");
+});
+
+test("the kernel alone certifies no early commit under an unlike name", async () => {
+  const lines = (commit: number) => commitsAlone(commit, (decided) => ({ decided }));
+  const safe = commitsAlone(0, () => ({}));
+  expect(await verified(safe, lines(0))).toMatchObject({ isCertified: true });
+  expect(await verified(safe, lines(1))).toMatchObject({
+    reason: expect.stringContaining("--read leaderCommit=decided"),
+  });
+});
+
+test("a field is another one if it differs from the field beside it", async () => {
+  const timed = (commit: number) =>
+    commitsAlone(commit, (index, to) =>
+      to === "n2" ? { leaderCommit: 0, time: 17 } : { leaderCommit: index || null, time: 18 },
+    );
+  expect(await outcomeOf(timed(0))).toBe("certified");
+  expect(await outcomeOf(timed(1))).toBe("IsCommitted");
+});
+
+test.each([
+  ["Success", "success=success"],
+  ["ok", "success=ok"],
+])("a rejection may have only a flag of its own, if %s is stated", async (name, read) => {
+  const lines = (isAccepted: boolean) => {
+    const script = elected();
+    script.accept(script.append(1, 2, 1, EMPTY, [entry(1)]));
+    script.accept(script.append(1, 3, 1, EMPTY, [entry(1), entry(1)]));
+    script.accept(script.append(1, 2, 1, [1, 1], [entry(1)]), { conflict: true });
+    return rewritten(script.commit(1, 1, [2, 1]).lines, ({ success, ...it }) => {
+      const rejects = it.conflict || (it.from === "n3" && !isAccepted);
+      return success && !rejects ? { ...it, [name]: true } : it;
+    });
+  };
+  expect(await outcomeOf(lines(true))).not.toBe("certified");
+  expect(await outcomeOf(lines(true), read)).toBe("certified");
+  expect(await outcomeOf(lines(false), read)).toBe("IsCommitted");
+});
+
 test.each(["commitIdx", "commit", "decided"])(
   "%s as a second name of leaderCommit hides no early commit",
   async (name) => {
@@ -83,7 +157,8 @@ test("the kernel alone applies the corrections of the header", async () => {
   };
   const header = { read: ["matchIndex=acked"] };
   expect(await verified(lines(1, header), lines(1, header))).toMatchObject({ isCertified: true });
-  expect(await verified(lines(0), lines(0, header))).toMatchObject({
+  const ignoring = lines(0, { read: ["matchIndex=matchIndex"] });
+  expect(await verified(ignoring, lines(0, header))).toMatchObject({
     reason: expect.stringContaining("does not apply matchIndex=acked"),
   });
 });

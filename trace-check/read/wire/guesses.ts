@@ -20,6 +20,12 @@ export function hasOwn({ kind, paths }: LearnedType, field: string): boolean {
   return kind !== null && paths.some((path) => isNameOf(kind, path, field));
 }
 
+/** Whether some message of this type has a path. Of a list, only its own path is known. */
+export function hasPath({ paths }: LearnedType, path: string): boolean {
+  const list = path.replace(/\.\d+(\..*)?$/s, "");
+  return paths.some((it) => it === list || `${it}.`.startsWith(`${path}.`));
+}
+
 /** The user's correction for a field of this type. */
 export function correctionOf({ fields }: Corrections, { name }: LearnedType, field: string) {
   return fields.get(`${name}:${field}`) ?? fields.get(field);
@@ -55,7 +61,7 @@ export class Guesses {
       // A correction may be misspelled. A missing success flag has a meaning, so only other
       // fields count.
       const path = type.sources.get(field)?.path ?? field;
-      const isFound = path === field || type.paths.some((it) => `${it}.`.startsWith(`${path}.`));
+      const isFound = path === field || hasPath(type, path);
       return !isFound && !hasOwn(type, field) && !/success|voteGranted|done/.test(field);
     });
   }

@@ -9,7 +9,7 @@ import { isNameOf } from "../handlers/read-message.ts";
 import type { Corrections } from "../names/corrections.ts";
 import { FIELDS_OF, type Field, type Kind, lastName, plain } from "../names/fields.ts";
 import { type LearnedType, PRE_VOTE, proposalsFor } from "../names/message-type.ts";
-import { correctionOf, familyOf, Guesses, hasOwn } from "./guesses.ts";
+import { correctionOf, familyOf, Guesses, hasOwn, hasPath } from "./guesses.ts";
 import type { WireReader } from "./read.ts";
 import { type Group, MAX_GROUPS, Survey } from "./survey.ts";
 
@@ -191,11 +191,11 @@ class Table {
 
   #fieldsOf(type: LearnedType): Record<string, string> {
     const doubtful = type.doubts.map(({ field }) => field);
-    const sources = [...type.sources].filter(([field, { path }]) => {
+    const sources = [...type.sources].filter(([field, { text, path }]) => {
       const isOwn = hasOwn(type, field);
       // A correction for all types leaves out those that have the field itself, and not the path.
       if (correctionOf(this.#corrections, type, field) !== undefined)
-        return path === null || !isOwn || type.paths.includes(path);
+        return path === null || text === field || !isOwn || type.paths.includes(path);
       // A `done` elsewhere may belong to the data of a snapshot.
       const isMisplaced = field === "done" && !isBeside(path, type, "lastIncludedIndex");
       return !isOwn && !doubtful.includes(field) && !isMisplaced;
@@ -284,12 +284,12 @@ class Table {
     const { kinds, fields } = this.#corrections;
     const isType = (name: string) => this.#guesses.types.some((type) => type.name === name);
     const isPath = (path: string | null) =>
-      path === null ||
-      this.#guesses.types.some(({ paths }) => paths.some((it) => `${it}.`.startsWith(`${path}.`)));
+      path === null || this.#guesses.types.some((type) => hasPath(type, path));
     const unused = [
       ...[...kinds].filter(([name]) => !isType(name)),
       ...[...fields].filter(
-        ([field, text]) => !field.startsWith("entry.") && !isPath(sourceOf(text).path),
+        ([field, text]) =>
+          !field.startsWith("entry.") && text !== field && !isPath(sourceOf(text).path),
       ),
       ...this.#commandPaths.flatMap((it) => (this.#isInEntries(it) ? [] : [["entry.command", it]])),
     ];
