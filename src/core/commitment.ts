@@ -14,7 +14,7 @@
  */
 
 import type { Index } from "./entries.ts";
-import { ActionNotEnabled, completeStep, hasQuorumFor, type Server } from "./server.ts";
+import { ActionNotEnabled, areEnough, completeStep, type Server } from "./server.ts";
 
 /**
  * The highest index that the leader may commit now; 0 if there is none.
@@ -37,7 +37,7 @@ function isCommittable(server: Server, index: Index): boolean {
   return (
     index > server.commitIndex &&
     index <= server.log.lastIndex &&
-    hasQuorumFor(server, server.rules.holdersOf, index) &&
+    areEnough(server, server.rules.holdersOf, index) &&
     server.rules.entryIsOfThisTerm(server, index)
   );
 }

@@ -4,7 +4,7 @@
  * Any two majorities of one set of voters share a server. That is why a term has one leader.
  */
 
-import { hasQuorumFor, type Server, type VoterSet } from "./server.ts";
+import { areEnough, type Server, type VoterSet } from "./server.ts";
 
 /**
  * Whether `count` finds a majority of each set of voters: one set, or two in a joint phase (§6).
@@ -15,5 +15,5 @@ export function hasQuorum(
   server: Server,
   count: (server: Server, voters?: VoterSet) => number,
 ): boolean {
-  return hasQuorumFor(server, (_server, _nothing, voters) => count(server, voters), null);
+  return areEnough(server, (_server, _nothing, voters) => count(server, voters), null);
 }

@@ -14,7 +14,7 @@
  */
 
 import { confirmedRoundOf } from "./progress.ts";
-import { ActionNotEnabled, completeStep, hasQuorumFor, type Server } from "./server.ts";
+import { ActionNotEnabled, areEnough, completeStep, type Server } from "./server.ts";
 import { adoptTerm, hearLeader, underLeader } from "./term.ts";
 import type { ConfirmLeadershipRequest, ConfirmLeadershipResponse, Read } from "./types.ts";
 
@@ -130,7 +130,7 @@ export function handleConfirmLeadershipResponse(
 
 /** Whether the read's round is confirmed by a majority. */
 export function isConfirmed(server: Server, read: Read): boolean {
-  return hasQuorumFor(server, server.rules.confirmersOf, read);
+  return areEnough(server, server.rules.confirmersOf, read);
 }
 
 /** Whether the read may be answered now. */
