@@ -95,6 +95,8 @@ export interface Translation {
   readonly type: string;
   /** Maps a field of the format, `entry.term` or `entry.command` to its source. See source.ts. */
   readonly fields: Readonly<Record<string, string>>;
+  /** The fields that have no other name, as the user has stated with `a=a`. See missing.ts. */
+  readonly onlyNames?: readonly string[] | undefined;
 }
 
 export interface Certificate {

@@ -4,7 +4,8 @@
  * trace itself or the user can show that a value is another field.
  */
 import type { Reading } from "./corrections.ts";
-import { type Fields, isObject, isSame } from "./json.ts";
+import { type Fields, isObject } from "./json.ts";
+import { typeNameIn } from "./translate.ts";
 import { need } from "./verdict.ts";
 
 /** By type of message: the fields that it may leave out. */
@@ -22,63 +23,70 @@ const MAX_LISTED = 10;
 class Evidence {
   /** Whether some message has the field. */
   isLogged = false;
-  /** The path that the table gives it, if any. */
-  source: string | undefined;
+  /** Whether some message has it only by its source. The table has then named its one path. */
+  isRenamed = false;
+  /** Whether a message lacks the source, and has a value under the field's own name. */
+  isDisplaced = false;
   /** The unread paths that a message has beside the field, with a different value. */
   readonly others = new Set<string>();
   /** The unread paths of messages that lack the field, if their values fit it. */
   readonly instead = new Set<string>();
-  /** Whether a message lacks the source, and has a value under the field's own name. */
-  isDisplaced = false;
 }
 
 export class MissingFields {
-  /** By type and field, with a space between them. */
+  /** By the type, the field, its source and the logged name of the type, each on a line. */
   readonly #evidence = new Map<string, Evidence>();
 
   /** @param translated the format's fields of the message, after its translation */
-  note({ own, row, type, message }: Reading, translated: Fields): void {
+  note({ logged, own, row, type, message }: Reading, translated: Fields): void {
     const rest: Fields = message.rest === undefined ? {} : JSON.parse(message.rest);
     const unread = leavesOf(message.commit === undefined ? { commit: own.commit, ...rest } : rest);
+    const name = typeNameIn(logged);
     for (const field of OPTIONAL[type] ?? []) {
-      const source = row?.fields[field];
-      // A rejection promises no index. `a=a` states that the field has no other name.
-      if ((field === "matchIndex" && message.kind !== "Ack") || source === field) continue;
-      const evidence = this.#evidence.get(`${type} ${field}`) ?? new Evidence();
-      this.#evidence.set(`${type} ${field}`, evidence);
-      evidence.source ??= source;
-      const logged = translated[field] ?? null;
-      if (logged === null) {
+      // A rejection promises no index.
+      if (field === "matchIndex" && message.kind !== "Ack") continue;
+      if (row?.onlyNames?.includes(field)) continue;
+      const key = `${type}\n${field}\n${row?.fields[field] ?? ""}\n${name}`;
+      const evidence = this.#evidence.get(key) ?? new Evidence();
+      this.#evidence.set(key, evidence);
+      const value = translated[field] ?? null;
+      if (value === null) {
         evidence.isDisplaced ||= leavesOf({ own: own[field] }).some(([, it]) => fits(field, it));
-        for (const [path, value] of unread) if (fits(field, value)) evidence.instead.add(path);
+        for (const [path, it] of unread) if (fits(field, it)) evidence.instead.add(path);
       } else {
         evidence.isLogged = true;
-        for (const [path, value] of unread) if (!isSame(value, logged)) evidence.others.add(path);
+        evidence.isRenamed ||= !(field in own);
+        for (const [path, it] of unread)
+          if (sizeOf(it) !== sizeOf(value)) evidence.others.add(path);
       }
     }
   }
 
   finish(): void {
-    for (const [key, { isLogged, source, others, instead, isDisplaced }] of this.#evidence) {
-      const [type, field] = key.split(" ");
+    for (const [key, { isLogged, isRenamed, isDisplaced, others, instead }] of this.#evidence) {
+      const [type, field, source] = key.split("\n");
       const missing = `${field} is read as missing from a message of the type ${type}`;
       need(
         !isDisplaced,
         `${missing} that lacks ${source}, and has ${field}: log it under one name`,
       );
-      // The table has named the field's one path, and that path exists.
-      if (isLogged && source !== undefined) continue;
-      const paths = [...instead].filter((path) => !others.has(path));
-      const ifSo = isLogged ? "log it under one name" : `add --read ${field}=${paths[0]}`;
-      const instruction = source === undefined ? "add" : `replace ${field}=${source} with`;
+      const paths = isRenamed ? [] : [...instead].filter((path) => !others.has(path));
+      const [first] = paths;
+      const ifSo = isLogged ? "log it under one name" : `add --read ${field}=${first}`;
+      // `a=a` would replace a correction that may be right.
+      const isCorrected = source !== "" && source !== field;
+      const ifNot = isCorrected ? `log ${source} in each message` : `add --read ${field}=${field}`;
       need(
-        paths.length === 0,
+        first === undefined,
         `${missing} that has ${paths.slice(0, MAX_LISTED).join(", ")}. ` +
-          `If ${paths[0]} is that field, ${ifSo}. If none is, ${instruction} --read ${field}=${field}`,
+          `If ${first} is that field, ${ifSo}. If none is, ${ifNot}`,
       );
     }
   }
 }
+
+/** Two values with the same size may be one field in two forms, as 0 and "0" are. */
+const sizeOf = (value: unknown) => (Array.isArray(value) ? value.length : Number(value));
 
 /** Whether the field could have this value, and would then differ from a missing one. */
 function fits(field: string, value: unknown): boolean {

@@ -55,8 +55,6 @@ export function translate(logged: Fields, { type, fields }: Translation, losses:
   let rest = without(logged, key);
   const read: Record<string, unknown> = {};
   for (const [field, text] of Object.entries(ofMessage)) {
-    // `a=a` only states that a field has no other name. Its spelling may still differ.
-    if (text === field && !(field in logged)) continue;
     const { path, read: valueIn } = sourceOf(text);
     // A field that the format reads keeps its own meaning too.
     if (path !== null && !readsField(type, obviousName("message", path)))

@@ -79,11 +79,13 @@ export class Translator {
     const reader = this.#reader;
     if (!this.#used.has(row)) {
       this.#used.add(row);
-      const { shape, tags = [], answers, type, fields } = row;
+      const { shape, tags = [], answers, type, fields, onlyNames = [] } = row;
       const condition = [shape, ...tags, ...(answers ? [`after ${answers}`] : [])].join(" ");
       reader.readAs.push({ place: "message", logged: condition, name: type });
       for (const [name, source] of Object.entries(fields))
         reader.readAs.push({ place: "field", logged: `${source} of ${type}`, name });
+      for (const name of onlyNames)
+        reader.readAs.push({ place: "field", logged: `no other field of ${type}`, name });
     }
     for (const [field, text] of Object.entries(row.fields)) {
       const correction = `${field}=${text}`;

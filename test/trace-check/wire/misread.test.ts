@@ -77,8 +77,11 @@ test("an object that is named commit hides no early commit", async () => {
   expect(await outcomeOf(lines(0))).toBe("certified");
 });
 
-test("a second name hides no early commit if one message has both names", async () => {
-  const both = (decided: number, to: string) => ({ decided, leaderCommit: to === "n2" ? 0 : null });
+test.each([Number, String])("a second name hides no early commit beside the first", async (as) => {
+  const both = (index: number, to: string) => ({
+    decided: as(index),
+    leaderCommit: to === "n2" ? 0 : null,
+  });
   expect(await outcomeOf(commitsAlone(1, both))).toContain("log it under one name");
   expect(await outcomeOf(commitsAlone(0, both))).toBe("certified");
 });
@@ -161,4 +164,53 @@ test("the kernel alone applies the corrections of the header", async () => {
   expect(await verified(ignoring, lines(0, header))).toMatchObject({
     reason: expect.stringContaining("does not apply matchIndex=acked"),
   });
+});
+
+test("a correction for one type hides no early commit in another type", async () => {
+  const lines = (commit: number) =>
+    commitsAlone(commit, (index, to) =>
+      to === "n2" ? { type: "append", commitIdx: index } : { type: "heartbeat", decided: index },
+    );
+  const read = ["append", "heartbeat"].map((name) => `${name}=AppendEntriesRequest`);
+  read.push("append:leaderCommit=commitIdx");
+  expect(await outcomeOf(lines(1), ...read)).toContain("leaderCommit=decided");
+  read.push("heartbeat:leaderCommit=decided");
+  expect(await outcomeOf(lines(1), ...read)).toBe("IsCommitted");
+  expect(await outcomeOf(lines(0), ...read)).toBe("certified");
+});
+
+test("a correction for entries hides no second name of their list", async () => {
+  const lines = (name: string) => {
+    const script = elected();
+    script.append(1, 2, 1, EMPTY, [entry(1, "x")]);
+    script.append(1, 3, 1, EMPTY, [entry(1, "y")]);
+    return rewritten(script.lines, (it) =>
+      it.to === "n3" && it.entries ? { ...it, entries: undefined, [name]: it.entries } : it,
+    );
+  };
+  expect(await outcomeOf(lines("batch"), "entry.command=command")).toContain("that has batch");
+  expect(await outcomeOf(lines("entries"), "entry.command=command")).toBe("LogMatching");
+});
+
+test("entries=entries leaves the corrections for entries in force", async () => {
+  const lines = (second: string) => {
+    const script = elected();
+    script.append(1, 2, 1, EMPTY, [entry(1, "x")]);
+    script.append(1, 3, 1, EMPTY, [entry(1, second)]);
+    return rewritten(script.lines, ({ entries, ...it }) =>
+      entries ? { ...it, Entries: [{ ...entries[0], seenBy: it.to }] } : it,
+    );
+  };
+  const read = ["entry.command=command", "entries=entries"];
+  expect(await outcomeOf(lines("x"), ...read)).toBe("certified");
+  expect(await outcomeOf(lines("y"), ...read)).toBe("LogMatching");
+});
+
+test("no advice replaces a correction whose field is always left out", async () => {
+  const advice = await outcomeOf(
+    commitsAlone(0, () => ({ round: 7 })),
+    "leaderCommit=decided",
+  );
+  expect(advice).toContain("leaderCommit");
+  expect(advice).not.toContain("leaderCommit=leaderCommit");
 });

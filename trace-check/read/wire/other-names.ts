@@ -8,7 +8,7 @@ import { sourceOf } from "../../kernel/source.ts";
 import { isNameOf } from "../handlers/read-message.ts";
 import type { Corrections } from "../names/corrections.ts";
 import { FIELDS_OF, type Field, type Kind, lastName, plain } from "../names/fields.ts";
-import { type LearnedType, PRE_VOTE, proposalsFor } from "../names/message-type.ts";
+import { type Doubt, type LearnedType, PRE_VOTE, proposalsFor } from "../names/message-type.ts";
 import { correctionOf, familyOf, Guesses, hasOwn, hasPath } from "./guesses.ts";
 import type { WireReader } from "./read.ts";
 import { type Group, MAX_GROUPS, Survey } from "./survey.ts";
@@ -60,7 +60,11 @@ export async function recognise(
   reader: WireReader,
   corrections: Corrections,
 ): Promise<Recognition> {
-  const survey = new Survey(corrections);
+  // `entries=entries` says nothing about the spelling, and the survey must still find the entries.
+  const fields = [...corrections.fields].filter(
+    (it) => !/(^|:)entries=entries$/.test(it.join("=")),
+  );
+  const survey = new Survey({ ...corrections, fields: new Map(fields) });
   await reader.readAsLogged((...message) => survey.take(...message));
   if (survey.isIncomplete) {
     const lacksMessages = corrections.kinds.size + corrections.fields.size > 0;
@@ -169,7 +173,10 @@ class Table {
     }
     const unknown = type.unreadPaths.filter((path) => !isNameOf(type.kind as Kind, path));
     const has = unknown.length === 0 ? "" : `, and has the unknown ${unknown.join(", ")}`;
-    const open = this.#guesses.doubtsOf(type).filter(({ proposal }) => proposal === undefined);
+    // `a=a` would replace a correction that may be right.
+    const isOpen = ({ field, proposal }: Doubt) =>
+      proposal === undefined && correctionOf(this.#corrections, type, field) === undefined;
+    const open = this.#guesses.doubtsOf(type).filter(isOpen);
     const stated = open.map(({ field }) => `--read ${field}=${field}`).join(" ");
     const needsWord = stated !== "" && type.isRequest && unknown.length > 0;
     const remedy = needsWord ? ` If it only leaves out what is 0 or empty, add ${stated}.` : "";
@@ -186,16 +193,20 @@ class Table {
     if (type.kind === null) return { shape, type: "ignore", fields: {} };
     const fields = { ...this.#fieldsOf(type), ...this.#preVoteOf(type), ...this.#entriesOf(type) };
     const isSame = familyOf(format) === familyOf(type.kind) && Object.keys(fields).length === 0;
+    const onlyNames = FIELDS_OF[type.kind].filter(
+      (field) => correctionOf(this.#corrections, type, field) === field,
+    );
+    if (onlyNames.length > 0) return { shape, type: type.kind, fields, onlyNames };
     return isSame ? null : { shape, type: type.kind, fields };
   }
 
   #fieldsOf(type: LearnedType): Record<string, string> {
     const doubtful = type.doubts.map(({ field }) => field);
-    const sources = [...type.sources].filter(([field, { text, path }]) => {
+    const sources = [...type.sources].filter(([field, { path }]) => {
       const isOwn = hasOwn(type, field);
       // A correction for all types leaves out those that have the field itself, and not the path.
       if (correctionOf(this.#corrections, type, field) !== undefined)
-        return path === null || text === field || !isOwn || type.paths.includes(path);
+        return path === null || !isOwn || type.paths.includes(path);
       // A `done` elsewhere may belong to the data of a snapshot.
       const isMisplaced = field === "done" && !isBeside(path, type, "lastIncludedIndex");
       return !isOwn && !doubtful.includes(field) && !isMisplaced;
