@@ -2,7 +2,7 @@
 (***************************************************************************)
 (* A part of Raft's behaviors, small enough to be searched in seconds for  *)
 (* the shortest in which something happens. The models that forget a rule  *)
-(* (MCForgetXxx) look here for the property that falls without it;         *)
+(* (MCForgetXxx) look here for the property that is violated without it;   *)
 (* scenarios look for a behavior worth seeing.                             *)
 (*                                                                         *)
 (* A model that forgets the rule Xxx has ForgottenXxx, of ForgottenRules,  *)

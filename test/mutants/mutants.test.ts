@@ -182,7 +182,7 @@ describe("what came of them", () => {
   );
 });
 
-describe("what falls early is seen again", () => {
+describe("a violation that shows early is seen again", () => {
   const unplanted = OBSERVERS.map((observer) => {
     return { defect: UNPLANTED, observer, events: isLong ? 50_000 : 2000 };
   });

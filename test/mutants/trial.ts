@@ -27,7 +27,7 @@ export interface TrialRequest {
 
 /** What a run was seen to have gone wrong by. */
 export interface Seen {
-  /** The property that fell, or what is not as the spec has it. */
+  /** The violated property, or what differs from the spec. */
   readonly finding: string;
   /** The action and the kind of the divergence; null where the simulator saw it. */
   readonly step: string | null;
@@ -47,7 +47,7 @@ export interface TrialResult {
 const SIZES = [1, 2, 3, 3, 3, 4, 5, 5, 5, 6, 7];
 const STEPS = { min: 200, max: 600 };
 
-/** What is seen of a run as a whole; all else that can fall is said of a state or a step. */
+/** The properties of a whole run. All others are about a state or a step. */
 const ORACLES: readonly string[] = [
   "AcknowledgedNeverLost",
   "AnswersInTime",
@@ -111,7 +111,7 @@ interface Run {
   /** Empty if it is not to be checked. */
   readonly trace: readonly TraceEvent[];
   readonly events: number;
-  /** What fell; null where nothing did. */
+  /** What was violated, or null. */
   readonly property: string | null;
 }
 

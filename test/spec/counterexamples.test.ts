@@ -1,7 +1,7 @@
 /**
- * TLC on every model that forgets a rule: the property that must fall falls, with the counts of
- * the manifest; with the rule in place again nothing falls; and the shortest counterexample is the
- * one that spec/counterexamples keeps, as text and as a trace. Scenarios likewise, whose
+ * TLC on every model that forgets a rule: the expected property is violated, with the counts of
+ * the manifest. With the rule in place again, nothing is violated. The shortest counterexample is
+ * the one that spec/counterexamples keeps, as text and as a trace. Scenarios likewise, whose
  * counterexample is what they show. Those of changing members are kept as text only: the trace
  * format has no configurations. TLC is asked of a few each time, and of the others where anything
  * is another since it was asked last.
@@ -58,7 +58,7 @@ describe
   .concurrent("without the rule, or for a scenario", () => {
     for (const model of models) {
       test(
-        `${model.rule ?? model.name}: ${model.expected === "pass" ? "nothing falls" : `${model.expected} falls`}`,
+        `${model.rule ?? model.name}: ${model.expected === "pass" ? "nothing is violated" : `${model.expected} is violated`}`,
         ({ expect }) => {
           const files = ["txt", "ndjson"].map((ending) => {
             return join(COUNTEREXAMPLES, `${model.name}.${ending}`);
@@ -86,7 +86,7 @@ describe.skipIf(typeof checker === "string").concurrent("with the rule in place 
     const { remembered } = model;
     if (remembered === undefined) continue;
     test(
-      `${model.rule}: ${remembered.expected === "pass" ? "nothing falls" : `${remembered.expected} falls`}`,
+      `${model.rule}: ${remembered.expected === "pass" ? "nothing is violated" : `${remembered.expected} is violated`}`,
       ({ expect }) => {
         const config = join(scratch, model.config);
         writeFileSync(config, rememberedConfig(model.config));

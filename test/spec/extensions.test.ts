@@ -36,7 +36,7 @@ describe.each([
   const rules = rulesOf(module);
   const forgetting = models.filter(({ name }) => name.startsWith(prefix));
 
-  test("has a model in which something falls for each rule, and for nothing else", () => {
+  test("has a model with a violation for each rule, and for nothing else", () => {
     expect(rules).toHaveLength(count);
     const forgotten = new Set(forgetting.map(({ rule }) => rule));
     expect([...forgotten].sort()).toEqual([...rules].sort());
@@ -58,7 +58,7 @@ describe.skipIf(typeof checker === "string").concurrent("without the rule", () =
   const here = models.filter(({ name }) => !name.startsWith("MembershipForget"));
   for (const model of here.filter(({ size }) => size === "smoke")) {
     test(
-      `${model.name}: ${model.expected} falls`,
+      `${model.name}: ${model.expected} is violated`,
       ({ expect }) =>
         askUnlessKnown(model.name, model, [], async () => {
           if (typeof checker === "string") throw new Error(checker);

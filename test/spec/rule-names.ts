@@ -14,7 +14,7 @@ export interface RuleDescription {
   /** Of the paper. */
   readonly section: string;
   readonly sentence: string;
-  /** The property that falls without it; null where none does. */
+  /** The property that is violated without it, or null. */
   readonly lost: string | null;
   /** The model that shows it. */
   readonly model: string;

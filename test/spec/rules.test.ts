@@ -32,7 +32,7 @@ describe("the rules have one list of names", () => {
     }
   });
 
-  test("a rule whose loss breaks safety has a model in which the property it costs falls", () => {
+  test("a rule whose loss breaks safety has a model that violates its property", () => {
     for (const { name, kind, lost, model } of rules) {
       expect(lost === null, name).toBe(kind !== "safety");
       expect(models.find((each) => each.name === model)?.expected, name).toBe(lost ?? "pass");
@@ -47,7 +47,7 @@ describe("a model that forgets a rule", () => {
     for (const { config, rule } of forgetting) expect(forgottenIn(config), config).toEqual([rule]);
   });
 
-  test("has the property that must fall among the consequences, beside those of Figure 3", () => {
+  test("has the expected property among the consequences, beside those of Figure 3", () => {
     for (const { config, expected } of forgetting) {
       const text = readFileSync(specFile(config), "utf8");
       const checked = text.slice(text.indexOf("INVARIANTS")).split(/\s+/);

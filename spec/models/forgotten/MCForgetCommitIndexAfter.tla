@@ -2,8 +2,8 @@
 (***************************************************************************)
 (* The commit index goes back: a server has applied what it no longer      *)
 (* takes for committed (section 5.3).  What was applied was committed, and *)
-(* stays so; what falls is that the server knows.  s1 leads the only term, *)
-(* and appends one entry; s3 is cut off.                                   *)
+(* stays so; only the server no longer knows that.  s1 leads the only      *)
+(* term, and appends one entry; s3 is cut off.                             *)
 (***************************************************************************)
 EXTENDS MCRestricted
 
