@@ -68,14 +68,15 @@ nightly(
   "a branch that no proof reaches is found, also where the record has the rest",
   AN_HOUR,
   async () => {
-    const guard = 'if (server.role === "Follower") server.heard.clear();';
+    // The type checker must not see that the branch is dead.
+    const guard = "if (server.round > 5) { if (server.round < 5) server.heard.clear(); }";
     const more = changed("reads.ts", "server.round++;", `server.round++; ${guard}`);
     const earlier = earlierOf(readRecord(), inputsOf(more));
     const cache = new Set(Object.values(readRecord()?.functions ?? {}));
     const { holds, deadBranches } = await proveCode(more, await tree(), { ...Z3, earlier, cache });
     expect({ holds, deadBranches }).toMatchObject({
       holds: false,
-      deadBranches: [{ name: "confirmLeadership", what: 'server.role === "Follower" is true' }],
+      deadBranches: [{ name: "confirmLeadership", what: "server.round < 5 is true" }],
     });
   },
 );
