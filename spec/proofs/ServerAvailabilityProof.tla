@@ -42,8 +42,14 @@ Ceiling(c) == Max(Bound, currentTerm[c])
 NoTermIsBetter(c, p) == currentTerm[p] <= Ceiling(c) => LastTerm(p) <= BestTerm(Ceiling(c))
 NoTermIsBetterBy     == <<NoEntryIsAhead>>
 
+BestTermIsReached(c) == \E p \in Working : LastTerm(p) = BestTerm(Ceiling(c))
+BestTermIsReachedBy  == <<"NoTermIsBetter">>
+
+SomeCeilingHolds   == \E c \in Working : \A p \in Working : currentTerm[p] <= Ceiling(c)
+SomeCeilingHoldsBy == <<TopIsActive, LargeSetsMeet>>
+
 SomeTermIsBest   == \E c \in Working : \A p \in Working : LastTerm(p) <= LastTerm(c)
-SomeTermIsBestBy == <<"NoTermIsBetter", TopIsActive, LargeSetsMeet>>
+SomeTermIsBestBy == <<"NoTermIsBetter", "BestTermIsReached", SomeCeilingHolds>>
 
 \* These four hold in every state.  They are not stages, because a stage cannot use termLog.
 LogsFitTheirTerm   == \A p \in Working : LastIndex(p) <= Len(termLog[LastTerm(p)])
@@ -77,6 +83,6 @@ SomeoneLeadsHelp   == ElectionBeginsAfterPreVote
 SomeoneLeadsAlsoBy == <<PreVoteIsWon>>
 
 Stages ==
-  <<StagesBeforeLeader, "WinsSettle", "NoOutsiderLeads", "NoTermIsBetter", SomeTermIsBest, SomeLogIsBest,
-    PreVoteIsWon, SomeoneLeads, StagesWithLeader>>
+  <<StagesBeforeLeader, "WinsSettle", "NoOutsiderLeads", "NoTermIsBetter", "BestTermIsReached",
+    SomeCeilingHolds, SomeTermIsBest, SomeLogIsBest, PreVoteIsWon, SomeoneLeads, StagesWithLeader>>
 =============================================================================
