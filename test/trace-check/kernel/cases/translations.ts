@@ -44,6 +44,7 @@ export const TRANSLATIONS: readonly Case[] = [
   ["a word that no message has", "no message has the word", (ok) => ok ? acknowledges(WITH_WORD, { fields: { success: "status=ok" } }) : withRow(rejects(sent(), WITH_WORD), { ...ACK, ...WITH_WORD }, { fields: { success: "status=okk" } })],
   ["a nested matchIndex that is not read", "If result.matchIndex is that field", (ok) => acknowledges(NESTED, ok ? { fields: { matchIndex: "result.matchIndex" } } : {})],
   ["a second name for leaderCommit", "If decided is that field", (ok) => beats(sent(), { decided: ok ? 0 : 1 })],
+  ["a commit that its correction displaces", "lacks decided, and has leaderCommit", (ok) => withRow(beats(sent(["leaderCommit=decided"]), { entries: undefined, leaderCommit: ok ? 0 : 1 }), { ...APPEND, entries: undefined }, { fields: { leaderCommit: "decided" } })],
   ["an unknown field that never stands beside leaderCommit", "If round is that field", (ok) => beats(wire().elected().sends(ok ? { round: 1 } : {}), { round: 2 })],
   ["a second name for success", "If ok is that field", (ok) => rejects(sent().stores(), { ...NO_FLAG, ok: !ok })],
 
