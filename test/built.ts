@@ -6,7 +6,9 @@ import { existsSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Plugin } from "vitest/config";
+import type { TestProject } from "vitest/node";
 import { prepare, ROOT, say } from "../src/support/prepare.mjs";
+import { renew } from "../src/support/renew.mjs";
 
 const SOURCE = /^(src|trace-check)\/.*\.ts$/;
 
@@ -24,8 +26,11 @@ export const built: Plugin = {
 };
 
 /** Before the tests: builds what is out of date, and chooses z3, so that no test downloads one. */
-export default async function setUp(): Promise<void> {
+export default async function setUp(project: TestProject): Promise<void> {
   prepare();
+  project.onTestsRerun(prepare);
+  // The commands that the tests start inherit this, and do not look at the sources again.
+  for (const product of ["program", "page", "single file"] as const) renew(product);
   const z3: typeof import("../src/tla/setup/z3.ts") = await import(
     pathToFileURL(join(ROOT, "dist", "src", "tla", "setup", "z3.js")).href
   );

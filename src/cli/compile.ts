@@ -1,9 +1,10 @@
 /** `lockstep compile`: compiles the specs to the modules that the engine runs without Java. */
 
 import { readFile } from "node:fs/promises";
-import { join } from "node:path";
+import { join, relative, sep } from "node:path";
 import { requireClone } from "../support/clone.ts";
 import { packageFolder } from "../support/environment.ts";
+import { loadCloneBuild } from "../support/up-to-date.ts";
 import { ParseError } from "../tla/compiler/sany.ts";
 import { RefusedError } from "../tla/engine/errors.ts";
 import { locateModelChecker } from "../tla/model-check/check-model.ts";
@@ -20,12 +21,12 @@ const OPTIONS = {
 
 const HELP = `Writes the files that are generated from the spec:
 
-  spec/generated/                  the actions, with the names that the events of a trace have
+  spec/generated/                  the actions of a trace, and the digests of the compiled modules
   spec/trace.schema.json           the schema of a trace's lines
   src/trace/protocol/generated.ts  the names of actions, messages, variables and rules
   src/tla/engine/generated/        the spec in TypeScript, for \`lockstep check\`
 
-It needs a clone and Java. After a change of the spec, run it before you build.
+It needs a clone and Java. After a change of the spec, the commands that check traces ask for it.
 
 Usage: lockstep compile [OPTIONS]
 
@@ -62,7 +63,7 @@ export const compileCommand: Command = {
 
 async function compileAll(isCheck: boolean, io: CommandIo): Promise<readonly Compiled[]> {
   requireClone("compile");
-  const { compileSpecs } = await import("../tla/compiler/targets.ts");
+  const { compileSpecs, listSpecSources } = await import("../tla/compiler/targets.ts");
   const folder = packageFolder();
   const parser = await locateModelChecker(io.env);
   const update = async (module: string, file: string, text: string): Promise<Compiled> => {
@@ -71,8 +72,21 @@ async function compileAll(isCheck: boolean, io: CommandIo): Promise<readonly Com
     if (!isCheck) writeOut(path, text, "permit it, or use --check, which writes nothing");
     return { module, file, bytes: text.length, isCurrent: before === text };
   };
-  const specs = await compileSpecs({ ...parser, specFolder: join(folder, "spec") });
-  return await Promise.all(specs.map(({ module, file, text }) => update(module, file, text)));
+  const specFolder = join(folder, "spec");
+  const specs = await compileSpecs({ ...parser, specFolder });
+  const compiled = await Promise.all(
+    specs.map(({ module, file, text }) => update(module, file, text)),
+  );
+  // The digests come last: they say that all other files are written.
+  const build = loadCloneBuild();
+  if (build === null) throw new Error("This clone has no src/support/renew.mjs.");
+  const sources = listSpecSources(specFolder).map((file) =>
+    relative(folder, file).replaceAll(sep, "/"),
+  );
+  return [
+    ...compiled,
+    await update("spec/", build.SPEC_SOURCES, build.describeSpecSources(sources)),
+  ];
 }
 
 /** Rethrows an error in a spec as bad input. */

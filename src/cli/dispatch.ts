@@ -4,6 +4,7 @@ import { withoutRunnerCommands } from "../support/runner-commands.ts";
 import { needsPackage, SINGLE_FILE } from "../support/single-file.ts";
 import { closestName } from "../support/suggest.ts";
 import { codeOf } from "../support/system-error.ts";
+import { requireCurrentSpec } from "../support/up-to-date.ts";
 import {
   badInput,
   type Command,
@@ -15,6 +16,22 @@ import {
   messageOf,
 } from "./command.ts";
 import { optionsIn } from "./option-table.ts";
+
+/** These read `spec/` itself, or no spec. Any other command needs the compiled spec up to date. */
+const WITHOUT_COMPILED_SPEC = [
+  "model",
+  "prove",
+  "compile",
+  "exercise",
+  "trace-logger",
+  "adapter",
+  "serve",
+  "client",
+  "restore",
+  "recover",
+  "doctor",
+  "completions",
+];
 
 /**
  * Runs `lockstep ARGS`.
@@ -116,6 +133,7 @@ async function runCommand(
 ): Promise<ExitCode> {
   const joined = withNegativeNumbers(args);
   try {
+    if (!WITHOUT_COMPILED_SPEC.includes(command.name)) requireCurrentSpec();
     return await command.run(joined, io);
   } catch (error) {
     const isUsage = codeOf(error).startsWith("ERR_PARSE_ARGS");

@@ -6,8 +6,8 @@ import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from
 import { basename, join, relative, resolve, sep } from "node:path";
 import { gzipSync } from "node:zlib";
 import { build, transform } from "esbuild";
+import { ROOT } from "./derived.mjs";
 import { GRAMMAR_PACKAGE } from "./parser-files.mjs";
-import { ROOT } from "./prepare.mjs";
 
 /** The bundled commands, and their modules in src/cli. */
 const COMMANDS = {
@@ -205,8 +205,16 @@ function onDemand(name) {
   return new Proxy({}, { get: (_, key) => (module ??= require(name))[key] });
 }
 
+// In the dist folder of a clone, this file is built again if a source has changed.
+function renewInClone() {
+  if (!import.meta.url.endsWith("/dist/lockstep.mjs")) return false;
+  const build = new URL("../src/support/renew.mjs", import.meta.url);
+  return require("node:fs").existsSync(build) && require("../src/support/renew.mjs").renew("single file");
+}
+
 const BUNDLE_URL = import.meta.url;
-if (process.argv[2] !== "check") runPart("all", { require: onDemand, runPart, BUNDLED, BUNDLE_URL });
+if (renewInClone()) import(BUNDLE_URL + "?renewed");
+else if (process.argv[2] !== "check") runPart("all", { require: onDemand, runPart, BUNDLED, BUNDLE_URL });
 else (function (require) {
 ${check.code}})(onDemand);
 `;

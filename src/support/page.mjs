@@ -2,12 +2,11 @@
 // because it is part of the build; see prepare.mjs.
 // @ts-check
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
+import { ROOT } from "./derived.mjs";
 import { GRAMMAR_PACKAGE, PARSER_FOLDER, PARSER_IN_BROWSER } from "./parser-files.mjs";
-
-const ROOT = resolve(dirname(fileURLToPath(import.meta.url)), "../..");
 
 /** The path of the built page. */
 export const PAGE = join(ROOT, "dist", "src", "teach", "explorer", "page.html");
@@ -49,7 +48,7 @@ export const MANUAL = [
 export const BOOK = join(ROOT, "docs", "book");
 
 /** The traces outside the book's folder that its commands check. */
-export const BOOK_TRACES = ["spec/examples/election.ndjson", "docs/examples/votes-twice.ndjson"];
+const BOOK_TRACES = ["spec/examples/election.ndjson", "docs/examples/votes-twice.ndjson"];
 
 /** Bundles the page. Throws if esbuild fails. */
 export async function buildPage() {

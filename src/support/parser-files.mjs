@@ -2,11 +2,9 @@
 // need the grammar's package, which is large and has an install script.
 // @ts-check
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-
-const ROOT = resolve(dirname(fileURLToPath(import.meta.url)), "../..");
+import { ROOT } from "./derived.mjs";
 
 /** The package that the grammar comes from. */
 export const GRAMMAR_PACKAGE = "node_modules/@tlaplus/tree-sitter-tlaplus";

@@ -7,20 +7,31 @@ import {
   chmodSync,
   existsSync,
   mkdirSync,
-  readdirSync,
   readFileSync,
   rmSync,
-  statSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { dirname, join, relative, resolve, sep } from "node:path";
-import { fileURLToPath } from "node:url";
-import { BOOK_TRACES, MANUAL } from "./page.mjs";
+import { dirname, join, relative, sep } from "node:path";
+import { hasCode, withBuildLock } from "./build-lock.mjs";
+import {
+  findChange,
+  findStaleSpec,
+  findWhyStale,
+  listFiles,
+  PRODUCTS,
+  ROOT,
+  readStamp,
+  removeStamp,
+  SOURCES,
+  stampSources,
+  writeStamp,
+} from "./derived.mjs";
 import { writeParserFiles } from "./parser-files.mjs";
 
-/** The folder of the clone. */
-export const ROOT = resolve(dirname(fileURLToPath(import.meta.url)), "../..");
+export { ROOT };
+
+/** @typedef {import("./derived.mjs").Product} Product */
 
 /** The oldest minor versions of Node that the project runs on, by major: package.json's `engines`. */
 const OLDEST_NODE = new Map([
@@ -28,94 +39,101 @@ const OLDEST_NODE = new Map([
   [22, 12],
 ]);
 
-const SOURCES = ["src", "trace-check"];
-
-/** Other inputs of the page and the single file, which tsc does not compile. */
-const OTHER_SOURCES = [
-  "src/teach/explorer",
-  "docs/book",
-  "src/support",
-  "src/tla/setup",
-  "trace-check/search/tlc",
-  "spec",
-  "loggers",
-  "adapters",
-  "lab",
-];
-const STAMP = join(ROOT, "dist", ".stamp");
 const BUILD_RECORD = join(ROOT, "dist", ".tsbuildinfo");
-const SINGLE_FILE = join(ROOT, "dist", "lockstep.mjs");
-const MAIN = join(ROOT, "dist", "src", "cli", "main.js");
-const PAGE = join(ROOT, "dist", "src", "teach", "explorer", "page.html");
+const DECLARATIONS = join(ROOT, "dist", "src", "index.d.ts");
+const MAIN = join(ROOT, PRODUCTS.program.output);
 
-/** The exit code for a problem of the environment, as in src/cli/command.ts. */
+/** Exit codes, as in src/cli/command.ts. */
+const BAD_INPUT = 2;
 const ENVIRONMENT = 3;
 
-/** Installs and builds what is missing or out of date. If that fails, it exits with a message. */
+/** Installs and builds all that is missing or out of date. If that fails, it exits with a message. */
 export function prepare() {
   install();
-  if (!isBuilt(SINGLE_FILE, sourceStamp())) build();
+  if (!existsSync(DECLARATIONS)) removeStamp("program");
+  build("single file", { hasDeclarations: true });
 }
 
-/**
- * Like `prepare`, but in a fresh clone it builds only the program: no declarations, no page and no
- * single file. Once a clone has those, they are kept up to date.
- */
-export function prepareProgram() {
-  if (existsSync(SINGLE_FILE)) return prepare();
-  install();
-  const stamp = `only the program\n${sourceStamp()}`;
-  if (isBuilt(MAIN, stamp)) return;
-  // This build overwrites files that tsc has on record. The page is built again at its next use.
-  for (const file of [BUILD_RECORD, PAGE]) rmSync(file, { force: true });
-  compile(["--declaration", "false", "--sourceMap", "false"]);
-  writeFileSync(STAMP, stamp);
-}
-
-function install() {
+/** Installs the packages if they are missing or out of date. */
+export function install() {
   requireNode();
   if (!arePackagesInstalled()) installPackages();
 }
 
-function build() {
-  const stamp = sourceStamp();
-  // tsc trusts its record, and would not write a deleted file again.
-  if (!existsSync(MAIN)) rmSync(BUILD_RECORD, { force: true });
-  compile(["--incremental", "--tsBuildInfoFile", BUILD_RECORD]);
-  ignoreUnreachedDeclarations();
-  buildPage();
-  bundle();
-  writeFileSync(STAMP, stamp);
+/**
+ * Brings a product up to date, and those that it is made from. `npm start` does not wait for
+ * declarations. Once a clone has them, they are kept up to date.
+ * @param {Product} product
+ */
+export function build(product, { hasDeclarations = existsSync(DECLARATIONS) } = {}) {
+  buildIfStale("program", (wasWhole) => {
+    // tsc trusts its record, and would not write a deleted or unfinished file again.
+    if (!wasWhole) rmSync(BUILD_RECORD, { force: true });
+    compile({ hasDeclarations });
+  });
+  if (product === "program") return;
+  // The other products leave the clone, and nothing can check them there.
+  const staleSpec = findStaleSpec();
+  if (staleSpec !== null) fail(ENVIRONMENT, staleSpec);
+  // These run in other processes, because esbuild may not have been installed when this one started.
+  buildIfStale("page", () => runTool([join(ROOT, "src", "support", "page.mjs")]));
+  if (product === "page") return;
+  buildIfStale("single file", () => runTool([join(ROOT, "src", "support", "bundle.mjs")]));
+}
+
+/**
+ * @param {Product} product
+ * @param {(wasWhole: boolean) => void} make is told whether the last build has finished
+ */
+function buildIfStale(product, make) {
+  const makeAndStamp = () => {
+    // Another process may have built it while this one waited.
+    const why = findWhyStale(product);
+    if (why === null) return;
+    install();
+    const before = readStamp(product);
+    const wasWhole = before !== null && existsSync(join(ROOT, PRODUCTS[product].output));
+    say(wasWhole ? `rebuilding the ${product}, because ${why}` : `building the ${product}`);
+    const stamp = stampSources(product, before ?? {});
+    // After a failed or killed build, the old stamp would be taken as true once the edit is undone.
+    removeStamp(product);
+    make(wasWhole);
+    // If a source was saved during the build, nobody knows which of its texts was read.
+    if (findChange(stamp, stampSources(product, stamp)) === undefined) writeStamp(product, stamp);
+  };
+  try {
+    if (findWhyStale(product) !== null) withBuildLock(makeAndStamp, say);
+  } catch (error) {
+    if (!hasCode(error, "EACCES", "EPERM", "EROFS")) throw error;
+    fail(
+      ENVIRONMENT,
+      `the ${product} is out of date, and this user cannot write to ${ROOT}. ` +
+        "Run npm run build there as its owner.",
+    );
+  }
 }
 
 /**
  * Compiles the TypeScript, and makes `npx lockstep` find it.
- * @param {readonly string[]} flags for tsc
+ * @param {{ hasDeclarations: boolean }} options
  */
-function compile(flags) {
-  say("building (tsc)");
+function compile({ hasDeclarations }) {
   const tsc = join(ROOT, "node_modules", "typescript", "bin", "tsc");
-  // `npm test` checks the types, so that `npm start` need not wait for that.
-  const args = [tsc, "-p", "tsconfig.json", "--noCheck", ...flags];
-  const { status } = run(process.execPath, args);
-  if (status !== 0) fail(1, "The build failed: tsc says above what is wrong.");
+  const flags = hasDeclarations
+    ? ["--incremental", "--tsBuildInfoFile", BUILD_RECORD]
+    : ["--declaration", "false", "--sourceMap", "false"];
+  // `npm test` checks the types, so that no other command need wait for that.
+  runTool([tsc, "-p", "tsconfig.json", "--noCheck", ...flags]);
   removeLeftovers();
   writeParserFiles();
   linkProgram();
+  if (hasDeclarations) ignoreUnreachedDeclarations();
 }
 
-/**
- * Builds the page in another process, because esbuild may not have been installed when this one
- * started.
- */
-function buildPage() {
-  const { status } = run(process.execPath, [join(ROOT, "src", "support", "page.mjs")]);
-  if (status !== 0) fail(1, "The explorer's page could not be built: it says above what is wrong.");
-}
-
-function bundle() {
-  const { status } = run(process.execPath, [join(ROOT, "src", "support", "bundle.mjs")]);
-  if (status !== 0) fail(1, "lockstep.mjs could not be built: it says above what is wrong.");
+/** @param {readonly string[]} args for Node */
+function runTool(args) {
+  const { status } = run(process.execPath, args);
+  if (status !== 0) fail(BAD_INPUT, "The build failed. Correct the error above, and try again.");
 }
 
 /** Keeps the declaration files that no export reaches out of the package. Tests need them in dist. */
@@ -128,8 +146,10 @@ function ignoreUnreachedDeclarations() {
     const imports = readFileSync(file, "utf8").matchAll(/(?:from |import[ (])"(\.[^"]*)\.ts"/g);
     for (const [, module] of imports) reached.add(join(dirname(file), `${module}.d.ts`));
   }
-  for (const folder of SOURCES.map((name) => join(ROOT, "dist", name))) {
-    const unreached = filesUnder(folder).filter((it) => it.endsWith(".d.ts") && !reached.has(it));
+  for (const name of SOURCES) {
+    const folder = join(ROOT, "dist", name);
+    const files = listFiles(`dist/${name}`).map((path) => join(ROOT, path));
+    const unreached = files.filter((it) => it.endsWith(".d.ts") && !reached.has(it));
     const lines = unreached.map((file) => `/${relative(folder, file).replaceAll(sep, "/")}\n`);
     writeFileSync(join(folder, ".npmignore"), lines.join(""));
   }
@@ -182,63 +202,11 @@ function installPackages() {
   );
 }
 
-/**
- * @param {string} last the last file that this kind of build writes
- * @param {string} stamp
- */
-function isBuilt(last, stamp) {
-  const isComplete = [MAIN, last, STAMP].every((file) => existsSync(file));
-  return isComplete && readFileSync(STAMP, "utf8") === stamp;
-}
-
-/**
- * The name, size and modification time of every source. If this text changes, the build is stale.
- */
-function sourceStamp() {
-  const others = OTHER_SOURCES.flatMap((folder) => filesUnder(join(ROOT, folder)));
-  const files = new Set([
-    join(ROOT, "tsconfig.json"),
-    join(ROOT, "package.json"),
-    join(ROOT, "package-lock.json"),
-    ...[...MANUAL, ...BOOK_TRACES].map((path) => join(ROOT, path)),
-    ...sources(),
-    ...others,
-  ]);
-  const lines = [...files].map((file) => {
-    const { size, mtimeMs } = statSync(file);
-    return `${relative(ROOT, file)} ${size} ${mtimeMs}`;
-  });
-  return lines.sort().join("\n");
-}
-
-function sources() {
-  return SOURCES.flatMap((folder) => filesUnder(join(ROOT, folder))).filter((file) =>
-    file.endsWith(".ts"),
-  );
-}
-
-/**
- * @param {string} folder
- * @returns {string[]}
- */
-function filesUnder(folder) {
-  if (!existsSync(folder)) return [];
-  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
-    const path = join(folder, entry.name);
-    return entry.isDirectory() ? filesUnder(path) : [path];
-  });
-}
-
 /** Removes the output of deleted sources, which would otherwise be packed too. */
 function removeLeftovers() {
-  const expected = new Set(
-    sources().map((file) => join(ROOT, "dist", relative(ROOT, file)).replace(/\.ts$/, "")),
-  );
-  for (const folder of SOURCES) {
-    for (const file of filesUnder(join(ROOT, "dist", folder))) {
-      if (file === PAGE) continue;
-      if (!expected.has(file.replace(/(\.d\.ts|\.js)(\.map)?$/, ""))) rmSync(file);
-    }
+  for (const path of SOURCES.flatMap((folder) => listFiles(`dist/${folder}`))) {
+    const [, module] = /^dist\/(.*?)(\.d\.ts|\.js)(\.map)?$/.exec(path) ?? [];
+    if (module !== undefined && !existsSync(join(ROOT, `${module}.ts`))) rmSync(join(ROOT, path));
   }
 }
 
@@ -250,21 +218,17 @@ function linkProgram() {
   const link = join(folder, "lockstep");
   mkdirSync(folder, { recursive: true });
   rmSync(link, { force: true });
-  try {
-    symlinkSync(relative(folder, MAIN), link);
-  } catch (error) {
-    // Another build at the same time made the very same link.
-    if (!existsSync(link)) throw error;
-  }
+  symlinkSync(relative(folder, MAIN), link);
 }
 
 /**
- * Runs a program in the clone's folder, shows its output, and waits for it.
+ * Runs a program in the clone's folder, and waits for it. All that it prints goes to standard error,
+ * because standard output may be a command's report.
  * @param {string} program
  * @param {readonly string[]} args
  */
-export function run(program, args, shell = false) {
-  return spawnSync(program, args, { cwd: ROOT, stdio: "inherit", shell });
+function run(program, args, shell = false) {
+  return spawnSync(program, args, { cwd: ROOT, stdio: ["ignore", 2, 2], shell });
 }
 
 /** @param {string} line */

@@ -1,9 +1,9 @@
 // `npm start`: prepares the clone, then runs `lockstep start` with what follows `npm start --`.
 // @ts-check
-import { join } from "node:path";
-import { prepareProgram, ROOT, run } from "./prepare.mjs";
+import { build, install } from "./prepare.mjs";
 
-prepareProgram();
-const main = join(ROOT, "dist", "src", "cli", "main.js");
-const { status } = run(process.execPath, [main, "start", ...process.argv.slice(2)]);
-process.exitCode = status ?? 1;
+install();
+build("program");
+// The command runs in this process, so a signal that ends this process ends the command.
+process.argv.splice(2, 0, "start");
+await import(new URL("../../dist/src/cli/main.js", import.meta.url).href);

@@ -18,6 +18,7 @@ import {
   Tally,
 } from "../../../trace-check/index.ts";
 import { SINGLE_FILE } from "../../support/single-file.ts";
+import { loadCloneBuild } from "../../support/up-to-date.ts";
 import { specModules } from "../../tla/setup/spec-folders.ts";
 import { addPart, type CheckedBy, digestOf, openJournal, type Part } from "./journal.ts";
 import { picturesOf } from "./reports.ts";
@@ -84,10 +85,10 @@ export async function checkResumably(
   };
 }
 
-/** The SHA-256 of the modules of the spec. */
+/** The SHA-256 of the modules of the spec. In a clone the checker can change too, so it counts. */
 export function specDigest(): string {
   if (SINGLE_FILE !== null) return SINGLE_FILE.digest;
-  const hash = createHash("sha256");
+  const hash = createHash("sha256").update(loadCloneBuild()?.describeProgram() ?? "");
   for (const file of specModules()) hash.update(readFileSync(file));
   return hash.digest("hex");
 }

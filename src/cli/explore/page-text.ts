@@ -1,10 +1,7 @@
 /** The explorer's page as text, and how a trace is embedded in it. */
-import { spawnSync } from "node:child_process";
-import { existsSync } from "node:fs";
-import { join } from "node:path";
-import { packageFolder, readPackageFile } from "../../support/environment.ts";
+import { readPackageFile } from "../../support/environment.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
-import { SINGLE_FILE } from "../../support/single-file.ts";
+import { loadCloneBuild } from "../../support/up-to-date.ts";
 import type { Embedded } from "../../teach/explorer/model/embedded.ts";
 
 /** The page's path in the package. */
@@ -24,7 +21,7 @@ export function withTrace(page: string, trace: Embedded): string {
 
 /** The built page, without a trace. */
 export function emptyPage(): string {
-  if (SINGLE_FILE === null) buildMissingPage();
+  loadCloneBuild()?.renew("page");
   try {
     return readPackageFile(PAGE);
   } catch {
@@ -32,12 +29,4 @@ export function emptyPage(): string {
       `${PAGE} is not there: in a clone run npm run build, else install lockstep-raft anew`,
     );
   }
-}
-
-/** `npm start` does not build the page. An installed package has the page, and no build script. */
-function buildMissingPage(): void {
-  const script = join(packageFolder(), "src", "support", "page.mjs");
-  if (existsSync(join(packageFolder(), PAGE)) || !existsSync(script)) return;
-  // Standard output may be a report, so all that the build prints goes to standard error.
-  spawnSync(process.execPath, [script], { stdio: ["ignore", 2, 2] });
 }

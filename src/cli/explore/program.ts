@@ -5,6 +5,7 @@ import { fileURLToPath } from "node:url";
 import { packageFolder } from "../../support/environment.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
 import { SINGLE_FILE } from "../../support/single-file.ts";
+import { loadCloneBuild } from "../../support/up-to-date.ts";
 
 /** Its name beside the page. */
 export const PROGRAM = "lockstep.mjs";
@@ -15,6 +16,7 @@ export const PROGRAM = "lockstep.mjs";
  * @throws EnvironmentError if it is missing
  */
 export function readProgram(): Buffer {
+  loadCloneBuild()?.renew("single file");
   const file =
     SINGLE_FILE === null ? join(packageFolder(), "dist", PROGRAM) : fileURLToPath(import.meta.url);
   try {

@@ -236,7 +236,7 @@ async function fuzz(options: FuzzOptions, io: CommandIo): Promise<ExitCode> {
   else {
     const notes = campaignLines(total, eventsPerSecond);
     const text = failure && coreFailureText(failure, io);
-    io.stdout(reportText(io, notes, text, noPassLine(options, verdict, io)));
+    io.stdout(reportText(io, notes, text, noPassLine(options.forgotten, total.runs, verdict, io)));
   }
   // A search that passes still fails the command if its traces could not be written.
   return verdict === "holds" ? traces.exitCode() : exitCodeOfVerdict(verdict);
@@ -350,13 +350,17 @@ function traceWriter(options: FuzzOptions, io: CommandIo) {
  * The last line of a campaign that has found no failure. Undefined for a plain pass, which gets the
  * default of `reportText`.
  */
-function noPassLine(options: FuzzOptions, verdict: RunVerdict, io: CommandIo): string | undefined {
+function noPassLine(
+  rule: string | null,
+  runsMade: number,
+  verdict: RunVerdict,
+  io: CommandIo,
+): string | undefined {
   if (verdict === "undecided") {
     return `${verdictWord(io, verdict)}  nothing wrong was found, but some histories are too large to check`;
   }
-  if (options.forgotten === null) return undefined;
-  const rule = options.forgotten;
-  const runs = counted(options.runs, "run");
-  const show = options.runs === 1 ? "shows" : "show";
+  if (rule === null) return undefined;
+  const runs = counted(runsMade, "run");
+  const show = byNumber(runsMade, "shows", "show");
   return `${styled(io, "yellow", "NOT CAUGHT")}  ${runs} without ${rule} ${show} nothing wrong`;
 }

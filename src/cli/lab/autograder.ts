@@ -1,12 +1,10 @@
 /** `lockstep lab autograder`: writes the zip archive that Gradescope builds its grader from. */
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { fileURLToPath } from "node:url";
-import { packageFolder, readPackageFile } from "../../support/environment.ts";
-import { SINGLE_FILE } from "../../support/single-file.ts";
+
+import { readPackageFile } from "../../support/environment.ts";
 import { zipOf } from "../../support/zip.ts";
 import { pointsOfStage } from "../../teach/lab/grades.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode } from "../command.ts";
+import { readProgram } from "../explore/program.ts";
 import { jsonText } from "../io.ts";
 import { parseFlags } from "../option-table.ts";
 import { integerOption } from "../options.ts";
@@ -48,7 +46,7 @@ export function writeAutograder(args: readonly string[], io: CommandIo): ExitCod
     ["run_autograder", script("run_autograder")],
     ["settings.sh", settingsScript(seconds, options)],
     ["lab.json", jsonText({ stages: names, hints: grading.hasHints, points, edition })],
-    ["lockstep.mjs", readFileSync(singleFilePath())],
+    ["lockstep.mjs", readProgram()],
   ]);
   writeOut(out, zipOf(files), "name another --out");
   const maxPoints = names.reduce((sum, name) => sum + pointsOfStage(name, points), 0);
@@ -67,11 +65,6 @@ Then try a correct solution with "Test Autograder".${runs === undefined ? "" : "
 /** Git on Windows may have changed the line ends, and Bash does not accept those. */
 function script(name: string): string {
   return readPackageFile(`lab/gradescope/${name}`).replaceAll("\r\n", "\n");
-}
-
-function singleFilePath(): string {
-  if (SINGLE_FILE !== null) return fileURLToPath(import.meta.url);
-  return join(packageFolder(), "dist", "lockstep.mjs");
 }
 
 /** @param options flags and numbers, which need no quotes */

@@ -4,7 +4,10 @@ import { availableParallelism } from "node:os";
 import { checkModel, type ModelChecker } from "../../tla/model-check/check-model.ts";
 import {
   type Checkpoints,
+  digestModel,
   isCheckpointOf,
+  readDigest,
+  saveDigest,
   workersOfCheckpoint,
 } from "../../tla/model-check/checkpoints.ts";
 import { isModelFile } from "../../tla/model-check/custom/find-model.ts";
@@ -96,6 +99,7 @@ export const modelCommand: Command = {
       const { folder, resume } = options.checkpoints;
       outFolder(folder, resume === null ? "--checkpoints" : "--resume");
       if (resume !== null) requireSameRun(resume, models, options.workers);
+      for (const model of models) bindToModel(options.checkpoints, model, io);
     }
     const checker = await locateChecker(io);
     if (options.join !== null) return await join(options.join, options.workers ?? 1, checker, io);
@@ -123,6 +127,26 @@ function requireSameRun(run: string, [model]: readonly Model[], workers: number 
   throw badInput(
     `${run} was saved with --workers ${saved}; TLC can continue only with the same number.`,
   );
+}
+
+/** TLC does not explore or check the saved states again, so it would miss an edit of the model. */
+function bindToModel({ folder, resume }: Checkpoints, model: Model, io: CommandIo): void {
+  const digest = digestModel(model);
+  if (resume === null) {
+    saveDigest(folder, digest);
+    return;
+  }
+  const saved = readDigest(resume);
+  if (saved === null) {
+    io.stderr(
+      `note: ${resume} has no digest of its model. The result holds only if the spec is unchanged.\n`,
+    );
+  } else if (saved !== digest) {
+    throw badInput(
+      `${resume} was saved by another model, or the spec has changed since. ` +
+        `Start again: lockstep model ${model.name} --checkpoints FOLDER`,
+    );
+  }
 }
 
 const CORES = availableParallelism();

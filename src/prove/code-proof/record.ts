@@ -1,7 +1,7 @@
 /** Spares z3 what it has proved before. Only a run that has proved every function makes a record. */
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { packageFolder } from "../../support/environment.ts";
 import { readModules } from "../../tla/setup/read-modules.ts";
 import { specFolders } from "../../tla/setup/spec-folders.ts";
@@ -29,7 +29,8 @@ export interface CodeRecord extends Inputs {
   readonly footprints?: Readonly<Record<string, Omit<ProvedFunction, "digest">>>;
 }
 
-export const RECORD_FILE = join(packageFolder(), "test", "prove", "code-proof", "proved.json");
+/** Git ignores it: a record says only what this clone has proved. */
+export const RECORD_FILE = join(packageFolder(), ".lockstep", "code-proof.json");
 
 /** The inputs as they are now, with this core. */
 export function inputsOf(core: Sources): Inputs {
@@ -63,7 +64,7 @@ export function readRecord(file = RECORD_FILE): CodeRecord | undefined {
   try {
     return existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : undefined;
   } catch (error) {
-    // A conflict of a merge leaves such a file. Then all is proved again.
+    // An interrupted run leaves such a file. Then all is proved again.
     if (error instanceof SyntaxError) return undefined;
     throw error;
   }
@@ -99,5 +100,6 @@ export function writeRecord(inputs: Inputs, result: CodeResult, file = RECORD_FI
       { obligations, footprint, reaches },
     ]),
   );
+  mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, `${JSON.stringify({ ...inputs, functions, footprints }, null, 2)}\n`);
 }

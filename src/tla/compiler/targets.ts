@@ -2,6 +2,7 @@
 import { copyFile, readFile, writeFile } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { makeScratchFolder } from "../../support/scratch.ts";
+import { readModules } from "../setup/read-modules.ts";
 import { specFolders, specModules } from "../setup/spec-folders.ts";
 import { type Configuration, parseConfiguration } from "./configuration.ts";
 import { conjunctTexts } from "./conjunct-text.ts";
@@ -174,6 +175,16 @@ export async function compileSpecs(options: CompileOptions): Promise<readonly Ge
   } finally {
     await remove();
   }
+}
+
+/** The files of the spec that the generated files depend on. */
+export function listSpecSources(specFolder: string): readonly string[] {
+  const folders = specFolders(specFolder);
+  const modules = ["TraceShapes", "SafeShapes", "SafeClients"].flatMap((root) =>
+    [...readModules(root, folders).values()].map(({ file }) => file),
+  );
+  const configurations = ["TraceRaft.cfg", "SafeSteps.cfg"];
+  return [...new Set(modules), ...configurations.map((name) => join(specFolder, "traces", name))];
 }
 
 /**

@@ -1,0 +1,32 @@
+// Where the commands of a clone enter the build. They load the build itself only if it has work.
+// @ts-check
+import { createRequire } from "node:module";
+import { join } from "node:path";
+import { findWhyStale, PRODUCTS, ROOT } from "./derived.mjs";
+
+export {
+  describeProgram,
+  describeSpecSources,
+  findStaleSpec,
+  findWhyStale,
+  SPEC_SOURCES,
+} from "./derived.mjs";
+
+/**
+ * Brings a product up to date. If that fails, it exits with a message.
+ *
+ * Child processes inherit the result. The servers and workers of one command must all run the same
+ * build, also if a source is edited meanwhile.
+ *
+ * @param {import("./derived.mjs").Product} product
+ * @returns whether it was out of date
+ */
+export function renew(product) {
+  const output = join(ROOT, PRODUCTS[product].output);
+  const renewed = process.env.LOCKSTEP_RENEWED?.split("\n") ?? [];
+  if (renewed.includes(output)) return false;
+  const isStale = findWhyStale(product) !== null;
+  if (isStale) createRequire(import.meta.url)("./prepare.mjs").build(product);
+  process.env.LOCKSTEP_RENEWED = [...renewed, output].join("\n");
+  return isStale;
+}
