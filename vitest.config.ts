@@ -5,7 +5,8 @@ import { built } from "./test/built.ts";
 
 /** The files that take longest, which begin first: one that begins last is waited for alone. */
 const LONGEST = [
-  "prove/prover/on-record",
+  "prove/prover/proofs",
+  "prove/code-proof/whole-proof",
   "teach/explorer/page",
   "fuzz/cluster/processes",
   "trace-check/damage/left-out",

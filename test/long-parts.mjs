@@ -63,6 +63,7 @@ export const PARTS = [
   { name: "lab", paths: ["teach/lab/"] },
   { name: "teach", paths: ["teach/"] },
   { name: "server", paths: ["server/"] },
+  { name: "wrong-edits", paths: ["support/wrong-edits"] },
   { name: "rest", paths: [""] },
 ];
 

@@ -56,8 +56,13 @@ export const compileCommand: Command = {
     const values = parseFlags(args, OPTIONS);
     const compiled = await compileAll(values.check, io).catch(throwAsBadInput);
     io.stdout(values.json ? jsonText({ compiled }) : report(compiled, values.check));
-    const isStale = values.check && compiled.some(({ isCurrent }) => !isCurrent);
-    return isStale ? EXIT.violated : EXIT.holds;
+    const wasStale = compiled.some(({ isCurrent }) => !isCurrent);
+    if (wasStale && !values.check) {
+      io.stderr(
+        "Traces are now checked against the changed spec. To see whether it is safe, run npx lockstep prove.\n",
+      );
+    }
+    return wasStale && values.check ? EXIT.violated : EXIT.holds;
   },
 };
 

@@ -85,3 +85,10 @@ test.each([
     stderr: expect.stringContaining(option),
   });
 });
+
+test("a search that ends by time reports the runs that it has made", async () => {
+  const args = ["fuzz", "--forget", "MayBeOverwritten", "--for", "1s", "--workers", "1"];
+  const { stdout } = await lockstepAgain(args, { cwd });
+  const [made] = /^[\d,]+ runs?/.exec(stdout) ?? [];
+  expect(stdout).toContain(`NOT CAUGHT  ${made} without`);
+});

@@ -41,7 +41,7 @@ const ELSEWHERE: readonly (readonly [command: RegExp, test: string])[] = [
   [/^npx lockstep prove (Raft|Availability)$/, "test/prove/prover/proofs.test.ts"],
   [/^npx lockstep prove AnySizeProof/, "test/docs/book/broken-designs.test.ts"],
   [/^npx lockstep prove Raft --forget/, "test/prove/prover/forgotten-rules.test.ts"],
-  [/^npx lockstep prove Code\b/, "test/prove/code-proof/on-record.test.ts"],
+  [/^npx lockstep prove Code\b/, "test/prove/code-proof/whole-proof.test.ts"],
   [/^npx lockstep (verify |check .*--certificate )/, "test/cli/verify.test.ts"],
   [/^npx lockstep recover/, "test/server/advice.test.ts"],
   [/^npx lockstep restore /, "test/cli/serve-restore.test.ts"],

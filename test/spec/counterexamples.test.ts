@@ -9,7 +9,7 @@
  * LOCKSTEP_MEASURE=1 writes what TLC reports into the manifest and the table of spec/README.md,
  * and `vitest -u` the counterexamples, in place of comparing.
  */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, test } from "vitest";
@@ -23,18 +23,9 @@ import { atMost, findChecker, TLC_MILLISECONDS } from "./checker.ts";
 import { counterexampleText } from "./counterexample-text.ts";
 import { counterexampleTrace } from "./counterexample-trace.ts";
 import { isMeasuring, type Measurement, writeMeasurements } from "./measurements.ts";
-import { onRecord } from "./on-record.ts";
 import { rememberedConfig } from "./rule-names.ts";
 
 const COUNTEREXAMPLES = resolve(import.meta.dirname, "../../spec/counterexamples");
-
-/** What gives a counterexample its form. */
-const WRITTEN_BY = [
-  "test/spec/counterexample-text.ts",
-  "src/tla/model-check/counterexample.ts",
-  "test/spec/counterexample-trace.ts",
-  "src/fuzz/replay/behaviour-trace.ts",
-].map((name) => readFileSync(resolve(import.meta.dirname, "../..", name), "utf8"));
 
 const checker = await findChecker();
 const isOfMembers = ({ name }: Model): boolean => name.startsWith("MembershipForget");
@@ -44,10 +35,6 @@ const models = readManifest().filter(
     model.size === "smoke",
 );
 const oneACore = atMost(isMeasuring ? 1 : 2);
-const askUnlessKnown = onRecord("counterexamples", [
-  "ForgetVoteIsFree",
-  "ForgetVoteIsFree remembered",
-]);
 const measured: Measurement[] = [];
 // A start of Java takes longer than most of these searches; what is measured has one of its own.
 const pool = typeof checker === "string" || isMeasuring ? undefined : new TlcPool(checker);
@@ -59,22 +46,19 @@ describe
     for (const model of models) {
       test(
         `${model.rule ?? model.name}: ${model.expected === "pass" ? "nothing is violated" : `${model.expected} is violated`}`,
-        ({ expect }) => {
+        async ({ expect }) => {
           const files = ["txt", "ndjson"].map((ending) => {
             return join(COUNTEREXAMPLES, `${model.name}.${ending}`);
           });
           const [file = "", trace = ""] = files;
-          const kept = files.filter(existsSync).map((each) => readFileSync(each, "utf8"));
-          return askUnlessKnown(model.name, model, [...WRITTEN_BY, ...kept], async () => {
-            const { verdict, printed } = await check(model);
-            measured.push({ name: model.name, verdict });
-            expect(verdict.problems).toEqual([]);
-            if (verdict.violated === null) return;
-            const text = counterexampleText(model, verdict.counterexample);
-            await expect(text).toMatchFileSnapshot(file);
-            if (isOfMembers(model)) return;
-            await expect(counterexampleTrace(model, printed)).toMatchFileSnapshot(trace);
-          });
+          const { verdict, printed } = await check(model);
+          measured.push({ name: model.name, verdict });
+          expect(verdict.problems).toEqual([]);
+          if (verdict.violated === null) return;
+          const text = counterexampleText(model, verdict.counterexample);
+          await expect(text).toMatchFileSnapshot(file);
+          if (isOfMembers(model)) return;
+          await expect(counterexampleTrace(model, printed)).toMatchFileSnapshot(trace);
         },
         TLC_MILLISECONDS,
       );
@@ -87,15 +71,13 @@ describe.skipIf(typeof checker === "string").concurrent("with the rule in place 
     if (remembered === undefined) continue;
     test(
       `${model.rule}: ${remembered.expected === "pass" ? "nothing is violated" : `${remembered.expected} is violated`}`,
-      ({ expect }) => {
+      async ({ expect }) => {
         const config = join(scratch, model.config);
         writeFileSync(config, rememberedConfig(model.config));
         const whole = { ...model, ...remembered, config };
-        return askUnlessKnown(`${model.name} remembered`, whole, [], async () => {
-          const { verdict } = await check(whole);
-          measured.push({ name: model.name, remembered: verdict });
-          expect(verdict.problems).toEqual([]);
-        });
+        const { verdict } = await check(whole);
+        measured.push({ name: model.name, remembered: verdict });
+        expect(verdict.problems).toEqual([]);
       },
       TLC_MILLISECONDS,
     );

@@ -9,12 +9,10 @@ import { checkModel } from "../../src/tla/model-check/check-model.ts";
 import { readManifest } from "../../src/tla/model-check/manifest.ts";
 import { specFile } from "../../src/tla/setup/spec-folders.ts";
 import { atMost, findChecker, TLC_MILLISECONDS } from "./checker.ts";
-import { onRecord } from "./on-record.ts";
 
 const checker = await findChecker();
 const models = readManifest().filter(({ name }) => /^(Reads|Snapshots|Membership)/.test(name));
 const oneACore = atMost(2);
-const askUnlessKnown = onRecord("extensions", []);
 
 /** The operators between the header "Rules" of a module and the next header. */
 function rulesOf(module: string): readonly string[] {
@@ -59,12 +57,11 @@ describe.skipIf(typeof checker === "string").concurrent("without the rule", () =
   for (const model of here.filter(({ size }) => size === "smoke")) {
     test(
       `${model.name}: ${model.expected} is violated`,
-      ({ expect }) =>
-        askUnlessKnown(model.name, model, [], async () => {
-          if (typeof checker === "string") throw new Error(checker);
-          const verdict = await oneACore(() => checkModel(model, checker, { workers: 1 }));
-          expect(verdict.problems).toEqual([]);
-        }),
+      async ({ expect }) => {
+        if (typeof checker === "string") throw new Error(checker);
+        const verdict = await oneACore(() => checkModel(model, checker, { workers: 1 }));
+        expect(verdict.problems).toEqual([]);
+      },
       TLC_MILLISECONDS,
     );
   }

@@ -12,12 +12,10 @@ import { verdictOnModel } from "../../src/tla/model-check/verdict.ts";
 import { TlcPool } from "../../src/tla/setup/tlc-pool.ts";
 import { findChecker, TLC_MILLISECONDS } from "./checker.ts";
 import { isMeasuring, type Measurement, writeMeasurements } from "./measurements.ts";
-import { onRecord } from "./on-record.ts";
 import { forgottenIn, rememberedConfig } from "./rule-names.ts";
 
 const checker = await findChecker();
 const models = readManifest().filter(({ module }) => module === "MCSafeHarm");
-const askUnlessKnown = onRecord("safe-rules", []);
 const pool = typeof checker === "string" ? undefined : new TlcPool(checker);
 const scratch = mkdtempSync(join(tmpdir(), "lockstep-models-"));
 const measured: Measurement[] = [];
@@ -30,18 +28,16 @@ async function verdictOn(model: Model) {
 }
 
 describe.skipIf(typeof checker === "string")("SafeRaft", () => {
-  test.each(models)("$name violates $expected", { timeout: TLC_MILLISECONDS }, (model) => {
+  test.each(models)("$name violates $expected", { timeout: TLC_MILLISECONDS }, async (model) => {
     const { distinctStates, generatedStates, depth, ...uncounted } = model;
     expect(forgottenIn(model.config)).toEqual([model.name.replace("SafeWithout", "")]);
-    return askUnlessKnown(model.name, model, [], async () => {
-      const verdict = await verdictOn(isMeasuring ? uncounted : model);
-      measured.push({ name: model.name, verdict });
-      expect(verdict.problems).toEqual([]);
-      const config = join(scratch, model.config);
-      writeFileSync(config, rememberedConfig(model.config));
-      const remembered = await verdictOn({ ...uncounted, config, expected: "pass" });
-      expect(remembered.problems).toEqual([]);
-    });
+    const verdict = await verdictOn(isMeasuring ? uncounted : model);
+    measured.push({ name: model.name, verdict });
+    expect(verdict.problems).toEqual([]);
+    const config = join(scratch, model.config);
+    writeFileSync(config, rememberedConfig(model.config));
+    const remembered = await verdictOn({ ...uncounted, config, expected: "pass" });
+    expect(remembered.problems).toEqual([]);
   });
 });
 

@@ -4,12 +4,10 @@ import { describe, expect, test } from "vitest";
 import { readManifest } from "../../src/tla/model-check/manifest.ts";
 import { specFile } from "../../src/tla/setup/spec-folders.ts";
 import { findChecker, TLC_MILLISECONDS } from "./checker.ts";
-import { onRecord } from "./on-record.ts";
-import { moduleOf, unreached } from "./situations.ts";
+import { unreached } from "./situations.ts";
 
 const checker = await findChecker();
 const passing = readManifest().filter(({ expected }) => expected === "pass");
-const askUnlessKnown = onRecord("situations", []);
 
 test("each model that passes names its situations", () => {
   expect(passing.filter(({ reaches }) => reaches === undefined).map(({ name }) => name)).toEqual(
@@ -30,18 +28,9 @@ test("the model Complete has every action of CompleteNext", () => {
 describe.skipIf(typeof checker === "string")("situations", { timeout: TLC_MILLISECONDS }, () => {
   if (typeof checker === "string") return;
 
-  test.for(passing)("$name reaches its own", (model) => {
-    const { name, reaches = [], simulate = null } = model;
-    const modules = ["EntryIsCommitted", ...reaches].map((each) => moduleOf(each).text);
-    const { distinctStates, generatedStates, depth, notTaken, ...uncounted } = model;
-    return askUnlessKnown(
-      name,
-      uncounted,
-      [JSON.stringify(simulate), ...reaches, ...modules],
-      async () => {
-        expect(await unreached(model, reaches, checker)).toEqual([]);
-      },
-    );
+  test.for(passing)("$name reaches its own", async (model) => {
+    const { reaches = [] } = model;
+    expect(await unreached(model, reaches, checker)).toEqual([]);
   });
 
   test("a model of one term commits an entry and replaces none", async () => {

@@ -7,11 +7,8 @@ import {
 } from "../../src/trace/format.ts";
 import { createCompiledEngine, type TraceToCheck, type Verdict } from "../../trace-check/index.ts";
 import { isLong } from "../nightly.ts";
-import { recordBeside } from "../record.ts";
 import { record } from "./record.ts";
-import { sourcesOfEngine, TLC_MILLISECONDS, tlcForTests } from "./tlc.ts";
-
-const isOnRecord = recordBeside(import.meta.filename);
+import { TLC_MILLISECONDS, tlcForTests } from "./tlc.ts";
 
 const tlc = tlcForTests();
 
@@ -318,7 +315,6 @@ describe.each(["tlc", "compiled"])("damage to one event, checked by %s", (name) 
     // TLC takes ten times as long.
     const length = name === "tlc" && !isLong ? 200 : 600;
     const planted = PLANTS.map((damage) => plant(damage, length));
-    if (name === "tlc" && isOnRecord(planted, sourcesOfEngine())) return;
     const verdicts = await engine.check(planted.map(({ trace }) => trace));
     expect(verdicts.map(outline)).toEqual(
       PLANTS.map(({ what, kind, finding }, number) => ({

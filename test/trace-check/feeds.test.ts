@@ -2,11 +2,8 @@ import { expect, test } from "vitest";
 import type { TraceToCheck } from "../../trace-check/index.ts";
 import { checkLoadedTrace } from "../../trace-check/search/steps/watch.ts";
 import { isLong } from "../nightly.ts";
-import { recordBeside } from "../record.ts";
 import { record } from "./record.ts";
-import { sourcesOfEngine, TLC_MILLISECONDS, tlcForTests } from "./tlc.ts";
-
-const isOnRecord = recordBeside(import.meta.filename);
+import { TLC_MILLISECONDS, tlcForTests } from "./tlc.ts";
 
 const tlc = tlcForTests();
 
@@ -83,14 +80,6 @@ test("traces read by Java and traces as literals of TLA+ get the same verdicts",
   );
   const begun = [true, false].map(withInitialState);
   const traces = [...valid, partial, ...five, ...begun, ...damaged];
-  if (
-    isOnRecord(
-      traces,
-      traces.map((trace) => checkLoadedTrace(trace)),
-      sourcesOfEngine(),
-    )
-  )
-    return;
   const byFile = await tlc({ feed: "file" }).check(traces);
   const byLiterals = await tlc({ feed: "literals" }).check(traces);
   expect(byLiterals).toEqual(byFile);

@@ -2,12 +2,9 @@ import { describe, expect, test } from "vitest";
 import { TraceFormatError } from "../../src/trace/error.ts";
 import type { TraceEvent } from "../../src/trace/format.ts";
 import type { Trace } from "../../src/trace/reader.ts";
-import { recordBeside } from "../record.ts";
 import { merge } from "./merge-in-memory.ts";
 import { record } from "./record.ts";
-import { sourcesOfEngine, TLC_MILLISECONDS, tlcForTests } from "./tlc.ts";
-
-const isOnRecord = recordBeside(import.meta.filename);
+import { TLC_MILLISECONDS, tlcForTests } from "./tlc.ts";
 
 const tlc = tlcForTests();
 const whole = record({ seed: 7, events: 400, crashes: 10 });
@@ -62,7 +59,6 @@ describe("the files of one execution", () => {
       file: `${event.server}.ndjson`,
       line: event.seq + 1,
     });
-    if (isOnRecord(loaded.trace, sourcesOfEngine())) return;
     const damaged = {
       ...loaded.trace,
       events: loaded.trace.events.with(position, { ...event, index: 99 }),

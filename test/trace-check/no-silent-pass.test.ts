@@ -1,11 +1,8 @@
 import { expect, test } from "vitest";
 import { EngineError } from "../../trace-check/index.ts";
 import { nightly } from "../nightly.ts";
-import { recordBeside } from "../record.ts";
 import { record } from "./record.ts";
-import { sourcesOfEngine, TLC_MILLISECONDS, tlcForTests } from "./tlc.ts";
-
-const isOnRecord = recordBeside(import.meta.filename);
+import { TLC_MILLISECONDS, tlcForTests } from "./tlc.ts";
 
 const tlc = tlcForTests();
 const options = { timeout: TLC_MILLISECONDS };
@@ -55,7 +52,6 @@ test("a trace of which events are skipped does not pass", options, async () => {
 });
 
 test("an error of TLC is reported with the name of a trace", options, async () => {
-  if (isOnRecord(traces, sourcesOfEngine())) return;
   const output = await withPlanted("AnyCommand", "", "{}[1]");
   expect(output).toContain("seed 1");
   expect(output).toContain("Error:");

@@ -6,22 +6,9 @@ import {
   type TlcInstallation,
 } from "../../trace-check/index.ts";
 import type { TlcEngineOptions } from "../../trace-check/search/tlc/engine.ts";
-import { textsIn } from "../record.ts";
 
 /** Long enough for a few starts of Java on a loaded machine. */
 export const TLC_MILLISECONDS = 600_000;
-
-/** What the verdict of TLC's engine on a trace rests on, besides the trace. */
-export function sourcesOfEngine(): readonly string[] {
-  const modules = ["spec", "spec/traces", "spec/generated"].flatMap((folder) =>
-    textsIn(folder, ".tla"),
-  );
-  return [
-    ...modules,
-    ...textsIn("trace-check/search/tlc", ""),
-    ...textsIn("trace-check/search/steps", ".ts"),
-  ];
-}
 
 /** An engine for the tests of a file; TLC is looked for once. */
 export function tlcForTests(): (options?: TlcEngineOptions) => Engine {

@@ -1,6 +1,5 @@
 /**
  * Runs the commands of the book: the designs, the proofs, the figures, and the answers to the exercises.
- * A command runs again only if it, its files or its output in the book have changed. At night all run.
  * With UPDATE_README=1, outputs and figures are written instead of compared.
  */
 import { createHash } from "node:crypto";
@@ -11,11 +10,8 @@ import { afterAll, describe, expect, test, vi } from "vitest";
 import { BOOK } from "../../../src/support/page.mjs";
 import type { TlcRun } from "../../../src/tla/model-check/run-tlc.ts";
 import type { TlcReport } from "../../../src/tla/model-check/tlc-report.ts";
-import { TLC } from "../../../src/tla/setup/tlc.ts";
 import { TlcPool } from "../../../src/tla/setup/tlc-pool.ts";
 import { lockstepAgain } from "../../cli/program.ts";
-import { isLong } from "../../nightly.ts";
-import { recordOfDigests } from "../../spec/on-record.ts";
 import {
   consoleBlocks,
   ELLIPSIS,
@@ -46,7 +42,6 @@ vi.mock("../../../src/tla/model-check/run-tlc.ts", async (importOriginal) => {
 });
 
 const scratch = mkdtempSync(join(tmpdir(), "lockstep-book-"));
-const record = recordOfDigests(join(import.meta.dirname, "commands.on-record.json"), []);
 
 afterAll(async () => {
   await shared.jvm?.close();
@@ -85,17 +80,6 @@ async function run(command: string, definition?: string) {
   return { ...printed, exitCode };
 }
 
-/** Null for a command that must run now: a command without a model, and all commands at night. */
-function digestOf(
-  command: string,
-  definition: string | undefined,
-  expected: unknown,
-): string | null {
-  const files = filesOf(command, definition);
-  if (isLong || Object.keys(files).length === 0) return null;
-  return hashOf([TLC.sha256, command, files, expected]);
-}
-
 /** The lines to show in the book: the same kind of part as it shows now. */
 function partOf(printed: readonly string[], shown: readonly string[]): readonly string[] {
   if (!shown.includes(ELLIPSIS)) return printed;
@@ -123,12 +107,10 @@ describe.each([...CHAPTER_FILES, "answers.md"])("%s", (page) => {
         if (printed.map(withoutTimes).join() !== shown.map(withoutTimes).join()) shown = printed;
         replaceOutput(`docs/book/${page}`, command, shown);
       }
-      await record(command, digestOf(command, definition, shown.map(withoutTimes)), async () => {
-        const { exitCode, stdout, stderr } = await run(command, definition);
-        const fails = page !== "answers.md" && shown.some((line) => /^(✗|FAILED)/.test(line));
-        expect(exitCode, stdout + stderr).toBe(fails ? 1 : 0);
-        expect(firstNotPrinted(shown, stdout.trim().split("\n")), stdout).toBeNull();
-      });
+      const { exitCode, stdout, stderr } = await run(command, definition);
+      const fails = page !== "answers.md" && shown.some((line) => /^(✗|FAILED)/.test(line));
+      expect(exitCode, stdout + stderr).toBe(fails ? 1 : 0);
+      expect(firstNotPrinted(shown, stdout.trim().split("\n")), stdout).toBeNull();
     },
   );
 });
@@ -154,7 +136,5 @@ test.each(FIGURES)("%s is drawn by %s", async (figure, command) => {
   };
   if (IS_UPDATING) writeFileSync(join(BOOK, figure), await draw());
   const shown = readFileSync(join(BOOK, figure), "utf8");
-  await record(figure, digestOf(command, undefined, shown), async () => {
-    expect(await draw()).toBe(shown);
-  });
+  expect(await draw()).toBe(shown);
 });

@@ -1,13 +1,13 @@
-/** A bug in any method of PackedEntries loses an obligation. on-record.test.ts has the proof itself. */
+/** A bug in any method of PackedEntries loses an obligation. whole-proof.test.ts has the proof itself. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { readContainer } from "../../../src/prove/code-proof/container.ts";
+import { Container, readContainer } from "../../../src/prove/code-proof/container.ts";
 import { proveCode } from "../../../src/prove/code-proof/prove-code.ts";
-import { readRecord } from "../../../src/prove/code-proof/record.ts";
 import { readSources } from "../../../src/prove/code-proof/source.ts";
 import { packageFolder } from "../../../src/support/environment.ts";
 import { nightly } from "../../nightly.ts";
 import { treeOf, Z3 } from "../prover/tools.ts";
+import { subjectOf } from "./translation/tools.ts";
 
 const core = readSources(join(packageFolder(), "src", "core"));
 const tree = () => treeOf(join(packageFolder(), "spec", "proofs", "CodeLemmas.tla"));
@@ -55,8 +55,9 @@ test.each(BUGS)("a bug can be planted in %s: %s", (_, find, by) => {
   expect(planted(find, by)).not.toEqual(readContainer());
 });
 
-test("each method that is on record has a bug", () => {
-  const proved = Object.keys(readRecord()?.functions ?? {});
+test("each method that is proved has a bug", async () => {
+  const { targets } = new Container(await subjectOf(core), readContainer());
+  const proved = targets.map(({ name }) => name);
   const methods = new Set(BUGS.map(([method]) => `PackedEntries.${method}`));
   expect(proved.filter((name) => name.startsWith("PackedEntries."))).toEqual([...methods]);
 });
@@ -70,11 +71,4 @@ nightly.each(BUGS)("%s is not proved if %s becomes %s", LONG, async (method, fin
   });
   expect(holds).toBe(false);
   expect(functions.flatMap((each) => each.lost.map(({ name }) => name)).join("\n")).toContain(lost);
-});
-
-nightly("a method that nothing proves is found", LONG, async () => {
-  const container = planted("  push(entry", "  clear(): void {}\n\n  push(entry");
-  const cache = new Set(Object.values(readRecord()?.functions ?? {}));
-  const { holds, missed } = await proveCode(core, await tree(), { ...Z3, container, cache });
-  expect({ holds, missed }).toMatchObject({ holds: false, missed: [{ name: "clear" }] });
 });

@@ -5,13 +5,9 @@ import { Syntax } from "../../../src/prove/prover/syntax.ts";
 import { FALSE } from "../../../src/prove/prover/terms.ts";
 import { Translator } from "../../../src/prove/prover/translator.ts";
 import { nightly } from "../../nightly.ts";
-import { recordBeside } from "../../record.ts";
 import { type Data, type Fields, NUMBERS, SERVERS, SUBSETS, show } from "./interpretation.ts";
-import { inputsOf } from "./proof-record.ts";
 import { type Sample, Sampler } from "./samples.ts";
 import { outputOfTlc, treeOf, Z3 } from "./tools.ts";
-
-const isOnRecord = recordBeside(import.meta.filename);
 
 const Command = new Set(["c1"]);
 const NOBODY = new Set<Data>();
@@ -29,7 +25,6 @@ const CHANGING = {
 };
 
 test("TLC agrees with the translation on every branch of Raft", async () => {
-  if (isOnRecord(inputsOf("Raft"))) return;
   await compare("Raft", [{ Command }]);
 });
 

@@ -5,11 +5,7 @@ import { expect, test } from "vitest";
 import { prove } from "../../../src/prove/prover/prove.ts";
 import { specFile } from "../../../src/tla/setup/spec-folders.ts";
 import { isLong, nightly, sampled } from "../../nightly.ts";
-import { recordBeside } from "../../record.ts";
-import { inputsOf } from "./proof-record.ts";
 import { outputOfTlc, treeOf, writeModules, Z3 } from "./tools.ts";
-
-const isOnRecord = recordBeside(import.meta.filename);
 
 const TEN_MINUTES = { timeout: 600_000 };
 
@@ -83,7 +79,6 @@ sampled(BUGS, (_, position) => position === 0)(
   "$lost is lost if $bug",
   TEN_MINUTES,
   async ({ lost, change: [module, right, wrong] }) => {
-    if (isOnRecord(inputsOf("Availability"))) return;
     // Without the bug the same effort is enough, so it is the bug that prevents the proof.
     if (isLong) expect(await lostOf("Availability", lost)).toEqual([]);
     expect(await lostOf(planted(module, right, wrong), lost)).toEqual([lost]);

@@ -3,11 +3,7 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { prove } from "../../../src/prove/prover/prove.ts";
 import { isLong, sampled } from "../../nightly.ts";
-import { recordBeside } from "../../record.ts";
-import { inputsOf } from "./proof-record.ts";
 import { treeOf, Z3 } from "./tools.ts";
-
-const isOnRecord = recordBeside(import.meta.filename);
 
 /** For each rule an obligation that is false without it, as LEMMA:ACTION. */
 const LOST = {
@@ -76,7 +72,6 @@ test("every safety rule has its obligation here", () => {
 sampled(CASES, ({ rule }) => rule === "EntryIsOfThisTerm")(
   "$proof loses $obligation without $rule",
   async ({ proof, rule, obligation }) => {
-    if (isOnRecord(inputsOf(proof))) return;
     const tree = await treeOf(proof);
     const options = { ...Z3, only: new RegExp(`^${obligation}$`), attempts: isLong ? 3 : 1 };
     // With the rule the same effort is enough, so it is the rule that is missing, and not time.

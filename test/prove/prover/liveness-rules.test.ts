@@ -8,11 +8,7 @@ import { prove } from "../../../src/prove/prover/prove.ts";
 import { Random } from "../../../src/support/random.ts";
 import { RefusedError } from "../../../src/tla/engine/errors.ts";
 import { isLong, nightly, sampled } from "../../nightly.ts";
-import { recordBeside } from "../../record.ts";
-import { digestsOfTools } from "./proof-record.ts";
 import { outputOfTlc, treeOf, writeModules, Z3 } from "./tools.ts";
-
-const isOnRecord = recordBeside(import.meta.filename);
 
 /**
  * Noise flips a bit and undoes the work of all servers, until luck has used up its fuel. Then each
@@ -149,7 +145,6 @@ const variants = (kind: "live" | "notLive") =>
   );
 
 test("the spec is proved live", async () => {
-  if (isOnRecord(digestsOfTools())) return;
   expect(await isProved(FIRST)).toBe(true);
   if (isLong) expect(await isLive(FIRST)).toBe(true);
 });
@@ -163,7 +158,6 @@ nightly.each(variants("live"))("live and proved with $part == $text", async ({ p
 sampled(variants("notLive"), ({ text }) => /Lazy|bit' > bit>>/.test(text))(
   "not live, and not proved with $part == $text",
   async (each) => {
-    if (isOnRecord(digestsOfTools())) return;
     const choice = { ...FIRST, [each.part]: each.text };
     expect(await isProved(choice)).toBe(false);
     if (isLong) expect(await isLive(choice)).toBe(false);

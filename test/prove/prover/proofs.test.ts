@@ -15,15 +15,10 @@ import { readManifest } from "../../../src/tla/model-check/manifest.ts";
 import { specFile } from "../../../src/tla/setup/spec-folders.ts";
 import { readClaims } from "../../docs/claims/claims.ts";
 import { isLong, nightly, sampled } from "../../nightly.ts";
-import { recordBeside } from "../../record.ts";
-import { inputsOf } from "./proof-record.ts";
 import { CVC5, outputOfTlc, treeOf, Z3 } from "./tools.ts";
-
-const isOnRecord = recordBeside(import.meta.filename);
 
 const AN_HOUR = { timeout: 3_600_000 };
 
-// `npm test` proves all of each proof that has changed: on-record.test.ts.
 nightly("two majorities of Raft.tla meet, so a term has one leader", async () => {
   const only = /^(WinnerIsFirst|ElectionSafety|ElectorsAreMajority):/;
   const result = await prove(await treeOf("Raft"), { ...Z3, only });
@@ -74,11 +69,10 @@ const ASSUMPTIONS: Readonly<Record<string, readonly string[]>> = {
   ServerAvailability: OF_AVAILABILITY,
 };
 
-// Reading a proof takes seconds. `npm test` reads those that the claims of the paper name.
+// Reading a proof takes seconds. `.ci/run` reads those that the claims of the paper name.
 sampled(proofNames(), (name) => !/^Re(finement|placements)$/.test(name))(
   "%s states theorems, and assumes only what is listed here",
   async (name) => {
-    if (isOnRecord(inputsOf(name))) return;
     const { theorems, assumptions } = statementOf(await treeOf(name));
     expect(theorems).not.toEqual([]);
     expect(assumptions.map(({ text }) => text).sort()).toEqual(
@@ -88,10 +82,14 @@ sampled(proofNames(), (name) => !/^Re(finement|placements)$/.test(name))(
 );
 
 for (const name of proofNames()) {
-  nightly.each([0, 1, 2])(`${name} is proved with the seed %i`, AN_HOUR, async (seed) => {
-    const { notProved } = await prove(await treeOf(name), { ...Z3, seed, stopsEarly: true });
-    expect(notProved).toEqual([]);
-  });
+  sampled([0, 1, 2], (seed) => seed === 0)(
+    `${name} is proved with the seed %i`,
+    AN_HOUR,
+    async (seed) => {
+      const { notProved } = await prove(await treeOf(name), { ...Z3, seed, stopsEarly: true });
+      expect(notProved).toEqual([]);
+    },
+  );
 }
 
 // The fallback is another version of z3, and searches differently. z3.test.ts has a small proof.
@@ -112,7 +110,6 @@ nightly.each(proofNames())("cvc5 confirms %s and its axioms", AN_HOUR, async (na
 test("each claim of the paper names theorems of a proof, a model, or why it has neither", async () => {
   const models = readManifest().map(({ name }) => name);
   const ofTheCode = readFileSync(specFile("CodeLemmas.tla"), "utf8");
-  if (isOnRecord(proofNames().map(inputsOf), readClaims(), models, ofTheCode)) return;
   for (const {
     name,
     proof,
@@ -138,7 +135,6 @@ sampled(proofNames(), (name) => name === "Raft")(
   "the hypotheses of %s do not prove FALSE",
   AN_HOUR,
   async (name) => {
-    if (isOnRecord(inputsOf(name))) return;
     const translator = new Translator(new Syntax(await treeOf(name)));
     const outline = outlineOf(translator.syntax);
     const guards = new Map<string, Term>();

@@ -8,11 +8,7 @@ import { outlineOf } from "../../../src/prove/prover/outline.ts";
 import { prove } from "../../../src/prove/prover/prove.ts";
 import { Syntax } from "../../../src/prove/prover/syntax.ts";
 import { Translator } from "../../../src/prove/prover/translator.ts";
-import { recordBeside } from "../../record.ts";
-import { digestsOfTools } from "./proof-record.ts";
 import { treeOf, writeModules, Z3 } from "./tools.ts";
-
-const isOnRecord = recordBeside(import.meta.filename);
 
 const SPEC = String.raw`EXTENDS Naturals, Sequences, FiniteSets
 CONSTANTS Server, Nil, Limit
@@ -55,7 +51,6 @@ function writeProof(more: Definitions = {}, spec = SPEC): string {
 }
 
 test("proves true claims, and none that is false or has no value", async () => {
-  if (isOnRecord(digestsOfTools())) return;
   const holds = [
     "Limit >= 3",
     "SubSeq(<<1, 2, 3>>, 2, 3) = <<2>> \\o <<3>>",
@@ -104,7 +99,6 @@ test("proves true claims, and none that is false or has no value", async () => {
 });
 
 test("a switch has both values in the initial state too", async () => {
-  if (isOnRecord(digestsOfTools())) return;
   const init = "Init == (IsFast /\\ queue = <<1, 1, 1, 1>>) \\/ (~IsFast /\\ queue = <<>>)";
   const file = writeProof({ Switches: '<<"IsFast">>' }, SPEC.replace(/^Init ==.*/m, init));
   const { notProved } = await prove(await treeOf(file), { ...Z3, attempts: 1 });
@@ -112,7 +106,6 @@ test("a switch has both values in the initial state too", async () => {
 });
 
 test("ASSUMEs that contradict each other prove nothing", async () => {
-  if (isOnRecord(digestsOfTools())) return;
   const tree = await treeOf(writeProof({}, `${SPEC}\nASSUME Limit < 2`));
   await expect(prove(tree, Z3)).rejects.toThrow("There is no initial state");
 });

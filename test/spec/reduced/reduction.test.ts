@@ -8,7 +8,6 @@ import { checkModel } from "../../../src/tla/model-check/check-model.ts";
 import { type Model, readManifest } from "../../../src/tla/model-check/manifest.ts";
 import type { ModelVerdict } from "../../../src/tla/model-check/verdict.ts";
 import { atMost, findChecker, TLC_MILLISECONDS } from "../checker.ts";
-import { onRecord } from "../on-record.ts";
 
 const MODELS = {
   "Raft.tla is exhausted": ["Smoke"],
@@ -27,16 +26,14 @@ const MODELS = {
 
 const checker = await findChecker();
 const inTurn = atMost(2);
-const askUnlessKnown = onRecord("reduction", ["RefinesReducedForgetMayChange"]);
 
 describe.skipIf(typeof checker === "string").each(Object.entries(MODELS))("%s", (_what, names) => {
   test.concurrent.each(names)(
     "%s gives what the manifest says",
-    (name) =>
-      askUnlessKnown(name, modelOf(name), [], async () => {
-        const verdict = await inTurn(() => checkByName(name));
-        expect(verdict.problems).toEqual([]);
-      }),
+    async (name) => {
+      const verdict = await inTurn(() => checkByName(name));
+      expect(verdict.problems).toEqual([]);
+    },
     TLC_MILLISECONDS,
   );
 });

@@ -1,22 +1,14 @@
-/**
- * Each exercise gets the book's answer, other right answers, and wrong ones. An exercise is checked
- * again only if the checker, its files or its answers have changed. At night all are.
- */
-import { createHash } from "node:crypto";
-import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { ACKS, allSteps, READS } from "../../../src/teach/exercises/behaviors.ts";
 import { checkExercise } from "../../../src/teach/exercises/check.ts";
-import { CHECKSUMS } from "../../../src/teach/exercises/checksums.ts";
 import { EXERCISES, type Exercise, splitExercise } from "../../../src/teach/exercises/exercises.ts";
 import { alike, logs } from "../../../src/teach/exercises/question.ts";
 import { checksumOf, originalModules } from "../../../src/teach/exercises/unchanged.ts";
 import { checkTexts } from "../../../src/tla/model-check/texts/check-texts.ts";
 import { parserInNode } from "../../../src/tla/parser/in-node.ts";
 import { ANSWERS, CHAPTER_FILES, FILES } from "../../docs/book/book.ts";
-import { isLong, nightly } from "../../nightly.ts";
-import { recordOfDigests } from "../../spec/on-record.ts";
+import { nightly } from "../../nightly.ts";
 import { OTHER_ANSWERS } from "./answers.ts";
 
 const SOURCE = join(import.meta.dirname, "../../../src/teach/exercises");
@@ -60,32 +52,24 @@ test("the list has the exercises of the chapters, and each has answers", () => {
   expect(Object.keys(OTHER_ANSWERS).sort()).toEqual(ids.sort());
 });
 
-const record = recordOfDigests(join(import.meta.dirname, "check.on-record.json"), ["8", "12"]);
-const sources = readdirSync(SOURCE)
-  .sort()
-  .map((name) => readFileSync(join(SOURCE, name), "utf8"));
-
 test.each(EXERCISES)("exercise $id: right answers pass, and wrong ones fail", async (exercise) => {
   const { id } = exercise;
   const given = givenIn(exercise);
   const ofBook = ANSWERS.find((each) => each.exercise === id)?.answer ?? "";
   const { right = [], wrong = [] } = OTHER_ANSWERS[id] ?? {};
   const whole = (text: string) => (given ? `${given.split("==")[0]}== ${text}` : text);
-  const all = JSON.stringify([sources, CHECKSUMS, given, ofBook, right, wrong]);
-  await record(id, isLong ? null : createHash("sha256").update(all).digest("hex"), async () => {
-    for (const answer of [ofBook, ...right.map(whole)])
-      expect(check(id, answer), answer).toMatchObject({ result: "right" });
-    if (given) expect(check(id, given)).toMatchObject({ result: "wrong" });
-    for (const [answer, kind, says = ""] of wrong) {
-      const verdict = check(id, whole(answer));
-      expect(verdict, answer).toMatchObject({ result: "wrong", kind });
-      if (verdict.result !== "wrong") continue;
-      expect([verdict.message, ...verdict.details].join("\n"), answer).toContain(says);
-      const hasState = given ? kind !== "forbidden" : id === "12" || /more/.test(verdict.message);
-      if (hasState) expect(verdict.trace, answer).not.toEqual([]);
-      expect(structuredClone(verdict)).toEqual(verdict);
-    }
-  });
+  for (const answer of [ofBook, ...right.map(whole)])
+    expect(check(id, answer), answer).toMatchObject({ result: "right" });
+  if (given) expect(check(id, given)).toMatchObject({ result: "wrong" });
+  for (const [answer, kind, says = ""] of wrong) {
+    const verdict = check(id, whole(answer));
+    expect(verdict, answer).toMatchObject({ result: "wrong", kind });
+    if (verdict.result !== "wrong") continue;
+    expect([verdict.message, ...verdict.details].join("\n"), answer).toContain(says);
+    const hasState = given ? kind !== "forbidden" : id === "12" || /more/.test(verdict.message);
+    if (hasState) expect(verdict.trace, answer).not.toEqual([]);
+    expect(structuredClone(verdict)).toEqual(verdict);
+  }
 });
 
 nightly.each([

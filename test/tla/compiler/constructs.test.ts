@@ -7,11 +7,8 @@ import { withScratchFolder } from "../../../src/support/scratch.ts";
 import { ACCEPTED } from "../../../src/tla/compiler/accepted.ts";
 import { locateModelChecker } from "../../../src/tla/model-check/check-model.ts";
 import { isLong } from "../../nightly.ts";
-import { recordBeside, textsIn } from "../../record.ts";
 import { agrees, isFailure, nestedQuestions, singleQuestions } from "./questions.ts";
 import { Evaluators, holesOf, type Term, textOf } from "./terms.ts";
-
-const isOnRecord = recordBeside(import.meta.filename);
 
 /** The term with 0 for each constant operand, so that only the constructs of its own text count. */
 function outline([text, ...operands]: Term): Term {
@@ -21,7 +18,6 @@ function outline([text, ...operands]: Term): Term {
 test("the compiler accepts exactly the constructs that agree with TLC, at their levels", {
   timeout: 3_600_000,
 }, async () => {
-  if (isOnRecord(textsIn("test/tla/compiler", ".java"))) return;
   const checker = await locateModelChecker(process.env);
   await withScratchFolder("lockstep-constructs-", async (folder) => {
     const evaluators = await Evaluators.in(folder, checker);

@@ -16,11 +16,8 @@ import { runTlc } from "../../../src/tla/model-check/run-tlc.ts";
 import type { TlcReport } from "../../../src/tla/model-check/tlc-report.ts";
 import { SHORT_SEARCH_FLAGS, TlcPool } from "../../../src/tla/setup/tlc-pool.ts";
 import { isLong, sampled } from "../../nightly.ts";
-import { recordBeside } from "../../record.ts";
 import { exploreEachWay } from "../engine/each-way.ts";
 import { randomModel } from "./random-models.ts";
-
-const isOnRecord = recordBeside(import.meta.filename);
 
 /** LOCKSTEP_RANDOM_MODELS=FIRST-LAST names the seeds. */
 const SEEDS = process.env.LOCKSTEP_RANDOM_MODELS ?? "1-10000";
@@ -47,7 +44,6 @@ sampled(STARTS, (start) => start === FIRST || areSeedsGiven)(
   "both engines agree on the models from seed %i",
   { timeout: 3_600_000 },
   async (start) => {
-    if (!areSeedsGiven && isOnRecord()) return;
     const checker = await locateModelChecker(process.env);
     const pool = new TlcPool({
       ...checker,

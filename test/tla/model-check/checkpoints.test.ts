@@ -7,7 +7,13 @@ import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { latestCheckpoint, workersOfCheckpoint } from "../../../src/tla/model-check/checkpoints.ts";
+import {
+  digestModel,
+  latestCheckpoint,
+  readDigest,
+  saveDigest,
+  workersOfCheckpoint,
+} from "../../../src/tla/model-check/checkpoints.ts";
 import { folderOf, readManifest } from "../../../src/tla/model-check/manifest.ts";
 import type { TlcReport } from "../../../src/tla/model-check/tlc-report.ts";
 import { verdictOnModel } from "../../../src/tla/model-check/verdict.ts";
@@ -64,6 +70,19 @@ test("a checkpoint of another model, or of another number of workers, is not res
   expect(fewer.stderr).toContain(
     "was saved with --workers 2; TLC can continue only with the same number.",
   );
+});
+
+test("a checkpoint of a changed model is not resumed, also if a new run has started", async () => {
+  const model = readManifest().find(({ name }) => name === "Reduced3x2") ?? expect.unreachable();
+  saveDigest(folder, digestModel({ ...model, config: "MCSmoke.cfg" }));
+  save("old", 100);
+  writeFileSync(join(folder, "old", "MCReduced3x2.st.chkpt"), "");
+  saveDigest(folder, digestModel(model));
+  const { exitCode, stderr } = await lockstepAgain(["model", "Reduced3x2", "--resume", folder]);
+  expect(exitCode).toBe(2);
+  expect(stderr).toContain("the spec has changed since");
+  save("new", 200);
+  expect(readDigest(join(folder, "new"))).toBe(digestModel(model));
 });
 
 test("a resumed run must match the count of distinct states, but not that of generated ones", () => {

@@ -18,10 +18,7 @@ import {
 import type { Model } from "../../../src/tla/model-check/manifest.ts";
 import { lockstepAgain } from "../../cli/program.ts";
 import { nightly } from "../../nightly.ts";
-import { recordBeside } from "../../record.ts";
 import { findChecker, TLC_MILLISECONDS } from "../../spec/checker.ts";
-
-const isOnRecord = recordBeside(import.meta.filename);
 
 // Three counters, which end where all are full. The constant says where: with 7, at 512 states.
 const COUNTERS = `
@@ -147,7 +144,6 @@ describe.skipIf(typeof checker === "string")("two workers", () => {
     "of a process that joins find them too",
     async () => {
       if (typeof checker === "string") return;
-      if (isOnRecord()) return;
       const server = { host: LOOPBACK, port: await freePort() };
       let joined: Promise<number | null> | undefined;
       const report = await runDistributed({

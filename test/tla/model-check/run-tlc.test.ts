@@ -11,9 +11,6 @@ import type { Model } from "../../../src/tla/model-check/manifest.ts";
 import type { ModelVerdict } from "../../../src/tla/model-check/verdict.ts";
 import { TlcPool } from "../../../src/tla/setup/tlc-pool.ts";
 import { isLong } from "../../nightly.ts";
-import { recordBeside, textsIn } from "../../record.ts";
-
-const isOnRecord = recordBeside(import.meta.filename);
 
 // A counter from 0 to 3 that may be reset once: 5 states in all.
 const COUNTER = `
@@ -186,20 +183,17 @@ describe("a model that violates a property", () => {
 
 describe("a model that TLC cannot check is never ok", () => {
   test("for an operator that is not defined", async () => {
-    if (isOnRecord(textsIn("src/tla/setup", ".java"))) return;
     const verdict = await check("unknown");
     expect(verdict).toMatchObject({ result: "error", ok: false });
     expect(verdict.problems.join()).toMatch(/NoSuchThing/);
   });
 
   test("for an expression without a value", async () => {
-    if (isOnRecord(textsIn("src/tla/setup", ".java"))) return;
     const verdict = await check("wrong", { expected: "Wrong" });
     expect(verdict).toMatchObject({ result: "error", ok: false });
   });
 
   test("for a module that is not there, or does not parse", async () => {
-    if (isOnRecord(textsIn("src/tla/setup", ".java"))) return;
     const missing = await check("passes", { module: "MCNone" });
     expect(missing).toMatchObject({ result: "error", ok: false });
     writeFileSync(join(folder, "MCBroken.tla"), "---- MODULE MCBroken ----\nInit == (\n====\n");
@@ -210,7 +204,6 @@ describe("a model that TLC cannot check is never ok", () => {
 });
 
 test("a warm JVM gives the same result as a new one", async () => {
-  if (isOnRecord(textsIn("src/tla/setup", ".java"))) return;
   const all = isLong
     ? (["invariant", "temporal", "passes", "never"] as const)
     : ["temporal" as const];

@@ -12,12 +12,9 @@ import { locateTlcInstallation } from "../../../trace-check/index.ts";
 import { OUTCOME_PROPERTIES } from "../../../trace-check/violations/invariants/violation.ts";
 import { runProgram } from "../../cli/program.ts";
 import { isLong } from "../../nightly.ts";
-import { recordBeside, textsIn } from "../../record.ts";
 import { TLC_MILLISECONDS } from "../tlc.ts";
 import { invariantChecker } from "./invariants-alone.ts";
 import { type ModuleLine, randomTrace, WITNESS } from "./random-traces.ts";
-
-const isOnRecord = recordBeside(import.meta.filename);
 
 const TRACES = isLong ? 3000 : 200;
 
@@ -109,7 +106,6 @@ test("the invariant check gives the verdicts of spec/Outcome.tla", {
   const traces = Array.from({ length: TRACES }, (_, seed) => randomTrace(seed + 1));
   const checked = traces.map(byChecker);
   const properties = Object.keys(OUTCOME_PROPERTIES);
-  if (isOnRecord(traces, checked, properties, textsIn("spec", "Outcome.tla"))) return;
   for (const [position, { line, names }] of (await byTlc(traces)).entries()) {
     const { first, property = null } = checked[position] ?? {};
     expect

@@ -15,14 +15,11 @@ import { WireChecker } from "../../../trace-check/violations/wire/checker.ts";
 import { WIRE_RULES } from "../../../trace-check/violations/wire/rules.ts";
 import { runProgram } from "../../cli/program.ts";
 import { isLong } from "../../nightly.ts";
-import { recordBeside, textsIn } from "../../record.ts";
 import { type Line, randomFrom } from "../damage/correct-runs.ts";
 import { linesOf } from "../handlers/lines.ts";
 import { damaged } from "./damage.ts";
 import { SAMPLES } from "./samples.ts";
 import { ALL_TWINS } from "./twins-of-state.ts";
-
-const isOnRecord = recordBeside(import.meta.filename);
 
 const DAMAGED_COPIES = isLong ? 30 : 0;
 const TRACES_PER_RUN = 200;
@@ -156,8 +153,6 @@ test("the wire checker gives the verdicts of spec/Wire.tla", {
     const rules = await byChecker(lines);
     if (rules !== null) checked.push({ lines, rules });
   }
-  const forTlc = checked.map(({ lines, rules }) => [traceOf(lines), rules]);
-  if (isOnRecord(forTlc, Object.keys(WIRE_RULES), textsIn("spec", "Wire.tla"))) return;
   const found = new Set<string>();
   for (let first = 0; first < checked.length; first += TRACES_PER_RUN) {
     const some = checked.slice(first, first + TRACES_PER_RUN);

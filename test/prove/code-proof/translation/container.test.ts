@@ -4,8 +4,6 @@ import { Container, readContainer } from "../../../../src/prove/code-proof/conta
 import { copyOf, newArray } from "../../../../src/prove/code-proof/heap.ts";
 import { int } from "../../../../src/prove/code-proof/logic.ts";
 import { PageMemory } from "../../../../src/prove/code-proof/page-memory.ts";
-import { FACTS } from "../../../../src/prove/code-proof/prove-code.ts";
-import { readRecord } from "../../../../src/prove/code-proof/record.ts";
 import type { Sources } from "../../../../src/prove/code-proof/source.ts";
 import { type Target, targetsOf } from "../../../../src/prove/code-proof/targets.ts";
 import { UNDEFINED, type Value } from "../../../../src/prove/code-proof/values.ts";
@@ -168,12 +166,9 @@ nightly.each([
 const LEMMAS = ["Represents", "HostWrites", "LostSteps", "Receipts"];
 
 test("each target of the proof is compared here, in core.test.ts or in queries.test.ts, or is a lemma", () => {
-  const ofCore = targetsOf(subject).filter(({ node, kind }) => node || kind === "query");
-  const compared = [...ofCore, ...new Container(subject, readContainer()).targets];
-  // Another test keeps the record fresh, so it has all that the command proves.
-  expect(Object.keys(readRecord()?.functions ?? {}).sort()).toEqual(
-    [...compared.map(({ name }) => name), ...LEMMAS, FACTS].sort(),
-  );
+  // whole-proof.test.ts shows that the command proves no other targets.
+  const notCompared = targetsOf(subject).filter(({ node, kind }) => !node && kind !== "query");
+  expect(notCompared.map(({ name }) => name).sort()).toEqual([...LEMMAS].sort());
 });
 
 nightly.each(LEMMAS)("the lemma %s runs no code", { timeout: 1_200_000 }, (lemma) => {
