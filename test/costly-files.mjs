@@ -54,7 +54,7 @@ export const COSTLY = [
   {
     kind: "what the build packs",
     stays: "cli/ci/single-file",
-    moved: ["cli/ci/action", "cli/package"],
+    moved: ["cli/ci/action", "cli/package", "support/up-to-date"],
   },
   {
     kind: "servers in processes of their own",
@@ -171,7 +171,18 @@ export const COSTLY = [
   {
     kind: "models for TLC",
     stays: "tla/model-check/run-tlc",
-    moved: ["tla/model-check/compiled", "tla/model-check/custom-models", "tla/model-check/probes"],
+    moved: [
+      "tla/model-check/compiled",
+      "tla/model-check/custom-models",
+      "tla/model-check/probes",
+      "tla/model-check/distributed",
+      "docs/book/commands",
+      "spec/counterexamples",
+      "spec/extensions",
+      "spec/safe-rules",
+      "spec/reduced/reduction",
+      "spec/situations",
+    ],
   },
   {
     kind: "models for the compiled engine",
@@ -183,12 +194,20 @@ export const COSTLY = [
       "tla/engine/unsupported",
       "tla/engine/verdicts",
       "tla/engine/watch",
+      "tla/compiler/constructs",
+      "tla/compiler/random-models",
     ],
   },
   {
     kind: "proofs of specs",
     stays: "prove/prover/small-specs",
-    moved: ["prove/prover/recheck", "prove/prover/what-was-proved"],
+    moved: [
+      "prove/prover/recheck",
+      "prove/prover/proofs",
+      "prove/prover/against-tlc",
+      "prove/prover/forgotten-rules",
+      "prove/prover/what-was-proved",
+    ],
   },
   {
     kind: "proofs of the code",
@@ -196,6 +215,8 @@ export const COSTLY = [
     moved: [
       "prove/code-proof/counterexamples",
       "prove/code-proof/shortcuts",
+      "prove/code-proof/whole-proof",
+      "prove/code-proof/container",
       "prove/code-proof/translation/assembly",
       "prove/code-proof/translation/core",
     ],
@@ -205,6 +226,10 @@ export const COSTLY = [
     stays: "trace-check/every-action",
     moved: [
       "trace-check/conform",
+      "trace-check/divergence",
+      "trace-check/feeds",
+      "trace-check/no-silent-pass",
+      "trace-check/invariants/module",
       "trace-check/damage/damage",
       "trace-check/damage/left-out",
       "trace-check/explain",
@@ -232,7 +257,7 @@ export const COSTLY = [
   {
     kind: "wire traces",
     stays: "trace-check/wire/twins",
-    moved: ["trace-check/search/wire-runs", "trace-check/wire/samples"],
+    moved: ["trace-check/search/wire-runs", "trace-check/wire/samples", "trace-check/wire/module"],
   },
   {
     kind: "large and many traces",

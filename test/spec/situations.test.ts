@@ -1,8 +1,10 @@
 /** A model that passes says something only about the situations that it reaches. */
+
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { readManifest } from "../../src/tla/model-check/manifest.ts";
 import { specFile } from "../../src/tla/setup/spec-folders.ts";
+import { sampled } from "../nightly.ts";
 import { findChecker, TLC_MILLISECONDS } from "./checker.ts";
 import { unreached } from "./situations.ts";
 
@@ -28,7 +30,7 @@ test("the model Complete has every action of CompleteNext", () => {
 describe.skipIf(typeof checker === "string")("situations", { timeout: TLC_MILLISECONDS }, () => {
   if (typeof checker === "string") return;
 
-  test.for(passing)("$name reaches its own", async (model) => {
+  sampled(passing, ({ name }) => name === "Smoke")("$name reaches its own", async (model) => {
     const { reaches = [] } = model;
     expect(await unreached(model, reaches, checker)).toEqual([]);
   });

@@ -8,7 +8,7 @@ import { checksumOf, originalModules } from "../../../src/teach/exercises/unchan
 import { checkTexts } from "../../../src/tla/model-check/texts/check-texts.ts";
 import { parserInNode } from "../../../src/tla/parser/in-node.ts";
 import { ANSWERS, CHAPTER_FILES, FILES } from "../../docs/book/book.ts";
-import { nightly } from "../../nightly.ts";
+import { nightly, sampled } from "../../nightly.ts";
 import { OTHER_ANSWERS } from "./answers.ts";
 
 const SOURCE = join(import.meta.dirname, "../../../src/teach/exercises");
@@ -52,25 +52,28 @@ test("the list has the exercises of the chapters, and each has answers", () => {
   expect(Object.keys(OTHER_ANSWERS).sort()).toEqual(ids.sort());
 });
 
-test.each(EXERCISES)("exercise $id: right answers pass, and wrong ones fail", async (exercise) => {
-  const { id } = exercise;
-  const given = givenIn(exercise);
-  const ofBook = ANSWERS.find((each) => each.exercise === id)?.answer ?? "";
-  const { right = [], wrong = [] } = OTHER_ANSWERS[id] ?? {};
-  const whole = (text: string) => (given ? `${given.split("==")[0]}== ${text}` : text);
-  for (const answer of [ofBook, ...right.map(whole)])
-    expect(check(id, answer), answer).toMatchObject({ result: "right" });
-  if (given) expect(check(id, given)).toMatchObject({ result: "wrong" });
-  for (const [answer, kind, says = ""] of wrong) {
-    const verdict = check(id, whole(answer));
-    expect(verdict, answer).toMatchObject({ result: "wrong", kind });
-    if (verdict.result !== "wrong") continue;
-    expect([verdict.message, ...verdict.details].join("\n"), answer).toContain(says);
-    const hasState = given ? kind !== "forbidden" : id === "12" || /more/.test(verdict.message);
-    if (hasState) expect(verdict.trace, answer).not.toEqual([]);
-    expect(structuredClone(verdict)).toEqual(verdict);
-  }
-});
+sampled(EXERCISES, ({ id }) => id === "8" || id === "12")(
+  "exercise $id: right answers pass, and wrong ones fail",
+  async (exercise) => {
+    const { id } = exercise;
+    const given = givenIn(exercise);
+    const ofBook = ANSWERS.find((each) => each.exercise === id)?.answer ?? "";
+    const { right = [], wrong = [] } = OTHER_ANSWERS[id] ?? {};
+    const whole = (text: string) => (given ? `${given.split("==")[0]}== ${text}` : text);
+    for (const answer of [ofBook, ...right.map(whole)])
+      expect(check(id, answer), answer).toMatchObject({ result: "right" });
+    if (given) expect(check(id, given)).toMatchObject({ result: "wrong" });
+    for (const [answer, kind, says = ""] of wrong) {
+      const verdict = check(id, whole(answer));
+      expect(verdict, answer).toMatchObject({ result: "wrong", kind });
+      if (verdict.result !== "wrong") continue;
+      expect([verdict.message, ...verdict.details].join("\n"), answer).toContain(says);
+      const hasState = given ? kind !== "forbidden" : id === "12" || /more/.test(verdict.message);
+      if (hasState) expect(verdict.trace, answer).not.toEqual([]);
+      expect(structuredClone(verdict)).toEqual(verdict);
+    }
+  },
+);
 
 nightly.each([
   ["Acks", ACKS, "AcksNext", logs(3, 4, 2)],
