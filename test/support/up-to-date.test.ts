@@ -32,7 +32,7 @@ test.each([
   expect(await lockstep("model --list")).toMatchObject({ exitCode: 0 });
 });
 
-test("the library refuses to load from a stale build", async () => {
+test("the library does not load from a stale build", async () => {
   const undo = breakVote();
   expect((await node("dist/src/check.js")).stderr).toContain(
     "src/core/rules.ts has changed. Run npm run build",

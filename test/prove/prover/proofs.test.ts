@@ -162,7 +162,7 @@ sampled(proofNames(), (name) => name === "Raft")(
   },
 );
 
-// `npm test` has TLC evaluate the axioms and the lemmas for three servers: against-tlc.test.ts.
+// `.ci/run` has TLC evaluate the axioms and the lemmas for three servers: against-tlc.test.ts.
 nightly("TLC finds the axioms true for up to four servers", async () => {
   const output = await outputOfTlc(
     `EXTENDS Naturals

@@ -25,7 +25,7 @@ const areSeedsGiven = process.env.LOCKSTEP_RANDOM_MODELS !== undefined;
 const [FIRST = 1, LAST = FIRST] = SEEDS.split("-").map(Number);
 /** TLC leaks threads and memory, so one JVM runs at most this many models. */
 const BATCH = 500;
-/** `npm test` takes the first models of the first batch. */
+/** `.ci/run` takes the first models of the first batch. */
 const TAKEN = isLong || areSeedsGiven ? BATCH : 25;
 const STARTS = Array.from(
   { length: Math.ceil((LAST - FIRST + 1) / BATCH) },

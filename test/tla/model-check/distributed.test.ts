@@ -120,7 +120,7 @@ function losingJava(times: number): string {
 
 describe.skipIf(typeof checker === "string")("two workers", () => {
   // TLC gives all work to the first worker, and a small search may end before the second joins. It
-  // is then run again with eight times the states. `npm test` runs the next test instead.
+  // is then run again with eight times the states. `.ci/run` runs the next test instead.
   nightly(
     "find the states that one process finds",
     async () => {
