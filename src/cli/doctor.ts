@@ -1,9 +1,8 @@
 /** `lockstep doctor`: what is on this machine, what is missing, and how to get it. */
 
-import { execFile } from "node:child_process";
-import { promisify } from "node:util";
 import { cacheFolder, type Environment, findProgram } from "../support/environment.ts";
 import { EnvironmentError } from "../support/environment-error.ts";
+import { runChild } from "../support/processes/children.ts";
 import { sha256Of } from "../tla/setup/download.ts";
 import { locateJava } from "../tla/setup/java.ts";
 import { findTlc, TLC } from "../tla/setup/tlc.ts";
@@ -13,8 +12,6 @@ import { version } from "./dispatch.ts";
 import { jsonText, mark, styled } from "./io.ts";
 import { JSON_OPTION, parseFlags } from "./option-table.ts";
 import { webAssemblyZ3 } from "./z3.ts";
-
-const run = promisify(execFile);
 
 const HELP = `Checks what lockstep needs on this machine, and says how to get what is missing.
 
@@ -147,7 +144,7 @@ async function optional(
   const file = findProgram(program, env);
   if (file === undefined) return absent(name, without, `Install ${name}, if you need it.`);
   try {
-    const { stdout } = await run(file, [...args], { env: { ...env }, timeout: 20_000 });
+    const { stdout } = await runChild(file, [...args], { env: { ...env }, timeout: 20_000 });
     return here(name, `${/\d+(?:\.\d+)+/.exec(stdout)?.[0] ?? "here"}, ${file}`);
   } catch {
     return absent(name, `${file} does not run; ${without}`, `Install ${name}, if you need it.`);

@@ -1,4 +1,3 @@
-import type { ChildProcess } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -71,20 +70,4 @@ function createTemporaryFolder(prefix: string): string {
       `No temporary folder can be made in ${tmpdir()} (${reasonOf(error)}): make room there, or set TMPDIR to a folder that can be written.`,
     );
   }
-}
-
-/**
- * Kills a child when this process exits, before the scratch folders that it writes to are removed.
- *
- * @returns a function that kills it earlier, and waits for it to end
- */
-export function killAtExit(child: ChildProcess): () => Promise<void> {
-  const kill = (): void => void child.kill("SIGKILL");
-  process.prependOnceListener("exit", kill);
-  child.once("close", () => process.removeListener("exit", kill));
-  const closed = new Promise((resolve) => child.once("close", resolve));
-  return async () => {
-    kill();
-    await closed;
-  };
 }

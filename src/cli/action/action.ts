@@ -1,5 +1,4 @@
 /** One step of a workflow that uses `action.yml`. It runs `check` or `fuzz`, and keeps the reports. */
-import { spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { appendFileSync, readFileSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -7,6 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { sarifReport, stoppedResult } from "../../../trace-check/index.ts";
 import { statsOf } from "../../support/folders.ts";
+import { runChildSync } from "../../support/processes/children.ts";
 import { withoutRunnerCommands } from "../../support/runner-commands.ts";
 import { EXIT, exitCodeOf, messageOf } from "../command.ts";
 import { version } from "../dispatch.ts";
@@ -50,7 +50,7 @@ function runStep(inputs: Inputs, temporary: string): number {
   const sarifDraft = join(temporary, `lockstep-${randomUUID()}`);
   // In a process of its own, so that a crash is reported too.
   const args = [fileURLToPath(import.meta.url), ...argumentsOf(inputs, sarifDraft)];
-  const { status, signal } = spawnSync(process.execPath, args, { stdio: "inherit" });
+  const { status, signal } = runChildSync(process.execPath, args, { stdio: "inherit" });
   if (signal !== null) console.error(`lockstep: the signal ${signal} has ended the command.`);
   else if (isWritten(sarifDraft))
     writeOut(join(inputs.reports, SARIF), readFileSync(sarifDraft), REMEDY);

@@ -1,9 +1,8 @@
 /** What a user waits for: the whole process of `lockstep check`, on what `lockstep fuzz` writes. */
-import { execFile } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { builtProgram } from "../../fuzz/cluster/processes/programs.ts";
+import { runChild } from "../../support/processes/children.ts";
 import { type Bench, type Figure, figure, sized } from "./benchmark.ts";
 import { alternating, medianOf, medianRatio, secondsOfParsing } from "./measuring.ts";
 
@@ -48,12 +47,7 @@ export async function measureProcess(bench: Bench): Promise<readonly Figure[]> {
 /** @throws Error unless the command ends with exit code 0 */
 async function cpuSecondsOf(args: readonly string[]): Promise<number> {
   const program = builtProgram(import.meta.url, "../main");
-  const { stderr } = await promisify(execFile)(process.execPath, [
-    "--import",
-    CPU_AT_EXIT,
-    program,
-    ...args,
-  ]);
+  const { stderr } = await runChild(process.execPath, ["--import", CPU_AT_EXIT, program, ...args]);
   const { user, system }: NodeJS.CpuUsage = JSON.parse(stderr.slice(stderr.lastIndexOf("\n")));
   return (user + system) / 1e6;
 }

@@ -1,9 +1,8 @@
 /** Explores models alternately with the compiled engine and with TLC on one worker. */
-import { execFile } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { builtProgram } from "../../fuzz/cluster/processes/programs.ts";
+import { runChild } from "../../support/processes/children.ts";
 import { locateModelChecker, type ModelChecker } from "../../tla/model-check/check-model.ts";
 import { folderOf, type Model, readManifest } from "../../tla/model-check/manifest.ts";
 import { runTlc, type TlcRun } from "../../tla/model-check/run-tlc.ts";
@@ -147,7 +146,7 @@ async function byEngine(
   const options = ["--engine", "compiled", "--workers", String(workers), "--json"];
   // It fails unless the model has the expected result.
   const args = ["--import", SIZE_AT_EXIT, program, "model", ...words, ...options];
-  const { stdout, stderr } = await promisify(execFile)(process.execPath, args);
+  const { stdout, stderr } = await runChild(process.execPath, args);
   const bytes = 1024 * Number(stderr.slice(stderr.lastIndexOf("\n")));
   return { ...JSON.parse(stdout).models[0], bytes };
 }

@@ -1,7 +1,6 @@
 /** What the benchmarks measure with. */
-import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { promisify } from "node:util";
+import { runChild } from "../../support/processes/children.ts";
 import type { Bench } from "./benchmark.ts";
 
 /** The median. NaN for an empty list. */
@@ -31,7 +30,7 @@ export function startCpuClock(): () => number {
 
 /** Runs a program to its end. @returns the JSON that it printed */
 export async function resultOf<Result>(program: string, args: readonly string[]): Promise<Result> {
-  const { stdout } = await promisify(execFile)(program, [...args]);
+  const { stdout } = await runChild(program, [...args]);
   return JSON.parse(stdout);
 }
 

@@ -1,7 +1,7 @@
-import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
+import type { Readable } from "node:stream";
 import { builtProgram } from "../../fuzz/cluster/processes/programs.ts";
-import { killAtExit } from "../../support/scratch.ts";
+import { killChild, startChild } from "../../support/processes/children.ts";
 import { type Benchmark, figure, sized } from "./benchmark.ts";
 import { MAX_DISK_MIB, MIB } from "./hour/figures.ts";
 import { repeat, secondsOf } from "./measuring.ts";
@@ -43,14 +43,14 @@ export const restartBenchmark: Benchmark = {
 /** Runs a server until it has executed the commands and printed its result. Then kills it. */
 async function run(folder: string, commands: number): Promise<RestartRun> {
   const program = builtProgram(import.meta.url, "restart-run");
-  const child = spawn(process.execPath, [program, folder, String(commands)], {
+  const child = startChild(process.execPath, [program, folder, String(commands)], {
     stdio: ["ignore", "pipe", "inherit"],
   });
-  const kill = killAtExit(child);
   try {
-    for await (const line of createInterface({ input: child.stdout })) return JSON.parse(line);
+    for await (const line of createInterface({ input: child.stdout as Readable }))
+      return JSON.parse(line);
     throw new Error("the server ended by itself");
   } finally {
-    await kill();
+    await killChild(child);
   }
 }

@@ -1,10 +1,10 @@
 /** Opens a report in the user's browser. */
-import { spawn } from "node:child_process";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TraceToCheck } from "../../../trace-check/index.ts";
 import type { Environment } from "../../support/environment.ts";
+import { startForUser } from "../../support/processes/children.ts";
 import { embeddedSteps } from "../../teach/explorer/model/embedded.ts";
 import { emptyPage, withTrace } from "../explore/page-text.ts";
 import type { Report } from "./reports.ts";
@@ -22,11 +22,7 @@ export function temporaryReportPath(): string {
  */
 export async function openAddress(address: string, env: Environment): Promise<boolean> {
   const [program, ...args] = opener(env);
-  const child = spawn(program, [...args, address], {
-    detached: true,
-    stdio: "ignore",
-    env: { ...env },
-  });
+  const child = startForUser(program, [...args, address], { ...env });
   const isStarted = await new Promise<boolean>((resolve) => {
     child.once("spawn", () => resolve(true));
     child.once("error", () => resolve(false));

@@ -1,18 +1,17 @@
-/**
- * A worker process that makes runs. A thread would not do: it could not end its adapter when the
- * main process is killed.
- */
-import { type ChildProcess, fork } from "node:child_process";
+/** A worker process that makes runs. */
+import type { ChildProcess } from "node:child_process";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { AdapterError } from "../../fuzz/adapter/protocol.ts";
 import type { Runner } from "../../fuzz/sim/search/search.ts";
 import { packageFolder } from "../../support/environment.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
+import { startChild } from "../../support/processes/children.ts";
 import { FUZZ_WORKER, SINGLE_FILE } from "../../support/single-file.ts";
 import type { Job, Reply, WorkerMessage } from "./worker.ts";
 
-function workerProgram(): string | URL {
-  if (SINGLE_FILE !== null) return new URL(import.meta.url);
+function workerProgram(): string {
+  if (SINGLE_FILE !== null) return fileURLToPath(import.meta.url);
   return join(packageFolder(), "dist", "src", "cli", "fuzz", "worker.js");
 }
 
@@ -29,10 +28,9 @@ export class WorkerProcess<Result> {
 
   constructor(job: Job) {
     this.#hasAdapter = job.kind === "adapter";
-    this.#child = fork(workerProgram(), [FUZZ_WORKER], {
+    this.#child = startChild(process.execPath, [workerProgram(), FUZZ_WORKER], {
       serialization: "advanced",
       stdio: ["ignore", "ignore", "inherit", "ipc"],
-      execArgv: [],
     });
     this.#child.on("message", (reply: Reply<Result>) => {
       if ("result" in reply) this.#waiting?.resolve(reply.result);

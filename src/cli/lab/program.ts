@@ -1,8 +1,8 @@
 /** Starts a student's code. It is compiled once, although restarts need many processes. */
-import { spawnSync } from "node:child_process";
 import { chownSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { ChildAdapter } from "../../fuzz/adapter/child.ts";
+import { ANSWER_MILLISECONDS, runChildSync } from "../../support/processes/children.ts";
 import { makeScratchFolder } from "../../support/scratch.ts";
 import { LANGUAGES } from "../../teach/lab/languages.ts";
 import type { Program } from "../../teach/lab/tests.ts";
@@ -84,8 +84,8 @@ function pythonCommand(cwd: string, env: CommandIo["env"], user: User | undefine
   const { command } = LANGUAGES.python;
   const [name = "", script] = command.split(" ");
   const ask = ["-c", "import sys; print(sys.executable)"];
-  const options = { cwd, env: { ...env }, encoding: "utf8", ...user?.ids } as const;
-  const path = spawnSync(name, ask, options).stdout?.trim();
+  const options = { cwd, env: { ...env }, timeout: ANSWER_MILLISECONDS, ...user?.ids };
+  const path = runChildSync(name, ask, options).stdout?.trim();
   return path && existsSync(path) ? `${quoted(path)} ${script}` : command;
 }
 

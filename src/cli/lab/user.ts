@@ -1,9 +1,9 @@
 /** The account under which `lab grade --user` runs the students' code. */
-import { spawnSync } from "node:child_process";
 import { chmodSync, chownSync, mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Environment } from "../../support/environment.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
+import { askSystem } from "../../support/processes/children.ts";
 import { badInput } from "../command.ts";
 
 export interface User {
@@ -14,7 +14,7 @@ export interface User {
 
 /** Looks the account up. @throws if there is none, or this process cannot run programs under it */
 export function userNamed(name: string, { PATH, LANG }: Environment): User {
-  const { stdout, error } = spawnSync("getent", ["passwd", "--", name], { encoding: "utf8" });
+  const { stdout, error } = askSystem("getent", ["passwd", "--", name]);
   if (error !== undefined)
     throw new EnvironmentError("--user needs Linux, and its program getent. Grade in a container.");
   const [, , uid, gid, , home] = stdout.split(":");

@@ -2,7 +2,6 @@
  * The two pipes of an adapter, used without the event loop. A short call and its answer cost much
  * less this way, and a search waits for an answer after every few moves.
  */
-import { spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync, writeSync } from "node:fs";
 import { Socket } from "node:net";
@@ -10,6 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { StringDecoder } from "node:string_decoder";
 import { Worker } from "node:worker_threads";
+import { askSystem } from "../../support/processes/children.ts";
 
 /** No text in UTF-8 has this byte. */
 const WAKE_UP = 0xff;
@@ -58,7 +58,7 @@ export class BlockingPipe {
     try {
       folder = mkdtempSync(join(tmpdir(), "lockstep-pipe-"));
       const paths = [join(folder, "calls"), join(folder, "answers")] as const;
-      if (spawnSync("mkfifo", paths).status !== 0) return null;
+      if (askSystem("mkfifo", paths).status !== 0) return null;
       pipe = new BlockingPipe(...paths);
       await once(pipe.#waker, "message");
       pipe.#waker.unref();

@@ -1,8 +1,9 @@
 /** An adapter in a process of its own. */
-import { type ChildProcessByStdio, spawn, spawnSync } from "node:child_process";
+import type { ChildProcessByStdio } from "node:child_process";
 import { once } from "node:events";
 import type { Readable, Writable } from "node:stream";
 import { setImmediate as yieldToEventLoop } from "node:timers/promises";
+import { killChild, startChild } from "../../support/processes/children.ts";
 import { readAnswer } from "./answer.ts";
 import type { BlockingPipe } from "./blocking-pipe.ts";
 import { type Adapter, AdapterError, excerpt } from "./protocol.ts";
@@ -21,7 +22,6 @@ const TRIAL_SECONDS = 2;
 const CLEAN_UP_SECONDS = 2;
 /** How long to wait for the pipes of an adapter that has ended. */
 const LAST_OUTPUT_MILLISECONDS = 250;
-const IS_WINDOWS = process.platform === "win32";
 
 /** How to start an adapter, and how long to wait for it. */
 export interface ChildOptions {
@@ -175,8 +175,7 @@ export class ChildAdapter implements Adapter {
     this.#child = null;
     this.#pendingError = null;
     clearTimeout(this.#timer);
-    process.off("exit", this.close);
-    killTree(child?.pid);
+    if (child !== null) void killChild(child);
     this.#pipe?.close();
     this.#pipe = null;
     if (child === null) return;
@@ -190,16 +189,14 @@ export class ChildAdapter implements Adapter {
   #start(): Child {
     const { command, cwd, env, seconds, startSeconds = 6 * seconds } = this.#options;
     const { startAdvice = `Check the command: ${command}` } = this.#options;
-    // In a process group of its own, so that one signal ends all that the shell has started.
-    const child = spawn(command, {
+    const child = startChild(command, [], {
       shell: true,
-      detached: !IS_WINDOWS,
+      detached: true,
       cwd,
       env: { ...env },
       ...this.#options.user,
       stdio: [this.#pipe?.readingEnd ?? "pipe", this.#pipe?.writingEnd ?? "pipe", "pipe"],
     }) as Child;
-    process.on("exit", this.close);
     this.#hasAnswered = false;
     this.#partialLine = "";
     this.#setTimeout(startSeconds);
@@ -219,10 +216,9 @@ export class ChildAdapter implements Adapter {
       else this.#fail(`The adapter ended ${how} before its first answer. ${startAdvice}`);
     };
     child.on("close", reportEnd);
-    // A descendant could hold the pipes open. One that has left the group outlives the signal.
+    // A descendant that has escaped could hold the pipes open.
     child.on("exit", (code, signal) => {
       if (child !== this.#child) return;
-      killTree(child.pid);
       setTimeout(() => setImmediate(reportEnd, code, signal), LAST_OUTPUT_MILLISECONDS).unref();
     });
     return child;
@@ -335,15 +331,4 @@ function isAnswer(line: string): boolean {
 
 function isSuccess(answer: string | AdapterError): boolean {
   return typeof answer === "string" && !/"error"\s*:\s*"[^"]/i.test(answer);
-}
-
-/** Kills a process that leads its own group, and its descendants. */
-export function killTree(pid: number | undefined): void {
-  if (pid === undefined) return;
-  try {
-    if (IS_WINDOWS) spawnSync("taskkill", ["/pid", String(pid), "/t", "/f"]);
-    else process.kill(-pid, "SIGKILL");
-  } catch {
-    // All of them have ended already.
-  }
 }

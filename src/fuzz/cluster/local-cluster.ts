@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { freePorts, Network } from "./network/network.ts";
-import { builtProgram, Reaper } from "./processes/programs.ts";
+import { builtProgram } from "./processes/programs.ts";
 import { type ServerConfig, ServerProcess } from "./processes/server-process.ts";
 
 export interface LocalClusterOptions {
@@ -28,7 +28,6 @@ export class LocalCluster {
   readonly clusterId: string;
   readonly #options: LocalClusterOptions;
   readonly #ports: ReadonlyMap<string, PortPair>;
-  readonly #reaper = new Reaper();
   /** All servers that were ever started. */
   readonly #processes = new Map<string, ServerProcess>();
   /** The servers that are members, or are about to join. */
@@ -134,7 +133,6 @@ export class LocalCluster {
   /** Kills what still runs, and ends the network. */
   async close(): Promise<void> {
     await Promise.all([...this.#processes.values()].map((server) => server.kill()));
-    this.#reaper.close();
     await this.network.close();
   }
 
@@ -153,7 +151,6 @@ export class LocalCluster {
       program: program ?? builtProgram(import.meta.url, "processes/server-program"),
       configFile: this.#configure(id),
       logFile: join(folder, "logs", `${id}.log`),
-      reaper: this.#reaper,
       onCrash,
     });
     this.#processes.set(id, server);

@@ -1,9 +1,9 @@
 /** Builds host.go with the user's Raft. Go's overlay keeps every change out of the user's folder. */
-import { execFile } from "node:child_process";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, sep } from "node:path";
 import { readPackageFile } from "../../support/environment.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
+import { runChild } from "../../support/processes/children.ts";
 import { goFilesIn, SolutionError } from "./solution.ts";
 
 type Env = Readonly<Record<string, string | undefined>>;
@@ -128,11 +128,11 @@ function buildError(folder: string, output: string): Error {
 }
 
 function runGo(args: readonly string[], cwd: string, env: Env) {
-  return new Promise<{ stdout: string; error: string | null }>((resolve, reject) => {
-    execFile("go", args, { cwd, env: { ...env, PWD: cwd } }, (error, stdout, stderr) => {
-      if (error?.code === "ENOENT")
-        reject(new EnvironmentError("--labrpc needs Go. Install it, and put go on the PATH."));
-      else resolve({ stdout, error: error && (stderr || error.message) });
-    });
-  });
+  return runChild("go", args, { cwd, env: { ...env, PWD: cwd } }).then(
+    ({ stdout }) => ({ stdout, error: null }),
+    ({ code, stdout, stderr, message }): { stdout: string; error: string } => {
+      if (code !== "ENOENT") return { stdout, error: stderr || message };
+      throw new EnvironmentError("--labrpc needs Go. Install it, and put go on the PATH.");
+    },
+  );
 }

@@ -1,6 +1,6 @@
 /** cvc5, which shares no code with z3. It gets the same scripts, for `lockstep prove --recheck`. */
-import { execFile } from "node:child_process";
 import { EnvironmentError } from "../../support/environment-error.ts";
+import { runChild } from "../../support/processes/children.ts";
 import type { Obligation } from "./obligations.ts";
 import { fileOf, scriptOf } from "./script.ts";
 
@@ -28,13 +28,11 @@ export function confirmsAxiom(cvc5: string, script: string): Promise<boolean> {
 /** @throws EnvironmentError if the program gives no verdict */
 async function refutes(cvc5: string, script: string, searches: readonly string[][]) {
   for (const search of searches) {
-    const output = await new Promise<string>((resolve) => {
-      const child = execFile(cvc5, ["--lang=smt2", ...search], (error, stdout, stderr) =>
-        resolve(stdout.trim() || stderr.trim() || (error?.message ?? "no output")),
-      );
-      // A program that cannot start, or ends early, is reported by its output.
-      child.stdin?.on("error", () => {}).end(fileOf(script));
-    });
+    // A program that cannot start, or ends early, is reported by its output.
+    const { stdout, stderr, message } = await runChild(cvc5, ["--lang=smt2", ...search], {
+      input: fileOf(script),
+    }).catch((error) => error);
+    const output: string = stdout?.trim() || stderr?.trim() || (message ?? "no output");
     if (output === "unsat") return true;
     if (/^(sat|unknown( \(\w+\))?)$/.test(output)) continue;
     throw new EnvironmentError(

@@ -1,9 +1,10 @@
 /** z3, in a process of its own. */
-import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { packageFolder } from "../../support/environment.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
+import { killChild, startChild } from "../../support/processes/children.ts";
 
 export type Z3Command = readonly [program: string, ...args: string[]];
 
@@ -52,7 +53,7 @@ export class Solver {
   #onAnswer = (): void => {};
 
   constructor([program, ...args]: Z3Command) {
-    const child = spawn(program, args);
+    const child = startChild(program, args);
     this.#child = child;
     this.#ended = new Promise((resolve) => child.on("close", () => resolve()));
     const recordError = (text: unknown) => {
@@ -101,7 +102,6 @@ export class Solver {
 
   /** Ends the process. */
   async close(): Promise<void> {
-    if (this.#child.pid !== undefined) this.#child.kill("SIGKILL");
-    await this.#ended;
+    await killChild(this.#child);
   }
 }

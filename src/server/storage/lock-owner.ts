@@ -1,8 +1,8 @@
 /** Who has the lock of a folder, and whether that process still runs. */
-import { spawnSync } from "node:child_process";
 import { createHash, randomBytes } from "node:crypto";
 import { closeSync, existsSync, openSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
+import { askSystem } from "../../support/processes/children.ts";
 import { codeOf } from "./files.ts";
 
 /** What a lock file says. Earlier releases read the same three fields. */
@@ -73,8 +73,10 @@ export async function livingOwner(owner: Owner, path: string): Promise<string | 
  */
 export function lockInKernel(descriptor: number, kind: "-x" | "-s"): "taken" | "busy" | "unknown" {
   if (process.platform !== "linux") return "unknown";
-  const { status, stderr } = spawnSync("flock", [kind, "-n", "3"], {
+  const { status, stderr } = askSystem("flock", [kind, "-n", "3"], {
     stdio: ["ignore", "ignore", "pipe", descriptor],
+    // A slow disk must not make a held lock look unknown.
+    timeout: 0,
   });
   if (status === 0) return "taken";
   // BusyBox exits with 1 after any error too, but then it prints a message.
@@ -175,7 +177,7 @@ export function startFromSystemTool(pid: number): string | null {
       : ["ps", "-o", "lstart=", "-p", String(pid)];
   // The output depends on the caller's time zone and language.
   const env = { ...process.env, TZ: "UTC", LC_ALL: "C" };
-  const { status, stdout } = spawnSync(program as string, args, { encoding: "utf8", env });
+  const { status, stdout } = askSystem(program as string, args, { env });
   const start = stdout?.trim().replaceAll(/\s+/g, "-") ?? "";
   return status === 0 && start !== "" ? start : null;
 }

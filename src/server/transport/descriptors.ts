@@ -1,6 +1,6 @@
-import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import type { Socket } from "node:net";
+import { askSystem } from "../../support/processes/children.ts";
 
 /** Clients get none of the last quarter of the descriptors, within these bounds. */
 const MIN_RESERVED_DESCRIPTORS = 96;
@@ -75,7 +75,7 @@ function limitInProc(): number | null {
 /** For systems without `/proc`. A child has the limit of its parent. */
 function limitOfShell(): number | null {
   try {
-    const { stdout } = spawnSync("/bin/sh", ["-c", "ulimit -n"], { encoding: "utf8" });
+    const { stdout } = askSystem("/bin/sh", ["-c", "ulimit -n"]);
     return Number(stdout) > 0 ? Number(stdout) : null;
   } catch {
     return null;

@@ -1,12 +1,9 @@
 /** SANY, TLA+'s parser, run from TLC's jar: it resolves a spec and writes it as XML. */
-import { execFile } from "node:child_process";
 import { basename, delimiter, dirname, join, resolve } from "node:path";
-import { promisify } from "node:util";
 import { packageFolder } from "../../support/environment.ts";
+import { runChild } from "../../support/processes/children.ts";
 import { makeScratchFolder } from "../../support/scratch.ts";
 import { JvmPool } from "../setup/jvm-pool.ts";
-
-const execute = promisify(execFile);
 
 /** SANY rejected the spec. The message is SANY's. */
 export class ParseError extends Error {
@@ -37,7 +34,7 @@ async function run(
   try {
     const { java = "java", jar } = options;
     const classPath = jar.split(delimiter).map((each) => resolve(each));
-    return await execute(
+    return await runChild(
       basename(java) === java ? java : resolve(java),
       [`-Djava.io.tmpdir=${resolve(folder)}`, "-cp", classPath.join(delimiter), ...args],
       { cwd: folder, maxBuffer: 512 * 1024 * 1024 },

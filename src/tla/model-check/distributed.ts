@@ -2,13 +2,14 @@
  * TLC's distributed mode: one server holds the states, and workers on any machine explore them. It
  * checks only invariants, and ignores all other properties.
  */
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { type AddressInfo, createServer } from "node:net";
 import { delimiter, join } from "node:path";
-import { killAtExit, withScratchFolder } from "../../support/scratch.ts";
+import { killChild, startChild } from "../../support/processes/children.ts";
+import { withScratchFolder } from "../../support/scratch.ts";
 import { parseConfiguration } from "../compiler/configuration.ts";
 import { specFolders } from "../setup/spec-folders.ts";
 import type { TlcJob } from "../setup/start-tlc.ts";
@@ -103,20 +104,20 @@ function crashedAtEnd({ result, problem }: TlcReport): boolean {
 }
 
 async function runOnce(run: DistributedRun, scratch: string): Promise<TlcReport> {
-  const kills: (() => Promise<void>)[] = [];
+  const workers: ChildProcess[] = [];
   const onMessage = ({ code }: TlcMessage): void => {
     if (code === TLC_CODE.workerRegistered) run.onWorker?.();
     if (code !== TLC_CODE.serverReady) return;
     run.onReady?.();
     for (let number = 1; number <= run.workers; number++) {
       const folder = join(scratch, `worker-${number}`);
-      kills.push(killAtExit(startWorker(run, THREADS_PER_LOCAL_WORKER, folder)));
+      workers.push(startWorker(run, THREADS_PER_LOCAL_WORKER, folder));
     }
   };
   try {
     return await reportOn(serverJob(run), { ...run, onMessage });
   } finally {
-    await Promise.all(kills.map((kill) => kill()));
+    await Promise.all(workers.map(killChild));
   }
 }
 
@@ -132,7 +133,6 @@ export async function joinDistributed(
 ): Promise<number | null> {
   return await withScratchFolder("lockstep-worker-", async (scratch) => {
     const worker = startWorker({ ...checker, server }, threads, scratch, "shown");
-    killAtExit(worker);
     await once(worker, "exit");
     return worker.exitCode;
   });
@@ -145,7 +145,7 @@ function startWorker(
   output: "shown" | "hidden" = "hidden",
 ): ChildProcess {
   mkdirSync(folder, { recursive: true });
-  const worker = spawn(
+  const worker = startChild(
     java,
     [
       "-XX:+UseParallelGC",

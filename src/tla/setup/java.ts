@@ -1,9 +1,8 @@
 /** Finds Java, which TLC runs on, and javac, which the checker's Java module needs. */
-import { execFile } from "node:child_process";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { type Environment, findProgram, isExecutable } from "../../support/environment.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
+import { runChild } from "../../support/processes/children.ts";
 
 /** The oldest Java that TLC 2.18 runs on. */
 export const OLDEST_JAVA = 11;
@@ -54,7 +53,7 @@ function findTool(name: "java" | "javac", env: Environment): string | undefined 
 
 async function versionOf(java: string, env: Environment): Promise<string | undefined> {
   try {
-    const { stderr, stdout } = await promisify(execFile)(java, ["-version"], {
+    const { stderr, stdout } = await runChild(java, ["-version"], {
       env: { ...env },
       timeout: 20_000,
     });

@@ -1,7 +1,8 @@
 /** A pool of warm JVMs. Starting a JVM takes longer than a small job. */
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { delimiter } from "node:path";
-import { killAtExit, makeScratchFolder } from "../../support/scratch.ts";
+import { killChild, startChild } from "../../support/processes/children.ts";
+import { makeScratchFolder } from "../../support/scratch.ts";
 
 export interface JvmOptions {
   readonly java: string;
@@ -87,7 +88,6 @@ class WarmJvm {
   readonly isReady: Promise<boolean>;
   readonly #scratch = makeScratchFolder("lockstep-jvm-");
   readonly #child: ChildProcess;
-  readonly #kill: () => Promise<void>;
   readonly #closed: Promise<null>;
   readonly #timeoutMilliseconds: number | undefined;
   #listener: Listener | undefined;
@@ -96,9 +96,8 @@ class WarmJvm {
     const { folder } = this.#scratch;
     const classes = ["-cp", classPath.join(delimiter)];
     const args = [...flags, `-Djava.io.tmpdir=${folder}`, ...classes, program];
-    const child = spawn(java, args, { cwd: folder, stdio: "pipe" });
+    const child = startChild(java, args, { cwd: folder, stdio: "pipe" });
     this.#child = child;
-    this.#kill = killAtExit(child);
     this.#timeoutMilliseconds = timeoutMilliseconds;
     this.#closed = new Promise((resolve) => child.once("close", () => resolve(null)));
     // A process that cannot start also emits "close", which is handled above.
@@ -121,7 +120,8 @@ class WarmJvm {
   /** The code of the job. If the JVM ends first, it is the JVM's exit code, or null after a kill. */
   async run(line: string, listener: Listener): Promise<number | null> {
     const timeout = this.#timeoutMilliseconds;
-    const timer = timeout === undefined ? undefined : setTimeout(this.#kill, timeout);
+    const timer =
+      timeout === undefined ? undefined : setTimeout(() => killChild(this.#child), timeout);
     this.#keepProcessAlive({ isAlive: true });
     this.#child.stdin?.write(`${line}\n`);
     const end = await this.#until(END, listener);
@@ -161,7 +161,7 @@ class WarmJvm {
   async end(): Promise<void> {
     // Node must not exit while it waits for the JVM to end.
     this.#keepProcessAlive({ isAlive: true });
-    await this.#kill();
+    await killChild(this.#child);
     await this.#scratch.remove();
   }
 

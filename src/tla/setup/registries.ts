@@ -1,11 +1,10 @@
 /** The ways to get a file from a registry or its mirror: Node's fetch, curl, or the registry's client. */
-import { execFile } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { unescape as unescapeUrl } from "node:querystring";
-import { promisify } from "node:util";
 import { type Environment, findProgram } from "../../support/environment.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
+import { runChild } from "../../support/processes/children.ts";
 import { makeScratchFolder } from "../../support/scratch.ts";
 import { type Download, download } from "./download.ts";
 
@@ -108,9 +107,7 @@ export async function fetchBy(
     const file = join(scratch.folder, fileName);
     const { command, args, shell } = invocationOf(program, argumentsFor(file));
     const options = { env: { ...env }, shell, timeout: FALLBACK_MILLISECONDS };
-    const running = promisify(execFile)(command, args, options);
-    running.child.stdin?.on("error", () => {}).end(input);
-    await running;
+    await runChild(command, args, { ...options, input });
     return await readFile(file);
   } catch (error) {
     throw new EnvironmentError(`${program} failed: ${withoutLogins(lastLine(error))}`);

@@ -1,8 +1,8 @@
 /** Starts TLC, in a warm JVM if possible and otherwise in a new one. No other file starts it. */
-import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { delimiter, join } from "node:path";
-import { killAtExit, withScratchFolder } from "../../support/scratch.ts";
+import { killChild, startChild } from "../../support/processes/children.ts";
+import { withScratchFolder } from "../../support/scratch.ts";
 import type { Listener } from "./jvm-pool.ts";
 import type { TlcInvocation, TlcPool } from "./tlc-pool.ts";
 
@@ -62,11 +62,14 @@ export async function startTlc<Result>(
       ...job.arguments,
     ];
     const reader = newReader();
-    const child = spawn(job.java, args, { cwd: job.folder, stdio: ["ignore", "pipe", "pipe"] });
-    const kill = killAtExit(child);
+    const child = startChild(job.java, args, {
+      cwd: job.folder,
+      stdio: ["ignore", "pipe", "pipe"],
+    });
+    const kill = () => killChild(child);
     const timer = job.timeoutMilliseconds && setTimeout(kill, job.timeoutMilliseconds);
-    child.stdout.setEncoding("utf8").on("data", (text: string) => reader.onText(text));
-    child.stderr.setEncoding("utf8").on("data", (text: string) => reader.onError(text));
+    child.stdout?.setEncoding("utf8").on("data", (text: string) => reader.onText(text));
+    child.stderr?.setEncoding("utf8").on("data", (text: string) => reader.onError(text));
     await once(child, "close").finally(() => clearTimeout(timer));
     return reader.report(child.exitCode);
   });

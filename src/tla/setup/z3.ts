@@ -1,11 +1,10 @@
 /** Finds a native z3, or fetches one into the cache folder. It is five times as fast as WebAssembly. */
-import { execFile } from "node:child_process";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { promisify } from "node:util";
 import { cacheFolder, type Environment, findProgram } from "../../support/environment.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
 import { makeCacheFolder, statsOf } from "../../support/folders.ts";
+import { runChild } from "../../support/processes/children.ts";
 import { codeOf } from "../../support/system-error.ts";
 import { sha256Of } from "./download.ts";
 import { fetchZ3, indexPageOfZ3, Z3_BUILDS, Z3_VERSION, type Z3Build } from "./z3-wheel.ts";
@@ -97,7 +96,7 @@ export async function locateNativeZ3(options: Z3Options): Promise<NativeZ3> {
 /** The version of a z3, such as "5.3.0". Undefined if the program does not run, or is not z3. */
 export async function versionOfZ3(program: string): Promise<string | undefined> {
   try {
-    const { stdout } = await promisify(execFile)(program, ["--version"], { timeout: 20_000 });
+    const { stdout } = await runChild(program, ["--version"], { timeout: 20_000 });
     return /^Z3 version (\S+)/.exec(stdout)?.[1];
   } catch {
     return undefined;

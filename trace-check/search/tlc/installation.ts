@@ -1,12 +1,10 @@
-import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { mkdtemp, readFile, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { cacheFolder, type Environment, packageFolder } from "../../../src/support/environment.ts";
 import { makeCacheFolder } from "../../../src/support/folders.ts";
-import { killAtExit } from "../../../src/support/scratch.ts";
+import { runChild } from "../../../src/support/processes/children.ts";
 import { locateJava, locateTlc } from "../../../src/tla/setup/tlc.ts";
 import { EngineError } from "../steps/engine.ts";
 
@@ -48,9 +46,7 @@ export async function compileTraceData(installation: TlcInstallation): Promise<s
   const unfinished = await mkdtemp(join(cacheFolder, "compiling-"));
   try {
     const args = ["-nowarn", "-cp", jar, "-d", unfinished, source];
-    const compiling = promisify(execFile)(javac, args, { timeout: 60_000, killSignal: "SIGKILL" });
-    killAtExit(compiling.child);
-    await compiling.catch(({ stderr, message }) => {
+    await runChild(javac, args, { timeout: 60_000 }).catch(({ stderr, message }) => {
       throw new EngineError(`${source} does not compile: ${(stderr || message).slice(0, 300)}`);
     });
     // The rename fails if another process has finished first. Its folder is as good.

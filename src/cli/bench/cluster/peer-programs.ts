@@ -1,9 +1,8 @@
-import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { packageFolder } from "../../../support/environment.ts";
 import { EnvironmentError } from "../../../support/environment-error.ts";
+import { runChild } from "../../../support/processes/children.ts";
 
 const EXTENSION = process.platform === "win32" ? ".exe" : "";
 
@@ -44,7 +43,7 @@ async function build(
     );
   }
   try {
-    await promisify(execFile)(tool, args, { cwd: source });
+    await runChild(tool, args, { cwd: source });
   } catch (error) {
     const reason = error instanceof Error ? (error.message.split("\n")[0] ?? "") : String(error);
     throw new EnvironmentError(`test/cli/bench/${name} cannot be built (${reason}): ${remedy}.`);

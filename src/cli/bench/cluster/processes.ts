@@ -1,10 +1,10 @@
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, statfsSync } from "node:fs";
 import { join } from "node:path";
 import { freePorts } from "../../../fuzz/cluster/network/network.ts";
-import { Reaper } from "../../../fuzz/cluster/processes/programs.ts";
 import { EnvironmentError } from "../../../support/environment-error.ts";
+import { killChild, startChild } from "../../../support/processes/children.ts";
 import type { Bench } from "../benchmark.ts";
 import type { Member, Peer } from "./peers.ts";
 
@@ -27,7 +27,6 @@ export class Cluster {
   readonly spare: Member;
   /** Where their standard error goes. */
   stderr: "inherit" | "ignore" = "inherit";
-  readonly #reaper = new Reaper();
   readonly #children = new Map<string, ChildProcess>();
 
   /**
@@ -73,8 +72,7 @@ export class Cluster {
 
   start(member: Member, founders = this.founders): void {
     const args = this.peer.args(member, founders);
-    const child = spawn(this.peer.program, args, { stdio: ["ignore", "ignore", this.stderr] });
-    this.#reaper.watch(child);
+    const child = startChild(this.peer.program, args, { stdio: ["ignore", "ignore", this.stderr] });
     this.#children.set(member.id, child);
   }
 
@@ -87,7 +85,7 @@ export class Cluster {
   async untilEnded(id: string): Promise<void> {
     const child = this.#children.get(id);
     if (child === undefined || hasEnded(child)) return;
-    const timer = setTimeout(() => child.kill("SIGKILL"), STOP_TIMEOUT_MILLISECONDS);
+    const timer = setTimeout(() => killChild(child), STOP_TIMEOUT_MILLISECONDS);
     await once(child, "exit");
     clearTimeout(timer);
   }
@@ -101,7 +99,6 @@ export class Cluster {
   /** Stops it, and removes its folder. It may be called again. */
   async close(): Promise<void> {
     await this.stop("SIGTERM");
-    this.#reaper.close();
     rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
   }
 }

@@ -1,8 +1,8 @@
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, fstatSync, openSync, readFileSync } from "node:fs";
+import { killChild, startChild } from "../../../support/processes/children.ts";
 import type { DiskFailure } from "../disk/failing-disk.ts";
-import type { Reaper } from "./programs.ts";
 
 /** The messages from a server of a local cluster to its parent process. */
 export type FromServer =
@@ -39,7 +39,6 @@ export interface ServerProcessOptions {
   readonly configFile: string;
   /** Its output is appended to this file. */
   readonly logFile: string;
-  readonly reaper: Reaper;
   /** Called when it ends unexpectedly. */
   onCrash(reason: string): void;
 }
@@ -71,16 +70,15 @@ export class ServerProcess {
 
   start(): void {
     if (this.#child !== null) return;
-    const { program, configFile, logFile, reaper } = this.#options;
+    const { program, configFile, logFile } = this.#options;
     const log = openSync(logFile, "a");
     this.#logBegin = fstatSync(log).size;
-    const child = spawn(process.execPath, ["--enable-source-maps", program, configFile], {
+    const child = startChild(process.execPath, ["--enable-source-maps", program, configFile], {
       stdio: ["ignore", log, log, "ipc"],
       // A separate process group, so that Ctrl-C does not reach it.
       detached: true,
     });
     closeSync(log);
-    reaper.watch(child);
     this.#child = child;
     this.#isExpectedToEnd = false;
     child.on("message", (message) => this.#handleMessage(message as FromServer));
@@ -98,7 +96,7 @@ export class ServerProcess {
     const child = this.#child;
     if (child === null) return;
     this.resume();
-    const timer = setTimeout(() => child.kill("SIGKILL"), timeoutMs);
+    const timer = setTimeout(() => killChild(child), timeoutMs);
     await this.#end("SIGTERM");
     clearTimeout(timer);
   }
