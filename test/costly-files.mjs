@@ -48,6 +48,7 @@ export const COSTLY = [
       "cli/model/signal",
       "cli/trace-forms",
       "docs/commands",
+      "support/children",
       "support/ci-run",
     ],
   },
@@ -182,6 +183,7 @@ export const COSTLY = [
       "spec/safe-rules",
       "spec/reduced/reduction",
       "spec/situations",
+      "tla/model-check/tlc-faults",
     ],
   },
   {

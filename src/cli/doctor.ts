@@ -3,9 +3,10 @@
 import { cacheFolder, type Environment, findProgram } from "../support/environment.ts";
 import { EnvironmentError } from "../support/environment-error.ts";
 import { runChild } from "../support/processes/children.ts";
-import { sha256Of } from "../tla/setup/download.ts";
+import { listFaults } from "../tla/model-check/custom/tlc-faults.ts";
 import { locateJava } from "../tla/setup/java.ts";
-import { findTlc, TLC } from "../tla/setup/tlc.ts";
+import { findTlc } from "../tla/setup/tlc.ts";
+import { readTlcBuild } from "../tla/setup/tlc-build.ts";
 import { findNativeZ3, TESTED_VERSIONS, versionOfZ3 } from "../tla/setup/z3.ts";
 import { type Command, type CommandIo, EXIT } from "./command.ts";
 import { version } from "./dispatch.ts";
@@ -49,6 +50,8 @@ interface Finding {
   readonly text: string;
   /** How to get it; null where it is here. */
   readonly remedy: string | null;
+  /** How Lockstep runs it. */
+  readonly notes?: readonly string[];
 }
 
 export const doctorCommand: Command = {
@@ -97,11 +100,15 @@ async function examineTlc(env: Environment): Promise<Finding> {
   try {
     const found = await findTlc(env);
     if (found !== undefined) {
-      const isOurs = (await sha256Of(found.jar)) === TLC.sha256;
-      const kind = isOurs
-        ? `${TLC.version}, SHA-256 verified`
-        : "another jar than the one we test with";
-      return here("TLC", `${kind}, ${found.jar} (${found.from})`);
+      const build = readTlcBuild(found.jar);
+      const kind = build.isPinned ? "SHA-256 verified" : "another jar than the one we test with";
+      const issues = listFaults(build).map(({ issue }) => `#${issue}`);
+      const notes = [
+        `Its statistics are turned off.${build.hasLivenessFix ? "" : " It checks liveness with one worker."}`,
+        `The compiled engine confirms its passes of your models, because of tlaplus/tlaplus${issues.join(", ")}.`,
+      ];
+      const text = `${build.version ?? "unknown version"}, ${kind}, ${found.jar} (${found.from})`;
+      return { ...here("TLC", text), notes };
     }
     const remedy = "npm start or lockstep model Smoke fetches it from Maven Central (2.6 MB).";
     return { name: "TLC", state: "missing", text: "not fetched yet", remedy };
@@ -160,9 +167,9 @@ function absent(name: string, text: string, remedy: string): Finding {
 }
 
 function report(findings: readonly Finding[], ok: boolean, io: CommandIo): string {
-  const lines = findings.flatMap(({ name, state, text, remedy }) => {
+  const lines = findings.flatMap(({ name, state, text, remedy, notes = [] }) => {
     const line = `${markOf(state, io)} ${name.padEnd(6)} ${text}`;
-    return remedy === null ? [line] : [line, `         ${remedy}`];
+    return [line, ...(remedy === null ? notes : [remedy]).map((each) => `         ${each}`)];
   });
   return `${[...lines, verdictOf(findings, ok)].join("\n")}\n`;
 }

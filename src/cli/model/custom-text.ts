@@ -9,12 +9,15 @@ import type { CommandIo } from "../command.ts";
 import { mark, styled } from "../io.ts";
 import { counted, duration } from "../progress.ts";
 import { quoted, quotedAll } from "../quoted.ts";
+import type { Confirmation } from "./confirm.ts";
 import { actionsText, checkedLines, countsText, resultText } from "./text.ts";
 import { type WithoutOverrides, withoutOverridesText } from "./without-overrides.ts";
 
 /** One engine's result for a custom model. */
 export interface CustomVerdict extends ModelVerdict {
   readonly engine: "tlc" | "compiled";
+  /** Null unless TLC has passed the model, as the only chosen engine. */
+  readonly confirmation: Confirmation | null;
   /** False if the compiled engine may count states differently from TLC. */
   readonly countsAsTlc: boolean;
   /** Actions that no state allowed. */
@@ -48,6 +51,7 @@ export function customVerdictText(
   const lines = [`${sign} ${name}: ${result}, ${duration(verdict.seconds)}, by ${engineName}`];
   for (const problem of problemsOf(verdict)) lines.push(`  ${styled(io, "red", problem)}`);
   lines.push(...checkedLines(verdict));
+  if (verdict.confirmation !== null) lines.push(`  ${verdict.confirmation.text}`);
   if (hasPassed && !verdict.countsAsTlc) lines.push(`  ${COUNTS_MAY_DIFFER}`);
   if (why !== null) lines.push(...whyLines(why));
   if (counterexample.length > 0) lines.push("  The steps:", showSteps(counterexample));

@@ -37,7 +37,15 @@ export async function checkCustomModel(options: ModelArguments, io: CommandIo): 
     const onPrint = (line: string) => io.stderr(`${line}\n`);
     const searched = await searchCustomModel(
       custom,
-      { engine, workers, megabytes, onProgress, onPrint, behaviours: behavioursFolder },
+      {
+        engine,
+        workers,
+        megabytes,
+        onProgress,
+        onPrint,
+        behaviours: behavioursFolder,
+        isCompared: engines.length > 1,
+      },
       io,
     );
     const isFirst = verdicts.length === 0;
@@ -138,6 +146,7 @@ async function verdictOf(
     problems,
     ok: problems.length === 0,
     engine,
+    confirmation: searched.confirmation ?? null,
     countsAsTlc: engine === "tlc" || configuration.symmetry === null || configuration.view === null,
     // A search that stopped early may not have reached an action yet.
     neverTaken: report.result === "pass" ? neverTaken : [],

@@ -12,7 +12,7 @@ import {
 } from "../../tla/model-check/checkpoints.ts";
 import { isModelFile } from "../../tla/model-check/custom/find-model.ts";
 import { type Model, readManifest } from "../../tla/model-check/manifest.ts";
-import { suitsPool } from "../../tla/model-check/run-tlc.ts";
+import { limitWorkers, ONE_WORKER, suitsPool } from "../../tla/model-check/run-tlc.ts";
 import { shareCores, type Task } from "../../tla/model-check/share-cores.ts";
 import type { ModelVerdict } from "../../tla/model-check/verdict.ts";
 import { TlcPool } from "../../tla/setup/tlc-pool.ts";
@@ -82,7 +82,7 @@ export const modelCommand: Command = {
   run: async (args, io) => {
     const options = parseModelArguments(args);
     if (options.newModel !== null) return createModel(options.newModel, io);
-    if (options.engine !== "tlc") tuneForSearch();
+    if (options.engine !== "tlc" || options.names.some(isModelFile)) tuneForSearch();
     if (options.names.some(isModelFile)) return await checkCustomModel(options, io);
     const models = selectModels(options);
     if (options.list) {
@@ -164,7 +164,13 @@ function tasksOf(
   const { checkpoints } = options;
   return models.map((model) => {
     const isOneOfMany = models.length > 1 && suitsPool(model);
-    const workers = options.workers ?? (isOneOfMany ? 1 : workersOf(model, checkpoints));
+    const wanted = options.workers ?? (isOneOfMany ? 1 : workersOf(model, checkpoints));
+    const workers = limitWorkers(wanted, model, checker.jar);
+    if (workers < wanted && checkpoints?.resume)
+      throw badInput(
+        `${checkpoints.resume} was saved with ${wanted} workers. ${ONE_WORKER} Start again with --checkpoints.`,
+      );
+    if (workers < (options.workers ?? 1)) io.stderr(`${model.name}: ${ONE_WORKER}\n`);
     return {
       cores: workers,
       isLong: isOneOfMany && (model.generatedStates ?? 0) > LONG_STATES,

@@ -5,12 +5,14 @@ import { basename, delimiter, join, resolve } from "node:path";
 import { endingAtSignal } from "../../support/exit-on-signals.ts";
 import { withScratchFolder } from "../../support/scratch.ts";
 import { ParseError } from "../../tla/compiler/sany.ts";
+import type { SpecTree } from "../../tla/compiler/tree.ts";
 import { EvaluationError, RefusedError, UndefinedNameError } from "../../tla/engine/errors.ts";
 import { parseState } from "../../tla/engine/printed-value.ts";
 import type { ModelChecker } from "../../tla/model-check/check-model.ts";
 import { exploreCompiled } from "../../tla/model-check/compiled/explore-model.ts";
 import { ModelCompiler } from "../../tla/model-check/compiled/spec-of-model.ts";
 import { adviceOn } from "../../tla/model-check/custom/advice.ts";
+import { ModelFormulas } from "../../tla/model-check/custom/model-formulas.ts";
 import {
   hasRaftVariables,
   nameSteps,
@@ -18,25 +20,20 @@ import {
 } from "../../tla/model-check/custom/name-steps.ts";
 import type { CustomModel } from "../../tla/model-check/custom/types.ts";
 import { parserErrorText } from "../../tla/model-check/error-text.ts";
-import { runTlc, type TlcRun } from "../../tla/model-check/run-tlc.ts";
+import { limitWorkers, ONE_WORKER, runTlc, type TlcRun } from "../../tla/model-check/run-tlc.ts";
 import type { TlcProgress, TlcReport } from "../../tla/model-check/tlc-report.ts";
 import { mistakeReport, readTree, textsIn } from "../../tla/parser/in-node.ts";
 import { MissingModuleError, MistakeError, UnreadError } from "../../tla/parser/mistake.ts";
 import { primedPartIn } from "../../tla/parser/primed-part.ts";
 import { readModules } from "../../tla/setup/read-modules.ts";
+import { readTlcBuild } from "../../tla/setup/tlc-build.ts";
 import { badInput, type CommandIo } from "../command.ts";
 import { quotedAll } from "../quoted.ts";
+import { confirmPass, type SearchResult } from "./confirm.ts";
 import { locateChecker, whySany } from "./locate.ts";
 
-export type SearchEngine = "tlc" | "compiled";
-
-/** What an engine found, and how long it took. */
-export interface SearchResult {
-  readonly engine: SearchEngine;
-  readonly report: TlcReport;
-  readonly seconds: number;
-  readonly workers: number;
-}
+export type { SearchResult };
+export type SearchEngine = SearchResult["engine"];
 
 interface SearchOptions
   extends Pick<TlcRun, "workers" | "behaviours" | "timeoutSeconds" | "onPrint"> {
@@ -44,6 +41,8 @@ interface SearchOptions
   readonly onProgress: (progress: TlcProgress) => void;
   /** The most memory for the compiled engine. */
   readonly megabytes?: number | undefined;
+  /** The caller runs both engines, so a pass of TLC is not confirmed here. */
+  readonly isCompared?: boolean;
 }
 
 /** @throws CommandError if the spec is invalid, or the compiled engine does not support it */
@@ -60,7 +59,19 @@ export async function searchCustomModel(
   };
   if (engine === "tlc") {
     const checker = await checkerOf(custom, io);
-    return await timed(() => runCountingActions({ ...checker, ...custom, ...options }));
+    const compiler = compilerOf(custom, io);
+    const readSpec = () => compiler.treeOf(custom.model.module);
+    const model = workers > 1 ? await withExactKind(custom, readSpec) : custom.model;
+    const allowed = limitWorkers(workers, model, checker.jar);
+    if (allowed < workers) io.stderr(`${model.name}: ${ONE_WORKER}\n`);
+    const run = { ...checker, ...custom, ...options, model };
+    const searched = { ...(await timed(() => runCountingActions(run))), workers: allowed };
+    if (searched.report.result !== "pass" || options.isCompared) return searched;
+    if (searched.seconds > LONG_SECONDS)
+      io.stderr(
+        `  ${model.name}: TLC has found no violation. The compiled engine now tries to confirm that.\n`,
+      );
+    return await confirmPass(searched, { custom, readSpec, build: readTlcBuild(checker.jar) });
   }
   try {
     const spec = await compilerOf(custom, io).compile(custom.model);
@@ -83,6 +94,20 @@ export async function searchCustomModel(
       `the compiled engine does not take ${files}: ${error.message} Use TLC: npx lockstep model ${files}`,
     );
   }
+}
+
+/** After a search of this length, the user is told why there is a second wait. */
+const LONG_SECONDS = 60;
+
+/** Any PROPERTY counts as liveness, until the spec shows that all are about states and steps. */
+async function withExactKind(
+  { model, configuration }: CustomModel,
+  readSpec: () => Promise<SpecTree>,
+): Promise<CustomModel["model"]> {
+  // TLC will report why a spec cannot be read.
+  const spec = model.kind === "liveness" ? await readSpec().catch(() => null) : null;
+  const isSafety = spec && new ModelFormulas(spec, configuration).listLiveness().length === 0;
+  return isSafety ? { ...model, kind: "safety" } : model;
 }
 
 /** Without an initial state every property holds trivially, so this is reported as an error. */

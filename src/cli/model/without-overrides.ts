@@ -2,6 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { withScratchFolder } from "../../support/scratch.ts";
+import { parseConfiguration } from "../../tla/compiler/configuration.ts";
 import type { CustomModel } from "../../tla/model-check/custom/types.ts";
 import {
   configurationWithout,
@@ -35,10 +36,12 @@ export async function searchWithoutOverrides(
   io.stderr(`${custom.model.name}: the same without ${overrides.join(", ")}\n`);
   return await withScratchFolder("lockstep-without-", async (scratch) => {
     const file = join(scratch, "Without.cfg");
-    writeFileSync(file, configurationWithout(custom, dropped));
+    const text = configurationWithout(custom, dropped);
+    writeFileSync(file, text);
     const options = { engine, workers, timeoutSeconds: MAX_SECONDS, onProgress: () => undefined };
     const model = { ...custom.model, config: relative(custom.folder, file) };
-    const { report, seconds } = await searchCustomModel({ ...custom, model }, options, io);
+    const restored = { ...custom, model, configuration: parseConfiguration(text) };
+    const { report, seconds } = await searchCustomModel(restored, options, io);
     const { violated, distinctStates } = report;
     // An engine reports a timeout as an error, so only the time distinguishes the two.
     const isUnfinished = report.result === "error" && seconds >= MAX_SECONDS;

@@ -4,7 +4,7 @@ import type { Environment } from "../../support/environment.ts";
 import { locateJava, locateTlc } from "../setup/tlc.ts";
 import type { TlcPool } from "../setup/tlc-pool.ts";
 import { folderOf, type Model } from "./manifest.ts";
-import { runTlc, type TlcRun } from "./run-tlc.ts";
+import { limitWorkers, runTlc, type TlcRun } from "./run-tlc.ts";
 import { type ModelVerdict, verdictOnModel } from "./verdict.ts";
 
 /** The paths of Java and of TLC's jar. */
@@ -39,7 +39,8 @@ export async function checkModel(
   options: CheckModelOptions,
 ): Promise<ModelVerdict> {
   const begin = performance.now();
-  const { workers, folder = folderOf(model), checkpoints } = options;
+  const workers = limitWorkers(options.workers, model, checker.jar);
+  const { folder = folderOf(model), checkpoints } = options;
   // A resumed run sees only the remaining states, so an action could seem never to be taken.
   const coverage = countsActions(model) && checkpoints === undefined;
   const report = await runTlc({ ...checker, ...options, model, folder, coverage });

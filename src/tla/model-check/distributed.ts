@@ -4,7 +4,6 @@
  */
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { type AddressInfo, createServer } from "node:net";
 import { delimiter, join } from "node:path";
@@ -13,6 +12,7 @@ import { withScratchFolder } from "../../support/scratch.ts";
 import { parseConfiguration } from "../compiler/configuration.ts";
 import { specFolders } from "../setup/spec-folders.ts";
 import type { TlcJob } from "../setup/start-tlc.ts";
+import { prepareJvmFolder } from "../setup/tlc-build.ts";
 import type { ModelChecker } from "./check-model.ts";
 import type { Model } from "./manifest.ts";
 import { reportOn } from "./run-tlc.ts";
@@ -144,12 +144,11 @@ function startWorker(
   folder: string,
   output: "shown" | "hidden" = "hidden",
 ): ChildProcess {
-  mkdirSync(folder, { recursive: true });
   const worker = startChild(
     java,
     [
       "-XX:+UseParallelGC",
-      `-Djava.io.tmpdir=${folder}`,
+      ...prepareJvmFolder(folder),
       ...(server.host === LOOPBACK ? [`-Djava.rmi.server.hostname=${LOOPBACK}`] : []),
       `-Dtlc2.tool.distributed.TLCServer.port=${server.port}`,
       `-Dtlc2.tool.distributed.TLCWorker.threadCount=${threads}`,

@@ -2,6 +2,7 @@
 import { delimiter, join, relative, resolve } from "node:path";
 import { specFolders } from "../setup/spec-folders.ts";
 import { startTlc, type TlcJob } from "../setup/start-tlc.ts";
+import { readTlcBuild } from "../setup/tlc-build.ts";
 import { SHORT_SEARCH_FLAGS, TlcPool } from "../setup/tlc-pool.ts";
 import type { Checkpoints } from "./checkpoints.ts";
 import type { Model, Simulation } from "./manifest.ts";
@@ -84,13 +85,23 @@ export function suitsPool({ simulate, ...model }: TlcRun["model"]): boolean {
   return simulate === undefined && (isShort(model) || (model.generatedStates ?? 0) < MANY_STATES);
 }
 
+/** The workers that TLC gets. Without its fix, several can miss a violation of liveness. */
+export function limitWorkers(workers: number, model: TlcRun["model"], jar: string): number {
+  const isAtRisk = model.kind === "liveness" && model.simulate === undefined;
+  return isAtRisk && !readTlcBuild(jar).hasLivenessFix ? 1 : workers;
+}
+
+/** Why `limitWorkers` gives fewer than the user asks for. */
+export const ONE_WORKER =
+  "This TLC checks liveness with one worker, because several can miss a violation.";
+
 /** TLC's arguments for the model and the kind of search. */
 function modelArguments(run: TlcRun): string[] {
   const { model } = run;
   return [
     "-tool",
     "-workers",
-    String(run.workers),
+    String(limitWorkers(run.workers, model, run.jar)),
     // Check liveness once, on the whole graph, so that the counts and the verdict repeat.
     ...(model.kind === "liveness" ? ["-lncheck", "final"] : []),
     ...(run.coverage ? ["-coverage", COVERAGE_MINUTES] : []),

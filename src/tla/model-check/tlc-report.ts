@@ -60,7 +60,7 @@ export interface Observer {
 
 /** Progress lines, and the parser's stack trace. */
 const NOISE =
-  /^(Parsing file|Semantic processing|@!@!@ENDRUN|Residual stack trace)| starting at line \d+, column \d+\.$/;
+  /^(Parsing file|Semantic processing|Linting of|@!@!@ENDRUN|Residual stack trace)| starting at line \d+, column \d+\.$/;
 
 /** A warning about the flags that we chose. */
 const ABOUT_JAVA = /garbage collector/;
@@ -144,6 +144,9 @@ export class TlcReportBuilder {
         this.#recordViolation("Deadlock");
         break;
       case TLC_CODE.temporalPropertyViolated:
+        // Only a later TLC names it.
+        this.#recordViolation(/Temporal property (\S+) was violated/.exec(message.text)?.[1]);
+        break;
       // The distributed mode reports a violation only by these two codes.
       case TLC_CODE.behaviorUpToHere:
       case TLC_CODE.counterexample:

@@ -3,6 +3,7 @@ import type { ChildProcess } from "node:child_process";
 import { delimiter } from "node:path";
 import { killChild, startChild } from "../../support/processes/children.ts";
 import { makeScratchFolder } from "../../support/scratch.ts";
+import { prepareJvmFolder } from "./tlc-build.ts";
 
 export interface JvmOptions {
   readonly java: string;
@@ -95,7 +96,7 @@ class WarmJvm {
   constructor({ java, flags, classPath, program, timeoutMilliseconds }: JvmOptions) {
     const { folder } = this.#scratch;
     const classes = ["-cp", classPath.join(delimiter)];
-    const args = [...flags, `-Djava.io.tmpdir=${folder}`, ...classes, program];
+    const args = [...flags, ...prepareJvmFolder(folder), ...classes, program];
     const child = startChild(java, args, { cwd: folder, stdio: "pipe" });
     this.#child = child;
     this.#timeoutMilliseconds = timeoutMilliseconds;

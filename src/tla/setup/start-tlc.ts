@@ -4,6 +4,7 @@ import { delimiter, join } from "node:path";
 import { killChild, startChild } from "../../support/processes/children.ts";
 import { withScratchFolder } from "../../support/scratch.ts";
 import type { Listener } from "./jvm-pool.ts";
+import { prepareJvmFolder, readTlcBuild } from "./tlc-build.ts";
 import type { TlcInvocation, TlcPool } from "./tlc-pool.ts";
 
 export interface TlcJob extends TlcInvocation {
@@ -42,7 +43,9 @@ export async function startTlc<Result>(
   newReader: () => Reader<Result>,
   isFailure: (result: Result) => boolean,
 ): Promise<Result> {
-  if (job.pool !== undefined) {
+  const build = readTlcBuild(job.classPath.join(delimiter));
+  // `TlcLoop.java` resets the static fields of the pinned TLC. Another one could keep old values.
+  if (job.pool !== undefined && build.isPinned) {
     const reader = newReader();
     const done = await job.pool.run(job, reader);
     // Null means that the pool cannot run at all.
@@ -53,12 +56,13 @@ export async function startTlc<Result>(
     const { main = "tlc2.TLC", states = ["-metadir", join(scratch, "states")] } = job;
     const args = [
       ...job.flags,
-      `-Djava.io.tmpdir=${scratch}`,
+      ...prepareJvmFolder(scratch),
       `-DTLA-Library=${job.library}`,
       "-cp",
       job.classPath.join(delimiter),
       main,
       ...states,
+      ...(build.writesTraceSpec && job.main === undefined ? ["-noGenerateSpecTE"] : []),
       ...job.arguments,
     ];
     const reader = newReader();

@@ -1,5 +1,5 @@
 /** Finds the jar of TLC, the TLA+ model checker, or fetches it into the cache folder. */
-import { dirname, join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { cacheFolder, type Environment, homeFolder } from "../../support/environment.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
 import { makeCacheFolder, statsOf } from "../../support/folders.ts";
@@ -51,7 +51,7 @@ export async function locateTlc(options: LocateOptions = {}): Promise<string> {
 export async function findTlc(env: Environment = process.env): Promise<TlcJar | undefined> {
   const named = env.TLA2TOOLS_JAR;
   if (named) {
-    if (statsOf(named)?.isFile()) return { jar: named, from: "TLA2TOOLS_JAR" };
+    if (statsOf(named)?.isFile()) return { jar: resolve(named), from: "TLA2TOOLS_JAR" };
     throw new EnvironmentError(
       `TLA2TOOLS_JAR names ${named}, and no such file is there. Correct it, or unset it to have ` +
         "TLC fetched.",
