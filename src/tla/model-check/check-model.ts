@@ -2,6 +2,7 @@
 
 import type { Environment } from "../../support/environment.ts";
 import { locateJava, locateTlc } from "../setup/tlc.ts";
+import { readTlcBuild } from "../setup/tlc-build.ts";
 import type { TlcPool } from "../setup/tlc-pool.ts";
 import { folderOf, type Model } from "./manifest.ts";
 import { limitWorkers, runTlc, type TlcRun } from "./run-tlc.ts";
@@ -46,7 +47,17 @@ export async function checkModel(
   const report = await runTlc({ ...checker, ...options, model, folder, coverage });
   const seconds = (performance.now() - begin) / 1000;
   const isResumed = checkpoints !== undefined && checkpoints.resume !== null;
-  return verdictOnModel(model, { report, seconds, workers, folder, isResumed });
+  const expected = readTlcBuild(checker.jar).isPinned ? model : dropCountsOfOrder(model);
+  return verdictOnModel(expected, { report, seconds, workers, folder, isResumed });
+}
+
+/**
+ * Another TLC visits states in another order. The order decides which of several symmetric states
+ * generates successors, and how far a failing search gets.
+ */
+function dropCountsOfOrder({ generatedStates, ...model }: Model): Model {
+  const { distinctStates, ...uncounted } = model;
+  return model.expected === "pass" ? model : uncounted;
 }
 
 /**

@@ -6,6 +6,7 @@ import { confirmPass } from "../../../src/cli/model/confirm.ts";
 import { makeScratchFolder } from "../../../src/support/scratch.ts";
 import { zipOf } from "../../../src/support/zip.ts";
 import { parseConfiguration } from "../../../src/tla/compiler/configuration.ts";
+import { checkModel, locateModelChecker } from "../../../src/tla/model-check/check-model.ts";
 import { findCustomModel } from "../../../src/tla/model-check/custom/find-model.ts";
 import { ModelFormulas } from "../../../src/tla/model-check/custom/model-formulas.ts";
 import { listFaults } from "../../../src/tla/model-check/custom/tlc-faults.ts";
@@ -15,7 +16,7 @@ import { readTree } from "../../../src/tla/parser/in-node.ts";
 import { specFolders } from "../../../src/tla/setup/spec-folders.ts";
 import { locateTlc } from "../../../src/tla/setup/tlc.ts";
 import { readTlcBuild } from "../../../src/tla/setup/tlc-build.ts";
-import { sampled } from "../../nightly.ts";
+import { nightly, sampled } from "../../nightly.ts";
 import { runHere } from "./run-here.ts";
 
 /** Writes a model of two states, with this property. @returns its folder */
@@ -171,5 +172,19 @@ test.skipIf(process.platform === "win32").for([
     const { problem } = await runTlc({ ...custom, java, jar, workers: 2, coverage: false });
     expect(problem).toContain("NO_STATISTICS");
     expect(problem).toContain(flags);
+  },
+);
+
+nightly(
+  "another jar must find the manifest's distinct states, but may generate others",
+  async () => {
+    const folder = writeModel("[](x < 2)");
+    const { java, jar: pinned } = await locateModelChecker(process.env);
+    const jar = join(folder, "other.jar");
+    writeFileSync(jar, Buffer.concat([readFileSync(pinned), Buffer.of(0)]));
+    const { model } = findCustomModel([join(folder, "M.cfg")]);
+    const miscounted = { ...model, distinctStates: 7, generatedStates: 7 };
+    const { problems } = await checkModel(miscounted, { java, jar }, { workers: 1, folder });
+    expect(problems).toEqual(["distinct states: the manifest says 7, TLC 2"]);
   },
 );
