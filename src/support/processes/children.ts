@@ -79,7 +79,7 @@ export function runChild(
       for (const stream of child.stdio) stream?.destroy();
     };
     const timer = timeout ? setTimeout(giveUp, timeout) : undefined;
-    // A program that does not read its input is judged by its exit code.
+    // A program need not read its input. Its exit code says whether it has failed.
     child.stdin?.on("error", () => {}).end(input);
   });
 }
