@@ -49,6 +49,7 @@ export const COSTLY = [
       "cli/trace-forms",
       "docs/commands",
       "support/children",
+      "spec/edits",
       "support/ci-run",
     ],
   },

@@ -1,7 +1,8 @@
 ------------------------------- MODULE MCPlain -------------------------------
 (***************************************************************************)
-(* Raft.tla itself, every message kept, within bounds.  The bounds are     *)
-(* guards and no CONSTRAINT, so that nothing beyond them is generated.     *)
+(* Raft.tla itself, every message kept, within bounds.  The model Plain    *)
+(* takes Spec as it is written, under a CONSTRAINT.  Larger models take    *)
+(* BoundedSpec, whose guards generate nothing beyond the bounds.           *)
 (* Restarts, loss, duplication, delay and reordering have no bound.        *)
 (***************************************************************************)
 EXTENDS MCRaft

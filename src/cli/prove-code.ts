@@ -12,11 +12,13 @@ import {
 import { HOST_QUERIES } from "../prove/code-proof/host-queries.ts";
 import type { CodeOptions, CodeResult, FunctionResult } from "../prove/code-proof/prove-code.ts";
 import type { Explanation } from "../prove/code-replay/counterexample.ts";
+import { describeProof } from "../prove/prover/describe-proof.ts";
 import { readProof } from "../prove/prover/modules.ts";
 import { isClone } from "../support/clone.ts";
 import { packageFolder } from "../support/environment.ts";
 import { EnvironmentError } from "../support/environment-error.ts";
 import { statsOf } from "../support/folders.ts";
+import { requireChecked } from "../tla/edits/unchecked.ts";
 import type { ModelChecker } from "../tla/model-check/check-model.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode } from "./command.ts";
 import { mark, styled } from "./io.ts";
@@ -99,6 +101,7 @@ export async function runCodeProof(
     earlier: inputs && records.earlierOf(known, inputs),
     onFunction: ({ name }) => report(() => `${CODE}: ${name}`),
   });
+  if (result.holds) requireChecked(describeProof(tree.rootModule, tree.modules));
   // `inputs` is set only with --record. The record is about src/core, and not about a copy of it.
   if (inputs && core === CORE && result.holds && result.isComplete)
     records.writeRecord(inputs, result);

@@ -3,6 +3,7 @@ import { claimOf } from "../prove/prover/kinds.ts";
 import type { Source } from "../prove/prover/modules.ts";
 import type { ProofResult } from "../prove/prover/prove.ts";
 import type { Quotation, Statement } from "../prove/prover/statement.ts";
+import type { Unchecked } from "../tla/edits/unchecked.ts";
 import type { CommandIo } from "./command.ts";
 import { mark, styled } from "./io.ts";
 import { counted, duration, markedTable, withCommas } from "./progress.ts";
@@ -13,12 +14,14 @@ export interface NamedProof extends ProofResult {
   readonly statement: Statement;
   /** The axioms that are not ours, and that cvc5 has not proved in this run. */
   readonly uncheckedAxioms: readonly string[];
+  /** The edits of the spec that the proof ignores. */
+  readonly unchecked: Unchecked;
   readonly seconds: number;
 }
 
-/** Whether no obligation has failed, neither in the proof nor in a recheck by cvc5. */
-export function hasNoFailure({ notProved, recheck }: NamedProof): boolean {
-  return notProved.length === 0 && !recheck?.notConfirmed.length;
+/** Whether no obligation has failed, by z3 or by cvc5, and no edit of the spec is ignored. */
+export function hasNoFailure({ notProved, recheck, unchecked }: NamedProof): boolean {
+  return notProved.length === 0 && !recheck?.notConfirmed.length && unchecked.problems.length === 0;
 }
 
 const REPEATED_FLAGS = ["forget", "seed", "attempts", "z3"] as const;
@@ -44,6 +47,15 @@ export function proofReport(
       : "cvc5 found no proof of these within its limit of steps. That does not make them false.";
     return [...head, ...failures, advice, ""].join("\n");
   }
+  const ignored = proofs.flatMap(({ name, unchecked: { problems } }) =>
+    problems.length === 0
+      ? []
+      : [
+          `${styled(io, "red", "NOT PROVED")}  ${name} ignores a part of the spec`,
+          ...problems,
+        ].join("\n  "),
+  );
+  if (ignored.length > 0) return [...head, ...ignored, ""].join("\n");
   if (!isComplete) {
     const partly =
       "PASSED, but some obligations were left out: a proof is a run without --only and --cache.";
@@ -62,12 +74,13 @@ function verdictLines(proofs: readonly NamedProof[], io: CommandIo): string[] {
     unchecked.length === 0
       ? `${proved}.`
       : `${proved}, but only if these unchecked axioms are true: ${unchecked.join(", ")}.`,
+    ...proofs.flatMap((proof) => proof.unchecked.warnings.map((text) => `Warning: ${text}`)),
     ...live.map(
       ({ name }) =>
         `This command has not shown a behavior that meets the hypotheses for liveness in ${name}. Without one, those theorems say nothing.`,
     ),
   ];
-  const color = unchecked.length + live.length === 0 ? "green" : "yellow";
+  const color = unchecked.length === 0 && lines.length === 1 ? "green" : "yellow";
   return lines.map((line) => styled(io, color, line));
 }
 

@@ -2,6 +2,7 @@
 import { appendFileSync, readdirSync, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
+import { describeProof } from "../prove/prover/describe-proof.ts";
 import { DEFAULT_ATTEMPTS, type ObligationOutcome } from "../prove/prover/discharge.ts";
 import { claimOf } from "../prove/prover/kinds.ts";
 import { readProof } from "../prove/prover/modules.ts";
@@ -13,6 +14,7 @@ import { requireClone } from "../support/clone.ts";
 import { packageFolder } from "../support/environment.ts";
 import { statsOf } from "../support/folders.ts";
 import { ParseError } from "../tla/compiler/sany.ts";
+import { findUnchecked } from "../tla/edits/unchecked.ts";
 import { RefusedError } from "../tla/engine/errors.ts";
 import { locateModelChecker } from "../tla/model-check/check-model.ts";
 import { badInput, type Command, type CommandIo, EXIT, type ExitCode } from "./command.ts";
@@ -154,7 +156,8 @@ async function run(args: readonly string[], io: CommandIo): Promise<ExitCode> {
     const uncheckedAxioms = statement.axioms
       .filter((axiom) => !axiom.isOurs && !result.recheck?.axioms.includes(axiom.name ?? ""))
       .map((axiom) => axiom.name ?? "");
-    proofs.push({ name, ...result, statement, uncheckedAxioms, seconds });
+    const unchecked = findUnchecked(describeProof(tree.rootModule, tree.modules));
+    proofs.push({ name, ...result, statement, uncheckedAxioms, unchecked, seconds });
     // One failed proof is enough to show that the forgotten rule is needed.
     if (flags.forget !== undefined && result.notProved.length > 0) break;
   }

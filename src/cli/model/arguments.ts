@@ -30,6 +30,8 @@ export const CUSTOM_MODEL_OPTIONS = {
 
 export const COMMON_OPTIONS = {
   "new NAME": "write NAME.tla and NAME.cfg, a model on Raft.tla to begin with",
+  "accept FOLDER": `after an edit of spec/, record that the models and proofs that copy its
+    definitions are up to date`,
   "engine tlc|compiled|both": `what explores the states: TLC (the default), or the spec compiled to
     JavaScript, which does not support all of TLA+ (liveness, for example), and needs Java only to
     read rare syntax, such as proofs; or, for a model of your own, both, which must agree`,
@@ -60,6 +62,8 @@ export function parseModelArguments(args: readonly string[]) {
     const [first] = given(values, names);
     if (first !== undefined) throw badInput(`--${first} ${why}.`);
   };
+  if (values.accept !== undefined && (args.length > 2 || positionals.length > 0))
+    throw badInput("--accept takes a folder, and no model or other option.");
   const engine = oneOf("--engine", values.engine ?? "tlc", ENGINES);
   if (engine !== "tlc") {
     const why = "needs TLC: the compiled engine explores a model in one process, in memory";
@@ -117,6 +121,8 @@ export function parseModelArguments(args: readonly string[]) {
     simulate: integerOption("--simulate", values.simulate, 1, 1_000_000_000) ?? null,
     /** The name of the model that `--new` creates. */
     newModel: values.new ?? null,
+    /** The folder whose edits `--accept` records. */
+    accept: values.accept ?? null,
   };
 }
 

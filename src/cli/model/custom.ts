@@ -127,6 +127,7 @@ async function verdictOf(
     seconds,
     workers,
     folder,
+    libraries: custom.libraries,
     engine: engine === "tlc" ? "TLC" : "the compiled engine",
   });
   const advice = report.problem === null ? null : adviceOn(report.problem, custom);

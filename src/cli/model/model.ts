@@ -22,6 +22,7 @@ import { optionsHelp } from "../option-table.ts";
 import { outFolder } from "../out-folder.ts";
 import { counted, duration } from "../progress.ts";
 import { tuneForSearch } from "../tune-v8.ts";
+import { acceptSpec } from "./accept.ts";
 import {
   COMMON_OPTIONS,
   CUSTOM_MODEL_OPTIONS,
@@ -39,7 +40,8 @@ import { listing, modelProgressReporter, verdictText } from "./text.ts";
 
 const HELP = `Runs TLC, the TLA+ model checker, on models of the spec: every behavior within a model's
 bounds. It compares the result, the violated property and the number of states with
-spec/models/manifest.json. A model also fails if one of its actions never happened.
+spec/models/manifest.json. A model also fails if one of its actions never happened, or if it
+would ignore an edit of the spec.
 
 Usage: lockstep model [NAME...] [OPTIONS]
        lockstep model FILE.cfg [OPTIONS]
@@ -82,6 +84,7 @@ export const modelCommand: Command = {
   run: async (args, io) => {
     const options = parseModelArguments(args);
     if (options.newModel !== null) return createModel(options.newModel, io);
+    if (options.accept !== null) return acceptSpec(options.accept, io);
     if (options.engine !== "tlc" || options.names.some(isModelFile)) tuneForSearch();
     if (options.names.some(isModelFile)) return await checkCustomModel(options, io);
     const models = selectModels(options);

@@ -89,10 +89,11 @@ export function countsText({ distinctStates, generatedStates }: ModelVerdict): s
 
 /** The result in a few words. `unnamed` stands for a violated property that TLC does not name. */
 export function resultText(
-  { result, violated, ok, checked, warnings }: ModelVerdict,
+  { result, violated, ok, checked, warnings, ignoresSpec }: ModelVerdict,
   unnamed = "a property",
 ): string {
   if (result === "error") return "not checked";
+  if (ignoresSpec) return "a part of the spec was not checked";
   if (result === "pass") {
     if (warnings.length > 0) return "no violation was found, but see the warning";
     // Deadlock is checked by default, so it does not count as a property that the user has named.

@@ -33,6 +33,8 @@ export interface LoopOptions {
 }
 
 export interface TimedProof extends ProofResult {
+  /** The edits of the spec that it ignores. */
+  readonly unchecked?: readonly string[];
   readonly seconds: number;
 }
 
@@ -97,6 +99,7 @@ export async function runLoop(options: LoopOptions): Promise<LoopResult> {
   const isFaultless =
     (model?.ok ?? true) &&
     (proof === null || proof.notProved.length === 0) &&
+    !proof?.unchecked?.length &&
     (code?.holds ?? true) &&
     fuzzed.campaign.failure === null &&
     coversEverything &&

@@ -6,10 +6,12 @@ import {
   createTlcEngine,
   locateTlcInstallation,
 } from "../../../trace-check/index.ts";
+import { describeProof } from "../../prove/prover/describe-proof.ts";
 import { readProof } from "../../prove/prover/modules.ts";
 import { type ProveOptions, proofFile, prove } from "../../prove/prover/prove.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
 import { endingAtSignal } from "../../support/exit-on-signals.ts";
+import { findUnchecked } from "../../tla/edits/unchecked.ts";
 import { checkModel, type ModelChecker } from "../../tla/model-check/check-model.ts";
 import { exploreModel } from "../../tla/model-check/compiled/explore-model.ts";
 import { ModelCompiler } from "../../tla/model-check/compiled/spec-of-model.ts";
@@ -178,7 +180,8 @@ async function proveRaft(
   };
   const tree = await readProof(proofFile("Raft"), sany);
   const result = await prove(tree, { ...solvers, stopsEarly: true, onOutcome });
-  return { ...result, seconds: (performance.now() - begin) / 1000 };
+  const { problems } = findUnchecked(describeProof(tree.rootModule, tree.modules));
+  return { ...result, unchecked: problems, seconds: (performance.now() - begin) / 1000 };
 }
 
 function tlcOn(checker: ModelChecker): ModelEngine {

@@ -47,13 +47,19 @@ function verdictText({ result, leftOut }: Summary, io: CommandIo): string {
 function stageTable({ result, sizes }: Summary, io: CommandIo): string {
   const { model, proof, code, campaign, fuzzSeconds, engines } = result;
   const rows: string[][] = [];
+  const ignored = "a part of the spec was not checked";
   if (model !== null) {
     const states = withCommas(model.distinctStates ?? 0);
     const what =
       model.result === "pass"
         ? `all ${states} states of the model ${model.name} keep every property`
         : `a state of the model ${model.name} violates a property`;
-    rows.push([mark(io, model.ok), "the spec", what, duration(model.seconds)]);
+    rows.push([
+      mark(io, model.ok),
+      "the spec",
+      model.ignoresSpec ? ignored : what,
+      duration(model.seconds),
+    ]);
   }
   if (proof !== null) {
     const { obligations, notProved, seconds } = proof;
@@ -61,7 +67,9 @@ function stageTable({ result, sizes }: Summary, io: CommandIo): string {
       notProved.length === 0
         ? `Raft.tla is safe for any number of servers: ${counted(obligations, "obligation")} proved`
         : "an obligation of Raft.tla is not proved";
-    rows.push([mark(io, notProved.length === 0), "the proof", what, duration(seconds)]);
+    const ignoresSpec = notProved.length === 0 && Boolean(proof.unchecked?.length);
+    const sign = mark(io, notProved.length === 0 && !ignoresSpec);
+    rows.push([sign, "the proof", ignoresSpec ? ignored : what, duration(seconds)]);
   }
   if (code !== null) {
     const actions = code.functions.filter(({ kind }) => kind === "action").length;
@@ -113,6 +121,7 @@ function problemLines({ result, sizes }: Summary, io: CommandIo): string[] {
   const lines: string[] = [];
   const add = (text: string) => lines.push(`${mark(io, false)} ${text}`);
   for (const problem of result.model?.problems ?? []) add(`${result.model?.name}: ${problem}`);
+  for (const problem of result.proof?.unchecked ?? []) add(`the proof: ${problem}`);
   for (const outcome of result.proof?.notProved ?? []) {
     add(`not proved: ${claimOf(outcome)}`);
     lines.push(`  To repeat: lockstep prove Raft --only ${outcome.lemma}:${outcome.action}`);

@@ -2,12 +2,14 @@
 import { copyFile, readFile, writeFile } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { makeScratchFolder } from "../../support/scratch.ts";
+import { requireChecked } from "../edits/unchecked.ts";
 import { readModules } from "../setup/read-modules.ts";
 import { specFolders, specModules } from "../setup/spec-folders.ts";
 import { type Configuration, parseConfiguration } from "./configuration.ts";
 import { conjunctTexts } from "./conjunct-text.ts";
 import { type ExplainedParts, explained, textModule } from "./explained.ts";
 import { generate } from "./generate.ts";
+import { describeTraceSpecs } from "./protocol/describe-trace-specs.ts";
 import { GENERATED, vocabularyText } from "./protocol/text.ts";
 import { traceActions } from "./protocol/trace-actions.ts";
 import { traceSchema } from "./protocol/trace-schema.ts";
@@ -171,7 +173,9 @@ export async function compileSpecs(options: CompileOptions): Promise<readonly Ge
       for (const file of specModules(extension, folders))
         await copyFile(file, join(folder, basename(file)));
     }
-    return await compileIn(folder, options);
+    const files = await compileIn(folder, options);
+    requireChecked(...describeTraceSpecs(folders));
+    return files;
   } finally {
     await remove();
   }

@@ -2,7 +2,10 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { parseConfiguration } from "../compiler/configuration.ts";
+import { findUnchecked } from "../edits/unchecked.ts";
+import { specFolders } from "../setup/spec-folders.ts";
 import { type CounterexampleStep, explain } from "./counterexample.ts";
+import { describeModel } from "./describe-model.ts";
 import type { Model } from "./manifest.ts";
 import type { TlcReport } from "./tlc-report.ts";
 
@@ -27,6 +30,8 @@ export interface ModelVerdict {
   readonly checked: readonly string[];
   /** The engine's warnings. */
   readonly warnings: readonly string[];
+  /** Present if no violation was found, but a part of the spec was ignored. `problems` names it. */
+  readonly ignoresSpec?: true;
   /** Whether the result matches the manifest. */
   readonly ok: boolean;
   /** Each difference from the manifest. */
@@ -40,6 +45,8 @@ export interface Measured {
   readonly seconds: number;
   readonly workers: number;
   readonly folder: string;
+  /** Where its other modules are. By default, in the package. */
+  readonly libraries?: readonly string[];
   /** The engine's name in messages. By default, TLC. */
   readonly engine?: string;
   /** Whether TLC resumed a checkpoint. It has then generated only the remaining states. */
@@ -56,10 +63,19 @@ export function verdictOnModel(model: Model, measured: Measured): ModelVerdict {
   // A configuration without steps has no search in which a deadlock could be found.
   const deadlock = checkDeadlock && (specification ?? next) !== null ? ["Deadlock"] : [];
   const violated = report.result === "fail" ? violatedProperty(report, properties) : null;
+  const folders = [measured.folder, ...(measured.libraries ?? specFolders())];
+  // Random behaviors do not compare states.
+  const view = model.simulate === undefined ? configuration.view : null;
+  // A counterexample stands, whatever else the spec says.
+  const unchecked =
+    report.result === "pass"
+      ? findUnchecked(describeModel(model.module, { ...configuration, view }, folders))
+      : { problems: [], warnings: [] };
   const problems = [
     ...resultProblems(model, report, violated, engine),
     ...(report.result === "error" ? [] : countProblems(model, measured, engine)),
     ...coverageProblems(model, report),
+    ...unchecked.problems,
   ];
   return {
     name: model.name,
@@ -74,7 +90,8 @@ export function verdictOnModel(model: Model, measured: Measured): ModelVerdict {
     workers,
     actions: Object.fromEntries(report.actions),
     checked: report.result === "error" ? [] : [...invariants, ...properties, ...deadlock],
-    warnings: report.warnings ?? [],
+    warnings: [...(report.warnings ?? []), ...unchecked.warnings],
+    ...(unchecked.problems.length > 0 && { ignoresSpec: true }),
     ok: problems.length === 0,
     problems,
     counterexample: explain(report.counterexample),

@@ -1,0 +1,133 @@
+/**
+ * Splits a module into its definitions, each with the names that it uses. Every pass needs this, so
+ * it takes milliseconds and reads any text. A test compares it with the parser.
+ */
+import { createHash } from "node:crypto";
+
+/** A definition, a variable, or another part at the top level of a module. */
+export interface Unit {
+  readonly kind: "definition" | "variable" | "assumption" | "theorem" | "instance";
+  readonly module: string;
+  /** Empty for an INSTANCE without a name. */
+  readonly name: string;
+  readonly line: number;
+  /** The tokens after its head, without the names of fields. `I!Op` is one token. */
+  readonly words: readonly string[];
+  /** It ignores comments and empty lines. Columns count, because they group the items of lists. */
+  readonly digest: string;
+}
+
+export interface Outline {
+  readonly extended: readonly string[];
+  readonly units: readonly Unit[];
+}
+
+interface Token {
+  readonly text: string;
+  readonly line: number;
+  readonly column: number;
+}
+
+const TOKEN =
+  /\\\*.*|\(\*|"(?:\\.|[^"\\\n])*"|[WS]F_|(?:\]|>>)_|\w+(?:!\w+)*|-{4,}|={2,}|\|->|\/\\|\\\/|\\[a-zA-Z]+|\.\.|\S|\n/g;
+const COMMENT_TOKEN = /\(\*|\*\)|\n/g;
+const THEOREM = /^(THEOREM|LEMMA|PROPOSITION|COROLLARY)$/;
+const ASSUMPTION = /^(ASSUME|ASSUMPTION|AXIOM)$/;
+const OTHER_START = /^(EXTENDS|CONSTANTS?|VARIABLES?|RECURSIVE|LOCAL|-{4,})$/;
+const NAME = /^\w/;
+
+/** @param text with `\n` at the end of each line */
+export function outlineModule(module: string, text: string): Outline {
+  const extended: string[] = [];
+  const units: Unit[] = [];
+  for (const tokens of splitUnits(splitTokens(text))) {
+    const { text: first, line } = tokens[0] as Token;
+    const declared = tokens.slice(1).filter((each) => NAME.test(each.text));
+    if (first === "EXTENDS") extended.push(...declared.map((each) => each.text));
+    if (/^VARIABLES?$/.test(first)) {
+      for (const { text: name, line } of declared)
+        units.push({ kind: "variable", module, name, line, words: [], digest: "variable" });
+    }
+    if (OTHER_START.test(first)) continue;
+    const texts = tokens.map((each) => each.text);
+    const digest = digestTokens(tokens);
+    const add = (kind: Unit["kind"], name: string, start: number) =>
+      units.push({ kind, module, name, line, digest, words: dropFields(texts.slice(start)) });
+    const body = texts.indexOf("==") + 1;
+    if (THEOREM.test(first) || ASSUMPTION.test(first)) {
+      const name = `${first} ${texts[2] === "==" ? texts[1] : digest}`;
+      add(THEOREM.test(first) ? "theorem" : "assumption", name, 1);
+    } else if (first === "INSTANCE") add("instance", "", 1);
+    else if (texts[body] === "INSTANCE") add("instance", first, body + 1);
+    // The head of `f[x \in S] == …` uses names too.
+    else if (texts[1] === "[") add("definition", first, 1);
+    // An infix operator is known by its first symbol.
+    else add("definition", body === 2 || texts[1] === "(" ? first : (texts[1] ?? ""), body);
+  }
+  return { extended, units };
+}
+
+function splitTokens(text: string): Token[] {
+  const tokens: Token[] = [];
+  let at = Math.max(0, text.search(/-{4,}\s*MODULE/));
+  let line = text.slice(0, at).split("\n").length;
+  let lineStart = at;
+  let openComments = 0;
+  let openModules = 0;
+  for (;;) {
+    const pattern = openComments > 0 ? COMMENT_TOKEN : TOKEN;
+    pattern.lastIndex = at;
+    const match = pattern.exec(text);
+    if (match === null) return tokens;
+    const [word] = match;
+    at = pattern.lastIndex;
+    if (word === "MODULE") openModules += 1;
+    if (word.startsWith("====") && --openModules <= 0) return tokens;
+    if (word === "\n") [line, lineStart] = [line + 1, at];
+    else if (word === "(*") openComments += 1;
+    else if (word === "*)") openComments -= 1;
+    else if (!word.startsWith("\\*"))
+      tokens.push({ text: word, line, column: match.index - lineStart });
+  }
+}
+
+function splitUnits(tokens: readonly Token[]): Token[][] {
+  const starts: number[] = [];
+  const isFact = (word = "") => THEOREM.test(word) || ASSUMPTION.test(word);
+  let openLets = 0;
+  for (const [at, { text }] of tokens.entries()) {
+    if (text === "LET") openLets += 1;
+    if (text === "IN") openLets -= 1;
+    if (openLets > 0) continue;
+    if (isFact(text) || OTHER_START.test(text)) starts.push(at);
+    else if (text === "INSTANCE" && tokens[at - 1]?.text !== "==") starts.push(at);
+    else if (text === "==" && !isFact(tokens[at - 2]?.text)) starts.push(findHead(tokens, at));
+  }
+  return starts.map((start, k) => tokens.slice(start, starts[k + 1])).filter((each) => each[0]);
+}
+
+/** Where the definition begins whose `==` is at this index. */
+function findHead(tokens: readonly Token[], equals: number): number {
+  let at = equals - 1;
+  for (let open = 0; at > 0; at -= 1) {
+    const { text } = tokens[at] as Token;
+    if (text === ")" || text === "]") open += 1;
+    else if (text === "(" || text === "[") open -= 1;
+    else if (open === 0) break;
+  }
+  // In `a ++ b == …`, the name that was found is the second operand.
+  const isOperator = (token?: Token) =>
+    token?.line === tokens[equals]?.line && /^[^\w)\]}>"']/.test(token?.text ?? "");
+  if (!isOperator(tokens[at - 1])) return at;
+  while (isOperator(tokens[at - 1])) at -= 1;
+  return at - 1;
+}
+
+function dropFields(words: readonly string[]): string[] {
+  return words.filter((_, at) => words[at - 1] !== "." && words[at + 1] !== "|->");
+}
+
+function digestTokens(tokens: readonly Token[]): string {
+  const text = tokens.map((each) => `${each.column} ${each.text}`).join("\n");
+  return createHash("sha256").update(text).digest("hex").slice(0, 12);
+}

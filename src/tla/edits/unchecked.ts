@@ -1,0 +1,259 @@
+/**
+ * Finds the parts of the spec that a pass would ignore. The main rule knows no kinds of edits: a
+ * check must use each definition of its modules that differs from accepted.json. Two more rules
+ * also hold after an edit is accepted. A list of actions names those that it leaves out, and a VIEW
+ * has every variable.
+ */
+import { realpathSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
+import { RefusedError } from "../engine/errors.ts";
+import { COPIES_FILE, type Copy, findHome, readHome } from "./accepted.ts";
+import type { Unit } from "./outline.ts";
+import { type Modules, Uses } from "./uses.ts";
+
+/** A model, a proof or a trace spec. */
+export interface Check {
+  /** Such as "this model". */
+  readonly subject: string;
+  readonly root: string;
+  readonly modules: Modules;
+  /** The names of the formulas that give its states and steps. */
+  readonly behavior: readonly string[];
+  /** The names of the other formulas that it evaluates. */
+  readonly claims: readonly string[];
+  /** These three are as in its `.cfg`. */
+  readonly overrides?: readonly { name: string; module: string | null; target: string }[];
+  readonly constants?: ReadonlyMap<string, unknown>;
+  readonly view?: string | null;
+  /** Whether it also evaluates this unit, such as a theorem. */
+  readonly evaluates?: (unit: Unit) => boolean;
+}
+
+/** With a problem, a check must not pass. Each text is one line. */
+export interface Unchecked {
+  readonly problems: readonly string[];
+  /** About the user's own modules, for which no edit can be accepted. */
+  readonly warnings: readonly string[];
+}
+
+/** What a check would ignore. A damaged accepted.json or copies.json is a problem too. */
+export function findUnchecked(check: Check): Unchecked {
+  try {
+    return new Comparison(check).report();
+  } catch (error) {
+    if (!(error instanceof RefusedError)) throw error;
+    return { problems: [error.message], warnings: [] };
+  }
+}
+
+/** @throws RefusedError if one of the checks would ignore a part of the spec */
+export function requireChecked(...checks: readonly Check[]): void {
+  const problems = new Set(checks.flatMap((check) => findUnchecked(check).problems));
+  if (problems.size > 0)
+    throw new RefusedError(["A part of the spec would not be checked.", ...problems].join("\n  "));
+}
+
+class Comparison {
+  readonly #check: Check;
+  readonly #uses: Uses;
+  readonly #files: ReturnType<typeof readHome>;
+  /** What the configuration puts in the place of a definition. */
+  readonly #replaced = new Map<Unit, readonly Unit[]>();
+  readonly #evaluated: ReadonlySet<Unit>;
+  /** The copies that the check rests on, also through other copies. */
+  readonly #copies = new Set<Unit>();
+
+  constructor(check: Check) {
+    const { root, modules, overrides = [], constants, evaluates } = check;
+    const uses = new Uses(modules);
+    this.#check = check;
+    this.#uses = uses;
+    this.#files = readHome(modules);
+    for (const unit of uses.find(root, [...(constants?.keys() ?? [])]))
+      this.#replaced.set(unit, []);
+    const values: Unit[] = [];
+    for (const { name, module, target } of overrides) {
+      const [unit] = uses.find(module ?? root, [name]);
+      // A name that is not a definition is a constant.
+      if (unit === undefined) values.push(...uses.find(root, [target]));
+      else this.#replaced.set(unit, uses.find(root, [target]));
+    }
+    const behavior = [
+      ...uses.find(root, check.behavior),
+      ...uses.units.filter((each) => evaluates?.(each)),
+    ];
+    const assumptions = [...uses.scope(root).values()].filter(({ kind }) => kind === "assumption");
+    const claims = uses.find(root, check.claims);
+    this.#evaluated = this.#reach([...behavior, ...claims, ...assumptions, ...values]);
+    for (const unit of this.#reach(behavior)) if (this.#findCopy(unit)) this.#copies.add(unit);
+    for (const copy of this.#copies) {
+      for (const unit of this.#listChoices(copy)) if (this.#findCopy(unit)) this.#copies.add(unit);
+    }
+  }
+
+  report(): Unchecked {
+    const { home } = this.#files;
+    const missing = this.#findMissingActions();
+    const problems: string[] = [];
+    const warnings: string[] = [];
+    const kinds = new Map(
+      [...this.#check.modules.keys()].map((name) => [name, this.#classify(name)]),
+    );
+    for (const [action, { copy, text }] of missing) {
+      const isAtHome = findHome(this.#check.modules.get(copy.module)?.file ?? "") !== undefined;
+      // Another project may have modules and definitions with our names.
+      if (isAtHome) problems.push(text);
+      else if (kinds.get(action.module) !== "other") warnings.push(text);
+    }
+    for (const [unit, text] of this.#findHiddenVariables())
+      (kinds.get(unit.module) === "other" ? warnings : problems).push(text);
+    const edits: string[] = [];
+    for (const unit of this.#uses.units) {
+      const kind = kinds.get(unit.module);
+      const text = kind === "other" || missing.has(unit) ? undefined : this.#describeEdit(unit);
+      if (text !== undefined) (kind === "spec" ? edits : warnings).push(text);
+    }
+    if (edits.length > 0) {
+      problems.push(
+        ...edits,
+        "Name a new property in the .cfg or in the proof. Repeat any other edit in the definitions that copy it.",
+        `When that is done, or not needed, run: lockstep model --accept ${showPath(home)}`,
+      );
+    }
+    if (
+      problems.length > 0 &&
+      this.#uses.units.some((each) => each.module === "Raft" && this.#isEdited(each))
+    )
+      problems.push(
+        "lockstep model Plain and lockstep prove Raft take Next of spec/Raft.tla as it is written.",
+      );
+    return { problems, warnings };
+  }
+
+  /** A module elsewhere is a variant of the spec's if it has most of that module's text. */
+  #classify(module: string): "spec" | "variant" | "other" {
+    const { home, accepted } = this.#files;
+    const file = this.#check.modules.get(module)?.file ?? "";
+    const digests = accepted[module];
+    if (findHome(file) === home && realpathSync(dirname(file)) === home) {
+      // A new module belongs to the spec if one of the spec's modules imports it.
+      const imports = (name: string) =>
+        [...this.#uses.scope(name).values()].some((each) => each.module === module);
+      return digests !== undefined || Object.keys(accepted).some(imports) ? "spec" : "other";
+    }
+    if (digests === undefined) return "other";
+    const same = this.#uses.units.filter((each) => each.module === module && !this.#isEdited(each));
+    return 2 * same.length > Object.keys(digests).length ? "variant" : "other";
+  }
+
+  #isEdited({ module, name, digest }: Unit): boolean {
+    return this.#files.accepted[module]?.[name] !== digest;
+  }
+
+  /** Undefined if the unit is not edited, or if the check takes it as it is written. */
+  #describeEdit(unit: Unit): string | undefined {
+    if (!this.#isEdited(unit)) return undefined;
+    const isNew = this.#files.accepted[unit.module]?.[unit.name] === undefined;
+    const start = `${showUnit(unit)} ${isNew ? "is new" : "has changed"}, but ${this.#check.subject}`;
+    const [replacement] = this.#replaced.get(unit) ?? [];
+    if (replacement !== undefined) return `${start} replaces it by ${showUnit(replacement)}.`;
+    for (const copy of this.#copies) {
+      if ([...this.#listChoices(copy), ...this.#readField(copy, "restates")].includes(unit))
+        return `${start} has its own version in ${showUnit(copy)}.`;
+      // A reduction may use a rule and still hide its effect: RaftReduced finds no second vote.
+      if (this.#uses.reach(this.#readField(copy, "reduces")).has(unit))
+        return `${start} rests on ${showUnit(copy)}, a reduction of the earlier text.`;
+    }
+    return this.#evaluated.has(unit) ? undefined : `${start} does not use it.`;
+  }
+
+  #findMissingActions() {
+    const uses = this.#uses;
+    const copies = [...this.#copies];
+    const named = copies.flatMap((copy) => [
+      ...this.#readField(copy, "leavesOut"),
+      ...this.#readField(copy, "restates"),
+      ...this.#readField(copy, "reduces"),
+    ]);
+    const excused = uses.reach([...named, ...this.#replaced.keys()]);
+    const behavior = this.#reach(uses.find(this.#check.root, this.#check.behavior));
+    const missing = new Map<Unit, { copy: Unit; text: string }>();
+    for (const copy of copies) {
+      for (const relation of this.#readField(copy, "lists")) {
+        // A hypothesis narrows a relation that the check has too, so it needs each action itself.
+        const isHypothesis = this.#check.evaluates !== undefined && this.#evaluated.has(relation);
+        const taken = isHypothesis ? this.#reach([copy]) : behavior;
+        for (const action of this.#splitRelation(relation).actions) {
+          if (taken.has(action) || excused.has(action) || missing.has(action)) continue;
+          const text =
+            `${showUnit(action)} is an action of ${relation.name}, but ${this.#check.subject} leaves it out. ` +
+            `Add it to ${showUnit(copy)}, or name it in ${showPath(join(this.#files.home, COPIES_FILE))}.`;
+          missing.set(action, { copy, text });
+        }
+      }
+    }
+    return missing;
+  }
+
+  /** The actions of a next-state relation, and the definitions that only choose among them. */
+  #splitRelation(relation: Unit): { actions: Unit[]; choices: Set<Unit> } {
+    const choices = new Set([relation]);
+    for (const each of choices)
+      for (const group of this.#readField(each, "groups")) choices.add(group);
+    const used = new Set(
+      [...choices].flatMap(({ module, words }) => this.#uses.find(module, words)),
+    );
+    const actions = [...used].filter((each) => !choices.has(each) && this.#uses.isAction(each));
+    return { actions, choices };
+  }
+
+  /** A VIEW that the user wrote may hide what it likes, but not a variable that came after it. */
+  #findHiddenVariables(): (readonly [Unit, string])[] {
+    const { root } = this.#check;
+    const [view] = this.#uses.find(root, [this.#check.view ?? ""]);
+    if (view === undefined) return [];
+    const isOurs = this.#findCopy(view) !== undefined;
+    const isNew = (unit: Unit) => this.#classify(unit.module) !== "other" && this.#isEdited(unit);
+    const shown = this.#reach([view]);
+    const named = [...shown].flatMap((each) => this.#readField(each, "leavesOut"));
+    return [...this.#uses.scope(root).values()]
+      .filter((unit) => unit.kind === "variable" && !shown.has(unit) && !named.includes(unit))
+      .filter((unit) => isOurs || isNew(unit))
+      .map((unit) => [
+        unit,
+        `The VIEW ${showUnit(view)} leaves out the variable ${showUnit(unit)}. ` +
+          "States that differ only in it count as one. Give the model a VIEW that has it.",
+      ]);
+  }
+
+  #reach(roots: readonly Unit[]): Set<Unit> {
+    return this.#uses.reach(roots, (unit) => this.#replaced.get(unit) ?? [unit]);
+  }
+
+  #findCopy({ module, name }: Unit): Copy | undefined {
+    return this.#files.copies[`${module}.${name}`];
+  }
+
+  #readField(copy: Unit, field: keyof Copy): Unit[] {
+    return this.#uses.find(copy.module, this.#findCopy(copy)?.[field] ?? []);
+  }
+
+  /** The relations that a copy lists again, with their inner choices that it does not call. */
+  #listChoices(copy: Unit): Unit[] {
+    const called = this.#reach([copy]);
+    return this.#readField(copy, "lists")
+      .flatMap((relation) => [...this.#splitRelation(relation).choices])
+      .filter((choice) => !called.has(choice));
+  }
+}
+
+function showUnit({ name, module, line }: Unit): string {
+  return `${name} (${module}.tla, line ${line})`;
+}
+
+/** A path that can be pasted into a shell. */
+function showPath(path: string): string {
+  const near = relative("", path) || ".";
+  const shown = near.startsWith("..") ? path : near;
+  return /\s/.test(shown) ? `"${shown}"` : shown;
+}
