@@ -11,6 +11,7 @@
 (*   server, term, isLeader, isRestart, isWitness                          *)
 (*   isInitial the line logs a state from before the first request         *)
 (*   commitIndex, lastApplied                                              *)
+(*   digest    of the state machine, after lastApplied                     *)
 (*   log       a sequence of [term, commands].  A batch has several        *)
 (*             commands.  An empty entry has none, and so has a change of  *)
 (*             the members.                                                *)
@@ -90,6 +91,11 @@ AppliedInOrder(t) ==
   \A k \in {j \in Lines(t) : ~t[j].isWitness} :
     \E from \in (IF t[k].isRestart THEN 0 ELSE AppliedBefore(t, k)) .. AppliedBefore(t, k) :
       t[k].applied \in Lists(t, t[k].log, from, t[k].lastApplied)
+
+\* This finds a wrong snapshot, and a command that is not deterministic.
+OneStatePerIndex(t) ==
+  \A j, k \in {n \in Lines(t) : ~t[n].isWitness /\ t[n].lastApplied > 0} :
+    t[j].lastApplied = t[k].lastApplied => t[j].digest = t[k].digest
 
 -----------------------------------------------------------------------------
 (* Clients.  An id that is asked again is a retry of the same request.  So is a command that has *)
@@ -189,7 +195,7 @@ Violated(t) ==
   IN  If(OneLeaderPerTerm(t), "OneLeaderPerTerm") \cup If(OneEntryPerIndex(t), "OneEntryPerIndex")
         \cup If(AppliedInOrder(t), "AppliedInOrder") \cup If(AcknowledgedIsCommitted(t), "AcknowledgedIsCommitted")
         \cup If(RefusedNeverRuns(t), "RefusedNeverRuns") \cup If(ReadsAreFresh(t), "ReadsAreFresh")
-        \cup If(ReadsAreApplied(t), "ReadsAreApplied")
+        \cup If(ReadsAreApplied(t), "ReadsAreApplied") \cup If(OneStatePerIndex(t), "OneStatePerIndex")
 
 \* If no line has failed, these are the properties that are false at the end of the trace.
 ViolatedAtEnd(t) == IF AcknowledgedIsKept(t) THEN {} ELSE {"AcknowledgedIsKept"}

@@ -16,13 +16,14 @@ EXTENDS Integers, Sequences, FiniteSets
 (* kind:                                                                   *)
 (*                                                                         *)
 (*   "restarted"                                                           *)
-(*   "applied"           index, command or NoCommand                       *)
+(*   "applied"           index, command or NoCommand, digest or NoDigest   *)
 (*   "sent", "received"  type, from, to, term, and a set of ids            *)
 (*                                                                         *)
 (*   type        has                                                       *)
 (*   "Ask"       index, indexTerm: the candidate's last entry              *)
 (*   "Entries"   index, indexTerm: the entry before; entries; commit       *)
-(*   "Snapshot"  index, indexTerm: its last entry; no entries; commit      *)
+(*   "Snapshot"  index, indexTerm: its last entry; no entries; commit;     *)
+(*               voters and newVoters, which are empty if not logged       *)
 (*   "Vote"                                                                *)
 (*   "Ack"       matchIndex, or -1                                         *)
 (*   "Commit"    commit, indexTerm: any message may name a committed entry *)
@@ -42,6 +43,9 @@ Events == 1 .. Len(E)
 Never  == Len(E) + 1
 
 NoCommand == ""
+NoDigest  == ""
+\* Stands for each command that does nothing, such as null.
+NoOp      == "noop"
 
 Max(S) == CHOOSE a \in S : \A b \in S : a >= b
 Min(S) == CHOOSE a \in S : \A b \in S : a <= b
@@ -578,12 +582,40 @@ GoesBack(n) ==
   IN  earlier # {} /\ \A k \in Life(n) \cap Applied : k >= Max(earlier) => E[n].index <= E[k].index
 
 \* A state machine goes back only in a restart, or once for each snapshot.  It goes on behind the
-\* snapshot, or replays it from the first command.  A logger may leave out entries.
-AppliedInOrder ==
+\* snapshot, or replays it from the first command.
+NeverGoesBack ==
   \A n \in Commands : GoesBack(n) =>
     LET snapshots == Life(n) \cap Snapshots(n)
     IN  /\ (\E k \in snapshots : E[k].index < E[n].index) \/ E[n].index <= E[Min(Life(n) \cap Commands)].index
         /\ Cardinality({k \in Life(n) \cap Commands : GoesBack(k)}) < Cardinality(snapshots)
+
+\* The state machine has come to n without index i.  After a restart, it may begin anywhere.
+\* A line with only a digest applies nothing.
+Skips(n, i) ==
+  LET earlier == {k \in Life(n) \cap Applied : k \in Commands \/ E[k].digest = NoDigest}
+  IN  /\ i \in (Start + 1) .. (E[n].index - 1)
+      /\ earlier # {} \/ Life(n) = Before(n, Events)
+      /\ \A k \in earlier \cup Snapshots(n) : E[k].index < i
+      /\ \A k \in By(E[n].server, Applied \ Commands) : E[k].index # i
+
+\* A state machine may skip an empty entry, a change of the voters, and what no other one gets.
+MaySkip(i) ==
+  LET terms == IF Committers(i) # {} THEN Committers(i) ELSE {t \in Terms : t \in Led \/ Unchecked(t) # {}}
+  IN  \E p \in At(Log[Max({0} \cup terms)], i) : \E entry \in EntriesAt(p) : entry.voters # {} \/ entry.command = NoOp
+SkipsNoCommand ==
+  \A n, k \in Commands :
+    E[k].server # E[n].server /\ E[k].command # NoOp /\ Skips(n, E[k].index) => MaySkip(E[k].index)
+
+AppliedInOrder == NeverGoesBack /\ SkipsNoCommand
+
+OneStatePerIndex ==
+  \A n, k \in {j \in Applied : E[j].digest # NoDigest /\ E[j].index > 0} :
+    E[n].index = E[k].index => E[n].digest = E[k].digest
+
+SnapshotHasVoters ==
+  \A n \in Either({"Snapshot"}) :
+    E[n].voters # {} /\ E[n].index > Start /\ E[n].indexTerm > 0 =>
+      VotersAt(Below[Named(n)], E[n].index) \in {Unknown, VotersIn(E[n])}
 
 -----------------------------------------------------------------------------
 False(rules) == {name \in DOMAIN rules : ~rules[name]}
@@ -597,6 +629,7 @@ BrokenLogs == IF ~IsLeader THEN {"IsLeader"}
 Broken ==
   IF BrokenLogs # {} THEN BrokenLogs
   ELSE False([WasSent |-> WasSent, AppliedInOrder |-> AppliedInOrder,
+              OneStatePerIndex |-> OneStatePerIndex, SnapshotHasVoters |-> SnapshotHasVoters,
               KeepsShownTerm |-> KeepsShownTerm, VoteIsFree |-> VoteIsFree, IsMajority |-> IsMajority,
               ClaimsOwnLog |-> ClaimsOwnLog, KeepsPromise |-> KeepsPromise, LogIsUpToDate |-> LogIsUpToDate,
               PreviousTermMatches |-> PreviousTermMatches, AcknowledgedIndex |-> AcknowledgedIndex,

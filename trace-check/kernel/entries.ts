@@ -22,6 +22,8 @@ export interface Content {
   /** Whether a state machine applied it, and whether a client requested it. */
   isApplied?: true;
   isRequested?: true;
+  /** The first logged digest of a state machine that has applied up to here. */
+  stateDigest?: unknown;
   /** Whether its command was compared with a second value of the trace. */
   isConfirmed?: true;
 }
@@ -112,6 +114,22 @@ export class Entries {
       (whole.index ?? index) === index &&
       isSame(whole.configuration ?? firstLogged.configuration, firstLogged.configuration);
     if (!isEntry) reject(`the applied value is not the committed entry ${index}`);
+  }
+
+  /** All state machines have the same digest after an entry. */
+  compareDigest(digest: unknown, entry: Value, index: number): void {
+    const content = this.contentOf(entry);
+    content.stateDigest ??= digest;
+    if (!isSame(digest, content.stateDigest))
+      reject(`two state machines have different digests after entry ${index}`);
+  }
+
+  /** A snapshot has the voters that its last entry has. */
+  compareSnapshot(logged: Voters, entry: Value, index: number): void {
+    if (index <= this.committedAtStart)
+      this.#reader.leaveUnread("voters from before the trace", logged);
+    else if (!isSame(logged, votersOf(configurationOf(entry))))
+      reject(`the snapshot up to ${index} has other voters than in the spec`);
   }
 
   /** Notes that a state machine or a client treats this entry as a command. */

@@ -51,7 +51,10 @@ export class Network {
   /** Counts a step of a server, and keeps the message that it has sent. */
   addStep(host: Host, sent: Value | undefined): void {
     const step = this.#bySteps.length;
-    this.#bySteps.push(sent === undefined ? undefined : specMessage(sent, step, host.incarnation));
+    const message = sent === undefined ? undefined : specMessage(sent, step, host.incarnation);
+    if (message?.type === "Commit" && message.index > 0)
+      message.lastEntry = this.#context.spec.entry(host.server, message.index);
+    this.#bySteps.push(message);
   }
 
   /** The message that a step has sent. */
@@ -122,6 +125,7 @@ export class Network {
       copies.unreadIds = [];
     }
     const message = copies?.message;
+    if (message?.type === "Commit") this.#compareVoters(logged, message);
     if (message?.type === "Entries") {
       this.#compareEntries(logged, message);
       if (host.lastAppendEntries === undefined || message.term >= termOf(host.lastAppendEntries))
@@ -179,9 +183,15 @@ export class Network {
     needSame("the index in a message", index, message.index);
     needSame("the term at that index", logged.indexTerm ?? message.indexTerm, message.indexTerm);
     if (message.type === "Commit") needSame("done", logged.isDone, message.count > 0);
+    if (message.type === "Commit") this.#compareVoters(logged, message);
     if (message.type !== "Entries") return;
     needSame("leaderCommit", logged.leaderCommit ?? message.leaderCommit, message.leaderCommit);
     this.#compareEntries(logged, message);
+  }
+
+  #compareVoters({ configuration }: Message, { lastEntry, index }: SpecMessage): void {
+    if (configuration !== undefined && lastEntry !== undefined)
+      this.#context.entries.compareSnapshot(configuration, lastEntry, index);
   }
 
   #compareEntries({ count, entries = [], to }: Message, message: SpecMessage): void {

@@ -48,7 +48,7 @@ function commandNameIn(logged: Fields, reader: Reader): string | undefined {
   return name === "Command" ? "command" : name;
 }
 
-function readVoters(own: Fields, reader: Reader): Voters | undefined {
+export function readVoters(own: Fields, reader: Reader): Voters | undefined {
   reader.leaveUnread("learners", own.learners);
   const voters = serverSet(own.voters, reader);
   return voters.length === 0 ? undefined : { voters, newVoters: serverSet(own.newVoters, reader) };

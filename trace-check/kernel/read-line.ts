@@ -24,6 +24,8 @@ export interface State {
   readonly lastLogTerm?: number | undefined;
   readonly commitIndex?: number | undefined;
   readonly lastApplied?: number | undefined;
+  /** Of the state machine, after `lastApplied`. */
+  readonly stateDigest?: unknown;
   readonly snapshotIndex?: number | undefined;
   readonly snapshotTerm?: number | undefined;
   readonly votesGranted?: readonly number[] | undefined;
@@ -34,6 +36,8 @@ export interface State {
 export interface Applied {
   readonly index: number | undefined;
   readonly value: unknown;
+  /** Of the state machine, after this index. */
+  readonly stateDigest?: unknown;
 }
 
 /** A client's request. */
@@ -120,6 +124,7 @@ function readState(own: Fields, reader: Reader): State {
     lastLogTerm: reader.term(own.lastLogTerm, "lastLogTerm"),
     commitIndex: reader.progress(own.commitIndex, "commitIndex"),
     lastApplied: reader.progress(own.lastApplied, "lastApplied"),
+    stateDigest: own.stateDigest ?? undefined,
     snapshotIndex,
     snapshotTerm: reader.term(own.snapshotTerm, "snapshotTerm"),
     votesGranted: votesGranted === null ? undefined : readVotes(votesGranted, reader),
@@ -167,13 +172,18 @@ function readLog(value: unknown, snapshotIndex: number, reader: Reader): Log {
 function readApplied(all: unknown, isWire: boolean, reader: Reader): readonly Applied[] {
   if (!isWire) return list(all, "applied").map((value) => ({ index: undefined, value }));
   return oneOrMany(all).map((each) => {
-    const { index, command } = reader.fields("applied", each);
+    const { index, command, stateDigest } = reader.fields("applied", each);
     need(
-      command !== undefined || Object.keys(each as Fields).length === 1,
+      command !== undefined ||
+        Object.keys(each as Fields).length === (stateDigest === undefined ? 1 : 2),
       "an applied entry has fields, and no command",
     );
     const number = reader.position(index, "index") ?? reject("no index is applied");
-    return { index: indexOfApplied(number, reader.numbering.uncounted), value: command };
+    return {
+      index: indexOfApplied(number, reader.numbering.uncounted),
+      value: command,
+      stateDigest: stateDigest ?? undefined,
+    };
   });
 }
 

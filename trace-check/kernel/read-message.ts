@@ -1,6 +1,6 @@
 /** Reads a logged message: what it claims, and which of its fields carry that claim. */
-import { canonical, type Fields, flag, list, nameOf } from "./json.ts";
-import { type Entry, readEntry } from "./read-entry.ts";
+import { canonical, type Fields, flag, isObject, list, nameOf } from "./json.ts";
+import { type Entry, readEntry, readVoters, type Voters } from "./read-entry.ts";
 import type { Reader } from "./reader.ts";
 import { need } from "./verdict.ts";
 
@@ -36,6 +36,8 @@ export interface Message {
   readonly entries?: readonly Entry[] | undefined;
   /** False in a part of a snapshot that is not the last. */
   readonly isDone?: boolean | undefined;
+  /** The voters that a snapshot has. */
+  readonly configuration?: Voters | undefined;
   /** A committed entry that any message may name. */
   readonly commit?: readonly [index: number, term: number] | undefined;
   /** The fields that the kernel does not know, as text. A copy of the message has the same. */
@@ -82,6 +84,7 @@ const MEANINGS: Readonly<Record<string, Meaning>> = {
     { index: "lastIncludedIndex", indexTerm: "lastIncludedTerm" },
     "term",
     "done",
+    "configuration",
   ),
   InstallSnapshotResponse: ACK,
 };
@@ -153,6 +156,7 @@ export function readMessage(
     count: entries?.length,
     entries,
     isDone: kind === "Commit" ? (flag(own.done, "done") ?? true) : undefined,
+    configuration: kind === "Commit" ? readSnapshotVoters(own.configuration, reader) : undefined,
     commit: commitOf(own, reader),
     rest: rest && canonical(rest),
     raw: logged,
@@ -192,6 +196,13 @@ function meaningOf(own: Fields, logged: Fields, isWire: boolean, reader: Reader)
   return (flag(own[found.flagField], found.flagField) ?? ifMissing) === false
     ? NEGATIVE_REPLY
     : found;
+}
+
+function readSnapshotVoters(value: unknown, reader: Reader): Voters | undefined {
+  if (isObject(value) && Array.isArray(value.voters) && !value.voters.some(isObject))
+    return readVoters(reader.fields("configuration", value), reader);
+  reader.leaveUnread("a configuration without a list of voters", value);
+  return undefined;
 }
 
 function commitOf({ commit, commitTerm }: Fields, reader: Reader): Message["commit"] {

@@ -11,13 +11,13 @@ export const OWN_NAMES = {
     startIndex votersChange read server execution group`),
   line: words("server group seq initial restarted received sent state applied asked answered"),
   state: words(`currentTerm votedFor role log lastLogIndex lastLogTerm commitIndex lastApplied
-    snapshotIndex snapshotTerm votesGranted matchIndex nextIndex`),
+    snapshotIndex snapshotTerm votesGranted matchIndex nextIndex stateDigest`),
   message: words(`type from to term id preVote voteGranted success done lastLogIndex lastLogTerm
     prevLogIndex prevLogTerm entries leaderCommit matchIndex lastIncludedIndex lastIncludedTerm
-    commit commitTerm`),
+    commit commitTerm configuration`),
   entry: words("term index command configuration $types"),
   configuration: words("voters newVoters learners"),
-  applied: words("index command"),
+  applied: words("index command stateDigest"),
   asked: words("id command read"),
   answered: words("id index refused"),
   type: words(`RequestVoteRequest RequestVoteResponse AppendEntriesRequest AppendEntriesResponse

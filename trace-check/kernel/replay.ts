@@ -220,6 +220,7 @@ export class Replay {
         state.lastApplied,
       );
       spec.claim("ClaimCommit", server, lastApplied);
+      this.#compareDigest(state.stateDigest, lastApplied, host);
       loggedAsCommitted = Math.max(loggedAsCommitted, commitIndex, lastApplied, snapshotIndex);
     }
     need(
@@ -306,6 +307,16 @@ export class Replay {
     }
   }
 
+  #compareDigest(digest: unknown, index: number | undefined, { server, isWitness }: Host): void {
+    if (digest === undefined) return;
+    const { spec, reader, entries } = this.#context;
+    if (!index || isWitness) reader.leaveUnread("digests without an applied entry", digest);
+    else {
+      spec.claim("ClaimCommit", server, index);
+      entries.compareDigest(digest, spec.entry(server, index), index);
+    }
+  }
+
   /** A server has applied this index. Each uncounted entry before it must be empty. */
   #requireEmptyBefore(index: number, server: number): void {
     const { spec, reader, entries } = this.#context;
@@ -318,7 +329,7 @@ export class Replay {
 
   /** @param indexes the certificate's indexes for the applied values, if the line has none */
   #apply(
-    { applied, state: { lastApplied } }: Line,
+    { applied, state: { lastApplied, stateDigest } }: Line,
     indexes: readonly number[],
     host: Host,
     machine: StateMachine,
@@ -327,11 +338,16 @@ export class Replay {
     if (host.isWitness) reader.leaveUnread("the entries of witnesses", applied);
     else if (applied !== undefined) {
       machine.noteAppliedList();
-      for (const [position, { index = indexes[position], value }] of applied.entries()) {
-        machine.apply(natural(index, "the index of an applied value"), value);
-        this.#requireEmptyBefore(index as number, host.server);
+      for (const [position, each] of applied.entries()) {
+        const index = natural(each.index ?? indexes[position], "the index of an applied value");
+        // A digest alone only describes a state. It applies nothing.
+        if (each.value !== undefined || each.stateDigest === undefined)
+          machine.apply(index, each.value);
+        this.#compareDigest(each.stateDigest, index, host);
+        this.#requireEmptyBefore(index, host.server);
       }
     }
+    this.#compareDigest(stateDigest, lastApplied, host);
     if (lastApplied === undefined) return;
     machine.reach(lastApplied);
     leaveUnreadIfLower("lastApplied", lastApplied, spec.of("commitIndex", host.server), reader);

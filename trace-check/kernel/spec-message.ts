@@ -17,6 +17,8 @@ export interface SpecMessage {
   readonly leaderCommit: number;
   readonly entries: Value | undefined;
   readonly count: number;
+  /** For a snapshot or a part of one: the entry at `index`. */
+  lastEntry: Value | undefined;
   /** The step that sent it, and how often its sender had restarted by then. */
   readonly step: number;
   readonly incarnation: number;
@@ -55,6 +57,7 @@ export function specMessage(value: Value, step: number, incarnation: number): Sp
     leaderCommit: type === "Entries" ? leaderCommitOf(value) : 0,
     entries,
     count: entries === undefined ? 0 : lengthOf(entries),
+    lastEntry: undefined,
     step,
     incarnation,
     isLogged: false,

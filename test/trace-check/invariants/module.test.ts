@@ -78,6 +78,7 @@ function asCall(line: ModuleLine) {
     state: {
       commitIndex,
       lastApplied,
+      stateDigest: line.digest,
       currentTerm: term,
       role: isLeader ? "Leader" : "Follower",
       log: log.map((entry) => ({ term: entry.term, command: commandOf(entry.commands) })),

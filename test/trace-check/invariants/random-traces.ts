@@ -18,6 +18,7 @@ export interface ModuleLine {
   readonly log: readonly Entry[];
   readonly commitIndex: number;
   readonly lastApplied: number;
+  readonly digest: number;
   readonly applied: readonly (readonly string[])[];
   readonly asked: readonly { id: string; command: string; hasSerial: boolean }[];
   readonly answered: readonly { id: string; index: number; isRefused: boolean }[];
@@ -102,7 +103,14 @@ export function randomTrace(seed: number): readonly ModuleLine[] {
     logged = truth.push({ term, commands: ["set old"] });
     add({ command: "set old", index: 0 });
     const flags = { isInitial: true, isRestart: false, isLeader: false, isWitness: false };
-    const nothing = { commitIndex: 0, lastApplied: 0, applied: [], asked: [], answered: [] };
+    const nothing = {
+      commitIndex: 0,
+      lastApplied: 0,
+      digest: 0,
+      applied: [],
+      asked: [],
+      answered: [],
+    };
     lines.push({ server: "n1", term, log: [...truth], ...flags, ...nothing });
   }
 
@@ -137,6 +145,7 @@ export function randomTrace(seed: number): readonly ModuleLine[] {
       log,
       commitIndex,
       lastApplied,
+      digest: seed % 7 === 0 && isRestart ? 0 : lastApplied,
       isLeader: (server === `n${1 + (term % 2)}`) !== slips(),
       applied: slips(25) ? spoiled(applied) : applied,
       asked: asked.map(({ id, command }) => ({ id, command, hasSerial: /^serial/.test(command) })),

@@ -53,7 +53,7 @@ test.each(["wrong-term-after-snapshot", "called-empty"])(
 test("a pass comes first, and says which rules were tested", async () => {
   const text = await textOf("quiet-pass");
   expect(text).toMatch(/^PASSED/);
-  expect(text).toMatch(/^tested: 9 of 23 rules: WasSent, VoteIsFree, .*, IsCommitted$/m);
+  expect(text).toMatch(/^tested: 9 of 25 rules: WasSent, VoteIsFree, .*, IsCommitted$/m);
 });
 
 test("a server that acknowledges the end of its own log fails", async () => {

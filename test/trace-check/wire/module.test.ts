@@ -51,7 +51,13 @@ const isContent = (field: string) => !["type", "term", "from", "to"].includes(fi
 function eventOf({ server, sent, received, applied }: Line): Line {
   const message = sent ?? received;
   if (applied)
-    return { server, kind: "applied", index: applied.index, command: applied.command ?? "" };
+    return {
+      server,
+      kind: "applied",
+      index: applied.index,
+      command: applied.command ?? "",
+      digest: applied.stateDigest ?? "",
+    };
   if (!message) return { server, kind: "restarted" };
   const { from = server, to = server, term, id = [], entries = [], matchIndex = -1 } = message;
   const type = TYPES[message.type] ?? "Other";
@@ -74,6 +80,8 @@ function eventOf({ server, sent, received, applied }: Line): Line {
       0,
     commit: message.leaderCommit ?? message.lastIncludedIndex ?? message.commit ?? 0,
     matchIndex,
+    voters: new Set(message.configuration?.voters),
+    newVoters: new Set(message.configuration?.newVoters),
     entries: entries.map(({ term, command, configuration }: Line) => ({
       term,
       command,

@@ -71,8 +71,15 @@ export class Script {
     return this.send(from, to, { type: "AppendEntriesRequest", ...fields });
   }
 
-  snapshot(from: number, to: number, term: number, [lastIncludedIndex, lastIncludedTerm]: Point) {
-    const fields = { term, lastIncludedIndex, lastIncludedTerm };
+  snapshot(
+    from: number,
+    to: number,
+    term: number,
+    [lastIncludedIndex, lastIncludedTerm]: Point,
+    voters?: string,
+  ) {
+    const members = voters && { configuration: { voters: names(voters) } };
+    const fields = { term, lastIncludedIndex, lastIncludedTerm, ...members };
     return this.send(from, to, { type: "InstallSnapshotRequest", ...fields });
   }
 
@@ -99,8 +106,8 @@ export class Script {
     return this;
   }
 
-  apply(server: number, index: number, command?: string): this {
-    this.lines.push({ server: `n${server}`, applied: { index, command } });
+  apply(server: number, index: number, command?: string, stateDigest?: string): this {
+    this.lines.push({ server: `n${server}`, applied: { index, command, stateDigest } });
     return this;
   }
 }

@@ -1,5 +1,5 @@
 /** More twins: for what a server has, claims and applies. */
-import { EMPTY, entry, Script } from "./script.ts";
+import { change, EMPTY, entry, Script } from "./script.ts";
 import { and, begun, overtaken, TWINS, type Twins } from "./twins.ts";
 import { IN_ONE_FILE } from "./twins-in-one-file.ts";
 
@@ -239,4 +239,68 @@ const APPLYING: readonly Twins[] = [
   ],
 ];
 
-export const ALL_TWINS = [...TWINS, ...HOLDINGS, ...APPLYING, ...IN_ONE_FILE];
+/** All servers know that three entries are committed, and n1 has applied them. */
+const threeApplied = (second = entry(1, "b")) =>
+  new Script("1234", { voters: ["n1", "n2", "n3"] })
+    .elect(1, "2", 1)
+    .copy(1, "23", 1, EMPTY, [entry(1, "a")])
+    .copy(1, "23", 1, [1, 1], [second, entry(1, "c")])
+    .copy(1, "23", 1, [3, 1], [], 3)
+    .apply(1, 1, "a", "a")
+    .apply(1, 2, second.command, "ab")
+    .apply(1, 3, "c", "abc");
+
+const MACHINES: readonly Twins[] = [
+  [
+    "AppliedInOrder",
+    "a snapshot has the command that a server does not apply",
+    (isSafe) =>
+      and(threeApplied().apply(2, 1, "a"), (it) =>
+        it.accept(it.snapshot(1, 2, 1, [isSafe ? 2 : 1, 1])).apply(2, 3, "c"),
+      ),
+  ],
+  [
+    "AppliedInOrder",
+    "a state machine begins behind the first command only after a restart",
+    (isSafe) =>
+      (isSafe ? threeApplied().apply(2, 1, "a").restart(2) : threeApplied()).apply(2, 2, "b"),
+  ],
+  [
+    "AppliedInOrder",
+    "all servers skip an empty entry, and none skips a command",
+    (isSafe) =>
+      and(threeApplied(entry(1, isSafe ? "noop" : "b")), (it) => {
+        if (isSafe) it.lines.splice(-2, 1);
+        it.apply(2, 1, "a").apply(2, 3, "c");
+      }),
+  ],
+  [
+    "OneStatePerIndex",
+    "a snapshot restores the state at its index",
+    (isSafe) =>
+      and(threeApplied(), (it) =>
+        it
+          .accept(it.snapshot(1, 2, 1, [2, 1]))
+          .apply(2, 2, undefined, isSafe ? "ab" : "a")
+          .apply(2, 3, "c"),
+      ),
+  ],
+  [
+    "SnapshotHasVoters",
+    "a snapshot has the change that it covers",
+    (isSafe) =>
+      and(threeApplied(change(1, "1234")), (it) =>
+        it.accept(it.snapshot(1, 4, 1, [3, 1], isSafe ? "1234" : "123")),
+      ),
+  ],
+  [
+    "SnapshotHasVoters",
+    "a snapshot lacks a change after its last entry",
+    (isSafe) =>
+      and(threeApplied(change(1, "1234")), (it) =>
+        it.accept(it.snapshot(1, 4, 1, [1, 1], isSafe ? "123" : "1234")),
+      ),
+  ],
+];
+
+export const ALL_TWINS = [...TWINS, ...HOLDINGS, ...MACHINES, ...APPLYING, ...IN_ONE_FILE];

@@ -68,6 +68,8 @@ export interface LoggedMessage extends Logged<Record<MessageInteger, number>> {
   success?: boolean | undefined;
   /** False in a part of a snapshot that is not the last. */
   done?: boolean | undefined;
+  /** The members that a snapshot has. */
+  configuration?: TraceConfiguration | undefined;
   entries?: readonly LoggedEntry[] | undefined;
   /** The logger's own name of the message. */
   id?: string | undefined;
@@ -108,6 +110,8 @@ export type LoggedState = Logged<{
   lastLogTerm: number;
   commitIndex: number;
   lastApplied: number;
+  /** Of the state machine after `lastApplied`, as canonical JSON. */
+  stateDigest: string;
   snapshotIndex: number;
   snapshotTerm: number;
   votesGranted: readonly string[];

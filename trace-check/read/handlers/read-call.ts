@@ -1,6 +1,7 @@
 import { FormatError } from "../../../src/trace/error.ts";
 import { asArray, asObject, boolean } from "../../../src/trace/shape.ts";
 import { fieldsOf } from "../files/fields.ts";
+import { canonicalJson } from "../files/json.ts";
 import { Spelling } from "../lenient/spelling.ts";
 import { inField, integer, listOf, member, readOptional, roleOfCall } from "../lenient/values.ts";
 import type {
@@ -28,7 +29,7 @@ const CALL = new Spelling(
 const STATE = new Spelling(
   "the state",
   `currentTerm lastLogIndex lastLogTerm commitIndex lastApplied snapshotIndex snapshotTerm
-   votedFor role log votesGranted nextIndex matchIndex`,
+   votedFor role log votesGranted nextIndex matchIndex stateDigest`,
   { term: "currentTerm", vote: "votedFor", state: "role", entries: "log", votes: "votesGranted" },
 );
 
@@ -140,6 +141,7 @@ export class CallReader {
       lastLogTerm: this.#parts.integer(fields.lastLogTerm, "lastLogTerm"),
       commitIndex: this.#parts.integer(fields.commitIndex, "commitIndex"),
       lastApplied: this.#parts.integer(fields.lastApplied, "lastApplied"),
+      stateDigest: readOptional(fields.stateDigest, "stateDigest", canonicalJson),
       snapshotIndex,
       snapshotTerm: this.#parts.integer(fields.snapshotTerm, "snapshotTerm"),
       votesGranted: readOptional(fields.votesGranted, "votesGranted", (votes) =>

@@ -159,6 +159,13 @@ function readConfiguration(value: unknown, keep: (name: string, value: unknown) 
   return undefined;
 }
 
+/** The members of a snapshot. Undefined unless the value lists the names of voters. */
+export function readSnapshotMembers(value: unknown): TraceConfiguration | undefined {
+  const { voters } = fieldsOf(value);
+  const hasNames = Array.isArray(voters) && voters.every((it) => typeof it !== "object");
+  return hasNames ? readConfiguration(value, () => {}) : undefined;
+}
+
 /** A client's command, as a value that `carries` can compare with an entry. */
 export function commandAsValue(json: string): AppliedValue {
   if (!json.startsWith("{")) return { json, entry: undefined };

@@ -15,7 +15,7 @@ import {
 import { fieldNamed, normalizeName, Spelling } from "../lenient/spelling.ts";
 import { inField, integer, member, readOptional, serverName } from "../lenient/values.ts";
 import type { HandlerHeader, LoggedMessage, OtherMessage } from "./call.ts";
-import { readEntries } from "./read-entry.ts";
+import { readEntries, readSnapshotMembers } from "./read-entry.ts";
 
 const ALIASES = {
   candidateId: "from",
@@ -40,7 +40,7 @@ const OWN_ALIASES = {
   RequestVoteResponse: { ...COMMIT, granted: "voteGranted", preVote: "preVote" },
   AppendEntriesRequest: { commitIndex: "leaderCommit" },
   AppendEntriesResponse: COMMIT,
-  InstallSnapshotRequest: { done: "done" },
+  InstallSnapshotRequest: { done: "done", configuration: "configuration" },
 };
 
 const MESSAGES = new Map<unknown, Spelling>(
@@ -190,6 +190,7 @@ export class MessageReader {
       voteGranted: readOptional(fields.voteGranted, "voteGranted", boolean),
       success,
       done: readOptional(fields.done, "done", boolean),
+      configuration: readOptional(fields.configuration, "configuration", readSnapshotMembers),
       lastLogIndex: isSuccess ? undefined : this.integer(fields.lastLogIndex, "lastLogIndex"),
       lastLogTerm: this.integer(fields.lastLogTerm, "lastLogTerm"),
       prevLogIndex: isSuccess ? undefined : this.integer(fields.prevLogIndex, "prevLogIndex"),

@@ -59,6 +59,8 @@ export interface AppliedEvent extends EventPlace {
   /** As the line has it. It is lower if the program does not count empty entries. */
   readonly number: number;
   readonly command: AppliedValue | undefined;
+  /** Of the state machine after this index, as canonical JSON. */
+  readonly stateDigest: string | undefined;
 }
 
 /** One thing that a line logs. */

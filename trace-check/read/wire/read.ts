@@ -6,6 +6,7 @@ import { isObject } from "../../kernel/json.ts";
 import { indexOfApplied } from "../../kernel/reader.ts";
 import { type Effects, rowFor, translate } from "../../kernel/translate.ts";
 import type { Fields } from "../files/fields.ts";
+import { canonicalJson } from "../files/json.ts";
 import { requireSame } from "../files/merge.ts";
 import type { Section } from "../files/sections.ts";
 import { atLine } from "../files/traces.ts";
@@ -25,7 +26,7 @@ const CALL = new Spelling(
   "server restarted received sent applied state initial asked answered",
   UNREAD,
 );
-const APPLIED = new Spelling("what was applied", "index command");
+const APPLIED = new Spelling("what was applied", "index command stateDigest");
 
 /** Only a certificate depends on what a translation loses. */
 const NO_EFFECTS: Effects = { replace() {}, drop() {} };
@@ -178,6 +179,7 @@ class LineReader {
         index,
         number,
         command,
+        stateDigest: readOptional(applied.stateDigest, "stateDigest", canonicalJson),
       });
     });
   }

@@ -1,12 +1,15 @@
 /**
  * Matches logged messages with the messages of the spec, for their senders and for their receivers.
  */
+
+import type { FunctionValue, Value } from "../../../src/tla/engine/values.ts";
 import type { LoggedMessage, OtherMessage } from "../../read/handlers/call.ts";
 import { entryJson } from "../../read/handlers/entries.ts";
+import { votersText } from "../../violations/wire/members.ts";
 import type { Cluster, Server } from "./cluster.ts";
 import { type Mismatch, mismatch } from "./faults.ts";
 import type { Route, Sent } from "./inbox.ts";
-import type { Message } from "./state.ts";
+import { committedIn, configurationOf, entryIn, type Message, voterSets } from "./state.ts";
 
 type FieldMismatch = Pick<Mismatch, "part" | "expected" | "actual">;
 
@@ -25,6 +28,7 @@ export function firstMismatch(cluster: Cluster, logged: LoggedMessage, message: 
   const [indexName, termName] = POSITION_FIELDS[type];
   const wrongPosition =
     differs(indexName, index, logged[indexName]) ?? differs(termName, indexTerm, logged[termName]);
+  if (wrongPosition === null && type === "Commit") return compareVoters(cluster, logged, index);
   if (wrongPosition !== null || type !== "Entries") return wrongPosition;
   const { entries: loggedEntries = [], leaderCommit } = logged;
   // A line may show a lower leaderCommit and fewer entries than the spec's message has, but not
@@ -51,6 +55,18 @@ export function firstMismatch(cluster: Cluster, logged: LoggedMessage, message: 
     expected,
     actual: entryJson(loggedEntries[wrong] ?? {}),
   };
+}
+
+/** A snapshot has the voters of its last entry. The spec lacks those from before the trace. */
+function compareVoters(cluster: Cluster, { configuration }: LoggedMessage, index: number) {
+  if (configuration === undefined) return null;
+  const { state, start } = cluster.spec;
+  const committed = state.committed as FunctionValue;
+  if (index <= committedIn(start).domain.size || index > committed.domain.size) return null;
+  const [voters = [], newVoters = []] = voterSets(
+    configurationOf(entryIn(committed.values[index - 1] as Value)),
+  ).map((ids) => ids.map((id) => cluster.nameOf(id) as string).sort());
+  return differs("the voters", votersText({ voters, newVoters }), votersText(configuration));
 }
 
 /** The mismatch of a logged field. Null if it is as expected, or if the line leaves it out. */
@@ -137,9 +153,13 @@ export function sentAs(cluster: Cluster, logged: LoggedMessage): Sent | undefine
       ? mayClaimNothing
       : !isRejection(logged) && !firstMismatch(cluster, logged, message);
   const exact = route.findExact(logged);
-  // `send` has compared the same fields with the spec's message. Only the entries can still differ,
-  // because a route knows only their number.
-  if (exact !== undefined && (logged.entries === undefined || matches(exact))) return exact;
+  // `send` has compared the same fields with the spec's message. Only entries and voters can still
+  // differ, because a route does not know them.
+  if (
+    exact !== undefined &&
+    ((logged.entries ?? logged.configuration) === undefined || matches(exact))
+  )
+    return exact;
   const withoutIndex = sentWithoutIndex(route, logged);
   return [...route.findCompatible(logged), ...withoutIndex].find(matches);
 }

@@ -14,6 +14,8 @@ function reader<Result = number>(name: string): (record: Value) => Result {
 export const termOf = reader("term");
 export const commandOf = reader("command");
 export const configurationOf = reader<Value>("configuration");
+export const committedIn = reader<FunctionValue>("committed");
+export const entryIn = reader<Value>("entry");
 export const indexOf = reader("index");
 const votersOf = reader<SetValue>("voters");
 const newVotersOf = reader<SetValue>("newVoters");

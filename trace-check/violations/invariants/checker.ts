@@ -20,7 +20,7 @@ import { ObservedLog } from "./observed-log.ts";
 import { Sequences } from "./sequences.ts";
 import { type SharedByMachines, StateMachine } from "./state-machine.ts";
 import { UndecidedEntries } from "./undecided-entries.ts";
-import { lineText, type Origin, originOf, Violation } from "./violation.ts";
+import { lineText, type Origin, originOf, Violation, valueText } from "./violation.ts";
 
 interface ServerRecord {
   readonly log: ObservedLog;
@@ -72,6 +72,8 @@ export class InvariantChecker {
   readonly #servers = new Map<string, ServerRecord>();
   /** By term, the first line that showed a leader. */
   readonly #leaders = new Map<number, Origin>();
+  /** By index, the first line with a digest of a state machine. */
+  readonly #digests = new Map<number, Origin & { readonly digest: string }>();
   readonly #shared: SharedByMachines = {
     committed: this.#committed,
     sequences: new Sequences(),
@@ -197,9 +199,21 @@ export class InvariantChecker {
   /** Checks what a state machine got. Its server has then logged those entries as committed. */
   #takeApplied(machine: StateMachine, log: ObservedLog, call: Call): void {
     machine.take(call);
+    this.#requireOneState(call);
     if (machine.skipped?.violation.call === call)
       this.pendingViolations.push(machine.skipped.violation);
     if (call.applied?.length && !call.isInitial) log.decide(machine.listedUpTo, call);
+  }
+
+  /** Checks OneStatePerIndex. @throws Violation */
+  #requireOneState(call: Call): void {
+    const { lastApplied: index, stateDigest: digest } = call.state;
+    if (!index || digest === undefined) return;
+    const first = this.#digests.get(index);
+    if (first === undefined) this.#digests.set(index, { ...originOf(call), digest });
+    if (first === undefined || first.digest === digest) return;
+    const facts = `After entry ${index}, the state machine of ${call.server} has the digest ${valueText(digest)}. That of ${first.server} has ${valueText(first.digest)} (${lineText(first, call)}).`;
+    throw new Violation("OneStatePerIndex", call, facts, [first.digest, digest]);
   }
 
   #isLeader(name: string, term: number | undefined): boolean {

@@ -6,6 +6,7 @@ export const OUTCOME_PROPERTIES = {
   OneLeaderPerTerm: ["5.2", "No two servers are shown as the leader of the same term."],
   OneEntryPerIndex: ["5.4.3", "All lines that show an index as committed show the same entry."],
   AppliedInOrder: ["5.3", "A state machine gets the committed commands in order, each once."],
+  OneStatePerIndex: ["7", "State machines that have applied the same index have the same digest."],
   AcknowledgedIsCommitted: ["8", "A command that a client was told is committed is at its index."],
   AcknowledgedIsKept: [
     "8",

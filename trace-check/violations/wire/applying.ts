@@ -1,7 +1,15 @@
 /** Checks AppliedInOrder: the order in which one server gives entries to its state machine. */
 
-import type { AppliedEvent } from "../../read/wire/format.ts";
+import type { AppliedEvent, At } from "../../read/wire/format.ts";
+import { NO_INDEX } from "../../read/wire/format.ts";
 import type { Findings } from "./findings.ts";
+
+/** A state machine has gone from one index to a command that is not the next. */
+export interface Jump {
+  readonly after: number;
+  readonly to: AppliedEvent;
+  readonly evidence: readonly At[];
+}
 
 /** A state machine from one start of its server to the next. */
 export class ApplyOrder {
@@ -14,6 +22,22 @@ export class ApplyOrder {
   #snapshots = 0;
   #lowestSnapshot = Number.POSITIVE_INFINITY;
 
+  /** The highest index that its lines have applied. */
+  #highest: number | undefined;
+
+  /**
+   * Call it before `apply`. After a restart, only the first line shows where a state machine is.
+   *
+   * @returns undefined if the line follows the ones before it
+   */
+  findJump(to: AppliedEvent, hasRestarted: boolean): Jump | undefined {
+    const after = this.#highest ?? (hasRestarted ? to.index : NO_INDEX);
+    if (to.command !== undefined || to.stateDigest === undefined)
+      this.#highest = Math.max(after, to.index);
+    if (to.command === undefined || to.index <= after + 1) return undefined;
+    return { after, to, evidence: this.#last ? [this.#last.at] : [] };
+  }
+
   /** A server may install an old snapshot, and then apply the entries behind it again. */
   sawSnapshot(index: number): void {
     this.#snapshots++;
@@ -21,7 +45,7 @@ export class ApplyOrder {
   }
 
   /**
-   * The indexes must rise. A gap is not a fault, because a logger may leave out entries.
+   * The indexes must rise.
    *
    * @param term orders the finding among the others
    */

@@ -32,6 +32,7 @@ import { checkAcknowledgements, checkPromises } from "./followers.ts";
 import { Gaps } from "./gaps.ts";
 import { Holdings } from "./holdings.ts";
 import type { Ended } from "./leaders.ts";
+import { checkDigest, checkJumps, checkSnapshotVoters } from "./machines.ts";
 import { Members } from "./members.ts";
 import { testedRules } from "./tested.ts";
 import { excuseByUnknown, noteUnknown } from "./unknown-messages.ts";
@@ -127,9 +128,13 @@ export class WireChecker {
     const { at, index, command: logged } = event;
     const { name, lastLed } = server;
     const term = server.shown?.term ?? 0;
+    const isWitness = this.facts.header.witnesses?.includes(name);
+    const jump = server.applyOrder.findJump(event, server.restarts.length > 0);
+    if (jump !== undefined && !isWitness) this.facts.jumps.push(jump);
     server.applyOrder.apply(event, term, this.facts.findings);
+    if (!isWitness) checkDigest(this.facts, event);
     this.coverage.Apply++;
-    const command = this.facts.header.witnesses?.includes(name) ? undefined : logged;
+    const command = isWitness ? undefined : logged;
     const all = obtain(this.facts.applied, index, () => []);
     const own = all.filter((it) => it.server === name);
     const hasSameCommand = (it: Applied) => it.command?.json === command?.json;
@@ -165,6 +170,8 @@ export class WireChecker {
     const committed = new Commits(ended);
     committed.checkSnapshots();
     committed.checkApplied();
+    checkJumps(ended, committed);
+    checkSnapshotVoters(ended);
     for (const server of facts.servers.values()) {
       checkAcknowledgements(ended, server, (term) => committed.committedBy(term));
       checkPromises(ended, server);

@@ -37,6 +37,7 @@ export function collectRequest(facts: Facts, server: WireServer, event: MessageE
     return;
   }
   if (request.kind === "entries") lead(facts, event);
+  else if (message.configuration !== undefined) facts.snapshotVoters.push(event);
   showLog(facts, event, request);
   claimCommit(facts, event, request);
   if (!isSent) hear(server, message, request);

@@ -20,7 +20,8 @@ interface TermReach {
 
 const MAX_COMMAND_LENGTH = 60;
 
-const commandText = (json: string | undefined) => truncate(json ?? "nothing", MAX_COMMAND_LENGTH);
+export const commandText = (json: string | undefined) =>
+  truncate(json ?? "nothing", MAX_COMMAND_LENGTH);
 
 /**
  * By term: the highest commit that no lines can justify, and none need to. It is in a snapshot of a

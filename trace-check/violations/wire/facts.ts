@@ -1,8 +1,8 @@
 /** What the lines of a wire trace have logged. The rules read this when the trace has ended. */
 import type { AppliedValue } from "../../read/handlers/call.ts";
-import type { At, WireHeader } from "../../read/wire/format.ts";
+import type { AppliedEvent, At, MessageEvent, WireHeader } from "../../read/wire/format.ts";
 import { NO_INDEX } from "../../read/wire/format.ts";
-import { ApplyOrder } from "./applying.ts";
+import { ApplyOrder, type Jump } from "./applying.ts";
 import { obtain } from "./collections.ts";
 import { type Claim, Exchange, LineOrder, UnknownMessages } from "./exchange.ts";
 import { Findings } from "./findings.ts";
@@ -180,6 +180,12 @@ export class Facts {
    * By index: who applied it. A server has one record for each different command, up to a limit.
    */
   readonly applied = new Map<number, Applied[]>();
+  readonly jumps: Jump[] = [];
+  /** By index: the first digest of a state machine. */
+  readonly digests = new Map<number, Pick<AppliedEvent, "server" | "at" | "stateDigest">>();
+  hasComparedDigests = false;
+  /** The snapshots that name their voters. */
+  readonly snapshotVoters: MessageEvent[] = [];
   /** By term: the highest lastLogIndex of a RequestVote, with an entry of an earlier term. */
   readonly longestCandidate = new Map<number, number>();
   /**

@@ -215,7 +215,7 @@ function isQuorumOfNext(servers: readonly string[], members: Voters): boolean {
   return 2 * countIn(servers, voters) >= voters.length;
 }
 
-function isSameVoters(one: Voters | null, other: Voters | null): boolean {
+export function isSameVoters(one: Voters | null, other: Voters | null): boolean {
   if (one === null || other === null) return one === other;
   return isSameSet(one.voters, other.voters) && isSameSet(one.newVoters, other.newVoters);
 }

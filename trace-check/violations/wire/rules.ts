@@ -161,9 +161,23 @@ export const WIRE_RULES = {
   },
   AppliedInOrder: {
     section: "5.3",
-    sentence: "A server applies entries in the order of their indexes, and each one once.",
+    sentence:
+      "A server applies entries in the order of their indexes, each one once, and skips no command.",
     instead: "One thread applies the entries. It goes back only in a restart, or to a snapshot.",
     hint: 'Log each applied entry once, in the thread that applies it. Log "restarted" when a server starts again.',
+  },
+  SnapshotHasVoters: {
+    section: "7",
+    sentence: "A snapshot has the voters as of its last entry.",
+    instead: "It stores in a snapshot the latest configuration up to the snapshot's last index.",
+    hint: MEMBERS,
+  },
+  OneStatePerIndex: {
+    section: "7",
+    sentence: "State machines that have applied the same index have the same digest.",
+    instead:
+      "A snapshot has the whole state after exactly its last entry, and commands are deterministic.",
+    hint: "Equal states need equal digests, so sort the keys of a map before you hash it.",
   },
 } as const satisfies Record<string, WireRule>;
 
@@ -179,5 +193,7 @@ export const HARMS: readonly string[] = [
   "LeaderAppendOnly",
   "OneEntryPerIndex",
   "AppliedInOrder",
+  "SnapshotHasVoters",
+  "OneStatePerIndex",
   "WasSent",
 ];

@@ -44,6 +44,8 @@ export function testedRules(
       [...facts.applied.values()].some((all) => all.length > 1),
     MayApply: hasApplied,
     AppliedInOrder: hasApplied,
+    SnapshotHasVoters: facts.snapshotVoters.length > 0,
+    OneStatePerIndex: facts.hasComparedDigests,
   };
   return Object.fromEntries(Object.entries(isTested).map(([rule, is]) => [rule, Number(is)]));
 }

@@ -56,6 +56,8 @@ const REMEDIES: Readonly<Record<OutcomeProperty, string>> = {
   OneEntryPerIndex:
     "Every server should store each entry as its leader made it, and keep it once it is committed.",
   AppliedInOrder: "It should apply the committed entries of its log in order, each once.",
+  OneStatePerIndex:
+    "A snapshot should have the whole state after exactly its last entry, and commands should be deterministic. Equal states need equal digests, so sort the keys of a map before you hash it.",
   AcknowledgedIsCommitted:
     "A server should acknowledge a command only when the entry that it made for this request is committed.",
   AcknowledgedIsKept:
