@@ -1,5 +1,8 @@
 /** Checks a handler trace, or a trace of etcd's raft, while its lines are read. */
+
+import { withCommas } from "../src/support/counted.ts";
 import { requireHeap } from "../src/support/heap.ts";
+import { TraceFormatError } from "../src/trace/error.ts";
 import { decodeEtcd } from "./read/etcd-raft/read.ts";
 import { mergeStreams } from "./read/files/causal-order.ts";
 import { requireSame } from "./read/files/merge.ts";
@@ -7,12 +10,15 @@ import type { ParsedLine, Section } from "./read/files/sections.ts";
 import { atLine, invalid } from "./read/files/traces.ts";
 import { type Call, type HandlerHeader, readHandlerHeader } from "./read/handlers/call.ts";
 import { executionName } from "./read/handlers/groups.ts";
-import type { Indexing } from "./read/handlers/indexing.ts";
+import { Indexing } from "./read/handlers/indexing.ts";
 import { CallReader } from "./read/handlers/read-call.ts";
 import { diagnosisOf } from "./report/explain/calls/diagnosis.ts";
+import { Certifier, type Pass } from "./search/calls/certifier.ts";
 import { type AnswerCheckOptions, CallChecker } from "./search/calls/checker.ts";
 import { failsBySlip, goesBack, SLIP_REMEDY } from "./search/calls/initial-slip.ts";
 import { notesAtEnd } from "./search/calls/summary.ts";
+import { LONG_TRACE, type OnStage } from "./search/feed.ts";
+import { Receipts } from "./search/safe-raft/forgetting.ts";
 import { MAX_INITIAL_INDEX } from "./search/safe-raft/start.ts";
 
 /** The headers of one execution must agree on these fields. */
@@ -45,15 +51,22 @@ export async function* handlerCalls(section: Section, indexing: Indexing): Async
  * Reads the files of one execution, merges their calls, and checks them up to the first failure.
  * If an earlier line fails only at the end of the trace, the files are checked again.
  *
+ * @param pass if it is given, the kernel follows the calls
  * @throws TraceFormatError
  */
 export async function checkCalls(
   sections: readonly Section[],
-  options: Omit<AnswerCheckOptions, "name"> & { readonly from?: "etcd-raft" | undefined },
-): Promise<{ readonly checker: CallChecker; readonly notes: string[] }> {
+  options: Omit<AnswerCheckOptions, "name"> & {
+    readonly from?: "etcd-raft" | undefined;
+    readonly onStage?: OnStage | undefined;
+  },
+  pass?: Pass,
+): Promise<{ checker: CallChecker; notes: string[]; certifier: Certifier | undefined }> {
+  const certifier = pass && new Certifier(sections, pass);
+  const fed = certifier?.feed.sections ?? sections;
   const first = sections[0] as Section;
   // A file of etcd's raft has no header. `decodeEtcd` makes one, and also decodes the calls.
-  const etcd = options.from && (await decodeEtcd(sections));
+  const etcd = options.from && (await decodeEtcd(sections, fed));
   const headers = etcd ? [] : sections.map(withHeader);
   requireSame(headers, SHARED_OPTIONS);
   const header = (etcd || headers[0])?.header as HandlerHeader;
@@ -65,6 +78,7 @@ export async function checkCalls(
     isMerged: files.length > 1,
     mayHaveReads: sections.some((it) => it.mayHaveReads),
     diagnose: diagnosisOf,
+    recordsSteps: options.recordsSteps === true || certifier !== undefined,
   };
   const checker = atLine(
     first.file,
@@ -73,10 +87,13 @@ export async function checkCalls(
   );
   const memory = new MemoryCheck(checker);
   const callsOf = async function* (file: string) {
-    for (const section of sections.filter((each) => each.file === file)) {
+    for (const section of fed.filter((each) => each.file === file)) {
       const batches = etcd?.calls ?? handlerCalls(section, checker.indexing);
       for await (const calls of batches) {
         memory.beforeAdmitting(calls);
+        certifier?.admit(calls);
+        if (!certifier && checker.calls >= LONG_TRACE)
+          options.onStage?.(() => `checked ${withCommas(checker.calls)} lines by the rules alone`);
         // `admit` registers every line, and returns false for an initial state.
         yield calls.filter((call) => checker.admit(call));
       }
@@ -86,18 +103,41 @@ export async function checkCalls(
   await mergeStreams(files.map(callsOf), checker.order, (call) => {
     memory.beforeCall();
     if (!firstCalls.has(call.server)) firstCalls.set(call.server, call);
-    return checker.take(call);
+    const passes = checker.take(call);
+    if (passes) certifier?.follow(checker);
+    return passes;
   });
   const { deferred } = checker.clients;
   // A report needs the state at the failing line, and that is gone when the line is known to fail.
   if (checker.failure === null && deferred.length > 0) {
     // A confirmed failure is never deferred again. So the recursion ends.
     const confirmedFailures = new Set([...(options.confirmedFailures ?? []), ...deferred]);
-    return await checkCalls(sections, { ...options, confirmedFailures });
+    return await checkCalls(sections, { ...options, confirmedFailures }, pass);
   }
   const notices = sections.flatMap((section) => [...section.notices]);
   const slips = etcd ? [] : slipsIn(checker, firstCalls);
-  return { checker, notes: [...slips, ...notesAtEnd(first.file, checker, notices)] };
+  return { checker, certifier, notes: [...slips, ...notesAtEnd(first.file, checker, notices)] };
+}
+
+/** Reads the files of one execution, and notes where each message is received last. */
+export async function surveyReceipts(
+  sections: readonly Section[],
+  isEtcd: boolean,
+): Promise<Receipts> {
+  const receipts = new Receipts();
+  const indexing = new Indexing();
+  const files = isEtcd
+    ? [(await decodeEtcd(sections)).calls]
+    : sections.map((it) => handlerCalls(it, indexing));
+  try {
+    for (const file of files)
+      for await (const calls of file)
+        for (const call of calls) receipts.add(indexing.fromOne(call));
+  } catch (error) {
+    // The check reports a malformed line, unless an earlier one fails.
+    if (!(error instanceof TraceFormatError)) throw error;
+  }
+  return receipts;
 }
 
 /**

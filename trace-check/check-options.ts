@@ -27,6 +27,8 @@ export interface CheckOptions extends ConformanceOptions {
   readonly skipsCertificates?: boolean;
   /** Gets the lines of each certificate that the kernel has accepted. A step trace needs none. */
   readonly onCertificate?: (lines: Iterable<string>) => void;
+  /** Is called often inside a trace. `text` says how far the check is. */
+  readonly onStage?: (text: () => string) => void;
   /** Is called after each trace, with the totals so far. */
   readonly onProgress?: (traces: number, events: number) => void;
 }

@@ -234,7 +234,12 @@ class Check {
     const options = this.#options;
     const { engine, needsEvents, minimise } = options;
     const keeps = { recordsSteps: !!engine.confirm, keepsCalls: needsEvents || !!minimise };
-    const settings = { ...options, ...keeps, rules: this.#rules };
+    const settings = {
+      ...options,
+      ...keeps,
+      rules: this.#rules,
+      keepsCertificate: !!options.onCertificate,
+    };
     let replayed: Awaited<ReturnType<typeof checkAndCertifyCalls>>;
     try {
       replayed = options.skipsCertificates

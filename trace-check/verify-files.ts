@@ -1,25 +1,34 @@
 /**
  * Runs the kernel alone, on traces and a file of certificates. No rule and no search takes part.
  */
-import { errorText } from "../src/support/unknown.ts";
-import type { Certificate } from "./kernel/certificate.ts";
-import { type Execution, executionsOf, type Section, sectionsOf } from "./kernel/files.ts";
+import { executionKey } from "./executions.ts";
+import type { Certificate, Move } from "./kernel/certificate.ts";
+import { countValues } from "./kernel/json.ts";
+import type { Observer } from "./kernel/spec.ts";
 import type { Verdict } from "./kernel/verdict.ts";
-import { verify } from "./kernel/verify.ts";
-import { storedBytes } from "./read/files/bytes.ts";
+import { fieldsOf } from "./read/files/fields.ts";
+import { type Section, sectionsOf } from "./read/files/sections.ts";
 import type { Source } from "./read/files/source.ts";
 import { invalid, WHOLE_FILE } from "./read/files/traces.ts";
+import { groupOf, splitByGroup } from "./read/handlers/groups.ts";
 import { readCertificates } from "./search/certificate-file.ts";
+import { byFile, createKernel, finishKernel, readAllLines, rejectAtHeader } from "./search/feed.ts";
 import type { Engine } from "./search/steps/engine.ts";
 import { KernelRun } from "./search/tlc/kernel-run.ts";
 
 /** The kernel's verdict on one execution. */
 export type Verified = Verdict & { readonly trace: string };
 
-/**
- * A file of certificates may have this many characters for each of its traces, and this many more.
- */
-const CHARACTERS_PER_CHARACTER = 20;
+/** One run of one cluster. */
+export interface Execution {
+  readonly sections: Section[];
+  /** For each section: the position after its last line. */
+  readonly ends: number[];
+  values: number;
+}
+
+/** A file of certificates may have this many characters for each logged value, and so many more. */
+const CHARACTERS_PER_VALUE = 600;
 const EXTRA_CHARACTERS = 10_000_000;
 
 /**
@@ -33,55 +42,107 @@ export async function verifyFiles(
   certificates: Source,
   tlc?: Engine,
 ): Promise<readonly Verified[]> {
-  const sections: Section[] = [];
-  for (const source of traces)
-    for (const section of await readTrace(source)) sections.push(section);
-  // One file may have only a header, if its server has logged nothing.
-  if (sections.length === 0)
+  const executions = await findExecutions(traces);
+  if (executions.length === 0)
     invalid(
       { file: traces[0]?.file ?? "", line: WHOLE_FILE },
       "",
       "it has no lines of a trace",
       "Name a trace",
     );
-  const characters = sections
-    .flatMap(({ lines }) => lines)
-    .reduce((sum, { text }) => sum + text.length, 0);
+  const values = executions.reduce((sum, { values }) => sum + values, 0);
   const all = await readCertificates(
     certificates,
-    EXTRA_CHARACTERS + CHARACTERS_PER_CHARACTER * characters,
+    EXTRA_CHARACTERS + CHARACTERS_PER_VALUE * values,
   );
   // Files may have been moved since. So a certificate is found by the number of its lines.
   const byLength = new Map<number, Certificate[]>();
   for (const each of all)
     byLength.set(linesIn(each), [...(byLength.get(linesIn(each)) ?? []), each]);
   const verdicts: Verified[] = [];
-  for (const execution of executionsOf(sections)) {
-    const length = execution.reduce((sum, { lines }) => sum + lines.length, 0);
-    const candidates = byLength.get(length) ?? (all.length === 1 ? all : []);
+  for (const execution of executions) {
+    const candidates = byLength.get(execution.ends.at(-1) ?? 0) ?? (all.length === 1 ? all : []);
     verdicts.push({ trace: nameOf(execution), ...(await bestVerdict(execution, candidates, tlc)) });
   }
   return verdicts;
 }
 
-async function readTrace(source: Source): Promise<readonly Section[]> {
-  const place = { file: source.file, line: WHOLE_FILE };
-  const sections = await storedBytes(source)
-    .then((bytes) => sectionsOf({ name: source.file, bytes }))
-    .catch((error) =>
-      invalid(place, "", `it cannot be read: ${errorText(error)}`, "Let lockstep check say more"),
-    );
-  if (sections.some(({ header }) => header.format === "lockstep-raft-trace"))
-    invalid(place, "", "a step trace is its own certificate", "Use lockstep check");
-  return sections;
+/** Joins the sections whose headers name the same execution. @throws TraceFormatError */
+export async function findExecutions(traces: readonly Source[]): Promise<readonly Execution[]> {
+  const sections: (readonly Section[])[] = [];
+  for (const source of traces)
+    for (const section of await sectionsOf(source)) {
+      const { format } = fieldsOf(section.header.value);
+      if (format === "lockstep-raft-trace")
+        invalid(
+          { file: source.file, line: WHOLE_FILE },
+          "",
+          "a step trace is its own certificate",
+          "Use lockstep check",
+        );
+      sections.push(format === undefined ? [section] : await splitByGroup(section));
+    }
+  const executions = new Map<unknown, Execution>();
+  for (const section of sections.flat().sort(byFile)) {
+    const key = executionKey(section.header.value, {}) ?? section;
+    const execution = executions.get(key) ?? { sections: [], ends: [], values: 0 };
+    let end = execution.ends.at(-1) ?? 0;
+    for await (const lines of readAllLines(section)) {
+      end += lines.length;
+      for (const { value } of lines) execution.values += countValues(value);
+    }
+    execution.sections.push(section);
+    execution.ends.push(end);
+    // A file may have only a header, if its server has logged nothing.
+    if (end > 0) executions.set(key, execution);
+  }
+  return [...executions.values()];
+}
+
+/** Gives the kernel a certificate, and reads each line when a move needs it. */
+export async function verify(
+  { sections, ends }: Execution,
+  certificate: Certificate,
+  observer?: Observer,
+): Promise<Verdict> {
+  const kernel = createKernel(sections, certificate);
+  const batches = sections.map(readAllLines);
+  const next = [0, ...ends];
+  const readUpTo = async (position: number, section: number) => {
+    while ((next[section] as number) <= position) {
+      const { value: lines } = (await batches[section]?.next()) ?? {};
+      if (lines === undefined) return;
+      kernel.add(section, lines, next[section] as number);
+      next[section] += lines.length;
+    }
+  };
+  const readAll = async () => {
+    for (const section of sections.keys()) await readUpTo(Number.POSITIVE_INFINITY, section);
+  };
+  if (kernel.lines?.header.format === "wire") await readAll();
+  kernel.begin(certificate.start, observer);
+  for (const move of certificate.moves) {
+    if (kernel.rejection !== undefined) break;
+    for (const position of listPositions(move))
+      await readUpTo(
+        position,
+        ends.findIndex((end) => position < end),
+      );
+    kernel.take([move]);
+  }
+  await readAll();
+  return finishKernel(kernel, sections);
+}
+
+/** The lines that a move takes. */
+function listPositions([name, lines]: Move): readonly number[] {
+  const takesLines = name === "begin" || name === "skip" || name === "initial";
+  return takesLines ? [lines].flat().filter((it) => typeof it === "number") : [];
 }
 
 function linesIn({ moves }: Certificate): number {
   let count = 0;
-  for (const [name, lines] of moves) {
-    if (name === "begin" || name === "skip") count++;
-    else if (name === "initial" && Array.isArray(lines)) count += lines.length;
-  }
+  for (const move of moves) count += listPositions(move).length;
   return count;
 }
 
@@ -94,28 +155,29 @@ async function bestVerdict(
   candidates: readonly Certificate[],
   tlc: Engine | undefined,
 ): Promise<Verdict> {
-  const { file, headerLine } = execution[0] as Section;
-  const atHeader = { isCertified: false, file, line: Math.max(1, headerLine) } as const;
-  let best = { ...atHeader, reason: "the file has no certificate for a trace of this length" };
+  const { sections } = execution;
+  let best = rejectAtHeader(sections, "the file has no certificate for a trace of this length");
   for (const certificate of candidates) {
     const run = tlc && new KernelRun();
-    const verdict = verify(execution, certificate, run);
+    const verdict = await verify(execution, certificate, run);
     if (!verdict.isCertified) {
       if (verdict.line >= best.line) best = verdict;
       continue;
     }
     if (run === undefined) return verdict;
-    const [isConfirmed] = (await tlc?.confirm?.([run.run(file)])) ?? [];
+    const [isConfirmed] = (await tlc?.confirm?.([run.run(nameOf(execution))])) ?? [];
     return isConfirmed === true
       ? verdict
-      : { ...atHeader, reason: "TLC and the compiled spec disagree, which is a bug in Lockstep" };
+      : rejectAtHeader(sections, "TLC and the compiled spec disagree, which is a bug in Lockstep");
   }
   return best;
 }
 
-function nameOf([first]: Execution): string {
-  const { file, headerLine, header, group } = first as Section;
-  const place = headerLine > 1 ? `${file}:${headerLine}` : file;
-  const name = (header.execution ?? null) === null ? place : `execution ${header.execution}`;
+function nameOf({ sections: [first] }: Execution): string {
+  const { file, header } = first as Section;
+  const { execution = null } = fieldsOf(header.value);
+  const group = groupOf(header.value);
+  const place = header.line > 1 ? `${file}:${header.line}` : file;
+  const name = execution === null ? place : `execution ${execution}`;
   return group === undefined ? name : `${name}, group ${group}`;
 }

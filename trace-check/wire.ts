@@ -18,8 +18,10 @@ import {
   withOtherEnds,
 } from "./report/explain/wire-evidence.ts";
 import type { CheckResult } from "./report/formats/result.ts";
+import type { Certification } from "./search/feed.ts";
 import type { AllowedRule } from "./search/safe-raft/allowed.ts";
 import type { Verdict } from "./search/steps/engine.ts";
+import { WireCertifier, type WireCertifierOptions } from "./search/wire/certifier.ts";
 import { WireChecker } from "./violations/wire/checker.ts";
 import type { Findings, WireFinding } from "./violations/wire/findings.ts";
 import { appointmentIn, restsOnMessages } from "./violations/wire/gaps.ts";
@@ -27,7 +29,8 @@ import type { Ended } from "./violations/wire/leaders.ts";
 import { HARMS, UNSENT_CHANGE } from "./violations/wire/rules.ts";
 import { checkBestReading } from "./wire-reading.ts";
 
-export interface WireOptions {
+export interface WireOptions extends WireCertifierOptions {
+  readonly skipsCertificates?: boolean | undefined;
   readonly from?: string | undefined;
   readonly strict?: boolean | undefined;
   readonly allow?: readonly string[] | undefined;
@@ -40,13 +43,11 @@ export interface WireOptions {
 }
 
 export interface WireResult {
-  /** How many lines were checked. A certificate must explain as many. */
-  readonly lines: number;
   /** What reports call the execution. */
   readonly name: string;
   readonly counts: Partial<CheckResult> & Pick<CheckResult, "allowed">;
-  /** How the rules have read it. Its certificate reads it in the same way. */
-  readonly reading: Pick<WireReader, "translations" | "uncounted">;
+  /** Looks for its certificate, which reads it as the rules did. */
+  readonly certify: () => Promise<Certification>;
   /**
    * Why that reading may be wrong, or may have missed something; null if there is no such doubt.
    */
@@ -96,7 +97,8 @@ export async function checkWire(
   options: WireOptions,
 ): Promise<WireResult> {
   const first = sections[0] as Section;
-  const reader = new WireReader(sections);
+  const certifier = new WireCertifier(sections, options);
+  const reader = new WireReader(options.skipsCertificates ? sections : certifier.sections);
   const { header } = reader;
   const outcome = await checkBestReading(sections, reader, options);
   const { checker, ended, basis, notes, all } = outcome;
@@ -112,10 +114,12 @@ export async function checkWire(
   const allowed = allow.map((rule) => allowedRule(rule, findings, eventAt));
   const counts = { events: checker.events, coverage: checker.coverage, notes, allowed, basis };
   const name = executionName(first, header);
-  const { lines, translations, uncounted } = reader;
+  const { translations, uncounted } = reader;
+  // A closure would keep the facts of the rules in memory during the search.
+  const certify = certifier.certify.bind(certifier, { translations, uncounted });
   const { isUnsure, guessed } = outcome.retry.names;
   const doubt = isUnsure || guessed.length > 0 ? doubtLines(outcome.retry).join(" ") : null;
-  const result = { name, lines, counts, reading: { translations, uncounted }, doubt };
+  const result = { name, counts, certify, doubt };
   if (finding === undefined) {
     if (!options.needsEvents) return result;
     const { loaded } = pictureOf(name, header, all);

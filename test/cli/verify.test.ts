@@ -4,10 +4,13 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { CommandError } from "../../src/cli/command.ts";
 import { verifyCommand } from "../../src/cli/verify.ts";
-import { executionsOf, sectionsOf } from "../../trace-check/kernel/files.ts";
-import { verify as runKernel } from "../../trace-check/kernel/verify.ts";
 import { readCertificates } from "../../trace-check/search/certificate-file.ts";
 import { KernelRun } from "../../trace-check/search/tlc/kernel-run.ts";
+import {
+  type Execution,
+  findExecutions,
+  verify as runKernel,
+} from "../../trace-check/verify-files.ts";
 import { nightly } from "../nightly.ts";
 import { committed, filesOf, HEADER } from "../trace-check/handlers/lines.ts";
 import { check } from "../trace-check/reports/run-check.ts";
@@ -188,20 +191,20 @@ nightly(
   "TLC notices each kind of value that the compiled spec gets wrong",
   { timeout: TLC_MILLISECONDS },
   async () => {
-    const [execution = []] = executionsOf(
-      await sectionsOf({ name: trace, bytes: readFileSync(trace) }),
-    );
+    const [execution] = await findExecutions([{ file: trace }]);
     const [own] = await readCertificates({ file: certificate }, 1_000_000);
-    const runWithWrong = (wrong: string) => {
+    const runWithWrong = async (wrong: string) => {
       const run = new KernelRun();
       const read = run.read.bind(run);
       run.read = (name, server, index, value) =>
         read(name, server, index, name === wrong ? Number(value) + 1 : value);
-      expect(runKernel(execution, own as NonNullable<typeof own>, run).isCertified).toBe(true);
+      expect(
+        (await runKernel(execution as Execution, own as NonNullable<typeof own>, run)).isCertified,
+      ).toBe(true);
       return run.run(wrong);
     };
     const kinds = ["nothing", "currentTerm", "votedFor", "commitIndex", "lastIndex", "committed"];
-    expect(await tlc().confirm?.(kinds.map(runWithWrong))).toEqual(
+    expect(await tlc().confirm?.(await Promise.all(kinds.map(runWithWrong)))).toEqual(
       kinds.map((kind) => kind === "nothing"),
     );
   },

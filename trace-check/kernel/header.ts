@@ -1,16 +1,16 @@
 /** The cluster of an execution, as its headers describe it. */
-import type { Certificate } from "./certificate.ts";
-import type { Execution } from "./files.ts";
+
 import { canonical, type Fields, flag, list, nameOf, natural } from "./json.ts";
+import type { Reading, Section } from "./lines.ts";
 import type { Reader } from "./reader.ts";
 import { need, reject } from "./verdict.ts";
-
-const MAX_SERVERS = 1000;
 
 export interface Header {
   readonly format: "wire" | "handlers" | "etcd";
   /** The servers are the numbers from 1 to `size`. */
   readonly size: number;
+  /** How many of them the header lists. */
+  readonly listed: number;
   readonly voters: readonly number[];
   readonly witnesses: readonly number[];
   /** Whether a server uses the configuration that it has applied, and not its latest one. */
@@ -24,14 +24,17 @@ export interface Header {
 }
 
 /** Reads the headers, which must all be equal, and gives the servers their numbers. */
-export function readHeader(execution: Execution, certificate: Certificate, reader: Reader): Header {
+export function readHeader(
+  execution: readonly Section[],
+  certificate: Reading,
+  reader: Reader,
+): Header {
   const all = execution.map(({ header }) => reader.fields("header", header));
   const first = all[0] ?? reject("the trace has no lines");
   const listed = list(first.servers, "servers");
   for (const name of [...listed, ...list(certificate.otherServers, "otherServers")].map(nameOf)) {
     need(!reader.servers.has(name), `the server ${name} is listed twice`);
-    need(reader.servers.size < MAX_SERVERS, `there are more than ${MAX_SERVERS} servers`);
-    reader.servers.set(name, reader.servers.size + 1);
+    reader.addServer(name);
   }
   const shared = all.map(({ server, execution, group, ...others }) => canonical(others));
   need(new Set(shared).size === 1, "the headers of the execution differ");
@@ -47,6 +50,7 @@ export function readHeader(execution: Execution, certificate: Certificate, reade
   return {
     format,
     size: reader.servers.size,
+    listed: listed.length,
     voters: servers(isEtcd ? certificate.voters : (first.voters ?? listed), "voters"),
     witnesses: servers(first.witnesses, "witnesses"),
     goesByApplied: isEtcd || flag(first.goesByApplied, "goesByApplied") === true,
@@ -56,7 +60,7 @@ export function readHeader(execution: Execution, certificate: Certificate, reade
   };
 }
 
-function formatOf({ format, version }: Fields, { isWire }: Certificate): Header["format"] {
+function formatOf({ format, version }: Fields, { isWire }: Reading): Header["format"] {
   if (format === undefined) return "etcd";
   need(nameOf(version) === "1", "the kernel reads only version 1 of the format");
   if (format === "lockstep-raft-wire") return "wire";

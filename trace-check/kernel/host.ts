@@ -5,7 +5,7 @@ export class Host {
   /** Its number in the spec. */
   readonly server: number;
   readonly isWitness: boolean;
-  /** The position of its last line, the file of all its lines, and its last sequence number. */
+  /** The number of its last line, the file of all its lines, and its last sequence number. */
   lastLine = -1;
   file: string | undefined;
   seq: number | undefined = 0;

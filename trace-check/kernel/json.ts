@@ -90,11 +90,21 @@ export function canonical(value: unknown): string {
 
 /** Whether two JSON values are equal. A missing value equals null. */
 export function isSame(one: unknown, other: unknown): boolean {
-  return one === other || canonical(one) === canonical(other);
+  if ((one ?? null) === (other ?? null)) return true;
+  if (Array.isArray(one) && Array.isArray(other))
+    return one.length === other.length && one.every((item, at) => isSame(item, other[at]));
+  if (!isObject(one) || !isObject(other)) return false;
+  let keys = 0;
+  for (const key in one) {
+    if (!Object.hasOwn(other, key) || !isSame(one[key], other[key])) return false;
+    keys++;
+  }
+  return keys === Object.keys(other).length;
 }
 
 /** The name of a server, a group or a request. A number equals its digits as a string. */
 export function nameOf(value: unknown): string {
+  if (typeof value === "number") return `${value}`;
   if (typeof value !== "string") return canonical(value);
   return value.startsWith(EXACT_NUMBER) ? value.slice(EXACT_NUMBER.length) : value;
 }

@@ -6,6 +6,7 @@ import type { Header } from "./header.ts";
 import type { Host } from "./host.ts";
 import { nameOf } from "./json.ts";
 import { claimsNothing, type Message } from "./read-message.ts";
+import { type IsNeeded, Recent } from "./recent.ts";
 import { Requests } from "./requests.ts";
 import { itemsOf, termOf, type Value } from "./spec.ts";
 import { type SpecMessage, specMessage } from "./spec-message.ts";
@@ -16,6 +17,8 @@ import { need, needSame, reject } from "./verdict.ts";
 export interface Copies {
   /** The spec's message for the last one. Undefined if it claims or promises nothing. */
   message: SpecMessage | undefined;
+  /** The step that has sent the first one, or 0. */
+  readonly firstStep: number;
   /** The spec's messages that they stand for, and that have not been received yet. */
   inFlight: SpecMessage[];
   /** The sender's vector clock when it sent the last one. */
@@ -27,9 +30,11 @@ export interface Copies {
 export class Network {
   /** Whether any logged message was compared with one of the spec. */
   hasCompared = false;
+  /** How many steps the certificate has taken. */
+  steps = 0;
   /** By the number of a step, the message that it sent. */
-  readonly #bySteps: (SpecMessage | undefined)[] = [undefined];
-  readonly #copies = new Map<string, Copies>();
+  readonly #bySteps = new Recent<unknown, SpecMessage>();
+  readonly #copies = new Recent<string, Copies>();
   readonly #requests: Requests;
   readonly #header: Header;
   readonly #context: Context;
@@ -43,24 +48,19 @@ export class Network {
     this.#requests = new Requests(header.format);
   }
 
-  /** How many steps the certificate has taken. */
-  get steps(): number {
-    return this.#bySteps.length - 1;
-  }
-
   /** Counts a step of a server, and keeps the message that it has sent. */
   addStep(host: Host, sent: Value | undefined): void {
-    const step = this.#bySteps.length;
-    const message = sent === undefined ? undefined : specMessage(sent, step, host.incarnation);
-    if (message?.type === "Commit" && message.index > 0)
+    this.steps++;
+    if (sent === undefined) return;
+    const message = specMessage(sent, this.steps, host.incarnation);
+    if (message.type === "Commit" && message.index > 0)
       message.lastEntry = this.#context.spec.entry(host.server, message.index);
-    this.#bySteps.push(message);
+    this.#bySteps.set(this.steps, message);
   }
 
   /** The message that a step has sent. */
   sentBy(step: unknown): SpecMessage {
-    const message = typeof step === "number" ? this.#bySteps[step] : undefined;
-    return message ?? reject(`step ${step} has sent no message`);
+    return this.#bySteps.get(step) ?? reject(`step ${step} has sent no message`);
   }
 
   restart(host: Host): void {
@@ -81,12 +81,12 @@ export class Network {
     host: Host,
     received: readonly Message[],
   ): void {
-    const { spec, reader } = this.#context;
+    const { spec } = this.#context;
     const message = step === 0 ? undefined : this.sentBy(step);
     if (message !== undefined) this.#compare(logged, message, host, received);
     else if (!claimsNothing(logged.kind)) {
       need(this.#requests.promisesNothing(logged, host, received), "no step sends this message");
-      reader.leaveUnread("replies that promise nothing", logged.raw);
+      this.#leaveReplyUnread(logged, logged.to);
     }
     // A negative reply may be evidence for a read, but only if its sender is not in a later term.
     if (logged.kind === "NegativeReply" && this.#header.format !== "wire")
@@ -98,7 +98,13 @@ export class Network {
     if (this.#isIgnored(logged)) return;
     const key = keyOf(logged);
     const clock = spec.clock(host.server);
-    const copies = this.#copies.get(key) ?? { message, inFlight: [], clock, unreadIds: [] };
+    const copies = this.#copies.get(key) ?? {
+      message,
+      firstStep: message?.step ?? 0,
+      inFlight: [],
+      clock,
+      unreadIds: [],
+    };
     this.#copies.set(key, copies);
     copies.message = message ?? copies.message;
     copies.clock = clock;
@@ -112,7 +118,6 @@ export class Network {
 
   /** A line receives a message. Returns its sent copies, or undefined if it needs no sender. */
   receive(logged: Message, host: Host): Copies | undefined {
-    const { reader } = this.#context;
     const mayHaveSender = logged.to === host.server && !this.#isIgnored(logged);
     const copies = mayHaveSender ? this.#copies.get(keyOf(logged)) : undefined;
     const isEmptyAck = logged.kind === "Ack" && logged.index === 0;
@@ -134,7 +139,7 @@ export class Network {
     if (message === undefined && !claimsNothing(logged.kind)) {
       // In etcd's raft, an acknowledgement that arrives shows that its entries were stored.
       need(!logged.index, "an acknowledgement arrives, and no step has sent it");
-      reader.leaveUnread("replies that promise nothing", logged.raw);
+      this.#leaveReplyUnread(logged, logged.from);
     }
     this.#requests.receive(logged, message, host, this.steps);
     return copies;
@@ -145,8 +150,30 @@ export class Network {
       !(this.#logsEntries && this.#omitsEntries),
       "a request without entries has some in the spec",
     );
-    for (const { unreadIds } of this.#copies.values())
-      this.#context.reader.leaveUnread("the id of a lost message", unreadIds);
+    // Two periods without a message forget all, and so count the lost ones.
+    this.forget(() => false);
+    this.forget(() => false);
+  }
+
+  forget(isNeeded: IsNeeded): void {
+    this.#bySteps.forget(({ step }) => isNeeded(step));
+    this.#requests.forget(isNeeded);
+    this.#copies.forget(({ firstStep, message, inFlight, unreadIds }) => {
+      const isKept =
+        isNeeded(firstStep) ||
+        isNeeded(message?.step ?? 0) ||
+        inFlight.some(({ step }) => isNeeded(step));
+      if (!isKept) this.#context.reader.leaveUnread("the id of a lost message", unreadIds);
+      return isKept;
+    });
+  }
+
+  /** @param peer the end of the reply that its line must name. It may leave out the other one. */
+  #leaveReplyUnread(reply: Message, peer: number): void {
+    const { kind, from, to, term, id, isPositive, index, values, raw } = reply;
+    const all = [peer, term, id, isPositive, index, kind, peer === to ? from : to];
+    const logged = raw ?? all.filter((it) => it !== undefined).slice(0, values);
+    this.#context.reader.leaveUnread("replies that promise nothing", logged);
   }
 
   /** A message that claims nothing is only evidence for a read, and a wire trace has no reads. */

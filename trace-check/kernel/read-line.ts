@@ -1,6 +1,7 @@
 /** Reads a line of a wire trace or of a handler trace. */
-import { groupOf, type Section } from "./files.ts";
+
 import { countValues, type Fields, flag, isObject, list, nameOf, natural } from "./json.ts";
+import type { Section } from "./lines.ts";
 import { type Entry, readEntry } from "./read-entry.ts";
 import { type Message, readMessage } from "./read-message.ts";
 import { indexOfApplied, type Reader } from "./reader.ts";
@@ -76,8 +77,7 @@ export function readLine(
   translator?: Translator,
 ): Line {
   const own = reader.fields("line", value);
-  const { header, group } = section;
-  need(groupOf(own.group ?? header.group) === group, "the kernel reads a group only from `group`");
+  const { header } = section;
   if (isWire && countValues([own.state ?? [], own.asked ?? [], own.answered ?? []]) > 0)
     reject("a wire trace has no states and no clients");
   const server = reader.server(own.server ?? header.server);

@@ -1,5 +1,5 @@
 /** Reads a logged message: what it claims, and which of its fields carry that claim. */
-import { canonical, type Fields, flag, isObject, list, nameOf } from "./json.ts";
+import { canonical, countValues, type Fields, flag, isObject, list, nameOf } from "./json.ts";
 import { type Entry, readEntry, readVoters, type Voters } from "./read-entry.ts";
 import type { Reader } from "./reader.ts";
 import { need } from "./verdict.ts";
@@ -8,15 +8,17 @@ import { need } from "./verdict.ts";
  * The type of the spec's message: see SpecMessage. The last three claim nothing, so the spec has no
  * message for them.
  */
-export type Kind =
-  | "Ask"
-  | "Vote"
-  | "Entries"
-  | "Ack"
-  | "Commit"
-  | "NegativeReply"
-  | "PreVote"
-  | "Other";
+export const KINDS = [
+  "Ask",
+  "Vote",
+  "Entries",
+  "Ack",
+  "Commit",
+  "NegativeReply",
+  "PreVote",
+  "Other",
+] as const;
+export type Kind = (typeof KINDS)[number];
 
 /** A number is undefined if the line leaves it out. */
 export interface Message {
@@ -42,8 +44,10 @@ export interface Message {
   readonly commit?: readonly [index: number, term: number] | undefined;
   /** The fields that the kernel does not know, as text. A copy of the message has the same. */
   readonly rest?: string | undefined;
-  /** The message as the line has it. */
-  readonly raw: unknown;
+  /** How many values a vote or an acknowledgement has. */
+  readonly values?: number | undefined;
+  /** In a trace of etcd's raft: the message as the line has it. */
+  readonly raw?: unknown;
 }
 
 /** The names of the fields that a type of message has. */
@@ -137,11 +141,14 @@ export function readMessage(
   const entries = hasEntries
     ? list(own.entries, "entries").map((it) => readEntry(it, reader))
     : undefined;
+  // The kernel compares no such term with the spec's. It helps the search.
+  const clue = isWire && typeof own.term === "number" ? own.term : undefined;
+  const commit = commitOf(own, reader);
   const message: Message = {
     kind,
     from: serverAt("from"),
     to: serverAt("to"),
-    term: fields.has("term") ? reader.term(own.term, "term") : undefined,
+    term: fields.has("term") ? reader.term(own.term, "term") : clue,
     id: own.id ?? undefined,
     isPositive: flagField === undefined ? undefined : flag(own[flagField], flagField),
     // A missing matchIndex is never 0: the request then determines what the reply acknowledges.
@@ -157,9 +164,9 @@ export function readMessage(
     entries,
     isDone: kind === "Commit" ? (flag(own.done, "done") ?? true) : undefined,
     configuration: kind === "Commit" ? readSnapshotVoters(own.configuration, reader) : undefined,
-    commit: commitOf(own, reader),
+    commit,
     rest: rest && canonical(rest),
-    raw: logged,
+    values: flagField === undefined ? undefined : countValues(logged),
   };
   if (isClaim) {
     need(message[end] === server, `the message names another server in ${end}`);

@@ -30,6 +30,7 @@ export type Place = keyof typeof OWN_NAMES;
 /** A trace may have any number of names, and a report cannot list them all. */
 const MAX_KINDS = 100;
 const MAX_NAMES = 1000;
+const MAX_SERVERS = 1000;
 
 const plain = (name: string) => name.toLowerCase().replace(/[^a-z0-9$]/g, "");
 
@@ -42,6 +43,8 @@ const OBVIOUS_NAMES = new Map(
 export class Reader {
   /** The number of each server, from 1. */
   readonly servers = new Map<string, number>();
+  /** Whether a new name is a further server, which is not a voter. */
+  addsServers = false;
   readonly numbering: Numbering;
   readonly unread = new Map<string, number>();
   readonly readAs: ReadAs[] = [];
@@ -125,7 +128,19 @@ export class Reader {
   }
 
   server(value: unknown): number {
-    return this.servers.get(nameOf(value)) ?? reject(`${nameOf(value)} is not a server`);
+    const name = nameOf(value);
+    const known = this.servers.get(name);
+    if (known === undefined && !this.addsServers) reject(`${name} is not a server`);
+    return known ?? this.addServer(name);
+  }
+
+  addServer(name: string): number {
+    need(this.servers.size < MAX_SERVERS, `there are more than ${MAX_SERVERS} servers`);
+    return this.servers.set(name, this.servers.size + 1).size;
+  }
+
+  get hasMinusOne(): boolean {
+    return this.#hasMinusOne.positions || this.#hasMinusOne.progress;
   }
 
   /** A term. Before the first entry it may be -1. Undefined if it is missing. */

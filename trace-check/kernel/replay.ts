@@ -1,23 +1,21 @@
 /** Replays the moves of a certificate in the spec, and compares each line with the result. */
 import { ACTIONS, type Sort } from "./actions.ts";
-import type { Certificate, Matches, Move } from "./certificate.ts";
+import type { Matches, Move, Start } from "./certificate.ts";
 import { Clients } from "./clients.ts";
 import { configurationOf, Entries, votersOf } from "./entries.ts";
 import { EtcdLines } from "./etcd.ts";
-import { type Header, readHeader } from "./header.ts";
+import type { Header } from "./header.ts";
 import { Host } from "./host.ts";
-import { flag, list, natural } from "./json.ts";
+import { type Fields, flag, list, natural } from "./json.ts";
 import type { Lines } from "./lines.ts";
 import { StateMachine } from "./machine.ts";
 import { Network } from "./network.ts";
-import { type Line, readLine } from "./read-line.ts";
+import type { Line } from "./read-line.ts";
 import { claimsNothing } from "./read-message.ts";
-import { Reader } from "./reader.ts";
 import { Reads } from "./reads.ts";
 import { type Observer, Spec, setOf, type Value } from "./spec.ts";
 import { entriesIn, startOf } from "./start.ts";
 import { type Context, compareState, leaveUnreadIfLower, noteSnapshot } from "./state.ts";
-import { Translator } from "./translator.ts";
 import { type Certified, need, reject } from "./verdict.ts";
 
 /** A server, with its state machine and the entries that it has appended since its last line. */
@@ -32,11 +30,10 @@ export class Replay {
   readonly #header: Header;
   readonly #context: Context;
   readonly #servers: readonly Server[];
-  readonly #network: Network;
+  readonly network: Network;
   readonly #reads: Reads;
   readonly #clients: Clients;
   readonly #etcd: EtcdLines | undefined;
-  readonly #translator: Translator | undefined;
   /** How many entries of `numbering.uncounted` have been checked to be empty. */
   #uncounted = 0;
   /** False until a handler trace has its initial states. Earlier steps lead to those states. */
@@ -45,11 +42,11 @@ export class Replay {
   #open: Line | undefined;
   #hasComparedState = false;
 
-  constructor(lines: Lines, certificate: Certificate, observer?: Observer) {
-    const reader = new Reader(certificate.names, certificate.numbering);
-    const header = readHeader(lines.execution, certificate, reader);
+  constructor(lines: Lines, first: Start, observer?: Observer) {
+    const { reader, header } = lines;
+    reader.addsServers = false;
     const entries = new Entries(reader);
-    const start = startOf(certificate.start, header, () => entries.newCommand());
+    const start = startOf(first, header, () => entries.newCommand());
     const spec = new Spec(header, start, observer);
     this.#lines = lines;
     this.#header = header;
@@ -59,14 +56,12 @@ export class Replay {
       machine: new StateMachine(server, spec, entries),
       appended: [],
     }));
-    this.#network = new Network(header, this.#context);
+    this.network = new Network(header, this.#context);
     this.#reads = new Reads(this.#context);
     this.#clients = new Clients(this.#reads, this.#context, lines.isOneFile);
     this.#etcd = header.format === "etcd" ? new EtcdLines(this.#context) : undefined;
     this.#hasBegun = header.format === "wire";
-    const { translations = [] } = certificate;
-    if (this.#hasBegun) this.#translator = new Translator(translations, reader);
-    entries.committedAtStart = entriesIn(certificate.start.committed);
+    entries.committedAtStart = entriesIn(first.committed);
     if (this.#hasBegun)
       for (const { host, machine } of this.#servers) machine.beginWith(spec.lastIndex(host.server));
   }
@@ -86,9 +81,9 @@ export class Replay {
   finish(): Certified {
     const { reader, entries } = this.#context;
     need(this.#open === undefined, "the certificate ends inside a line");
-    this.#lines.finish(reader);
+    this.#lines.finish();
     need(
-      this.#hasComparedState || this.#network.hasCompared,
+      this.#hasComparedState || this.network.hasCompared,
       "the trace logs no state and no message of Raft",
     );
     // In one file, the order of the lines determines what a client could know at its request.
@@ -105,13 +100,12 @@ export class Replay {
     for (const [name] of silent) reader.leaveUnread("servers without lines", name);
     reader.finish();
     entries.finish();
-    this.#network.finish();
+    this.network.finish();
     this.#clients.finish();
     this.#etcd?.finish();
-    this.#translator?.finish();
     return {
       isCertified: true,
-      steps: this.#network.steps,
+      steps: this.network.steps,
       values: this.#lines.values,
       unread: [...reader.unread].map(([kind, count]) => ({ kind, count })),
       readAs: reader.readAs,
@@ -141,9 +135,9 @@ export class Replay {
     );
     if (count !== given.length) reject(`${name} has too many arguments`);
 
-    if (name === "InstallSnapshot") noteSnapshot(this.#network.sentBy(given[0]), host, spec);
+    if (name === "InstallSnapshot") noteSnapshot(this.network.sentBy(given[0]), host, spec);
     const sent = spec.take(name, server, ...args);
-    this.#network.addStep(host, sends && sent);
+    this.network.addStep(host, sends && sent);
     if (name === "Drop" && host.unchangedUpTo < Number.POSITIVE_INFINITY)
       host.unchangedUpTo = Math.min(host.unchangedUpTo, spec.lastIndex(server));
     if (sorts[0] !== "command") return;
@@ -162,7 +156,7 @@ export class Replay {
     if (sort === "server") return this.#server(given).host.server;
     if (sort === "servers")
       return setOf(list(given, "an argument").map((it) => this.#server(it).host.server));
-    const message = this.#network.sentBy(given);
+    const message = this.network.sentBy(given);
     // A process can be killed after it has handled a message, and before it has logged the call.
     const mayBeUnlogged =
       own?.isRestart === true && this.#header.format !== "wire" && message.isLogged;
@@ -174,11 +168,7 @@ export class Replay {
 
   /** Reads a line, which must be the next one of its server. */
   #read(position: unknown): Line {
-    const { value, section } = this.#lines.take(position);
-    const isWire = this.#header.format === "wire";
-    const line =
-      this.#etcd?.read(value, position as number) ??
-      readLine(value, section, isWire, this.#context.reader, this.#translator);
+    const line = this.#etcd?.read(...this.#takeEvent(position)) ?? this.#lines.take(position);
     const { host } = this.#server(line.server);
     this.#lines.requireNext(host);
     // The numbers may begin at 0 or at 1, and again after a restart.
@@ -239,9 +229,14 @@ export class Replay {
     }
   }
 
+  #takeEvent(position: unknown): readonly [event: Fields, line: number] {
+    const [, { value, line }] = this.#lines.takeParsed(position);
+    return [value as Fields, line];
+  }
+
   #skip(position: unknown): void {
     need(this.#etcd !== undefined && this.#open === undefined, "the certificate skips a line");
-    const server = this.#etcd.skip(this.#lines.take(position).value, position as number);
+    const server = this.#etcd.skip(...this.#takeEvent(position));
     if (server !== undefined) this.#lines.requireNext(this.#server(server).host);
   }
 
@@ -261,10 +256,10 @@ export class Replay {
       host.incarnation++;
       host.isRecovering = true;
       machine.restart();
-      this.#network.restart(host);
+      this.network.restart(host);
     }
     for (const logged of line.received) {
-      const copies = this.#network.receive(logged, host);
+      const copies = this.network.receive(logged, host);
       if (copies === undefined) continue;
       this.#reads.hear(line.server, copies.clock);
       const { message } = copies;
@@ -283,7 +278,7 @@ export class Replay {
     let claims = 0;
     for (const logged of line.sent) {
       const step = claimsNothing(logged.kind) ? 0 : sent[claims++];
-      this.#network.send(logged, step, commits, host, line.received);
+      this.network.send(logged, step, commits, host, line.received);
     }
     compareState(state, host, this.#context);
     this.#etcd?.compareVoters(line, this.#header.voters);

@@ -7,6 +7,7 @@ import type { Header } from "./header.ts";
 import type { Host } from "./host.ts";
 import { nameOf } from "./json.ts";
 import type { Message } from "./read-message.ts";
+import { type IsNeeded, Recent } from "./recent.ts";
 import type { SpecMessage } from "./spec-message.ts";
 import { need } from "./verdict.ts";
 
@@ -20,16 +21,27 @@ interface Request {
   readonly hasEntries: boolean;
   /** How many steps came before the receipt. */
   readonly time: number;
+  /** The step that has sent it, or 0. */
+  readonly step: number;
 }
+
+/** The requests that one server has received from another. */
+class Route {
+  /** By their ids, which a reply repeats in a wire trace. */
+  readonly byId = new Recent<unknown, readonly Request[]>();
+  /** By their ends: the first request of each term. */
+  readonly byEnd = new Recent<number, readonly Request[]>();
+  readonly termsWithHeartbeat = new Set<number | undefined>();
+}
+
+const NONE: readonly Request[] = [];
 
 export const MAX_REQUESTS_OF_ONE_ID = 64;
 
 export class Requests {
   readonly #format: Header["format"];
-  /** By server: its requests by their ids, which a reply repeats in a wire trace. */
-  readonly #byId: (Map<string, Request[]> | undefined)[] = [];
-  /** By server: when it first received a request with a given sender, term and end. */
-  readonly #byEnd: (Map<string, number> | undefined)[] = [];
+  /** By receiver, and then by sender. */
+  readonly #routes: Route[][] = [];
   /** The request that was received last. */
   #last: Request | undefined;
 
@@ -39,9 +51,21 @@ export class Requests {
 
   /** A server of a wire trace answers no request from before its restart. */
   restart({ server }: Host): void {
-    if (this.#format !== "wire") return;
-    this.#byId[server] = undefined;
-    this.#byEnd[server] = undefined;
+    if (this.#format === "wire") this.#routes[server] = [];
+  }
+
+  forget(isNeeded: IsNeeded): void {
+    const keeps = (requests: readonly Request[]) => requests.some(({ step }) => isNeeded(step));
+    for (const { byId, byEnd } of this.#routes.flat()) {
+      byId.forget(keeps);
+      byEnd.forget(keeps);
+    }
+  }
+
+  #route(receiver: number, sender: number): Route {
+    this.#routes[receiver] ??= [];
+    this.#routes[receiver][sender] ??= new Route();
+    return this.#routes[receiver][sender];
   }
 
   /** @param message what the logged message is in the spec */
@@ -51,20 +75,25 @@ export class Requests {
     const count = message?.count ?? 0;
     // A whole snapshot has all entries from the first.
     const end = kind === "Entries" ? (message?.index ?? 0) + count : count;
-    const request = { kind, from, term, end, hasEntries: count > 0, time };
+    const request = {
+      kind,
+      from,
+      term,
+      end,
+      hasEntries: count > 0,
+      time,
+      step: message?.step ?? 0,
+    };
     this.#last = request;
-    const ends = this.#byEnd[server] ?? new Map<string, number>();
-    this.#byEnd[server] = ends;
-    const key = `${from} ${term} ${end}`;
-    if (isFromLeader(request) && !ends.has(key)) ends.set(key, time);
-    if (isFromLeader(request) && !request.hasEntries) ends.set(`${from} ${term} empty`, time);
+    const { byId, byEnd, termsWithHeartbeat } = this.#route(server, from);
+    if (isFromLeader(request)) {
+      byEnd.set(end, include(byEnd.get(end), request));
+      if (!request.hasEntries) termsWithHeartbeat.add(term);
+    }
     if (this.#format !== "wire" || id === undefined) return;
-    const ids = this.#byId[server] ?? new Map<string, Request[]>();
-    this.#byId[server] = ids;
-    const known = ids.get(`${from} ${nameOf(id)}`) ?? [];
-    if (known.some((it) => it.kind === kind && it.term === term && it.end === end)) return;
-    need(known.length < MAX_REQUESTS_OF_ONE_ID, "too many requests have one id");
-    ids.set(`${from} ${nameOf(id)}`, [...known, request]);
+    const named = include(byId.get(toKey(id)), request);
+    need(named.length <= MAX_REQUESTS_OF_ONE_ID, "too many requests have one id");
+    byId.set(toKey(id), named);
   }
 
   /**
@@ -92,9 +121,8 @@ export class Requests {
     else if (lacksIndex && own !== undefined)
       need(own.end === message.index, "an acknowledgement does not answer the request of its line");
     else if (lacksIndex) {
-      const time = this.#byEnd[host.server]?.get(`${reply.to} ${message.term} ${message.index}`);
       need(
-        time !== undefined && time < message.step,
+        this.#route(host.server, reply.to).byEnd.get(message.index)?.some(fits) === true,
         "an acknowledgement answers no request that its server has received",
       );
     }
@@ -114,7 +142,7 @@ export class Requests {
     const own = this.#ofSameCall(reply, received);
     // Its request is unknown. It may answer a heartbeat, if one of its term has arrived.
     if (own === undefined)
-      return this.#byEnd[host.server]?.has(`${reply.to} ${reply.term} empty`) === true;
+      return this.#route(host.server, reply.to).termsWithHeartbeat.has(reply.term);
     // If the reply to a snapshot has a different term, it only reports that term to the old leader.
     return own.end === 0 || (own.kind === "Commit" && own.term !== reply.term);
   }
@@ -122,7 +150,8 @@ export class Requests {
   /** The requests that a reply of a wire trace names. Undefined if it has no id. */
   #namedById({ id, to }: Message, { server }: Host): readonly Request[] | undefined {
     if (this.#format !== "wire" || id === undefined) return undefined;
-    return [id].flat().flatMap((each) => this.#byId[server]?.get(`${to} ${nameOf(each)}`) ?? []);
+    const find = (each: unknown) => this.#route(server, to).byId.get(toKey(each)) ?? NONE;
+    return Array.isArray(id) ? id.flatMap(find) : find(id);
   }
 
   /** In a handler trace: the request that the same call has received from the reply's receiver. */
@@ -131,6 +160,21 @@ export class Requests {
     const isRequest = last?.kind === "Entries" || last?.kind === "Commit";
     return this.#format !== "wire" && isRequest && last.from === to ? this.#last : undefined;
   }
+}
+
+/** Two ids are equal exactly if their keys are. A number is faster than its digits. */
+export function toKey(id: unknown): string | number {
+  if (typeof id === "number") return id;
+  const name = nameOf(id);
+  return `${Number(name)}` === name && name !== "NaN" ? Number(name) : name;
+}
+
+/** Adds a request to a list, unless that has an earlier one like it. */
+function include(known: readonly Request[] | undefined, request: Request): readonly Request[] {
+  if (known === undefined) return [request];
+  const { kind, term, end } = request;
+  const isKnown = known.some((it) => it.kind === kind && it.term === term && it.end === end);
+  return isKnown ? known : [...known, request];
 }
 
 function isFromLeader({ kind }: Request): boolean {

@@ -1,39 +1,79 @@
 /** The kernel's entry point. README.md in this folder explains what its verdict means. */
-import type { Certificate } from "./certificate.ts";
-import type { Execution } from "./files.ts";
-import { Lines } from "./lines.ts";
+import type { Move, Start } from "./certificate.ts";
+import { Lines, type ParsedLine, type Place, type Reading, type Section } from "./lines.ts";
+import type { IsNeeded } from "./recent.ts";
 import { Replay } from "./replay.ts";
 import type { Observer } from "./spec.ts";
-import { need, Rejection, type Verdict } from "./verdict.ts";
+import { type NotCertified, need, Rejection, type Verdict } from "./verdict.ts";
 
 /**
- * A certificate may have this many moves, and one more for each character of its trace.
+ * A certificate may have this many moves, and 30 more for each value of its trace.
  * @limit traces
  */
 export const MAX_EXTRA_MOVES = 200_000;
+const MOVES_PER_VALUE = 30;
 
 /**
- * Checks that a certificate explains every line of an execution. It never throws: after any error,
- * the verdict is "not certified".
+ * Checks that a certificate explains every line of an execution. Both may come in parts. It never
+ * throws: after any error it does nothing more, and the verdict is "not certified".
  */
-export function verify(
-  execution: Execution,
-  certificate: Certificate,
-  observer?: Observer,
-): Verdict {
-  const lines = new Lines(execution);
-  try {
-    const replay = new Replay(lines, certificate, observer);
-    let movesLeft = MAX_EXTRA_MOVES + lines.size;
-    for (const move of certificate.moves) {
-      need(movesLeft-- > 0, "the certificate is far longer than its trace");
-      replay.move(move);
+export class Kernel {
+  rejection: NotCertified | undefined;
+  lines!: Lines;
+  #replay!: Replay;
+  #moves = 0;
+  readonly #place: Place;
+
+  constructor(sections: readonly Section[], reading: Reading) {
+    this.#place = { file: sections[0]?.file ?? "", line: sections[0]?.headerLine ?? 1 };
+    this.#run(() => {
+      this.lines = new Lines(sections, reading, this.#place);
+    });
+  }
+
+  /** Adds lines of the trace. Their positions count from `first`. */
+  add(section: number, lines: readonly ParsedLine[], first: number): void {
+    this.#run(() => {
+      let position = first;
+      for (const line of lines) this.lines.add(section, line, position++);
+    });
+  }
+
+  /** Begins the behavior. A wire trace must have all its lines by now. */
+  begin(start: Start, observer?: Observer): void {
+    this.#run(() => {
+      this.#replay ??= new Replay(this.lines, start, observer);
+    });
+  }
+
+  take(moves: Iterable<Move>): void {
+    this.#run(() => {
+      const limit = MAX_EXTRA_MOVES + MOVES_PER_VALUE * this.lines.values;
+      for (const move of moves) {
+        need(this.#moves++ < limit, "the certificate is far longer than its trace");
+        this.#replay.move(move);
+      }
+    });
+  }
+
+  /** Forgets old messages. A later move that needs one is rejected, so this certifies nothing more. */
+  forget(isNeeded: IsNeeded): void {
+    this.#run(() => this.#replay.network.forget(isNeeded));
+  }
+
+  /** Call it when all lines of the trace are added. */
+  finish(): Verdict {
+    return this.#run(() => this.#replay.finish()) ?? (this.rejection as NotCertified);
+  }
+
+  #run<Result>(work: () => Result): Result | undefined {
+    try {
+      if (this.rejection === undefined) return work();
+    } catch (error) {
+      const reason =
+        error instanceof Rejection ? error.message : `the certificate is damaged (${error})`;
+      this.rejection = { isCertified: false, ...this.#place, reason };
     }
-    return replay.finish();
-  } catch (error) {
-    const { file, number: line } = lines.current;
-    const reason =
-      error instanceof Rejection ? error.message : `the certificate is damaged (${error})`;
-    return { isCertified: false, file, line, reason };
+    return undefined;
   }
 }

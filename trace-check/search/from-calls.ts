@@ -2,17 +2,23 @@
 import type { Value } from "../../src/tla/engine/values.ts";
 import { ACTIONS } from "../kernel/actions.ts";
 import type { Certificate, Matches, Move, ReadAnswer, Runs, Start } from "../kernel/certificate.ts";
-import type { Execution } from "../kernel/files.ts";
 import { fieldOf, itemsOf, termOf } from "../kernel/spec.ts";
+import { fieldsOf } from "../read/files/fields.ts";
+import type { ParsedLine, Section } from "../read/files/sections.ts";
+import type { FileLocation } from "../read/files/traces.ts";
+import { obtain } from "../violations/wire/collections.ts";
 import type { CallChecker } from "./calls/checker.ts";
 import { lenientNames } from "./names.ts";
-import type { RecordedCall, RecordedStep } from "./safe-raft/spec.ts";
+import type { CallMark, RecordedCall, RecordedStep } from "./safe-raft/spec.ts";
 import type { Message } from "./safe-raft/state.ts";
 
-/** The certificate from a checker that has recorded its steps, and has passed all calls. */
-export function certificateOfCalls(checker: CallChecker, execution: Execution): Certificate {
+/** The certificate without its moves, as far as the calls so far show it. */
+export function describeStart(
+  checker: CallChecker,
+  [first]: readonly Section[],
+): Omit<Certificate, "moves"> {
   const { cluster, indexing } = checker;
-  const isEtcd = execution[0]?.header.format === undefined;
+  const isEtcd = fieldsOf(first?.header.value).format === undefined;
   const names = cluster.servers.map(({ name }) => name);
   return {
     isWire: false,
@@ -21,46 +27,80 @@ export function certificateOfCalls(checker: CallChecker, execution: Execution): 
     numbering: indexing.shifts,
     names: lenientNames,
     start: startOf(cluster.spec.start),
-    moves: movesOf(checker, execution, isEtcd),
   };
 }
 
-function movesOf(checker: CallChecker, execution: Execution, isEtcd: boolean): readonly Move[] {
-  const { behavior } = checker.cluster.spec;
-  const positionOf = positionsIn(execution);
-  const initial = checker.initial.map(positionOf);
-  const skipped = isEtcd ? linesLeftOut(checker, execution, positionOf) : [];
-  const moves: Move[] = [];
-  let stepCount = 0;
-  let hasBegun = false;
-  let reads: ReadAnswer[] = [];
-  const skipUpTo = (end: number) => {
-    while ((skipped.at(-1) ?? end) < end) moves.push(["skip", skipped.pop() as number]);
-  };
-  for (const each of behavior) {
-    if (!("mark" in each)) {
-      const { action, server, args, sent } = each;
-      if (ACTIONS.has(action)) {
-        moves.push(stepOf(each));
-        stepCount++;
-        if (sent !== null) sent.step = stepCount;
-      } else if (action === "TakeStatus" || action === "BeginRead")
-        moves.push([action, server, ...args]);
-      else if (action === "AnswerRead" || action === "AnswerReadByEntry")
-        reads.push(readOf(action, each));
-      // The kernel takes all other steps by itself, where a line shows them.
-    } else if (each.mark === "begin") {
-      if (!hasBegun) moves.push(["initial", initial]);
-      hasBegun = true;
-      skipUpTo(positionOf(each.call));
-      moves.push(["begin", positionOf(each.call)]);
-    } else {
-      moves.push(endOf(each.call, reads));
-      if (reads.length > 0) reads = [];
+/** Writes the moves of a certificate, part by part. */
+export class MoveWriter {
+  /** By file and line: the positions of the lines that have no move yet. */
+  readonly #positions = new Map<string, Map<number, number>>();
+  /** The positions of the lines that are not calls, in rising order. Only etcd's raft has any. */
+  readonly #skipped = new Set<number>();
+  #steps = 0;
+  #hasBegun = false;
+  #reads: ReadAnswer[] = [];
+
+  addLines(file: string, lines: readonly ParsedLine[], first: number): void {
+    const positions = obtain(this.#positions, file, () => new Map());
+    for (const [offset, { line }] of lines.entries()) {
+      positions.set(line, first + offset);
+      this.#skipped.add(first + offset);
     }
   }
-  skipUpTo(Number.POSITIVE_INFINITY);
-  return moves;
+
+  addCalls(calls: readonly FileLocation[]): void {
+    for (const call of calls) this.#skipped.delete(this.#find(call));
+  }
+
+  write(
+    steps: readonly (RecordedStep | CallMark)[],
+    initial: readonly FileLocation[],
+    isLast: boolean,
+  ): readonly Move[] {
+    this.addCalls(initial);
+    const moves: Move[] = [];
+    const skipped = [...this.#skipped].reverse();
+    const skipUpTo = (end: number) => {
+      while ((skipped.at(-1) ?? end) < end) {
+        const position = skipped.pop() as number;
+        this.#skipped.delete(position);
+        moves.push(["skip", position]);
+      }
+    };
+    for (const each of steps) {
+      if (!("mark" in each)) this.#writeStep(each, moves);
+      else if (each.mark === "begin") {
+        if (!this.#hasBegun) moves.push(["initial", initial.map((it) => this.#find(it))]);
+        this.#hasBegun = true;
+        const position = this.#find(each.call);
+        this.#positions.get(each.call.file)?.delete(each.call.line);
+        skipUpTo(position);
+        moves.push(["begin", position]);
+      } else {
+        moves.push(endOf(each.call, this.#reads));
+        if (this.#reads.length > 0) this.#reads = [];
+      }
+    }
+    if (isLast) skipUpTo(Number.POSITIVE_INFINITY);
+    return moves;
+  }
+
+  #writeStep(step: RecordedStep, moves: Move[]): void {
+    const { action, server, args, sent } = step;
+    if (ACTIONS.has(action)) {
+      moves.push(stepOf(step));
+      this.#steps++;
+      if (sent !== null) sent.step = this.#steps;
+    } else if (action === "TakeStatus" || action === "BeginRead")
+      moves.push([action, server, ...args]);
+    else if (action === "AnswerRead" || action === "AnswerReadByEntry")
+      this.#reads.push(readOf(action, step));
+    // The kernel takes all other steps by itself, where a line shows them.
+  }
+
+  #find({ file, line }: FileLocation): number {
+    return this.#positions.get(file)?.get(line) ?? -1;
+  }
 }
 
 function stepOf({ action, server, message, args }: RecordedStep): Move {
@@ -90,32 +130,6 @@ function endOf({ sent, commits, applied }: RecordedCall, reads: readonly ReadAns
     reads: reads.length > 0 ? reads : undefined,
   };
   return ["end", matches];
-}
-
-type PositionOf = (place: { readonly file: string; readonly line: number }) => number;
-
-/** Finds the kernel's position of a line. */
-function positionsIn(execution: Execution): PositionOf {
-  const byFile = new Map<string, number[]>();
-  let position = 0;
-  for (const { file, lines } of execution) {
-    const positions = byFile.get(file) ?? [];
-    byFile.set(file, positions);
-    for (const { number } of lines) positions[number] = position++;
-  }
-  return ({ file, line }) => byFile.get(file)?.[line] ?? -1;
-}
-
-/** The lines of etcd's raft that have become no call, the last one first. */
-function linesLeftOut(
-  checker: CallChecker,
-  execution: Execution,
-  positionOf: PositionOf,
-): number[] {
-  const calls = checker.cluster.spec.behavior.flatMap((each) => ("mark" in each ? each.call : []));
-  const taken = new Set([...checker.initial, ...calls].map(positionOf));
-  const all = execution.flatMap(({ lines }) => lines).map((_, position) => position);
-  return all.filter((position) => !taken.has(position)).reverse();
 }
 
 function startOf(start: Value): Start {

@@ -199,6 +199,7 @@ async function checkFiles(
       onVerdict: (checked) => {
         for (const report of reports) report.take?.(checked);
       },
+      onStage: progressReporter(io, { everySeconds: 5 * SECONDS_BETWEEN_PROGRESS }),
       onProgress: (traces, events) =>
         reportProgress(
           () =>

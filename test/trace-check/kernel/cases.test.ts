@@ -1,10 +1,9 @@
 /** Each case has one thing wrong. checks.test.ts shows that each check of the kernel has a case. */
 import { describe, expect, test } from "vitest";
-import { executionsOf, sectionsOf } from "../../../trace-check/kernel/files.ts";
-import { verify } from "../../../trace-check/kernel/verify.ts";
+import { findExecutions, verify } from "../../../trace-check/verify-files.ts";
 import { answerOf, CASES, CERTIFIED } from "./cases/index.ts";
 
-const KERNEL = { sectionsOf, executionsOf, verify };
+const KERNEL = { findExecutions, verify };
 
 describe.each(Object.entries(CASES))("%s", (_, cases) => {
   test.each(cases)("%s is rejected, and its twin is certified", async (_, reason, write) => {

@@ -1,11 +1,10 @@
 /** Changes one value of a certified trace, and gives the kernel the old certificate. */
 import type { Certificate } from "../../../trace-check/kernel/certificate.ts";
-import { executionsOf, sectionsOf } from "../../../trace-check/kernel/files.ts";
 import { canonical, countValues } from "../../../trace-check/kernel/json.ts";
 import { Reader } from "../../../trace-check/kernel/reader.ts";
-import { verify } from "../../../trace-check/kernel/verify.ts";
+import { findExecutions, verify } from "../../../trace-check/verify-files.ts";
 import type { Line, Random } from "../damage/correct-runs.ts";
-import { fileOf } from "./run.ts";
+import { fileOf, toSource } from "./run.ts";
 import { traceOf } from "./traces.ts";
 import { outcomeOf, REAL } from "./whole-path.ts";
 
@@ -31,8 +30,9 @@ function replaced(object: unknown, [key, ...rest]: readonly string[], value: unk
 
 /** How often the kernel has left each value unread. Undefined if it rejects the certificate. */
 async function unreadIn(lines: readonly unknown[], certificate: Certificate) {
-  const sections = await sectionsOf(fileOf("trace", lines)).catch(() => []);
-  const [execution, other] = executionsOf(sections);
+  const [execution, other] = await findExecutions([toSource(fileOf("trace", lines))]).catch(
+    () => [],
+  );
   if (execution === undefined || other !== undefined) return undefined;
   // The verdict has only counts. So this listens to what the kernel counts.
   const { leaveUnread } = Reader.prototype;
@@ -44,7 +44,7 @@ async function unreadIn(lines: readonly unknown[], certificate: Certificate) {
     total += countValues(values);
     leaveUnread.call(this, kind, values);
   };
-  const verdict = verify(execution, certificate);
+  const verdict = await verify(execution, certificate);
   Reader.prototype.leaveUnread = leaveUnread;
   if (!verdict.isCertified) return undefined;
   if (total !== verdict.unread.reduce((sum, { count }) => sum + count, 0))

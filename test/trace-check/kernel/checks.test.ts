@@ -47,9 +47,8 @@ nightly(
   { timeout: 1_200_000 },
   async () => {
     const checks: string[] = [];
-    const kernel = await changedCopy<Kernel>(
-      ["trace-check/kernel/files.ts", "trace-check/kernel/verify.ts"],
-      (file, text) => withSwitches(file, text, checks),
+    const kernel = await changedCopy<Kernel>(["trace-check/verify-files.ts"], (file, text) =>
+      withSwitches(file, text, checks),
     );
     // Most checks are noticed before the longest certificate has its turn.
     const runs = Object.values(CASES)

@@ -10,10 +10,6 @@ const ETCD = "read/etcd-raft/calls.ts";
 /** In the decoders, the mapping and the rules. Each should let an unsafe trace pass the rules. */
 // biome-ignore format: one bug a line
 export const BEFORE_THE_VERDICT: readonly Bug[] = [
-  ["the last line of a file is dropped", "read/files/lines.ts", "if (lines.length > 0) yield «lines.splice(0)»", "lines.splice(0).slice(0, -1)"],
-  ["a line with a restart is dropped", "read/files/lines.ts", 'if («text !== ""» && line < endLine)', `text !== "" && !text.includes('"restarted"')`],
-  ["a file ends after 10 lines", "read/files/lines.ts", "const { endLine = «Infinity» } = source", "11"],
-  ["large integers are rounded", "read/files/json.ts", "«LARGE_INTEGER.test(token)» && !Number.isSafeInteger(Number(token))\n        ?", "false"],
   ["a leader is read as a follower", "read/lenient/values.ts", 'value === "Leader") return «value»', '"Follower"'],
   ["each list loses its last item", "read/lenient/values.ts", "for (const item of «list») items.push", "list.slice(0, Math.max(1, list.length - 1))"],
   ["the term is not read", CALL, 'currentTerm: «this.#parts.integer(fields.currentTerm, "currentTerm")»', "undefined"],
@@ -68,8 +64,8 @@ function skipping(guards: string): string {
 /** In the search, which runs only after the rules. So these are tried while the rules are blind. */
 // biome-ignore format: one bug a line
 export const IN_THE_SEARCH: readonly Bug[] = [
-  ["the certificate ends before the last line", "search/from-calls.ts", "skipUpTo(Number.POSITIVE_INFINITY);\n  return «moves»", 'moves.slice(0, moves.findLastIndex(([name]) => name === "begin"))'],
-  ["the last line is skipped", "search/from-calls.ts", "skipUpTo(Number.POSITIVE_INFINITY);\n  return «moves»", '((at) => [...moves.slice(0, at), ["skip", moves[at][1]]])(moves.findLastIndex(([name]) => name === "begin"))'],
+  ["the certificate ends before the last line", "search/from-calls.ts", "skipUpTo(Number.POSITIVE_INFINITY);\n    return «moves»", 'moves.slice(0, moves.findLastIndex(([name]) => name === "begin"))'],
+  ["the last line is skipped", "search/from-calls.ts", "skipUpTo(Number.POSITIVE_INFINITY);\n    return «moves»", '((at) => [...moves.slice(0, at), ["skip", moves[at][1]]])(moves.findLastIndex(([name]) => name === "begin"))'],
   ["no reply promises anything", "search/from-calls.ts", '«message?.type === "Ack" && message.index === 0» ? 0', 'message?.type === "Ack" || message?.type === "Vote"'],
   ["each handler trace is a wire trace", "search/from-calls.ts", "isWire: «false»", "true"],
   ["the servers are read in another numbering", "search/from-calls.ts", "numbering: «indexing.shifts»", "{ ...indexing.shifts, logFrom: 1 }"],

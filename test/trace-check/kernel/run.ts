@@ -1,8 +1,15 @@
 /** Writes a small trace and its certificate side by side. It checks nothing. */
 import { ACTIONS } from "../../../trace-check/kernel/actions.ts";
 import type { Certificate, Matches, Move, Start } from "../../../trace-check/kernel/certificate.ts";
-import type { TraceFile } from "../../../trace-check/kernel/files.ts";
 import type { Fields } from "../../../trace-check/kernel/json.ts";
+
+/** A file of a trace, as it is stored. */
+export interface TraceFile {
+  readonly name: string;
+  readonly bytes: Uint8Array;
+}
+
+export const toSource = ({ name, bytes }: TraceFile) => ({ file: name, content: bytes });
 
 /** As an argument of a step: the message that was sent last. */
 export const LAST = "the last message";

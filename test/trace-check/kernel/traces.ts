@@ -1,7 +1,8 @@
 /** The traces that other tests have, as files in memory. */
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { sectionsOf, type TraceFile } from "../../../trace-check/kernel/files.ts";
+import { fieldsOf } from "../../../trace-check/read/files/fields.ts";
+import { firstValueOf } from "../../../trace-check/read/files/sections.ts";
 import { UNSAFE, written } from "../clients/cases.ts";
 import { correctRun, randomFrom } from "../damage/correct-runs.ts";
 import { damaged } from "../damage/damage.ts";
@@ -11,7 +12,7 @@ import { election, HEADER, linesOf } from "../handlers/lines.ts";
 import { TWINS as HANDLERS } from "../handlers/twins.ts";
 import { TWINS as WIRE } from "../wire/twins.ts";
 import { ROOT } from "./changed-copy.ts";
-import { fileOf } from "./run.ts";
+import { fileOf, type TraceFile, toSource } from "./run.ts";
 
 export interface Trace {
   readonly name: string;
@@ -62,9 +63,9 @@ export async function storedTraces(): Promise<readonly Trace[]> {
   const traces = new Map<string, Trace>();
   for (const path of paths.filter((it) => /\.(ndjson|log)(\.gz)?$/.test(it)).sort()) {
     const file = storedFile(path);
-    const [first] = await sectionsOf(file);
-    const { format, execution } = first?.header ?? {};
-    const isEtcd = format === undefined && first?.lines[0]?.text.includes('"nid"') === true;
+    const first = fieldsOf(await firstValueOf(toSource(file)));
+    const { format, execution } = first;
+    const isEtcd = format === undefined && JSON.stringify(first).includes('"nid"');
     if (!isEtcd && !/^lockstep-raft-(wire|handlers)$/.test(String(format))) continue;
     const isPart = execution !== undefined && /\/(n\d|[ab])\.ndjson$/.test(path);
     const name = isPart ? dirname(path) : path;

@@ -1,11 +1,11 @@
 /** The kernel alone rejects each unsafe trace of the tests, with certificates that no rule has stopped. */
 import { expect, test } from "vitest";
 import type { Move } from "../../../trace-check/kernel/certificate.ts";
-import { executionsOf, sectionsOf } from "../../../trace-check/kernel/files.ts";
-import { verify } from "../../../trace-check/kernel/verify.ts";
+import { findExecutions, verify } from "../../../trace-check/verify-files.ts";
 import { nightly } from "../../nightly.ts";
 import { correctRun } from "../damage/correct-runs.ts";
 import { GULLIBLE } from "./gullible.ts";
+import { toSource } from "./run.ts";
 import { COVERED_BY_THE_PROOF } from "./safe-but-failing.ts";
 import {
   changedEtcdTraces,
@@ -30,9 +30,9 @@ function fitted(moves: readonly Move[], length: number): readonly Move[] {
 async function passesAsItsTwin({ files, twin }: Trace): Promise<boolean | undefined> {
   const certificate = twin && (await outcomeOf(REAL, twin)).certifications[0]?.certificate;
   if (!certificate) return undefined;
-  const [execution = []] = executionsOf((await Promise.all(files.map(sectionsOf))).flat());
-  const moves = fitted([...certificate.moves], execution.flatMap(({ lines }) => lines).length);
-  return verify(execution, { ...certificate, moves }).isCertified;
+  const [execution] = await findExecutions(files.map(toSource));
+  const moves = fitted([...certificate.moves], execution?.ends.at(-1) ?? 0);
+  return execution && (await verify(execution, { ...certificate, moves })).isCertified;
 }
 
 /** Gives each trace all gullible certificates. Counts the verdicts, and names the certified traces. */

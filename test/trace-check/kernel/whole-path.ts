@@ -2,16 +2,16 @@
 import * as calls from "../../../trace-check/calls.ts";
 import * as executions from "../../../trace-check/executions.ts";
 import type { Section } from "../../../trace-check/read/files/sections.ts";
-import * as certify from "../../../trace-check/search/certify.ts";
+import type { Certification } from "../../../trace-check/search/feed.ts";
 import * as wire from "../../../trace-check/wire.ts";
 import { changedCopy, type Edit, withChanges, withEdits } from "./changed-copy.ts";
 import { type Trace, traceOf } from "./traces.ts";
 
-export type Checker = typeof calls & typeof executions & typeof certify & typeof wire;
+export type Checker = typeof calls & typeof executions & typeof wire;
 
-export const REAL: Checker = { ...calls, ...executions, ...certify, ...wire };
+export const REAL: Checker = { ...calls, ...executions, ...wire };
 
-const MODULES = ["calls", "executions", "search/certify", "wire"];
+const MODULES = ["calls", "executions", "wire"];
 
 /** Checks a trace while some edits are switched on. */
 export type ChangedCheck = (trace: Trace, edits: readonly Edit[]) => Promise<Outcome>;
@@ -32,12 +32,12 @@ export interface Outcome {
   /** `invalid`: the checker has thrown. `fails`: a rule is broken. Otherwise all rules hold. */
   readonly verdict: "invalid" | "fails" | "uncertified" | "certified";
   /** One for each execution that passes the rules. */
-  readonly certifications: readonly certify.Certification[];
+  readonly certifications: readonly Certification[];
 }
 
 /** Checks a trace by the rules, and then asks for its certificates. */
 export async function outcomeOf(checker: Checker, { files, from }: Trace): Promise<Outcome> {
-  const certifications: certify.Certification[] = [];
+  const certifications: Certification[] = [];
   try {
     const all = new Map<unknown, Section[]>();
     for (const { name: file, bytes: content } of files)
@@ -60,11 +60,12 @@ export async function outcomeOf(checker: Checker, { files, from }: Trace): Promi
 /** Null if a rule is broken. */
 async function certificationOf(checker: Checker, sections: Section[], from: Trace["from"]) {
   if (checker.formatOf(sections, { from }) === "wire") {
-    const { checked, reading } = await checker.checkWire(sections, {});
-    return checked?.explanation ? null : await checker.certifyWire(sections, reading);
+    const { checked, certify } = await checker.checkWire(sections, {});
+    return checked?.explanation ? null : await certify();
   }
-  const { checker: calls } = await checker.checkCalls(sections, { from, recordsSteps: true });
-  return calls.failure === null ? await checker.certifyCalls(sections, calls) : null;
+  const pass = { period: Number.POSITIVE_INFINITY, keepsCertificate: true };
+  const { checker: calls, certifier } = await checker.checkCalls(sections, { from }, pass);
+  return calls.failure === null && certifier ? certifier.finish(calls) : null;
 }
 
 /** The first seeds whose runs are certified. Many others read under a lease, or hide their commands. */

@@ -1,8 +1,7 @@
 /** Runs the search and the kernel on a wire trace, without the rules that come before them. */
 import { ACTIONS } from "../../../trace-check/kernel/actions.ts";
-import { executionsOf, sectionsOf } from "../../../trace-check/kernel/files.ts";
-import { verify } from "../../../trace-check/kernel/verify.ts";
-import { searchWire } from "../../../trace-check/search/wire/search.ts";
+import { WireCertifier } from "../../../trace-check/search/wire/certifier.ts";
+import { findExecutions } from "../../../trace-check/verify-files.ts";
 import type { Line } from "../damage/correct-runs.ts";
 import { type File, oneFile } from "./wire-styles.ts";
 
@@ -17,19 +16,18 @@ export interface Found {
 export async function searchFiles(files: readonly File[]): Promise<readonly Found[]> {
   const stored = files.map(({ name, lines }) => {
     const text = lines.map((line) => `${JSON.stringify(line)}\n`).join("");
-    return sectionsOf({ name, bytes: Buffer.from(text) });
+    return { file: name, content: Buffer.from(text) };
   });
-  return executionsOf((await Promise.all(stored)).flat()).map((execution) => {
-    const found = searchWire(execution);
-    const result = "isCertified" in found ? found : verify(execution, found);
+  const found = (await findExecutions(stored)).map(async ({ sections }) => {
+    const { verdict: result, certificate } = await new WireCertifier(sections).certify();
     const actions = new Set<string>();
-    for (const [name] of "moves" in found ? found.moves : [])
-      if (ACTIONS.has(name)) actions.add(name);
+    for (const [name] of certificate?.moves ?? []) if (ACTIONS.has(name)) actions.add(name);
     return {
       verdict: result.isCertified ? "certified" : `${result.line}: ${result.reason}`,
       actions,
     };
   });
+  return await Promise.all(found);
 }
 
 /** The result for a trace of one execution. */

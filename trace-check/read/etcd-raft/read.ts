@@ -20,8 +20,13 @@ async function* eventsOf(sections: readonly Section[]): AsyncGenerator<readonly 
   }
 }
 
-/** The cluster of one file, and its calls. @throws TraceFormatError for what raft does not write */
-export async function decodeEtcd(sections: readonly Section[]) {
+/**
+ * The cluster of one file, and its calls.
+ *
+ * @param again the same sections, for the second reading
+ * @throws TraceFormatError for what raft does not write
+ */
+export async function decodeEtcd(sections: readonly Section[], again = sections) {
   const { file, notices } = sections[0] as Section;
   // The file is read twice. The header and the decoder need facts that only later lines show.
   const survey = new Survey();
@@ -32,7 +37,7 @@ export async function decodeEtcd(sections: readonly Section[]) {
   }
   async function* calls(): AsyncGenerator<readonly Call[]> {
     const decoder = new EtcdCalls(file, survey);
-    for await (const events of eventsOf(sections)) {
+    for await (const events of eventsOf(again)) {
       yield events.flatMap((event) => atLine(file, event.line, () => decoder.take(event)) ?? []);
     }
     const lost = `${counted(decoder.lostLines, "line")} not checked: a crash came before the steps were stored or sent`;

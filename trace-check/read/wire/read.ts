@@ -48,8 +48,6 @@ interface Writer {
 /** Reads the sections of one execution, one after the other. */
 export class WireReader {
   readonly header: WireHeader;
-  /** How many lines the last reading had. */
-  lines = 0;
   /** The rules that the headers allow. */
   readonly allow: readonly string[];
   /** The corrections in the headers. */
@@ -99,7 +97,6 @@ export class WireReader {
   }
 
   async #read(take: (event: WireEvent) => void, takeLogged?: TakeLogged): Promise<void> {
-    this.lines = 0;
     const { translations, uncounted } = this;
     const needsRequests = translations.some(({ answers }) => answers !== undefined);
     const requests = needsRequests ? new RequestsById<string | undefined>() : undefined;
@@ -109,7 +106,6 @@ export class WireReader {
       const reader = new LineReader(section.file, header, shared);
       try {
         for await (const lines of section.read()) {
-          this.lines += lines.length;
           for (const { value, line } of lines)
             atLine(section.file, line, () => reader.read(value, line));
         }

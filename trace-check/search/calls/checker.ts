@@ -262,6 +262,7 @@ export class CallChecker {
   /** Counts a call, whatever its verdict will be. */
   #beginCall(server: Server, call: Call): void {
     this.undecided.line = call;
+    server.lastLine = call.line;
     server.calls++;
     this.calls++;
     // `#count` adds the other actions of the call, if it passes.

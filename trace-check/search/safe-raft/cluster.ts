@@ -84,6 +84,8 @@ export class Server extends ServerView {
    * Its calls so far, with the current one. Once it has any, `Cluster` keeps its state in `#begin`.
    */
   calls = 0;
+  /** The line of its last call. */
+  lastLine = 0;
   /** Whether it took steps before its first call, to follow or be the leader at the start. */
   hasJoinedStart = false;
   /** Null unless a later line may still show that a restart lost the term or the vote. */

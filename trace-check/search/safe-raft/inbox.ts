@@ -1,6 +1,7 @@
 /**
  * The messages that lines have sent. The network may deliver any of them at any later time, so each
- * distinct one is kept. A receipt finds its message by one look-up, whatever fields it leaves out.
+ * distinct one is kept until `forget`. A receipt finds its message by one look-up, whatever fields
+ * it leaves out.
  */
 import type { LoggedMessage } from "../../read/handlers/call.ts";
 import { type MessagePart, partsOf } from "../../read/handlers/same-message.ts";
@@ -12,7 +13,11 @@ export interface Sent {
   readonly message: Message | null;
   /** The committed entry that the message also names, as a Commit message. Otherwise null. */
   readonly commit: Message | null;
+  /** The last period of its route in which a line has sent it. */
+  period?: number;
 }
+
+type Held = (Message | null | undefined)[];
 
 /** The parts that a line logs: bit `n` is set if it has the part at position `n`. */
 function maskOf(parts: readonly MessagePart[]): number {
@@ -56,6 +61,7 @@ function lastIndexOf({ message }: Sent): number {
 function put(table: Map<string, Sent>, key: string, sent: Sent): void {
   const known = table.get(key);
   if (known === undefined || lastIndexOf(sent) >= lastIndexOf(known)) table.set(key, sent);
+  else known.period = Math.max(known.period ?? 0, sent.period ?? 0);
 }
 
 /** Builds the table of the same messages for a receiver that logs only the parts in `mask`. */
@@ -90,18 +96,45 @@ export class Route {
 
   /** The last message added. Messages that differ only in their ids share this object. */
   latest: Sent | undefined;
+  #period = 0;
+  /** How many of `acksWithoutIndex` are from earlier periods. */
+  #oldAcks = 0;
 
   /** Adds a sent message to each table of the fields that its sender logged. */
-  add(logged: LoggedMessage, added: Sent): void {
+  add(logged: LoggedMessage, { message, commit }: Sent): void {
     const { latest } = this;
-    const sent =
-      latest?.message === added.message && latest.commit === added.commit ? latest : added;
+    const period = this.#period;
+    const isRepeated =
+      latest?.message === message && latest.commit === commit && latest.period === period;
+    const sent = isRepeated ? latest : { message, commit, period };
     this.latest = sent;
     const { parts, mask, key } = identityOf(logged);
     if (!this.#tables.has(mask)) this.#tables.set(mask, new Map([[mask, new Map()]]));
     this.#tables.get(mask)?.forEach((table, shared) => {
       put(table, shared === mask ? key : keyOf(parts, shared), sent);
     });
+  }
+
+  /**
+   * Ends a period. It adds the messages that stay to `held`.
+   *
+   * @returns whether any of them is recent or awaited
+   */
+  forget(held: Held, isAwaited: (key: string) => boolean): boolean {
+    const before = held.length;
+    for (const table of [...this.#tables.values()].flatMap((it) => [...it.values()]))
+      table.forEach((sent, key) => {
+        if (sent.period === this.#period || isAwaited(key)) held.push(sent.message, sent.commit);
+        else if (sent !== this.latest) table.delete(key);
+      });
+    for (const [index, ack] of this.acksWithoutIndex ?? []) {
+      if (this.#oldAcks-- > 0) this.acksWithoutIndex?.delete(index);
+      else held.push(ack);
+    }
+    this.#oldAcks = this.acksWithoutIndex?.size ?? 0;
+    const isInUse = this.#period++ === 0 || held.length > before;
+    held.push(this.ballot, this.latest?.message, this.latest?.commit);
+    return isInUse;
   }
 
   get isEmpty(): boolean {
@@ -143,6 +176,22 @@ export class Route {
 /** The messages that were sent to one server. */
 export class Inbox {
   readonly #terms = new Map<number, Map<string, Route[]>>();
+  /** The highest term whose routes are forgotten. */
+  forgottenTerm = -1;
+
+  /** Ends a period, and returns the messages that stay. */
+  forget(currentTerm: number, isAwaited: (term: number, key: string) => boolean): Held {
+    const held: Held = [];
+    for (const [term, types] of this.#terms) {
+      const inUse = [...types.values()]
+        .flat()
+        .filter((route) => route.forget(held, (key) => isAwaited(term, key)));
+      if (inUse.length > 0 || term >= currentTerm) continue;
+      this.#terms.delete(term);
+      this.forgottenTerm = Math.max(this.forgottenTerm, term);
+    }
+    return held;
+  }
 
   /** The messages of a type and term from one sender. The route is created on first use. */
   route(type: LoggedMessage["type"] | `other ${string}`, from: number, term: number): Route {

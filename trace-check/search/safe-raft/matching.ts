@@ -187,6 +187,7 @@ export function isUnloggedBallot(cluster: Cluster, logged: LoggedMessage): boole
   if (commit !== undefined) return false;
   // The sender does log such messages to this receiver in this term, and none of them matches.
   if (!routeOf(cluster, logged).isEmpty) return false;
+  if (term <= cluster.server(logged.to).inbox.forgottenTerm) return false;
   const past = cluster.server(logged.from).past.get(term);
   if (type === "RequestVoteRequest") return past?.asCandidate !== undefined;
   return type === "RequestVoteResponse" && past?.asVoter?.has(cluster.idOf(logged.to)) === true;

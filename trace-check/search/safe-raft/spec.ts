@@ -196,6 +196,12 @@ export class SafeSpec {
     return (this.steps ?? []).sort((a, b) => a.time - b.time);
   }
 
+  /** Removes the beginning of `behavior`, and returns it. */
+  removeStepsUpTo(time: number): readonly (RecordedStep | CallMark)[] {
+    const count = this.behavior.findLastIndex((step) => step.time <= time) + 1;
+    return this.steps?.splice(0, count) ?? [];
+  }
+
   get now(): Moment {
     return { state: this.state, time: this.#time };
   }

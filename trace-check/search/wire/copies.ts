@@ -1,5 +1,5 @@
 /** Finds the logged messages that look the same, by the kernel's standard in `keyOf`. */
-import { type Fields, nameOf } from "../../kernel/json.ts";
+import { nameOf } from "../../kernel/json.ts";
 import type { Voters } from "../../kernel/read-entry.ts";
 import type { Kind, Message } from "../../kernel/read-message.ts";
 
@@ -69,7 +69,8 @@ export class CopiesTable {
   copiesOf(message: Message): Copies {
     const { id } = message;
     const ids = Array.isArray(id) ? id.map(nameOf) : id === undefined ? undefined : nameOf(id);
-    const term = message.term ?? termOfSender(message);
+    // A pre-vote has the term that its sender would begin.
+    const term = message.term === undefined ? 0 : message.term - Number(message.kind === "PreVote");
     const bucket = hashOf(message, term, `${ids}`) % this.#buckets.length;
     for (let known = this.#buckets[bucket]; known; known = known.next)
       if (known.term === term && `${known.ids}` === `${ids}` && isCopy(message, known))
@@ -79,12 +80,6 @@ export class CopiesTable {
     this.#buckets[bucket] = copies;
     return copies;
   }
-}
-
-/** The kernel does not read this term. A pre-vote has the term that its sender would begin. */
-function termOfSender({ kind, raw }: Message): number {
-  const { term } = raw as Fields;
-  return typeof term === "number" ? term - Number(kind === "PreVote") : 0;
 }
 
 function hashOf(message: Message, term: number, ids: string): number {

@@ -1,8 +1,9 @@
 /** Puts the lines of all servers into one order, in which each message is sent before it arrives. */
 
+import type { Header } from "../../kernel/header.ts";
 import type { Copies } from "./copies.ts";
 import { Stuck } from "./stuck.ts";
-import { isEvidence, type Line, type Trace } from "./trace.ts";
+import { isEvidence, type Line } from "./trace.ts";
 
 /**
  * Orders the lines, and notes which sends each receipt delivers. It keeps the order of the trace
@@ -10,7 +11,7 @@ import { isEvidence, type Line, type Trace } from "./trace.ts";
  *
  * @throws Stuck at a receipt that no send can come before
  */
-export function inCausalOrder({ header, lines }: Trace): readonly Line[] {
+export function inCausalOrder(header: Header, lines: readonly Line[]): readonly Line[] {
   // Each queue has the first line of its server last.
   const queues = Array.from({ length: header.size }, (): Line[] => []);
   for (const line of lines.toReversed()) queues[line.server - 1]?.push(line);

@@ -6,16 +6,14 @@
  * depends on the others only through what it receives. So each is explained by itself
  * (explain-server.ts), and the steps are merged at the end (moves.ts).
  */
-import type { Certificate, Numbering, Translation } from "../../kernel/certificate.ts";
-import type { Execution } from "../../kernel/files.ts";
 import type { Header } from "../../kernel/header.ts";
-import { type NotCertified, Rejection } from "../../kernel/verdict.ts";
-import { lenientNames } from "../names.ts";
+import type { Lines } from "../../kernel/lines.ts";
+import { Rejection } from "../../kernel/verdict.ts";
 import { Agenda } from "./agenda.ts";
 import type { Send } from "./copies.ts";
 import { explainServer } from "./explain-server.ts";
 import { History } from "./history.ts";
-import { movesOf, startOf } from "./moves.ts";
+import { Moves } from "./moves.ts";
 import { inCausalOrder } from "./order.ts";
 import type { Server } from "./server.ts";
 import { Stuck } from "./stuck.ts";
@@ -24,26 +22,17 @@ import { type Line, readTrace } from "./trace.ts";
 /** How often a leader is explained anew, because a reply promises less than it has counted. */
 const MAX_ROUNDS = 8;
 
-/** How the rules have read a trace. Its indexes are as the trace numbers them. */
-export type Reading = Pick<Certificate, "translations"> & Pick<Numbering, "uncounted">;
-
-/** A certificate, or the line at which the search has given up. */
-export function searchWire(
-  execution: Execution,
-  { translations = [], uncounted = [] }: Reading = {},
-): Certificate | NotCertified {
+/** The moves of a certificate, or the line at which the search has given up. */
+export function searchWire({ header, packed }: Lines): Moves | Stuck {
   try {
-    return firstThatWorks(numberingsOf(execution), (numbering) => {
-      const shifted = uncounted.map((index) => index + numbering.positions);
-      const whole = shifted.length > 0 ? { ...numbering, uncounted: shifted } : numbering;
-      return searchWith(execution, whole, translations);
-    });
+    const order = inCausalOrder(header, readTrace(packed));
+    const servers = firstThatWorks(startsOf(header, order), (startIndex) =>
+      explainAll(new History({ ...header, startIndex }, order), order),
+    );
+    return new Moves(order, servers);
   } catch (error) {
-    if (!(error instanceof Stuck)) throw error;
-    const [first] = execution;
-    const header = { file: first?.file ?? "", number: first?.headerLine ?? 1 };
-    const { file, number } = execution.flatMap(({ lines }) => lines)[error.position] ?? header;
-    return { isCertified: false, file, line: number, reason: error.reason };
+    if (error instanceof Stuck) return error;
+    throw error;
   }
 }
 
@@ -65,22 +54,6 @@ function firstThatWorks<Guess, Result>(
   throw furthest;
 }
 
-const INDEX_OF_MINUS_ONE = /(index|idx|commit)"\s*:\s*"?-1\b/i;
-
-/** The ways in which the trace may count, the most likely first. A log from 0 is empty at -1. */
-function numberingsOf(execution: Execution): readonly Numbering[] {
-  const shifted = (positions: number, progress: number) => ({
-    positions,
-    progress,
-    logFrom: 0,
-    hasPlaceholder: false,
-  });
-  const hasMinusOne = execution.some(({ lines }) =>
-    lines.some(({ text }) => text.includes("-1") && INDEX_OF_MINUS_ONE.test(text)),
-  );
-  return hasMinusOne ? [shifted(1, 1), shifted(1, 0), shifted(0, 0)] : [shifted(0, 0)];
-}
-
 /**
  * The values to try for `startIndex`. If a single voter's first request follows some entries, it
  * has written them alone, or all servers have begun with them.
@@ -92,29 +65,6 @@ function startsOf({ startIndex, voters }: Header, order: readonly Line[]) {
     for (const { message } of sent)
       if (message.kind === "Entries") lowest = Math.min(lowest, message.index ?? 0);
   return lowest > 0 && Number.isFinite(lowest) ? [undefined, lowest] : [undefined];
-}
-
-/** @throws Stuck */
-function searchWith(
-  execution: Execution,
-  numbering: Numbering,
-  translations: readonly Translation[],
-): Certificate {
-  const trace = readTrace(execution, numbering, translations);
-  const { header, otherServers } = trace;
-  const order = inCausalOrder(trace);
-  const servers = firstThatWorks(startsOf(header, order), (startIndex) =>
-    explainAll(new History({ ...header, startIndex }, order), order),
-  );
-  return {
-    isWire: true,
-    otherServers,
-    numbering,
-    names: lenientNames,
-    ...(translations.length > 0 && { translations }),
-    start: startOf(servers),
-    moves: movesOf(order, servers),
-  };
 }
 
 /**

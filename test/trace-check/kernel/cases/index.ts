@@ -1,7 +1,6 @@
 /** The table of small cases, and how the kernel is asked about one. */
-import type { executionsOf, sectionsOf } from "../../../../trace-check/kernel/files.ts";
-import type { verify } from "../../../../trace-check/kernel/verify.ts";
-import type { Case, Run } from "../run.ts";
+import type { findExecutions, verify } from "../../../../trace-check/verify-files.ts";
+import { type Case, type Run, toSource } from "../run.ts";
 import { CERTIFICATES } from "./certificates.ts";
 import { CLIENTS } from "./clients.ts";
 import { ETCD } from "./etcd.ts";
@@ -22,8 +21,7 @@ export const CASES: Readonly<Record<string, readonly Case[]>> = {
 
 /** The real kernel, or a changed copy. */
 export interface Kernel {
-  readonly sectionsOf: typeof sectionsOf;
-  readonly executionsOf: typeof executionsOf;
+  readonly findExecutions: typeof findExecutions;
   readonly verify: typeof verify;
 }
 
@@ -31,9 +29,9 @@ export const CERTIFIED = "certified";
 
 /** CERTIFIED, or the reason why the run is not. */
 export async function answerOf(kernel: Kernel, { files, certificate }: Run): Promise<string> {
-  const sections = await Promise.all(files.map(kernel.sectionsOf)).catch(String);
-  if (typeof sections === "string") return sections;
-  const [execution = []] = kernel.executionsOf(sections.flat());
-  const verdict = kernel.verify(execution, certificate);
+  const executions = await kernel.findExecutions(files.map(toSource)).catch(String);
+  if (typeof executions === "string") return executions;
+  const [execution = { sections: [], ends: [], values: 0 }] = executions;
+  const verdict = await kernel.verify(execution, certificate);
   return verdict.isCertified ? CERTIFIED : verdict.reason;
 }

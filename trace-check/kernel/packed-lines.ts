@@ -1,0 +1,136 @@
+/** Keeps the lines of a wire trace as integers. As objects, they need five times the memory. */
+import { isSame } from "./json.ts";
+import type { Entry } from "./read-entry.ts";
+import type { Applied, Line } from "./read-line.ts";
+import { KINDS, type Kind, type Message } from "./read-message.ts";
+
+const PAGE_BITS = 12;
+const PAGE_MASK = 2 ** PAGE_BITS - 1;
+const NONE: readonly never[] = [];
+const NO_STATE = {};
+
+export class PackedLines {
+  /** A natural number stands for itself. Any other number is the complement of a place in `#others`. */
+  readonly #pages: Int32Array[] = [];
+  readonly #others: unknown[] = [undefined, false, true];
+  /** By the position of a line: where its numbers begin. */
+  readonly #starts: number[] = [];
+  /** By index: the place in `#others` of the entry that a message has carried last. */
+  readonly #entries = new Map<number, number>();
+  #end = 0;
+  #next = 0;
+
+  get length(): number {
+    return this.#starts.length;
+  }
+
+  has(position: unknown): boolean {
+    return typeof position === "number" && position in this.#starts;
+  }
+
+  add(section: number, number: number, line: Line): void {
+    const { received, sent, applied } = line;
+    this.#starts.push(this.#end);
+    this.#put(section).#put(number).#put(line.server).#put(line.seq);
+    this.#put(line.isInitial).#put(line.isRestart).#put(received.length);
+    for (const message of received) this.#putMessage(message);
+    this.#put(sent.length);
+    for (const message of sent) this.#putMessage(message);
+    this.#put(applied?.length);
+    for (const { index, value, stateDigest } of applied ?? NONE) {
+      const entry = this.#others[this.#entries.get(index as number) ?? 0] as Entry | undefined;
+      const isCommand = value && isSame(value, entry?.command);
+      this.#put(index)
+        .#put(isCommand ? entry?.command : value)
+        .#put(stateDigest);
+    }
+  }
+
+  locate(position: number): readonly [section: number, line: number] {
+    this.#next = this.#starts[position] as number;
+    return [this.#get(), this.#get()];
+  }
+
+  read(position: number): Line {
+    this.locate(position);
+    return {
+      server: this.#get(),
+      seq: this.#get(),
+      isInitial: this.#get(),
+      isRestart: this.#get(),
+      received: this.#getList(this.#getMessage) ?? NONE,
+      sent: this.#getList(this.#getMessage) ?? NONE,
+      state: NO_STATE,
+      applied: this.#getList(this.#getApplied),
+      asked: NONE,
+      answered: NONE,
+    };
+  }
+
+  #putMessage(it: Message): void {
+    this.#put(KINDS.indexOf(it.kind)).#put(it.from).#put(it.to).#put(it.term).#put(it.id);
+    this.#put(it.isPositive).#put(it.index).#put(it.indexTerm).#put(it.leaderCommit);
+    this.#put(it.count).#put(it.entries?.length);
+    let index = it.index ?? 0;
+    for (const entry of it.entries ?? NONE) {
+      // Many messages carry the same entry, and one copy is enough.
+      const known = this.#others[this.#entries.get(++index) ?? 0] as Entry | undefined;
+      if (!isSame(known?.raw, entry.raw)) this.#entries.set(index, this.#others.push(entry) - 1);
+      this.#putNumber(~(this.#entries.get(index) as number));
+    }
+    this.#put(it.isDone).#put(it.configuration).#put(it.commit).#put(it.rest).#put(it.values);
+  }
+
+  readonly #getMessage = (): Message => ({
+    kind: KINDS[this.#get<number>()] as Kind,
+    from: this.#get(),
+    to: this.#get(),
+    term: this.#get(),
+    id: this.#get(),
+    isPositive: this.#get(),
+    index: this.#get(),
+    indexTerm: this.#get(),
+    leaderCommit: this.#get(),
+    count: this.#get(),
+    entries: this.#getList(() => this.#get<Entry>()),
+    isDone: this.#get(),
+    configuration: this.#get(),
+    commit: this.#get(),
+    rest: this.#get(),
+    values: this.#get(),
+  });
+
+  readonly #getApplied = (): Applied => ({
+    index: this.#get(),
+    value: this.#get(),
+    stateDigest: this.#get(),
+  });
+
+  #getList<Item>(getItem: () => Item): readonly Item[] | undefined {
+    const length = this.#get<number | undefined>();
+    if (!length) return length === 0 ? NONE : undefined;
+    const items = [getItem()];
+    while (items.length < length) items.push(getItem());
+    return items;
+  }
+
+  #put(value: unknown): this {
+    if (typeof value === "number" && (value & 0x7fffffff) === value) this.#putNumber(value);
+    else if (value === undefined) this.#putNumber(~0);
+    else if (typeof value === "boolean") this.#putNumber(value ? ~2 : ~1);
+    else this.#putNumber(~(this.#others.push(value) - 1));
+    return this;
+  }
+
+  #putNumber(number: number): void {
+    const at = this.#end++;
+    if ((at & PAGE_MASK) === 0) this.#pages.push(new Int32Array(PAGE_MASK + 1));
+    (this.#pages[at >> PAGE_BITS] as Int32Array)[at & PAGE_MASK] = number;
+  }
+
+  #get<Value>(): Value {
+    const at = this.#next++;
+    const number = (this.#pages[at >> PAGE_BITS] as Int32Array)[at & PAGE_MASK] as number;
+    return (number >= 0 ? number : this.#others[~number]) as Value;
+  }
+}

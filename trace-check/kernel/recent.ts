@@ -1,0 +1,26 @@
+/** Whether a later line may need the message that a step has sent. The kernel does not trust it. */
+export type IsNeeded = (step: number) => boolean;
+
+/** A map that forgets what was not set for a whole period. Each call of `forget` ends a period. */
+export class Recent<Key, Item> {
+  #young = new Map<Key, Item>();
+  #old = new Map<Key, Item>();
+
+  get(key: Key): Item | undefined {
+    return this.#young.get(key) ?? this.#old.get(key);
+  }
+
+  set(key: Key, item: Item): void {
+    this.#young.set(key, item);
+  }
+
+  /** @param keeps is called for each item that would be forgotten */
+  forget(keeps: (item: Item) => boolean): void {
+    const young = this.#young;
+    this.#old.forEach((item, key) => {
+      if (!young.has(key) && keeps(item)) young.set(key, item);
+    });
+    this.#old = young;
+    this.#young = new Map();
+  }
+}
