@@ -99,14 +99,18 @@ export async function checkCalls(
       }
     }
   };
+  const hasGuessedWrongly = () => checker.cluster.hasGuessedEntries && checker.cluster.showsEntries;
   const firstCalls = new Map<string, Call>();
   await mergeStreams(files.map(callsOf), checker.order, (call) => {
     memory.beforeCall();
     if (!firstCalls.has(call.server)) firstCalls.set(call.server, call);
     const passes = checker.take(call);
     if (passes) certifier?.follow(checker);
-    return passes;
+    return passes && !hasGuessedWrongly();
   });
+  // An encoder that leaves out empty lists shows that only with its first entries.
+  if (hasGuessedWrongly())
+    return await checkCalls(sections, { ...options, showsEntries: true }, pass);
   const { deferred } = checker.clients;
   // A report needs the state at the failing line, and that is gone when the line is known to fail.
   if (checker.failure === null && deferred.length > 0) {

@@ -57,15 +57,25 @@ export interface Matches {
   readonly sent?: readonly number[] | undefined;
   /** For the `commit` fields of the line's messages: the steps that announced those commits. */
   readonly commits?: readonly number[] | undefined;
-  /** In a handler trace: the index of each applied value. */
+  /** In a handler trace: the index of each applied value. The commands of a batch share one. */
   readonly applied?: readonly number[] | undefined;
   /** One item for each read that the line answers. */
   readonly reads?: readonly ReadAnswer[] | undefined;
 }
 
+/** Names a message in a wire trace: its line, and its place in that line's `sent` or `received`. */
+export type MessageName = readonly [line: number, offset: number];
+
 export type Move =
   /** A line begins: its server restarts, receives messages and takes the requests of clients. */
   | readonly ["begin", line: number]
+  /**
+   * In a wire trace: a line begins that is cut off from the end of a server's lines. It receives
+   * what other lines have sent, and sends what another line receives.
+   */
+  | readonly ["lost", server: number, received: readonly MessageName[], sent: MessageName]
+  /** In a handler trace: the step that has sent the line's message, if no line logs it alike. */
+  | readonly ["receive", step: number]
   /** That line ends: its sent messages, state, applied commands and answers are checked now. */
   | readonly ["end", matches?: Matches]
   /** A handler trace begins here, with these lines as its initial states. */

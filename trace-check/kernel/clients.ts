@@ -8,6 +8,7 @@ import { canonical, isSame } from "./json.ts";
 import type { Entry } from "./read-entry.ts";
 import type { Answered, Asked } from "./read-line.ts";
 import type { Reads } from "./reads.ts";
+import { findSerial } from "./retries.ts";
 import { itemsOf, setOf, type Value } from "./spec.ts";
 import type { Context } from "./state.ts";
 import { need, reject } from "./verdict.ts";
@@ -40,6 +41,8 @@ interface EqualRequests {
   /** The one that was answered last. The network may duplicate a forwarded request. */
   last: Request;
   lastRejected?: Request;
+  /** The one that was asked last. */
+  newest: Request;
   /** Whether there are more entries than attempts. Then one may belong to a rejected request. */
   hasSurplus?: boolean;
 }
@@ -76,12 +79,15 @@ export class Clients {
       const isSameKind = (request.command === undefined) === (command === undefined);
       need(isSameKind && isSame(request.command, command), "one id names two different requests");
     }
+    // A command with a serial number is the same request under any id.
+    if (findSerial(command) !== undefined)
+      request = this.#byCommand.get(canonical(command))?.newest;
     // A read begins with its first attempt. A rejected command starts again as a new request.
     if (request === undefined || (command !== undefined && isRejected(request))) {
       const counts = { number: ++this.#lastNumber, attempts: 0, answers: 0, rejections: 0 };
       request = { command, ...counts, askedAt: new Map(), copies: [], carriers: [] };
-      this.#requests.set(id, request);
     }
+    this.#requests.set(id, request);
     request.attempts++;
     if (command === undefined) {
       this.#context.reader.leaveUnread(UNREAD_IDS, id);
@@ -91,8 +97,10 @@ export class Clients {
     const equals = this.#byCommand.get(canonical(command)) ?? {
       unanswered: new Set(),
       last: request,
+      newest: request,
     };
     this.#byCommand.set(canonical(command), equals);
+    equals.newest = request;
     equals.unanswered.add(request);
   }
 

@@ -17,13 +17,16 @@ export interface Content {
   /** Whether it changes the voters in the spec, and whether that change is still unlogged. */
   readonly isChange: boolean;
   isUnloggedChange: boolean;
-  /** Whether a state machine skipped it. */
+  /** Whether a state machine skipped it, and whether one got null for it. */
   isSkipped?: true;
+  isNull?: true;
   /** Whether a state machine applied it, and whether a client requested it. */
   isApplied?: true;
   isRequested?: true;
   /** The first logged digest of a state machine that has applied up to here. */
   stateDigest?: unknown;
+  /** Which of its commands the state machines have got one by one. The others are retries. */
+  parts?: readonly unknown[];
   /** Whether its command was compared with a second value of the trace. */
   isConfirmed?: true;
 }
@@ -48,6 +51,9 @@ export class Entries {
   /** How many entries were committed before the trace. */
   committedAtStart = 0;
   readonly #reader: Reader;
+  /** Whether any entry is logged with a command, and whether one without is applied as a command. */
+  #logsCommands = false;
+  #omitsCommands = false;
 
   constructor(reader: Reader) {
     this.#reader = reader;
@@ -88,6 +94,7 @@ export class Entries {
       return;
     }
     content.firstLogged = logged;
+    this.#logsCommands ||= !isBare(logged);
     if (content.applied !== undefined) this.apply(content.applied.value, entry, index);
     if (content.isSkipped) this.skip(entry, index);
   }
@@ -99,13 +106,16 @@ export class Entries {
     this.use(entry, index, "isApplied");
     if ((firstLogged ?? content.applied) !== undefined) content.isConfirmed = true;
     if (firstLogged === undefined) {
-      content.applied ??= { value };
-      if (!isSame(value, content.applied.value))
-        reject(`two servers apply different values at ${index}`);
+      this.#applyUnlogged(value, content, index);
       return;
     }
+    if (content.parts !== undefined) this.applyParts(this.listCommands(entry), entry, index);
     const hasCommand = firstLogged.command !== undefined || firstLogged.others === undefined;
-    if (hasCommand && isSame(value, firstLogged.command)) return;
+    if (hasCommand && isSame(value, firstLogged.command)) {
+      if (isBare(firstLogged)) content.isNull = true;
+      if (this.#omitsCommands && content.applied) this.#applyUnlogged(value, content, index);
+      return;
+    }
     const whole = isObject(value) ? readEntry(value, this.#reader) : undefined;
     const isEntry =
       whole !== undefined &&
@@ -113,7 +123,37 @@ export class Entries {
       (whole.term ?? firstLogged.term) === firstLogged.term &&
       (whole.index ?? index) === index &&
       isSame(whole.configuration ?? firstLogged.configuration, firstLogged.configuration);
-    if (!isEntry) reject(`the applied value is not the committed entry ${index}`);
+    if (isEntry) return;
+    if (!isBare(firstLogged) || this.#logsCommands || content.isSkipped || content.isNull)
+      reject(`the applied value is not the committed entry ${index}`);
+    // The trace logs only the terms of entries. So the state machines are compared with each other.
+    this.#omitsCommands = true;
+    if (content.applied === undefined)
+      this.#reader.leaveUnread("commands that no entry logs", value);
+    this.#applyUnlogged(value, content, index);
+  }
+
+  #applyUnlogged(value: unknown, content: Content, index: number): void {
+    content.applied ??= { value };
+    if (!isSame(value, content.applied.value))
+      reject(`two servers apply different values at ${index}`);
+  }
+
+  /** The commands of a batch, or else the one command of an entry. */
+  listCommands(entry: Value): readonly unknown[] {
+    const { command, others } = this.contentOf(entry).firstLogged ?? {};
+    if (others !== undefined) return [{ ...others, command }];
+    return Array.isArray(command) ? command : [command];
+  }
+
+  /** A state machine gets these of an entry's commands. Each one must get the same. */
+  applyParts(parts: readonly unknown[], entry: Value, index: number): void {
+    const content = this.contentOf(entry);
+    const known = content.parts ?? (content.isApplied ? this.listCommands(entry) : parts);
+    if (!isSame(parts, known))
+      reject(`two state machines get different commands of entry ${index}`);
+    content.parts = parts;
+    content.isConfirmed = true;
   }
 
   /** All state machines have the same digest after an entry. */
@@ -149,8 +189,8 @@ export class Entries {
 
   /** Whether the entry is logged and has no command, so that a state machine may skip it. */
   isEmpty(entry: Value): boolean {
-    const { firstLogged, isChange, isApplied, isRequested } = this.contentOf(entry);
-    if (firstLogged === undefined) return false;
+    const { firstLogged, isChange, isApplied, isRequested, applied } = this.contentOf(entry);
+    if (firstLogged === undefined || (this.#omitsCommands && applied !== undefined)) return false;
     if ((firstLogged.command ?? null) === null && firstLogged.others === undefined) return true;
     // A real command may be "" or "noop", or come with a configuration. Then it is applied or
     // requested.
@@ -159,6 +199,10 @@ export class Entries {
   }
 
   finish(): void {
+    need(
+      !(this.#omitsCommands && this.#logsCommands),
+      "a command is applied, and its entry has none",
+    );
     for (const { firstLogged, applied, isConfirmed } of this.contents)
       if (!isConfirmed)
         this.#reader.leaveUnread("commands that are logged once", [
@@ -182,6 +226,8 @@ export class Entries {
     }
   }
 }
+
+const isBare = ({ command, others }: Entry) => command === undefined && others === undefined;
 
 /** A missing command equals null, because many encoders omit null. */
 function hasSameContent(one: Entry, other: Entry): boolean {

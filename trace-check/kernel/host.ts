@@ -23,6 +23,9 @@ export class Host {
   /** The last AppendEntries that it has received, among those of the highest term. */
   lastAppendEntries: Value | undefined;
 
+  /** By peer: how many more requests it has received than it has logged replies. */
+  readonly unanswered: number[] = [];
+
   constructor(server: number, isWitness: boolean) {
     this.server = server;
     this.isWitness = isWitness;

@@ -1,11 +1,20 @@
 /** A server's state machine. It applies the committed entries in their order, and each once. */
 import type { Entries } from "./entries.ts";
+import { isSame } from "./json.ts";
+import { findSerial } from "./retries.ts";
 import type { Spec } from "./spec.ts";
 import { reject } from "./verdict.ts";
+
+/** A retry comes at most this many entries after the attempt before it. */
+const MAX_RETRY_DISTANCE = 1000;
 
 export class StateMachine {
   /** Whether a line has had a list `applied`. Only then must each command be in such a list. */
   logsApplied = false;
+  /** Whether a list has had a command that an earlier lastApplied had passed. */
+  listsLate = false;
+  /** Its last lastApplied since it started. */
+  #claimed = 0;
   /** It holds the entries up to this index. Undefined after a start, until a line logs it. */
   #position: number | undefined;
   /** The highest index that it may have on disk: applied, or in a snapshot before a restart. */
@@ -45,7 +54,19 @@ export class StateMachine {
     if (index > (position ?? index)) this.receiveSnapshot(index);
   }
 
+  /** Whether lastApplied has passed a command that no list has had yet. */
+  get isBehind(): boolean {
+    return this.#claimed > (this.#position ?? this.#claimed);
+  }
+
+  /** Call it where no later list can follow. */
+  requireListed(): void {
+    if (this.isBehind) this.#skipTo(this.#claimed);
+  }
+
   restart(): void {
+    if (!this.listsLate) this.requireListed();
+    this.#claimed = 0;
     this.#stored = Math.max(this.#stored, this.#lastSnapshot);
     this.#position = undefined;
     this.#lastSnapshot = 0;
@@ -64,29 +85,93 @@ export class StateMachine {
 
   /** A line has a list `applied`, which may be empty. */
   noteAppliedList(): void {
-    if (this.#unlisted !== undefined)
-      reject(`no list of applied commands has entry ${this.#unlisted}`);
+    if (this.#unlisted !== undefined) {
+      this.#position = this.#stored = this.#unlisted - 1;
+      this.#unlisted = undefined;
+    }
     this.logsApplied = true;
   }
 
-  /** It applies the entry at this index. @param value undefined if the line leaves it out */
-  apply(index: number, value: unknown): void {
+  /**
+   * It applies the entry at this index.
+   *
+   * @param values one for the entry, or the commands of a batch. Undefined if the line has none.
+   */
+  apply(index: number, values: readonly unknown[]): void {
+    const [value] = values;
     this.#spec.take("Apply", this.#server, index);
+    // An index without a command may stand for a snapshot that is restored.
+    const isNext = this.#position === index - 1;
+    if (value === undefined && !isNext && this.#snapshots.delete(index)) {
+      this.#moveTo(index);
+      return;
+    }
+    if (index <= (this.#position ?? 0)) this.#claimed = 0;
+    this.listsLate ||= this.isBehind && index <= this.#claimed;
     this.#skipTo(index - 1);
     this.#requireServed(index - 1);
     const entry = this.#spec.entry(this.#server, index);
-    if (value === undefined) this.#entries.use(entry, index, "isApplied");
+    const { command } = this.#entries.contentOf(entry).firstLogged ?? {};
+    if (Array.isArray(command) && this.#takesParts(values, index))
+      this.#entries.use(entry, index, "isApplied");
+    else if (values.length > 1) reject(`the applied values are not the commands of entry ${index}`);
+    else if (value === undefined) this.#entries.use(entry, index, "isApplied");
     else this.#entries.apply(value, entry, index);
     this.#moveTo(index);
   }
 
-  /** A line logs `lastApplied`. */
+  /** Whether these are the commands of an entry, less some retries: `OneByOne` of Outcome.tla. */
+  #takesParts(values: readonly unknown[], index: number): boolean {
+    const entry = this.#spec.entry(this.#server, index);
+    let count = 0;
+    for (const command of this.#entries.listCommands(entry)) {
+      if (values[count] !== undefined && isSame(values[count], command)) count++;
+      else if (!this.#isRetry(command, index)) return false;
+    }
+    if (count === values.length) this.#entries.applyParts(values, entry, index);
+    return count === values.length;
+  }
+
+  #isRetry(command: unknown, index: number): boolean {
+    if (findSerial(command) === undefined) return false;
+    for (let before = index - 1; before >= Math.max(1, index - MAX_RETRY_DISTANCE); before--) {
+      const earlier = this.#entries.listCommands(this.#spec.entry(this.#server, before));
+      if (earlier.some((it) => isSame(it, command))) return true;
+    }
+    return false;
+  }
+
+  /** A line logs `lastApplied`. The lists may be in earlier lines, or in later ones. */
   reach(index: number): void {
+    const position = this.#position ?? (this.#stored === 0 ? 0 : undefined);
+    const isRising = index >= this.#claimed;
     this.#requireServed(index);
+    if (!isRising) this.requireListed();
+    this.#claimed = index;
     if (index === this.#position) return;
     this.#spec.take("Apply", this.#server, index);
+    if (
+      this.logsApplied &&
+      position !== undefined &&
+      isRising &&
+      this.#waitsForList(position, index)
+    ) {
+      this.#position = position;
+      return;
+    }
     this.#skipTo(index);
     this.#moveTo(index);
+  }
+
+  /** Whether only a list of commands can lie between its position and a lastApplied. */
+  #waitsForList(position: number, lastApplied: number): boolean {
+    for (let index = lastApplied; index !== position && !this.#snapshots.has(index); index--) {
+      if (index === 0) return true;
+      const entry = this.#spec.entry(this.#server, index);
+      if (this.#entries.contentOf(entry).firstLogged && !this.#entries.isEmpty(entry))
+        return !this.#entries.listCommands(entry).every((it) => this.#isRetry(it, index));
+    }
+    return false;
   }
 
   /**
@@ -98,8 +183,10 @@ export class StateMachine {
       if (index === 0)
         reject(`the state machine goes back to entry ${end} without a restart or a snapshot`);
       const entry = this.#spec.entry(this.#server, index);
-      if (this.logsApplied) this.#entries.skip(entry, index);
-      else if (!this.#entries.isEmpty(entry)) this.#unlisted ??= index;
+      const isEmpty = this.#entries.isEmpty(entry);
+      if (!this.logsApplied) {
+        if (!isEmpty) this.#unlisted = Math.min(this.#unlisted ?? index, index);
+      } else if (isEmpty || !this.#takesParts([], index)) this.#entries.skip(entry, index);
     }
   }
 

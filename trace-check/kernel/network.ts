@@ -85,7 +85,10 @@ export class Network {
     const message = step === 0 ? undefined : this.sentBy(step);
     if (message !== undefined) this.#compare(logged, message, host, received);
     else if (!claimsNothing(logged.kind)) {
-      need(this.#requests.promisesNothing(logged, host, received), "no step sends this message");
+      need(
+        this.#requests.promisesNothing(logged, host, received, spec.of("currentTerm", host.server)),
+        "no step sends this message",
+      );
       this.#leaveReplyUnread(logged, logged.to);
     }
     // A negative reply may be evidence for a read, but only if its sender is not in a later term.
@@ -95,6 +98,8 @@ export class Network {
         "a rejection has a later term than its sender",
       );
 
+    if (isReply(logged))
+      host.unanswered[logged.to] = Math.max(0, (host.unanswered[logged.to] ?? 0) - 1);
     if (this.#isIgnored(logged)) return;
     const key = keyOf(logged);
     const clock = spec.clock(host.server);
@@ -111,25 +116,51 @@ export class Network {
     if (message !== undefined && logged.id !== undefined) copies.unreadIds.push(logged.id);
     for (const each of [message, this.#namedCommit(logged, commits, host)]) {
       if (each === undefined) continue;
+      each.id = each.isLogged ? undefined : logged.id;
+      each.clock ??= clock;
       each.isLogged = true;
       if (!each.isReceived) copies.inFlight.push(each);
     }
   }
 
-  /** A line receives a message. Returns its sent copies, or undefined if it needs no sender. */
-  receive(logged: Message, host: Host): Copies | undefined {
+  /** The sent copies of a received message. Undefined if it needs none, and null if it lacks them. */
+  findCopies(logged: Message, host: Host): Copies | undefined | null {
     const mayHaveSender = logged.to === host.server && !this.#isIgnored(logged);
     const copies = mayHaveSender ? this.#copies.get(keyOf(logged)) : undefined;
     const isEmptyAck = logged.kind === "Ack" && logged.index === 0;
-    if (copies === undefined) {
-      const mayBeUnsent = (claimsNothing(logged.kind) || isEmptyAck) && logged.commit === undefined;
-      need(mayBeUnsent, "no earlier line sends this message");
-    } else {
+    const mayBeUnsent = (claimsNothing(logged.kind) || isEmptyAck) && logged.commit === undefined;
+    return copies ?? (mayBeUnsent ? undefined : null);
+  }
+
+  /**
+   * Ties a receipt to a step directly. Its sender has logged other fields, or has not logged it.
+   * That may be a reply, which a handler returns, or a RequestVote.
+   */
+  matchStep(logged: Message, message: SpecMessage, sender: Host): Copies {
+    const { spec, reader } = this.#context;
+    const { isLogged, type, id = logged.id, index } = message;
+    const isOwed = isReply(logged) && (sender.unanswered[message.to] ?? 0) > 0;
+    const mayBeUnlogged = type === "Ask" || isOwed || (type === "Ack" && index === 0);
+    const isSent = isLogged ? nameOf(logged.id ?? id) === nameOf(id) : mayBeUnlogged;
+    need(isSent && logged.commit === undefined, "no earlier line sends this message");
+    needSame("the term of a message", logged.term, message.term);
+    this.#compareEnvelope(logged, message);
+    this.#compareClaim(logged, message);
+    if (message.id === undefined) reader.leaveUnread("ids that only a receiver logs", logged.id);
+    const clock = message.clock ?? spec.clock(message.to);
+    return { message, firstStep: message.step, inFlight: [message], clock, unreadIds: [] };
+  }
+
+  /** A line receives a message. */
+  receive(logged: Message, copies: Copies | undefined, host: Host): void {
+    if (copies !== undefined) {
       for (const each of copies.inFlight) each.isReceived = true;
       copies.inFlight = [];
       copies.unreadIds = [];
     }
     const message = copies?.message;
+    if (message !== undefined && !isReply(logged))
+      host.unanswered[logged.from] = (host.unanswered[logged.from] ?? 0) + 1;
     if (message?.type === "Commit") this.#compareVoters(logged, message);
     if (message?.type === "Entries") {
       this.#compareEntries(logged, message);
@@ -138,11 +169,13 @@ export class Network {
     }
     if (message === undefined && !claimsNothing(logged.kind)) {
       // In etcd's raft, an acknowledgement that arrives shows that its entries were stored.
-      need(!logged.index, "an acknowledgement arrives, and no step has sent it");
+      need(
+        !logged.index || this.#header.format === "wire",
+        "an acknowledgement arrives, and no step has sent it",
+      );
       this.#leaveReplyUnread(logged, logged.from);
     }
     this.#requests.receive(logged, message, host, this.steps);
-    return copies;
   }
 
   finish(): void {
@@ -184,9 +217,7 @@ export class Network {
   /** Compares a sent message with the spec's. */
   #compare(logged: Message, message: SpecMessage, host: Host, received: readonly Message[]): void {
     this.hasCompared = true;
-    needSame("the type of a message", logged.kind, message.type);
-    needSame("the sender of a message", logged.from, message.from);
-    needSame("the receiver of a message", logged.to, message.to);
+    this.#compareEnvelope(logged, message);
     // A wire trace logs no state. Only this check limits what a server remembers after a restart.
     const isRepeatedVote = message.type === "Vote" && message.isLogged;
     if (this.#header.format === "wire" && !isRepeatedVote)
@@ -195,16 +226,26 @@ export class Network {
         "the spec has sent this message before a restart",
       );
 
-    const isReply = message.type === "Vote" || message.type === "Ack";
     const hasTermOfRequest =
-      isReply && this.#requests.requireAnswer(logged, message, host, received);
+      isReply(logged) && this.#requests.requireAnswer(logged, message, host, received);
     // A higher term makes the receiver of a snapshot wait longer: see CommitIsNotAhead.
     const isOldSnapshot = message.type === "Commit" && (logged.term as number) < message.term;
     if (!hasTermOfRequest && !isOldSnapshot)
       needSame("the term of a message", logged.term, message.term);
     else if (logged.term !== message.term)
       this.#context.reader.leaveUnread("the term of a late message", logged.term);
+    if (logged.count !== undefined) this.#logsEntries = true;
+    else if (message.type === "Entries" && message.count > 0) this.#omitsEntries = true;
+    this.#compareClaim(logged, message);
+  }
 
+  #compareEnvelope(logged: Message, message: SpecMessage): void {
+    needSame("the type of a message", logged.kind, message.type);
+    needSame("the sender of a message", logged.from, message.from);
+    needSame("the receiver of a message", logged.to, message.to);
+  }
+
+  #compareClaim(logged: Message, message: SpecMessage): void {
     // A heartbeat that names no entry has the index 0.
     const index = logged.index ?? (message.type === "Entries" ? 0 : message.index);
     needSame("the index in a message", index, message.index);
@@ -223,8 +264,6 @@ export class Network {
 
   #compareEntries({ count, entries = [], to }: Message, message: SpecMessage): void {
     needSame("the number of entries", count ?? message.count, message.count);
-    if (count !== undefined) this.#logsEntries = true;
-    else if (message.count > 0) this.#omitsEntries = true;
     if (entries.length === 0) return;
     const own = itemsOf(message.entries);
     const isToWitness = this.#header.witnesses.includes(to);
@@ -256,6 +295,9 @@ export class Network {
     return message ?? reject("no step announces the committed entry that the message names");
   }
 }
+
+export const isReply = ({ kind }: Message) =>
+  kind === "Vote" || kind === "Ack" || kind === "NegativeReply";
 
 /** All logged fields of a message except its entries. Those are compared with the spec's. */
 function keyOf(it: Message): string {

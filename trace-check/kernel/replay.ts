@@ -1,6 +1,6 @@
 /** Replays the moves of a certificate in the spec, and compares each line with the result. */
 import { ACTIONS, type Sort } from "./actions.ts";
-import type { Matches, Move, Start } from "./certificate.ts";
+import type { Matches, MessageName, Move, Start } from "./certificate.ts";
 import { Clients } from "./clients.ts";
 import { configurationOf, Entries, votersOf } from "./entries.ts";
 import { EtcdLines } from "./etcd.ts";
@@ -9,9 +9,9 @@ import { Host } from "./host.ts";
 import { type Fields, flag, list, natural } from "./json.ts";
 import type { Lines } from "./lines.ts";
 import { StateMachine } from "./machine.ts";
-import { Network } from "./network.ts";
+import { type Copies, isReply, Network } from "./network.ts";
 import type { Line } from "./read-line.ts";
-import { claimsNothing } from "./read-message.ts";
+import { claimsNothing, type Message } from "./read-message.ts";
 import { Reads } from "./reads.ts";
 import { type Observer, Spec, setOf, type Value } from "./spec.ts";
 import { entriesIn, startOf } from "./start.ts";
@@ -40,6 +40,8 @@ export class Replay {
   #hasBegun: boolean;
   /** The line that has begun, and has not ended. */
   #open: Line | undefined;
+  /** What that line has received, if no line has sent it alike. A move `receive` must follow. */
+  #unmatched: Message | undefined;
   #hasComparedState = false;
 
   constructor(lines: Lines, first: Start, observer?: Observer) {
@@ -68,7 +70,9 @@ export class Replay {
 
   move(move: Move): void {
     const [name, first] = move;
-    if (name === "begin") this.#begin(first);
+    if (name === "begin") this.#begin(() => this.#read(first));
+    else if (name === "lost") this.#begin(() => this.#readLost(first, move[2], move[3]));
+    else if (name === "receive") this.#receiveFrom(first);
     else if (name === "end") this.#end((first ?? {}) as Matches);
     else if (name === "initial") this.#takeInitialStates(list(first, "the initial lines"));
     else if (name === "skip") this.#skip(first);
@@ -98,6 +102,9 @@ export class Replay {
     );
     const silent = [...reader.servers].filter(([, it]) => this.#server(it).host.lastLine < 0);
     for (const [name] of silent) reader.leaveUnread("servers without lines", name);
+    // If a program lists commands late, its trace may end before the last list.
+    if (!this.#servers.some(({ machine }) => machine.listsLate))
+      for (const { machine } of this.#servers) machine.requireListed();
     reader.finish();
     entries.finish();
     this.network.finish();
@@ -162,7 +169,12 @@ export class Replay {
       own?.isRestart === true && this.#header.format !== "wire" && message.isLogged;
     const isAvailable =
       message.isReceived || message.from === server || mayBeUnlogged || !this.#hasBegun;
-    need(isAvailable, "a step uses a message that its server has not received");
+    need(
+      isAvailable,
+      this.#unmatched
+        ? "no earlier line sends this message"
+        : "a step uses a message that its server has not received",
+    );
     return message.value;
   }
 
@@ -241,12 +253,12 @@ export class Replay {
   }
 
   /** A line begins: its server restarts, and receives its messages and the requests of clients. */
-  #begin(position: unknown): void {
+  #begin(read: () => Line): void {
     need(
       this.#hasBegun && this.#open === undefined,
       "a line begins before the start, or inside another line",
     );
-    const line = this.#read(position);
+    const line = read();
     need(!line.isInitial, "an initial state comes after the start");
     this.#lines.noteOrder();
     this.#open = line;
@@ -259,14 +271,62 @@ export class Replay {
       this.network.restart(host);
     }
     for (const logged of line.received) {
-      const copies = this.network.receive(logged, host);
-      if (copies === undefined) continue;
-      this.#reads.hear(line.server, copies.clock);
-      const { message } = copies;
-      const isSnapshot = message?.type === "Commit" && message.count > 0;
-      if (isSnapshot && logged.from !== line.server) machine.receiveSnapshot(message.index);
+      const copies = this.network.findCopies(logged, host);
+      if (copies !== null) this.#receive(logged, copies, line.server);
+      else if (
+        this.#header.format === "handlers" &&
+        line.received.length === 1 &&
+        logged.to === line.server
+      )
+        this.#unmatched = logged;
+      else reject("no earlier line sends this message");
     }
     for (const asked of line.asked) this.#clients.ask(line.server, asked);
+  }
+
+  #receive(logged: Message, copies: Copies | undefined, server: number): void {
+    const { host, machine } = this.#server(server);
+    this.network.receive(logged, copies, host);
+    if (copies === undefined) return;
+    this.#reads.hear(server, copies.clock);
+    const { message } = copies;
+    const isSnapshot = message?.type === "Commit" && message.count > 0;
+    if (isSnapshot && logged.from !== server) machine.receiveSnapshot(message.index);
+  }
+
+  #receiveFrom(step: unknown): void {
+    const logged = this.#unmatched;
+    if (logged === undefined) return;
+    this.#unmatched = undefined;
+    const message = this.network.sentBy(step);
+    this.#receive(
+      logged,
+      this.network.matchStep(logged, message, this.#server(message.from).host),
+      logged.to,
+    );
+  }
+
+  /** Builds a lost line from the messages of other lines. No line of its server can follow it. */
+  #readLost(number: unknown, receipts: unknown, send: unknown): Line {
+    const { packed } = this.#lines;
+    const { host } = this.#server(number);
+    const find = (name: unknown, field: "sent" | "received") => {
+      const [position, offset] = name as MessageName;
+      const message = packed.has(position) ? packed.read(position)[field].at(offset) : undefined;
+      return message ?? reject("the certificate names a message that the trace lacks");
+    };
+    const received = list(receipts, "the receipts").map((it) => find(it, "sent"));
+    const sent = find(send, "received");
+    const isAsked =
+      received.some(({ from }) => from === sent.to) || (host.unanswered[sent.to] ?? 0) > 0;
+    need(
+      host.lastLine > 0 && sent.from === host.server && (isAsked || !isReply(sent)),
+      "no earlier line sends this message",
+    );
+    host.lastLine = Number.POSITIVE_INFINITY;
+    this.#context.reader.leaveUnread("sends after the last line of their server", sent.from);
+    const empty = { isInitial: false, isRestart: false, state: {}, asked: [], answered: [] };
+    return { ...empty, server: host.server, received, sent: [sent] };
   }
 
   /** The line ends. Every value that it logs must agree with the spec's current state. */
@@ -275,6 +335,7 @@ export class Replay {
     const { host, machine, appended } = this.#server(line.server);
     const { state } = line;
     this.#open = undefined;
+    need(this.#unmatched === undefined, "no earlier line sends this message");
     let claims = 0;
     for (const logged of line.sent) {
       const step = claimsNothing(logged.kind) ? 0 : sent[claims++];
@@ -294,7 +355,8 @@ export class Replay {
     const nextRead = () =>
       reads[served++] ??
       reject("the certificate has no evidence for this read, and a lease is not evidence");
-    const appliedUpTo = host.isWitness ? 0 : (state.lastApplied ?? machine.limit);
+    const claimed = machine.isBehind ? undefined : state.lastApplied;
+    const appliedUpTo = host.isWitness ? 0 : (claimed ?? machine.limit);
     for (const answered of line.answered) {
       const servedBefore = served;
       this.#clients.answer(line.server, answered, appliedUpTo, nextRead);
@@ -333,11 +395,16 @@ export class Replay {
     if (host.isWitness) reader.leaveUnread("the entries of witnesses", applied);
     else if (applied !== undefined) {
       machine.noteAppliedList();
+      const values: unknown[] = [];
       for (const [position, each] of applied.entries()) {
         const index = natural(each.index ?? indexes[position], "the index of an applied value");
         // A digest alone only describes a state. It applies nothing.
-        if (each.value !== undefined || each.stateDigest === undefined)
-          machine.apply(index, each.value);
+        if (each.value !== undefined || each.stateDigest === undefined) values.push(each.value);
+        const isInBatch =
+          each.index === undefined &&
+          position + 1 < applied.length &&
+          indexes[position + 1] === index;
+        if (!isInBatch && values.length > 0) machine.apply(index, values.splice(0));
         this.#compareDigest(each.stateDigest, index, host);
         this.#requireEmptyBefore(index, host.server);
       }

@@ -130,19 +130,28 @@ export class Requests {
   }
 
   /** Whether a logged reply needs no message in the spec. Then no step can count it. */
-  promisesNothing(reply: Message, host: Host, received: readonly Message[]): boolean {
+  promisesNothing(reply: Message, host: Host, received: readonly Message[], term: number): boolean {
     if (reply.kind !== "Vote" && reply.kind !== "Ack") return false;
     // etcd's raft logs an acknowledgement before it stores the entries, and sends it only after.
     if (this.#format === "etcd") return reply.kind === "Ack";
+    const named = this.#namedById(reply, host);
+    // A snapshot has only committed entries, so a server may install it in a later term.
+    if (
+      reply.kind === "Ack" &&
+      named?.length &&
+      named.every((it) => it.kind === "Commit" && (it.term as number) < term)
+    )
+      return true;
     if (reply.index !== undefined) return reply.index === 0;
     if (reply.isPositive === undefined) return true;
-    const named = this.#namedById(reply, host);
     if (reply.kind === "Vote") return named?.some(({ kind }) => kind === "PreVote") === true;
     if (named !== undefined) return named.some((it) => isFromLeader(it) && !it.hasEntries);
     const own = this.#ofSameCall(reply, received);
     // Its request is unknown. It may answer a heartbeat, if one of its term has arrived.
     if (own === undefined)
       return this.#route(host.server, reply.to).termsWithHeartbeat.has(reply.term);
+    // A handler may fill in its reply before it adopts the term of the request.
+    if ((reply.term as number) < (own.term as number)) return true;
     // If the reply to a snapshot has a different term, it only reports that term to the old leader.
     return own.end === 0 || (own.kind === "Commit" && own.term !== reply.term);
   }

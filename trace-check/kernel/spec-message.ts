@@ -25,6 +25,10 @@ export interface SpecMessage {
   /** Whether a line has logged it as sent, and whether one has logged it as received. */
   isLogged: boolean;
   isReceived: boolean;
+  /** The id with which it was sent. Undefined if it has none, or was logged more than once. */
+  id: unknown;
+  /** Its sender's vector clock when it was first logged. */
+  clock: Value | undefined;
 }
 
 const typeOf = fieldOf<SpecMessage["type"]>("type");
@@ -62,5 +66,7 @@ export function specMessage(value: Value, step: number, incarnation: number): Sp
     incarnation,
     isLogged: false,
     isReceived: false,
+    id: undefined,
+    clock: undefined,
   };
 }

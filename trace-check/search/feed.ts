@@ -1,6 +1,6 @@
 /** Gives the kernel the same parsed lines that the rules read. A pass trusts it to leave none out. */
 import { withCommas } from "../../src/support/counted.ts";
-import type { Certificate, Move } from "../kernel/certificate.ts";
+import type { Certificate, MessageName, Move } from "../kernel/certificate.ts";
 import type { Reading } from "../kernel/lines.ts";
 import type { NotCertified, Verdict } from "../kernel/verdict.ts";
 import { Kernel } from "../kernel/verify.ts";
@@ -112,9 +112,17 @@ export class Feed {
     const shift = (position: number) =>
       position +
       (shifts.get(batches[firstPosition(batches, (it) => it.first > position) - 1]) ?? 0);
+    const rename = ([line, offset]: MessageName): MessageName => [shift(line), offset];
     for (const move of moves) {
       const [name, lines] = move;
       if (name === "begin" || name === "skip") yield [name, shift(lines as number)];
+      else if (name === "lost")
+        yield [
+          name,
+          lines as number,
+          (move[2] as MessageName[]).map(rename),
+          rename(move[3] as MessageName),
+        ];
       else yield name === "initial" ? [name, (lines as number[]).map(shift)] : move;
     }
   }

@@ -69,6 +69,7 @@ export class MoveWriter {
     };
     for (const each of steps) {
       if (!("mark" in each)) this.#writeStep(each, moves);
+      else if (each.mark === "receive") moves.push(["receive", each.message?.step ?? 0]);
       else if (each.mark === "begin") {
         if (!this.#hasBegun) moves.push(["initial", initial.map((it) => this.#find(it))]);
         this.#hasBegun = true;

@@ -95,7 +95,7 @@ function appliedFirst(applied: readonly string[], state: object) {
 // biome-ignore format: one run a line
 const CASES: readonly (readonly [name: string, lines: () => readonly object[], outcome: string])[] = [
   ["the entry of an earlier, equal request", () => unanswered("incr").answer("n1", "c", 2).lines, "uncertified 1+0"],
-  ["the same with a serial number", () => unanswered(NUMBERED).answer("n1", "c", 2).lines, "uncertified"],
+  ["the same with a serial number", () => unanswered(NUMBERED).answer("n1", "c", 2).lines, "certified"],
   ["an entry of its own behind an equal one", () => runs(unanswered("incr"), "incr").answer("n1", "c", 3).lines, "certified"],
   ["a part of another client's list", () => runs(asked("x").call("n1", asks("w", ["del", "x"])), ["del", "x"]).answer("n1", "c", 2).lines, "uncertified 1+0"],
   ["a part of a list that nobody asked for", () => runs(asked("x"), ["del", "x"]).answer("n1", "c", 2).lines, "uncertified 1+0"],

@@ -1,9 +1,10 @@
 /** Reads the requests of clients in a call, and the call's answers. */
 import { FormatError } from "../../../src/trace/error.ts";
 import { boolean, describeValue } from "../../../src/trace/shape.ts";
+import { findSerial } from "../../kernel/retries.ts";
 import type { Fields } from "../files/fields.ts";
 import { canonicalJson, largeInteger } from "../files/json.ts";
-import { normalizeName, Spelling } from "../lenient/spelling.ts";
+import { Spelling } from "../lenient/spelling.ts";
 import { readOptional } from "../lenient/values.ts";
 import type { Answered, Asked } from "./call.ts";
 import { flatNameOf, isEmptyCommand } from "./entries.ts";
@@ -23,7 +24,7 @@ export function readAsked(fields: Fields): Asked {
   }
   if (command !== undefined) {
     const flatName = flatNameOfCommand(command);
-    return { id, command: canonicalJson(command), serial: serialOf(command), flatName };
+    return { id, command: canonicalJson(command), serial: findSerial(command), flatName };
   }
   throw new FormatError(
     "",
@@ -40,25 +41,6 @@ function flatNameOfCommand(command: unknown): string | undefined {
   if (typeof command !== "object" || command === null || Array.isArray(command)) return undefined;
   const entry = readApplied([command])[0]?.entry;
   return entry && flatNameOf(entry);
-}
-
-const CLIENT = /^(client|clerk|session)(id)?$/;
-const SERIAL =
-  /^((seq|sequence|serial)(id|no|num|number)?|(request|req|command)(id|no|num|number))$/;
-
-/**
- * Section 8 of the paper: a client numbers its commands, so that a server knows a retry. Returns
- * the client and the number as one text, or undefined if the command lacks one of them.
- */
-export function serialOf(command: unknown): string | undefined {
-  if (typeof command !== "object" || command === null) return undefined;
-  const fields = Object.entries(command).filter(([, value]) => value !== null && value !== "");
-  const [client, serial] = [CLIENT, SERIAL].map(
-    (pattern) => fields.find(([name]) => pattern.test(normalizeName(name)))?.[1],
-  );
-  // A struct whose fields were never set has 0 in both.
-  const isSet = client !== undefined && serial !== undefined && (client !== 0 || serial !== 0);
-  return isSet ? `${canonicalJson(client)} ${canonicalJson(serial)}` : undefined;
 }
 
 /**

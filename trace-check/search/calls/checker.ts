@@ -44,6 +44,8 @@ export interface AnswerCheckOptions extends ClientOptions {
    * so the verdict depends on it. It is passed in because `report/explain/` imports this folder.
    */
   readonly diagnose?: (checker: CallChecker, failure: Failure) => readonly string[];
+  /** Whether an earlier pass has found a request that logs its entries. */
+  readonly showsEntries?: boolean;
   /** Whether to keep the steps, for TLC. */
   readonly recordsSteps?: boolean;
   /** Whether to keep all calls, and not only the last ones. */
@@ -104,6 +106,7 @@ export class CallChecker {
     const fault = faultInAllowed(allow);
     if (fault !== null) throw new FormatError("allow", ...fault);
     this.cluster = new Cluster({ ...header, allow }, options.recordsSteps === true);
+    this.cluster.showsEntries = options.showsEntries === true;
     this.cluster.allowed.reportedName = this.#reportedName.bind(this);
     this.clients = new Clients(this.cluster, this.undecided, options);
     this.indexing = this.cluster.indexing;
@@ -238,6 +241,7 @@ export class CallChecker {
     // With 0, the mapping applies no entry for a list in a call that has a violation.
     if (call.applied !== undefined)
       server.listedUpTo = violation ? 0 : this.invariants.listedUpTo(server.name);
+    if (call.applied?.length) server.listedFrom = this.invariants.listedFrom(server.name);
     this.#current = { call, server, before };
     try {
       this.cluster.spec.beginCall(call);

@@ -132,6 +132,8 @@ export class Server extends ServerView {
   hasLoggedReplies = false;
   /** The lowest index at which the commands end that its lines list in `applied`. */
   listedUpTo = 0;
+  /** The highest index after which its last list may have begun. */
+  listedFrom = 0;
   /** The index of the last snapshot that it received, and of the last that replaced its log. */
   snapshotReceived = 0;
   snapshotInstalled = 0;
@@ -242,6 +244,8 @@ export class Cluster {
    * Whether any request was logged with its entries. Then a request without that field has none.
    */
   showsEntries = false;
+  /** Whether a request without that field was taken to have entries, before any had the field. */
+  hasGuessedEntries = false;
   readonly start: Start;
   readonly #byName = new Map<string, Server>();
 

@@ -13,6 +13,8 @@ export interface Sent {
   readonly message: Message | null;
   /** The committed entry that the message also names, as a Commit message. Otherwise null. */
   readonly commit: Message | null;
+  /** For a receipt: whether no line has sent it with the same fields. */
+  readonly isInexact?: boolean;
   /** The last period of its route in which a line has sent it. */
   period?: number;
 }

@@ -66,7 +66,7 @@ function compareVoters(cluster: Cluster, { configuration }: LoggedMessage, index
   const [voters = [], newVoters = []] = voterSets(
     configurationOf(entryIn(committed.values[index - 1] as Value)),
   ).map((ids) => ids.map((id) => cluster.nameOf(id) as string).sort());
-  return differs("the voters", votersText({ voters, newVoters }), votersText(configuration));
+  return differs("the configuration", votersText({ voters, newVoters }), votersText(configuration));
 }
 
 /** The mismatch of a logged field. Null if it is as expected, or if the line leaves it out. */
@@ -161,7 +161,8 @@ export function sentAs(cluster: Cluster, logged: LoggedMessage): Sent | undefine
   )
     return exact;
   const withoutIndex = sentWithoutIndex(route, logged);
-  return [...route.findCompatible(logged), ...withoutIndex].find(matches);
+  const compatible = [...route.findCompatible(logged), ...withoutIndex].find(matches);
+  return compatible && { ...compatible, isInexact: true };
 }
 
 /**

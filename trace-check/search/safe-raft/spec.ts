@@ -27,9 +27,10 @@ export interface RecordedCall {
   applied: readonly number[];
 }
 
-/** Where a call begins or ends, among the steps. */
+/** Where a call begins, receives its message or ends, among the steps. */
 export interface CallMark {
-  readonly mark: "begin" | "end";
+  readonly mark: "begin" | "receive" | "end";
+  readonly message?: Message;
   readonly call: RecordedCall;
   readonly time: number;
 }
@@ -181,6 +182,12 @@ export class SafeSpec {
     if (this.steps === null) return;
     this.call = { file, line, sent: [], commits: [], applied: [] };
     this.steps.push({ mark: "begin", call: this.call, time: this.#time });
+  }
+
+  /** Records which message the call receives, if no line has sent it with the same fields. */
+  noteReceipt(message: Message): void {
+    if (this.call !== null)
+      this.steps?.push({ mark: "receive", call: this.call, message, time: this.#time });
   }
 
   /** Records that the call has passed. */

@@ -38,6 +38,8 @@ export interface Reading {
 /** A request. Its index is where its entries end. */
 interface Received extends Reading {
   readonly message: Copies;
+  /** The highest term in which its receiver had decided anything by then. */
+  readonly shownTerm: number;
 }
 
 /** An acknowledgement without an id or a matchIndex is tried for this many recent requests. */
@@ -51,14 +53,16 @@ const RECENT_REQUESTS = 16;
 export function decisionsOf(lines: readonly Line[], history: History): readonly Decision[] {
   const decisions: Decision[] = [];
   let incarnation = new Incarnation(0, history, new Map());
+  let shownTerm = 0;
   for (const { position, isRestart, received, sent } of lines) {
     if (isRestart) incarnation = incarnation.next();
     for (const message of received)
-      incarnation.receive({ message, position, index: endOf(message) });
+      incarnation.receive({ message, position, index: endOf(message), shownTerm });
     for (const send of sent) {
       const decision = incarnation.decisionOf(send, position);
       if (decision === undefined) continue;
       decisions.push(decision);
+      if (!decision.isOptional) shownTerm = Math.max(shownTerm, decision.term);
       send.term = decision.term;
       send.promise = send.message.kind === "Vote" ? 1 : (decision.readings[0]?.index ?? 0);
     }
@@ -175,6 +179,7 @@ class Incarnation {
   #acknowledgement(send: Send, position: number): Decision | undefined {
     const { message } = send;
     const named = this.#named(message)?.filter((it) => isFromLeader(it.message));
+    if (named?.length && named.every(isLateSnapshot)) return undefined;
     const isOptional = mayPromiseNothing(message, named, this.#sentNoEntries);
     if (isOptional && !send.isDelivered) return undefined;
     const term = named === undefined ? message.term : termAmong(named, message);
@@ -198,6 +203,9 @@ class Incarnation {
 type Mutable<Type> = { -readonly [Key in keyof Type]: Type[Key] };
 
 const NO_REQUEST = "a positive reply answers no request that its server has received";
+
+const isLateSnapshot = ({ message, shownTerm }: Received) =>
+  message.kind === "Commit" && message.term < shownTerm;
 
 function byIndex(one: Reading, other: Reading): number {
   return other.index - one.index;

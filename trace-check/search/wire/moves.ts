@@ -50,7 +50,7 @@ export class Moves implements Iterable<Move> {
   #writeLine(line: Line, taken: number[]): readonly Move[] {
     const { position, server } = line;
     const steps = this.#steps[server - 1] as readonly Step[];
-    const moves: Move[] = [["begin", position]];
+    const moves: Move[] = [line.lost ?? ["begin", position]];
     let next = taken[server - 1] as number;
     for (let step = steps[next]; step?.position === position; step = steps[++next]) {
       const move: [string, number, ...unknown[]] = [step.action, server];

@@ -1,7 +1,9 @@
 /** Puts the lines of all servers into one order, in which each message is sent before it arrives. */
 
 import type { Header } from "../../kernel/header.ts";
+import type { PackedLines } from "../../kernel/packed-lines.ts";
 import type { Copies } from "./copies.ts";
+import { LostLines } from "./lost-lines.ts";
 import { Stuck } from "./stuck.ts";
 import { isEvidence, type Line } from "./trace.ts";
 
@@ -11,7 +13,11 @@ import { isEvidence, type Line } from "./trace.ts";
  *
  * @throws Stuck at a receipt that no send can come before
  */
-export function inCausalOrder(header: Header, lines: readonly Line[]): readonly Line[] {
+export function inCausalOrder(
+  header: Header,
+  lines: readonly Line[],
+  packed: PackedLines,
+): readonly Line[] {
   // Each queue has the first line of its server last.
   const queues = Array.from({ length: header.size }, (): Line[] => []);
   for (const line of lines.toReversed()) queues[line.server - 1]?.push(line);
@@ -25,13 +31,27 @@ export function inCausalOrder(header: Header, lines: readonly Line[]): readonly 
     return first;
   };
   const order: Line[] = [];
-  while (order.length < lines.length) {
-    const line = firstWhere(gainsNothingByWaiting) ?? firstWhere(mayBeNext);
-    if (line === undefined) {
-      const { position } = firstWhere(() => true) as Line;
-      throw new Stuck(position, "no earlier line sends this message");
+  const lost = new LostLines(packed);
+  const hasEnded = (server: number) => queues[server - 1]?.length === 0;
+  while (order.length < lines.length + lost.count) {
+    let line = firstWhere(gainsNothingByWaiting) ?? firstWhere(mayBeNext);
+    if (line !== undefined) queues[line.server - 1]?.pop();
+    else {
+      const isCutOff = (it: Copies) => !mayArrive(it) && hasEnded(it.from);
+      const waiting = queues
+        .flatMap((queue) => queue.slice(-1))
+        .flatMap((it) => it.received.filter(isCutOff).map((message) => [it, message] as const));
+      // The message that claims least is likely the one that was sent first.
+      const [first] = waiting.sort(
+        ([, a], [, b]) => a.term - b.term || a.leaderCommit - b.leaderCommit,
+      );
+      if (first === undefined)
+        throw new Stuck(
+          (firstWhere(() => true) as Line).position,
+          "no earlier line sends this message",
+        );
+      line = lost.add(order, ...first);
     }
-    queues[line.server - 1]?.pop();
     deliver(line);
     order.push(line);
   }

@@ -24,15 +24,17 @@ const MAX_ROUNDS = 8;
 
 /** The moves of a certificate, or the line at which the search has given up. */
 export function searchWire({ header, packed }: Lines): Moves | Stuck {
+  let order: readonly Line[] = [];
   try {
-    const order = inCausalOrder(header, readTrace(packed));
+    order = inCausalOrder(header, readTrace(packed), packed);
     const servers = firstThatWorks(startsOf(header, order), (startIndex) =>
       explainAll(new History({ ...header, startIndex }, order), order),
     );
     return new Moves(order, servers);
   } catch (error) {
-    if (error instanceof Stuck) return error;
-    throw error;
+    if (!(error instanceof Stuck)) throw error;
+    const [receipt] = order.find(({ position }) => position === error.position)?.lost?.[3] ?? [];
+    return receipt === undefined ? error : new Stuck(receipt, "no earlier line sends this message");
   }
 }
 

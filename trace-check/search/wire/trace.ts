@@ -1,4 +1,5 @@
 /** Keeps what the search needs of the lines that the kernel has read. */
+import type { Move } from "../../kernel/certificate.ts";
 import type { PackedLines } from "../../kernel/packed-lines.ts";
 import type { Line as LoggedLine } from "../../kernel/read-line.ts";
 import { claimsNothing, type Message } from "../../kernel/read-message.ts";
@@ -15,6 +16,8 @@ export interface Line {
   readonly applied: number;
   /** For each receipt of a reply, the last send that it delivers. order.ts sets it. */
   delivered: readonly Send[];
+  /** If the trace lacks this line: the move that begins it. */
+  readonly lost?: Extract<Move, { 0: "lost" }>;
 }
 
 export function readTrace(lines: PackedLines): readonly Line[] {
@@ -37,7 +40,7 @@ function lineOf(line: LoggedLine, position: number, known: CopiesTable): Line {
 }
 
 /** A granted pre-vote may look like a vote. Only its id shows the difference. */
-function matters(received: Message): boolean {
+export function matters(received: Message): boolean {
   return isEvidence(received) || (received.kind === "PreVote" && received.id !== undefined);
 }
 
@@ -46,7 +49,7 @@ export function isEvidence({ kind, commit }: Message | Copies): boolean {
   return !claimsNothing(kind) || commit !== undefined;
 }
 
-function sendOf(message: Copies): Send {
+export function sendOf(message: Copies): Send {
   message.unsent++;
   const { term } = message;
   return {

@@ -3,10 +3,10 @@
  * retry that a table of sessions drops. This turns such a list into one value for each entry.
  */
 
+import { findSerial } from "../../kernel/retries.ts";
 import { canonicalJson, parseJson } from "../../read/files/json.ts";
 import type { AppliedValue, LoggedEntry } from "../../read/handlers/call.ts";
 import { carries, entryJson, flatNameOf, isInBatch, maySkip } from "../../read/handlers/entries.ts";
-import { serialOf } from "../../read/handlers/read-clients.ts";
 import { commandAsValue } from "../../read/handlers/read-entry.ts";
 import { type KnownLog, LOOKAHEAD, nextCommand } from "./applied-list.ts";
 
@@ -76,7 +76,7 @@ function isRetry(log: KnownLog, index: number): boolean {
   const isBatchOfRetries = partsAt([], 0, log, index) === 0;
   if (isBatchOfRetries) return true;
   if (isRepeated(log, index, parseJson(entry.command ?? "null"))) return true;
-  if (entry.fields === undefined || serialOf(parseJson(entryJson(entry))) === undefined)
+  if (entry.fields === undefined || findSerial(parseJson(entryJson(entry))) === undefined)
     return false;
   const name = flatNameOf(entry);
   return hasEarlier(log, index, (earlier) => flatNameOf(earlier) === name);
@@ -84,7 +84,7 @@ function isRetry(log: KnownLog, index: number): boolean {
 
 /** Whether a command has a serial number, and one of the last entries before an index has it. */
 function isRepeated(log: KnownLog, index: number, command: unknown): boolean {
-  if (serialOf(command) === undefined) return false;
+  if (findSerial(command) === undefined) return false;
   const json = canonicalJson(command);
   return hasEarlier(log, index, (entry) => entry.command === json || isInBatch(entry, json));
 }

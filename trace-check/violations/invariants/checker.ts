@@ -139,6 +139,11 @@ export class InvariantChecker {
     return this.#servers.get(server)?.machine?.listedUpTo ?? 0;
   }
 
+  /** The highest index after which the last of those lists may have begun. */
+  listedFrom(server: string): number {
+    return this.#servers.get(server)?.machine?.listedFrom ?? 0;
+  }
+
   /** How many requests, commands and indexes of clients are kept in memory. */
   get clientMemory(): number {
     return this.#answers.size;

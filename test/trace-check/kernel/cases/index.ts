@@ -5,6 +5,7 @@ import { CERTIFICATES } from "./certificates.ts";
 import { CLIENTS } from "./clients.ts";
 import { ETCD } from "./etcd.ts";
 import { FILES } from "./files.ts";
+import { HABITS } from "./habits.ts";
 import { MESSAGES } from "./messages.ts";
 import { STATES } from "./states.ts";
 import { TRANSLATIONS } from "./translations.ts";
@@ -16,6 +17,7 @@ export const CASES: Readonly<Record<string, readonly Case[]>> = {
   translations: TRANSLATIONS,
   states: STATES,
   clients: CLIENTS,
+  habits: HABITS,
   etcd: ETCD,
 };
 

@@ -110,7 +110,7 @@ export const STATES: readonly Case[] = [
   ["a skipped command", "did not get entry 1", (ok) => applies(withLog(ok ? EMPTY : A), { 2: "b" })],
   ["a skipped entry that turns out to be a command", "did not get entry 1", (ok) => applies(unlogged(), { 2: "b" }).shows(1, { log: [ok ? EMPTY : A, B] })],
   ["a skipped no-op that was applied before", "did not get entry 1", (ok) => applies(applies(withLog({ term: 1, command: "noop" }), { 2: "b" }), ok ? {} : { 1: "noop" }, { restarted: true })],
-  ["a command that lastApplied passes before the first list", "no list of applied commands has entry 1", (ok) => applies(withLog(ok ? EMPTY : A).shows(1, { lastApplied: 1 }), { 2: "b" })],
+  ["a command that lastApplied passes before the first list", "did not get entry 1", (ok) => applies(withLog(ok ? EMPTY : A).shows(1, { lastApplied: 1 }), { 2: "b" })],
   ["a jump of the state machine without a whole snapshot", "did not get entry 1", catchesUp],
   ["a wire trace that applies in another order", "did not get entry", (ok) => alone(wire({ voters: ["n1"] })).call(1, { applied: (ok ? [1, 2] : [2]).map((index) => ({ index })) }).call(1, { restarted: true, applied: { index: 1 } })],
   ["an applied command without an index", "no index is applied", (ok) => wire().committed().call(1, { applied: { index: ok ? 1 : undefined, command: "a" } }).matching({ applied: [1] })],

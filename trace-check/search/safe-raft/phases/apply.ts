@@ -2,7 +2,10 @@
  * Phase 7: the end of a call. The invariant check, and not this phase, compares the applied
  * commands.
  */
-import type { AppliedValue, Call, LoggedState } from "../../../read/handlers/call.ts";
+
+import { findSerial } from "../../../kernel/retries.ts";
+import { canonicalJson, parseJson } from "../../../read/files/json.ts";
+import type { AppliedValue, Call, LoggedEntry, LoggedState } from "../../../read/handlers/call.ts";
 import { carries } from "../../../read/handlers/entries.ts";
 import type { Server } from "../cluster.ts";
 import { commitThrough } from "../commits.ts";
@@ -30,16 +33,32 @@ function applyLogged(server: Server, { state: { lastApplied }, applied }: Call):
 }
 
 /** The index of each applied value, for a certificate. They are found from the last one back. */
-function indexesOf(server: Server, { applied = [], state }: Call): readonly number[] {
+function indexesOf(server: Server, { applied = [], state, isRestart }: Call): readonly number[] {
   const { commands } = server.cluster;
-  const isPassed = (index: number, value: AppliedValue) =>
-    commands.maySkip(server.entryAt(index)) &&
-    !carries(commands.logged(server.entryAt(index)), value);
-  let index = Math.min(Math.max(server.listedUpTo, state.lastApplied ?? 0), server.lastIndex);
-  const indexes = applied.toReversed().map((value) => {
-    while (index > 0 && isPassed(index, value)) index--;
-    return index--;
-  });
+  const { lastApplied = 0 } = state;
+  // A list may be ahead of lastApplied. If that has not grown, the list may also be behind it.
+  const hasGrown = isRestart || lastApplied !== server.lastLogged.lastApplied;
+  let index = Math.min(Math.max(server.listedUpTo, hasGrown ? lastApplied : 0), server.lastIndex);
+  const indexes: number[] = [];
+  const next = () => applied[applied.length - 1 - indexes.length];
+  // A table of sessions drops a retry. The value then belongs to the first attempt.
+  const isDropped = (index: number, { command }: LoggedEntry) => {
+    const left = applied.length - indexes.length;
+    if (index - server.listedFrom <= left || !findSerial(parseJson(command ?? "null")))
+      return false;
+    let spare = applied.slice(0, left).filter((it) => it.json === next()?.json).length;
+    for (let before = index - 1; before > server.listedFrom; before--)
+      if (commands.logged(server.entryAt(before)).command === command) spare--;
+    return spare <= 0;
+  };
+  for (; index > 0 && indexes.length < applied.length; index--) {
+    const entry = commands.logged(server.entryAt(index));
+    if (carries(entry, next() as AppliedValue)) {
+      if (!isDropped(index, entry)) indexes.push(index);
+    } else if (entry.command?.startsWith("["))
+      for (const part of (parseJson(entry.command) as unknown[]).toReversed())
+        if (canonicalJson(part) === next()?.json) indexes.push(index);
+  }
   return indexes.reverse();
 }
 

@@ -39,7 +39,9 @@ function receiveKnown(
     mismatch({ name: "received", part: "to", expected: server.name, actual: logged.to });
   const { cluster } = server;
   const sender = cluster.server(logged.from);
-  const { message, commit } = found ?? sentAs(cluster, logged) ?? sendUnlogged(cluster, logged);
+  const { message, commit, isInexact } =
+    found ?? sentAs(cluster, logged) ?? sendUnlogged(cluster, logged);
+  if (isInexact && message !== null) cluster.spec.noteReceipt(message);
   // The committed entry that a message names counts even if the message itself claims nothing.
   if (commit !== null) hear(server, commit, sender.id);
   if (message === null) return null;
@@ -68,11 +70,15 @@ function sendUnlogged(cluster: Cluster, logged: LoggedMessage): Sent {
     const send = logged.type === "RequestVoteRequest" ? voteRequestOf : grantedVoteOf;
     const message = send(cluster.server(logged.from), cluster.server(logged.to), logged.term);
     if (message !== undefined && !firstMismatch(cluster, logged, message))
-      return { message, commit: null };
+      return { message, commit: null, isInexact: true };
   }
   const index = unloggedAck(cluster, logged);
   if (index === null) throw new LineFails({ kind: "notSent" });
-  return { message: sendAck(cluster.server(logged.from), logged, index), commit: null };
+  return {
+    message: sendAck(cluster.server(logged.from), logged, index),
+    commit: null,
+    isInexact: true,
+  };
 }
 
 /**
