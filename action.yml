@@ -7,6 +7,9 @@ inputs:
   traces:
     description: The folders or files with traces, one on each line. Ignored if exec or maelstrom is given.
     default: traces
+  mapping:
+    description: The file that says what the names in your traces mean. lockstep check --write-mapping proposes one.
+    default: ""
   exec:
     description: The command that starts your adapter. With it, the action fuzzes your Raft.
     default: ""
@@ -50,6 +53,7 @@ runs:
       # Inputs come as variables, so that no input becomes a part of the script.
       env:
         LOCKSTEP_TRACES: ${{ inputs.traces }}
+        LOCKSTEP_MAPPING: ${{ inputs.mapping }}
         LOCKSTEP_EXEC: ${{ inputs.exec }}
         LOCKSTEP_MAELSTROM: ${{ inputs.maelstrom }}
         LOCKSTEP_OPTIONS: ${{ inputs.options }}

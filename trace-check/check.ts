@@ -2,16 +2,10 @@
  * Checks the traces at some paths. Each trace is read, gets a verdict, is certified or explained,
  * and is added to the result.
  */
+
 import { EnvironmentError } from "../src/support/environment-error.ts";
 import { HeapFullError } from "../src/support/heap.ts";
-import { TraceFormatError } from "../src/trace/error.ts";
-import { checkCalls } from "./calls.ts";
-import {
-  type CertifiedPart,
-  certifyMessages,
-  checkAndCertifyCalls,
-  NOT_SOUGHT,
-} from "./certifying.ts";
+import { type CertifiedPart, NOT_SOUGHT } from "./certifying.ts";
 import type { CheckedTrace, CheckOptions } from "./check-options.ts";
 import { checkExactSteps } from "./exact-steps.ts";
 import { executionKey, formatOf, groupSectionsOf, validSteps } from "./executions.ts";
@@ -23,8 +17,8 @@ import { malformedBy } from "./read/files/traces.ts";
 import { groupOf } from "./read/handlers/groups.ts";
 import { decodeEvent } from "./read/steps/event-records.ts";
 import { Names } from "./read/steps/names.ts";
+import { checkExecution } from "./reading.ts";
 import { asEvents } from "./report/explain/calls/as-events.ts";
-import { diagnosisOf } from "./report/explain/calls/diagnosis.ts";
 import { explainCall } from "./report/explain/calls/explain-call.ts";
 import { explain } from "./report/explain/explain.ts";
 import { rulesIn, type Words } from "./report/explain/meanings.ts";
@@ -38,7 +32,6 @@ import { checkLoadedTrace } from "./search/steps/watch.ts";
 import { stepCounter } from "./step-counter.ts";
 import { faultsOf, type LoadedSteps, loadSteps } from "./steps.ts";
 import { inThreads } from "./threads.ts";
-import { checkIfStateless, checkWire, type WireResult } from "./wire.ts";
 
 /**
  * What one trace adds to the result. `checked` is there if it diverges, or if its events are
@@ -61,7 +54,7 @@ interface CheckedCalls {
 const EVENTS_PER_BATCH = 100_000;
 
 const ALLOW_NEEDS_CALLS = "--allow does not apply to step traces";
-const READ_NEEDS_WIRE = "--read applies only to wire traces";
+const MAPPING_IS_UNUSED = "--read and --mapping apply only to wire traces and handler traces";
 const TLC_NEEDS_VERIFY =
   "TLC has not checked the wire traces. For that, add --certificate FILE, and run lockstep verify --engine tlc";
 
@@ -156,7 +149,10 @@ class Check {
       from,
       strict,
       allow,
-      read: corrections,
+      read: entries,
+      mapping,
+      onProposal,
+      onCanonical,
       skipsCertificates,
       onCertificate,
     } = this.#options;
@@ -166,11 +162,15 @@ class Check {
       from,
       strict,
       allow,
-      read: corrections,
+      read: entries,
+      mapping,
       rules: this.#rules,
     }));
     // A thread always certifies, and sends back only counts.
-    const answers = skipsCertificates || onCertificate ? [] : inThreads(tasks, this.#workers);
+    const answers =
+      skipsCertificates || onCertificate || onProposal || onCanonical
+        ? []
+        : inThreads(tasks, this.#workers);
     for (const [position, item] of items.entries()) {
       const counts = await answers[position];
       if (counts) await this.#report(counts);
@@ -190,8 +190,9 @@ class Check {
   }
 
   #noteUnusedOptions(format: ReturnType<typeof formatOf>): void {
-    const { allow, read } = this.#options;
-    if (format !== "wire" && read?.length) this.tally.add({ notes: [READ_NEEDS_WIRE] });
+    const { allow, read, mapping, from } = this.#options;
+    if ((format === "steps" || from) && (read?.length || mapping))
+      this.tally.add({ notes: [MAPPING_IS_UNUSED] });
     if (format === "steps" && allow?.length) this.tally.add({ notes: [ALLOW_NEEDS_CALLS] });
   }
 
@@ -200,10 +201,8 @@ class Check {
     const format = formatOf(sections, this.#options);
     this.#noteUnusedOptions(format);
     try {
-      if (format === "wire")
-        await this.#reportWire(sections, await checkWire(sections, this.#options));
-      else if (format === "calls") await this.#addCalls(sections);
-      else await this.#addSteps(sections);
+      if (format === "steps") await this.#addSteps(sections);
+      else await this.#addExecution(sections);
     } catch (error) {
       // Each file of steps gets its own error, so that a user can correct them all at once.
       const faults = format === "steps" && sections.length > 1 ? await faultsOf(sections) : [];
@@ -229,8 +228,8 @@ class Check {
     this.#eventsWaiting += loaded.trace.events.length;
   }
 
-  /** Replays the calls of a handler trace, and adds it to the batch. @throws TraceFormatError */
-  async #addCalls(sections: readonly Section[]): Promise<void> {
+  /** Checks calls or messages. Calls then wait in the batch. @throws TraceFormatError */
+  async #addExecution(sections: readonly Section[]): Promise<void> {
     const options = this.#options;
     const { engine, needsEvents, minimise } = options;
     const keeps = { recordsSteps: !!engine.confirm, keepsCalls: needsEvents || !!minimise };
@@ -240,42 +239,19 @@ class Check {
       rules: this.#rules,
       keepsCertificate: !!options.onCertificate,
     };
-    let replayed: Awaited<ReturnType<typeof checkAndCertifyCalls>>;
-    try {
-      replayed = options.skipsCertificates
-        ? { ...(await checkCalls(sections, settings)), part: NOT_SOUGHT }
-        : await checkAndCertifyCalls(sections, settings);
-    } catch (error) {
-      if (!(error instanceof TraceFormatError)) throw error;
-      // The replay has found the trace invalid. If it logs no state, its messages may still be
-      // enough for a verdict. Null means that the error stands.
-      const byMessages = await checkIfStateless(sections, options, error.message);
-      if (byMessages === null) throw error;
-      return await this.#reportWire(sections, byMessages);
+    const attempt = await checkExecution(sections, settings);
+    const { notes, part } = attempt;
+    if ("wire" in attempt) {
+      await this.endBatch();
+      if (engine.confirm) this.tally.add({ notes: [TLC_NEEDS_VERIFY] });
+      return await this.#report({ ...attempt.wire.counts, notes }, attempt.wire.checked, part);
     }
-    const { checker, notes, part } = replayed;
-    // Threads in the program may explain a failure, but not a message that nobody sent.
-    if (checker.failure !== null && checker.failure.fault.kind !== "notSent") {
-      const { file, line } = checker.failure.call;
-      const [rule] = diagnosisOf(checker, checker.failure);
-      const fault = `${file}:${line}: as a call, this line breaks ${rule}.`;
-      const byMessages = await checkIfStateless(sections, options, fault);
-      if (byMessages !== null) return await this.#reportWire(sections, byMessages);
-    }
+    const { checker } = attempt;
     this.tally.add({ notes });
     const calls = { name: checker.name, checker, group: groupOf(sections[0]?.header.value), part };
     // The verdict is known, but `endBatch` reports it only after the engine has confirmed it.
     this.#calls.push(calls);
     this.#eventsWaiting += checker.cluster.spec.steps?.length ?? 0;
-  }
-
-  async #reportWire(sections: readonly Section[], wire: WireResult): Promise<void> {
-    await this.endBatch();
-    if (this.#options.engine.confirm) this.tally.add({ notes: [TLC_NEEDS_VERIFY] });
-    const part = this.#options.skipsCertificates
-      ? NOT_SOUGHT
-      : await certifyMessages(sections, wire);
-    await this.#report(wire.counts, wire.checked, part);
   }
 
   /**

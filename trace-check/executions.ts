@@ -1,6 +1,5 @@
 /** The header of a section decides which decoder reads it, and which execution it belongs to. */
 
-import { certifyMessages, checkAndCertifyCalls } from "./certifying.ts";
 import { checkExactExecution, checkExactSteps } from "./exact-steps.ts";
 import { fieldsOf } from "./read/files/fields.ts";
 import { firstValueOf, type Section, sectionsOf } from "./read/files/sections.ts";
@@ -9,21 +8,20 @@ import { invalid } from "./read/files/traces.ts";
 import { isHandlerHeader } from "./read/handlers/call.ts";
 import { groupOf, splitByGroup } from "./read/handlers/groups.ts";
 import { fieldNamed } from "./read/lenient/spelling.ts";
+import { readHeaderEntries } from "./read/mapping/canonical.ts";
 import { isWireHeader } from "./read/wire/format.ts";
+import { checkExecution, type MappingOptions } from "./reading.ts";
 import { countsOf } from "./search/calls/summary.ts";
 import { checkSteps } from "./steps.ts";
-import { checkWire } from "./wire.ts";
 
 /** How traces are read and checked. */
-export interface ConformanceOptions {
+export interface ConformanceOptions extends MappingOptions {
   /** Reads another program's own format. By default, files are step traces or handler traces. */
   readonly from?: "etcd-raft" | undefined;
   /** Whether a safe difference from the paper fails. */
   readonly strict?: boolean | undefined;
   /** Rules of SafeRaft that may be false. They are counted, and the check goes on. */
   readonly allow?: readonly string[] | undefined;
-  /** Corrections of how the messages of a wire trace are read, such as `leaderCommit=decided`. */
-  readonly read?: readonly string[] | undefined;
 }
 
 /** The files of one trace, for a worker thread. */
@@ -52,7 +50,7 @@ export function hasCalls(sections: readonly Section[], options: ConformanceOptio
 /** The sections of a file, split so that each has one Raft group. @throws TraceFormatError */
 export async function groupSectionsOf(
   source: Source,
-  { from }: ConformanceOptions,
+  { from, mapping = [], read = [] }: ConformanceOptions,
 ): Promise<readonly Section[]> {
   const sections: (readonly Section[])[] = [];
   for (const section of await sectionsOf(source)) {
@@ -62,7 +60,11 @@ export async function groupSectionsOf(
       invalid({ file: source.file, line }, "", problem, "Add the option --from etcd-raft");
     }
     const mayHaveGroups = from === undefined && (isHandlerHeader(value) || isWireHeader(value));
-    sections.push(mayHaveGroups ? await splitByGroup(section) : [section]);
+    sections.push(
+      mayHaveGroups
+        ? await splitByGroup(section, [...readHeaderEntries([section]), ...mapping, ...read])
+        : [section],
+    );
   }
   return sections.flat();
 }
@@ -102,7 +104,8 @@ export async function validSteps(sections: readonly Section[], rules: readonly s
  */
 export async function validCounts(task: Task) {
   // Only the main thread notes that --allow and --read do not apply to steps.
-  const takesSteps = task.from === undefined && !task.allow?.length && !task.read?.length;
+  const takesSteps =
+    task.from === undefined && !task.allow?.length && !task.read?.length && !task.mapping;
   const sources = task.files.map((file) => ({ file }));
   const isAlone = takesSteps && task.execution === null;
   const counts = isAlone ? await checkExactSteps(sources, { rules: task.rules }) : null;
@@ -118,11 +121,8 @@ export async function validCounts(task: Task) {
   if (sections.length > task.files.length) return null;
   const format = formatOf(sections, task);
   if (format === "steps") return takesSteps ? await validSteps(sections, task.rules) : null;
-  if (format === "wire") {
-    const wire = await checkWire(sections, task);
-    if (wire.checked) return null;
-    return { ...wire.counts, ...(await certifyMessages(sections, wire)).counts };
-  }
-  const { checker, notes, part } = await checkAndCertifyCalls(sections, task);
-  return checker.failure === null ? { ...countsOf(checker), notes, ...part.counts } : null;
+  const attempt = await checkExecution(sections, task);
+  if (attempt.broken) return null;
+  const own = "wire" in attempt ? attempt.wire.counts : countsOf(attempt.checker);
+  return { ...own, notes: attempt.notes, ...attempt.part.counts };
 }

@@ -4,6 +4,7 @@ import type { Basis } from "./read/basis.ts";
 import { atLine, HEADER_LINE } from "./read/files/traces.ts";
 import { type Call, readHandlerHeader } from "./read/handlers/call.ts";
 import { CallReader } from "./read/handlers/read-call.ts";
+import { CanonicalLines } from "./read/mapping/canonical.ts";
 import { asEvents } from "./report/explain/calls/as-events.ts";
 import { diagnosisOf } from "./report/explain/calls/diagnosis.ts";
 import { explainCall } from "./report/explain/calls/explain-call.ts";
@@ -29,6 +30,7 @@ export class HandlerChecker {
   call: Call | null = null;
   failure: LineFailure | null = null;
   readonly #checker: CallChecker;
+  readonly #lines: CanonicalLines;
   readonly #reader: CallReader;
   /** The lines that were read and not checked. */
   readonly #waiting: Call[] = [];
@@ -44,11 +46,17 @@ export class HandlerChecker {
     }: { name?: string; strict?: boolean; allow?: readonly string[] } = {},
   ) {
     requireAllowable(allow);
+    this.#lines = new CanonicalLines({ file: name, header: { value: header, line: HEADER_LINE } });
     this.#checker = atLine(
       name,
       HEADER_LINE,
       () =>
-        new CallChecker(readHandlerHeader(header), { name, strict, allow, diagnose: diagnosisOf }),
+        new CallChecker(readHandlerHeader(this.#lines.header.value), {
+          name,
+          strict,
+          allow,
+          diagnose: diagnosisOf,
+        }),
     );
     this.#reader = new CallReader(name, this.#checker.cluster.header, this.#checker.indexing);
   }
@@ -69,7 +77,9 @@ export class HandlerChecker {
     if (this.failure !== null) return;
     const { name, indexing } = this.#checker;
     const line = ++this.#line;
-    const call = atLine(name, line, () => this.#reader.read(value, line));
+    const call = atLine(name, line, () =>
+      this.#reader.read(this.#lines.read({ value, line }).value, line),
+    );
     this.#waiting.push(call);
     this.call = call.isInitial ? call : indexing.fromOne(call);
   }
@@ -133,6 +143,9 @@ export class HandlerChecker {
    */
   end(): readonly string[] {
     this.finish();
-    return notesAtEnd(this.#checker.name, this.#checker, this.#reader.notices);
+    return notesAtEnd(this.#checker.name, this.#checker, [
+      ...this.#lines.notices,
+      ...this.#reader.notices,
+    ]);
   }
 }

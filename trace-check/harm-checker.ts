@@ -2,11 +2,13 @@
  * The invariant check alone, line by line. It continues after a rule of Raft is broken. It does not
  * need Node.
  */
+
 import type { LineFailure } from "./handler-checker.ts";
 import { atLine, HEADER_LINE } from "./read/files/traces.ts";
 import { type Call, readHandlerHeader } from "./read/handlers/call.ts";
 import { Indexing } from "./read/handlers/indexing.ts";
 import { CallReader } from "./read/handlers/read-call.ts";
+import { CanonicalLines } from "./read/mapping/canonical.ts";
 import { InvariantChecker } from "./violations/invariants/checker.ts";
 import type { Violation } from "./violations/invariants/violation.ts";
 
@@ -17,13 +19,15 @@ export class HarmChecker {
   failure: LineFailure | null = null;
   readonly #name: string;
   readonly #indexing = new Indexing();
+  readonly #lines: CanonicalLines;
   readonly #reader: CallReader;
   readonly #outcome: InvariantChecker;
   #line = HEADER_LINE;
 
   /** @param header the first line, parsed @throws TraceFormatError */
   constructor(header: unknown, name: string) {
-    const read = atLine(name, HEADER_LINE, () => readHandlerHeader(header));
+    this.#lines = new CanonicalLines({ file: name, header: { value: header, line: HEADER_LINE } });
+    const read = atLine(name, HEADER_LINE, () => readHandlerHeader(this.#lines.header.value));
     this.#name = name;
     this.#reader = new CallReader(name, read, this.#indexing);
     this.#outcome = new InvariantChecker(read, this.#indexing);
@@ -34,7 +38,9 @@ export class HarmChecker {
     if (this.failure !== null) return this.failure;
     const line = ++this.#line;
     return atLine(this.#name, line, () => {
-      const call = this.#indexing.fromOne(this.#reader.read(value, line));
+      const call = this.#indexing.fromOne(
+        this.#reader.read(this.#lines.read({ value, line }).value, line),
+      );
       this.call = call;
       return this.#note(this.#outcome.take(call, !call.isInitial));
     });

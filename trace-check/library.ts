@@ -3,7 +3,7 @@
 import { checkPaths } from "./check.ts";
 import { parseJson } from "./read/files/json.ts";
 import type { Source } from "./read/files/source.ts";
-import { parseCorrections } from "./read/names/corrections.ts";
+import { findFaultInEntry, parseMappingFile } from "./read/mapping/entries.ts";
 import { readWords } from "./report/explain/words.ts";
 import { requireCertificate as withRequiredCertificate } from "./report/formats/result.ts";
 import { type CheckReport, jsonReport } from "./report/formats/text.ts";
@@ -31,8 +31,10 @@ export interface CheckTracesOptions {
   readonly strict?: boolean;
   /** Rules of SafeRaft that may be false. If one is, the report's `coveredByProof` is false. */
   readonly allow?: readonly string[];
-  /** Corrections of how a wire trace is read, such as `leaderCommit=decided`. */
+  /** Single entries of a mapping, such as `leaderCommit=decided`. */
   readonly read?: readonly string[];
+  /** The text of a mapping's file. */
+  readonly mapping?: string;
   /** Reads the traces that etcd's raft writes itself. */
   readonly from?: "etcd-raft";
   /** Whether to count what each rule answered. */
@@ -52,6 +54,7 @@ export async function checkTraces(
     strict = false,
     allow = [],
     read = [],
+    mapping,
     from,
     coverage = false,
     requireCertificate = false,
@@ -60,8 +63,11 @@ export async function checkTraces(
   if (!["compiled", "tlc"].includes(engine) || ![undefined, "etcd-raft"].includes(from))
     throw new TypeError('checkTraces takes engine "compiled" or "tlc", and from "etcd-raft"');
   requireAllowable(allow);
-  const corrections = parseCorrections(read);
-  if (typeof corrections === "string") throw new TypeError(`read: ${corrections}`);
+  const fault = read.map(findFaultInEntry).find((it) => it !== null);
+  if (fault !== undefined) throw new TypeError(`read: ${fault}`);
+  const entries = mapping === undefined ? undefined : parseMappingFile(mapping);
+  if (entries && "fault" in entries)
+    throw new TypeError(`mapping, line ${entries.line}: ${entries.fault}`);
   const sources = [traces].flat().map(sourceOf);
   const result = await checkPaths(sources, {
     engine:
@@ -73,6 +79,7 @@ export async function checkTraces(
     strict,
     allow,
     read,
+    mapping: entries,
     from,
   });
   const [first = ""] = sources;
@@ -103,5 +110,5 @@ function lineJson(line: object): string {
     if (value instanceof Map) return Object.fromEntries(value);
     if (typeof value === "bigint") return parseJson(String(value));
     return value instanceof Set ? [...value] : value;
-  });
+  }).replace(/(?<!\\)"\\u0000#(-?\d+)"/g, "$1");
 }

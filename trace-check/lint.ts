@@ -1,4 +1,5 @@
 /** Checks only the format of a file. It uses the same decoder as the check. */
+
 import { TraceFormatError } from "../src/trace/error.ts";
 import {
   errorIn,
@@ -10,12 +11,13 @@ import {
 import { WarningCollector } from "../src/trace/lint-collector.ts";
 import type { LintWarning } from "../src/trace/lint-warning.ts";
 import { handlerCalls } from "./calls.ts";
-import { hasCalls } from "./executions.ts";
+import { formatOf, hasCalls } from "./executions.ts";
 import type { StepLine } from "./read/files/merge.ts";
 import { type Section, sectionsOf } from "./read/files/sections.ts";
 import { Indexing } from "./read/handlers/indexing.ts";
 import { References } from "./read/lenient/references.ts";
 import { StepReader } from "./read/lenient/steps.ts";
+import { mapSections } from "./read/mapping/canonical.ts";
 import { isWireHeader } from "./read/wire/format.ts";
 import { WireReader } from "./read/wire/read.ts";
 
@@ -47,7 +49,10 @@ class FileLinter {
   async run(): Promise<void> {
     const addError = (error: unknown) => this.#addError(error);
     const sections = await sectionsOf({ file: this.#file }).catch(addError);
-    for (const section of sections ?? []) {
+    for (const logged of sections ?? []) {
+      const isSteps = formatOf([logged], {}) === "steps";
+      const [section] = isSteps ? [logged] : ((await mapSections([logged]).catch(addError)) ?? []);
+      if (section === undefined) continue;
       const warnings = (await this.#lint(section).catch(addError)) ?? [];
       this.#warnings.push(...Array.from(section.notices, warningOfNotice), ...warnings);
     }
@@ -110,5 +115,5 @@ class FileLinter {
 
 /** A notice begins with its location, which a finding has in fields of its own. */
 function warningOfNotice(notice: string): LintWarning {
-  return { ...NONSTANDARD_FORM, problem: notice.slice(notice.indexOf(": ") + 2), remedy: REMEDY };
+  return { ...NONSTANDARD_FORM, problem: notice.replace(/^.*?: /s, ""), remedy: REMEDY };
 }

@@ -1,9 +1,12 @@
 /**
  * Runs the kernel alone, on traces and a file of certificates. No rule and no search takes part.
  */
+
+import { TraceFormatError } from "../src/trace/error.ts";
 import { executionKey } from "./executions.ts";
 import type { Certificate, Move } from "./kernel/certificate.ts";
 import { countValues } from "./kernel/json.ts";
+import { Mapping } from "./kernel/mapping.ts";
 import type { Observer } from "./kernel/spec.ts";
 import type { Verdict } from "./kernel/verdict.ts";
 import { fieldsOf } from "./read/files/fields.ts";
@@ -11,6 +14,7 @@ import { type Section, sectionsOf } from "./read/files/sections.ts";
 import type { Source } from "./read/files/source.ts";
 import { invalid, WHOLE_FILE } from "./read/files/traces.ts";
 import { groupOf, splitByGroup } from "./read/handlers/groups.ts";
+import { mapSections, readHeaderEntries } from "./read/mapping/canonical.ts";
 import { readCertificates } from "./search/certificate-file.ts";
 import { byFile, createKernel, finishKernel, readAllLines, rejectAtHeader } from "./search/feed.ts";
 import type { Engine } from "./search/steps/engine.ts";
@@ -42,7 +46,7 @@ export async function verifyFiles(
   certificates: Source,
   tlc?: Engine,
 ): Promise<readonly Verified[]> {
-  const executions = await findExecutions(traces);
+  let executions = await findExecutions(traces);
   if (executions.length === 0)
     invalid(
       { file: traces[0]?.file ?? "", line: WHOLE_FILE },
@@ -55,6 +59,10 @@ export async function verifyFiles(
     certificates,
     EXTRA_CHARACTERS + CHARACTERS_PER_VALUE * values,
   );
+  const groups = all.flatMap(
+    ({ mapping }) => mapping?.statedTexts.filter((it) => it.startsWith("line.group=")) ?? [],
+  );
+  if (groups.length > 0) executions = await findExecutions(traces, groups.slice(-1));
   // Files may have been moved since. So a certificate is found by the number of its lines.
   const byLength = new Map<number, Certificate[]>();
   for (const each of all)
@@ -68,7 +76,10 @@ export async function verifyFiles(
 }
 
 /** Joins the sections whose headers name the same execution. @throws TraceFormatError */
-export async function findExecutions(traces: readonly Source[]): Promise<readonly Execution[]> {
+export async function findExecutions(
+  traces: readonly Source[],
+  entries: readonly string[] = [],
+): Promise<readonly Execution[]> {
   const sections: (readonly Section[])[] = [];
   for (const source of traces)
     for (const section of await sectionsOf(source)) {
@@ -80,7 +91,11 @@ export async function findExecutions(traces: readonly Source[]): Promise<readonl
           "a step trace is its own certificate",
           "Use lockstep check",
         );
-      sections.push(format === undefined ? [section] : await splitByGroup(section));
+      sections.push(
+        format === undefined
+          ? [section]
+          : await splitByGroup(section, [...readHeaderEntries([section]), ...entries]),
+      );
     }
   const executions = new Map<unknown, Execution>();
   for (const section of sections.flat().sort(byFile)) {
@@ -99,8 +114,36 @@ export async function findExecutions(traces: readonly Source[]): Promise<readonl
   return [...executions.values()];
 }
 
-/** Gives the kernel a certificate, and reads each line when a move needs it. */
+/** Reads an execution by the mapping of a certificate, and gives both to the kernel. */
 export async function verify(
+  execution: Execution,
+  certificate: Certificate,
+  observer?: Observer,
+): Promise<Verdict> {
+  const { sections } = execution;
+  const { mapping = new Mapping() } = certificate;
+  if (fieldsOf(sections[0]?.header.value).format === undefined)
+    return await replay(execution, certificate, observer);
+  try {
+    // The entries of the header hold, even if the certificate leaves them out.
+    const stated = [
+      ...readHeaderEntries(sections).filter((it) => !mapping.statedTexts.includes(it)),
+      ...mapping.statedTexts,
+    ];
+    const whole = new Mapping(stated, [...mapping.known.keys()], mapping.speller);
+    return await replay(
+      { ...execution, sections: [...(await mapSections(sections, whole))] },
+      certificate,
+      observer,
+    );
+  } catch (error) {
+    if (!(error instanceof TraceFormatError)) throw error;
+    return { isCertified: false, file: error.file, line: error.line, reason: error.problem };
+  }
+}
+
+/** Reads each line when a move needs it. */
+async function replay(
   { sections, ends }: Execution,
   certificate: Certificate,
   observer?: Observer,

@@ -1,15 +1,7 @@
-/**
- * Checks a wire trace under the names and the numbering that it uses. Most traces need one pass.
- * Only a missing field, an unknown type or a failure is a reason to look for other names.
- */
-import { TraceFormatError } from "../src/trace/error.ts";
 import type { Section } from "./read/files/sections.ts";
 import { invalid, WHOLE_FILE } from "./read/files/traces.ts";
-import { parseCorrections } from "./read/names/corrections.ts";
 import type { WireEvent } from "./read/wire/format.ts";
-import { NOTHING_RECOGNISED, recognise } from "./read/wire/other-names.ts";
 import type { WireReader } from "./read/wire/read.ts";
-import { doubtLines, type Retry, withRemedies } from "./read/wire/remedies.ts";
 import { faultInAllowed } from "./search/calls/allowable.ts";
 import { WireChecker } from "./violations/wire/checker.ts";
 import { uncountedEntries } from "./violations/wire/uncounted.ts";
@@ -25,42 +17,16 @@ const UNCOUNTED =
 export async function checkBestReading(
   sections: readonly Section[],
   reader: WireReader,
-  options: Retry["options"] & { readonly needsEvents?: boolean | undefined },
+  options: { readonly needsEvents?: boolean | undefined },
 ) {
-  const attempt = () =>
-    checkEvents(sections, reader, options.needsEvents === true).catch((error: unknown) => {
-      if (error instanceof TraceFormatError) return error;
-      throw error;
-    });
-  const { isByHandler } = reader.header;
-  const given = isByHandler ? [] : [...reader.corrections, ...(options.read ?? [])];
-  const corrections = parseCorrections(given);
-  if (typeof corrections === "string") {
-    const { file, header } = sections[0] as Section;
-    invalid({ file, line: header.line }, "read", corrections, "Correct it");
-  }
-  let checked = given.length === 0 ? await attempt() : undefined;
-  const isClear = checked !== undefined && "checker" in checked && checked.checker.isClear;
-  const names = isByHandler || isClear ? NOTHING_RECOGNISED : await recognise(reader, corrections);
-  reader.translations = names.translations;
-  if (checked === undefined || names.translations.length > 0) checked = await attempt();
-  if (
-    "checker" in checked &&
-    !isByHandler &&
-    checked.checker.facts.findings.countOf("MayApply") > 0
-  ) {
-    reader.uncounted = uncountedEntries(checked.ended, checked.commits);
-    if (reader.uncounted.length > 0) checked = await attempt();
-  }
-  const retry = { names, options, files: sections.map(({ file }) => file) };
-  if (checked instanceof TraceFormatError) throw withRemedies(checked, retry);
-  const notes = [
-    ...(names.proposals.length > 0 || names.isUnsure ? [doubtLines(retry).join(" ")] : []),
-    ...names.notes,
-    ...(reader.uncounted.length > 0 ? [UNCOUNTED] : []),
-    ...checked.notes,
-  ];
-  return { ...checked, notes, retry };
+  const attempt = () => checkEvents(sections, reader, options.needsEvents === true);
+  const checked = await attempt();
+  if (reader.header.isByHandler || checked.checker.facts.findings.countOf("MayApply") === 0)
+    return checked;
+  reader.uncounted = uncountedEntries(checked.ended, checked.commits);
+  if (reader.uncounted.length === 0) return checked;
+  const again = await attempt();
+  return { ...again, notes: [UNCOUNTED, ...again.notes] };
 }
 
 /**

@@ -1,17 +1,17 @@
 /** Reads and checks the wire trace of one execution. */
 import { TraceFormatError } from "../src/trace/error.ts";
 import type { Section } from "./read/files/sections.ts";
-import { invalid, type LoadedTrace } from "./read/files/traces.ts";
+import { type FileLocation, invalid, type LoadedTrace } from "./read/files/traces.ts";
 import { executionName, groupOf } from "./read/handlers/groups.ts";
 import type { At, WireEvent, WireHeader } from "./read/wire/format.ts";
-import type { FieldNames } from "./read/wire/other-names.ts";
+
 import { WireReader } from "./read/wire/read.ts";
-import { doubtLines, withRemedies } from "./read/wire/remedies.ts";
 import { showsState } from "./read/wire/stateless.ts";
 import type { Explanation } from "./report/explain/explain.ts";
 import {
   eventsAt,
   explainFinding,
+  type FieldNames,
   type Picture,
   pictureOf,
   snapshotsBefore,
@@ -24,7 +24,7 @@ import type { Verdict } from "./search/steps/engine.ts";
 import { WireCertifier, type WireCertifierOptions } from "./search/wire/certifier.ts";
 import { WireChecker } from "./violations/wire/checker.ts";
 import type { Findings, WireFinding } from "./violations/wire/findings.ts";
-import { appointmentIn, restsOnMessages } from "./violations/wire/gaps.ts";
+import { appointmentIn } from "./violations/wire/gaps.ts";
 import type { Ended } from "./violations/wire/leaders.ts";
 import { HARMS, UNSENT_CHANGE } from "./violations/wire/rules.ts";
 import { checkBestReading } from "./wire-reading.ts";
@@ -34,8 +34,6 @@ export interface WireOptions extends WireCertifierOptions {
   readonly from?: string | undefined;
   readonly strict?: boolean | undefined;
   readonly allow?: readonly string[] | undefined;
-  /** Corrections of how messages are read, as `--read` takes them. */
-  readonly read?: readonly string[] | undefined;
   /** The program's names of fields, if the trace has the format's in their place. */
   readonly fieldNames?: FieldNames | undefined;
   /** Whether a report needs all events, also of a valid trace. */
@@ -48,10 +46,8 @@ export interface WireResult {
   readonly counts: Partial<CheckResult> & Pick<CheckResult, "allowed">;
   /** Looks for its certificate, which reads it as the rules did. */
   readonly certify: () => Promise<Certification>;
-  /**
-   * Why that reading may be wrong, or may have missed something; null if there is no such doubt.
-   */
-  readonly doubt: string | null;
+  /** The first rule that is broken, and not allowed. */
+  readonly broken?: FileLocation & { readonly rule: string };
   /** Present if the trace fails, or if its events are needed. */
   readonly checked?: {
     readonly loaded: LoadedTrace;
@@ -114,12 +110,10 @@ export async function checkWire(
   const allowed = allow.map((rule) => allowedRule(rule, findings, eventAt));
   const counts = { events: checker.events, coverage: checker.coverage, notes, allowed, basis };
   const name = executionName(first, header);
-  const { translations, uncounted } = reader;
+  const { uncounted } = reader;
   // A closure would keep the facts of the rules in memory during the search.
-  const certify = certifier.certify.bind(certifier, { translations, uncounted });
-  const { isUnsure, guessed } = outcome.retry.names;
-  const doubt = isUnsure || guessed.length > 0 ? doubtLines(outcome.retry).join(" ") : null;
-  const result = { name, counts, certify, doubt };
+  const certify = certifier.certify.bind(certifier, { uncounted });
+  const result = { name, counts, certify };
   if (finding === undefined) {
     if (!options.needsEvents) return result;
     const { loaded } = pictureOf(name, header, all);
@@ -139,9 +133,10 @@ export async function checkWire(
     ...(appointment ? [`${appointment}. If that is your design, add --allow IsMajority.`] : []),
     ...((await mayBeUnsentChange(reader, ended, finding)) ? [UNSENT_CHANGE] : []),
   ];
-  const fieldNames = { ...outcome.retry.names.fieldNames, ...options.fieldNames };
+  const fieldNames = { ...listFieldNames(first), ...options.fieldNames };
   return {
     ...result,
+    broken: { file: failing.file, line: failing.line, rule: finding.rule },
     checked: explained(whole, picture, drawn, { first, header, hints, fieldNames }),
   };
 }
@@ -168,7 +163,7 @@ async function mayBeUnsentChange(reader: WireReader, { members }: Ended, finding
  * @throws TraceFormatError
  */
 function requireNoDoubt(
-  { checker: { gaps, facts }, ended, retry }: Awaited<ReturnType<typeof checkBestReading>>,
+  { checker: { gaps, facts }, ended }: Awaited<ReturnType<typeof checkBestReading>>,
   finding: WireFinding,
   allow: readonly string[],
   eventAt: (at: At) => WireEvent,
@@ -176,10 +171,6 @@ function requireNoDoubt(
   const errorFor = (each: WireFinding) => {
     try {
       gaps.requireNoDoubt(ended, each, eventAt(each.at));
-      if (retry.names.lacksMessages && restsOnMessages(each.rule)) {
-        const problem = `${each.rule} cannot be checked: some messages of Raft may not have been read`;
-        invalid(eventAt(each.at), "", problem, "Say with --read what they are");
-      }
       return null;
     } catch (error) {
       if (error instanceof TraceFormatError) return error;
@@ -190,8 +181,22 @@ function requireNoDoubt(
   if (error === null) return;
   const doubtful = facts.findings.firsts.filter(errorFor).map(({ rule }) => rule);
   const rules = [...new Set([...gaps.rulesWithoutLogEnd, ...doubtful])];
-  const canBeAllowed = !rules.some((rule) => HARMS.includes(rule));
-  throw withRemedies(error, retry, canBeAllowed ? rules.filter((it) => !allow.includes(it)) : []);
+  const flags = rules.filter((it) => !allow.includes(it)).map((rule) => `--allow ${rule}`);
+  if (flags.length === 0 || rules.some((rule) => HARMS.includes(rule))) throw error;
+  const remedy = `${error.remedy}. If your design cannot show that, ${flags.join(" ")} gives a weaker verdict.`;
+  invalid(error, error.field, error.problem, remedy);
+}
+
+/** The program's own name of each field of a message. */
+function listFieldNames({ mapping }: Section): FieldNames {
+  const rules = [...(mapping?.known.values() ?? []), ...(mapping?.stated ?? [])];
+  const renames = rules.filter(
+    ({ place, field, right, source }) =>
+      place === "message" &&
+      !/^(from|to|id|type|ignore)$/.test(field) &&
+      source.paths[0]?.join(".") === right,
+  );
+  return Object.fromEntries(renames.map(({ field, right }) => [field, right]));
 }
 
 /** How often an allowed rule was broken, and where first. */

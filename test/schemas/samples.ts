@@ -1,8 +1,14 @@
 /** Lines with every field of their format, and the checker's reader for them. */
-import { FormatError } from "../../src/trace/error.ts";
+
+import { FormatError, TraceFormatError } from "../../src/trace/error.ts";
 import { isHandlerHeader, readHandlerHeader } from "../../trace-check/read/handlers/call.ts";
 import { Indexing } from "../../trace-check/read/handlers/indexing.ts";
 import { CallReader } from "../../trace-check/read/handlers/read-call.ts";
+import {
+  CanonicalLines,
+  openMapping,
+  readHeaderEntries,
+} from "../../trace-check/read/mapping/canonical.ts";
 import type { Reading } from "./edits.ts";
 
 /** It has every server that an edit can name: a schema of one line cannot know the cluster. */
@@ -66,11 +72,19 @@ export const MESSAGES = [
 export function checkerReading(header: unknown, call?: unknown): Reading {
   if (!isHandlerHeader(header)) return "rejects";
   try {
-    const reader = new CallReader("trace", readHandlerHeader(header), new Indexing());
-    if (call !== undefined) reader.read(call, 2);
-    return reader.notices.length > 0 ? "is lenient" : "reads";
+    const section = { file: "trace", header: { value: header, line: 1 } };
+    const mapping = openMapping(header, readHeaderEntries([section]));
+    const lines = new CanonicalLines(section, mapping);
+    const reader = new CallReader("trace", readHandlerHeader(lines.header.value), new Indexing());
+    if (call !== undefined) reader.read(lines.read({ value: call, line: 2 }).value, 2);
+    // The schema has the format's own names, and no other spelling.
+    const isRespelled = [...mapping.known.values()].some(
+      ({ field, right }) =>
+        /^(candidate|leader|time)$/.test(right) || (field === "kind" && right === "Other"),
+    );
+    return isRespelled || lines.notices.length + reader.notices.length > 0 ? "is lenient" : "reads";
   } catch (error) {
-    if (error instanceof FormatError) return "rejects";
+    if (error instanceof FormatError || error instanceof TraceFormatError) return "rejects";
     throw error;
   }
 }

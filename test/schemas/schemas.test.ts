@@ -86,7 +86,9 @@ describe("the schema of a handler trace", () => {
     const { tooWide, tooNarrow } = disagreements(TRACE, edits, reading);
     // A peer must be a server of the cluster.
     expect(without(tooWide, /^state\.(next|match)Index\.\w+ added$/)).toEqual([]);
-    expect(without(tooNarrow, LENIENT)).toEqual([]);
+    // The reader also takes one entry without a list, and these fields in any line or message.
+    const elsewhere = /entries = \{|(seq|commit|commitTerm) added$/;
+    expect(without(without(tooNarrow, LENIENT), elsewhere)).toEqual([]);
   });
 
   test("has the names of messages that the reader knows", () => {

@@ -3,6 +3,7 @@
  * it is trusted. These types describe what the search should write. The kernel checks each value
  * when it uses it. Servers are numbered from 1, in the order of the header, and 0 is no server.
  */
+import type { Mapping } from "./mapping.ts";
 
 /** How the trace numbers its log. Each shift is added, so that the first entry has the index 1. */
 export interface Numbering {
@@ -85,30 +86,6 @@ export type Move =
   /** A step. actions.ts lists the actions and their arguments. */
   | readonly [action: string, server: number, ...values: unknown[]];
 
-/**
- * Maps a name in the trace to the format's name, or to undefined. The kernel calls it once for each
- * name.
- *
- * @param object the object in which the kernel has found the name
- */
-export type Names = (place: string, logged: string, object: unknown) => string | undefined;
-
-/** In a wire trace: how to read one kind of message that does not use the format's names. */
-export interface Translation {
-  /** The message's type and the names of its fields, as in `Sync {id,term,to}`. */
-  readonly shape: string;
-  /** Conditions such as `rpc.kind=vote`, which must all be true. */
-  readonly tags?: readonly string[] | undefined;
-  /** If set, the message must have the id of a request of this type. */
-  readonly answers?: string | undefined;
-  /** The format's type, or "ignore". */
-  readonly type: string;
-  /** Maps a field of the format, `entry.term` or `entry.command` to its source. See source.ts. */
-  readonly fields: Readonly<Record<string, string>>;
-  /** The fields that have no other name, as the user has stated with `a=a`. See missing.ts. */
-  readonly onlyNames?: readonly string[] | undefined;
-}
-
 export interface Certificate {
   /** Whether a handler trace without states is read as a wire trace. */
   readonly isWire: boolean;
@@ -117,8 +94,8 @@ export interface Certificate {
   /** Only for etcd's raft, which has no header: the first voters. */
   readonly voters?: readonly string[] | undefined;
   readonly numbering: Numbering;
-  readonly names: Names;
-  readonly translations?: readonly Translation[] | undefined;
+  /** What the names of the trace mean. A trace of etcd's raft has none. */
+  readonly mapping?: Mapping | undefined;
   readonly start: Start;
   readonly moves: Iterable<Move>;
 }

@@ -116,7 +116,9 @@ export class Entries {
       if (this.#omitsCommands && content.applied) this.#applyUnlogged(value, content, index);
       return;
     }
-    const whole = isObject(value) ? readEntry(value, this.#reader) : undefined;
+    const whole = isObject(value)
+      ? readEntry(this.#reader.asEntry(value), this.#reader)
+      : undefined;
     const isEntry =
       whole !== undefined &&
       hasSameContent(whole, firstLogged) &&
@@ -238,14 +240,18 @@ function hasSameContent(one: Entry, other: Entry): boolean {
   return isSame(one.command, other.command) && isSame(one.others, other.others);
 }
 
-const NO_OP = /^no[-_ ]?op$/i;
+const NO_OP = /^(no[-_ ]?op|blank)$/i;
+/** A type that names no operation. */
+const USUAL_TYPE = /^(entry)?_?normal$/i;
 const EMPTY_VALUES = ['""', "{}", "[]", "null"];
 
 function looksEmpty({ command, others, raw }: Entry): boolean {
   const isNoOp = (value: unknown) => typeof value === "string" && NO_OP.test(value);
   const isCalledNoOp = ({ type, kind, op }: Fields) => [type, kind, op].some(isNoOp);
   if (isCalledNoOp(raw)) return true;
-  if (others !== undefined) return false;
+  const isUnset = ([key, value]: [string, unknown]) =>
+    /type$/i.test(key) && (value === 0 || USUAL_TYPE.test(`${value}`));
+  if (!Object.entries(others ?? {}).every(isUnset)) return false;
   return (
     isNoOp(command) ||
     EMPTY_VALUES.includes(canonical(command)) ||

@@ -3,11 +3,14 @@
  * and not their content. It logs a step before the step is stored, so a crash may undo the last
  * lines of a server.
  */
+
 import { configurationOf, indexOf, votersOf } from "./entries.ts";
+import { ETCD_MAPPING, isTraced } from "./etcd-mapping.ts";
+import { Interpreter } from "./interpreter.ts";
 import { type Fields, isObject, isSame, list, nameOf, natural } from "./json.ts";
 import { serverSet } from "./read-entry.ts";
 import type { Line } from "./read-line.ts";
-import type { Message } from "./read-message.ts";
+import { type Message, readMessage } from "./read-message.ts";
 import type { Reader } from "./reader.ts";
 import type { Context } from "./state.ts";
 import { need, reject } from "./verdict.ts";
@@ -29,12 +32,6 @@ interface Pending {
 }
 
 const START_EVENTS = ["InitState", "ApplyConfChange", "BecomeFollower"];
-const ROLES = new Map([
-  ["StateFollower", "Follower"],
-  ["StatePreCandidate", "Follower"],
-  ["StateCandidate", "Candidate"],
-  ["StateLeader", "Leader"],
-]);
 
 export class EtcdLines {
   readonly #pending = new Map<number, Pending>();
@@ -75,7 +72,7 @@ export class EtcdLines {
     const isRestart = pending.phase === "restarting";
     const received = isRestart ? undefined : pending.received;
     if (isRestart) reader.leaveUnread("lines that a crash has undone", pending.received?.raw);
-    const message = isObject(msg) ? readMessage(msg, reader) : undefined;
+    const message = isObject(msg) ? readTraced(msg, reader) : undefined;
     const sent = nameOf(name).startsWith("Send") ? message : undefined;
     need((sent?.from ?? server) === server, "a message is sent in another server's name");
     const lastLogIndex = natural(log, "log");
@@ -102,7 +99,7 @@ export class EtcdLines {
       state: {
         currentTerm: natural(state.term, "term"),
         votedFor: vote ?? (sent?.kind === "Vote" ? sent.to : 0),
-        role: ROLES.get(nameOf(role)) ?? reject(`${nameOf(role)} is not a role`),
+        role: ETCD_MAPPING.findRole(nameOf(role)) ?? reject(`${nameOf(role)} is not a role`),
         commitIndex: natural(state.commit, "commit"),
         lastLogIndex,
       },
@@ -238,47 +235,20 @@ function votersAfter(
 }
 
 /** Undefined for a message of a server to itself, which the spec does not need. */
-function readMessage(logged: Fields, reader: Reader): Message | undefined {
-  const { from, to, term, ...rest } = logged;
-  const { type, reject: isRejection } = rest;
-  const envelope = {
-    from: reader.server(from),
-    to: reader.server(to),
-    term: natural(term, "term"),
-    raw: logged,
-  };
-  // The spec treats a heartbeat as an AppendEntries, and `reject` matters only in a reply.
-  const read = new Set(nameOf(type).startsWith("MsgHeartbeat") ? [] : ["type"]);
-  if (nameOf(type).endsWith("Resp")) read.add("reject");
-  const number = (name: string) => natural(read.add(name) && rest[name], name);
-  const claim =
-    envelope.from === envelope.to ? undefined : claimOf(type, isRejection === true, number);
-  if (claim === undefined || claim.kind === "NegativeReply")
-    reader.leaveUnread(claim ? "rejections" : "messages to oneself", logged);
-  else
-    for (const key in rest)
-      if (!read.has(key)) reader.leaveUnread(`the field ${key} of a ${type}`, rest[key]);
-  return claim && { ...envelope, ...claim };
-}
-
-function claimOf(type: unknown, isRejection: boolean, number: (name: string) => number) {
-  const position = () => ({ index: number("index"), indexTerm: number("logTerm") });
-  const isReply = type === "MsgVoteResp" || type === "MsgAppResp" || type === "MsgHeartbeatResp";
-  if (isReply && isRejection) return { kind: "NegativeReply" } as const;
-  if (type === "MsgVoteResp") return { kind: "Vote", isPositive: true } as const;
-  if (isReply) return { kind: "Ack", isPositive: true, index: number("index") } as const;
-  if (type === "MsgVote") return { kind: "Ask", ...position() } as const;
-  if (type === "MsgHeartbeat")
-    return { kind: "Entries", count: 0, leaderCommit: number("commit") } as const;
-  if (type === "MsgApp")
-    return {
-      kind: "Entries",
-      ...position(),
-      count: number("entries"),
-      leaderCommit: number("commit"),
-    } as const;
-  // The tracer writes the end of a snapshot into `entries`.
-  if (type === "MsgSnap")
-    return { kind: "Commit", index: number("entries"), isDone: true } as const;
-  reject(`the tracer of etcd's raft writes no ${nameOf(type)}`);
+function readTraced(logged: Fields, reader: Reader): Message | undefined {
+  const server = reader.server(logged.from);
+  if (server === reader.server(logged.to)) {
+    reader.leaveUnread("messages to oneself", logged);
+    return undefined;
+  }
+  need(isTraced(logged.type), `the tracer of etcd's raft writes no ${nameOf(logged.type)}`);
+  const interpreter = new Interpreter(ETCD_MAPPING, false);
+  const { entries = 0, ...canonical } = interpreter.readMessage(logged, "from");
+  reader.leaveIgnored(interpreter.ignored);
+  // The spec treats a heartbeat as an AppendEntries.
+  if (nameOf(logged.type).startsWith("MsgHeartbeat"))
+    reader.leaveUnread("the type of a heartbeat", logged.type);
+  const message = readMessage(canonical, { server, end: "from", isWire: false }, reader);
+  const count = message.kind === "Entries" ? natural(entries, "entries") : undefined;
+  return { ...message, count, raw: logged };
 }

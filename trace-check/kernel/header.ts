@@ -36,7 +36,9 @@ export function readHeader(
     need(!reader.servers.has(name), `the server ${name} is listed twice`);
     reader.addServer(name);
   }
-  const shared = all.map(({ server, execution, group, ...others }) => canonical(others));
+  const shared = all.map(({ server, execution, group, replay, allow, ...others }) =>
+    canonical(others),
+  );
   need(new Set(shared).size === 1, "the headers of the execution differ");
   // No step confirms a setting. A read needs evidence whatever `reads` is, `execution` only joins
   // the files, and the other settings decide which steps the spec allows.

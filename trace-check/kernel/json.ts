@@ -10,6 +10,12 @@ export const EXACT_NUMBER = "\0#";
 /** The compiled spec counts with 32 bits, as TLC does. */
 const MAX_NATURAL = 2 ** 31 - 1;
 
+/**
+ * The deepest nesting of arrays and objects in a line.
+ * @limit traces
+ */
+export const MAX_JSON_DEPTH = 100;
+
 /** The codes of all white space in JSON are lower than that of a quote. */
 const QUOTE = 34;
 
@@ -21,35 +27,45 @@ export function isObject(value: unknown): value is Fields {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
+export function hasOnly(object: Fields, names: ReadonlySet<string>): boolean {
+  for (const key in object) if (!names.has(key)) return false;
+  return true;
+}
+
 /**
- * Parses a text that begins with a brace, and counts its values. JSON.parse alone would round
- * numbers, and drop a repeated key.
+ * Parses a line, and counts its values. JSON.parse alone would round numbers, and drop a repeated
+ * key. Undefined if the text is not JSON.
+ *
+ * @param isExact false if only integers must stay as they are written
  */
-export function parseLine(text: string): { readonly fields: Fields; readonly values: number } {
-  let fields: Fields;
+export function parseLine(text: string, isExact = true) {
+  let value: unknown;
   try {
-    fields = JSON.parse(text);
+    value = JSON.parse(text);
   } catch {
-    reject("the line is not JSON");
+    return undefined;
   }
   const counts = { keys: 0, values: 0, hasLargeNumber: false };
-  count(fields, counts);
+  count(value, counts, MAX_JSON_DEPTH);
   // Most lines have only small integers. But a number with a dot or a minus may be rounded to one.
-  const mayBeRounded = counts.hasLargeNumber || text.includes(".") || text.includes("-");
-  if ((mayBeRounded && MAY_BE_ROUNDED.test(text)) || text.includes("\\u0000"))
-    fields = JSON.parse(text.replace(STRINGS_AND_NUMBERS, exactToken));
+  const mayBeRounded =
+    counts.hasLargeNumber || (isExact && (text.includes(".") || text.includes("-")));
+  if ((mayBeRounded && MAY_BE_ROUNDED.test(text)) || (isExact && text.includes("\\u0000")))
+    value = JSON.parse(text.replace(STRINGS_AND_NUMBERS, (token) => markToken(token, isExact)));
   // Each key has one colon. Other colons occur only inside strings, and rarely after a quote.
   const { keys, values } = counts;
   const hasAllKeys =
     countColons(text) === keys || countColons(text.replace(STRINGS, '""')) === keys;
   need(hasAllKeys, "a field is there twice");
-  return { fields, values };
+  return { value, values };
 }
 
-function exactToken(token: string): string {
+function markToken(token: string, isExact: boolean): string {
   // A string that begins like EXACT_NUMBER gets a second zero, so that it equals no number.
-  if (token.startsWith('"')) return token.replace(/^"\\u0000/, "$&\\u0000");
-  return MAY_BE_ROUNDED.test(token) ? JSON.stringify(EXACT_NUMBER + token) : token;
+  if (token.startsWith('"')) return isExact ? token.replace(/^"\\u0000/, "$&\\u0000") : token;
+  const isLarge = /^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token));
+  const isRounded = isExact && MAY_BE_ROUNDED.test(token) && `${Number(token)}` !== token;
+  return isLarge || isRounded ? JSON.stringify(EXACT_NUMBER + token) : token;
 }
 
 /** Counts the colons that may follow a key: those after a quote or white space. */
@@ -60,16 +76,22 @@ function countColons(text: string): number {
   return colons;
 }
 
-function count(value: unknown, counts: { keys: number; values: number; hasLargeNumber: boolean }) {
-  if (Array.isArray(value)) for (const item of value) count(item, counts);
-  else if (typeof value === "object" && value !== null) {
-    for (const key in value) {
-      counts.keys++;
-      count((value as Fields)[key], counts);
-    }
+function count(
+  value: unknown,
+  counts: { keys: number; values: number; hasLargeNumber: boolean },
+  room = Number.POSITIVE_INFINITY,
+) {
+  if (typeof value === "object" && value !== null) {
+    need(room > 0, "the line is nested too deeply");
+    if (Array.isArray(value)) for (const item of value) count(item, counts, room - 1);
+    else
+      for (const key in value) {
+        counts.keys++;
+        count((value as Fields)[key], counts, room - 1);
+      }
   } else if (value !== undefined) {
     counts.values++;
-    if (typeof value === "number" && value > MAX_NATURAL) counts.hasLargeNumber = true;
+    if (typeof value === "number" && Math.abs(value) > MAX_NATURAL) counts.hasLargeNumber = true;
   }
 }
 

@@ -22,7 +22,14 @@ export interface Entry {
 }
 
 export function readEntry(logged: unknown, reader: Reader): Entry {
-  const [own, others] = reader.split("entry", logged);
+  const [own, all] = reader.split("entry", logged);
+  const payload =
+    all && own.command === undefined
+      ? Object.keys(all)
+          .sort()
+          .find((it) => reader.mapping.payloads.includes(it))
+      : undefined;
+  const others = payload === undefined ? all : leaveOut(all as Fields, payload);
   reader.leaveUnread("$types", own.$types);
   const [members, rest] = isObject(own.configuration)
     ? reader.split("configuration", own.configuration)
@@ -33,19 +40,17 @@ export function readEntry(logged: unknown, reader: Reader): Entry {
   return {
     term: reader.term(own.term, "an entry's term"),
     index: reader.position(own.index, "an entry's index"),
-    command: own.command,
-    commandName: own.command === undefined ? undefined : commandNameIn(logged as Fields, reader),
+    command: own[payload ?? "command"],
+    commandName: own.command === undefined ? payload : "command",
     others: content === null ? others : { ...others, configuration: content },
     configuration,
     raw: logged as Fields,
   };
 }
 
-function commandNameIn(logged: Fields, reader: Reader): string | undefined {
-  if ("command" in logged) return "command";
-  const names = Object.keys(logged).sort();
-  const name = names.find((key) => reader.ownName("entry", key, logged) === "command");
-  return name === "Command" ? "command" : name;
+function leaveOut(fields: Fields, name: string): Fields | undefined {
+  const { [name]: _, ...others } = fields;
+  return Object.keys(others).length === 0 ? undefined : others;
 }
 
 export function readVoters(own: Fields, reader: Reader): Voters | undefined {

@@ -1,11 +1,11 @@
 /** Reads a line of a wire trace or of a handler trace. */
 
+import { ROLES } from "./canonical.ts";
 import { countValues, type Fields, flag, isObject, list, nameOf, natural } from "./json.ts";
 import type { Section } from "./lines.ts";
 import { type Entry, readEntry } from "./read-entry.ts";
 import { type Message, readMessage } from "./read-message.ts";
 import { indexOfApplied, type Reader } from "./reader.ts";
-import type { Translator } from "./translator.ts";
 import { need, reject } from "./verdict.ts";
 
 /** The log of a server: its entries from an index on. Nothing before that index has changed. */
@@ -69,24 +69,14 @@ export interface Line {
   readonly answered: readonly Answered[];
 }
 
-export function readLine(
-  value: Fields,
-  section: Section,
-  isWire: boolean,
-  reader: Reader,
-  translator?: Translator,
-): Line {
+export function readLine(value: Fields, section: Section, isWire: boolean, reader: Reader): Line {
   const own = reader.fields("line", value);
   const { header } = section;
   if (isWire && countValues([own.state ?? [], own.asked ?? [], own.answered ?? []]) > 0)
     reject("a wire trace has no states and no clients");
   const server = reader.server(own.server ?? header.server);
   const messages = (end: "from" | "to", all: unknown) =>
-    oneOrMany(all).map(
-      (it) =>
-        translator?.read(it, { server, end, isWire }, header) ??
-        readMessage(it, { server, end, isWire }, reader),
-    );
+    oneOrMany(all).map((it) => readMessage(it, { server, end, isWire }, reader));
   return {
     server,
     seq: reader.term(own.seq, "seq"),
@@ -118,7 +108,7 @@ function readState(own: Fields, reader: Reader): State {
     role:
       role === null
         ? undefined
-        : (reader.ownName("role", nameOf(role), role) ?? reject(`${nameOf(role)} is not a role`)),
+        : (ROLES.find((it) => it === role) ?? reject(`${nameOf(role)} is not a role`)),
     log: own.log === undefined ? undefined : readLog(own.log, snapshotIndex ?? 0, reader),
     lastLogIndex: reader.position(own.lastLogIndex, "lastLogIndex"),
     lastLogTerm: reader.term(own.lastLogTerm, "lastLogTerm"),
@@ -173,11 +163,6 @@ function readApplied(all: unknown, isWire: boolean, reader: Reader): readonly Ap
   if (!isWire) return list(all, "applied").map((value) => ({ index: undefined, value }));
   return oneOrMany(all).map((each) => {
     const { index, command, stateDigest } = reader.fields("applied", each);
-    need(
-      command !== undefined ||
-        Object.keys(each as Fields).length === (stateDigest === undefined ? 1 : 2),
-      "an applied entry has fields, and no command",
-    );
     const number = reader.position(index, "index") ?? reject("no index is applied");
     return {
       index: indexOfApplied(number, reader.numbering.uncounted),

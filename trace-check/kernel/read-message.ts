@@ -42,7 +42,7 @@ export interface Message {
   readonly configuration?: Voters | undefined;
   /** A committed entry that any message may name. */
   readonly commit?: readonly [index: number, term: number] | undefined;
-  /** The fields that the kernel does not know, as text. A copy of the message has the same. */
+  /** The other fields of a message that claims nothing, as text. A copy has the same. */
   readonly rest?: string | undefined;
   /** How many values a vote or an acknowledgement has. */
   readonly values?: number | undefined;
@@ -101,11 +101,6 @@ export function claimsNothing(kind: Kind): boolean {
   return kind === "NegativeReply" || kind === "PreVote" || kind === "Other";
 }
 
-/** Whether a message of this type has such a field. */
-export function readsField(type: string, field = ""): boolean {
-  return MEANINGS[type]?.fields.has(field) === true;
-}
-
 /** Where a message is logged. */
 export interface MessagePlace {
   readonly server: number;
@@ -121,14 +116,9 @@ export function readMessage(
   { server, end, isWire }: MessagePlace,
   reader: Reader,
 ): Message {
-  const [own, others] = reader.split("message", logged);
-  const { kind, flagField, index, indexTerm, fields } = meaningOf(
-    own,
-    logged as Fields,
-    isWire,
-    reader,
-  );
-  let rest = others;
+  const own = reader.fields("message", logged);
+  const { kind, flagField, index, indexTerm, fields } = meaningOf(own, isWire);
+  let rest: Fields | undefined;
   for (const key in own) if (!fields.has(key)) rest = { ...rest, [key]: own[key] };
 
   const isClaim = !claimsNothing(kind);
@@ -165,7 +155,7 @@ export function readMessage(
     isDone: kind === "Commit" ? (flag(own.done, "done") ?? true) : undefined,
     configuration: kind === "Commit" ? readSnapshotVoters(own.configuration, reader) : undefined,
     commit,
-    rest: rest && canonical(rest),
+    rest: isClaim ? undefined : rest && canonical(rest),
     values: flagField === undefined ? undefined : countValues(logged),
   };
   if (isClaim) {
@@ -176,26 +166,19 @@ export function readMessage(
       reader.leaveUnread("a commit that names no entry", [own.commit, own.commitTerm]);
   } else {
     const what = { NegativeReply: "rejections", PreVote: "pre-votes" }[kind as string];
-    const { commit, commitTerm, ...unnamed } = own;
-    const unread = message.commit === undefined ? logged : [unnamed, others];
-    reader.leaveUnread(what ?? `messages of the type ${nameOf(own.type)}`, unread);
+    const { name = own.type, ...all } = own;
+    const unread =
+      commit === undefined ? all : { ...all, commit: undefined, commitTerm: undefined };
+    reader.leaveUnread(what ?? `messages of the type ${nameOf(name)}`, unread);
   }
   return message;
 }
 
-/** The format's type of a message. Undefined if it has none. */
-export function typeOf(own: Fields, logged: Fields, reader: Reader): string | undefined {
-  // Some programs give a request and its reply one name, or none. So the name includes the fields.
-  const isOwn = typeof own.type === "string" && Object.hasOwn(MEANINGS, own.type);
-  const name = () => `${nameOf(own.type)} {${Object.keys(logged).sort()}}`;
-  return isOwn ? (own.type as string) : reader.ownName("type", name(), logged);
-}
-
-function meaningOf(own: Fields, logged: Fields, isWire: boolean, reader: Reader): Meaning {
-  const type = typeOf(own, logged, reader);
-  if (type === undefined) return OTHER;
+function meaningOf(own: Fields, isWire: boolean): Meaning {
+  const { type } = own;
+  if (type === "Other") return OTHER;
   if (type === "PreVote") return PRE_VOTE;
-  const found = MEANINGS[type] as Meaning;
+  const found = MEANINGS[type as string] as Meaning;
   if (found.fields.has("preVote") && flag(own.preVote, "preVote") === true) return PRE_VOTE;
   if (found.flagField === undefined) return found;
   // The paper's reply to a snapshot has no field `success`.
@@ -206,8 +189,10 @@ function meaningOf(own: Fields, logged: Fields, isWire: boolean, reader: Reader)
 }
 
 function readSnapshotVoters(value: unknown, reader: Reader): Voters | undefined {
-  if (isObject(value) && Array.isArray(value.voters) && !value.voters.some(isObject))
-    return readVoters(reader.fields("configuration", value), reader);
+  if (isObject(value) && Array.isArray(value.voters) && !value.voters.some(isObject)) {
+    reader.leaveUnread("other fields of a configuration", reader.split("configuration", value)[1]);
+    return readVoters(value, reader);
+  }
   reader.leaveUnread("a configuration without a list of voters", value);
   return undefined;
 }

@@ -1,44 +1,18 @@
-/** Reads the names and the numbers of a trace, and counts each value that is not compared. */
-import type { Names, Numbering } from "./certificate.ts";
-import { countValues, type Fields, isObject, nameOf, natural } from "./json.ts";
-import { need, type ReadAs, reject } from "./verdict.ts";
+/** Reads the servers and the numbers of a trace, and counts each value that is not compared. */
+import { PLACES } from "./canonical.ts";
+import type { Numbering } from "./certificate.ts";
+import { type Ignored, Interpreter } from "./interpreter.ts";
+import { countValues, type Fields, hasOnly, isObject, nameOf, natural } from "./json.ts";
+import { MAX_NAMES, type Mapping } from "./mapping.ts";
+import { need, reject } from "./verdict.ts";
 
-const words = (text: string) => new Set(text.trim().split(/\s+/));
+type Place = keyof typeof PLACES;
 
-/** The format's own names, by place. A certificate cannot change their meaning. */
-export const OWN_NAMES = {
-  header: words(`format version servers voters witnesses goesByApplied commitQuorum reads
-    startIndex votersChange read server execution group`),
-  line: words("server group seq initial restarted received sent state applied asked answered"),
-  state: words(`currentTerm votedFor role log lastLogIndex lastLogTerm commitIndex lastApplied
-    snapshotIndex snapshotTerm votesGranted matchIndex nextIndex stateDigest`),
-  message: words(`type from to term id preVote voteGranted success done lastLogIndex lastLogTerm
-    prevLogIndex prevLogTerm entries leaderCommit matchIndex lastIncludedIndex lastIncludedTerm
-    commit commitTerm configuration`),
-  entry: words("term index command configuration $types"),
-  configuration: words("voters newVoters learners"),
-  applied: words("index command stateDigest"),
-  asked: words("id command read"),
-  answered: words("id index refused"),
-  type: words(`RequestVoteRequest RequestVoteResponse AppendEntriesRequest AppendEntriesResponse
-    InstallSnapshotRequest InstallSnapshotResponse PreVote`),
-  role: words("Follower Candidate Leader"),
-};
-
-export type Place = keyof typeof OWN_NAMES;
+const FIELDS = new Map(Object.entries(PLACES).map(([place, names]) => [place, new Set(names)]));
 
 /** A trace may have any number of names, and a report cannot list them all. */
 const MAX_KINDS = 100;
-const MAX_NAMES = 1000;
 const MAX_SERVERS = 1000;
-
-const plain = (name: string) => name.toLowerCase().replace(/[^a-z0-9$]/g, "");
-
-const OBVIOUS_NAMES = new Map(
-  Object.entries(OWN_NAMES).flatMap(([place, names]) =>
-    [...names].map((name) => [`${place} ${plain(name)}`, name]),
-  ),
-);
 
 export class Reader {
   /** The number of each server, from 1. */
@@ -47,14 +21,11 @@ export class Reader {
   addsServers = false;
   readonly numbering: Numbering;
   readonly unread = new Map<string, number>();
-  readonly readAs: ReadAs[] = [];
-  readonly #names: Names;
+  readonly mapping: Mapping;
   readonly #hasMinusOne = { positions: false, progress: false };
-  /** The results of `#names`. It is called once for a name, so that has one meaning everywhere. */
-  readonly #answers = new Map<string, string | undefined>();
 
   constructor(
-    names: Names,
+    mapping: Mapping,
     { positions, progress, logFrom, hasPlaceholder, uncounted = [] }: Numbering,
   ) {
     const isKnown = [positions, progress, Math.abs(logFrom)].every((it) => it === 0 || it === 1);
@@ -63,7 +34,7 @@ export class Reader {
       uncounted.every((index, at) => natural(index, "an index") > (uncounted[at - 1] ?? 0)),
       "the uncounted entries are not in rising order",
     );
-    this.#names = names;
+    this.mapping = mapping;
     this.numbering = {
       positions,
       progress,
@@ -81,50 +52,29 @@ export class Reader {
     this.unread.set(key, (this.unread.get(key) ?? 0) + count);
   }
 
-  /** The format's own name for a logged one. Undefined if it has none. */
-  ownName(place: Place, logged: string, object: unknown): string | undefined {
-    const own = OWN_NAMES[place];
-    if (own.has(logged)) return logged;
-    const key = `${place} ${logged}`;
-    if (this.#answers.has(key)) return this.#answers.get(key);
-    need(this.#answers.size < MAX_NAMES, `the trace has more than ${MAX_NAMES} unknown names`);
-    const name = this.#names(place, logged, object);
-    // Otherwise a certificate could hide `voted_for`, or take it for another field.
-    const obvious = obviousName(place, logged);
-    if (obvious !== undefined && name !== obvious)
-      reject(`the certificate does not read ${logged} as ${obvious}`);
-    // These names decide who may lead and commit, so the certificate has no choice.
-    if ((place === "header" || name === "Leader") && name !== obvious)
-      reject(`the certificate reads ${logged} as ${name}`);
-    if (name !== undefined && !own.has(name)) reject(`${name} is not a name of the format`);
-    if (name !== undefined) this.readAs.push({ place, logged, name });
-    this.#answers.set(key, name);
-    return name;
+  /** Counts what the mapping has left out of a line. */
+  leaveIgnored(ignored: readonly Ignored[] | undefined): void {
+    if (ignored === undefined) return;
+    for (const [place, path, value] of ignored)
+      this.leaveUnread(`the field ${path.join(".")} of the ${place}`, value);
   }
 
-  /** Splits an object into the format's fields, under their own names, and any others. */
+  /** Splits an object into the format's fields, and any others. */
   split(place: Place, value: unknown): readonly [own: Fields, others?: Fields] {
     if (!isObject(value)) reject(`the ${place} is not an object`);
-    if (hasOnly(value, OWN_NAMES[place])) return [value];
-    const own: Record<string, unknown> = {};
-    const others: [string, unknown][] = [];
-    // Sorted, so that the order in the line does not decide between two other names of one field.
-    for (const key of Object.keys(value).sort()) {
-      const name = this.ownName(place, key, value);
-      if (name === key || (name !== undefined && !(name in value) && !(name in own)))
-        own[name] = value[key];
-      // A field such as `candidateId` may repeat `from`, which only the receiver's line has.
-      else if (name !== "from" || nameOf(own.from ?? value.from) !== nameOf(value[key]))
-        others.push([key, value[key]]);
-    }
-    return others.length === 0 ? [own] : [own, Object.fromEntries(others)];
+    const names = FIELDS.get(place) as ReadonlySet<string>;
+    if (hasOnly(value, names)) return [value];
+    return [value, Object.fromEntries(Object.entries(value).filter(([key]) => !names.has(key)))];
   }
 
-  /** The format's fields of an object. The others are unread. */
-  fields(place: Place, value: unknown): Fields {
-    const [own, others] = this.split(place, value);
-    for (const key in others) this.leaveUnread(`the field ${key} of the ${place}`, others[key]);
-    return own;
+  /** An object in which the interpreter has left only the format's fields. */
+  fields(place: Place | "message", value: unknown): Fields {
+    return isObject(value) ? value : reject(`the ${place} is not an object`);
+  }
+
+  /** An applied value that is not its entry's command may be a part of that entry, as it is logged. */
+  asEntry(value: Fields): Fields {
+    return new Interpreter(this.mapping, false).readEntry(value);
   }
 
   server(value: unknown): number {
@@ -162,6 +112,7 @@ export class Reader {
 
   /** A shift needs a -1 in the trace. Otherwise a certificate could move every commit by one. */
   finish(): void {
+    need(!this.mapping.isFull, `the trace has more than ${MAX_NAMES} unknown names`);
     for (const kind of ["positions", "progress"] as const)
       need(
         this.numbering[kind] === 0 || this.#hasMinusOne[kind],
@@ -179,17 +130,4 @@ export class Reader {
 /** The log index of an applied command, whose logged number skips the uncounted entries. */
 export function indexOfApplied(number: number, uncounted: readonly number[] = []): number {
   return uncounted.reduce((index, each) => (each <= index ? index + 1 : index), number);
-}
-
-/** The format's name that differs from a logged one only in case and punctuation. */
-export function obviousName(place: Place, logged: string): string | undefined {
-  // A role may have a prefix, as in StateLeader. The name of a type is followed by its fields.
-  if (place === "role") return plain(logged).endsWith("leader") ? "Leader" : undefined;
-  const name = plain(place === "type" ? logged.replace(/ \{.*/s, "") : logged);
-  return OBVIOUS_NAMES.get(`${place} ${name}`);
-}
-
-function hasOnly(object: Fields, names: ReadonlySet<string>): boolean {
-  for (const key in object) if (!names.has(key)) return false;
-  return true;
 }

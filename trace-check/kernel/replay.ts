@@ -1,4 +1,5 @@
 /** Replays the moves of a certificate in the spec, and compares each line with the result. */
+
 import { ACTIONS, type Sort } from "./actions.ts";
 import type { Matches, MessageName, Move, Start } from "./certificate.ts";
 import { Clients } from "./clients.ts";
@@ -16,6 +17,7 @@ import { Reads } from "./reads.ts";
 import { type Observer, Spec, setOf, type Value } from "./spec.ts";
 import { entriesIn, startOf } from "./start.ts";
 import { type Context, compareState, leaveUnreadIfLower, noteSnapshot } from "./state.ts";
+import { SUBJECTS } from "./subjects.ts";
 import { type Certified, need, reject } from "./verdict.ts";
 
 /** A server, with its state machine and the entries that it has appended since its last line. */
@@ -43,6 +45,7 @@ export class Replay {
   /** What that line has received, if no line has sent it alike. A move `receive` must follow. */
   #unmatched: Message | undefined;
   #hasComparedState = false;
+  readonly #unseen = new Map(Object.entries(SUBJECTS));
 
   constructor(lines: Lines, first: Start, observer?: Observer) {
     const { reader, header } = lines;
@@ -115,7 +118,8 @@ export class Replay {
       steps: this.network.steps,
       values: this.#lines.values,
       unread: [...reader.unread].map(([kind, count]) => ({ kind, count })),
-      readAs: reader.readAs,
+      readAs: reader.mapping.readAs,
+      unseen: [...this.#unseen.keys()],
       hiddenEntries: entries.contents.filter(({ firstLogged }) => firstLogged === undefined).length,
     };
   }
@@ -152,8 +156,10 @@ export class Replay {
     const entry = spec.entry(server, index);
     if (this.#header.format === "handlers") appended.push([index, entry]);
     const { voters, newVoters } = votersOf(configurationOf(entry));
-    if (this.#etcd?.logsChangeTo(server, newVoters.length > 0 ? newVoters : voters))
+    if (this.#etcd?.logsChangeTo(server, newVoters.length > 0 ? newVoters : voters)) {
       entries.contentOf(entry).isUnloggedChange = false;
+      if (name === "ChangeConfiguration") this.#unseen.delete("members");
+    }
   }
 
   /** @param own the line that has begun, if it is this server's */
@@ -188,6 +194,8 @@ export class Replay {
     const isNext = line.seq === undefined || host.seq === undefined || line.seq === host.seq + 1;
     need(isNext || beginsAgain, "seq shows that a line is lost");
     host.seq = line.seq;
+    for (const [name, isIn] of this.#unseen)
+      if (isIn(line, this.#header.format === "wire")) this.#unseen.delete(name);
     return line;
   }
 

@@ -23,6 +23,8 @@ export interface Certified {
   readonly values: number;
   readonly unread: readonly Unread[];
   readonly readAs: readonly ReadAs[];
+  /** Which of votes, logs, commits, applied commands and members no line shows. */
+  readonly unseen: readonly string[];
   /** How many entries of the behavior are not logged in any line. */
   readonly hiddenEntries: number;
 }

@@ -2,38 +2,27 @@
  * A certificate as NDJSON: for each execution a header, and then one line for each move. The kernel
  * trusts nothing in it, so this file checks only enough to give a clear error.
  */
+import { errorText } from "../../src/support/unknown.ts";
 import type { Certificate, Move } from "../kernel/certificate.ts";
-import type { ReadAs } from "../kernel/verdict.ts";
+import { type Fields, list } from "../kernel/json.ts";
+import { Mapping } from "../kernel/mapping.ts";
 import { fieldsOf } from "../read/files/fields.ts";
 import { linesOf } from "../read/files/lines.ts";
 import type { Source } from "../read/files/source.ts";
 import { invalid, WHOLE_FILE } from "../read/files/traces.ts";
+import { convertTables } from "../read/mapping/released.ts";
 
 const FORMAT = "lockstep-certificate";
-const VERSION = 1;
+const VERSION = 2;
 const WRITE_IT_AGAIN = "Write it again with lockstep check --certificate FILE";
-
-/** A certificate whose table of names is a list, so that it can be written. */
-export interface StoredCertificate extends Certificate {
-  readonly readAs: readonly ReadAs[];
-}
-
-/** The certificate with this table of names, and no other. */
-export function withNames(
-  certificate: Omit<Certificate, "names">,
-  readAs: readonly ReadAs[],
-): StoredCertificate {
-  const names = (place: string, logged: string) =>
-    readAs.find((it) => it.place === place && it.logged === logged)?.name;
-  return { ...certificate, names, readAs };
-}
 
 /** The lines of one execution, without their line ends. */
 export function* certificateLines(
   trace: string,
-  { moves, names: _, ...others }: Certificate,
+  { moves, mapping = new Mapping(), ...others }: Certificate,
 ): Iterable<string> {
-  yield JSON.stringify({ format: FORMAT, version: VERSION, trace, ...others });
+  const entries = { mapping: mapping.statedTexts, spellings: [...mapping.known.keys()] };
+  yield JSON.stringify({ format: FORMAT, version: VERSION, trace, ...entries, ...others });
   for (const move of moves) yield JSON.stringify(move);
 }
 
@@ -61,19 +50,32 @@ export async function readCertificates(
         moves.push(value as unknown as Move);
         continue;
       }
-      const { format, version, readAs = [], ...others } = fieldsOf(value);
+      const header = fieldsOf(value);
+      const { format, version } = header;
       if (format !== FORMAT) fail("the line is neither the header of a certificate nor a move");
-      if (version !== VERSION) fail(`this reads only version ${VERSION} of certificates`);
-      if (!Array.isArray(readAs)) fail("readAs is not a list");
+      if (version !== 1 && version !== VERSION)
+        fail(`this reads only versions 1 and ${VERSION} of certificates`);
       moves = [];
-      certificates.push(
-        withNames({ ...(others as unknown as Certificate), moves }, readAs as ReadAs[]),
-      );
+      try {
+        certificates.push({
+          ...(header as unknown as Certificate),
+          mapping: readMapping(header),
+          moves,
+        });
+      } catch (error) {
+        fail(`its names cannot be read: ${errorText(error)}`);
+      }
     }
   }
   if (certificates.length === 0)
     invalid({ file, line: WHOLE_FILE }, "", "it has no certificate", WRITE_IT_AGAIN);
   return certificates;
+}
+
+function readMapping(header: Fields): Mapping {
+  const read = <Item>(name: string) => list(header[name], name) as readonly Item[];
+  if (header.version === 1) return convertTables(read("readAs"), read("translations"));
+  return new Mapping(read("mapping"), read("spellings"));
 }
 
 function parsed(text: string): unknown {

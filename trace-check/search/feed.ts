@@ -37,9 +37,10 @@ export function createKernel(sections: readonly Section[], reading: Reading): Ke
   const headers = sections.map((it) => ({
     file: it.file,
     headerLine: it.header.line,
+    ignored: it.header.ignored,
     header: hasHeader(it) ? fieldsOf(it.header.value) : {},
   }));
-  return new Kernel(headers, reading);
+  return new Kernel(headers, { ...reading, mapping: sections[0]?.mapping });
 }
 
 /** The lines that a certificate must explain. In a file of etcd's raft, that includes the first. */

@@ -8,7 +8,6 @@ import type { ParsedLine, Section } from "../read/files/sections.ts";
 import type { FileLocation } from "../read/files/traces.ts";
 import { obtain } from "../violations/wire/collections.ts";
 import type { CallChecker } from "./calls/checker.ts";
-import { lenientNames } from "./names.ts";
 import type { CallMark, RecordedCall, RecordedStep } from "./safe-raft/spec.ts";
 import type { Message } from "./safe-raft/state.ts";
 
@@ -25,7 +24,7 @@ export function describeStart(
     otherServers: isEtcd ? names : names.slice(cluster.header.servers.length),
     voters: isEtcd ? cluster.header.voters : undefined,
     numbering: indexing.shifts,
-    names: lenientNames,
+
     start: startOf(cluster.spec.start),
   };
 }

@@ -16,6 +16,8 @@ export const SARIF = "report.sarif";
 export interface Inputs {
   readonly job: "check" | "exec" | "maelstrom";
   readonly traces: readonly string[];
+  /** The file for `--mapping`. Empty for none. */
+  readonly mapping: string;
   /** The commands of `fuzz --exec` and `fuzz --maelstrom`. Each is empty if it is not given. */
   readonly exec: string;
   readonly maelstrom: string;
@@ -40,6 +42,7 @@ export function inputsOf(env: NodeJS.ProcessEnv): Inputs {
   return {
     job: maelstrom === "" ? withoutMaelstrom : "maelstrom",
     traces: listed("TRACES", /\r?\n/),
+    mapping: input("MAPPING"),
     exec,
     maelstrom,
     options: listed("OPTIONS", /\s+/),
@@ -59,7 +62,8 @@ export function argumentsOf(inputs: Inputs, sarifFile: string): readonly string[
     ([format, name]) => `--report=${format}=${join(inputs.reports, name)}`,
   );
   const required = inputs.requiresCertificate ? ["--require-certificate"] : [];
-  return [...command, ...required, ...inputs.options, "--format=github", ...reports];
+  const mapping = inputs.mapping === "" ? [] : [`--mapping=${inputs.mapping}`];
+  return [...command, ...mapping, ...required, ...inputs.options, "--format=github", ...reports];
 }
 
 function checkArguments(inputs: Inputs, sarifFile: string): readonly string[] {

@@ -2,7 +2,7 @@
 
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
-import { parseCorrections } from "../../../trace-check/index.ts";
+import { findFaultInEntry } from "../../../trace-check/index.ts";
 import { badInput } from "../command.ts";
 import { parseWords } from "../option-table.ts";
 import {
@@ -15,6 +15,7 @@ import {
 } from "../options.ts";
 import { type FileReport, reportOptions } from "../report-files.ts";
 import { allowOption } from "./allow.ts";
+import { MAPPING_OPTIONS, parseMappingOptions } from "./mapping.ts";
 
 export const FORMATS = [
   "text",
@@ -39,8 +40,13 @@ export const CHECK_OPTIONS = {
   strict: "fail also where a handler trace differs safely from the paper",
   "allow RULE...": `count where RULE is false in a wire trace or a handler trace, and continue. The
     proof then does not cover the verdict. The invariant check always runs`,
-  "read FIELD=PATH...": `say where the messages of a wire trace have a field, or with TYPE=KIND what
-    a type of messages is`,
+  "mapping FILE": `what the names in your traces mean. A name that is neither in FILE nor a known
+    spelling is an error`,
+  "write-mapping FILE": `propose a mapping, and write it to a new FILE. If --mapping names the same
+    file, add what it lacks`,
+  "read FIELD=PATH...": `one entry of a mapping: where a field is, or with TYPE=KIND what a type of
+    messages is`,
+  "canonical FILE": "write the traces to FILE as they were understood, in the format's own names",
   "require-certificate": "exit with 1 if the verdict is UNCERTIFIED",
   "certificate FILE": `write the certificate of each certified trace to FILE. A step trace is its
     own certificate`,
@@ -87,15 +93,15 @@ export function parseCheckArguments(args: readonly string[]) {
   requireNonEmpty("--certificate", values.certificate);
   const from = values.from === undefined ? null : oneOf("--from", values.from, SOURCES);
   const { format, fileReports } = reportOptions(values, FORMATS);
-  const [unsupported] = given(values, ["lint", "resume"]);
+  const [unsupported] = given(values, ["lint", "resume", ...MAPPING_OPTIONS]);
   if (from !== null && unsupported !== undefined) {
     throw badInput(
       `--${unsupported} reads only Lockstep's own formats, but --from names another one: leave one out.`,
     );
   }
   const read = values.read ?? [];
-  const corrections = parseCorrections(read);
-  if (typeof corrections === "string") throw badInput(`--read ${corrections}.`);
+  const fault = read.map(findFaultInEntry).find((it) => it !== null);
+  if (fault !== undefined) throw badInput(`--read ${fault}.`);
   if (values.lint) requireCompatibleWithLint(format, values);
   if (values.resume !== undefined) requireCompatibleWithResume(format, fileReports);
   if (values.certificate !== undefined)
@@ -106,6 +112,7 @@ export function parseCheckArguments(args: readonly string[]) {
     strict: values.strict,
     allow: allowOption(values.allow),
     read,
+    ...parseMappingOptions(values, fileReports),
     /** The other project whose format the traces have. Null for Lockstep's. */
     from,
     /** How many threads check files at once. */
@@ -149,6 +156,7 @@ function requireCompatibleWithLint(
     "strict",
     "allow",
     "read",
+    ...MAPPING_OPTIONS,
   ];
   const [other] = given(values, others);
   if (other === undefined) return;

@@ -37,6 +37,7 @@ import {
 import { certificateWriter } from "./certificate.ts";
 import { engineNamed, styleOf } from "./engine.ts";
 import { checkHistoryFile, HISTORY_OPTION, namesHistory } from "./history.ts";
+import { openMappingWriters } from "./mapping.ts";
 import { minimalWriter } from "./minimal.ts";
 import { explorerReport, openAddress, temporaryReportPath } from "./open.ts";
 import { requireNoOverwriting } from "./overwriting.ts";
@@ -57,7 +58,7 @@ Usage: lockstep check PATH... [OPTIONS]
 
 PATH is a trace, or a folder: then every trace below it (*.ndjson, *.jsonl, *.log, *.gz). The files
 of one execution, one from each server, are joined. docs/handler-traces.md, docs/wire.md and
-spec/TRACE.md have the formats.
+spec/TRACE.md have the formats. docs/mapping.md is for traces in your own names.
 
 Options:
 ${optionsHelp(OPTIONS)}
@@ -66,6 +67,8 @@ Examples:
   lockstep check traces/
   lockstep check node1.ndjson node2.ndjson node3.ndjson
   lockstep check --require-certificate traces/
+  lockstep check --write-mapping raft.mapping traces/
+  lockstep check --mapping raft.mapping traces/
   lockstep check --read leaderCommit=decided --read success=status=ok traces/
   lockstep check --engine both traces/
   lockstep check --minimise --open traces/
@@ -177,11 +180,12 @@ async function checkFiles(
   io: CommandIo,
   reportFiles: ReportFiles,
 ): Promise<ResumedResult> {
-  const { countRules, strict, allow, read, engine } = options;
+  const { countRules, strict, allow, read, mapping, engine } = options;
   const check: CheckOptions = {
     strict,
     allow,
     read,
+    mapping,
     engine: engineNamed(engine, options.workers, io),
     countRules: options.countRules,
     ...(options.from === null ? {} : { from: options.from }),
@@ -192,8 +196,10 @@ async function checkFiles(
   if (options.journal === null) {
     const reportProgress = progressReporter(io, { everySeconds: SECONDS_BETWEEN_PROGRESS });
     const certificates = certificateWriter(options.certificateFile, reportFiles);
+    const writers = openMappingWriters(options, files, reportFiles);
     const result = await checkPaths(options.paths, {
       ...check,
+      ...writers.hooks,
       ...(certificates && { onCertificate: certificates.write }),
       needsEvents: reports.some(({ needsEvents }) => needsEvents),
       onVerdict: (checked) => {
@@ -206,6 +212,7 @@ async function checkFiles(
             `checked ${counted(traces, "trace")} of ${counted(files.length, "file")}, ${counted(events, "event")}`,
         ),
     });
+    for (const line of writers.finish()) io.stderr(`${line}\n`);
     const notes = [...result.notes, ...(certificates?.notesOn(result) ?? [])];
     return { result: { ...result, notes }, pictured: [] };
   }
@@ -217,7 +224,8 @@ async function checkFiles(
       specDigest() +
       (strict ? " strict" : "") +
       allowText(allow.toSorted()) +
-      read.map((text) => ` --read ${text}`).join(""),
+      read.map((text) => ` --read ${text}`).join("") +
+      (mapping ? ` --mapping ${mapping.join(" ")}` : ""),
     engine,
     countRules,
   };

@@ -1,7 +1,8 @@
 /** The options of `lockstep fuzz --maelstrom` and `--labrpc`. */
-import { parseCorrections } from "../../../trace-check/index.ts";
+
 import { FAULTS, type Fault } from "../../fuzz/maelstrom/network.ts";
 import { CAN_PAUSE } from "../../fuzz/maelstrom/node-process.ts";
+import { parseCorrections } from "../../fuzz/maelstrom/reading/names/corrections.ts";
 import { badInput } from "../command.ts";
 import type { OptionValues } from "../option-table.ts";
 import { given, integerOption, oneOf } from "../options.ts";

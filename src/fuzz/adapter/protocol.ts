@@ -125,7 +125,7 @@ export class AdapterError extends Error {
 /** The reverse of `parseJson`, which keeps a large integer exact as a marked string. */
 export function writeExactly(value: unknown): string {
   const text = JSON.stringify(value);
-  return text.includes("\\u0000") ? text.replace(/"\\u0000(-?\d{16,})"/g, "$1") : text;
+  return text.includes("\\u0000") ? text.replace(/"\\u0000#(-?\d{16,})"/g, "$1") : text;
 }
 
 /** In characters: for an explanation or a stack, which need more than one line. */

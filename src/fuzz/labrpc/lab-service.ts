@@ -1,8 +1,8 @@
 /** Makes nodes for Maelstrom of the processes of host.go: calls become messages. */
 
-import type { Body } from "../../../trace-check/index.ts";
 import type { Fault } from "../maelstrom/network.ts";
 import type { Envelope, NodeEvents, RunningNode } from "../maelstrom/nodes.ts";
+import type { Body } from "../maelstrom/reading/names/fields.ts";
 import type { ProgressWatch, Service, ServiceTools } from "../maelstrom/service.ts";
 import { Contract, FIRST_COMMAND } from "./contract.ts";
 import { type HostEvent, TICK_MILLISECONDS } from "./events.ts";

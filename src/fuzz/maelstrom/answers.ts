@@ -1,7 +1,8 @@
 /** What an answer of Maelstrom's workload `lin-kv` means, and how a report describes it. */
-import type { Body } from "../../../trace-check/index.ts";
+
 import { counted } from "../../support/counted.ts";
 import type { HistoryOperation, Impossible } from "../history/linearizability.ts";
+import type { Body } from "./reading/names/fields.ts";
 
 export const OPERATIONS = ["read", "write", "cas"] as const;
 export type OperationType = (typeof OPERATIONS)[number];

@@ -2,13 +2,13 @@
 import { randomInt } from "node:crypto";
 import { mkdirSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
-import type { Corrections } from "../../../trace-check/index.ts";
 import { checkAnswers, checkMessages, type WireVerdict } from "./checkers.ts";
 import type { Fault } from "./network.ts";
 import { startProcess } from "./node-process.ts";
 import type { NodeFault, StartNode } from "./nodes.ts";
 import type { AnswerVerdict } from "./progress.ts";
 import { Dialect } from "./reading/dialect.ts";
+import type { Corrections } from "./reading/names/corrections.ts";
 import { type LoggedLine, type Reading, writeWireTrace } from "./reading/wire-trace.ts";
 import { type RunOptions, type RunOutcome, runNodes } from "./run.ts";
 import {

@@ -1,4 +1,5 @@
 /** Checks the messages and the answers of a run. */
+
 import {
   type CheckResult,
   checkPaths,
@@ -7,7 +8,6 @@ import {
   outlineOf,
   type ReportedFailure,
   runLines,
-  sourceOf,
 } from "../../../trace-check/index.ts";
 import { counted } from "../../support/counted.ts";
 import {
@@ -17,6 +17,7 @@ import {
 } from "../history/linearizability.ts";
 import { explainAnswer } from "./answers.ts";
 import type { AnswerVerdict } from "./progress.ts";
+import { sourceOf } from "./reading/names/corrections.ts";
 import type { Reading } from "./reading/wire-trace.ts";
 
 /** The verdict on a wire trace. */

@@ -1,10 +1,11 @@
 /** The clients of Maelstrom's workload `lin-kv`, and the history of what they saw. */
-import type { Body } from "../../../trace-check/index.ts";
+
 import type { Random } from "../../support/random.ts";
 import { excerpt } from "../adapter/protocol.ts";
 import type { HistoryOperation } from "../history/linearizability.ts";
 import { answerOf, extraFields, malformation, type OperationType } from "./answers.ts";
 import type { Envelope } from "./nodes.ts";
+import type { Body } from "./reading/names/fields.ts";
 
 /** The check of a key costs twice as much with each write whose outcome is unknown. */
 const MAX_OPEN_WRITES = 5;

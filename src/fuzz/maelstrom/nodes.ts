@@ -1,8 +1,8 @@
 /** The nodes of a run: it starts, pauses and restarts them, and checks what they write. */
 
-import type { Body } from "../../../trace-check/index.ts";
 import { isObject } from "../../support/unknown.ts";
 import { excerpt } from "../adapter/protocol.ts";
+import type { Body } from "./reading/names/fields.ts";
 import type { Timers } from "./timers.ts";
 
 /** A process, or a mock of one. */

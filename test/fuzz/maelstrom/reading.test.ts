@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { readingLines } from "../../../src/cli/fuzz/maelstrom-reading.ts";
 import { checkMessages } from "../../../src/fuzz/maelstrom/checkers.ts";
+import { parseCorrections } from "../../../src/fuzz/maelstrom/reading/names/corrections.ts";
 import { type LoggedLine, writeWireTrace } from "../../../src/fuzz/maelstrom/reading/wire-trace.ts";
 import { LinesFile } from "../../../src/fuzz/maelstrom/run-folder.ts";
-import { parseCorrections } from "../../../trace-check/index.ts";
 import { dialectOf, type Json } from "./virtual.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "lockstep-maelstrom-"));

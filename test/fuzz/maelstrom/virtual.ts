@@ -4,12 +4,12 @@ import * as raft from "../../../src/core/index.ts";
 import { FAULTS } from "../../../src/fuzz/maelstrom/network.ts";
 import type { StartNode } from "../../../src/fuzz/maelstrom/nodes.ts";
 import { Dialect } from "../../../src/fuzz/maelstrom/reading/dialect.ts";
+import { parseCorrections } from "../../../src/fuzz/maelstrom/reading/names/corrections.ts";
 import { type LoggedLine, writeWireTrace } from "../../../src/fuzz/maelstrom/reading/wire-trace.ts";
 import { type RunOptions, runNodes } from "../../../src/fuzz/maelstrom/run.ts";
 import type { Clock } from "../../../src/fuzz/maelstrom/timers.ts";
 import { EventQueue } from "../../../src/fuzz/sim/event-queue.ts";
 import { Random } from "../../../src/support/random.ts";
-import { parseCorrections } from "../../../trace-check/index.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: a mock takes any JSON
 export type Json = any;

@@ -174,7 +174,7 @@ test.each([
   const text = lines.map((line) => JSON.stringify(line)).join("\n");
   expect(verdictOf(await reportOn(text))).toBe("passes");
   expect((await reportOn(text)).notes).toEqual([
-    "a: ignored, because the check does not know them: pre-votes",
+    "a: ignored, because they claim nothing: pre-votes",
   ]);
 });
 

@@ -75,7 +75,7 @@ test.each([
 ])("the report names %s as ignored", async (name, calls, header) => {
   const { passed, notes } = await reportOn([...elected, ...calls], header);
   expect(passed).toBe(true);
-  expect(notes.join("\n")).toContain(`does not know them: ${name}`);
+  expect(notes.join("\n")).toMatch(new RegExp(`ignored, because .*: ${name}`));
 });
 
 test("a header is spelled like any line", async () => {
@@ -100,7 +100,7 @@ test("a term alone is compared, unless the rest has unknown names", async () => 
   });
   expect(verdictOf(await reportOn([inTerm(1)]))).toBe("passes");
   expect(verdictOf(await reportOn([inTerm(2), inTerm(1)]))).toBe("TermGrows");
-  expect(verdictOf(await reportOn([inTerm(1, { wal: [] })]))).toContain("nothing in it can be");
+  expect(verdictOf(await reportOn([inTerm(1, { disk: [] })]))).toContain("nothing in it can be");
 });
 
 test("the summary counts failures by rule", async () => {

@@ -32,7 +32,11 @@ describe("a message whose name is not known", () => {
   test.each(["ReadIndexResponse", "TimeoutNowResponse", "ClientAppendResponse", "Response", ""])(
     "acknowledges nothing as %j",
     async (type) => {
-      expect(verdictOf(await reportOn(renamed(type)))).toBe("IsMajority");
+      expect(verdictOf(await reportOn(renamed(type)))).toMatch(
+        /^IsMajority$|=AppendEntriesResponse/,
+      );
+      const read = [`${type || "%"}=ignore`];
+      expect(verdictOf(await reportOn(renamed(type), {}, { read }))).toBe("IsMajority");
     },
   );
 
@@ -70,9 +74,9 @@ describe("a Raft that pulls its entries", () => {
   };
 
   test("gets advice on how to log its Fetch", async () => {
-    const { passed, notes } = await checkTraces(path("pull-replication"));
+    const { passed, malformed } = await checkTraces(path("pull-replication"));
     expect(passed).toBe(false);
-    expect(notes.join()).toMatch(/Fetch does, log it as AppendEntriesResponse/);
+    expect(malformed[0]?.message).toMatch(/Fetch does, log it as AppendEntriesResponse/);
   });
 
   test("passes when it is logged so", async () => {

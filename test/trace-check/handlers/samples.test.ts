@@ -53,7 +53,7 @@ const FAILURES: Readonly<Record<string, string>> = {
 };
 
 const MALFORMED: Readonly<Record<string, RegExp>> = {
-  "other-names": /nothing in it can be compared/,
+  "other-names": /would break IsMajority/,
   "split-brain": /the same servers/,
   "huge-lastLogIndex": /:5: .* more than 100,000 entries/,
 };

@@ -2,10 +2,12 @@
  * The invariant check without the conformance check, so that a test needs no election and no
  * messages.
  */
+
 import { readHandlerHeader } from "../../../trace-check/read/handlers/call.ts";
 import { Indexing } from "../../../trace-check/read/handlers/indexing.ts";
 import { CallReader } from "../../../trace-check/read/handlers/read-call.ts";
 import { Undecided } from "../../../trace-check/read/handlers/undecided.ts";
+import { CanonicalLines } from "../../../trace-check/read/mapping/canonical.ts";
 import { InvariantChecker } from "../../../trace-check/violations/invariants/checker.ts";
 import { HEADER } from "../handlers/lines.ts";
 
@@ -22,8 +24,10 @@ export function invariantChecker({ header: fields = {}, isInTimeOrder = true }: 
   const undecided = new Undecided();
   const checker = new InvariantChecker(header, counting, undecided);
   let line = 1;
+  const lines = new CanonicalLines({ file: "calls", header: { value: HEADER, line } });
   const take = (call: object) =>
-    checker.take(reader.read(call, ++line), isInTimeOrder)?.property ?? null;
+    checker.take(reader.read(lines.read({ value: call, line: ++line }).value, line), isInTimeOrder)
+      ?.property ?? null;
   return { checker, take, undecided };
 }
 

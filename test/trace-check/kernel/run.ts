@@ -1,7 +1,9 @@
 /** Writes a small trace and its certificate side by side. It checks nothing. */
+
 import { ACTIONS } from "../../../trace-check/kernel/actions.ts";
 import type { Certificate, Matches, Move, Start } from "../../../trace-check/kernel/certificate.ts";
 import type { Fields } from "../../../trace-check/kernel/json.ts";
+import { convertTables } from "../../../trace-check/read/mapping/released.ts";
 
 /** A file of a trace, as it is stored. */
 export interface TraceFile {
@@ -82,7 +84,12 @@ export class Run {
   }
 
   get certificate(): Certificate {
-    const plain = { isWire: false, otherServers: [], numbering: FROM_ONE, names: () => undefined };
+    const plain = {
+      isWire: false,
+      otherServers: [],
+      numbering: FROM_ONE,
+      mapping: convertTables([], []),
+    };
     return { ...plain, start: NEW_SERVERS, moves: this.moves, ...this.#certificate };
   }
 

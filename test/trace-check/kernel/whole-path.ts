@@ -1,17 +1,19 @@
 /** The way from a file to its verdict, in the real source or in a changed copy. */
+
 import * as calls from "../../../trace-check/calls.ts";
 import * as executions from "../../../trace-check/executions.ts";
 import type { Section } from "../../../trace-check/read/files/sections.ts";
+import * as canonical from "../../../trace-check/read/mapping/canonical.ts";
 import type { Certification } from "../../../trace-check/search/feed.ts";
 import * as wire from "../../../trace-check/wire.ts";
 import { changedCopy, type Edit, withChanges, withEdits } from "./changed-copy.ts";
 import { type Trace, traceOf } from "./traces.ts";
 
-export type Checker = typeof calls & typeof executions & typeof wire;
+export type Checker = typeof calls & typeof executions & typeof wire & typeof canonical;
 
-export const REAL: Checker = { ...calls, ...executions, ...wire };
+export const REAL: Checker = { ...calls, ...executions, ...wire, ...canonical };
 
-const MODULES = ["calls", "executions", "wire"];
+const MODULES = ["calls", "executions", "wire", "read/mapping/canonical"];
 
 /** Checks a trace while some edits are switched on. */
 export type ChangedCheck = (trace: Trace, edits: readonly Edit[]) => Promise<Outcome>;
@@ -58,7 +60,8 @@ export async function outcomeOf(checker: Checker, { files, from }: Trace): Promi
 }
 
 /** Null if a rule is broken. */
-async function certificationOf(checker: Checker, sections: Section[], from: Trace["from"]) {
+async function certificationOf(checker: Checker, logged: Section[], from: Trace["from"]) {
+  const sections = from ? logged : await checker.mapSections(logged);
   if (checker.formatOf(sections, { from }) === "wire") {
     const { checked, certify } = await checker.checkWire(sections, {});
     return checked?.explanation ? null : await certify();

@@ -182,8 +182,8 @@ test.each(CASES)("%s", async (_, run, outcome) => {
 test("a string that looks like a large integer is not taken for it", async () => {
   const text = followed(committed("S"), at(2, "c1", "N")).map((line) => JSON.stringify(line));
   const digits = "12345678901234567890";
-  const lines = [text.join("\n").replaceAll('"S"', `"\\u0000${digits}"`).replace('"N"', digits)];
-  expect(await outcomeOf({ lines })).toBe("uncertified");
+  const lines = [text.join("\n").replaceAll('"S"', `"\\u0000#${digits}"`).replace('"N"', digits)];
+  expect(await outcomeOf({ lines })).toBe("applied");
 });
 
 test("a server that never showed an entry does not count as keeping it", async () => {

@@ -19,10 +19,7 @@ test("applied commands may be numbered without the empty entries", async () => {
 
 test("all missing fields are named at once, with a command that certifies the trace", async () => {
   const text = await textOf("other-field-names");
-  expect(text).toContain("RequestVoteResponse lacks voteGranted, and has the unknown agreed");
-  expect(text).toContain("lacks leaderCommit, and has the unknown decidedUpTo");
-  expect(text).toContain("lacks success, and has the unknown outcome");
-  expect(text).toMatch(/\. If these guesses are right, run: lockstep check .*\.ndjson\n/);
+  expect(text).toMatch(/voteGranted=agreed.*leaderCommit=decidedUpTo.*success=outcome/);
   expect(text).toMatch(/NO VERDICT: 1 input cannot be checked\n$/);
   const read = optionsIn(text, "read");
   expect((await checkTraces(fileOf("other-field-names"), { read })).certified).toBe(true);

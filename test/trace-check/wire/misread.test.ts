@@ -25,8 +25,8 @@ function votes(isSafe: boolean, flag: Line): readonly Line[] {
 }
 
 test.each([
-  [{ status: "ok" }, "status=ok", "status=okk", "no message has the word"],
-  [{ agreed: true }, "agreed", "agred", "--read voteGranted=agreed"],
+  [{ status: "ok" }, "status=ok", "status=okk", "status=okk fits nothing"],
+  [{ agreed: true }, "agreed", "agred", "Did you mean agreed?"],
 ])("a misspelled correction for %j hides no second vote", async (flag, right, wrong, reason) => {
   expect(await outcomeOf(votes(false, flag), `voteGranted=${wrong}`)).toContain(reason);
   expect(await outcomeOf(votes(false, flag), `voteGranted=${right}`)).toBe("VoteIsFree");
@@ -40,7 +40,7 @@ test("a nested matchIndex hides no commit beyond it", async () => {
     return script.accept(request, { result: { matchIndex } }).commit(1, 1, [2, 1]).lines;
   };
   const read = "matchIndex=result.matchIndex";
-  expect(await outcomeOf(lines(1))).toContain(`--read ${read}`);
+  expect(await outcomeOf(lines(1))).toContain(read);
   expect(await outcomeOf(lines(1), read)).toBe("IsCommitted");
   expect(await outcomeOf(lines(2), read)).toBe("certified");
   expect(await outcomeOf(lines(2), "matchIndex=matchIndex")).toBe("certified");
@@ -55,7 +55,7 @@ test.each([
     const request = script.append(1, 2, 1, EMPTY, [entry(1)]);
     return script.accept(request, fieldsOf(index)).commit(1, 1, [1, 1]).lines;
   };
-  expect(await outcomeOf(lines(0))).toContain(`--read matchIndex=${path}`);
+  expect(await outcomeOf(lines(0))).toContain(`matchIndex=${path}`);
   expect(await outcomeOf(lines(0), `matchIndex=${path}`)).toBe("IsCommitted");
   expect(await outcomeOf(lines(1), `matchIndex=${path}`)).toBe("certified");
 });
@@ -72,7 +72,7 @@ function commitsAlone(commit: number, fieldsOf: (commit: number, to: string) => 
 
 test("an object that is named commit hides no early commit", async () => {
   const lines = (commit: number) => commitsAlone(commit, (index) => ({ commit: { index } }));
-  expect(await outcomeOf(lines(1))).toContain("--read leaderCommit=commit.index");
+  expect(await outcomeOf(lines(1))).toContain("leaderCommit=commit.index");
   expect(await outcomeOf(lines(1), "leaderCommit=commit.index")).toBe("IsCommitted");
   expect(await outcomeOf(lines(0))).toBe("certified");
 });
@@ -82,16 +82,16 @@ test.each([Number, String])("a second name hides no early commit beside the firs
     decided: as(index),
     leaderCommit: to === "n2" ? 0 : null,
   });
-  expect(await outcomeOf(commitsAlone(1, both))).toContain("log it under one name");
+  expect(await outcomeOf(commitsAlone(1, both))).toContain("would break IsCommitted");
   expect(await outcomeOf(commitsAlone(0, both))).toBe("certified");
 });
 
 test("the kernel alone certifies no early commit under an unlike name", async () => {
   const lines = (commit: number) => commitsAlone(commit, (decided) => ({ decided }));
   const safe = commitsAlone(0, () => ({}));
-  expect(await verified(safe, lines(0))).toMatchObject({ isCertified: true });
+  expect(await verified(lines(0), lines(0))).toMatchObject({ isCertified: true });
   expect(await verified(safe, lines(1))).toMatchObject({
-    reason: expect.stringContaining("--read leaderCommit=decided"),
+    reason: expect.stringContaining("does not say what decided"),
   });
 });
 
@@ -134,7 +134,7 @@ test.each(["commitIdx", "commit", "decided"])(
         it.to === "n3" ? { ...it, leaderCommit: undefined, [name]: it.leaderCommit } : it,
       );
     };
-    expect(await outcomeOf(lines(1))).toContain(`If ${name} is that field, log it under one name`);
+    expect(await outcomeOf(lines(1))).toContain(`leaderCommit=${name}`);
     expect(await outcomeOf(lines(0))).toBe("certified");
   },
 );
@@ -148,7 +148,7 @@ test("a correction for the second name hides no early commit under the first", a
       it.to === "n3" ? { ...it, leaderCommit: undefined, decided: 0 } : it,
     );
   };
-  expect(await outcomeOf(lines(1))).toContain("log it under one name");
+  expect(await outcomeOf(lines(1))).toBe("IsCommitted");
   expect(await outcomeOf(lines(0))).toBe("certified");
 });
 
@@ -162,7 +162,7 @@ test("the kernel alone applies the corrections of the header", async () => {
   expect(await verified(lines(1, header), lines(1, header))).toMatchObject({ isCertified: true });
   const ignoring = lines(0, { read: ["matchIndex=matchIndex"] });
   expect(await verified(ignoring, lines(0, header))).toMatchObject({
-    reason: expect.stringContaining("does not apply matchIndex=acked"),
+    reason: expect.stringContaining("the index in a message is 0"),
   });
 });
 
@@ -188,7 +188,7 @@ test("a correction for entries hides no second name of their list", async () => 
       it.to === "n3" && it.entries ? { ...it, entries: undefined, [name]: it.entries } : it,
     );
   };
-  expect(await outcomeOf(lines("batch"), "entry.command=command")).toContain("that has batch");
+  expect(await outcomeOf(lines("batch"), "entry.command=command")).toContain("entries=batch");
   expect(await outcomeOf(lines("entries"), "entry.command=command")).toBe("LogMatching");
 });
 

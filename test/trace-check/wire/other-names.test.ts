@@ -111,7 +111,7 @@ test.each<[string, Rewrite, string[]?]>([
       uncertified: [],
       certified: true,
     });
-    expect(report.notes.join()).toContain("read with");
+    expect(report.readAs).not.toEqual([]);
     expect((await checkTraces(filesOf(lines), { read })).certified).toBe(true);
     const inHeader = [{ ...lines[0], read }, ...lines.slice(1)];
     expect(await checkTraces({ lines: inHeader })).toMatchObject({
@@ -119,8 +119,10 @@ test.each<[string, Rewrite, string[]?]>([
       certified: true,
     });
     const twin = { lines: rewritten(run(false), rewrite) };
-    for (const each of [given, read])
-      expect(verdictOf(await checkTraces(twin, { read: each }))).toBe("IsCommitted");
+    expect(verdictOf(await checkTraces(twin, { read }))).toBe("IsCommitted");
+    expect(verdictOf(await checkTraces(twin, { read: given }))).toMatch(
+      given.length > 0 ? /^IsCommitted$/ : /would break IsCommitted/,
+    );
   },
 );
 
@@ -139,7 +141,8 @@ test("a request may name its sender as the paper does, beside the end that its l
       received: received && { ...received, to: undefined, LeaderId: receivedAs(received.from) },
     }));
   expect((await checkTraces({ lines: asInPaper((from) => from) })).certified).toBe(true);
-  expect((await checkTraces({ lines: asInPaper(() => "n3") })).certified).toBe(false);
+  const { unread } = await checkTraces({ lines: asInPaper(() => "n3") });
+  expect(unread.map(({ kind }) => kind)).toContain("the field LeaderId of the message");
 });
 
 test("a type can be ignored, and a flag can mark a pre-vote", async () => {
@@ -151,30 +154,31 @@ test("a type can be ignored, and a flag can mark a pre-vote", async () => {
         ? { ...it, type: "Polled" }
         : it;
   const lines = rewritten(script.lines, asPoll);
-  expect(verdictOf(await checkTraces({ lines }))).toBe("VoteIsFree");
+  expect(verdictOf(await checkTraces({ lines }))).toContain("--read Poll:preVote=dry");
+  expect(verdictOf(await checkTraces({ lines }, { read: ["preVote=false"] }))).toBe("VoteIsFree");
   for (const read of [["preVote=dry"], ["Poll=ignore", "Polled=ignore"]])
     expect((await checkTraces({ lines }, { read: await confirmed(lines, read) })).certified).toBe(
       true,
     );
 });
 
-test("only the header can give a name of the format another meaning in a certificate", async () => {
+test("an option or the header can give a name of the format another meaning", async () => {
   const read = ["leaderCommit=leaderCommit-1"];
   const [header, ...lines] = rewritten(run(true), (it) => ({
     ...it,
     leaderCommit: it.leaderCommit + 1 || undefined,
   }));
-  const { uncertified } = await checkTraces({ lines: [header as Line, ...lines] }, { read });
-  expect(uncertified[0]?.reason).toContain('the header needs it in "read"');
+  expect((await checkTraces({ lines: [header as Line, ...lines] }, { read })).certified).toBe(true);
   expect((await checkTraces({ lines: [{ ...header, read }, ...lines] })).certified).toBe(true);
 });
 
 test("a pass names a field that may be there under another name, and a correction that fits nothing", async () => {
   const script = new Script().elect(1, "2", 1).copy(1, "2", 1, EMPTY, [entry(1)]);
   const lines = rewritten(script.lines, renamed({ leaderCommit: "decided" }));
-  expect((await checkTraces({ lines })).notes[0]).toContain("--read leaderCommit=decided");
-  const { notes } = await checkTraces({ lines }, { read: ["leaderCommit=decidd"] });
-  expect(notes.join()).toContain("leaderCommit=decidd fits no message");
+  expect((await checkTraces({ lines })).notes[0]).toContain("leaderCommit=decided");
+  expect(verdictOf(await checkTraces({ lines }, { read: ["leaderCommit=decidd"] }))).toContain(
+    "leaderCommit=decidd fits nothing in the trace. Did you mean decided?",
+  );
   await expect(checkTraces({ lines }, { read: ["leaderComit=x"] })).rejects.toThrow("leaderCommit");
 });
 
@@ -182,7 +186,7 @@ test("a failure has the program's own names", async () => {
   const script = new Script().elect(1, "2", 1).copy(1, "2", 1, EMPTY, [entry(1)]);
   script.copy(1, "3", 1, [1, 1], [entry(1)]);
   const lines = rewritten(script.lines, renamed({ ...LAB_NAMES, success: "Success" }));
-  const [failure] = (await checkTraces({ lines })).divergences;
+  const [failure] = (await checkTraces({ lines }, { read: await confirmed(lines) })).divergences;
   expect(failure?.instead).toBe(
     "It rejects the request unless its entry at PreLogIdx has the term PreLogTerm.",
   );
@@ -224,21 +228,11 @@ test("the kernel alone reads a trace by its stored table, and lists that table",
   expect(await verified(lines, lines)).toMatchObject({
     isCertified: true,
     readAs: expect.arrayContaining([
-      { place: "field", logged: "ok of RequestVoteResponse", name: "voteGranted" },
+      { place: "message", logged: "ok of Nod after RequestVoteRequest", name: "voteGranted" },
     ]),
   });
   const rejecting = rewritten(lines, (it) => (it.ok ? { ...it, ok: false } : it));
   expect(await verified(lines, rejecting)).toMatchObject({ isCertified: false });
-});
-
-test.each([
-  { type: "AppendEntriesResponse", fields: { success: "true" } },
-  { type: "ignore", fields: {} },
-])("a table cannot hide what the format's names say: %j", async (row) => {
-  const translations = [{ shape: "AppendEntriesResponse {from,id,success,term,to,type}", ...row }];
-  expect(await verified(run(true), run(true), (it) => ({ ...it, translations }))).toMatchObject({
-    reason: expect.stringContaining("changes the meaning of a name of the format"),
-  });
 });
 
 test("a certificate cannot leave a command uncounted, even behind a snapshot", async () => {

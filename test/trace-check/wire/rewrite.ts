@@ -10,12 +10,16 @@ export const rewritten = (lines: readonly Line[], rewrite: Rewrite): Line[] =>
     /^(sent|received)$/.test(key) ? rewrite(it) : it,
   );
 
-/** These corrections, or those of the command that an uncertified pass proposes. */
+/** These entries, or those of the command that the report proposes. */
 export async function confirmed(lines: readonly Line[], read: string[] = []): Promise<string[]> {
-  const { uncertified } = await checkTraces({ lines }, { read });
-  const command = uncertified[0]?.reason.split("run: lockstep check")[1];
+  const { uncertified, malformed } = await checkTraces({ lines }, { read });
+  const command = (uncertified[0]?.reason ?? malformed[0]?.message)?.split(
+    "run: lockstep check",
+  )[1];
   if (command === undefined) return read;
-  return [...command.matchAll(/--read '?([^' ]+)/g)].map(([, text]) => text as string);
+  return [...command.matchAll(/--read (?:'([^']+)'|(\S+))/g)].map(
+    ([, quoted, word]) => `${quoted ?? word}`,
+  );
 }
 
 /** The kernel's verdict on other lines, with a changed copy of this trace's certificate. */

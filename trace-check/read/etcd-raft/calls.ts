@@ -3,7 +3,10 @@
  * a message has the state before it, so the message goes to the server's next line. The tracer says
  * how many entries a message or a log has, and not which.
  */
+
 import { FormatError } from "../../../src/trace/error.ts";
+import { ETCD_MAPPING, isTraced } from "../../kernel/etcd-mapping.ts";
+import { Interpreter } from "../../kernel/interpreter.ts";
 import type { Call, LoggedEntry, LoggedMessage, LoggedState } from "../handlers/call.ts";
 import { configurationAfter } from "./configuration.ts";
 import type { Incarnation } from "./crashes.ts";
@@ -150,47 +153,21 @@ function appendedEntries(event: EtcdEvent, { announced, lastIndex }: Pending): L
   return entries.length === added ? { from: lastIndex + 1, entries } : undefined;
 }
 
-/** Converts each message type of etcd's raft to the type and fields of the paper. */
-const MESSAGES: Readonly<
-  Record<string, (message: EtcdMessage) => Omit<LoggedMessage, "from" | "to" | "term">>
-> = {
-  MsgVote: (message) => ({
-    type: "RequestVoteRequest",
-    lastLogIndex: message.index,
-    lastLogTerm: message.logTerm,
-  }),
-  MsgVoteResp: (message) => ({ type: "RequestVoteResponse", voteGranted: !message.reject }),
-  MsgApp: (message) => ({
-    type: "AppendEntriesRequest",
-    prevLogIndex: message.index,
-    prevLogTerm: message.logTerm,
-    entries: new Array(message.entries).fill(UNKNOWN),
-    leaderCommit: message.commit,
-  }),
-  MsgHeartbeat: (message) => ({
-    type: "AppendEntriesRequest",
-    entries: [],
-    leaderCommit: message.commit,
-  }),
-  MsgSnap: (message) => ({ type: "InstallSnapshotRequest", lastIncludedIndex: message.entries }),
-  MsgAppResp: replyOf,
-  MsgHeartbeatResp: replyOf,
-};
-
-function replyOf({ reject, index }: EtcdMessage) {
-  const matchIndex = reject ? undefined : index;
-  return { type: "AppendEntriesResponse", success: !reject, matchIndex } as const;
-}
-
 /**
  * A message of etcd's raft in the terms of the paper.
  *
  * @throws FormatError for a type that it does not trace
  */
 function messageOf(message: EtcdMessage): LoggedMessage {
-  const { type, from, to, term } = message;
-  const own = Object.hasOwn(MESSAGES, type) ? MESSAGES[type]?.(message) : undefined;
-  if (own !== undefined) return Object.assign({ type: own.type, from, to, term }, own);
-  const problem = `the tracer of etcd's raft writes no ${type}`;
-  throw new FormatError("event.msg.type", problem, "Log its events unchanged");
+  if (!isTraced(message.type)) {
+    const problem = `the tracer of etcd's raft writes no ${message.type}`;
+    throw new FormatError("event.msg.type", problem, "Log its events unchanged");
+  }
+  const { entries = 0, ...own }: Record<string, unknown> = new Interpreter(
+    ETCD_MAPPING,
+    false,
+  ).readMessage(message, "from");
+  if (own.type === "AppendEntriesRequest") own.entries = new Array(entries).fill(UNKNOWN);
+  if (own.success === false) own.matchIndex = undefined;
+  return own as unknown as LoggedMessage;
 }

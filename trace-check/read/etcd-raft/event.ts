@@ -1,19 +1,14 @@
 /**
  * The lines that etcd-io/raft writes when it is built with the tag `with_tla` (its state_trace.go).
  */
+
 import { withCommas } from "../../../src/support/counted.ts";
 import { FormatError } from "../../../src/trace/error.ts";
 import { asObject } from "../../../src/trace/shape.ts";
+import { ETCD_MAPPING } from "../../kernel/etcd-mapping.ts";
 import { fieldsOf } from "../files/fields.ts";
 import { MAX_UNLOGGED_ENTRIES } from "../handlers/call.ts";
-import {
-  inField,
-  integer,
-  listOf,
-  readOptional,
-  roleOfCall,
-  serverName,
-} from "../lenient/values.ts";
+import { inField, integer, listOf, readOptional, readRole, serverName } from "../lenient/values.ts";
 
 /** One line, with the state of its server at that moment: before a step, or in the middle of it. */
 export type EtcdEvent = NonNullable<ReturnType<typeof readEtcdEvent>>;
@@ -41,7 +36,7 @@ export function readEtcdEvent(value: unknown, line: number) {
     // In etcd's raft, the id 0 stands for no server.
     vote: vote === "0" || vote === 0 ? null : serverName(vote),
     commit: integer(commit, "state.commit"),
-    role: inField("role", () => roleOfCall(role)),
+    role: inField("role", () => readRole(ETCD_MAPPING.findRole(String(role)) ?? role)),
     lastIndex: integer(log, "log"),
     message: readOptional(msg, "msg", readMessage) ?? null,
     changes: listOf(change.changes, "the changes", (each) => {

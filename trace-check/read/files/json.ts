@@ -1,17 +1,9 @@
 /** Parses JSON without loss: large integers stay exact, and a duplicate key is rejected. */
-import { countKeys, duplicateKey } from "../../../src/trace/duplicate-keys.ts";
+
+import { duplicateKey } from "../../../src/trace/duplicate-keys.ts";
 import { FormatError } from "../../../src/trace/error.ts";
+import { EXACT_NUMBER, MAX_JSON_DEPTH, parseLine } from "../../kernel/json.ts";
 
-/**
- * The deepest nesting of arrays and objects in a line.
- * @limit traces
- */
-export const MAX_JSON_DEPTH = 100;
-
-/** An integer that a double cannot hold becomes a string of this character and its digits. */
-const MARK = "\0";
-
-const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 const LARGE_INTEGER = /^-?\d{16,}$/;
 
 const SHORT_STRING = 20;
@@ -19,39 +11,27 @@ const [SPACE, QUOTE, BACKSLASH, TILDE] = [0x20, 0x22, 0x5c, 0x7e];
 
 /** The value of a JSON text; undefined if it is not JSON. Throws a FormatError. */
 export function parseJson(text: string): unknown {
-  let value: unknown;
+  return parseAndCount(text, false)?.value;
+}
+
+/** The kernel's `parseLine`, with errors that say what to do. @throws FormatError */
+export function parseAndCount(text: string, isExact: boolean) {
   try {
-    value = JSON.parse(text);
+    return parseLine(text, isExact);
   } catch {
-    return undefined;
-  }
-  const found = { keys: 0, hasLargeNumber: false };
-  inspect(value, found);
-  // JSON.parse keeps only the last of two equal keys. The text then has more keys than the value.
-  const duplicate = found.keys === countKeys(text) ? null : duplicateKey(text);
-  if (duplicate !== null)
+    const duplicate = duplicateKey(text);
+    if (duplicate === null) throw tooDeep();
     throw new FormatError(duplicate, "the field is there twice", "Write it once");
-  return found.hasLargeNumber ? withLargeIntegers(text) : value;
+  }
 }
 
-/**
- * Parses a text again, with each integer that a double cannot hold as a string that begins with
- * MARK.
- */
-function withLargeIntegers(text: string): unknown {
-  return JSON.parse(
-    text.replace(STRING_OR_NUMBER, (token) =>
-      LARGE_INTEGER.test(token) && !Number.isSafeInteger(Number(token))
-        ? JSON.stringify(MARK + token)
-        : token,
-    ),
-  );
-}
-
-/** The digits of a large integer that `parseJson` has read; null for any other value. */
+/** The digits of a number that a double cannot hold; null for any other value. */
 export function largeInteger(value: unknown): string | null {
-  if (typeof value !== "string" || value[0] !== MARK) return null;
-  return LARGE_INTEGER.test(value.slice(1)) ? value.slice(1) : null;
+  if (typeof value !== "string" || !value.startsWith(EXACT_NUMBER)) return null;
+  const digits = value.slice(EXACT_NUMBER.length);
+  // Two encoders may round a fraction differently. That costs the certificate, and fails no rule.
+  if (LARGE_INTEGER.test(digits)) return digits;
+  return Number.isNaN(Number(digits)) ? null : JSON.stringify(Number(digits));
 }
 
 /** JSON with sorted keys, so that equal values have the same text. */
@@ -78,35 +58,6 @@ function quoted(text: string): string {
     if (!isUnescapedAscii) return JSON.stringify(text);
   }
   return `"${text}"`;
-}
-
-/** What `inspect` finds in a parsed value. */
-interface Inspection {
-  keys: number;
-  hasLargeNumber: boolean;
-}
-
-/**
- * Counts the keys of a value, and looks for numbers that parsing may have changed.
- *
- * @throws FormatError
- */
-function inspect(value: unknown, found: Inspection, depth = 0): void {
-  if (typeof value === "number" && Math.abs(value) > Number.MAX_SAFE_INTEGER)
-    found.hasLargeNumber = true;
-  if (typeof value !== "object" || value === null) return;
-  if (depth >= MAX_JSON_DEPTH) throw tooDeep();
-  if (Array.isArray(value)) {
-    for (let position = 0; position < value.length; position++)
-      inspect(value[position], found, depth + 1);
-    return;
-  }
-  for (const key in value) {
-    // `parseJson` compares this count with that of the text, to find a duplicate key.
-    found.keys++;
-    const field = (value as Record<string, unknown>)[key];
-    if (typeof field !== "string") inspect(field, found, depth + 1);
-  }
 }
 
 function tooDeep(): FormatError {

@@ -1,19 +1,18 @@
 /** Splits the JSON values of a file into sections. Each header begins a section. */
+
 import { counted } from "../../../src/support/counted.ts";
 import { TraceFormatError } from "../../../src/trace/error.ts";
 import { emptyFile, parseLine } from "../../../src/trace/parser.ts";
+import type { ParsedLine } from "../../kernel/lines.ts";
+import type { Mapping } from "../../kernel/mapping.ts";
 import { rereadable } from "./bytes.ts";
 import { fieldsOf } from "./fields.ts";
-import { canonicalJson, parseJson } from "./json.ts";
+import { canonicalJson, parseAndCount } from "./json.ts";
 import { linesOf, type TextLine } from "./lines.ts";
 import type { Source } from "./source.ts";
 import { atLine, HEADER_LINE } from "./traces.ts";
 
-/** A JSON value, and its line from 1. */
-export interface ParsedLine {
-  readonly value: unknown;
-  readonly line: number;
-}
+export type { ParsedLine };
 
 /** Gets the error of a malformed line. Reading then continues with the next line. */
 export type OnLineError = (error: TraceFormatError) => void;
@@ -32,6 +31,8 @@ export interface Section {
   readonly mayHaveGroups: boolean;
   /** Whether a line of the file may have a read of a client. */
   readonly mayHaveReads: boolean;
+  /** If it is there, the header and the values are canonical. */
+  readonly mapping?: Mapping;
   /** Notices about how the file was saved. Reading adds more. */
   readonly notices: Set<string>;
   /** The lines after the header, in batches. @throws TraceFormatError */
@@ -71,7 +72,7 @@ export async function firstValueOf(source: Source): Promise<unknown> {
   try {
     for await (const lines of linesOf(source)) {
       for (const { text, line } of lines) {
-        const value = objectIn(text);
+        const value = objectIn(text, true)?.value;
         if (value !== undefined || line > MAX_BANNER_LINES) return value;
       }
     }
@@ -123,7 +124,9 @@ export async function sectionsOf(input: Source): Promise<readonly Section[]> {
     const own = position === 0 ? notices : new Set<string>();
     const name = position === 0 ? file : `${file}:${header.line}`;
     const lines = () => between(header.line, begun[position + 1]?.header.line);
-    const read = (onError?: OnLineError) => valuesIn(lines(), kind, own, onError);
+    // Only the kernel compares fractions as they are written, and it gets no step trace.
+    const isExact = fieldsOf(header.value).format !== "lockstep-raft-trace";
+    const read = (onError?: OnLineError) => valuesIn(lines(), kind, own, isExact, onError);
     const found = { header, initial, mayHaveGroups, mayHaveReads };
     return { file, source, name, ...found, notices: own, lines, read };
   });
@@ -165,7 +168,8 @@ class HeaderFinder {
   #parse(each: TextLine): void {
     const { text, line } = each;
     const last = this.begun.at(-1);
-    const value = atLine(this.#file, line, () => objectIn(text));
+    const { value, values } =
+      atLine(this.#file, line, () => objectIn(text, !text.includes("lockstep-raft-trace"))) ?? {};
     const { execution } = fieldsOf(value);
     // A server that restarts may write its header again: its execution continues.
     const isRepeated =
@@ -173,12 +177,12 @@ class HeaderFinder {
     // Plain text before the first header is a banner. A line that begins with "{" is broken JSON.
     // After that header, `valuesIn` reports the lines that are not JSON.
     if (last === undefined) {
-      if (value !== undefined) this.begun.push({ header: { value, line }, initial: [] });
+      if (value !== undefined) this.begun.push({ header: { value, line, values }, initial: [] });
       else if (text.startsWith("{")) invalidText(this.#file, each);
       else if (++this.banner > MAX_BANNER_LINES) invalidText(this.#file, this.first ?? each);
-    } else if (isInitial(value)) last.initial.push({ value, line });
+    } else if (isInitial(value)) last.initial.push({ value, line, values });
     else if (isHeader(value) && !isRepeated)
-      this.begun.push({ header: { value, line }, initial: [] });
+      this.begun.push({ header: { value, line, values }, initial: [] });
   }
 }
 
@@ -227,6 +231,7 @@ async function* valuesIn(
   batches: AsyncIterable<readonly TextLine[]>,
   kind: { readonly file: string; isLog: boolean },
   notices: Set<string>,
+  isExact: boolean,
   onError?: OnLineError,
 ): AsyncGenerator<readonly ParsedLine[]> {
   const { file } = kind;
@@ -236,11 +241,12 @@ async function* valuesIn(
     for (const each of lines) {
       const { text, line } = each;
       try {
-        const value = atLine(file, line, () => objectIn(text));
-        if (value !== undefined) {
+        const parsed = atLine(file, line, () => objectIn(text, isExact));
+        if (parsed !== undefined) {
+          const { value } = parsed;
           // A prefix before the JSON shows that the file is a log. All its sections share `kind`.
           kind.isLog ||= !text.startsWith("{");
-          if (!isHeader(value)) values.push({ value, line });
+          if (!isHeader(value)) values.push({ value, line, values: parsed.values });
         } else if (!each.hasEnd) {
           const why = "it is still being written, or its writer was stopped";
           notices.add(`${file}:${line}: the last line is cut off, so it was left out: ${why}`);
@@ -258,10 +264,12 @@ async function* valuesIn(
 }
 
 /** The JSON of a line. It may follow a logger's prefix. */
-function objectIn(text: string): unknown {
-  if (text.startsWith("{")) return parseJson(text);
-  const start = text.search(/\{\s*"/);
-  return (start > 0 ? parseJson(text.slice(start)) : undefined) ?? parseJson(text);
+function objectIn(text: string, isExact: boolean) {
+  const start = text.startsWith("{") ? 0 : text.search(/\{\s*"/);
+  return (
+    (start > 0 ? parseAndCount(text.slice(start), isExact) : undefined) ??
+    parseAndCount(text, isExact)
+  );
 }
 
 function isSameJson(one: unknown, other: unknown): boolean {

@@ -10,7 +10,6 @@ import type { Role } from "../../../src/trace/protocol/index.ts";
 import { asObject, boolean, describeValue } from "../../../src/trace/shape.ts";
 import { fieldsOf } from "../files/fields.ts";
 import type { MessageType } from "../lenient/messages.ts";
-import { Spelling } from "../lenient/spelling.ts";
 import { inField, integer, listOf, member, readOptional, serverName } from "../lenient/values.ts";
 
 export const HANDLER_FORMAT = "lockstep-raft-handlers";
@@ -204,8 +203,6 @@ export interface HandlerHeader {
   readonly execution?: string | null;
   /** The command that records the trace again. */
   readonly replay?: string | null;
-  /** Its fields that the check does not know. */
-  readonly ignored?: readonly string[];
 }
 
 /** Whether a first line belongs to a handler trace, even if the header is missing. */
@@ -215,25 +212,11 @@ export function isHandlerHeader(value: unknown): boolean {
   return format === HANDLER_FORMAT;
 }
 
-/** The options, however they are spelled. */
-const OPTIONS = new Spelling("the header", "", {
-  voters: "voters",
-  witnesses: "witnesses",
-  goesByApplied: "goesByApplied",
-  commitQuorum: "commitQuorum",
-  reads: "reads",
-  allow: "allow",
-});
 const MIN_QUORUM = 1;
-
-/** Further fields of a header that get no notice. */
-const OTHER_FIELDS =
-  /^(format|version|servers?|execution|groups?|replay|seed|implementation|note)$/;
 
 /** Reads the first line. Throws a FormatError. */
 export function readHandlerHeader(value: unknown): HandlerHeader {
-  const { fields, unknown } = OPTIONS.read(value);
-  const header = { ...asObject(value, "the header"), ...fields };
+  const header = asObject(value, "the header");
   if (header.format === undefined) throw callsWithoutHeader();
   if (header.version !== HANDLER_VERSION && header.version !== String(HANDLER_VERSION)) {
     const problem = `version ${describeValue(header.version)} is not known, this reads version ${HANDLER_VERSION}`;
@@ -264,7 +247,6 @@ export function readHandlerHeader(value: unknown): HandlerHeader {
     server: field("server", known),
     execution: field("execution", String),
     replay: field("replay", String),
-    ignored: unknown.filter((name) => !OTHER_FIELDS.test(name)),
   };
 }
 

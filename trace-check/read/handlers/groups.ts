@@ -1,5 +1,6 @@
 /** One process may run many Rafts. The field `group` keeps their lines apart. */
 
+import { parseRule } from "../../kernel/notation.ts";
 import { fieldsOf } from "../files/fields.ts";
 import { canonicalJson } from "../files/json.ts";
 import type { ParsedLine, Section } from "../files/sections.ts";
@@ -27,25 +28,36 @@ export function executionName(first: Section, { execution }: HandlerHeader): str
  * One section for each group, in the order of their first lines. A line without a group has that of
  * the header.
  *
+ * @param entries those of the mapping, which may give the field another name
  * @throws TraceFormatError
  */
-export async function splitByGroup(section: Section): Promise<readonly Section[]> {
-  if (!section.mayHaveGroups) return [section];
+export async function splitByGroup(
+  section: Section,
+  entries: readonly string[] = [],
+): Promise<readonly Section[]> {
+  const source = entries
+    .map(parseRule)
+    .findLast((it) => it?.place === "line" && it.field === "group")?.source;
+  if (!section.mayHaveGroups && source === undefined) return [section];
+  const findGroup = ({ value }: ParsedLine) =>
+    (source && groupOf({ group: source.read(value) })) ??
+    groupOf(value) ??
+    groupOf(section.header.value);
   const sizes = new Map<Group, number>();
   for await (const lines of section.read()) {
     for (const line of lines) {
-      const group = groupIn(section, line);
+      const group = findGroup(line);
       sizes.set(group, (sizes.get(group) ?? 0) + 1);
     }
   }
   if ([...sizes.keys()].every((group) => group === undefined)) return [section];
   return passesOver(sizes).flatMap((groups) => {
-    const read = sharedReader(section, groups);
+    const read = sharedReader(section, groups, findGroup);
     return groups.map((group) => ({
       ...section,
       name: group === undefined ? section.name : `${section.name}, group ${group}`,
       header: { ...section.header, value: headerOf(section, group) },
-      initial: section.initial.filter((line) => groupIn(section, line) === group),
+      initial: section.initial.filter((line) => findGroup(line) === group),
       notices: new Set(section.notices),
       read: () => read(group),
     }));
@@ -53,10 +65,6 @@ export async function splitByGroup(section: Section): Promise<readonly Section[]
 }
 
 type Group = string | undefined;
-
-function groupIn(section: Section, line: ParsedLine): Group {
-  return groupOf(line.value) ?? groupOf(section.header.value);
-}
 
 /** The header, with the fields that its `groups` has for this group. */
 function headerOf({ header }: Section, group: Group): unknown {
@@ -84,13 +92,17 @@ function passesOver(sizes: ReadonlyMap<Group, number>): Group[][] {
  * Returns a function that reads the lines of one of these groups. Reading the first group buffers
  * the lines of the others. Each buffer is freed when its group is read.
  */
-function sharedReader(section: Section, groups: readonly Group[]) {
+function sharedReader(
+  section: Section,
+  groups: readonly Group[],
+  findGroup: (line: ParsedLine) => Group,
+) {
   let kept: Map<Group, ParsedLine[]> | undefined;
   return async function* (group: Group): AsyncGenerator<readonly ParsedLine[]> {
     if (kept === undefined && groups.length > 1) {
       kept = new Map(groups.map((each) => [each, []]));
       for await (const lines of section.read())
-        for (const line of lines) kept.get(groupIn(section, line))?.push(line);
+        for (const line of lines) kept.get(findGroup(line))?.push(line);
     }
     const own = kept?.get(group);
     if (own !== undefined) {
@@ -100,6 +112,6 @@ function sharedReader(section: Section, groups: readonly Group[]) {
     }
     // The group is alone in its pass, or is read a second time.
     for await (const lines of section.read())
-      yield lines.filter((line) => groupIn(section, line) === group);
+      yield lines.filter((line) => findGroup(line) === group);
   };
 }

@@ -2,8 +2,7 @@ import { FormatError } from "../../../src/trace/error.ts";
 import { asArray, asObject, boolean } from "../../../src/trace/shape.ts";
 import { fieldsOf } from "../files/fields.ts";
 import { canonicalJson } from "../files/json.ts";
-import { Spelling } from "../lenient/spelling.ts";
-import { inField, integer, listOf, member, readOptional, roleOfCall } from "../lenient/values.ts";
+import { inField, integer, listOf, member, readOptional, readRole } from "../lenient/values.ts";
 import type {
   Answered,
   Asked,
@@ -16,24 +15,11 @@ import type {
 } from "./call.ts";
 import type { AnyMessage } from "./channel.ts";
 import type { Indexing } from "./indexing.ts";
-import { ANSWERED, ASKED, readAnswered, readAsked } from "./read-clients.ts";
+import { readAnswered, readAsked } from "./read-clients.ts";
 import { readApplied, readEntries } from "./read-entry.ts";
 import { MessageReader, readOther } from "./read-message.ts";
 
-const CALL = new Spelling(
-  "a call",
-  "server initial restarted received sent state applied asked answered",
-  { note: "note", group: "group" },
-);
-
-const STATE = new Spelling(
-  "the state",
-  `currentTerm lastLogIndex lastLogTerm commitIndex lastApplied snapshotIndex snapshotTerm
-   votedFor role log votesGranted nextIndex matchIndex stateDigest`,
-  { term: "currentTerm", vote: "votedFor", state: "role", entries: "log", votes: "votesGranted" },
-);
-
-/** Reads the lines of one file. */
+/** Reads the canonical lines of one file. */
 export class CallReader {
   readonly #file: string;
   readonly #header: HandlerHeader;
@@ -61,7 +47,7 @@ export class CallReader {
    * @throws FormatError
    */
   read(value: unknown, line: number): Call {
-    const fields = this.#parts.fieldsOf(value, CALL);
+    const fields = asObject(value, "a call");
     const server = this.#parts.server(fields.server ?? this.#header.server, "server");
     const sent: LoggedMessage[] = [];
     let otherSent: OtherMessage[] | undefined;
@@ -110,16 +96,14 @@ export class CallReader {
   }
 
   #asked(all: unknown): readonly Asked[] {
-    return listOf(all, "the requests", (each) =>
-      readAsked(this.#parts.fieldsOf(each, ASKED, "asked")),
-    );
+    return listOf(all, "the requests", (each) => readAsked(asObject(each, "a client's request")));
   }
 
   /** The index of an answer is numbered like lastApplied, so it may be -1. */
   #answered(all: unknown): readonly Answered[] {
     const readIndex = (index: unknown) => this.#parts.integer(index, "index");
     return listOf(all, "the answers", (each) =>
-      readAnswered(this.#parts.fieldsOf(each, ANSWERED, "answered"), readIndex),
+      readAnswered(asObject(each, "an answer to a client"), readIndex),
     );
   }
 
@@ -128,14 +112,14 @@ export class CallReader {
    * null is a missing field.
    */
   #state(value: unknown): LoggedState {
-    const fields = this.#parts.fieldsOf(value, STATE, "state");
+    const fields = asObject(value, "the state");
     const { votedFor, log } = fields;
     const snapshotIndex = this.#parts.integer(fields.snapshotIndex, "snapshotIndex");
     return {
       currentTerm: this.#parts.integer(fields.currentTerm, "currentTerm"),
       votedFor:
         votedFor === undefined ? undefined : inField("votedFor", () => this.#vote(votedFor)),
-      role: readOptional(fields.role, "role", roleOfCall),
+      role: readOptional(fields.role, "role", readRole),
       log: log === undefined ? undefined : inField("log", () => readLog(log, snapshotIndex ?? 0)),
       lastLogIndex: this.#parts.integer(fields.lastLogIndex, "lastLogIndex"),
       lastLogTerm: this.#parts.integer(fields.lastLogTerm, "lastLogTerm"),

@@ -4,14 +4,10 @@ import { boolean, describeValue } from "../../../src/trace/shape.ts";
 import { findSerial } from "../../kernel/retries.ts";
 import type { Fields } from "../files/fields.ts";
 import { canonicalJson, largeInteger } from "../files/json.ts";
-import { Spelling } from "../lenient/spelling.ts";
 import { readOptional } from "../lenient/values.ts";
 import type { Answered, Asked } from "./call.ts";
 import { flatNameOf, isEmptyCommand } from "./entries.ts";
 import { readApplied } from "./read-entry.ts";
-
-export const ASKED = new Spelling("a client's request", "id command read");
-export const ANSWERED = new Spelling("an answer to a client", "id index refused");
 
 /** Reads a client's request: a read, or a command. @throws FormatError */
 export function readAsked(fields: Fields): Asked {

@@ -1,4 +1,5 @@
 /** Reads entries. Every field of an entry is kept, so that every field is compared. */
+
 import { FormatError } from "../../../src/trace/error.ts";
 import type { TraceConfiguration } from "../../../src/trace/format.ts";
 import { asObject } from "../../../src/trace/shape.ts";
@@ -6,12 +7,10 @@ import { fieldsOf } from "../files/fields.ts";
 import { canonicalJson, parseJson } from "../files/json.ts";
 import { fieldNamed, normalizeName, Spelling } from "../lenient/spelling.ts";
 import { inField, integer, listOf, numberOf, serverName } from "../lenient/values.ts";
+import { PAYLOADS } from "../mapping/spellings.ts";
 import type { AppliedValue, LoggedEntry } from "./call.ts";
 import { hasAnyContent, isCalledNoOp, isEmptyCommand } from "./empty-entries.ts";
 import { type EntryTypes, hasTypes, readTypes } from "./entry-types.ts";
-
-/** The first of these that an entry has is its command. */
-const COMMAND_NAMES = ["command", "data", "value", "op", "cmd"];
 
 /** The fields of the format. Their case is not part of a command. */
 const OWN_NAMES = new Set(["term", "index", "command", "configuration"]);
@@ -107,7 +106,7 @@ function readWithOtherFields(object: Record<string, unknown>, termOf: TermReader
   }
   // Without `command`, a field such as `data` takes its place.
   if (command === undefined && fields !== undefined) {
-    const name = COMMAND_NAMES.find((each) => fields?.has(each));
+    const name = PAYLOADS.find((each) => fields?.has(each));
     if (name !== undefined) {
       names.push(name);
       command = takeCommand(fields, name);

@@ -1,70 +1,10 @@
-/** Reads logged messages, in any spelling of their fields. */
-import { withArticle } from "../../../src/support/counted.ts";
 import { MAX_INTEGER } from "../../../src/trace/format.ts";
-import { asObject, boolean, describeValue } from "../../../src/trace/shape.ts";
+import { asObject, boolean } from "../../../src/trace/shape.ts";
 import type { Fields } from "../files/fields.ts";
 import { canonicalJson, largeInteger } from "../files/json.ts";
-import {
-  fieldsOfMessage,
-  isPreVote,
-  MESSAGE_TYPES,
-  messageType,
-  nameOfType,
-  typeNamed,
-} from "../lenient/messages.ts";
-import { fieldNamed, normalizeName, Spelling } from "../lenient/spelling.ts";
 import { inField, integer, member, readOptional, serverName } from "../lenient/values.ts";
 import type { HandlerHeader, LoggedMessage, OtherMessage } from "./call.ts";
 import { readEntries, readSnapshotMembers } from "./read-entry.ts";
-
-const ALIASES = {
-  candidateId: "from",
-  leaderId: "from",
-  candidate: "from",
-  leader: "from",
-  sender: "from",
-  source: "from",
-  src: "from",
-  receiver: "to",
-  destination: "to",
-  dest: "to",
-  dst: "to",
-  target: "to",
-};
-
-/** A committed index with its term. Any message may carry them. */
-const COMMIT = { commit: "commit", commitTerm: "commitTerm" };
-
-const OWN_ALIASES = {
-  RequestVoteRequest: { ...COMMIT, preVote: "preVote" },
-  RequestVoteResponse: { ...COMMIT, granted: "voteGranted", preVote: "preVote" },
-  AppendEntriesRequest: { commitIndex: "leaderCommit" },
-  AppendEntriesResponse: COMMIT,
-  InstallSnapshotRequest: { done: "done", configuration: "configuration" },
-};
-
-const MESSAGES = new Map<unknown, Spelling>(
-  MESSAGE_TYPES.map((type) => [
-    type,
-    new Spelling(withArticle(type), fieldsOfMessage(type), { ...ALIASES, ...OWN_ALIASES[type] }),
-  ]),
-);
-
-const PRE_VOTE = new Spelling("a pre-vote", "", { from: "from", to: "to", ...ALIASES, ...COMMIT });
-
-/** A report names at most this many ignored fields. */
-const MAX_IGNORED = 50;
-
-/**
- * It only makes a timer elapse, and an election may begin at any time. So there is nothing to
- * check.
- */
-const TIMEOUT_NOW = /timeout.?now(.?(request|req|args))?$/i;
-const HOW_TO_NAME_MESSAGES =
-  "a message of an unknown type shows what happened before what, which is evidence for reads. " +
-  "It carries no entries and acknowledges none. If it carries entries, " +
-  "log it as AppendEntriesRequest. If it says how much of the log its sender has, as a Fetch does, " +
-  "log it as AppendEntriesResponse with matchIndex";
 
 /** Reads the messages, names and integers of one file. Its methods throw a FormatError. */
 export class MessageReader {
@@ -72,55 +12,22 @@ export class MessageReader {
   readonly #servers: ReadonlySet<string>;
   readonly #onMinusOne: (field: string) => void;
   readonly #ignored = new Set<string>();
-  /**
-   * The unknown names of messages whose type was inferred from their fields, each with that type.
-   */
-  readonly #guessed = new Set<string>();
-  #hasUnknownTypes = false;
 
   /** @param onMinusOne is called for each index that is -1 */
   constructor(file: string, header: HandlerHeader, onMinusOne: (field: string) => void) {
     this.#file = file;
     this.#servers = new Set(header.servers);
     this.#onMinusOne = onMinusOne;
-    for (const name of header.ignored ?? []) this.ignore(`header.${name}`);
   }
 
-  /** Notices about fields and messages that the check has ignored so far. */
+  /** A notice about the values that the check has ignored so far. */
   get notices(): readonly string[] {
-    const listed = (label: string, names: ReadonlySet<string>) =>
-      names.size === 0 ? [] : [`${label}: ${[...names].join(", ")}`];
-    const notices = [
-      ...listed("ignored, because the check does not know them", this.#ignored),
-      ...listed("read by their fields, because the check does not know their names", this.#guessed),
-    ].map((notice) => `${this.#file}: ${notice}`);
-    // The advice has no file name, so that a report on many files shows it once.
-    return this.#hasUnknownTypes ? [...notices, HOW_TO_NAME_MESSAGES] : notices;
+    const names = [...this.#ignored].join(", ");
+    return names === "" ? [] : [`${this.#file}: ignored, because they claim nothing: ${names}`];
   }
 
-  /**
-   * The known fields of an object. The others go into the notices.
-   *
-   * @param where the object's field in the line
-   */
-  fieldsOf(value: unknown, spelling: Spelling, where?: string): Fields {
-    const { fields, unknown } = spelling.read(value);
-    for (const field of unknown) this.ignore(where === undefined ? field : `${where}.${field}`);
-    return fields;
-  }
-
-  /** Adds a name to the notices. */
   ignore(what: string): void {
-    // One "…" stands for all names past the limit.
-    this.#ignored.add(this.#ignored.size < MAX_IGNORED || this.#ignored.has(what) ? what : "…");
-  }
-
-  /** Adds a notice if only its fields reveal the type of a message. */
-  #noteGuess(name: unknown, type: string): void {
-    if (typeNamed(name) !== undefined || this.#guessed.size >= MAX_IGNORED) return;
-    this.#guessed.add(
-      `${name === undefined ? "messages without a type" : describeValue(name)} as ${type}`,
-    );
+    this.#ignored.add(what);
   }
 
   /**
@@ -142,27 +49,20 @@ export class MessageReader {
    * @param end whether the server is the sender or the receiver
    */
   message(value: unknown, server: string, end: "from" | "to"): LoggedMessage | null {
-    const object = asObject(value, "a message");
-    const isExact = MESSAGES.get(object.type)?.isExact(object) === true;
-    const type = isExact ? (object.type as LoggedMessage["type"]) : typeOf(object);
-    if (type === null) {
-      if (TIMEOUT_NOW.test(String(nameOfType(object)))) return null;
-      this.ignore(`messages of the type ${describeValue(nameOfType(object))}`);
-      this.#hasUnknownTypes = true;
-      return null;
-    }
-    if (!isExact && type !== "PreVote") this.#noteGuess(nameOfType(object), type);
-    let fields = object;
-    if (type === "PreVote") {
-      fields = PRE_VOTE.read(object).fields;
+    const fields = asObject(value, "a message");
+    const { type } = fields;
+    if (type === "Other") return null;
+    if (type === "PreVote" || fields.preVote === true) {
       this.ignore("pre-votes");
       // A pre-vote claims nothing, unless it names a committed entry.
-      if (fields.commitTerm === undefined) return null;
-    } else if (!isExact) fields = this.fieldsOf(object, MESSAGES.get(type) as Spelling, type);
-    return this.#messageOf(type, fields, server, end);
+      return fields.commitTerm === undefined
+        ? null
+        : this.#messageOf("PreVote", fields, server, end);
+    }
+    const own = type === "InstallSnapshotResponse" ? "AppendEntriesResponse" : type;
+    return this.#messageOf(own as LoggedMessage["type"], fields, server, end);
   }
 
-  /** Reads the values of a message whose fields have the format's own names. */
   #messageOf(
     type: LoggedMessage["type"],
     fields: Fields,
@@ -170,8 +70,9 @@ export class MessageReader {
     end: "from" | "to",
   ): LoggedMessage {
     const success = readOptional(fields.success, "success", boolean);
-    // A commitTerm of 0 names no entry.
-    const commitTerm = this.integer(fields.commitTerm, "commitTerm") || undefined;
+    // A commitTerm of 0 names no entry. A leader's requests have other fields for its commit.
+    const isOfLeader = type === "AppendEntriesRequest" || type === "InstallSnapshotRequest";
+    const commitTerm = (!isOfLeader && this.integer(fields.commitTerm, "commitTerm")) || undefined;
     if (fields.commit && commitTerm === undefined) this.ignore(`${type}.commit without commitTerm`);
     // A Go struct also logs the fields of a rejection, as 0, in a successful reply.
     const isSuccess = success === true;
@@ -220,29 +121,6 @@ export class MessageReader {
   }
 }
 
-/** Returns null if Raft has no such message. */
-export function typeOf(message: Fields): LoggedMessage["type"] | null {
-  // The reply to a snapshot in Figure 13 of the paper has no field that shows its type.
-  const isTermAlone = Object.keys(message).every((key) =>
-    /^(term|from|to|id)$/.test(normalizeName(key)),
-  );
-  if (isTermAlone) return "AppendEntriesResponse";
-  return isPreVote(message) ? "PreVote" : messageType(message);
-}
-
-/** Whether the format reads this key of a message as that field, or else as any field. */
-export function isNameOf(type: string, key: string, field?: string): boolean {
-  const spelling = MESSAGES.get(type) ?? MESSAGES.get("AppendEntriesResponse");
-  const name = spelling?.fieldFor(key);
-  return name !== undefined && name === (field ?? name);
-}
-
-/** Normalized field names for the sender and the receiver. The format's own name is first. */
-const ENDS = {
-  from: ["from", "sender", "source", "src"],
-  to: ["to", "receiver", "destination", "dest", "dst", "target"],
-};
-
 /**
  * Reads a message of an unknown type. It never fails: a missing sender or receiver may be any
  * server.
@@ -250,26 +128,24 @@ const ENDS = {
 export function readOther(message: Fields): OtherMessage {
   // Each value becomes a text, so a number equals its digits as a string. Null counts as missing.
   const text = (name: string) => {
-    const value = message[name] ?? fieldNamed(message, name) ?? undefined;
+    const value = message[name] ?? undefined;
     if (value === undefined) return undefined;
     return typeof value === "string" ? (largeInteger(value) ?? value) : canonicalJson(value);
   };
-  const end = (names: readonly string[]) =>
-    names.reduce<string | undefined>((found, name) => found ?? text(name), undefined);
-  const type = isPreVote(message) ? "PreVote" : (text("type") ?? "");
+  const type = message.type === "Other" ? (text("name") ?? "Other") : "PreVote";
   const term = type === "PreVote" || text("term") === undefined ? undefined : Number(text("term"));
-  const ends = { from: end(ENDS.from), to: end(ENDS.to) };
+  const ends = { from: text("from"), to: text("to") };
   return { isOther: true, type, ...ends, id: text("id"), term, ...namedCommit(message) };
 }
 
 /**
  * The committed entry that such a message names. Fields that cannot name one mean something else.
  */
-function namedCommit(message: Fields): Pick<OtherMessage, "commit" | "commitTerm"> {
+function namedCommit({ commit, commitTerm }: Fields): Pick<OtherMessage, "commit" | "commitTerm"> {
   const isInRange = (value: unknown): value is number =>
     typeof value === "number" && (value & MAX_INTEGER) === value;
-  const commitTerm = fieldNamed(message, "committerm");
+
   if (!isInRange(commitTerm) || commitTerm === 0) return {};
-  const commit = fieldNamed(message, "commit");
+
   return isInRange(commit) ? { commit, commitTerm } : {};
 }

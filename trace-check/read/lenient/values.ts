@@ -14,11 +14,10 @@ export function roleNamed(value: unknown): Role {
   return role ?? throwExpected(value, "a role", "Write Follower, Candidate or Leader");
 }
 
-/** SafeRaft treats a learner and a pre-candidate as a follower. */
-export function roleOfCall(value: unknown): Role {
-  if (value === "Follower" || value === "Leader") return value;
-  const name = typeof value === "string" ? value : canonicalJson(value);
-  return /(precandidate|learner)$/.test(normalizeName(name)) ? "Follower" : roleNamed(name);
+/** The role in a canonical state. @throws FormatError */
+export function readRole(value: unknown): Role {
+  if (ROLES.includes(value as Role)) return value as Role;
+  return throwExpected(value, "a role", "Write Follower, Candidate or Leader");
 }
 
 /** A command as a string. Equal values give the same string, whatever the order of their fields. */

@@ -2,7 +2,9 @@
  * A wire trace: a header, and then one line for each message that a server sends or receives.
  * `docs/wire.md` documents it.
  */
+
 import { boolean } from "../../../src/trace/shape.ts";
+import { fieldsOf } from "../files/fields.ts";
 import type { FileLocation } from "../files/traces.ts";
 import {
   type AppliedValue,
@@ -11,8 +13,7 @@ import {
   type OtherMessage,
   readHandlerHeader,
 } from "../handlers/call.ts";
-import { Spelling } from "../lenient/spelling.ts";
-import { integer, listOf, readOptional } from "../lenient/values.ts";
+import { integer, readOptional } from "../lenient/values.ts";
 
 export const WIRE_FORMAT = "lockstep-raft-wire";
 
@@ -24,8 +25,6 @@ export interface WireHeader extends HandlerHeader {
   readonly startIndex: number | null;
   /** Whether a leader may have changed the voters, even if no message has a configuration. */
   readonly votersChange: boolean;
-  /** Corrections of how messages are read, as `--read` takes them. */
-  readonly read: readonly string[];
   /** Whether the lines are calls of handlers that show no state. */
   readonly isByHandler: boolean;
 }
@@ -75,31 +74,15 @@ export function isWireHeader(value: unknown): boolean {
   return (value as { format?: unknown } | null | undefined)?.format === WIRE_FORMAT;
 }
 
-const OWN_OPTIONS = new Spelling("the header", "", {
-  startIndex: "startIndex",
-  votersChange: "votersChange",
-  read: "read",
-});
-
 /** Reads the first line of a wire trace, or of a handler trace. @throws FormatError */
 export function readWireHeader(value: unknown): WireHeader {
   const header = readHandlerHeader(value);
   if (!isWireHeader(value))
-    return { ...header, startIndex: null, votersChange: false, read: [], isByHandler: true };
-  const { fields, unknown } = OWN_OPTIONS.read(value);
+    return { ...header, startIndex: null, votersChange: false, isByHandler: true };
+  const fields = fieldsOf(value);
   const startIndex = readOptional(fields.startIndex, "startIndex", (it) =>
     integer(it, "", NO_INDEX),
   );
   const votersChange = readOptional(fields.votersChange, "votersChange", boolean) ?? false;
-  const read =
-    readOptional(fields.read, "read", (all) => listOf(all, "the corrections", String)) ?? [];
-  const ignored = header.ignored?.filter((name) => unknown.includes(name)) ?? [];
-  return {
-    ...header,
-    ignored,
-    startIndex: startIndex ?? null,
-    votersChange,
-    read,
-    isByHandler: false,
-  };
+  return { ...header, startIndex: startIndex ?? null, votersChange, isByHandler: false };
 }

@@ -1,10 +1,7 @@
 /** Reads the lines of a wire trace as events. */
 import { FormatError } from "../../../src/trace/error.ts";
-import { boolean } from "../../../src/trace/shape.ts";
-import type { Translation } from "../../kernel/certificate.ts";
-import { isObject } from "../../kernel/json.ts";
+import { asObject, boolean } from "../../../src/trace/shape.ts";
 import { indexOfApplied } from "../../kernel/reader.ts";
-import { type Effects, rowFor, translate } from "../../kernel/translate.ts";
 import type { Fields } from "../files/fields.ts";
 import { canonicalJson } from "../files/json.ts";
 import { requireSame } from "../files/merge.ts";
@@ -13,30 +10,8 @@ import { atLine } from "../files/traces.ts";
 import type { OtherMessage } from "../handlers/call.ts";
 import { readApplied } from "../handlers/read-entry.ts";
 import { MessageReader, readOther } from "../handlers/read-message.ts";
-import { Spelling } from "../lenient/spelling.ts";
 import { inField, integer, readOptional } from "../lenient/values.ts";
 import { readWireHeader, type WireEvent, type WireHeader } from "./format.ts";
-import { RequestsById } from "./survey.ts";
-
-const UNREAD = { note: "note", group: "group", time: "time" };
-const LINE = new Spelling("a line", "server restarted received sent applied seq t", UNREAD);
-/** A line of a handler trace comes here only if these further fields are empty. */
-const CALL = new Spelling(
-  "a call",
-  "server restarted received sent applied state initial asked answered",
-  UNREAD,
-);
-const APPLIED = new Spelling("what was applied", "index command stateDigest");
-
-/** Only a certificate depends on what a translation loses. */
-const NO_EFFECTS: Effects = { replace() {}, drop() {} };
-
-/**
- * Gets a message as its line has it.
- *
- * @param end whether the server is its sender or its receiver
- */
-type TakeLogged = (logged: Fields, server: string, end: "from" | "to") => void;
 
 /** The lines of one server so far. */
 interface Writer {
@@ -50,14 +25,8 @@ export class WireReader {
   readonly header: WireHeader;
   /** The rules that the headers allow. */
   readonly allow: readonly string[];
-  /** The corrections in the headers. */
-  readonly corrections: readonly string[];
-  /** How messages with other names are read. */
-  translations: readonly Translation[] = [];
   /** The empty entries that the indexes of `applied` do not count. */
   uncounted: readonly number[] = [];
-  /** What the last reading has added to the notices of each section. */
-  readonly #notices = new Map<Section, readonly string[]>();
   readonly #sections: readonly (readonly [Section, WireHeader])[];
 
   /** @throws TraceFormatError */
@@ -79,7 +48,6 @@ export class WireReader {
     this.#sections = headers.map(({ header }, position) => [sections[position] as Section, header]);
     this.header = headers[0]?.header as WireHeader;
     this.allow = headers.flatMap(({ header }) => header.allow ?? []);
-    this.corrections = [...new Set(headers.flatMap(({ header }) => header.read))];
   }
 
   /**
@@ -87,21 +55,13 @@ export class WireReader {
    *
    * @throws TraceFormatError also for a FormatError of `take`
    */
-  read(take: (event: WireEvent) => void): Promise<void> {
-    return this.#read(take);
-  }
-
-  /** Calls `take` for each message, and decodes none. @throws TraceFormatError */
-  readAsLogged(take: TakeLogged): Promise<void> {
-    return this.#read(() => {}, take);
-  }
-
-  async #read(take: (event: WireEvent) => void, takeLogged?: TakeLogged): Promise<void> {
-    const { translations, uncounted } = this;
-    const needsRequests = translations.some(({ answers }) => answers !== undefined);
-    const requests = needsRequests ? new RequestsById<string | undefined>() : undefined;
-    const writers = new Map<string, Writer>();
-    const shared = { count: 0, writers, take, takeLogged, translations, uncounted, requests };
+  async read(take: (event: WireEvent) => void): Promise<void> {
+    const shared = {
+      count: 0,
+      writers: new Map<string, Writer>(),
+      take,
+      uncounted: this.uncounted,
+    };
     for (const [section, header] of this.#sections) {
       const reader = new LineReader(section.file, header, shared);
       try {
@@ -110,28 +70,17 @@ export class WireReader {
             atLine(section.file, line, () => reader.read(value, line));
         }
       } finally {
-        if (takeLogged === undefined) this.#replaceNotices(section, reader.parts.notices);
+        for (const notice of reader.parts.notices) section.notices.add(notice);
       }
     }
-  }
-
-  /** A name that an earlier reading has ignored may be known now. */
-  #replaceNotices(section: Section, notices: readonly string[]): void {
-    for (const notice of this.#notices.get(section) ?? []) section.notices.delete(notice);
-    this.#notices.set(section, notices);
-    for (const notice of notices) section.notices.add(notice);
   }
 }
 
 /** What the readers of an execution's files share. */
-interface SharedByReaders extends Readonly<Pick<WireReader, "translations" | "uncounted">> {
+interface SharedByReaders extends Readonly<Pick<WireReader, "uncounted">> {
   count: number;
   readonly writers: Map<string, Writer>;
   readonly take: (event: WireEvent) => void;
-  /** If it is there, it gets the messages in place of `take`. */
-  readonly takeLogged: TakeLogged | undefined;
-  /** The types of messages by their ids. Undefined unless a translation depends on them. */
-  readonly requests: RequestsById<string | undefined> | undefined;
 }
 
 class LineReader {
@@ -152,7 +101,7 @@ class LineReader {
    * A line with several things has them in this order: restart, receipts, sends, applied entries.
    */
   read(value: unknown, line: number): void {
-    const fields = this.parts.fieldsOf(value, this.#header.isByHandler ? CALL : LINE);
+    const fields = asObject(value, "a line");
     const server = this.parts.server(fields.server ?? this.#header.server, "server");
     const isRestart = readOptional(fields.restarted, "restarted", boolean) === true;
     this.#requireNoLoss(server, fields.seq, isRestart);
@@ -162,7 +111,7 @@ class LineReader {
     eachOf(fields.received, "received", (it) => this.#message(it, "received", server, line));
     eachOf(fields.sent, "sent", (it) => this.#message(it, "sent", server, line));
     eachOf(fields.applied, "applied", (it) => {
-      const applied = this.parts.fieldsOf(it, APPLIED, "applied");
+      const applied = asObject(it, "what was applied");
       const number = integer(applied.index, "index");
       const index = indexOfApplied(number, shared.uncounted);
       const [command] = applied.command === undefined ? [] : readApplied([applied.command]);
@@ -186,19 +135,10 @@ class LineReader {
     const file = this.#file;
     const isSent = kind === "sent";
     const end = isSent ? "from" : "to";
-    if (shared.takeLogged !== undefined) {
-      if (isObject(logged)) shared.takeLogged(logged, server, end);
-      return;
-    }
-    const paired = isObject(logged) ? shared.requests?.of(logged, server, end) : undefined;
-    const hasRows = shared.translations.length > 0 && isObject(logged);
-    const row = hasRows ? rowFor(shared.translations, logged, paired?.request) : undefined;
-    const value = row === undefined ? logged : translate(logged as Fields, row, NO_EFFECTS);
-    const message = row?.type === "ignore" ? null : this.parts.message(value, server, end);
-    paired?.record(message?.type);
+    const message = this.parts.message(logged, server, end);
     const at = shared.count++;
     if (message === null || message.type === "PreVote") {
-      const fields = (row?.type === "ignore" ? logged : value) as Fields;
+      const fields = logged as Fields;
       const other = readOther(fields);
       const read = { message: other, hasContent: hasContent(fields, other) };
       shared.take({ kind: "other", at, file, line, server, isSent, ...read });
@@ -254,7 +194,7 @@ function eachOf(value: unknown, field: string, read: (item: unknown) => void): v
 
 /** Whether a message has more than its type, its term and its two ends. */
 function hasContent(fields: Fields, { type, term, from, to }: OtherMessage): boolean {
-  const read = [type || undefined, term, from, to].filter((it) => it !== undefined);
+  const read = [type, fields.name, term, from, to].filter((it) => it !== undefined);
   // A type may be an enum with a value, such as "Commit(7)".
   return Object.keys(fields).length > read.length || Number.isNaN(term) || /\d/.test(type);
 }

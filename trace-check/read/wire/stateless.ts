@@ -1,7 +1,6 @@
 /** A handler trace that logs no state is a wire trace in another form. */
 
 import type { Section } from "../files/sections.ts";
-import { normalizeName } from "../lenient/spelling.ts";
 
 const STATE_FIELDS = ["state", "initial", "applied", "asked", "answered"];
 
@@ -18,7 +17,7 @@ export async function showsState(sections: readonly Section[]): Promise<boolean>
 /** Whether a line has a field of STATE_FIELDS that is not empty. */
 function hasState(line: unknown): boolean {
   return Object.entries(line ?? {}).some(
-    ([key, value]) => STATE_FIELDS.includes(normalizeName(key)) && !isEmpty(value),
+    ([key, value]) => STATE_FIELDS.includes(key) && !isEmpty(value),
   );
 }
 

@@ -10,7 +10,6 @@ import {
 import type { LoadedTrace } from "../../read/files/traces.ts";
 import { partsOf } from "../../read/handlers/same-message.ts";
 import type { At, MessageEvent, WireEvent, WireHeader } from "../../read/wire/format.ts";
-import type { FieldNames } from "../../read/wire/other-names.ts";
 import type { WireReader } from "../../read/wire/read.ts";
 import { actionOf } from "../../violations/wire/checker.ts";
 import { isPositiveReply } from "../../violations/wire/collect-replies.ts";
@@ -274,3 +273,6 @@ export function explainFinding(
   };
   return { loaded: withCauses(drawn), divergence, explanation };
 }
+
+/** By the format's name of a field: the program's. */
+export type FieldNames = Readonly<Record<string, string>>;

@@ -13,7 +13,7 @@ export interface UncertifiedTrace {
   readonly reason: string;
 }
 
-/** The last four fields are about the certified traces only. */
+/** The last five fields are about the certified traces only. */
 export interface CertificateCounts {
   /** How many traces have a certificate that was accepted. */
   readonly certifiedTraces: number;
@@ -24,6 +24,8 @@ export interface CertificateCounts {
   readonly unread: readonly Unread[];
   /** The names that were read as the format's own. */
   readonly readAs: readonly ReadAs[];
+  /** Which of votes, logs, commits, applied commands and members no wire or handler trace shows. */
+  readonly unseen?: readonly string[];
   /** How many entries the certificates need that no line shows. */
   readonly hiddenEntries: number;
 }
@@ -32,6 +34,7 @@ export interface CertificateCounts {
 export class CertificateTally {
   #certifiedTraces = 0;
   #values = 0;
+  #unseen: readonly string[] | undefined;
   #hiddenEntries = 0;
   readonly #uncertified: UncertifiedTrace[] = [];
   readonly #unread = new Map<string, number>();
@@ -39,6 +42,7 @@ export class CertificateTally {
 
   add(part: Partial<CertificateCounts>): void {
     this.#certifiedTraces += part.certifiedTraces ?? 0;
+    this.#unseen = part.unseen?.filter((it) => this.#unseen?.includes(it) ?? true) ?? this.#unseen;
     this.#values += part.values ?? 0;
     this.#hiddenEntries += part.hiddenEntries ?? 0;
     for (const each of part.uncertified ?? []) this.#uncertified.push(each);
@@ -56,6 +60,7 @@ export class CertificateTally {
       values: this.#values,
       unread: unread.sort((a, b) => b.count - a.count || (a.kind < b.kind ? -1 : 1)),
       readAs: [...this.#readAs.values()],
+      ...(this.#unseen && { unseen: this.#unseen }),
       hiddenEntries: this.#hiddenEntries,
     };
   }

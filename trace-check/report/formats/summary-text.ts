@@ -5,6 +5,7 @@ import { allowedLines, isCoveredByProof } from "./allowed.ts";
 import { type CheckResult, littleSeen, notesOf, printable } from "./result.ts";
 import {
   assumedLines,
+  listUnseen,
   meaningLines,
   PLAIN,
   type Style,
@@ -38,6 +39,7 @@ export function passText(result: CheckResult, options: TextOptions): string {
     ...someUncertified(result, isVerbose),
     ...(wasAllowed ? allowed : []),
     seenLine(result),
+    ...listUnseen(result),
     ...testedLines(result),
     ...unreadLines(result, true),
   ];

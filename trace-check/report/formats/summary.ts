@@ -92,6 +92,11 @@ export function seenLine({ basis, traces }: CheckResult): string {
   return `seen: ${[seen.join(", "), ...limits].join("; ")}`;
 }
 
+/** What the certified traces do not show. A pass says nothing about it. */
+export function listUnseen({ unseen = [] }: CheckResult): readonly string[] {
+  return unseen.length === 0 ? [] : [`did not see: ${unseen.join(", ")}`];
+}
+
 /** Which rules for messages had something to check. It lists the shorter of the two sets. */
 export function testedLines({ basis: { tested = {} } }: CheckResult): readonly string[] {
   const all = Object.keys(tested);
@@ -135,6 +140,7 @@ export function runLines(result: CheckResult): readonly string[] {
   if (result.traces === 0) return [];
   return [
     seenLine(result),
+    ...listUnseen(result),
     ...testedLines(result),
     ...unreadLines(result, false),
     ...assumedLines(result),

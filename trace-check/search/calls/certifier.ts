@@ -7,7 +7,6 @@ import type { Certificate, Move } from "../../kernel/certificate.ts";
 import type { Kernel } from "../../kernel/verify.ts";
 import type { Section } from "../../read/files/sections.ts";
 import type { Call } from "../../read/handlers/call.ts";
-import { withNames } from "../certificate-file.ts";
 import { type Certification, createKernel, Feed, type OnStage } from "../feed.ts";
 import { describeStart, MoveWriter } from "../from-calls.ts";
 import { forgetOldMessages, type Receipts } from "../safe-raft/forgetting.ts";
@@ -97,7 +96,11 @@ export class Certifier {
     const moves = { [Symbol.iterator]: () => this.feed.renumber(parseMoves(this.#kept)) };
     return {
       verdict,
-      certificate: withNames({ ...(this.#head as Certificate), moves }, verdict.readAs),
+      certificate: {
+        ...(this.#head as Certificate),
+        mapping: this.feed.sections[0]?.mapping,
+        moves,
+      },
     };
   }
 

@@ -2,12 +2,11 @@
 import { withCommas } from "../../../src/support/counted.ts";
 import { requireHeap } from "../../../src/support/heap.ts";
 import { errorText } from "../../../src/support/unknown.ts";
-import type { Certificate, Numbering } from "../../kernel/certificate.ts";
+import type { Numbering } from "../../kernel/certificate.ts";
 import type { Reading } from "../../kernel/lines.ts";
 import type { NotCertified } from "../../kernel/verdict.ts";
 import type { Kernel } from "../../kernel/verify.ts";
 import type { Section } from "../../read/files/sections.ts";
-import { withNames } from "../certificate-file.ts";
 import {
   type Certification,
   createKernel,
@@ -16,13 +15,12 @@ import {
   type OnStage,
   rejectAtHeader,
 } from "../feed.ts";
-import { lenientNames } from "../names.ts";
 import type { Moves } from "./moves.ts";
 import { searchWire } from "./search.ts";
 import { Stuck } from "./stuck.ts";
 
 /** How the rules have read a trace. Its indexes are as the trace numbers them. */
-export type RulesReading = Pick<Certificate, "translations"> & Pick<Numbering, "uncounted">;
+export type RulesReading = Pick<Numbering, "uncounted">;
 
 export interface WireCertifierOptions {
   readonly onStage?: OnStage | undefined;
@@ -46,7 +44,7 @@ export class WireCertifier {
   readonly sections: readonly Section[];
   readonly #source: readonly Section[];
   readonly #options: WireCertifierOptions;
-  #reading: Reading = { isWire: true, otherServers: [], numbering: FROM_ONE, names: lenientNames };
+  #reading: Reading = { isWire: true, otherServers: [], numbering: FROM_ONE };
   #kernel!: Kernel;
   #feed!: Feed;
 
@@ -57,10 +55,9 @@ export class WireCertifier {
   }
 
   /** The verdict of the first numbering that is certified, or of the one that gets furthest. */
-  async certify({ translations = [], uncounted = [] }: RulesReading = {}): Promise<Certification> {
+  async certify({ uncounted = [] }: RulesReading = {}): Promise<Certification> {
     try {
-      if (translations.length > 0) await this.#readAgain({ translations });
-      else if (!this.#feed.isComplete) await this.#readAgain();
+      if (!this.#feed.isComplete) await this.#readAgain();
       // A log that counts from 0 is empty at -1.
       const hasMinusOne = this.#kernel.lines?.reader.hasMinusOne;
       const rejections: NotCertified[] = [];
@@ -118,7 +115,7 @@ export class WireCertifier {
     const otherServers = [...lines.reader.servers.keys()].slice(lines.header.listed);
     const moves = { [Symbol.iterator]: () => this.#feed.renumber(found) };
     const certificate = { ...this.#reading, otherServers, start: found.start, moves };
-    return { verdict, certificate: withNames(certificate, verdict.readAs) };
+    return { verdict, certificate: { ...certificate, mapping: this.#source[0]?.mapping } };
   }
 
   /** @returns whether the kernel has forgotten any message */

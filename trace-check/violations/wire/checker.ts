@@ -75,17 +75,10 @@ export class WireChecker {
   events = 0;
   /** How many of the events are messages about votes or logs. */
   messages = 0;
-  #hasUnknownTypes = false;
 
   constructor(header: WireHeader) {
     this.facts = new Facts(header);
     this.gaps = new Gaps(header.isByHandler);
-  }
-
-  /** Whether no rule is broken, and no field or type may be there under another name. */
-  get isClear(): boolean {
-    const { facts, gaps } = this;
-    return !this.#hasUnknownTypes && gaps.isComplete && facts.findings.firsts.length === 0;
   }
 
   /** Takes the next event. @throws FormatError */
@@ -105,7 +98,6 @@ export class WireChecker {
       if (server.shown !== undefined) server.restart = { at: event.at, shown: server.shown };
     } else if (event.kind === "applied") this.#apply(server, event);
     else if (event.kind === "other") {
-      this.#hasUnknownTypes ||= event.message.type !== "PreVote";
       rememberOther(server, event);
     } else if (event.message.from !== event.message.to) {
       const { message } = event;

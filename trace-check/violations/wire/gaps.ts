@@ -60,11 +60,6 @@ const RESTING_ON: Partial<Record<Field, readonly WireRuleName[]>> = {
   leaderCommit: ["MayApply"],
 };
 
-/** Whether a rule may be false only because some messages are not read. */
-export function restsOnMessages(rule: WireRuleName): boolean {
-  return rule === "IsMajority" || COUNTING.includes(rule) || RECEIVING.includes(rule);
-}
-
 export class Gaps {
   readonly #isByHandler: boolean;
   readonly #logged = new Set<Field>();
@@ -113,11 +108,6 @@ export class Gaps {
     if (id !== undefined) return;
     if (!hasRequest && matchIndex === undefined && !this.#orphans.has(type))
       this.#orphans.set(type, event);
-  }
-
-  /** Whether each field that the rules need is in some message. */
-  get isComplete(): boolean {
-    return this.#neverLogged.length === 0;
   }
 
   /** The rules that nothing can confirm if the RequestVotes do not say where the log ends. */

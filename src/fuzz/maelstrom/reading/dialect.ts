@@ -1,19 +1,8 @@
 /** Reads the bodies that nodes send each other as Raft's messages, whatever their author calls them. */
-import type { Corrections } from "../../../../trace-check/index.ts";
-import {
-  type Body,
-  EntryReader,
-  FIELDS_OF,
-  type Field,
-  type FieldSource,
-  fieldsOf,
-  type Kind,
-  LearnedType,
-  listOf,
-  proposalsFor,
-  sourceOf,
-  typeNameOf,
-} from "../../../../trace-check/index.ts";
+import { type Corrections, type Source, sourceOf } from "./names/corrections.ts";
+import { EntryReader, listOf } from "./names/entries.ts";
+import { type Body, FIELDS_OF, type Field, type Kind } from "./names/fields.ts";
+import { fieldsOf, LearnedType, proposalsFor, typeNameOf } from "./names/message-type.ts";
 
 /** What a message says about the run, as far as the dialect is known. It aims the faults. */
 export interface Gist {
@@ -42,7 +31,7 @@ export class Dialect {
   readonly entries: EntryReader;
   readonly #corrections: Corrections;
   /** Where the user says that a message is marked as a pre-vote. */
-  readonly #preVote: readonly FieldSource[];
+  readonly #preVote: readonly Source[];
   /** The types of recent messages, by sender, receiver and `msg_id`. */
   readonly #recent = new Map<string, LearnedType>();
   /** Whether a message has named an entry at index 0. The index of an empty log is then -1. */

@@ -1,7 +1,8 @@
 /** Turns the messages of a run into a wire trace. */
 
-import type { Body, LearnedType } from "../../../../trace-check/index.ts";
 import type { Dialect } from "./dialect.ts";
+import type { Body } from "./names/fields.ts";
+import type { LearnedType } from "./names/message-type.ts";
 import { type Asked, Pairing } from "./pairing.ts";
 
 /** A line of `messages.log`: a message between two nodes as its author wrote it, or a restart. */

@@ -1,4 +1,4 @@
-/** Files, JSON, headers and names. */
+/** Files, JSON, headers and numberings. */
 import type { Fields } from "../../../../trace-check/kernel/json.ts";
 import { ACK, APPEND, type Case, FROM_ONE, fileOf, handlers, type Run, wire } from "../run.ts";
 
@@ -68,18 +68,9 @@ export const FILES: readonly Case[] = [
   ["two headers that differ", "the headers of the execution differ", (ok) => inTwoFiles(idle().call(2, {}), ok ? {} : { voters: ["n2"] })],
   ["a server in two files", "a server has lines in two files", (ok) => inTwoFiles(idle().call(ok ? 2 : 1, {}))],
 
-  ["a name that the certificate hides", "does not read voted_for as votedFor", (ok) => handlers().shows(1, { ...FOLLOWER, voted_for: null }).with({ names: () => (ok ? "votedFor" : undefined) })],
-  ["a type that the certificate hides", "does not read append_entries_request", (ok) => wire().elected().sends({ type: "append_entries_request" }).with({ names: () => (ok ? "AppendEntriesRequest" : undefined) })],
-  ["a leader that the certificate hides", "does not read StateLeader as Leader", (ok) => handlers().elected().shows(1, { role: "StateLeader" }).with({ names: () => (ok ? "Leader" : "Candidate") })],
-  ["a field of the header that the certificate renames", "reads seeds as voters", (ok) => idle({ seeds: ["n1"] }).with({ names: () => (ok ? undefined : "voters") })],
   ["a shift that no line shows", "no line counts from 0", (ok) => handlers().shows(1, { ...FOLLOWER, ...(ok && { commitIndex: -1 }) }).with({ numbering: { ...FROM_ONE, progress: 1 } })],
-  ["an applied command under an unknown name", "has fields, and no command", (ok) => wire().committed().call(1, { applied: { index: 1, [ok ? "command" : "data"]: "a" } })],
   ["an acknowledgement without an id that no heartbeat explains", "no step sends this message", (ok) => (ok ? wire().elected().call(1, { sent: { ...APPEND, entries: [] } }, ["SendEntries", 1, 2, 0, 0, 0]) : wire().elected().sends()).receives(2, { sent: { ...ACK, matchIndex: undefined } }).matching({ sent: [0] })],
   ["a command again after an initial state", "goes back to entry 0", (ok) => handlers().begins({ server: "n1", initial: true, state: { currentTerm: 1, log: APPEND.entries, lastApplied: ok ? 0 : 1, commitIndex: 1 } }).from({ currentTerm: [1, 0, 0], log: [[[1, 1]], [], []], commitIndex: [1, 0, 0], committed: [[1, 1]], firstTerm: 2 }).shows(2, FOLLOWER).call(1, { applied: ["a"] }).matching({ applied: [1] })],
-  ["a name that the certificate invents", "ballot is not a name of the format", (ok) => handlers().shows(1, { ...FOLLOWER, vote: null }).with({ names: () => (ok ? "votedFor" : "ballot") })],
-  ["a value under another name", "currentTerm is 1 in the trace", (ok) => handlers().shows(1, { ...FOLLOWER, term: ok ? 0 : 1 }).with({ names: () => "currentTerm" })],
-  ["another name that would replace the format's own", "currentTerm is 1 in the trace", (ok) => handlers().shows(1, { ...FOLLOWER, currentTerm: ok ? 0 : 1, term: 0 }).with({ names: () => "currentTerm" })],
-  ["too many unknown names", "more than 1000 unknown names", (ok) => idle().call(2, Object.fromEntries(numbered(ok ? 1000 : 1001).map((name) => [name, 0])))],
   ["an unknown numbering", "an unknown numbering", (ok) => handlers().committed().shows(1, { log: [ok ? 0 : -1, APPEND.entries] }).with({ numbering: { ...FROM_ONE, logFrom: ok ? 1 : 2 } })],
   ["uncounted entries in falling order", "not in rising order", (ok) => wire().asks().with({ numbering: { ...FROM_ONE, uncounted: ok ? [1, 2] : [2, 1] } })],
   ["a state in a wire trace", "a wire trace has no states", (ok) => wire().asks().call(2, ok ? {} : { state: FOLLOWER })],

@@ -6,15 +6,15 @@ import { CLIENTS } from "./clients.ts";
 import { ETCD } from "./etcd.ts";
 import { FILES } from "./files.ts";
 import { HABITS } from "./habits.ts";
+import { MAPPINGS } from "./mappings.ts";
 import { MESSAGES } from "./messages.ts";
 import { STATES } from "./states.ts";
-import { TRANSLATIONS } from "./translations.ts";
 
 export const CASES: Readonly<Record<string, readonly Case[]>> = {
   files: FILES,
   certificates: CERTIFICATES,
   messages: MESSAGES,
-  translations: TRANSLATIONS,
+  mappings: MAPPINGS,
   states: STATES,
   clients: CLIENTS,
   habits: HABITS,

@@ -90,7 +90,6 @@ export const MESSAGES: readonly Case[] = [
 
   ["a received message that nobody sent", "no earlier line sends", (ok) => wire().asks().call(2, { received: { ...ASK, term: ok ? 1 : 2 } })],
   ["a received message with another id", "no earlier line sends", (ok) => wire().asks({ id: 7 }).call(2, { received: { ...ASK, id: ok ? 7 : 8 } })],
-  ["a received message with another unknown field", "no earlier line sends", (ok) => wire().asks({ x: 7 }).call(2, { received: { ...ASK, x: ok ? 7 : 8 } })],
   ["a rejection that arrives as a vote", "no earlier line sends", (ok) => wire().asks().receives(2, rejection(1)).call(1, { received: { ...VOTE, voteGranted: !ok } })],
   ["a message that another server receives", "another server in to", (ok) => wire().asks().receives(ok ? 2 : 3, {})],
   ["a named entry that nobody sent", "no earlier line sends", (ok) => wire().asks().call(2, { received: { type: "Ping", from: "n1", commit: ok ? 0 : 1, commitTerm: 1 } })],

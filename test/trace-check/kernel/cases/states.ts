@@ -1,5 +1,7 @@
 /** Logged states, entries and state machines. */
+
 import type { Fields } from "../../../../trace-check/kernel/json.ts";
+import { Mapping } from "../../../../trace-check/kernel/mapping.ts";
 import {
   A,
   APPEND,
@@ -93,7 +95,7 @@ export const STATES: readonly Case[] = [
   ["an entry of another term", "the term of an entry", (ok) => stored().shows(2, { log: [{ ...A, term: ok ? 1 : 2 }] })],
   ["an entry with another index", "the index of an entry", (ok) => stored().shows(2, { log: [{ ...A, index: ok ? 1 : 2 }] })],
   ["an entry with another command", "entry 1 differs", (ok) => stored().shows(2, { log: [ok ? A : B] })],
-  ["an entry with another name for its command", "entry 1 differs", (ok) => committed({ term: 1, Incr: "x" }).shows(2, { log: [{ term: 1, [ok ? "Incr" : "Decr"]: "x" }] }).with({ names: (place) => (place === "entry" ? "command" : undefined) })],
+  ["an entry with another name for its command", "entry 1 differs", (ok) => committed({ term: 1, Incr: "x" }).shows(2, { log: [{ term: 1, [ok ? "Incr" : "Decr"]: "x" }] }).with({ mapping: new Mapping(["entry.payload=Incr", "entry.payload=Decr"]) })],
   ["an entry with another unknown field", "entry 1 differs", (ok) => committed({ ...A, key: 1 }).shows(2, { log: [{ ...A, key: ok ? 1 : 2 }] })],
   ["an entry without its command, outside a witness", "entry 1 differs", (ok) => handlers({ witnesses: ok ? ["n2"] : [] }).elected().sends().stores().shows(2, { log: [{ term: 1 }] })],
   ["a change of the voters that the entry lacks", "and not in the trace", (ok) => changes(ok ? { voters: ["n1", "n2"] } : null)],

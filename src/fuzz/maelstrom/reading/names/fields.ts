@@ -1,5 +1,5 @@
 /** The fields of a Raft message, and the names that authors give them. */
-import { isObject } from "../../../src/support/unknown.ts";
+import { isObject } from "../../../../support/unknown.ts";
 
 /** A JSON object. */
 export type Body = Readonly<Record<string, unknown>>;

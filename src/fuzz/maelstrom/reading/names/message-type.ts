@@ -1,7 +1,7 @@
 /** One type of an author's messages: what it means, and where its fields are. */
 
-import { type Source, sourceOf } from "../../kernel/source.ts";
 import type { Corrections } from "./corrections.ts";
+import { type Source, sourceOf } from "./corrections.ts";
 import {
   type Body,
   FIELDS,
@@ -21,16 +21,16 @@ export type Meaning = Kind | "client traffic" | "pre-vote" | "heartbeat" | "igno
 const REPLY = /(ok|res|resp|response|results?|reply|ack|answer|granted|rejected|denied|failed)$/;
 const CLIENT_NAME = /forward|proxy|proxied|client|redirect|^(read|write|cas|error)(ok)?$/;
 /** A field that names the type of a message inside a wrapper. */
-export const TAG = /^(msg|message|rpc)?(type|kind|tag|method)$/;
+const TAG = /^(msg|message|rpc)?(type|kind|tag|method)$/;
 /** Fields that cannot be an index or a term under another name. */
 const BOOKKEEPING =
   /^(inreplyto|from|to|src|dest|leader|candidate|(msg|leader|candidate|node)?id)$/;
 /** A flag that marks a pre-vote. */
-export const PRE_VOTE = /^(is)?prevote$/;
+const PRE_VOTE = /^(is)?prevote$/;
 /** Names of a success flag that may also mean only that the request was handled. */
 const VAGUE_SUCCESS = /^(is)?(ok|accept(ed)?|voted)$/;
 /** A word for a rejection, such as the value of `status`. */
-export const REJECTION = /^no$|nack|fail|reject|refus|den[iy]|stale|conflict|mismatch/i;
+const REJECTION = /^no$|nack|fail|reject|refus|den[iy]|stale|conflict|mismatch/i;
 const MAX_PATHS = 100;
 const MAX_WORDS = 8;
 
@@ -113,7 +113,7 @@ export class LearnedType {
   meaning: Meaning = "unknown";
   readonly sources = new Map<Field, Source>();
   readonly #corrections: Corrections;
-  readonly #knownAs: Meaning | undefined;
+
   readonly #paths = new Map<string, Seen>();
   /** The type of the first message that one of these has answered. */
   #request: LearnedType | undefined;
@@ -121,10 +121,9 @@ export class LearnedType {
   /** By the path of a flag: the field that had a word for a rejection while that flag was true. */
   readonly #contradictions = new Map<string, string>();
 
-  /** @param knownAs its meaning, if that needs no guess */
-  constructor(name: string, corrections: Corrections, knownAs?: Meaning) {
+  constructor(name: string, corrections: Corrections) {
     this.name = name;
-    this.#knownAs = knownAs;
+
     this.#corrections = corrections;
   }
 
@@ -197,7 +196,7 @@ export class LearnedType {
    * comes before a guess.
    */
   #interpret(): void {
-    this.meaning = this.#corrections.kinds.get(this.name) ?? this.#knownAs ?? this.#guessMeaning();
+    this.meaning = this.#corrections.kinds.get(this.name) ?? this.#guessMeaning();
     this.sources.clear();
     for (const field of this.#fields) {
       const [path, other] = this.#found(field);
@@ -283,11 +282,6 @@ export class LearnedType {
     });
   }
 
-  /** The fields that no field of Raft is read from, without ids and addresses. */
-  get unreadPaths(): readonly string[] {
-    return this.#pathsBesides(this.#fields).map(([path]) => path);
-  }
-
   /** Why a field of Raft cannot be read from messages of this type; null if it can. */
   #problemOf(field: Field): string | null {
     const source = this.sources.get(field);
@@ -339,16 +333,10 @@ export class LearnedType {
   }
 }
 
-/**
- * The proposals for all doubts, as values of `--read`. One names its type if others have the field
- * too.
- */
-export function proposalsFor(
-  types: readonly LearnedType[],
-  doubtsOf = (type: LearnedType) => type.doubts,
-): readonly string[] {
+/** The proposals for all doubts. One names its type if others have the field too. */
+export function proposalsFor(types: readonly LearnedType[]): readonly string[] {
   return types.flatMap((type) =>
-    doubtsOf(type).flatMap(({ field, proposal }) => {
+    type.doubts.flatMap(({ field, proposal }) => {
       const hasField = ({ kind }: LearnedType) =>
         kind !== null && (FIELDS_OF[kind] as readonly Field[]).includes(field);
       const isShared = types.some((other) => other !== type && hasField(other));

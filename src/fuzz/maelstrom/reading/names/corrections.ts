@@ -1,5 +1,6 @@
 /** `--read`: the user corrects how messages are read. */
-import { suggestion } from "../../../src/support/suggest.ts";
+import { parseSource } from "../../../../../trace-check/index.ts";
+import { suggestion } from "../../../../support/suggest.ts";
 import { FIELDS, FIELDS_OF, type Kind } from "./fields.ts";
 
 export interface Corrections {
@@ -29,4 +30,16 @@ export function parseCorrections(texts: readonly string[]): Corrections | string
     }
   }
   return { kinds, fields };
+}
+
+/** Where the value of a field comes from. */
+export type Source = ReturnType<typeof sourceOf>;
+
+export function sourceOf(text: string) {
+  const { paths, read, fallback } = parseSource(text);
+  return {
+    text,
+    path: paths[0]?.join(".") ?? null,
+    read: (body: unknown) => read(body) ?? fallback,
+  };
 }

@@ -1,7 +1,7 @@
 /** Reads an author's log entries. */
 
-import { isObject } from "../../../src/support/unknown.ts";
-import { valueAt } from "../../kernel/source.ts";
+import { readPath } from "../../../../../trace-check/index.ts";
+import { isObject } from "../../../../support/unknown.ts";
 import type { Corrections } from "./corrections.ts";
 import { lastName, leavesOf, pathsFor } from "./fields.ts";
 
@@ -77,7 +77,7 @@ export class EntryReader {
   /** Call `settle` first. A missing term counts as 0, because Go leaves out a field that is 0. */
   read(entries: unknown): WireEntry[] {
     return listOf(entries).map((entry) => {
-      const term = valueAt(entry, this.#termPath ?? "");
+      const term = readPath(entry, (this.#termPath ?? "").split("."));
       return {
         term: typeof term === "number" ? Math.max(0, term) : 0,
         command: typeof entry === "object" && entry !== null ? this.#commandOf(entry) : null,

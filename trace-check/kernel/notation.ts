@@ -1,0 +1,162 @@
+/** The notation of a mapping's entries. docs/mapping.md explains it. */
+import { isKind, listFields, type MessageKind, PLACES, type Place, ROLES } from "./canonical.ts";
+import type { Fields } from "./json.ts";
+
+export type Path = readonly string[];
+
+/** The right side of `FIELD=SOURCE`. */
+export interface Source {
+  /** The paths that it reads. A constant has none. */
+  readonly paths: readonly Path[];
+  /** Its value in an object. Undefined or null if the object lacks the path. */
+  read(object: unknown): unknown;
+  /** The value of the field if no source has one. */
+  readonly fallback?: unknown;
+}
+
+/** Which messages an entry is for: `NAME`, then any of `/TAG`, ` {KEY,KEY}` and ` after KIND`. */
+export interface Selector {
+  readonly text: string;
+  readonly name: string;
+  readonly tags: readonly string[];
+  readonly keys: string | undefined;
+  readonly after: string | undefined;
+}
+
+/** One entry of a mapping. `TYPE=KIND` has the field "kind", and `WORD=ROLE` the field "word". */
+export interface Rule {
+  readonly text: string;
+  readonly selector: Selector | undefined;
+  readonly place: Place;
+  readonly field: string;
+  /** In `line.state.log=raftLog`, the field is "state", and this is "log". */
+  readonly inner?: string | undefined;
+  readonly right: string;
+  readonly source: Source;
+}
+
+/** The source for all fields of a line that no other entry names. */
+export const REST = ".";
+/** The source for the term of the request that has a reply's id. */
+export const REQUEST_TERM = "@request";
+export const NO_TYPE = "(no type)";
+
+/** What the object in a field is. */
+const INNER: Readonly<Record<string, Place>> = {
+  sent: "message",
+  received: "message",
+  state: "state",
+  applied: "applied",
+  configuration: "configuration",
+};
+
+/** All that may stand on the left side, after the name of this place. */
+export function listTargets(place: Place): readonly string[] {
+  const fields = listFields(place);
+  const inner = fields.flatMap((field) =>
+    INNER[field] ? listFields(INNER[field]).map((it) => `${field}.${it}`) : [],
+  );
+  const more = place === "line" ? ["type"] : place === "entry" ? ["payload"] : [];
+  return [...fields, ...inner, ...more, "ignore"];
+}
+
+/** Undefined if the text is not an entry. */
+export function parseRule(text: string): Rule | undefined {
+  const [, left = "", right = ""] = /^([^=]+)=(.+)$/s.exec(text) ?? [];
+  const colon = left.lastIndexOf(":");
+  const names = left.slice(colon + 1).split(".");
+  const hasPlace = names.length > 1 && [...Object.keys(PLACES), "message"].includes(`${names[0]}`);
+  const place = hasPlace ? (names.shift() as Place) : "message";
+  const isField = listTargets(place).includes(names.join("."));
+  const forName = (place: Place, field: string, value: string): Rule => {
+    const source = { paths: [], read: () => value };
+    return { text, selector: parseSelector(left), place, field, right: value, source };
+  };
+  if (right === "ignore") return forName("message", "kind", "Other" satisfies MessageKind);
+  // A program's field may be called PreVote or Leader.
+  if (isKind(right) && !(isField && right === "PreVote")) return forName("message", "kind", right);
+  if (!isField) return ROLES.includes(right) ? forName("state", "word", right) : undefined;
+  const [field = "", inner] = names;
+  const selector = colon < 0 ? undefined : parseSelector(left.slice(0, colon));
+  if (selector && field === "type") return undefined;
+  const isList = field === "ignore" || (field === "command" && right.includes(","));
+  const source = isList ? parseList(right) : parseSource(right);
+  return { text, selector, place, field, inner, right, source };
+}
+
+function parseSelector(text: string): Selector {
+  const [, names = "", keys, after] = /^(.*?)(?: \{(.*)\})?(?: after (\w+))?$/s.exec(text) ?? [];
+  const [name = "", ...tags] = names.split("/").map(unescapeName);
+  return { text, name, tags, keys, after };
+}
+
+/** Parses `a.b`, `a+1`, `a-1`, `a|0`, `!a`, `a=word`, `true` or `false`. */
+export function parseSource(text: string): Source {
+  if (text === "true" || text === "false") return { paths: [], read: () => text === "true" };
+  if (text === REST || text === REQUEST_TERM) return { paths: [], read: () => undefined };
+  // The path is the shortest start that leaves only these endings.
+  const [, not, name = "", offset, ifMissing, word] =
+    /^(!)?(.*?)(?:([+-]\d+)?(?:\|(-?\d+))?|=(.*))$/s.exec(text) ?? [];
+  const path = parsePath(name);
+  const isNegated = not !== undefined;
+  const read = (object: unknown) => {
+    const value = readPath(object, path);
+    if (value === undefined || value === null) return value;
+    if (word !== undefined) return (String(value) === word) !== isNegated;
+    if (offset === undefined) return isNegated ? !value : value;
+    if (Array.isArray(value)) return value.slice(Number(offset));
+    return /^-?\d+$/.test(String(value)) ? Number(value) + Number(offset) : value;
+  };
+  if (word !== undefined || isNegated)
+    return { paths: [path], read, fallback: (word === "null") !== isNegated };
+  return { paths: [path], read, fallback: ifMissing && Number(ifMissing) };
+}
+
+/** Several paths give an object with their values, or null if none has a value. */
+function parseList(text: string): Source {
+  const paths = text.split(",").map(parsePath);
+  const read = (object: unknown) => {
+    const parts = paths.map((path) => [path.join("."), readPath(object, path) ?? null]);
+    return parts.every(([, value]) => value === null) ? null : Object.fromEntries(parts);
+  };
+  return { paths, read };
+}
+
+export function parsePath(text: string): Path {
+  return text.split(".").map(unescapeName);
+}
+
+export function writePath(path: Path): string {
+  return path.map((name) => escapeName(name)).join(".");
+}
+
+/** The value at a path. It is null below a null, and undefined if there is none. */
+export function readPath(value: unknown, path: Path): unknown {
+  let inner = value;
+  for (const name of path) {
+    if (inner === null) return null;
+    if (typeof inner !== "object" || !Object.hasOwn(inner, name)) return undefined;
+    inner = (inner as Fields)[name];
+  }
+  return inner;
+}
+
+const SPECIAL = /[\0-#%+,./:=@{|}]|-(?=\d)/g;
+
+/** Writes each character that the notation would misread as % and its code. */
+export function escapeName(name: string, special = SPECIAL): string {
+  const encode = (it: string) => `%${it.charCodeAt(0).toString(16).padStart(2, "0")}`;
+  return name === "" ? "%" : name.replace(special, encode);
+}
+
+function unescapeName(text: string): string {
+  const decode = (_: string, code: string) => String.fromCharCode(Number.parseInt(code, 16));
+  return text === "%" ? "" : text.replace(/%([0-9a-f]{2})/gi, decode);
+}
+
+/** The keys of an object, as a selector has them. */
+export function writeKeys(object: object): string {
+  return `${Object.keys(object)
+    .sort()
+    .map((key) => escapeName(key))}`;
+}

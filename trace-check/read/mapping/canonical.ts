@@ -1,0 +1,135 @@
+/** Puts the interpreter between the files of an execution and all that reads them. */
+import { FormatError, TraceFormatError } from "../../../src/trace/error.ts";
+import { Interpreter } from "../../kernel/interpreter.ts";
+import { Mapping } from "../../kernel/mapping.ts";
+import { Rejection } from "../../kernel/verdict.ts";
+import { fieldsOf } from "../files/fields.ts";
+import type { ParsedLine, Section } from "../files/sections.ts";
+import { atLine } from "../files/traces.ts";
+import { fieldNamed } from "../lenient/spelling.ts";
+import { listOf, readOptional } from "../lenient/values.ts";
+import { isWireHeader } from "../wire/format.ts";
+import { findFaultInEntry } from "./entries.ts";
+import { KnownSpellings, type SpellingOptions } from "./spellings.ts";
+
+/** A mapping that grows by the known spellings. */
+export type OpenMapping = Mapping & { readonly speller: KnownSpellings };
+
+export function openMapping(
+  header: unknown,
+  stated: readonly string[],
+  options: SpellingOptions = {},
+) {
+  // Only a wire trace numbers each server's lines.
+  const known = isWireHeader(header) ? [] : ["line.ignore=seq"];
+  return new Mapping(
+    stated,
+    known,
+    new KnownSpellings(fieldsOf(header).servers, options),
+  ) as OpenMapping;
+}
+
+type WithHeader = Pick<Section, "file" | "header">;
+
+/** The entries in the headers' `read`. @throws TraceFormatError */
+export function readHeaderEntries(sections: readonly WithHeader[]): readonly string[] {
+  const all = sections.flatMap(({ file, header: { value, line } }) =>
+    atLine(file, line, () => {
+      const read = fieldNamed(fieldsOf(value), "read");
+      const entries = readOptional(read, "read", (it) => listOf(it, "the entries", String)) ?? [];
+      const fault = entries.map(findFaultInEntry).find((it) => it !== null);
+      if (fault !== undefined) throw new FormatError("read", fault, "Correct it");
+      return entries;
+    }),
+  );
+  return [...new Set(all)];
+}
+
+/** Gives the canonical lines of one file, in their order. Its methods throw a TraceFormatError. */
+export class CanonicalLines {
+  readonly header: ParsedLine;
+  readonly #file: string;
+  readonly #mapping: Mapping;
+  readonly #interpreter: Interpreter;
+
+  /** @param mapping by default that of the header and the known spellings */
+  constructor({ file, header }: WithHeader, mapping?: Mapping) {
+    this.#file = file;
+    this.#mapping = mapping ?? openMapping(header.value, readHeaderEntries([{ file, header }]));
+    this.#interpreter = new Interpreter(this.#mapping, isWireHeader(header.value));
+    this.header = this.read(header, true);
+  }
+
+  read(logged: ParsedLine, isHeader = false): ParsedLine {
+    const interpreter = this.#interpreter;
+    const { line, values } = logged;
+    try {
+      const value = isHeader
+        ? interpreter.readObject("header", fieldsOf(logged.value))
+        : interpreter.readLine(logged.value);
+      return value === logged.value
+        ? logged
+        : { value, line, values, ignored: interpreter.ignored };
+    } catch (error) {
+      const fault =
+        error instanceof Rejection
+          ? new FormatError("", error.message, "Correct the mapping")
+          : error;
+      throw fault instanceof FormatError ? new TraceFormatError(this.#file, line, fault) : error;
+    }
+  }
+
+  get notices(): readonly string[] {
+    const { speller } = this.#mapping;
+    return speller instanceof KnownSpellings ? speller.listNotices(this.#file) : [];
+  }
+}
+
+/**
+ * The same sections with canonical lines.
+ *
+ * @throws TraceFormatError
+ */
+export async function mapSections(
+  sections: readonly Section[],
+  mapping: Mapping = openMapping(sections[0]?.header.value, readHeaderEntries(sections)),
+): Promise<readonly Section[]> {
+  const isStated = (field: string) => [...mapping.stated].some((it) => it.field === field);
+  const mapped: Section[] = [];
+  // The first section has the notices of the mapping, as they are after the latest reading.
+  let shared: readonly string[] = [];
+  const shareNotices = () => {
+    const [first] = mapped;
+    for (const notice of shared) first?.notices.delete(notice);
+    shared = new CanonicalLines(sections[0] as Section, mapping).notices;
+    for (const notice of shared) first?.notices.add(notice);
+  };
+  for (const section of sections) {
+    const notices = new Set(section.notices);
+    const read: Section["read"] = async function* (onError) {
+      const lines = new CanonicalLines(section, mapping);
+      try {
+        for await (const batch of section.read(onError)) yield batch.map((it) => lines.read(it));
+      } finally {
+        for (const notice of section.notices) notices.add(notice);
+        shareNotices();
+      }
+    };
+    const lines = new CanonicalLines(section, mapping);
+    // The first look at a file finds initial states and reads only under the format's names.
+    const initial = isStated("initial") ? [] : section.initial.map((it) => lines.read(it));
+    for await (const batch of isStated("initial") ? read() : [])
+      initial.push(...batch.filter(({ value }) => fieldsOf(value).initial === true));
+    const mayHaveReads = section.mayHaveReads || isStated("read");
+    mapped.push({
+      ...section,
+      header: lines.header,
+      initial,
+      mayHaveReads,
+      notices,
+      mapping,
+      read,
+    });
+  }
+  return mapped;
+}

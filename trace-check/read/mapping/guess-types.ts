@@ -1,0 +1,272 @@
+/** Guesses where a line has its parts, and what each type of message is. */
+import { isKind, listFields } from "../../kernel/canonical.ts";
+import { isObject, nameOf } from "../../kernel/json.ts";
+import { NO_TYPE, writeKeys } from "../../kernel/notation.ts";
+import { typeNamed } from "../lenient/messages.ts";
+import { normalizeName } from "../lenient/spelling.ts";
+import { type Guess, makeGuess, NEGATIVE, POSITIVE, splitName } from "./guess.ts";
+import { writeType } from "./spellings.ts";
+import { groupBy, listFieldsIn, listLeaves, type Sighting, type Survey } from "./survey.ts";
+
+/** By the field of a line: its usual names, which are also those of such a kind of line. */
+const PARTS = Object.entries({
+  sent: /^(sent|sends?|sending|out|outbox|outgoing|outbound|outputs?|tx|emit(ted)?|msgs|messages|replies)( msgs| messages| out)?$/,
+  received: /^(receiv(ed?|ing)|recvd?|rcvd?|in|incoming|inbound|input|rx|got|deliver(ed)?)$/,
+  applied: /^(appl(y|ied|ies)|exec(uted?)?|commit)( entries| entry| commands?| cmds?)?$/,
+  restarted: /^(restart|reboot|recover)(ed)?$/,
+});
+const SERVER = /^(node|server|replica|self|me|host|member|peer|process)?( ?(id|name))?$/;
+const TAG = /^(type|kind|tag|method|name|class|op|action|cmd|command|variant|t|)( type| name)?$/;
+
+const findPart = (name: string) => PARTS.find(([, names]) => names.test(splitName(name)))?.[0];
+
+export function guessLines(
+  { groups, mapping }: Survey,
+  servers: readonly string[],
+  hasServer: boolean,
+): readonly Guess[] {
+  const lines = groups.find(({ place }) => place === "line")?.sightings ?? [];
+  const lacks = (field: string) => lines.every(({ read }) => read[field] === undefined);
+  const fields = groupBy(
+    lines.flatMap(({ unknown }) => [...unknown]),
+    ([path]) => path,
+  );
+  const guesses: Guess[] = [];
+  for (const [path, all] of fields) {
+    const values = all.flatMap(([, value]) => value ?? []);
+    const [value] = values;
+    const part = splitName(path) === "" && !lacks("sent") ? "received" : findPart(path);
+    const isServer = value !== undefined && values.every((it) => servers.includes(nameOf(it)));
+    const isWhole = part === "applied" && all.some(([, it]) => Array.isArray(it) && it.length > 0);
+    if (isServer && !hasServer && lacks("server") && all.length === lines.length)
+      return [
+        makeGuess(`line.server=${path}`, value, SERVER.test(splitName(path)) ? "name" : "values"),
+      ];
+    if (
+      part &&
+      lacks(part) &&
+      (part === "restarted" ? typeof value === "boolean" : isObject(value) || isWhole)
+    )
+      guesses.push(makeGuess(`line.${part}=${path}`, value));
+    const parts = new Set(
+      values.map((it) => typeof it === "string" && it.length < 20 && findPart(it)),
+    );
+    if (lacks("sent") && parts.has("sent") && mapping.typeRules.line.length === 0)
+      guesses.push(makeGuess(`line.type=${path}`, value));
+    for (const [field, end] of isServer
+      ? ([
+          ["sent", "to"],
+          ["received", "from"],
+        ] as const)
+      : []) {
+      const messages = lines.flatMap(({ read }) => read[field] ?? []);
+      const isEnd = new RegExp(`^(peer|remote|${end === "to" ? "to|dst|dest" : "from|src"})`, "i");
+      if (isEnd.test(path) && messages.some((it) => isObject(it) && !(end in it)))
+        guesses.push(makeGuess(`line.${field}.${end}=${path}`, value));
+    }
+  }
+  for (const [name, [first]] of groupBy(lines, (it) => it.name)) {
+    const part = findPart(name);
+    if (part === undefined || first === undefined || first.read[part] !== undefined) continue;
+    const isFlat = [...first.unknown.keys()].some((key) => /^(type|term|index)$/i.test(key));
+    const [inner = "."] = (!isFlat && [...first.unknown].find(([, it]) => isObject(it))) || [];
+    guesses.push(
+      makeGuess(`${writeType(name)}:line.${part}=${part === "restarted" || inner}`, first.logged),
+    );
+  }
+  return guesses;
+}
+
+/** A state may have another name, or its fields may stand beside `server`. */
+export function guessState({ groups, isWire }: Survey): readonly Guess[] {
+  const lines = isWire ? [] : (groups.find(({ place }) => place === "line")?.sightings ?? []);
+  const states = groups.find(({ place }) => place === "state")?.sightings ?? [];
+  const unknown = new Map(lines.flatMap((it) => [...it.unknown]));
+  if (states.length > 0)
+    return [...unknown].flatMap(([key, value]) => {
+      const field = listFields("state").find((it) => normalizeName(it) === normalizeName(key));
+      const isOpen = field && states.every(({ read }) => read[field] === undefined);
+      return isOpen && (typeof value !== "string" || field !== "log")
+        ? makeGuess(`line.state.${field}=${key}`, value)
+        : [];
+    });
+  const isOfState = (path: string) => /\b(term|role|voted|commit|log)\b/.test(splitName(path));
+  const holders = [...unknown].filter(
+    ([, it]) =>
+      isObject(it) && [...listLeaves(listFieldsIn(it)).keys()].filter(isOfState).length > 1,
+  );
+  const isFlat = holders.length > 1 || [...unknown.keys()].filter(isOfState).length > 1;
+  if (!isFlat) return holders.map(([key, value]) => makeGuess(`line.state=${key}`, value));
+  const role = lines.find(({ logged }) => typeof logged.state === "string")?.logged.state;
+  return [
+    makeGuess("line.state=.", Object.fromEntries(unknown)),
+    ...(role ? [makeGuess("line.state.role=state", role)] : []),
+  ];
+}
+
+function findTopic(words: string): "RequestVote" | "AppendEntries" | "InstallSnapshot" | undefined {
+  if (/\b(client|forward\w*|propos\w*|read|command|transfer|join|fetch|pull)\b/.test(words))
+    return undefined;
+  if (/\b(vot(e[ds]?|ing)|campaign|elect\w*|rvr?|candida\w+)\b/.test(words)) return "RequestVote";
+  if (/\b(snapshot|install)\b/.test(words)) return "InstallSnapshot";
+  return /\b(app|append\w*|replicat\w*|heart ?beat|aer?|entries|log|sync)\b/.test(words)
+    ? "AppendEntries"
+    : undefined;
+}
+
+/** The words inside a wrapper that say what a message is, as in {"Vote":{}} or {"kind":"vote"}. */
+function listTags({ logged, name }: Sighting): readonly string[] {
+  if (findTopic(splitName(name)) !== undefined) return [];
+  const tags = [...listLeaves(listFieldsIn(logged))].flatMap(([path, value]) => {
+    const key = path.slice(path.lastIndexOf(".") + 1);
+    if (typeof value === "string") return TAG.test(splitName(key)) && value !== name ? value : [];
+    const isVariant = /^[A-Z]|request|reply|append|heart/.test(key[0] + splitName(key));
+    return isObject(value) && isVariant && !/\b(last|prev|id)\b/.test(splitName(key)) ? key : [];
+  });
+  return [
+    ...new Set(tags.filter((tag) => /^[A-Z][a-z]/.test(tag) || findTopic(splitName(tag)))),
+  ].slice(0, 2);
+}
+
+/** What a message is. Its name decides if it can, and otherwise its fields or its request. */
+function guessKind(sighting: Sighting, label: string): string | undefined {
+  const { logged, request, name } = sighting;
+  const words = splitName(label);
+  if (/\bprev (request )?vote|\bpoll/.test(words))
+    return sighting.plan.kind === "Other" || /prev/.test(words) ? "PreVote" : undefined;
+  const leaves = [...listLeaves(listFieldsIn(logged))].filter(([, it]) => !isObject(it));
+  const names = leaves.map(([path]) =>
+    splitName(
+      path
+        .split(".")
+        .filter((it) => !label.split("/").includes(it))
+        .join("."),
+    ),
+  );
+  const has = (pattern: RegExp) => names.some((it) => pattern.test(it));
+  const hasFlag = leaves.some(
+    ([, it], at) =>
+      typeof it === "boolean" &&
+      [POSITIVE, NEGATIVE, /^(vote|reply)$/].some((word) => word.test(`${names[at]}`)),
+  );
+  const hasPlace = has(/\b(prev|last|log|snapshot)\b.*\bterm/) || has(/\bentries$/);
+  const asked =
+    request?.endsWith("Request") && !hasPlace ? request.replace(/Request$/, "") : undefined;
+  const isNamedReply =
+    /\b(reply|aer|rvr)\b/.test(words) || POSITIVE.test(words) || NEGATIVE.test(words);
+  const topic = findTopic(words);
+  if (request === "PreVote" && !hasPlace && typeNamed(name) === undefined) return "PreVote";
+  if (topic !== undefined) {
+    const isBare =
+      typeNamed(name) === undefined && !/request|heart/.test(words) && !has(/commit|index/);
+    const isReply =
+      isNamedReply ||
+      (!hasPlace && (hasFlag || (isBare && (asked === topic || words.endsWith("vote")))));
+    // A follower that asks for a snapshot may name the end of its own log.
+    if (!isReply && (!has(/term|index/) || words.startsWith("request snapshot"))) return undefined;
+    return `${topic}${isReply ? "Response" : "Request"}`;
+  }
+  if (
+    sighting.plan.kind !== "Other" ||
+    /\b(client|forward\w*|propos\w*|read|command|timeout|fetch|pull)\b/.test(words)
+  )
+    return undefined;
+  if (asked !== undefined) return `${asked}Response`;
+  if (request !== undefined && !hasPlace) return undefined;
+  if (has(/\bprev\b/) || (has(/\bentries$/) && has(/term/))) return "AppendEntriesRequest";
+  if (has(/\bsnapshot\b.*(index|term)/)) return "InstallSnapshotRequest";
+  if (hasFlag)
+    return has(/vote|grant/)
+      ? "RequestVoteResponse"
+      : has(/index/)
+        ? "AppendEntriesResponse"
+        : undefined;
+  return hasPlace ? "RequestVoteRequest" : undefined;
+}
+
+/** Requests come first, because a reply may be known only by its request. */
+export function guessTypes(
+  { groups, mapping }: Survey,
+  guessed: ReadonlySet<string>,
+): readonly Guess[] {
+  const messages = groups.flatMap(({ place, sightings }) => (place === "message" ? sightings : []));
+  const typeField = guessTypeField(messages.filter(({ name }) => name === NO_TYPE));
+  if (typeField.length > 0 && mapping.typeRules.message.length === 0) return typeField;
+  const stated = new Set(
+    [...mapping.stated].flatMap((it) => (it.field === "kind" ? it.selector?.text : [])),
+  );
+  const isOpen = ({ name, plan: { scope }, unknown }: Sighting) =>
+    !isKind(name) &&
+    !stated.has(scope) &&
+    (scope?.endsWith("}") || (typeNamed(name) && unknown.size > 0));
+  const certain = new Set<unknown>(
+    messages.flatMap(({ plan: { scope, kind }, name }) =>
+      guessed.has(`${scope}=${kind}`) ||
+      /heart/i.test(name) ||
+      (scope?.endsWith("}") && !kind?.endsWith("Request"))
+        ? []
+        : kind,
+    ),
+  );
+  const guesses: Guess[] = [];
+  for (const [label, all] of groupBy(messages, (it) =>
+    [it.name, ...listTags(it)].map(writeType).join("/"),
+  )) {
+    const kinds = new Map(
+      all.map((it) => [it, (isOpen(it) && guessKind(it, label)) || `${it.plan.kind}`]),
+    );
+    const selectors = [
+      () => label,
+      (it: Sighting) => `${label} {${writeKeys(it.logged)}}`,
+      (it: Sighting) => `${label} after ${it.request}`,
+      (it: Sighting) =>
+        `${label} {${writeKeys(it.logged)}}${it.request ? ` after ${it.request}` : ""}`,
+    ];
+    // The sample may lack the request of a reply.
+    const decided = all.filter((it) => kinds.get(it) !== "Other" || it.request !== undefined);
+    const isPure = ([selector, some]: [string, Sighting[]]) =>
+      new Set(some.map((it) => kinds.get(it))).size === 1 && !selector.endsWith(" after undefined");
+    const split = selectors
+      .map((select) => [...groupBy(decided, select)])
+      .find((it) => it.every(isPure));
+    for (const [selector, some] of split ?? []) {
+      const changed = some.find((it) => kinds.get(it) !== it.plan.kind);
+      if (changed === undefined) continue;
+      const kind = `${kinds.get(changed)}`;
+      if (
+        kind === "PreVote" &&
+        changed.plan.kind === "Other" &&
+        changed.request === undefined &&
+        !/pre/i.test(label)
+      )
+        continue;
+      // A program has many other messages with such words in their names.
+      const isSecond =
+        (certain.has(kind) || /heart.*(Response|reply)/i.test(label + kind)) &&
+        changed.plan.kind === "Other";
+      guesses.push(makeGuess(`${selector}=${kind}`, changed.logged, isSecond ? "none" : "name"));
+    }
+  }
+  // A transport may confirm each request too. Then only a trial shows which type is the reply.
+  const vague = guesses.filter(
+    ({ entry }) =>
+      entry.endsWith("Response") && !findTopic(splitName(entry.replace(/( |=).*/, ""))),
+  );
+  for (const rivals of groupBy(vague, ({ entry }) => entry.replace(/.*=/, "")).values())
+    for (const guess of rivals.length > 1 ? rivals : [])
+      guesses[guesses.indexOf(guess)] = { ...guess, evidence: "none" };
+  const requests = guesses.filter(({ entry }) => !entry.endsWith("Response"));
+  return requests.some(({ evidence }) => evidence === "name") ? requests : guesses;
+}
+
+/** The field that all messages without a `type` have in its place. */
+function guessTypeField(messages: readonly Sighting[]): readonly Guess[] {
+  const leaves = messages.flatMap(({ logged }) => [...listLeaves(listFieldsIn(logged))]);
+  for (const [path, all] of groupBy(leaves, ([it]) => it)) {
+    const values = [...new Set(all.map(([, value]) => value))];
+    const isWord = values.some((it) => typeof it === "string" && findTopic(splitName(it)));
+    const isTag = isWord || (/(type|kind)$/i.test(path) && !isObject(values[0]));
+    if (isTag && all.length === messages.length) return [makeGuess(`type=${path}`, values[0])];
+  }
+  return [];
+}

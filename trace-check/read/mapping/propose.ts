@@ -1,0 +1,131 @@
+/** The proposer: it writes entries for the names that a mapping leaves unknown. It is not trusted. */
+
+import { closestName } from "../../../src/support/suggest.ts";
+import { nameOf } from "../../kernel/json.ts";
+import { isIgnoring } from "../../kernel/mapping.ts";
+import { type Rule, readPath, writePath } from "../../kernel/notation.ts";
+import { fieldsOf } from "../files/fields.ts";
+import { type Guess, makeGuess } from "./guess.ts";
+import { guessContent, guessFields, guessRoles } from "./guess-fields.ts";
+import { guessLines, guessState, guessTypes } from "./guess-types.ts";
+import type { SpellingOptions } from "./spellings.ts";
+import { listFieldsIn, listLeaves, type Sample, type Survey, survey } from "./survey.ts";
+
+/** Each round reads the sample with the guesses so far, and so sees one level deeper. */
+const MAX_ROUNDS = 20;
+
+export interface Proposal {
+  readonly guesses: readonly Guess[];
+  /** Further entries that nothing rules out. */
+  readonly possible: readonly Guess[];
+  /** The sample, read with the guesses. */
+  readonly survey: Survey;
+}
+
+/** What trials have shown. */
+export interface Findings extends SpellingOptions {
+  readonly accepted: readonly Guess[];
+  readonly refuted: ReadonlySet<string>;
+}
+
+export function propose(sample: Sample, stated: readonly string[], findings: Findings): Proposal {
+  const header = fieldsOf(sample[0]?.header);
+  const servers = Array.isArray(header.servers) ? header.servers.map(nameOf) : [];
+  const guesses = [...findings.accepted];
+  for (let round = 1; ; round++) {
+    const entries = new Set(guesses.map(({ entry }) => entry));
+    const seen = survey(sample, [...entries, ...stated], findings);
+    const stages = [
+      () => guessLines(seen, servers, header.server !== undefined),
+      () => guessState(seen),
+      () => guessTypes(seen, entries),
+      () => seen.groups.flatMap((group) => guessFields(group, seen, servers, findings.refuted)),
+      () => [...guessContent(seen), ...guessRoles(seen)],
+    ];
+    const found: Guess[] = [];
+    const isNew = ({ entry }: Guess) =>
+      !entries.has(entry) && !stated.includes(entry) && !findings.refuted.has(entry);
+    const hasEvidence = ({ evidence }: Guess) => evidence !== "none";
+    for (const guess of stages) if (!found.some(hasEvidence)) found.push(...guess().filter(isNew));
+    if (!found.some(hasEvidence) || round === MAX_ROUNDS)
+      return { guesses, possible: found, survey: seen };
+    guesses.push(...found.filter(hasEvidence));
+  }
+}
+
+/** An entry that ignores it for each name that is still unknown. */
+export function listUnknown({ groups, mapping }: Survey): readonly Guess[] {
+  return groups.flatMap(({ prefix, sightings }) => {
+    const other = sightings.find(({ plan }) => mapping.speller.unknown.has(`${plan.scope}=ignore`));
+    if (other !== undefined) return makeGuess(`${prefix.slice(0, -1)}=ignore`, other.logged);
+    const fields = new Map(sightings.flatMap(({ unknown }) => [...unknown]));
+    return [...fields].map(([path, value]) => makeGuess(`${prefix}ignore=${path}`, value));
+  });
+}
+
+/** An entry of the user that fits nothing in the trace. */
+export interface IdleEntry {
+  readonly entry: string;
+  /** The name in the trace that it probably misspells. */
+  readonly meant: string | null;
+  /** Whether it still changes the trace, as `success=!x` does without any x. */
+  readonly hasEffect: boolean;
+}
+
+export function findIdleEntries({ groups, mapping }: Survey): readonly IdleEntry[] {
+  const all = groups.flatMap(({ sightings }) => sightings);
+  const names = new Set(all.map(({ name }) => name));
+  const stated = [...mapping.stated];
+  const declared = stated.flatMap((it) => (it.field === "kind" ? `${it.selector?.name}` : []));
+  const unknownTypes = all.flatMap(({ plan, name }) =>
+    plan.scope?.endsWith("}") && !declared.includes(name) ? name : [],
+  );
+  return stated.flatMap((rule: Rule) => {
+    const { text: entry, selector, field, right, source } = rule;
+    if (field === "word" || field === "payload" || field === "type" || field === right) return [];
+    if (selector && !names.has(selector.name) && !names.has(selector.text)) {
+      const others =
+        field === "kind" ? unknownTypes : declared.includes(selector.name) ? [] : names;
+      const meant =
+        isIgnoring(rule) || selector.name.length < 5
+          ? null
+          : closestName(selector.name, new Set(others));
+      return { entry, meant, hasEffect: false };
+    }
+    const own = all.filter(({ plan }) => plan.rules.includes(rule));
+    if (own.length === 0) return [];
+    const absent = source.paths.find((path) =>
+      own.every(({ logged }) => (readPath(logged, path) ?? null) === null),
+    );
+    const [, word] = right.split("=");
+    if (absent === undefined) {
+      const words = new Set(
+        own.map(({ logged }) => String(readPath(logged, source.paths[0] ?? []))),
+      );
+      return word === undefined || word === "null" || words.has(word)
+        ? []
+        : {
+            entry,
+            meant: closestName(word, words),
+            hasEffect: field !== "restarted" && field !== "preVote",
+          };
+    }
+    const read = stated.flatMap((it) =>
+      it.field === "ignore" ? [] : it.source.paths.map(writePath),
+    );
+    const paths = own.flatMap(({ logged }) => [...listLeaves(listFieldsIn(logged)).keys()]);
+    const meant = closestName(
+      writePath(absent),
+      new Set(
+        paths.filter(
+          (it) => !read.includes(it) && !own[0]?.plan.rules.some((other) => other.right === it),
+        ),
+      ),
+    );
+    if (meant === null && own.some(({ logged }) => readPath(logged, absent) === null)) return [];
+    const hasUnknown = own.some(({ unknown }) => unknown.size > 0);
+    const dropsContent =
+      field === "command" && paths.some((it) => !/^(term|index)$/i.test(it) && !read.includes(it));
+    return { entry, meant, hasEffect: dropsContent || (source.fallback === true && hasUnknown) };
+  });
+}

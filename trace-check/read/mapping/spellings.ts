@@ -1,0 +1,342 @@
+/** The spellings that need no mapping. They become its entries, as their names occur in a trace. */
+import { withArticle } from "../../../src/support/counted.ts";
+import { closestName } from "../../../src/support/suggest.ts";
+import { FormatError } from "../../../src/trace/error.ts";
+import { listFields, type MessageKind, type Place, ROLES } from "../../kernel/canonical.ts";
+import { type Fields, nameOf } from "../../kernel/json.ts";
+import { MAX_NAMES, type Plan, type Speller } from "../../kernel/mapping.ts";
+import {
+  escapeName,
+  NO_TYPE,
+  type Path,
+  parsePath,
+  readPath,
+  writeKeys,
+  writePath,
+} from "../../kernel/notation.ts";
+import { messageType, typeNamed } from "../lenient/messages.ts";
+import { fieldNamed, normalizeName } from "../lenient/spelling.ts";
+import { LIBRARIES, type Library } from "./libraries.ts";
+
+/** The first of these that an entry has is what a state machine gets, if it has no `command`. */
+export const PAYLOADS = ["data", "value", "op", "cmd"];
+
+/** By place and field: other names, in lower case and without punctuation. */
+const ALIASES: Partial<Record<Place, Readonly<Record<string, string>>>> = {
+  header: { ignore: "read groups seed implementation note" },
+  line: { ignore: "note time t seq" },
+  state: {
+    currentTerm: "term",
+    votedFor: "vote",
+    role: "state",
+    log: "entries",
+    votesGranted: "votes",
+  },
+  applied: { command: PAYLOADS.join(" ") },
+  message: {
+    from: "sender source src",
+    to: "receiver destination dest dst target",
+    voteGranted: "granted",
+    leaderCommit: "commitindex",
+    ignore: "wire xterm xindex xlen conflictterm conflictindex conflictlen",
+  },
+};
+
+/** In a request, these name its sender. In a reply, they are hints. */
+const CALLER = /^(candidate|leader)(id)?$/;
+/** It only makes a timer elapse, and an election may begin at any time. */
+const TIMEOUT_NOW = /timeoutnow(request|req|args)?$/;
+/** The reply to a snapshot in Figure 13 of the paper has no other field. */
+const TERM_ALONE = /^(term|from|to|id)$/;
+/** Fields that are too short or too rare to take a similar name for a misspelling. */
+const NEVER_SUGGESTED = /^(group|seq|stateDigest|commit|commitTerm|preVote|done|configuration)$/;
+
+/** A report names at most this many fields. */
+const MAX_NOTICED = 50;
+export const HOW_TO_NAME_MESSAGES =
+  "a message of an unknown type shows what happened before what, which is evidence for reads. " +
+  "It carries no entries and acknowledges none. If it carries entries, " +
+  "log it as AppendEntriesRequest. If it says how much of the log its sender has, as a Fetch does, " +
+  "log it as AppendEntriesResponse with matchIndex";
+
+export interface SpellingOptions {
+  /** `strict` rejects every unknown name. By default only a likely misspelling is rejected. */
+  readonly mode?: "strict" | "lenient" | undefined;
+  readonly withoutLibraries?: boolean | undefined;
+}
+
+export const writeType = (name: string) => escapeName(name, /[\p{Cc}#%/={]| (?=after )/gu);
+
+/** The beginning of an entry for this place or type. */
+export function writePrefix(place: Place, scope?: string): string {
+  return place === "message" ? `${scope}:` : `${place}.`;
+}
+
+export class KnownSpellings implements Speller {
+  /** The entries that ignore a name only because it is not known. */
+  readonly unknown = new Set<string>();
+  /** The libraries whose names were read, and whether one of those is in a state. */
+  readonly libraries = new Set<string>();
+  readsStateOfLibrary = false;
+  /** Whether some entry has more fields than the format names. */
+  hasOtherContent = false;
+  readonly #servers: readonly string[];
+  readonly #options: SpellingOptions;
+  readonly #ignored = new Set<string>();
+  readonly #readByFields = new Set<string>();
+  #hasUnknownTypes = false;
+
+  constructor(servers: unknown, options: SpellingOptions) {
+    this.#servers = Array.isArray(servers) ? servers.map(nameOf) : [];
+    this.#options = options;
+  }
+
+  /** What was ignored so far, and what was read without a known name. */
+  listNotices(file: string): readonly string[] {
+    const list = (label: string, names: ReadonlySet<string>) =>
+      names.size === 0 ? [] : [`${file}: ${label}: ${[...names].join(", ")}`];
+    return [
+      ...list("ignored, because the check does not know them", this.#ignored),
+      ...list(
+        "read by their fields, because the check does not know their names",
+        this.#readByFields,
+      ),
+      // These have no file name, so that a report on many files shows them once.
+      ...(this.#hasUnknownTypes ? [HOW_TO_NAME_MESSAGES] : []),
+      ...[...this.libraries].map((name) => `read with the names of ${name}`),
+    ];
+  }
+
+  spellTypeField(message: Fields): readonly string[] {
+    const isOfLibrary = (key: string) =>
+      normalizeName(key) === "msgtype" && this.#findRow(message, undefined, nameOf(message[key]));
+    const key = Object.keys(message).find((it) => normalizeName(it) === "type" || isOfLibrary(it));
+    return key === undefined || key === "type" ? [] : [`type=${escapeName(key)}`];
+  }
+
+  /** SafeRaft treats a learner and a pre-candidate as a follower. */
+  spellRole(word: string): readonly string[] {
+    const letters = normalizeName(word).replace(/(precandidate|learner)$/, "follower");
+    const role = ROLES.find((it) => letters.endsWith(it.toLowerCase()));
+    return role === undefined ? [] : [`${writeType(word)}=${role}`];
+  }
+
+  spellType(name: string, message: Fields): readonly string[] {
+    const type = writeType(name);
+    const letters = normalizeName(name);
+    if (/pre(request)?vote/.test(letters)) return [`${type}=PreVote`];
+    if (TIMEOUT_NOW.test(letters)) return [`${type}=ignore`];
+    const row = this.#findRow(message, undefined, name);
+    if (row) return [`${type}=${row.kind}`, ...row.entries.map((it) => `${type}:${it}`)];
+    const refine = (kind: string) =>
+      kind === "AppendEntriesResponse" && letters.includes("snap")
+        ? "InstallSnapshotResponse"
+        : kind;
+    const named = typeNamed(name.replace(/(?<=Vote|Entries|Snapshot)Args$/, ""));
+    if (named !== undefined) return [`${type}=${refine(named)}`];
+
+    // Some programs give a request and its reply one name, or none. So the keys are a part of it.
+    const shape = `${type} {${writeKeys(message)}}`;
+    const shown = /^\d+$/.test(name) ? name : JSON.stringify(name.slice(0, 80));
+    const kind = this.#findKindByFields(name, message);
+    if (kind !== null) {
+      note(
+        this.#readByFields,
+        `${name === NO_TYPE ? "messages without a type" : shown} as ${kind}`,
+      );
+      return [`${shape}=${refine(kind)}`];
+    }
+    if (this.#options.mode === "strict") {
+      const problem = `the mapping does not say what the type ${shown} is`;
+      throw new FormatError("type", problem, `Add ${type}=KIND or ${type}=ignore to it`);
+    }
+    this.#hasUnknownTypes = true;
+    return this.#ignoreUnknown(`${shape}=ignore`, `messages of the type ${shown}`);
+  }
+
+  #findKindByFields(name: string, message: Fields): string | null {
+    if (Object.keys(message).every((key) => TERM_ALONE.test(normalizeName(key))))
+      return "InstallSnapshotResponse";
+    // The flag of a pre-vote is read message by message.
+    const fields = Object.entries(message).filter(([key]) => normalizeName(key) !== "prevote");
+    const isWord = name !== NO_TYPE && /^[a-z]/i.test(name);
+    try {
+      return messageType({ ...Object.fromEntries(fields), ...(isWord && { type: name }) });
+    } catch (error) {
+      if (this.#options.mode === undefined) throw error;
+      return null;
+    }
+  }
+
+  spellField(plan: Plan, path: Path, object: Fields): readonly string[] {
+    const { place, kind, scope, keepsRest } = plan;
+    const prefix = writePrefix(place, scope);
+    const [key = ""] = path;
+    const row = this.#findRow(object, kind ?? place, scope ?? "");
+    if (row?.keys.has(key) && !(keepsRest && plan.root.inner.has(key)))
+      return row.entries.map((it) => prefix + it);
+    const field = path.length === 1 ? this.#findField(plan, key, object) : undefined;
+    const name = [kind ?? (place === "line" ? [] : place), path].flat().join(".");
+    const entry = `${prefix}${field ?? "ignore"}=${writePath(path)}`;
+    // A second name may contradict the first.
+    if (field && Object.hasOwn(object, field) && nameOf(object[field]) !== nameOf(object[key]))
+      note(this.#ignored, name);
+    // The released meaning of `entry.command` is that nothing else of an entry is compared.
+    if (field !== undefined || (place === "entry" && !keepsRest && this.#options.mode !== "strict"))
+      return [entry];
+    this.hasOtherContent ||= place === "entry";
+    if (keepsRest) return place === "entry" ? spellPayload(path, object) : [];
+
+    if (place !== "header") this.#requireNoMistake(plan, path, object, name);
+    return this.#ignoreUnknown(entry, name);
+  }
+
+  /** The field that a key stands for, or "ignore". */
+  #findField({ place, kind, keepsRest }: Plan, key: string, object: Fields): string | undefined {
+    const letters = normalizeName(key);
+    const fields = listFields(place, kind).filter((it) => it !== "type" && it !== "$types");
+    const has = (name: string) => fieldNamed(object, name) !== undefined;
+    // hashicorp/raft has the name of the sender there.
+    if (key === "ID" && has("protocolversion")) return "ignore";
+    if (letters === "commit" && kind === "AppendEntriesRequest" && !has("committerm"))
+      return undefined;
+    const same = fields.find((field) => normalizeName(field) === letters);
+    if (same !== undefined) {
+      const isTwice = Object.keys(object).some((it) => it !== key && normalizeName(it) === letters);
+      if (isTwice && !keepsRest && this.#options.mode !== "lenient")
+        throw new FormatError(key, `${same} is there twice`, "Write it once");
+      // An entry's other fields are content, whatever they are called.
+      if (place === "entry" && (same in object || key.toLowerCase() !== same)) return undefined;
+      return same;
+    }
+    if (kind !== undefined && CALLER.test(letters) && !keepsRest) {
+      const isSender = this.#servers.includes(nameOf(object[key])) || !(has("from") || has("to"));
+      return kind.endsWith("Request") && isSender ? "from" : "ignore";
+    }
+    if (place === "applied" && has("index") && Object.keys(object).length === 2) return "command";
+    const [field] =
+      Object.entries(ALIASES[place] ?? {}).find(([, all]) => all.split(" ").includes(letters)) ??
+      [];
+    return field === "ignore" || fields.includes(`${field}`) ? field : undefined;
+  }
+
+  /** @throws FormatError if a name is missing in the user's mapping, or looks misspelled */
+  #requireNoMistake({ place, kind, scope, rules }: Plan, path: Path, object: Fields, name: string) {
+    const { mode } = this.#options;
+    const logged = path.join(".");
+    if (mode === "strict") {
+      const prefix = writePrefix(place, scope?.replace(/ \{.*/, ""));
+      const idle = rules.filter(
+        ({ text, source }) => text !== "" && source.read(object) === undefined,
+      );
+      const hint =
+        idle.length === 0
+          ? ""
+          : `. Or correct ${idle.map(({ text }) => text).join(" or ")}, which finds nothing here`;
+      const remedy = `Add ${prefix}FIELD=${writePath(path)} or ${prefix}ignore=${writePath(path)} to it${hint}`;
+      throw new FormatError(name, "the mapping does not say what this field is", remedy);
+    }
+    const meant = closestName(
+      logged,
+      listFields(place, kind).filter((it) => !NEVER_SUGGESTED.test(it)),
+    );
+    // A similar name is a mistake only if the known field is missing. Otherwise it is another field.
+    const isThere = (field: string) =>
+      rules.some((it) => it.field === field && it.source.read(object) !== undefined) ||
+      Object.keys(object).some((key) =>
+        [field.toLowerCase(), ...(ALIASES[place]?.[field]?.split(" ") ?? [])].includes(
+          normalizeName(key),
+        ),
+      );
+    if (mode === "lenient" || meant === null || isThere(meant)) return;
+    const what = kind === undefined ? `the ${place}` : withArticle(kind);
+    throw new FormatError(name, `${what} has no such field`, `Did you mean ${meant}?`);
+  }
+
+  #ignoreUnknown(entry: string, name: string): readonly string[] {
+    if (this.unknown.size < MAX_NAMES) this.unknown.add(entry);
+    note(this.#ignored, name);
+    return [entry];
+  }
+
+  /** The row of a library that fits an object, in the object's own spelling. */
+  #findRow(object: Fields, wanted: string | undefined, type: string) {
+    for (const library of this.#options.withoutLibraries ? [] : LIBRARIES) {
+      for (const [types, kind, texts = ""] of library.rows) {
+        const isNamed = splitWords(types).some((it) => normalizeName(it) === normalizeName(type));
+        if ((wanted ?? kind) !== kind || !(types === "" ? wanted : isNamed)) continue;
+        const read = splitWords(texts).map((text) => respell(text, object));
+        if (!this.#isOfLibrary(library, type, read, object)) continue;
+        this.libraries.add(library.name);
+        this.readsStateOfLibrary ||= kind === "state";
+        const own =
+          kind === "state" || kind === "entry" ? listFields(kind) : listFields("message", kind);
+        const ignored = splitWords(texts && library.ignored)
+          .filter((name) => !own.includes(name))
+          .map((name) => respell(`ignore=${name}`, object))
+          .filter(
+            ({ value, key }) => value !== undefined && (kind !== "entry" || key === read[0]?.key),
+          );
+        const all = [...read, ...ignored];
+        const keys = new Set(all.map(({ key }) => key));
+        return { kind: kind as MessageKind, entries: all.map(({ text }) => text), keys };
+      }
+    }
+    return undefined;
+  }
+
+  #isOfLibrary(
+    library: Library,
+    type: string,
+    read: readonly Respelled[],
+    object: Fields,
+  ): boolean {
+    const has = (name: string) => fieldNamed(object, normalizeName(name)) !== undefined;
+    // Its logger has given it the format's names already.
+    const isRenamed = ({ field, key }: Respelled) =>
+      (has(field) && normalizeName(field) !== normalizeName(key)) ||
+      (field === "voteGranted" && has("granted"));
+    if (read.some(isRenamed)) return false;
+    const isKnown = library.signs !== undefined && this.libraries.has(library.name);
+    if (/^\d+$/.test(type) && library.signsOfNumbers)
+      return splitWords(library.signsOfNumbers).every(has);
+    const isWhole =
+      read.every(({ value, isOptional }) => value !== undefined || isOptional) &&
+      read.some(({ value }) => value !== null);
+    const mayOmit =
+      (isKnown && type.startsWith("Msg")) || splitWords(library.signs ?? "").some(has);
+    return isWhole || mayOmit;
+  }
+}
+
+const splitWords = (text: string): readonly string[] => text.match(/\S+/g) ?? [];
+
+/** One "…" stands for all names past the limit. */
+function note(names: Set<string>, name: string): void {
+  names.add(names.size < MAX_NOTICED || names.has(name) ? name : "…");
+}
+
+/** An entry without `command` has its payload in a usual field, or in its only other one. */
+function spellPayload(path: Path, entry: Fields): readonly string[] {
+  const others = Object.keys(entry).filter(
+    (key) =>
+      !/^(term|index|logid|(entry|value)?type|configuration|types)$/.test(normalizeName(key)),
+  );
+  const isPayload = PAYLOADS.includes(normalizeName(`${path}`)) || `${others}` === `${path}`;
+  return isPayload ? [`entry.payload=${writePath(path)}`] : [];
+}
+
+type Respelled = ReturnType<typeof respell>;
+
+/** An entry of a library, with its path as the object spells it. */
+function respell(entry: string, object: Fields) {
+  const [, field = "", not, names = "", ending, optional] =
+    /^([\w.]+)=(!?)([\w.]+)(.*?)(\?)?$/.exec(entry) ?? [];
+  const path: string[] = [];
+  for (const name of parsePath(names)) {
+    const keys = Object.keys(readPath(object, path) ?? {});
+    path.push(keys.find((key) => normalizeName(key) === normalizeName(name)) ?? name);
+  }
+  const text = `${field}=${not}${writePath(path)}${ending}`;
+  return { field, key: `${path[0]}`, value: readPath(object, path), text, isOptional: !!optional };
+}

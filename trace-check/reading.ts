@@ -1,0 +1,288 @@
+/**
+ * Chooses the mapping of an execution, and decides what a guess may do to its verdict. A guess never
+ * fails a trace, and never turns a failure into a pass. docs/mapping.md has the table.
+ */
+
+import { FormatError, TraceFormatError } from "../src/trace/error.ts";
+import { type Attempt, type AttemptOptions, attemptCheck } from "./attempt.ts";
+import type { Section } from "./read/files/sections.ts";
+import { invalid, WHOLE_FILE } from "./read/files/traces.ts";
+import { mapSections, readHeaderEntries } from "./read/mapping/canonical.ts";
+import type { Guess } from "./read/mapping/guess.ts";
+import { LIBRARIES } from "./read/mapping/libraries.ts";
+import { findIdleEntries, listUnknown } from "./read/mapping/propose.ts";
+import { convertReplyNames, namesReply } from "./read/mapping/released.ts";
+import { HOW_TO_NAME_MESSAGES, type SpellingOptions } from "./read/mapping/spellings.ts";
+import { type Sample, type Survey, survey, takeSample } from "./read/mapping/survey.ts";
+import { findProposal, type Trial, type TriedProposal, tryMapping } from "./trials.ts";
+
+export interface MappingOptions {
+  /** Single entries of a mapping, such as `leaderCommit=decided`. */
+  readonly read?: readonly string[] | undefined;
+  /** A whole mapping. A name that is neither in it nor a known spelling is an error. */
+  readonly mapping?: readonly string[] | undefined;
+  /** Gets the proposed mapping of each execution. */
+  readonly onProposal?: ((proposal: TriedProposal) => void) | undefined;
+  /** Gets the canonical sections of each execution, and whether a guess has gone into them. */
+  readonly onCanonical?:
+    | ((sections: readonly Section[], isGuessed: boolean) => Promise<void>)
+    | undefined;
+}
+
+type Options = AttemptOptions & MappingOptions & SpellingOptions;
+
+/** A guess that only adds a value to compare. A rule that is broken without it stays broken. */
+const ONLY_ADDS = /^(state\.(?!snapshot)|line\.applied|applied\.|entry\.payload)|:matchIndex=/;
+/** A guess that may supply a vote or an acknowledgement which a faulty Raft lacks. */
+const MAY_EXCUSE = /:(success|voteGranted|preVote)=|=(\w+(Request|Response)|PreVote)$/;
+
+/** Checks a wire trace or a handler trace in its own names. @throws TraceFormatError */
+export async function checkExecution(
+  sections: readonly Section[],
+  given: Options,
+): Promise<Attempt> {
+  if (given.from !== undefined) return await attemptCheck(sections, given);
+  const { read = [], mapping, onProposal, onCanonical } = given;
+  let sample: Sample | undefined;
+  let stated: readonly string[] = [...readHeaderEntries(sections), ...(mapping ?? []), ...read];
+  if (stated.some(namesReply)) {
+    sample = await takeSample(sections);
+    stated = convertReplyNames(stated, sample);
+  }
+  const isStrict = mapping !== undefined && onProposal === undefined;
+  const [base, options] = await tryKnown(sections, stated, {
+    ...given,
+    mode: isStrict ? "strict" : undefined,
+  });
+  const isClear = base.verdict !== "invalid" && base.mapping.speller.unknown.size === 0;
+  const mayHaveNotes = base.verdict !== "certified" && base.mapping.speller.hasOtherContent;
+  if (isClear && !mayHaveNotes && stated.length === 0 && !onProposal && !onCanonical)
+    return finish(base);
+
+  sample ??= await takeSample(sections);
+  const idle =
+    stated.length === 0 ? [] : requireNoMisspelling(sections, survey(sample, stated, options));
+  const check = async (guesses: readonly Guess[]) =>
+    guesses.length === 0
+      ? base
+      : await tryMapping(sections, [...guesses.map(({ entry }) => entry), ...stated], {
+          ...options,
+          mode: "lenient",
+        });
+  const proposal = isStrict ? undefined : await findProposal(sample, stated, options, check);
+  if (proposal !== undefined) onProposal?.(proposal);
+  const { trial = base } = proposal ?? {};
+  await onCanonical?.(await mapSections(sections, trial.mapping), trial !== base);
+  const attempt = proposal ? await decide(sections, base, proposal, check, options) : finish(base);
+  const describe = (entry: string) => `the entry ${entry} fits nothing in the trace`;
+  // One file serves many runs, and each run needs only some of its entries.
+  const unused = idle
+    .filter(({ entry }) => !mapping?.includes(entry))
+    .map(({ entry }) => describe(entry));
+  const noted = { ...attempt, notes: [...unused, ...attempt.notes] };
+  const suspect = idle.find(({ hasEffect }) => hasEffect);
+  if (suspect === undefined) return noted;
+  const reason = `${describe(suspect.entry)}, and yet it changes how the trace is read`;
+  if (attempt.broken)
+    invalid(
+      attempt.broken,
+      "",
+      `${attempt.broken.rule} cannot be checked: ${reason}`,
+      "Correct the entry",
+    );
+  return withhold(sections, noted, reason);
+}
+
+/** A program may use a library's names for something else. Then the trace keeps its certificate. */
+async function tryKnown(sections: readonly Section[], stated: readonly string[], options: Options) {
+  const trial = await tryMapping(sections, stated, options);
+  const { libraries, readsStateOfLibrary } = trial.mapping.speller;
+  const stands =
+    trial.verdict === "certified" || (trial.verdict === "failed" && !readsStateOfLibrary);
+  if (stands || libraries.size === 0) return [trial, options] as const;
+  const plain: Options = { ...options, withoutLibraries: true };
+  const other = await tryMapping(sections, stated, plain);
+  return other.verdict === "certified" ? ([other, plain] as const) : ([trial, options] as const);
+}
+
+/** Returns the stated entries that fit nothing. @throws TraceFormatError */
+function requireNoMisspelling([first]: readonly Section[], seen: Survey) {
+  const idle = findIdleEntries(seen).filter(({ entry }) => !namesReply(entry));
+  const { entry, meant } = idle.find((it) => it.meant !== null) ?? {};
+  if (entry === undefined) return idle;
+  const place = { file: `${first?.file}`, line: WHOLE_FILE };
+  return invalid(
+    place,
+    "",
+    `the entry ${entry} fits nothing in the trace`,
+    `Did you mean ${meant}?`,
+  );
+}
+
+async function decide(
+  sections: readonly Section[],
+  base: Trial,
+  proposal: TriedProposal,
+  check: (guesses: readonly Guess[]) => Promise<Trial>,
+  options: Options,
+): Promise<Attempt> {
+  const { guesses, doubts, trial, survey: seen } = proposal;
+  const entries = guesses.map(({ entry }) => entry);
+  const named = guesses.filter(({ evidence }) => evidence === "name");
+  const [problem, remedy] = explain(sections, proposal, options);
+  const place = { file: `${sections[0]?.file}`, line: WHOLE_FILE };
+  const refuse = () => invalid(place, "", problem, remedy);
+  const leaveOpen = (it: Trial) => withhold(sections, finish(it), `${problem}. ${remedy}`);
+  const isPass = ({ verdict }: Trial) => verdict === "certified" || verdict === "uncertified";
+
+  if (!isPass(base)) {
+    const isSame = trial.finding === base.finding && entries.every((it) => ONLY_ADDS.test(it));
+    if (isSame)
+      return base.verdict === "failed" ? requireAllRead(finish(base), seen) : finish(base);
+    // In a wire trace, a field that is not read counts as 0. That alone breaks rules.
+    const onlyFills =
+      named.length === guesses.length &&
+      (base.verdict === "invalid" || !entries.some((it) => /preVote=|=PreVote/.test(it)));
+    if (isPass(trial) && seen.isWire && onlyFills) return leaveOpen(trial);
+    if (
+      !(base.outcome instanceof TraceFormatError) ||
+      !base.outcome.remedy.startsWith("Did you mean")
+    )
+      return refuse();
+    const { file, line, field, problem: fault, remedy: meant } = base.outcome;
+    throw new TraceFormatError(
+      file,
+      line,
+      new FormatError(field, fault, `${meant} Then ${trial.finding}. ${remedy}`),
+    );
+  }
+  if (trial.verdict === "failed") {
+    const byNames = named.length === guesses.length ? trial : await check(named);
+    if (byNames.verdict === "failed") return refuse();
+  }
+  if (guesses.length === 0)
+    return doubts.length > 0 && base.verdict === "certified" ? leaveOpen(base) : finish(base);
+  const isCertified = trial.verdict === "certified";
+  const mayHide = (entry: string) =>
+    MAY_EXCUSE.test(entry) || (!isCertified && entry.includes(":"));
+  if (base.verdict !== "certified" || doubts.length > 0 || (seen.isWire && entries.some(mayHide)))
+    return leaveOpen(base);
+  const passed = finish(isCertified ? trial : base);
+  const note = isCertified
+    ? `guessed, and the trace passes with and without it: ${entries.join(" ")}. To confirm it, use --write-mapping`
+    : `${problem}. ${remedy}`;
+  return { ...passed, notes: [note, ...passed.notes] };
+}
+
+/** @throws TraceFormatError if the trial has one */
+function finish({ outcome }: Trial): Attempt {
+  if (outcome instanceof TraceFormatError) throw outcome;
+  return outcome;
+}
+
+function withhold([first]: readonly Section[], attempt: Attempt, reason: string): Attempt {
+  const { name: trace } = "wire" in attempt ? attempt.wire : attempt.checker;
+  const uncertified = [{ trace, file: `${first?.file}`, line: WHOLE_FILE, reason }];
+  return { ...attempt, part: { counts: { uncertified } } };
+}
+
+/** By kind of message: what it needs, so that a quorum or a log can be checked. */
+const NEEDED = Object.entries({
+  RequestVoteRequest: "lastLogIndex",
+  RequestVoteResponse: "voteGranted",
+  AppendEntriesRequest: "prevLogIndex",
+  AppendEntriesResponse: "success",
+});
+
+/** A rule may be false only because no guess has found a message or a field. @throws TraceFormatError */
+function requireAllRead(attempt: Attempt, seen: Survey): Attempt {
+  const { broken } = attempt;
+  const unknown = listUnknown(seen).map(({ entry }) => entry);
+  if (broken && hasUnmarkedChange(seen)) {
+    const problem = `${broken.rule} cannot be checked: an entry changes the members, and does not name them`;
+    invalid(
+      broken,
+      "",
+      problem,
+      'Log "configuration":{"voters":[…]} in it, or add the entry entry.configuration.voters=PATH',
+    );
+  }
+  const isElection = /Majority|Vote|UpToDate|Election/.test(`${broken?.rule}`);
+  for (const [kind, field] of NEEDED.filter(
+    ([it]) => it.startsWith("RequestVote") === isElection,
+  )) {
+    const groups = seen.groups.filter((it) => it.kind === kind);
+    if (groups.some(({ sightings }) => sightings.some(({ read }) => read[field] !== undefined)))
+      continue;
+    const open = unknown.filter((entry) =>
+      groups.length === 0
+        ? entry.endsWith("=ignore")
+        : groups.some(({ prefix }) => entry.startsWith(prefix)),
+    );
+    if (open.length === 0 || broken === undefined) continue;
+    const problem = `${broken.rule} cannot be checked: no ${kind} with ${field} was read, and some names are unknown`;
+    const ignoring = open
+      .slice(0, MAX_LISTED)
+      .map((it) => `--read ${quote(it)}`)
+      .join(" ");
+    invalid(
+      broken,
+      "",
+      problem,
+      `Say what they mean in the file of --write-mapping FILE. If they are not Raft's, add ${ignoring}${groups.length === 0 ? `. Note that ${HOW_TO_NAME_MESSAGES}` : ""}`,
+    );
+  }
+  return attempt;
+}
+
+/** A library's changes of members are bytes to us. Those of term 1 only set the first voters. */
+function hasUnmarkedChange({ groups, mapping: { speller } }: Survey): boolean {
+  const types = LIBRARIES.flatMap(({ name, changes = [] }) =>
+    speller.libraries.has(name) ? changes : [],
+  );
+  const entries = groups.find(({ place }) => place === "entry")?.sightings ?? [];
+  return entries.some(
+    ({ read }) =>
+      Number(read.term) > 1 &&
+      !read.configuration &&
+      Object.entries(read).some(([key, value]) => /type$/i.test(key) && types.includes(`${value}`)),
+  );
+}
+
+const MAX_LISTED = 10;
+
+/** As one word for a POSIX shell. */
+const quote = (word: string) =>
+  /^[\w./:@=,+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+
+/** What the guesses would show, and the command that confirms them. */
+function explain(
+  sections: readonly Section[],
+  { guesses, doubts, remarks, trial }: TriedProposal,
+  options: Options,
+) {
+  const ignoring = doubts.map(({ entry }) =>
+    !entry.endsWith("Response")
+      ? entry.replace(/\w+=!?([^.=]*?)([.=].*|-1)?$/, "ignore=$1")
+      : entry.replace(/=\w+$/, "=ignore"),
+  );
+  const entries = new Set([
+    ...guesses.map(({ entry }) => entry),
+    ...ignoring,
+    ...(options.mapping ?? []),
+    ...(options.read ?? []),
+  ]);
+  const words = [
+    ...[...entries].flatMap((entry) => ["--read", entry]),
+    ...(options.allow ?? []).flatMap((rule) => ["--allow", rule]),
+    ...(options.strict ? ["--strict"] : []),
+    ...new Set(sections.map(({ file }) => file)),
+  ];
+  const others = doubts
+    .slice(0, MAX_LISTED)
+    .map(({ entry }) => `. With ${entry}, ${remarks.get(entry) ?? "it was not tried"}`);
+  return [
+    `some names are only guessed. With the proposed mapping, ${trial.finding}${trial.verdict === "certified" ? others.join("") : ""}`,
+    `--write-mapping FILE writes the proposal with samples. Compare it with your code. If it is right, run: lockstep check ${words.map(quote).join(" ")}`,
+  ] as const;
+}
