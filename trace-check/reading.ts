@@ -242,10 +242,12 @@ function hasUnmarkedChange({ groups, mapping: { speller } }: Survey): boolean {
   );
   const entries = groups.find(({ place }) => place === "entry")?.sightings ?? [];
   return entries.some(
-    ({ read }) =>
+    ({ read, logged }) =>
       Number(read.term) > 1 &&
       !read.configuration &&
-      Object.entries(read).some(([key, value]) => /type$/i.test(key) && types.includes(`${value}`)),
+      Object.entries(logged).some(
+        ([key, value]) => /type$/i.test(key) && types.includes(`${value}`),
+      ),
   );
 }
 

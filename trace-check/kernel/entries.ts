@@ -240,7 +240,7 @@ function hasSameContent(one: Entry, other: Entry): boolean {
   return isSame(one.command, other.command) && isSame(one.others, other.others);
 }
 
-const NO_OP = /^(no[-_ ]?op|blank)$/i;
+const NO_OP = /^no[-_ ]?op$/i;
 /** A type that names no operation. */
 const USUAL_TYPE = /^(entry)?_?normal$/i;
 const EMPTY_VALUES = ['""', "{}", "[]", "null"];

@@ -45,13 +45,39 @@ export class Interpreter {
     line = convertEach(line, "sent", this.#readSent);
     line = convertEach(line, "state", this.#readState);
     line = convertEach(line, "applied", this.#readApplied);
+    // A state machine that gets an empty entry may log its empty data.
+    if (this.mapping.emptyRules.length > 0 && line.applied)
+      line = { ...line, applied: nullEmptyData(line.applied, this.#isWire) };
     line = convertEach(line, "asked", this.#readAsked);
     return convertEach(line, "answered", this.#readAnswered);
   }
 
   /** @param type that of the message which has the entry */
   readEntry(logged: Fields, type?: string): Fields {
-    return convertEach(this.readObject("entry", logged, type), "configuration", this.#readMembers);
+    const entry = convertEach(
+      this.readObject("entry", logged, type),
+      "configuration",
+      this.#readMembers,
+    );
+    if (!this.#isEmpty(logged)) return entry;
+    const { term, index, configuration, ...others } = entry;
+    const lost = Object.entries(others).map(([key, value]): Ignored => ["entry", [key], value]);
+    this.ignored = append(this.ignored ?? [], lost);
+    return { term, index, command: null, configuration };
+  }
+
+  /** An entry may lack the data of `entry.empty=!data` because it has a command in another field. */
+  #hasOtherData(logged: Fields): boolean {
+    return ["command", "Command", ...this.mapping.payloads].some(
+      (name) => (logged[name] ?? null) !== null,
+    );
+  }
+
+  #isEmpty(logged: Fields): boolean {
+    return this.mapping.emptyRules.some(
+      ({ source }) =>
+        (source.read(logged) ?? (source.fallback && !this.#hasOtherData(logged))) === true,
+    );
   }
 
   readObject(place: Place, logged: Fields, type?: string): Fields {
@@ -92,7 +118,10 @@ export class Interpreter {
     const has = (name: string) =>
       rules.some(({ field, source }) => field === name && source.read(logged) !== undefined);
     const isEntry =
-      has("term") && (has("command") || this.mapping.payloads.some((name) => name in logged));
+      has("term") &&
+      (has("command") ||
+        this.#isEmpty(logged) ||
+        this.mapping.payloads.some((name) => name in logged));
     return isEntry ? this.readEntry(logged) : logged;
   };
 
@@ -253,6 +282,14 @@ function setInner(object: Record<string, unknown>, field: string, inner: string,
   if (outer === null && (field === "sent" || field === "received" || isNothing)) return;
   const add = (it: unknown) => (it === null || isObject(it) ? { ...it, [inner]: value } : it);
   object[field] = Array.isArray(outer) ? outer.map(add) : add(outer);
+}
+
+function nullEmptyData(applied: unknown, isWire: boolean): unknown {
+  const convert = (it: unknown) =>
+    it === "" || (Array.isArray(it) && it.length === 0) ? null : it;
+  if (!isWire) return Array.isArray(applied) ? applied.map(convert) : applied;
+  return convertEach({ applied }, "applied", (it) => replace(it, "command", convert(it.command)))
+    .applied;
 }
 
 function append<Item>(all: Item[], more: readonly Item[]): Item[] {

@@ -59,6 +59,8 @@ export class Mapping {
   readonly typeRules = { message: [] as Rule[], line: [] as Rule[] };
   /** The fields of an entry that a state machine may get in place of its command. */
   readonly payloads: string[] = [];
+  /** The entries `entry.empty=SOURCE`. */
+  readonly emptyRules: Rule[] = [];
   /** Whether some entry depends on the request that a message answers. */
   needsRequests = false;
   /** Whether there were too many ignored names to list them. */
@@ -161,6 +163,7 @@ export class Mapping {
     this.needsRequests ||= selector?.after !== undefined || right.startsWith("@");
     if (field === "type") this.typeRules[place as "message" | "line"].push(rule);
     if (field === "payload") this.payloads.push(`${source.paths[0]?.join(".")}`);
+    else if (field === "empty") this.emptyRules.push(rule);
     else if (field === "word") this.#roles.set(`${selector?.name}`, right);
     else if (selector === undefined) {
       this.#general.push(rule);

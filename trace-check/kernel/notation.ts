@@ -56,7 +56,7 @@ export function listTargets(place: Place): readonly string[] {
   const inner = fields.flatMap((field) =>
     INNER[field] ? listFields(INNER[field]).map((it) => `${field}.${it}`) : [],
   );
-  const more = place === "line" ? ["type"] : place === "entry" ? ["payload"] : [];
+  const more = place === "line" ? ["type"] : place === "entry" ? ["payload", "empty"] : [];
   return [...fields, ...inner, ...more, "ignore"];
 }
 
@@ -103,13 +103,17 @@ export function parseSource(text: string): Source {
     const value = readPath(object, path);
     if (value === undefined || value === null) return value;
     if (word !== undefined) return (String(value) === word) !== isNegated;
-    if (offset === undefined) return isNegated ? !value : value;
+    if (offset === undefined) return isNegated ? isBlank(value) : value;
     if (Array.isArray(value)) return value.slice(Number(offset));
     return /^-?\d+$/.test(String(value)) ? Number(value) + Number(offset) : value;
   };
   if (word !== undefined || isNegated)
     return { paths: [path], read, fallback: (word === "null") !== isNegated };
   return { paths: [path], read, fallback: ifMissing && Number(ifMissing) };
+}
+
+function isBlank(value: unknown): boolean {
+  return !value || (Array.isArray(value) && value.length === 0);
 }
 
 /** Several paths give an object with their values, or null if none has a value. */

@@ -1,4 +1,3 @@
-/** Forgetting old messages may cost a pass over the trace, and never changes its verdict. */
 import { expect, test } from "vitest";
 import { certifyMessages, checkAndCertifyCalls } from "../../../trace-check/certifying.ts";
 import { groupSectionsOf } from "../../../trace-check/executions.ts";
@@ -31,7 +30,7 @@ async function check(files: Files, period: number) {
     files[0]?.lines[0]?.format === HEADER.format
       ? await checkAndCertifyCalls(sections, { period, keepsCertificate: true })
       : {
-          part: await certifyMessages(sections, await checkWire(sections, { period })),
+          part: await certifyMessages(await checkWire(sections, { period })),
           checker: null,
         };
   if (part.lines !== undefined) {

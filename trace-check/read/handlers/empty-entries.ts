@@ -12,7 +12,7 @@
 import { normalizeName } from "../lenient/spelling.ts";
 
 /** Commands that programs put into a leader's first entry. */
-const EMPTY = /^(null|\{\}|\[\]|""|"no.?op"|"blank")$/i;
+const EMPTY = /^(null|\{\}|\[\]|""|"no.?op")$/i;
 /** A longer command is not tested, to save time. */
 const LONGEST_EMPTY = '"no-op"'.length;
 /** The same for an object that calls itself a no-op. */
@@ -70,12 +70,6 @@ function isNoOpObject(json: string): boolean {
 export function isCalledNoOp(fields: EntryFields): boolean {
   for (const [name, json] of fields ?? []) if (NO_OP.test(json) && KIND.test(name)) return true;
   return false;
-}
-
-/** Whether an entry has only its index and the usual kind. Protobuf leaves out empty data. */
-export function hasOnlyKind(fields: EntryFields): boolean {
-  const [[name = "", json = ""] = [], other] = [...(fields ?? [])].filter(([it]) => it !== "index");
-  return other === undefined && name.endsWith("type") && (json === "0" || NEUTRAL_KIND.test(json));
 }
 
 /** Whether a field, by its usual name, has a part of a command. */

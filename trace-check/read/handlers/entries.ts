@@ -5,7 +5,6 @@ import {
   hasAnyContent,
   hasKnownContent,
   hasMoreThanCommand,
-  hasOnlyKind,
   isCalledNoOp,
   isEmptyCommand,
   mayHaveContent,
@@ -35,7 +34,7 @@ export function isEmptyEntry({ command, fields }: LoggedEntry): boolean {
   if (fields === undefined) return isEmptyCommand(command);
   if (isCalledNoOp(fields)) return true;
   if (command !== undefined) return isEmptyCommand(command) && !hasKnownContent(fields);
-  if (hasOnlyKind(fields)) return true;
+
   return [...fields.values()].some(isEmptyCommand) && !hasAnyContent(fields);
 }
 

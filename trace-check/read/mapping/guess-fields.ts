@@ -1,7 +1,7 @@
 /** Guesses which unknown field is a missing one, by its name and by its values. */
 import { findValueType, KINDS, listFields, ROLES } from "../../kernel/canonical.ts";
 import { type Fields, isObject, nameOf } from "../../kernel/json.ts";
-import { REQUEST_TERM } from "../../kernel/notation.ts";
+import { parseSource, REQUEST_TERM } from "../../kernel/notation.ts";
 import { fieldsOf } from "../files/fields.ts";
 import { type Guess, makeGuess, NEGATIVE, POSITIVE, splitName } from "./guess.ts";
 import { writeType } from "./spellings.ts";
@@ -66,6 +66,10 @@ const WRAPPER =
 /** What a server may note in its own copy of an entry. */
 const LOCAL_NOTE =
   /^(commit|applied|persisted|synced|flushed|durable|stable|replicated|acks?|responses|(received|appended|stored) at)$/;
+
+/** Fields that a log adds to any entry. */
+const BOOKKEEPING = /\b(index|type|kind|id|time|timestamp|at|checksum|crc( 32)?)$/;
+const USUAL_TYPE = /no.?op|nop|blank|empty|barrier|normal|init|term|leader|app|command|data|conf/i;
 
 /** An unknown path, and its values in the objects that lack a field. */
 interface Candidate {
@@ -151,7 +155,13 @@ export function guessFields(
       );
       continue;
     }
+    // Terms change less often than indexes do.
+    const countValues = (it: Candidate) => new Set(it.values.map(([value]) => value)).size;
+    if (/term$/i.test(field)) found.sort((a, b) => countValues(a) - countValues(b));
     for (const it of found) {
+      const isAlways =
+        it.values.filter(([value]) => Number(value) > 0 || !kind).length === sightings.length;
+      if (field === "term" && !isAlways) continue;
       const isFit = isNeeded && !isLogged && !isZero(it) && isPlausible(field, it);
       const mayMatter =
         field === "matchIndex" ||
@@ -318,13 +328,18 @@ function isPlausible(field: string, { values }: Candidate): boolean {
           Number(field === "lastLogTerm" && "term" in read)
       );
     if (field === "leaderCommit")
-      return number <= Number(read.prevLogIndex ?? number) + measure(read.entries ?? []);
+      return (
+        "prevLogIndex" in read && number <= Number(read.prevLogIndex) + measure(read.entries ?? [])
+      );
     if ("term" in read) return number > 0 === Number(read[field.replace("Index", "Term")]) > 0;
     const isWhole =
       Array.isArray(read.log) && typeof read.log[0] !== "number" && !field.startsWith("snap");
     return !isWhole || number <= measure(read.log) + Number(read.snapshotIndex ?? 0);
   };
-  return values.filter(fits).length > values.length / 2;
+  return (
+    values.filter(fits).length >
+    values.length * ("term" in (values[0]?.[1] ?? {}) && field !== "leaderCommit" ? 0.9 : 0.5)
+  );
 }
 
 /** A reply may have its verdict in its name, and its term only in its request. */
@@ -351,15 +366,33 @@ export function guessContent({ groups, mapping }: Survey): readonly Guess[] {
       .flatMap(({ read }) => Object.entries(read))
       .filter(([key]) => !listFields("entry").includes(key)),
   );
-  const hasCommand = mapping.payloads.length > 0 || entries.some(({ read }) => "command" in read);
-  return [...others].flatMap(([key, value]) => {
-    if (LOCAL_NOTE.test(splitName(key))) return makeGuess(`entry.ignore=${key}`, value, "none");
-    if (hasCommand) return [];
-    if (others.size === 1 && /^\d$/.test(key)) return makeGuess(`entry.command=${key}`, value);
-    return /index$|type$|kind$/.test(splitName(key))
-      ? []
-      : makeGuess(`entry.payload=${key}`, value, "none");
-  });
+  const notes = [...others].filter(([key]) => LOCAL_NOTE.test(splitName(key)));
+  const guesses = notes.map(([key, value]) => makeGuess(`entry.ignore=${key}`, value, "none"));
+  const isCount = (key: string) =>
+    /^\d$/.test(key) && others.size > 1 && entries.every(({ read }) => isNumber(read[key]));
+  const content = [...others.keys()].filter(
+    (key) => !BOOKKEEPING.test(splitName(key)) && !LOCAL_NOTE.test(splitName(key)) && !isCount(key),
+  );
+  const hasCommand = entries.some(({ read }) => "command" in read);
+  const [payload, second] = hasCommand
+    ? [entries[0]?.plan.rules.findLast((it) => it.field === "command")?.right, ...content]
+    : content;
+  if (payload === undefined || second !== undefined || others.size === 0) return guesses;
+  if (!hasCommand && !mapping.payloads.includes(payload)) {
+    const field = others.size === 1 && /^\d$/.test(payload) ? "command" : "payload";
+    guesses.push(makeGuess(`entry.${field}=${payload}`, others.get(payload)));
+  }
+  // A type such as "increment" makes a command that needs no data.
+  const isOperation = ([key, it]: [string, unknown]) =>
+    /(type|kind)$/i.test(key) && typeof it === "string" && !USUAL_TYPE.test(it);
+  const bare = entries.filter(({ logged }) => parseSource(`!${payload}`).read(logged) !== false);
+  const isEmpty = ({ read }: Sighting) =>
+    !Object.entries(read).some(isOperation) &&
+    read[hasCommand ? "command" : payload] !== 0 &&
+    read[hasCommand ? "command" : payload] !== false;
+  if (bare.length > 0 && bare.every(isEmpty) && mapping.emptyRules.length === 0)
+    guesses.push(makeGuess(`entry.empty=!${payload}`, bare[0]?.logged, "none"));
+  return guesses;
 }
 
 /** A role with an unknown word or a number shows in what its server sends. */

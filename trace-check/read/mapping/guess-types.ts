@@ -149,6 +149,9 @@ function guessKind(sighting: Sighting, label: string): string | undefined {
       typeof it === "boolean" &&
       [POSITIVE, NEGATIVE, /^(vote|reply)$/].some((word) => word.test(`${names[at]}`)),
   );
+  const numbers = leaves.filter(
+    ([, it], at) => typeof it === "number" && !/^(id|from|to|type)$/.test(`${names[at]}`),
+  ).length;
   const hasPlace = has(/\b(prev|last|log|snapshot)\b.*\bterm/) || has(/\bentries$/);
   const asked =
     request?.endsWith("Request") && !hasPlace ? request.replace(/Request$/, "") : undefined;
@@ -157,13 +160,13 @@ function guessKind(sighting: Sighting, label: string): string | undefined {
   const topic = findTopic(words);
   if (request === "PreVote" && !hasPlace && typeNamed(name) === undefined) return "PreVote";
   if (topic !== undefined) {
-    const isBare =
-      typeNamed(name) === undefined && !/request|heart/.test(words) && !has(/commit|index/);
+    const isBare = typeNamed(name) === undefined && !/request|heart/.test(words) && numbers < 2;
     const isReply =
       isNamedReply ||
       (!hasPlace && (hasFlag || (isBare && (asked === topic || words.endsWith("vote")))));
     // A follower that asks for a snapshot may name the end of its own log.
-    if (!isReply && (!has(/term|index/) || words.startsWith("request snapshot"))) return undefined;
+    if (!isReply && ((!has(/term|index/) && numbers < 3) || words.startsWith("request snapshot")))
+      return undefined;
     return `${topic}${isReply ? "Response" : "Request"}`;
   }
   if (
@@ -175,7 +178,7 @@ function guessKind(sighting: Sighting, label: string): string | undefined {
   if (request !== undefined && !hasPlace) return undefined;
   if (has(/\bprev\b/) || (has(/\bentries$/) && has(/term/))) return "AppendEntriesRequest";
   if (has(/\bsnapshot\b.*(index|term)/)) return "InstallSnapshotRequest";
-  if (hasFlag)
+  if (hasFlag || (isNamedReply && has(/term/)))
     return has(/vote|grant/)
       ? "RequestVoteResponse"
       : has(/index/)

@@ -20,6 +20,8 @@ export interface Library {
   readonly ignored: string;
   /** The types of its entries that change the members. */
   readonly changes?: readonly string[];
+  /** The fields of its entries besides term and index, and the entries of a mapping for them. */
+  readonly entries?: readonly [fields: string, entries: string];
   readonly rows: readonly Row[];
 }
 
@@ -28,6 +30,7 @@ export const LIBRARIES: readonly Library[] = [
   {
     // raftpb/raft.proto, and proto/eraftpb.proto
     name: "etcd-io/raft or raft-rs",
+    entries: ["type entryType data context syncLog", "payload=data empty=!data"],
     changes: ["1", "2", "EntryConfChange", "EntryConfChangeV2"],
     signs: "index logTerm commit reject msgType",
     signsOfNumbers: "index logTerm rejectHint",
@@ -47,6 +50,7 @@ export const LIBRARIES: readonly Library[] = [
   {
     // raftpb/raft.proto
     name: "dragonboat",
+    entries: ["Type Key ClientID SeriesID RespondedTo Cmd", "payload=Cmd empty=!Cmd"],
     changes: ["1", "ConfigChangeEntry"],
     signs: "hintHigh",
     signsOfNumbers: "logIndex logTerm hint",
@@ -66,6 +70,7 @@ export const LIBRARIES: readonly Library[] = [
   {
     // commands.go
     name: "hashicorp/raft",
+    entries: ["Type Data Extensions AppendedAt", "payload=Data empty=!Data"],
     changes: ["5", "LogConfiguration"],
     ignored: "RPCHeader ProtocolVersion Addr LeadershipTransfer Peers SnapshotVersion ConfigurationIndex Size",
     rows: [
@@ -78,6 +83,7 @@ export const LIBRARIES: readonly Library[] = [
   {
     // req_msg.hxx, resp_msg.hxx
     name: "NuRaft",
+    entries: ["value_type buf timestamp crc32", "payload=buf empty=!buf"],
     changes: ["2", "conf"],
     ignored: "commit_idx log_entries next_idx next_batch_size_hint_in_bytes ctx result_code",
     rows: [
@@ -91,9 +97,11 @@ export const LIBRARIES: readonly Library[] = [
   {
     // raft.proto, and rpc.proto
     name: "braft or SOFAJRaft",
+    entries: ["type data data_len checksum", "payload=data empty=type=ENTRY_TYPE_NO_OP"],
     changes: ["3", "ENTRY_TYPE_CONFIGURATION"],
     ignored: "group_id server_id peer_id data meta uri",
     rows: [
+      ["", "RequestVoteRequest", "ignore=group_id ignore=server_id"],
       ["", "AppendEntriesRequest", "leaderCommit=committed_index ignore=group_id"],
       ["", "InstallSnapshotRequest", "lastIncludedIndex=meta.last_included_index lastIncludedTerm=meta.last_included_term"],
     ],
@@ -109,7 +117,7 @@ export const LIBRARIES: readonly Library[] = [
       ["", "RequestVoteResponse", "term=vote.leader_id.term"],
       ["", "AppendEntriesResponse", "term=vote.leader_id.term"],
       ["", "InstallSnapshotResponse", "term=vote.leader_id.term"],
-      ["", "entry", "term=log_id.leader_id.term index=log_id.index command=payload.Normal? configuration.voters=payload.Membership.configs.0? configuration.newVoters=payload.Membership.configs.1?"],
+      ["", "entry", "term=log_id.leader_id.term index=log_id.index command=payload.Normal? empty=payload=Blank? configuration.voters=payload.Membership.configs.0? configuration.newVoters=payload.Membership.configs.1?"],
       ["", "state", "votedFor=vote.leader_id.voted_for commitIndex=committed.index|0"],
     ],
   },

@@ -82,7 +82,19 @@ export function findIdleEntries({ groups, mapping }: Survey): readonly IdleEntry
   );
   return stated.flatMap((rule: Rule) => {
     const { text: entry, selector, field, right, source } = rule;
-    if (field === "word" || field === "payload" || field === "type" || field === right) return [];
+    if (field === "word") {
+      const roles = new Set(
+        all.flatMap(({ plan, read }) => (plan.place === "state" ? nameOf(read.role) : [])),
+      );
+      const meant = closestName(
+        `${selector?.name}`,
+        [...roles].filter((it) => !mapping.findRole(it)),
+      );
+      return meant === null || roles.has(`${selector?.name}`)
+        ? []
+        : { entry, meant, hasEffect: false };
+    }
+    if (field === "payload" || field === "type" || field === right) return [];
     if (selector && !names.has(selector.name) && !names.has(selector.text)) {
       const others =
         field === "kind" ? unknownTypes : declared.includes(selector.name) ? [] : names;
@@ -92,7 +104,9 @@ export function findIdleEntries({ groups, mapping }: Survey): readonly IdleEntry
           : closestName(selector.name, new Set(others));
       return { entry, meant, hasEffect: false };
     }
-    const own = all.filter(({ plan }) => plan.rules.includes(rule));
+    const own = all.filter(({ plan }) =>
+      field === "empty" ? plan.place === "entry" : plan.rules.includes(rule),
+    );
     if (own.length === 0) return [];
     const absent = source.paths.find((path) =>
       own.every(({ logged }) => (readPath(logged, path) ?? null) === null),
@@ -107,7 +121,7 @@ export function findIdleEntries({ groups, mapping }: Survey): readonly IdleEntry
         : {
             entry,
             meant: closestName(word, words),
-            hasEffect: field !== "restarted" && field !== "preVote",
+            hasEffect: field === "success" || field === "voteGranted" || right.startsWith("!"),
           };
     }
     const read = stated.flatMap((it) =>
@@ -125,7 +139,9 @@ export function findIdleEntries({ groups, mapping }: Survey): readonly IdleEntry
     if (meant === null && own.some(({ logged }) => readPath(logged, absent) === null)) return [];
     const hasUnknown = own.some(({ unknown }) => unknown.size > 0);
     const dropsContent =
-      field === "command" && paths.some((it) => !/^(term|index)$/i.test(it) && !read.includes(it));
+      (field === "command" || field === "empty") &&
+      own.every(({ logged }) => readPath(logged, absent) === undefined) &&
+      paths.some((it) => !/^(term|index|type)$/i.test(it) && !read.includes(it));
     return { entry, meant, hasEffect: dropsContent || (source.fallback === true && hasUnknown) };
   });
 }

@@ -185,10 +185,26 @@ export class KnownSpellings implements Speller {
     if (field !== undefined || (place === "entry" && !keepsRest && this.#options.mode !== "strict"))
       return [entry];
     this.hasOtherContent ||= place === "entry";
-    if (keepsRest) return place === "entry" ? spellPayload(path, object) : [];
+    if (keepsRest)
+      return place === "entry"
+        ? [...spellPayload(path, object), ...this.#spellEntryOfLibrary(object)]
+        : [];
 
     if (place !== "header") this.#requireNoMistake(plan, path, object, name);
     return this.#ignoreUnknown(entry, name);
+  }
+
+  /** Entries have common names, so only the messages can show whose they are. */
+  #spellEntryOfLibrary(entry: Fields): readonly string[] {
+    return LIBRARIES.flatMap(({ name, entries: [fields, texts] = ["", ""] }) => {
+      const names = splitWords(`term index configuration ${fields}`).map(normalizeName);
+      const isOwn =
+        this.libraries.has(name) &&
+        Object.keys(entry).every((key) => names.includes(normalizeName(key)));
+      // An empty entry may leave out its data. Go writes that name with a capital, as it does Term.
+      const whole = { ...entry, ...("Term" in entry ? { Data: 0, Cmd: 0 } : { data: 0, cmd: 0 }) };
+      return isOwn ? splitWords(texts).map((it) => `entry.${respell(it, whole).text}`) : [];
+    });
   }
 
   /** The field that a key stands for, or "ignore". */
