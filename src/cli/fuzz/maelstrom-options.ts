@@ -3,6 +3,7 @@
 import { FAULTS, type Fault } from "../../fuzz/maelstrom/network.ts";
 import { CAN_PAUSE } from "../../fuzz/maelstrom/node-process.ts";
 import { parseCorrections } from "../../fuzz/maelstrom/reading/names/corrections.ts";
+import { readMappingFile } from "../check/mapping.ts";
 import { badInput } from "../command.ts";
 import type { OptionValues } from "../option-table.ts";
 import { given, integerOption, oneOf } from "../options.ts";
@@ -28,6 +29,7 @@ export const MAELSTROM_OPTIONS = {
   restarts: "also kill and restart nodes; they must store their state",
   "faults LIST": `only these of ${FAULTS.join(",")}`,
   "read FIELD=PATH...": "correct how a field is read, or with TYPE=KIND a type of messages",
+  "mapping FILE": "the same corrections from a file, one on each line",
 };
 
 const NOT_WITH_MAELSTROM = [
@@ -64,7 +66,7 @@ export type MaelstromOptions = NonNullable<ReturnType<typeof maelstromOptions>>;
 export function checkMaelstrom(values: Values): void {
   const [mode, otherMode] = given(values, ["maelstrom", "labrpc"]);
   if (mode === undefined) {
-    const [option] = given(values, ["election-timeout", "restarts", "faults", "read"]);
+    const [option] = given(values, ["election-timeout", "restarts", "faults", "read", "mapping"]);
     if (option !== undefined) throw badInput(`--${option} needs --maelstrom or --labrpc.`);
     return;
   }
@@ -88,9 +90,13 @@ export function maelstromOptions(values: Values, shared: Shared) {
   // The host shows the command of each entry under this name.
   const corrections = parseCorrections([
     ...(isLab ? ["entry.command=Command"] : []),
+    ...(values.mapping === undefined ? [] : readMappingFile(values.mapping)),
     ...(values.read ?? []),
   ]);
-  if (typeof corrections === "string") throw badInput(`--read ${corrections}.`);
+  if (typeof corrections === "string")
+    throw badInput(
+      `${values.mapping === undefined ? "--read" : "In a run, the entry"} ${corrections}.`,
+    );
   if (shared.sizes?.some((size) => size < 3))
     throw badInput(
       `--servers: with --${isLab ? "labrpc" : "maelstrom"}, give 3 or more. Fewer cannot replace a leader.`,

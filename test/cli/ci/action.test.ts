@@ -87,6 +87,14 @@ describe.skipIf(process.platform === "win32")("in a repository", () => {
     expect(released.annotations[0]).toMatchObject({ name: "warning", properties: onItsLine });
   });
 
+  test("the input mapping gives a trace in other names its verdict", async () => {
+    const trace = readFileSync(inRepository("sub/traces/bad.ndjson"), "utf8");
+    writeFileSync(inRepository("own.ndjson"), trace.replaceAll('"term"', '"era"'));
+    writeFileSync(inRepository("my mapping"), "term=era\n");
+    const result = await runAction(failingCheck({ traces: "own.ndjson", mapping: "my mapping" }));
+    expect(result).toMatchObject({ exitCode: 1, summary: expect.stringContaining("VoteIsFree") });
+  });
+
   test("a divergence fails the step, with the rule on its line", async () => {
     const inputs = { "working-directory": "sub", traces: "traces\n../traces\n" };
     const result = await runAction({ ...checks, with: inputs });

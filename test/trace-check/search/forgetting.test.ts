@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { certifyMessages, checkAndCertifyCalls } from "../../../trace-check/certifying.ts";
 import { groupSectionsOf } from "../../../trace-check/executions.ts";
+import { mapSections } from "../../../trace-check/read/mapping/canonical.ts";
 import { verifyFiles } from "../../../trace-check/verify-files.ts";
 import { checkWire } from "../../../trace-check/wire.ts";
 import { isLong } from "../../nightly.ts";
@@ -19,7 +20,7 @@ async function check(files: Files, period: number) {
   let readings = 0;
   const sources = files.map(({ name, lines }) => toSource(fileOf(name, lines)));
   const found = await Promise.all(sources.map((source) => groupSectionsOf(source, {})));
-  const sections = found.flat().map((section) => ({
+  const sections = (await mapSections(found.flat())).map((section) => ({
     ...section,
     read() {
       readings++;

@@ -5,7 +5,7 @@ import { nameOf } from "../../kernel/json.ts";
 import { isIgnoring } from "../../kernel/mapping.ts";
 import { type Rule, readPath, writePath } from "../../kernel/notation.ts";
 import { fieldsOf } from "../files/fields.ts";
-import { type Guess, makeGuess } from "./guess.ts";
+import { type Guess, makeGuess, NEGATIVE, POSITIVE, splitName } from "./guess.ts";
 import { guessContent, guessFields, guessRoles } from "./guess-fields.ts";
 import { guessLines, guessState, guessTypes } from "./guess-types.ts";
 import type { SpellingOptions } from "./spellings.ts";
@@ -116,7 +116,13 @@ export function findIdleEntries({ groups, mapping }: Survey): readonly IdleEntry
       const words = new Set(
         own.map(({ logged }) => String(readPath(logged, source.paths[0] ?? []))),
       );
-      return word === undefined || word === "null" || words.has(word)
+      // A run may have only rejections, or none.
+      const rejects =
+        !right.startsWith("!") && [...words].every((it) => NEGATIVE.test(splitName(it)));
+      const agrees =
+        right.startsWith("!") &&
+        [...words].every((it) => POSITIVE.test(splitName(it)) && !NEGATIVE.test(splitName(it)));
+      return rejects || agrees || word === undefined || word === "null" || words.has(word)
         ? []
         : {
             entry,
@@ -124,9 +130,7 @@ export function findIdleEntries({ groups, mapping }: Survey): readonly IdleEntry
             hasEffect: field === "success" || field === "voteGranted" || right.startsWith("!"),
           };
     }
-    const read = stated.flatMap((it) =>
-      it.field === "ignore" ? [] : it.source.paths.map(writePath),
-    );
+    const read = stated.flatMap((it) => it.source.paths.map(writePath));
     const paths = own.flatMap(({ logged }) => [...listLeaves(listFieldsIn(logged)).keys()]);
     const meant = closestName(
       writePath(absent),

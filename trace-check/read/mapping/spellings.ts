@@ -293,7 +293,12 @@ export class KnownSpellings implements Speller {
           .filter(
             ({ value, key }) => value !== undefined && (kind !== "entry" || key === read[0]?.key),
           );
-        const all = [...read, ...ignored];
+        const all = [
+          ...read,
+          ...ignored.filter(({ key }) =>
+            read.every((it) => it.key !== key || it.text.includes(".")),
+          ),
+        ];
         const keys = new Set(all.map(({ key }) => key));
         return { kind: kind as MessageKind, entries: all.map(({ text }) => text), keys };
       }

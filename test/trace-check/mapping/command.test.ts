@@ -1,0 +1,88 @@
+/** `--write-mapping`, `--mapping` and `--canonical`, as a user runs them. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { checkTraces } from "../../../src/check.ts";
+import { committed, filesOf, HEADER, leading } from "../handlers/lines.ts";
+import { check } from "../reports/run-check.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "lockstep-mapping-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function write(name: string, content: string | Uint8Array): string {
+  writeFileSync(join(folder, name), content);
+  return join(folder, name);
+}
+
+const toText = (lines: readonly object[], name = "commit") =>
+  lines.map((it) => `${JSON.stringify(it).replace("commitIndex", name)}\n`).join("");
+const alone = [HEADER, ...leading, { server: "n1", state: { commitIndex: 3 } }];
+const safe = write("safe.ndjson", toText([HEADER, ...committed]));
+const unsafe = write("unsafe.ndjson", toText(alone));
+const RIGHT = "state.commitIndex=commit";
+
+test("a guess gives no verdict on a faulty trace, and the written mapping fails it", async () => {
+  const file = join(folder, "proposed");
+  const first = await check("--write-mapping", file, unsafe);
+  expect(first).toMatchObject({
+    exitCode: 2,
+    stdout: expect.stringMatching(/:6 would break IsMajority/),
+  });
+  expect(readFileSync(file, "utf8")).toContain(`${RIGHT}  # guess, as in 3\n`);
+  expect((await check("--mapping", file, unsafe)).exitCode).toBe(1);
+  expect((await check("--mapping", file, safe)).stdout).toMatch(
+    /^PASSED.*did not see: applied commands, members\n/s,
+  );
+  await expect(check("--write-mapping", file, safe)).rejects.toThrow("would overwrite");
+});
+
+test("a pass prints its guess, and says that it did not see a commit under an unlike name", async () => {
+  expect((await check(safe)).stdout).toMatch(new RegExp(`^PASSED.*${RIGHT}`, "s"));
+  const { unseen } = await checkTraces({ lines: [toText(alone, "zenith")] });
+  expect(unseen).toEqual(["commits", "applied commands", "members"]);
+});
+
+test("a name that the mapping lacks is an error, until the file is extended", async () => {
+  const file = write("short", "# mine\nGossip=ignore");
+  expect(await check("--mapping", file, safe)).toMatchObject({
+    exitCode: 2,
+    stdout: expect.stringContaining(":6: state.commit: the mapping does not say"),
+  });
+  await check("--mapping", file, "--write-mapping", file, safe);
+  expect(readFileSync(file, "utf8")).toMatch(/^# mine\nGossip=ignore\n/);
+  expect((await check("--mapping", file, safe)).exitCode).toBe(0);
+});
+
+test("a mapping from Windows is read", async () => {
+  for (const encoding of ["utf8", "utf16le"] as const) {
+    const file = write(encoding, Buffer.from("\ufeff\r\nstate.commitIndex = commit\r\n", encoding));
+    expect((await check("--mapping", file, unsafe)).exitCode).toBe(1);
+  }
+});
+
+test.each([
+  ["state.comitIndex=commit", /wrong:2: .*did you mean "state.commitIndex"/],
+  ["commitIndex=commit", /did you mean "state.commitIndex"/],
+  ["Sync=ignore\nSync=PreVote", /wrong:3: Sync=PreVote contradicts Sync=ignore/],
+  ["state.commitIndex=comit", /state.commitIndex=comit fits nothing.*Did you mean commit\?/],
+  ["state.commitIndex=role", /state.commitIndex=role gives Candidate, which is not a number/],
+])("%j is an error that names the entry", async (entry, error) => {
+  const outcome = check("--mapping", write("wrong", `\n${entry}`), safe);
+  expect(await outcome.then(({ stdout }) => stdout, String)).toMatch(error);
+});
+
+test("the canonical trace keeps exact numbers, and the files of an execution stay apart", async () => {
+  const large = "12345678901234567890";
+  const files = filesOf([HEADER, ...committed]).map(({ lines }, at) =>
+    write(`${at}.ndjson`, toText(lines).replaceAll('"set x 1"', large)),
+  );
+  await check("--read", RIGHT, "--canonical", join(folder, "out.ndjson"), ...files);
+  const written = [1, 2].map((it) => join(folder, `out.${it}.ndjson`));
+  expect(readFileSync(`${written[0]}`, "utf8")).toContain(`"command":${large}}`);
+  expect(await checkTraces(written, { mapping: "" })).toMatchObject({
+    certified: true,
+    readAs: [],
+  });
+  await expect(check("--canonical", safe, safe)).rejects.toThrow("would overwrite a trace");
+});

@@ -1,0 +1,99 @@
+/** Ordinary habits of loggers need no mapping, and released entries keep their meaning. */
+import { expect, test } from "vitest";
+import { checkTraces } from "../../../src/check.ts";
+import type { Line } from "../damage/correct-runs.ts";
+import { committed, HEADER, standingOf } from "../handlers/lines.ts";
+import { type Rewrite, rewritten, verified } from "../wire/rewrite.ts";
+import { EMPTY, entry, Script } from "../wire/script.ts";
+
+/** In the unsafe twin, n2 rejects the entry that n1 commits. */
+function run(isSafe: boolean): readonly Line[] {
+  const script = new Script().elect(1, "2", 1);
+  script.accept(script.append(1, 2, 1, EMPTY, [entry(1)]), { success: isSafe });
+  return script.commit(1, 1, [1, 1]).lines;
+}
+
+const inReplies =
+  (fields: Line): Rewrite =>
+  (it) =>
+    "success" in it ? { ...it, ...fields } : it;
+const asNod: Rewrite = ({ voteGranted, success, ...it }) =>
+  it.type.endsWith("Response") ? { ...it, type: "Nod", ok: voteGranted ?? success } : it;
+let clock = 0;
+
+test.each<[string, Rewrite, string[]?]>([
+  ["conflict hints", inReplies({ XTerm: -1, XIndex: -1, XLen: 0, ConflictIndex: 0 })],
+  ["the leader's name in a reply", inReplies({ leaderId: "n1" })],
+  ["a time that differs at the two ends", (it) => ({ ...it, loggedAt: `12:${clock++}` })],
+  [
+    "a reply that is named by its request",
+    asNod,
+    [
+      "Nod/RequestVoteRequest/reply=RequestVoteResponse",
+      "Nod/AppendEntriesRequest/reply=AppendEntriesResponse",
+      "voteGranted=ok",
+      "success=ok",
+    ],
+  ],
+  [
+    "one name for a request and its reply",
+    (it) => ({ ...it, type: it.type.replace(/Re(quest|sponse)$/, "") }),
+    ["RequestVote/reply=RequestVoteResponse", "AppendEntries/reply=AppendEntriesResponse"],
+  ],
+  [
+    "a reply without a term",
+    inReplies({ term: undefined }),
+    ["AppendEntriesResponse:term=@request"],
+  ],
+  [
+    "a word for each answer",
+    ({ success, ...it }) =>
+      success === undefined ? it : { ...it, status: success ? "ACK" : "NACK" },
+    ["success=status=ACK"],
+  ],
+])("%s: the safe run is certified, and its twin fails", async (_, rewrite, read = []) => {
+  const check = async (isSafe: boolean) =>
+    standingOf(await checkTraces({ lines: rewritten(run(isSafe), rewrite) }, { read }));
+  expect([await check(true), await check(false)]).toEqual(["certified", "IsCommitted"]);
+});
+
+test("a handler trace may number the lines of all servers, and give its groups any name", async () => {
+  const calls = [1, 2].flatMap((shard) => committed.map((it, seq) => ({ ...it, seq, shard })));
+  const report = await checkTraces({ lines: [HEADER, ...calls] }, { mapping: "line.group=shard" });
+  expect(report).toMatchObject({ certified: true, traces: 2 });
+});
+
+test("a certificate of format 1 is read by its tables", async () => {
+  const translations = [
+    ["RequestVote", "voteGranted"],
+    ["AppendEntries", "success"],
+  ].map(([topic, flag]) => ({
+    shape: "Nod {from,id,ok,term,to,type}",
+    answers: `${topic}Request`,
+    type: `${topic}Response`,
+    fields: { [`${flag}`]: "ok" },
+  }));
+  const readAs = [{ place: "message", logged: "commitIndex", name: "leaderCommit" }];
+  const verify = (isSafe: boolean) =>
+    verified(
+      run(true),
+      rewritten(run(isSafe), ({ leaderCommit, ...it }) =>
+        asNod({ ...it, commitIndex: leaderCommit }),
+      ),
+      (it) => ({ ...it, version: 1, translations, readAs }),
+    );
+  expect([(await verify(true))?.isCertified, (await verify(false))?.isCertified]).toEqual([
+    true,
+    false,
+  ]);
+});
+
+test("entry.empty lets a state machine skip only the entries that it names", async () => {
+  const skip = async (bytes: string) => {
+    const entries = [bytes, "y"].map((it) => ({ term: 1, bytes: it, origin: "n1" }));
+    const script = new Script().elect(1, "2", 1).copy(1, "2", 1, EMPTY, entries).apply(1, 2, "y");
+    return (await checkTraces(script, { mapping: "entry.payload=bytes\nentry.empty=!bytes" }))
+      .certified;
+  };
+  expect([await skip(""), await skip("x")]).toEqual([true, false]);
+});
