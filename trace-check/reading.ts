@@ -34,7 +34,7 @@ type Options = AttemptOptions & MappingOptions & SpellingOptions;
 /** A guess that only adds a value to compare. A rule that is broken without it stays broken. */
 const ONLY_ADDS = /^(state\.(?!snapshot)|line\.applied|applied\.|entry\.payload)|:matchIndex=/;
 /** A guess that may supply a vote or an acknowledgement which a faulty Raft lacks. */
-const MAY_EXCUSE = /:(success|voteGranted|preVote)=|=(\w+(Request|Response)|PreVote)$/;
+const MAY_EXCUSE = /:(success|voteGranted)=|=\w+(Request|Response)$/;
 
 /** Checks a wire trace or a handler trace in its own names. @throws TraceFormatError */
 export async function checkExecution(
@@ -55,8 +55,8 @@ export async function checkExecution(
     mode: isStrict ? "strict" : undefined,
   });
   const isClear = base.verdict !== "invalid" && base.mapping.speller.unknown.size === 0;
-  const mayHaveNotes = base.verdict !== "certified" && base.mapping.speller.hasOtherContent;
-  if (isClear && !mayHaveNotes && stated.length === 0 && !onProposal && !onCanonical)
+  const mayBeMisread = base.verdict !== "certified" && base.mapping.speller.isUnsure;
+  if (isClear && !mayBeMisread && stated.length === 0 && !onProposal && !onCanonical)
     return finish(base);
 
   sample ??= await takeSample(sections);
@@ -163,8 +163,15 @@ async function decide(
   if (guesses.length === 0)
     return doubts.length > 0 && base.verdict === "certified" ? leaveOpen(base) : finish(base);
   const isCertified = trial.verdict === "certified";
+  // A run that is certified without snapshots or pre-votes does not depend on their names.
+  const isNeeded = (entry: string) =>
+    seen.groups.some(
+      ({ kind, prefix }) =>
+        NEEDED.some(([it]) => it === kind) &&
+        (entry.endsWith(`=${kind}`) || entry.startsWith(prefix)),
+    );
   const mayHide = (entry: string) =>
-    MAY_EXCUSE.test(entry) || (!isCertified && entry.includes(":"));
+    isNeeded(entry) && !entry.includes(":preVote=") && (MAY_EXCUSE.test(entry) || !isCertified);
   if (base.verdict !== "certified" || doubts.length > 0 || (seen.isWire && entries.some(mayHide)))
     return leaveOpen(base);
   const passed = finish(isCertified ? trial : base);
@@ -207,6 +214,7 @@ function requireAllRead(attempt: Attempt, seen: Survey): Attempt {
       'Log "configuration":{"voters":[…]} in it, or add the entry entry.configuration.voters=PATH',
     );
   }
+  if (broken?.rule === "WasSent") return attempt;
   const isElection = /Majority|Vote|UpToDate|Election/.test(`${broken?.rule}`);
   for (const [kind, field] of NEEDED.filter(
     ([it]) => it.startsWith("RequestVote") === isElection,

@@ -1,10 +1,12 @@
 /** Ordinary habits of loggers need no mapping, and released entries keep their meaning. */
+
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
 import type { Line } from "../damage/correct-runs.ts";
 import { committed, HEADER, standingOf } from "../handlers/lines.ts";
 import { type Rewrite, rewritten, verified } from "../wire/rewrite.ts";
 import { EMPTY, entry, Script } from "../wire/script.ts";
+import { check as checkAndPropose } from "./outcome.ts";
 
 /** In the unsafe twin, n2 rejects the entry that n1 commits. */
 function run(isSafe: boolean): readonly Line[] {
@@ -96,4 +98,39 @@ test("entry.empty lets a state machine skip only the entries that it names", asy
       .certified;
   };
   expect([await skip(""), await skip("x")]).toEqual([true, false]);
+});
+
+test("a vote that is logged as a success under a number accuses nobody", async () => {
+  const lines = rewritten(run(true), ({ voteGranted, ...it }) =>
+    voteGranted ? { ...it, type: 2, success: true } : it,
+  );
+  const { verdict, proposal } = await checkAndPropose(lines);
+  expect([verdict, (await checkAndPropose(lines, proposal)).verdict]).toEqual([
+    "no verdict",
+    "certified",
+  ]);
+});
+
+test.each([
+  { type: "SnapshotStatus", term: 1, ok: true },
+  { type: "SnapshotChunk", term: 1, offset: 4096, size: 12 },
+  { type: "LogStatus", term: 1, lastIndex: 9 },
+  { type: "HeartbeatAck", term: 1, round: 3 },
+  { type: "StrawPoll", term: 2 },
+  { type: "LeaderElected", term: 1 },
+])("a further message %j takes no certificate away", async (message) => {
+  const [sent, received] = [
+    { ...message, to: "n1" },
+    { ...message, from: "n3" },
+  ];
+  for (const lines of [run(true), [HEADER, ...committed]]) {
+    const more = [
+      { server: "n3", sent: [sent] },
+      { server: "n1", received },
+    ];
+    expect(await checkAndPropose([...lines, ...more])).toMatchObject({
+      verdict: "certified",
+      reason: "",
+    });
+  }
 });

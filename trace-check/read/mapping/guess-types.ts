@@ -12,8 +12,9 @@ import { groupBy, listFieldsIn, listLeaves, type Sighting, type Survey } from ".
 const PARTS = Object.entries({
   sent: /^(sent|sends?|sending|out|outbox|outgoing|outbound|outputs?|tx|emit(ted)?|msgs|messages|replies)( msgs| messages| out)?$/,
   received: /^(receiv(ed?|ing)|recvd?|rcvd?|in|incoming|inbound|input|rx|got|deliver(ed)?)$/,
-  applied: /^(appl(y|ied|ies)|exec(uted?)?|commit)( entries| entry| commands?| cmds?)?$/,
-  restarted: /^(restart|reboot|recover)(ed)?$/,
+  applied:
+    /^(appl(y|ied|ies)|exec(uted?)?|commit|fsm|sm|state machine)( appl\w+| entries| entry| commands?| cmds?)?$/,
+  restarted: /^(restart|reboot|recover|reopen|crash)(ed|y)?$/,
 });
 const SERVER = /^(node|server|replica|self|me|host|member|peer|process)?( ?(id|name))?$/;
 const TAG = /^(type|kind|tag|method|name|class|op|action|cmd|command|variant|t|)( type| name)?$/;
@@ -35,7 +36,12 @@ export function guessLines(
   for (const [path, all] of fields) {
     const values = all.flatMap(([, value]) => value ?? []);
     const [value] = values;
-    const part = splitName(path) === "" && !lacks("sent") ? "received" : findPart(path);
+    const part =
+      splitName(path) === "" && !lacks("sent")
+        ? "received"
+        : /^deliver/i.test(path) && !lacks("received")
+          ? "applied"
+          : findPart(path);
     const isServer = value !== undefined && values.every((it) => servers.includes(nameOf(it)));
     const isWhole = part === "applied" && all.some(([, it]) => Array.isArray(it) && it.length > 0);
     if (isServer && !hasServer && lacks("server") && all.length === lines.length)
@@ -53,6 +59,11 @@ export function guessLines(
     );
     if (lacks("sent") && parts.has("sent") && mapping.typeRules.line.length === 0)
       guesses.push(makeGuess(`line.type=${path}`, value));
+    const restart = values.find(
+      (it) => typeof it === "string" && it.length < 20 && findPart(it) === "restarted",
+    );
+    if (restart && lacks("restarted") && !(lacks("sent") && parts.has("sent")))
+      guesses.push(makeGuess(`line.restarted=${path}=${restart}`, restart, "none"));
     for (const [field, end] of isServer
       ? ([
           ["sent", "to"],
@@ -129,11 +140,14 @@ function listTags({ logged, name }: Sighting): readonly string[] {
 }
 
 /** What a message is. Its name decides if it can, and otherwise its fields or its request. */
-function guessKind(sighting: Sighting, label: string): string | undefined {
+function guessKind(sighting: Sighting, label: string, mayBePreVote: boolean): string | undefined {
   const { logged, request, name } = sighting;
   const words = splitName(label);
-  if (/\bprev (request )?vote|\bpoll/.test(words))
-    return sighting.plan.kind === "Other" || /prev/.test(words) ? "PreVote" : undefined;
+  if (
+    mayBePreVote &&
+    /\bprev (request )?(vote|elect)|\b(poll|straw|trial|dry)|vote probe|probe vote/.test(words)
+  )
+    return "PreVote";
   const leaves = [...listLeaves(listFieldsIn(logged))].filter(([, it]) => !isObject(it));
   const names = leaves.map(([path]) =>
     splitName(
@@ -167,8 +181,23 @@ function guessKind(sighting: Sighting, label: string): string | undefined {
     // A follower that asks for a snapshot may name the end of its own log.
     if (!isReply && ((!has(/term|index/) && numbers < 3) || words.startsWith("request snapshot")))
       return undefined;
+    // The offset and the size of a chunk are no place in the log.
+    if (
+      !isReply &&
+      topic === "InstallSnapshot" &&
+      !has(/\b(last|snapshot|meta\w*)\b|. term$/) &&
+      !leaves.some(([path]) => /index|idx/i.test(path))
+    )
+      return undefined;
     return `${topic}${isReply ? "Response" : "Request"}`;
   }
+  // `success` may grant a vote too.
+  if (
+    asked === "RequestVote" &&
+    sighting.plan.kind === "AppendEntriesResponse" &&
+    typeNamed(name) === undefined
+  )
+    return "RequestVoteResponse";
   if (
     sighting.plan.kind !== "Other" ||
     /\b(client|forward\w*|propos\w*|read|command|timeout|fetch|pull)\b/.test(words)
@@ -198,17 +227,14 @@ export function guessTypes(
   const stated = new Set(
     [...mapping.stated].flatMap((it) => (it.field === "kind" ? it.selector?.text : [])),
   );
+  const mayBePreVote = [...mapping.stated].every(({ field }) => field !== "preVote");
   const isOpen = ({ name, plan: { scope }, unknown }: Sighting) =>
     !isKind(name) &&
     !stated.has(scope) &&
     (scope?.endsWith("}") || (typeNamed(name) && unknown.size > 0));
   const certain = new Set<unknown>(
     messages.flatMap(({ plan: { scope, kind }, name }) =>
-      guessed.has(`${scope}=${kind}`) ||
-      /heart/i.test(name) ||
-      (scope?.endsWith("}") && !kind?.endsWith("Request"))
-        ? []
-        : kind,
+      guessed.has(`${scope}=${kind}`) || /heart/i.test(name) ? [] : kind,
     ),
   );
   const guesses: Guess[] = [];
@@ -216,7 +242,10 @@ export function guessTypes(
     [it.name, ...listTags(it)].map(writeType).join("/"),
   )) {
     const kinds = new Map(
-      all.map((it) => [it, (isOpen(it) && guessKind(it, label)) || `${it.plan.kind}`]),
+      all.map((it) => [
+        it,
+        (isOpen(it) && guessKind(it, label, mayBePreVote)) || `${it.plan.kind}`,
+      ]),
     );
     const selectors = [
       () => label,
@@ -243,11 +272,19 @@ export function guessTypes(
         !/pre/i.test(label)
       )
         continue;
+      const isByRequest =
+        changed.plan.kind !== "Other" && findTopic(splitName(label)) === undefined;
       // A program has many other messages with such words in their names.
       const isSecond =
         (certain.has(kind) || /heart.*(Response|reply)/i.test(label + kind)) &&
-        changed.plan.kind === "Other";
-      guesses.push(makeGuess(`${selector}=${kind}`, changed.logged, isSecond ? "none" : "name"));
+        all.every(({ plan }) => plan.kind === "Other");
+      guesses.push(
+        makeGuess(
+          `${selector}=${kind}`,
+          changed.logged,
+          isSecond ? "none" : isByRequest || kind === "PreVote" ? "values" : "name",
+        ),
+      );
     }
   }
   // A transport may confirm each request too. Then only a trial shows which type is the reply.
@@ -259,7 +296,7 @@ export function guessTypes(
     for (const guess of rivals.length > 1 ? rivals : [])
       guesses[guesses.indexOf(guess)] = { ...guess, evidence: "none" };
   const requests = guesses.filter(({ entry }) => !entry.endsWith("Response"));
-  return requests.some(({ evidence }) => evidence === "name") ? requests : guesses;
+  return requests.some(({ evidence }) => evidence !== "none") ? requests : guesses;
 }
 
 /** The field that all messages without a `type` have in its place. */

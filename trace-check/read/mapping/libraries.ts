@@ -77,6 +77,8 @@ export const LIBRARIES: readonly Library[] = [
       ["", "AppendEntriesRequest", "prevLogIndex=PrevLogEntry leaderCommit=LeaderCommitIndex"],
       ["", "AppendEntriesResponse", "ignore=LastLog ignore=NoRetryBackoff"],
       ["", "RequestVoteRequest", "ignore=LeadershipTransfer"],
+      ["", "RequestVoteResponse", "ignore=ProtocolVersion ignore=Addr"],
+      ["", "InstallSnapshotResponse", "ignore=ProtocolVersion ignore=Addr"],
       ["InstallSnapshotRequest", "InstallSnapshotRequest", "lastIncludedIndex=LastLogIndex lastIncludedTerm=LastLogTerm"],
     ],
   },

@@ -78,8 +78,8 @@ export class KnownSpellings implements Speller {
   /** The libraries whose names were read, and whether one of those is in a state. */
   readonly libraries = new Set<string>();
   readsStateOfLibrary = false;
-  /** Whether some entry has more fields than the format names. */
-  hasOtherContent = false;
+  /** Whether an entry has fields of its own, or a type is known only by its fields. */
+  isUnsure = false;
   readonly #servers: readonly string[];
   readonly #options: SpellingOptions;
   readonly #ignored = new Set<string>();
@@ -140,6 +140,7 @@ export class KnownSpellings implements Speller {
     const shown = /^\d+$/.test(name) ? name : JSON.stringify(name.slice(0, 80));
     const kind = this.#findKindByFields(name, message);
     if (kind !== null) {
+      this.isUnsure = true;
       note(
         this.#readByFields,
         `${name === NO_TYPE ? "messages without a type" : shown} as ${kind}`,
@@ -184,7 +185,7 @@ export class KnownSpellings implements Speller {
     // The released meaning of `entry.command` is that nothing else of an entry is compared.
     if (field !== undefined || (place === "entry" && !keepsRest && this.#options.mode !== "strict"))
       return [entry];
-    this.hasOtherContent ||= place === "entry";
+    this.isUnsure ||= place === "entry";
     if (keepsRest)
       return place === "entry"
         ? [...spellPayload(path, object), ...this.#spellEntryOfLibrary(object)]
