@@ -129,6 +129,11 @@ public final class FaultyNetwork implements AutoCloseable {
       log(() -> life.applied(index, command));
     }
 
+    /** Logs a digest of the state machine after this index. Equal states need equal digests. */
+    public void digest(long index, String digest) {
+      log(() -> life.digest(index, digest));
+    }
+
     /**
      * Makes a blocking call.
      *

@@ -51,7 +51,8 @@ import java.util.regex.Pattern;
  * Call it at the end of each handler, under the lock that guards the server's state, and before the
  * messages leave. The state may be any object or map with these fields, however they are spelled:
  * currentTerm, votedFor, role, log, commitIndex, lastApplied; and, if there are any, votesGranted,
- * nextIndex, matchIndex, snapshotIndex, snapshotTerm; and lastLogIndex and lastLogTerm instead of log.
+ * nextIndex, matchIndex, snapshotIndex, snapshotTerm, stateDigest; and lastLogIndex and
+ * lastLogTerm instead of log.
  * A message has from, to and the fields of the paper's Figure 2;
  * if it has no type, that is the name of its class. A log is a list of entries with term and
  * command. If the servers do not begin with an empty log, call {@link
@@ -66,7 +67,7 @@ public final class RaftTrace implements AutoCloseable {
   private static final List<String> STATE =
       List.of(
           "currentTerm", "votedFor", "role", "log", "commitIndex", "lastApplied", "votesGranted",
-          "nextIndex", "matchIndex", "snapshotIndex", "snapshotTerm");
+          "nextIndex", "matchIndex", "snapshotIndex", "snapshotTerm", "stateDigest");
 
   /** What many programs call them. */
   private static final Map<String, String> OTHERS =
@@ -328,6 +329,11 @@ public final class RaftTrace implements AutoCloseable {
       life(server).applied(index, command);
     }
 
+    /** Logs a digest of the state machine after this index. Equal states need equal digests. */
+    public synchronized void digest(Object server, long index, String digest) {
+      life(server).digest(index, digest);
+    }
+
     /**
      * Logs that a server starts again from its storage. It ends the old incarnation, and returns
      * the new one.
@@ -381,6 +387,11 @@ public final class RaftTrace implements AutoCloseable {
       /** As {@link Wire#applied}. */
       public boolean applied(long index, Object command) {
         return log("applied", () -> "{\"index\":" + index + ",\"command\":" + trace.command(command, 0) + "}");
+      }
+
+      /** As {@link Wire#digest}. */
+      public boolean digest(long index, String digest) {
+        return log("applied", () -> "{\"index\":" + index + ",\"stateDigest\":" + trace.command(digest, 0) + "}");
       }
 
       private boolean log(String field, Supplier<String> json) {

@@ -10,7 +10,7 @@
 //
 // Call it at the end of each handler, in the same turn, and before the messages leave. The state may
 // be any object with these fields, however they are spelled: currentTerm, votedFor, role, log,
-// commitIndex, lastApplied; and, if there are any, votesGranted, nextIndex, matchIndex,
+// commitIndex, lastApplied; and, if there are any, votesGranted, nextIndex, matchIndex, stateDigest,
 // snapshotIndex, snapshotTerm, lastLogIndex, lastLogTerm. A message has type, from, to and the fields
 // of the paper's Figure 2. A log is an array of entries with term and command.
 //
@@ -33,7 +33,7 @@ import { isDeepStrictEqual } from "node:util";
 
 const END_OF_LOG = ["lastLogIndex", "lastLogTerm"];
 const STATE = new Map(
-  ["currentTerm", "votedFor", "role", "log", "commitIndex", "lastApplied"]
+  ["currentTerm", "votedFor", "role", "log", "commitIndex", "lastApplied", "stateDigest"]
     .concat(["votesGranted", "nextIndex", "matchIndex", "snapshotIndex", "snapshotTerm"])
     .concat(END_OF_LOG)
     .map((name) => [plainName(name), name]),
@@ -276,6 +276,15 @@ export class WireTrace {
     /** @type {unknown} */ command,
   ) {
     return this.#log(server, "applied", { index, command: command ?? null });
+  }
+
+  /** Logs a digest of the state machine after this index. Equal states need equal digests. */
+  digest(
+    /** @type {string | number | Life} */ server,
+    /** @type {number | bigint} */ index,
+    /** @type {unknown} */ stateDigest,
+  ) {
+    return this.#log(server, "applied", { index, stateDigest });
   }
 
   /** The current incarnation of a server: the time between two restarts. */

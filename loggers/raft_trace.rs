@@ -100,6 +100,8 @@ pub struct RaftTrace {
     left_out: HashSet<String>,
     /// Of the servers that give the end of their log: the index and the term for the next line.
     ends: HashMap<String, Option<(u64, u64)>>,
+    /// By server: the digest for its next line.
+    digests: HashMap<String, String>,
 }
 
 impl RaftTrace {
@@ -108,7 +110,7 @@ impl RaftTrace {
     /// process that comes back after a crash continues it. Give each run another one.
     pub fn open(path: &str, servers: &[&str], execution: Option<&str>) -> io::Result<RaftTrace> {
         let (file, restarted) = open_trace(path, "lockstep-raft-handlers", servers, execution, "")?;
-        Ok(RaftTrace { file, logs: HashMap::new(), restarted, left_out: HashSet::new(), ends: HashMap::new() })
+        Ok(RaftTrace { file, logs: HashMap::new(), restarted, left_out: HashSet::new(), ends: HashMap::new(), digests: HashMap::new() })
     }
 
     /// Logs a server's first state. After a restart of the process it logs nothing.
@@ -191,6 +193,11 @@ impl RaftTrace {
         self.ends.insert(server.to_string(), Some((last_log_index, last_log_term)));
     }
 
+    /// Gives `stateDigest` for the server's next line: a hash of its state machine after `last_applied`.
+    pub fn state_digest(&mut self, server: &str, digest: &str) {
+        self.digests.insert(server.to_string(), text(digest));
+    }
+
     /// Compares the whole log with the trace. `state` is that of the server's last call.
     pub fn finish(&mut self, server: &str, state: &State) -> io::Result<()> {
         if self.logs.get(server).map_or(true, |logged| logged.entries == state.log) {
@@ -236,6 +243,7 @@ impl RaftTrace {
             ("snapshotIndex", state.snapshot_index.to_string()),
             ("snapshotTerm", state.snapshot_term.to_string()),
         ]);
+        fields.extend(self.digests.remove(server).map(|digest| ("stateDigest", digest)));
         if let Some(votes) = &state.votes_granted {
             fields.push(("votesGranted", list(votes.iter().map(|voter| text(voter)))));
         }
@@ -373,6 +381,11 @@ impl WireTrace {
     pub fn applied(&self, server: impl Into<Life>, index: u64, command: Option<&str>) -> io::Result<bool> {
         let command = command.map_or("null".into(), text);
         self.log(server.into(), "applied", &format!("{{\"index\":{index},\"command\":{command}}}"))
+    }
+
+    /// Logs a digest of the state machine after this index. Equal states need equal digests.
+    pub fn digest(&self, server: impl Into<Life>, index: u64, digest: &str) -> io::Result<bool> {
+        self.log(server.into(), "applied", &format!("{{\"index\":{index},\"stateDigest\":{}}}", text(digest)))
     }
 
     /// The current incarnation of a server.

@@ -57,6 +57,8 @@ type State struct {
 	VotesGranted  interface{} `json:"votesGranted,omitempty"` // a slice of servers, or a map to bool
 	NextIndex     interface{} `json:"nextIndex,omitempty"`    // of a leader: a map by peer, or a slice in the order of the servers
 	MatchIndex    interface{} `json:"matchIndex,omitempty"`
+	// StateDigest is a hash of the state machine after LastApplied. Equal states need equal digests.
+	StateDigest string `json:"stateDigest,omitempty"`
 }
 
 // Message is one that a handler received or sends, what it applied, or what it did for a client.
@@ -358,6 +360,13 @@ func (w *WireTrace) Received(server interface{}, message Message) error {
 func (w *WireTrace) Applied(server, index, command interface{}) error {
 	return w.log(server, "applied", func() (interface{}, error) {
 		return w.trace.encoder.fieldsOf(map[string]interface{}{"index": index, "command": command})
+	})
+}
+
+// Digest logs a digest of the state machine after this index. Equal states need equal digests.
+func (w *WireTrace) Digest(server, index interface{}, digest string) error {
+	return w.log(server, "applied", func() (interface{}, error) {
+		return w.trace.encoder.fieldsOf(map[string]interface{}{"index": index, "stateDigest": digest})
 	})
 }
 

@@ -57,7 +57,7 @@ func hashicorpFields(message interface{}) encoded {
 	case *raft.AppendEntriesResponse:
 		return encoded{"type": "AppendEntriesResponse", "term": m.Term, "success": m.Success}
 	case *raft.InstallSnapshotRequest:
-		return encoded{"type": "InstallSnapshotRequest", "term": m.Term, "lastIncludedIndex": m.LastLogIndex, "lastIncludedTerm": m.LastLogTerm}
+		return encoded{"type": "InstallSnapshotRequest", "term": m.Term, "lastIncludedIndex": m.LastLogIndex, "lastIncludedTerm": m.LastLogTerm, "configuration": decodeMembers(m.Configuration)}
 	case *raft.InstallSnapshotResponse:
 		return encoded{"type": "InstallSnapshotResponse", "term": m.Term, "success": m.Success}
 	}
@@ -70,17 +70,25 @@ func hashicorpEntry(entry *raft.Log) encoded {
 	case raft.LogCommand:
 		fields["command"] = wholeText(string(entry.Data))
 	case raft.LogConfiguration:
-		voters, learners := []raft.ServerID{}, []raft.ServerID{}
-		for _, server := range raft.DecodeConfiguration(entry.Data).Servers {
-			if server.Suffrage == raft.Voter {
-				voters = append(voters, server.ID)
-			} else {
-				learners = append(learners, server.ID)
-			}
-		}
-		fields["configuration"] = encoded{"voters": voters, "learners": learners}
+		fields["configuration"] = decodeMembers(entry.Data)
 	}
 	return fields
+}
+
+// decodeMembers gives nil for a snapshot of the first protocol, which has no configuration.
+func decodeMembers(data []byte) interface{} {
+	if len(data) == 0 {
+		return nil
+	}
+	voters, learners := []raft.ServerID{}, []raft.ServerID{}
+	for _, server := range raft.DecodeConfiguration(data).Servers {
+		if server.Suffrage == raft.Voter {
+			voters = append(voters, server.ID)
+		} else {
+			learners = append(learners, server.ID)
+		}
+	}
+	return encoded{"voters": voters, "learners": learners}
 }
 
 type transport struct {

@@ -215,6 +215,11 @@ func (node *Node) Applied(index, command interface{}) {
 	node.log(func(trace *WireTrace) error { return trace.Applied(node.life, index, command) })
 }
 
+// Digest logs a digest of the state machine after this index. Equal states need equal digests.
+func (node *Node) Digest(index interface{}, digest string) {
+	node.log(func(trace *WireTrace) error { return trace.Digest(node.life, index, digest) })
+}
+
 // ApplyChannel gives a channel for the Raft, of the same type as the one that the state machine reads. It logs
 // each command, and passes all messages on until the server stops. They are structs, as in MIT's labs.
 func (node *Node) ApplyChannel(channel interface{}) interface{} {

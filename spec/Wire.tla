@@ -590,13 +590,16 @@ NeverGoesBack ==
         /\ Cardinality({k \in Life(n) \cap Commands : GoesBack(k)}) < Cardinality(snapshots)
 
 \* The state machine has come to n without index i.  After a restart, it may begin anywhere.
-\* A line with only a digest applies nothing.
+\* A line with only a digest applies nothing.  A message of an unknown type may be a snapshot,
+\* so it excuses an entry that no request has brought.
 Skips(n, i) ==
   LET earlier == {k \in Life(n) \cap Applied : k \in Commands \/ E[k].digest = NoDigest}
   IN  /\ i \in (Start + 1) .. (E[n].index - 1)
       /\ earlier # {} \/ Life(n) = Before(n, Events)
       /\ \A k \in earlier \cup Snapshots(n) : E[k].index < i
       /\ \A k \in By(E[n].server, Applied \ Commands) : E[k].index # i
+      /\ \/ Before(n, Opaque("received")) = {}
+         \/ \E k \in Before(n, Logged("received", {"Entries"})) : i \in (E[k].index + 1) .. End(k)
 
 \* A state machine may skip an empty entry, a change of the voters, and what no other one gets.
 MaySkip(i) ==

@@ -14,6 +14,7 @@ import { checkBenchmark } from "./bench/check.ts";
 import { coreBenchmark } from "./bench/core.ts";
 import { exploreBenchmark } from "./bench/explore.ts";
 import { hourBenchmark } from "./bench/hour.ts";
+import { longBenchmark } from "./bench/long.ts";
 import { membersBenchmark } from "./bench/members.ts";
 import { restartBenchmark } from "./bench/restart.ts";
 import { simBenchmark } from "./bench/sim.ts";
@@ -69,6 +70,7 @@ const BENCHMARKS: readonly Benchmark[] = [
     measure: async (bench) => (await import("./bench/exec.ts")).execBenchmark.measure(bench),
   },
   wireBenchmark,
+  longBenchmark,
 ];
 
 const DEFAULT_RUNS = 5;

@@ -61,6 +61,7 @@ public final class SmallRaft {
     private Role state = Role.FOLLOWER;
     private int commitIndex = 1;
     private int lastApplied = 1;
+    private String stateDigest = "1";
     private Set<String> votesGranted = new HashSet<>();
     private Map<String, Integer> nextIndex = new HashMap<>();
     private Map<String, Integer> matchIndex = new HashMap<>();
@@ -74,6 +75,7 @@ public final class SmallRaft {
     List<LogEntry> apply() {
       List<LogEntry> applied = new ArrayList<>(log.subList(lastApplied, commitIndex));
       lastApplied = commitIndex;
+      stateDigest = "" + lastApplied;
       return applied;
     }
 

@@ -108,6 +108,7 @@ describe.each(Object.entries(LANGUAGES))("the logger for %s", (name, { isHere, t
     });
     expect(linesOf(file).filter(({ initial }) => initial)).toHaveLength(3);
     expect(linesOf(file).flatMap(({ applied }) => applied ?? []).length).toBeGreaterThan(20);
+    expect(readFileSync(file, "utf8")).toMatch(/"stateDigest": ?"[2-9]"/);
   });
 
   define("goes on after a torn line of its execution, and says who restarted", () => {

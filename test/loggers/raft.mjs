@@ -26,6 +26,9 @@ class Node {
   state = "follower";
   commitIndex = 1;
   lastApplied = 0;
+  get stateDigest() {
+    return String(this.lastApplied);
+  }
   /** @type {Set<string>} */
   votesGranted = new Set();
   /** @type {Map<string, number>} */

@@ -33,6 +33,10 @@ class Node:
     next_index: dict = field(default_factory=dict)
     match_index: dict = field(default_factory=dict)
 
+    @property
+    def state_digest(self):
+        return str(self.last_applied)
+
 
 class Cluster:
     def __init__(self, path, seed, bug):

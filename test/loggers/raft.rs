@@ -192,6 +192,7 @@ fn main() -> std::io::Result<()> {
         let new = &nodes[at].log[applied[at]..nodes[at].commit as usize];
         state.applied = Some(new.iter().map(|entry| entry.command.clone()).collect());
         applied[at] = nodes[at].commit as usize;
+        trace.state_digest(NAMES[at], &applied[at].to_string());
         trace.call(NAMES[at], &state, received.as_ref(), &sent)?;
         network.extend(sent);
     }

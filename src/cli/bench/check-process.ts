@@ -9,11 +9,11 @@ import { alternating, medianOf, medianRatio, secondsOfParsing } from "./measurin
 
 const RUNS = 400;
 
-/** Makes a process print the CPU time of all its threads when it ends. */
+/** Makes a process print the CPU time of all its threads, and its peak memory, when it ends. */
 const CPU_AT_EXIT = `data:text/javascript,${encodeURIComponent(`
   import { writeSync } from "node:fs";
   import { isMainThread } from "node:worker_threads";
-  if (isMainThread) process.on("exit", () => writeSync(2, "\\n" + JSON.stringify(process.cpuUsage())));
+  if (isMainThread) process.on("exit", () => writeSync(2, "\\n" + JSON.stringify(process.resourceUsage())));
 `)}`;
 
 /**
@@ -23,12 +23,12 @@ export async function measureProcess(bench: Bench): Promise<readonly Figure[]> {
   const folder = join(bench.folder, "fuzzed");
   const fuzz = `fuzz --runs ${sized(bench, RUNS)} --seed 11 --servers 3`;
   bench.progress(`lockstep ${fuzz}`);
-  const fuzzing = await cpuSecondsOf([...fuzz.split(" "), "--out", folder]);
+  const { seconds: fuzzing } = await measureCommand([...fuzz.split(" "), "--out", folder]);
   const files = readdirSync(folder)
     .filter((name) => name.endsWith(".ndjson"))
     .map((name) => join(folder, name));
   const ways = {
-    checking: () => cpuSecondsOf(["check", folder, "--workers", "1"]),
+    checking: async () => (await measureCommand(["check", folder, "--workers", "1"])).seconds,
     parsing: async () => secondsOfParsing(files),
   };
   const { checking = [], parsing = [] } = await alternating(bench, "lockstep check", ways, (way) =>
@@ -46,7 +46,9 @@ export async function measureProcess(bench: Bench): Promise<readonly Figure[]> {
 }
 
 /** @throws Error unless the command ends with exit code 0 */
-async function cpuSecondsOf(args: readonly string[]): Promise<number> {
+export async function measureCommand(
+  args: readonly string[],
+): Promise<{ seconds: number; megabytes: number }> {
   const program = builtProgram(import.meta.url, "../main");
   const { stderr } = await promisify(execFile)(process.execPath, [
     "--import",
@@ -54,6 +56,9 @@ async function cpuSecondsOf(args: readonly string[]): Promise<number> {
     program,
     ...args,
   ]);
-  const { user, system }: NodeJS.CpuUsage = JSON.parse(stderr.slice(stderr.lastIndexOf("\n")));
-  return (user + system) / 1e6;
+  const usage: NodeJS.ResourceUsage = JSON.parse(stderr.slice(stderr.lastIndexOf("\n")));
+  return {
+    seconds: (usage.userCPUTime + usage.systemCPUTime) / 1e6,
+    megabytes: (usage.maxRSS * 1024) / 1e6,
+  };
 }

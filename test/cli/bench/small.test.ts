@@ -12,6 +12,7 @@ const NIGHTLY = [
   "sim",
   "restart",
   "check",
+  "long",
   "explore",
   "cluster",
   "tracing",

@@ -74,6 +74,7 @@ public final class WireCases {
           Map.of("type", "AppendEntriesResponse", "term", 1, "success", true));
       Object command = new Put(appliedKey);
       wire.applied("n1", 1, command);
+      wire.digest("n1", 1, "5f");
       wire.restarted("n2");
       expect(Files.readAllLines(Path.of(file)).size() == 11, "each line is written at once");
     }

@@ -37,11 +37,15 @@ describe.for(LANGUAGES)("the wire trace of %s", ([name, isHere, ...commands]) =>
     );
     const upTo = (count = 0) => Array.from({ length: count }, (_, place) => place + 1);
     expect(n1?.map(({ seq }) => seq)).toEqual(upTo(404));
-    expect(n2?.map(({ seq }) => seq)).toEqual([...upTo(404), 1, 2]);
+    expect(n2?.map(({ seq }) => seq)).toEqual([...upTo(404), 1, 2, 3]);
     expect(n3?.map(({ seq }) => seq)).toEqual(upTo(n3?.length));
     expect(n3?.at(-2)).toHaveProperty("sent");
     expect(n3?.at(-1)).toHaveProperty("restarted");
-    expect(n2?.slice(-2)).toMatchObject([{ restarted: true }, { applied: { index: 1 } }]);
+    expect(n2?.slice(-3)).toMatchObject([
+      { restarted: true },
+      { applied: { index: 1 } },
+      { applied: { index: 1, stateDigest: "5f" } },
+    ]);
 
     expect(await checkTraces(join(folder, "right.ndjson"))).toMatchObject({ passed: true });
     expect(await checkTraces(join(folder, "wrong.ndjson"))).toMatchObject({

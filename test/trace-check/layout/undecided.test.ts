@@ -86,7 +86,7 @@ const CASES: readonly Case[] = [
   ["a rejection of a command that equals a leader's empty entry", () => written().call("n3", asks("noop")).reject("n3", "noop").append("n1", "noop").commit("n1", "n2").lines, "uncertified 1+0", "uncertified 1+0"],
   ["a rejection of an empty command that its call appended", () => written().write("n1", "c2", {}).reject("n1", "c2").lines, "RefusedCannotCommit", "RefusedCannotCommit"],
   ["a reply that is sent again with its id, long before and after the read", () => resentReply().lines, "uncertified 1+0", "uncertified 1+0"],
-  ["a session that rejects the second copy of a command", () => written().write("n1", "a", NUMBERED).write("n1", "b", NUMBERED).commit("n1", "n2").answer("n1", "a", 2).reject("n1", "b").lines, "certified", "uncertified"],
+  ["a session that rejects the second copy of a command", () => written().write("n1", "a", NUMBERED).write("n1", "b", NUMBERED).commit("n1", "n2").answer("n1", "a", 2).reject("n1", "b").lines, "certified", "certified"],
   ["a session that rejects both copies", () => written().write("n1", "a", NUMBERED).write("n1", "b", NUMBERED).commit("n1", "n2").reject("n1", "a").reject("n1", "b").lines, "RefusedCannotCommit", "RefusedCannotCommit"],
   ["a read behind an allowed rule", () => written({ allow: ["LeaderIsConfirmed"] }).read("n1", "r").answer("n1", "r", 1).lines, "uncertified", "uncertified 2+0"],
 ];

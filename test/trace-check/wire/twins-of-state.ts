@@ -253,6 +253,16 @@ const threeApplied = (second = entry(1, "b")) =>
 const MACHINES: readonly Twins[] = [
   [
     "AppliedInOrder",
+    "a message of an unknown type may be a snapshot of entries that never came",
+    (isSafe) =>
+      and(threeApplied(), (it) => {
+        const server = isSafe ? 4 : 2;
+        it.receive(it.send(1, server, { type: "Blob", term: 1, bytes: "CAE=" }));
+        it.apply(server, 3, "c");
+      }),
+  ],
+  [
+    "AppliedInOrder",
     "a snapshot has the command that a server does not apply",
     (isSafe) =>
       and(threeApplied().apply(2, 1, "a"), (it) =>

@@ -6,6 +6,7 @@ import { type Commits, commandText } from "./committed.ts";
 import type { Facts } from "./facts.ts";
 import type { Ended } from "./leaders.ts";
 import { isSameVoters, votersText } from "./members.ts";
+import { endOf } from "./requests.ts";
 
 /** Checks OneStatePerIndex. */
 export function checkDigest(facts: Facts, { server, at, index, stateDigest }: AppliedEvent): void {
@@ -24,7 +25,13 @@ export function checkJumps({ facts, start }: Ended, commits: Commits): void {
   if (facts.jumps.length === 0) return;
   const applied = byKey(facts.applied);
   for (const { after, to, evidence } of facts.jumps) {
-    const { snapshots } = facts.server(to.server);
+    const { snapshots, receipts, unknown } = facts.server(to.server);
+    // A message of an unknown type may be a snapshot. It excuses the entries that never came.
+    const mayHaveLoaded = (index: number) =>
+      [...unknown.received.values()].some(({ first }) => first.at < to.at) &&
+      !receipts.some(
+        ({ request }) => request.at < to.at && request.index < index && index <= endOf(request),
+      );
     let loaded = Math.max(after, start);
     for (const { at, index } of snapshots) if (at < to.at) loaded = Math.max(loaded, index);
     const first = firstPosition(applied, ([index]) => index > loaded);
@@ -36,6 +43,7 @@ export function checkJumps({ facts, start }: Ended, commits: Commits): void {
       const isListed = all.some((it) => it.server === to.server && it.command === undefined);
       const entry = commits.entryAt(index);
       if (other === undefined || isListed || (entry !== undefined && maySkip(entry))) continue;
+      if (mayHaveLoaded(index)) continue;
       const text = `${to.server} applies index ${to.index} and has skipped index ${index}, where ${other.server} applies ${commandText(other.command?.json)}`;
       const finding = { term: facts.lastTerm, at: to.at, evidence: [...evidence, other.at], text };
       facts.findings.add({ rule: "AppliedInOrder", ...finding });

@@ -81,6 +81,7 @@ func write(path, applied string) {
 	must(trace.Close())
 	trace = open(path)
 	must(trace.Applied("n2", 1, Put{applied, []string{"a"}}))
+	must(trace.Digest("n2", 1, "5f"))
 	must(trace.Close())
 }
 

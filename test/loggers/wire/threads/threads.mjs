@@ -33,6 +33,7 @@ async function write(path, applied) {
   appendFileSync(path, readFileSync(`${path}.n3`, "utf8").replace(/^.*\n/, ""));
   const again = new WireTrace(path, OPTIONS);
   again.applied("n2", 1, put(applied));
+  again.digest("n2", 1, "5f");
   again.close();
 }
 

@@ -47,6 +47,7 @@ def write(path, applied):
     trace.close()
     trace = WireTrace(path, SERVERS, "run 1")
     trace.applied("n2", 1, Put(applied, {"a"}))
+    trace.digest("n2", 1, "5f")
     trace.close()
 
 

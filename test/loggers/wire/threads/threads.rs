@@ -41,7 +41,9 @@ fn write(path: &str, applied: &str) {
         }
     });
     append(2, 1);
-    WireTrace::open(path, &SERVERS, Some("run 1")).unwrap().applied("n2", 1, Some(applied)).unwrap();
+    let again = WireTrace::open(path, &SERVERS, Some("run 1")).unwrap();
+    again.applied("n2", 1, Some(applied)).unwrap();
+    again.digest("n2", 1, "5f").unwrap();
 }
 
 /// It passes only if n1 is the one voter at first, and the two grants of n3 are pre-votes.

@@ -41,25 +41,34 @@ function indexesOf(server: Server, { applied = [], state, isRestart }: Call): re
   let index = Math.min(Math.max(server.listedUpTo, hasGrown ? lastApplied : 0), server.lastIndex);
   const indexes: number[] = [];
   const next = () => applied[applied.length - 1 - indexes.length];
-  // A table of sessions drops a retry. The value then belongs to the first attempt.
-  const isDropped = (index: number, { command }: LoggedEntry) => {
-    const left = applied.length - indexes.length;
-    if (index - server.listedFrom <= left || !findSerial(parseJson(command ?? "null")))
-      return false;
-    let spare = applied.slice(0, left).filter((it) => it.json === next()?.json).length;
-    for (let before = index - 1; before > server.listedFrom; before--)
-      if (commands.logged(server.entryAt(before)).command === command) spare--;
-    return spare <= 0;
+  // By command: how many more copies the entries have than the list. A table of sessions drops
+  // the later ones.
+  const surplus = new Map<string, number>();
+  const count = (json: string, change: number) =>
+    surplus.set(json, (surplus.get(json) ?? 0) + change);
+  if (applied.some(({ entry }) => entry !== undefined)) {
+    for (const { json } of applied) count(json, -1);
+    for (let at = server.listedFrom + 1; at <= index; at++)
+      for (const json of listParts(commands.logged(server.entryAt(at)))) count(json, 1);
+  }
+  const take = (json: string) => {
+    if ((surplus.get(json) ?? 0) > 0 && findSerial(parseJson(json))) count(json, -1);
+    else if (json === next()?.json) indexes.push(index);
   };
   for (; index > 0 && indexes.length < applied.length; index--) {
     const entry = commands.logged(server.entryAt(index));
-    if (carries(entry, next() as AppliedValue)) {
-      if (!isDropped(index, entry)) indexes.push(index);
-    } else if (entry.command?.startsWith("["))
-      for (const part of (parseJson(entry.command) as unknown[]).toReversed())
-        if (canonicalJson(part) === next()?.json) indexes.push(index);
+    const value = next() as AppliedValue;
+    if (carries(entry, value)) take(value.json);
+    else for (const json of listParts(entry).toReversed()) take(json);
   }
   return indexes.reverse();
+}
+
+/** The commands of a batch, or else the one command of an entry. */
+function listParts({ command = "null" }: LoggedEntry): readonly string[] {
+  return command.startsWith("[")
+    ? (parseJson(command) as unknown[]).map((it) => canonicalJson(it))
+    : [command];
 }
 
 /** Applying an entry shows that it is committed, also if the line has no commitIndex. */
