@@ -32,9 +32,14 @@ let limit: number | undefined;
 export function requireHeap(more = 0): void {
   limit ??= oldGenerationLimit();
   if (oldGenerationBytes() + more < COLLECT_ABOVE * limit) return;
+  collectGarbage();
+  if (oldGenerationBytes() + more > FULL_ABOVE * limit) throw new HeapFullError(limit);
+}
+
+/** Frees at once what is no longer needed. V8 would first let the heap grow. */
+export function collectGarbage(): void {
   setFlagsFromString("--expose-gc");
   runInNewContext("gc")();
-  if (oldGenerationBytes() + more > FULL_ABOVE * limit) throw new HeapFullError(limit);
 }
 
 function oldGenerationBytes(): number {

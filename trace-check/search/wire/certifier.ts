@@ -1,6 +1,6 @@
 /** Certifies a wire trace, or a handler trace that has only messages. */
 import { withCommas } from "../../../src/support/counted.ts";
-import { requireHeap } from "../../../src/support/heap.ts";
+import { collectGarbage, requireHeap } from "../../../src/support/heap.ts";
 import { errorText } from "../../../src/support/unknown.ts";
 import type { Numbering } from "../../kernel/certificate.ts";
 import type { Reading } from "../../kernel/lines.ts";
@@ -29,7 +29,7 @@ export interface WireCertifierOptions {
 }
 
 const PERIOD = 2048;
-const SEARCH_BYTES_PER_LINE = 700;
+const SEARCH_BYTES_PER_LINE = 500;
 
 const shiftBy = (positions: number, progress: number): Numbering => ({
   positions,
@@ -95,6 +95,8 @@ export class WireCertifier {
     const { lines, rejection } = this.#kernel;
     const { period = PERIOD, onStage } = this.#options;
     if (rejection !== undefined) return { verdict: rejection, certificate: null };
+    // The facts of the rules are garbage now, and the search needs as much memory again.
+    if (this.#feed.count >= 10 * LONG_TRACE) collectGarbage();
     requireHeap(SEARCH_BYTES_PER_LINE * this.#feed.count);
     if (this.#feed.count >= LONG_TRACE)
       onStage?.(() => `looking for the steps behind ${withCommas(this.#feed.count)} lines`);

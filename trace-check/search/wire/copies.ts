@@ -1,9 +1,12 @@
 /** Finds the logged messages that look the same, by the kernel's standard in `keyOf`. */
-import { nameOf } from "../../kernel/json.ts";
+
 import type { Voters } from "../../kernel/read-entry.ts";
 import type { Kind, Message } from "../../kernel/read-message.ts";
+import { toKey } from "../../kernel/requests.ts";
 
 export const NONE: readonly never[] = [];
+
+export type Id = ReturnType<typeof toKey>;
 
 export interface LoggedEntry {
   readonly term: number;
@@ -37,7 +40,7 @@ export interface Copies {
   /** In a message that claims nothing, it is only a clue. */
   readonly term: number;
   /** Its id, or the ids that a reply lists. */
-  readonly ids: string | readonly string[] | undefined;
+  readonly ids: Id | readonly Id[] | undefined;
   readonly isPositive: boolean | undefined;
   /** Undefined in an acknowledgement without matchIndex. */
   readonly index: number | undefined;
@@ -61,6 +64,8 @@ export interface Copies {
 /** A hash table. A Map with a text for each message would cost more than the rest of the search. */
 export class CopiesTable {
   readonly #buckets: (Copies | undefined)[];
+  /** By their length. */
+  readonly #lastEntries = new Map<number, readonly LoggedEntry[]>();
 
   constructor(lines: number) {
     this.#buckets = new Array(Math.max(1024, lines)).fill(undefined);
@@ -68,25 +73,44 @@ export class CopiesTable {
 
   copiesOf(message: Message): Copies {
     const { id } = message;
-    const ids = Array.isArray(id) ? id.map(nameOf) : id === undefined ? undefined : nameOf(id);
+    const ids = Array.isArray(id) ? id.map(toKey) : id === undefined ? undefined : toKey(id);
     // A pre-vote has the term that its sender would begin.
     const term = message.term === undefined ? 0 : message.term - Number(message.kind === "PreVote");
-    const bucket = hashOf(message, term, `${ids}`) % this.#buckets.length;
+    const bucket = hashOf(message, term, ids) % this.#buckets.length;
     for (let known = this.#buckets[bucket]; known; known = known.next)
-      if (known.term === term && `${known.ids}` === `${ids}` && isCopy(message, known))
+      if (
+        known.term === term &&
+        isCopy(message, known) &&
+        (known.ids === ids || `${known.ids}` === `${ids}`)
+      )
         return known;
-    const copies = newCopies(message, term, ids);
+    const copies = newCopies(message, term, ids, this.#share(message.entries ?? NONE));
     copies.next = this.#buckets[bucket];
     this.#buckets[bucket] = copies;
     return copies;
   }
+
+  /** The search reads only the terms and the voters of entries. So many messages can share a list. */
+  #share(entries: NonNullable<Message["entries"]>): readonly LoggedEntry[] {
+    const last = this.#lastEntries.get(entries.length);
+    const isAlike = last?.every(
+      (it, at) => it.term === entries[at]?.term && it.configuration === entries[at]?.configuration,
+    );
+    if (last && isAlike) return last;
+    const own = entries.map((it) =>
+      it.term === undefined ? { ...it, term: 0 } : (it as LoggedEntry),
+    );
+    this.#lastEntries.set(own.length, own);
+    return own;
+  }
 }
 
-function hashOf(message: Message, term: number, ids: string): number {
+function hashOf(message: Message, term: number, ids: Copies["ids"] = 0): number {
   const { from, to, index = 0, leaderCommit = 0, count = 0, commit, rest = "" } = message;
   let hash = mix(mix(mix(mix(mix(mix(0, from), to), term), index), leaderCommit), count);
-  for (let at = 0; at < ids.length; at++) hash = mix(hash, ids.charCodeAt(at));
-  for (let at = 0; at < rest.length; at++) hash = mix(hash, rest.charCodeAt(at));
+  if (typeof ids === "number") hash = mix(hash, ids);
+  const text = typeof ids === "number" ? rest : `${ids}${rest}`;
+  for (let at = 0; at < text.length; at++) hash = mix(hash, text.charCodeAt(at));
   return mix(hash, commit?.[0] ?? 0) >>> 2;
 }
 
@@ -112,8 +136,12 @@ function isCopy(message: Message, known: Copies): boolean {
   );
 }
 
-function newCopies(message: Message, term: number, ids: Copies["ids"]): Copies {
-  const { entries = NONE } = message;
+function newCopies(
+  message: Message,
+  term: number,
+  ids: Copies["ids"],
+  entries: readonly LoggedEntry[],
+): Copies {
   return {
     kind: message.kind,
     from: message.from,
@@ -124,10 +152,7 @@ function newCopies(message: Message, term: number, ids: Copies["ids"]): Copies {
     index: message.index,
     indexTerm: message.indexTerm ?? 0,
     leaderCommit: message.leaderCommit ?? 0,
-    entries:
-      entries.length === 0
-        ? NONE
-        : entries.map(({ term = 0, configuration }) => ({ term, configuration })),
+    entries,
     isDone: message.isDone === true,
     commit: message.commit,
     rest: message.rest,

@@ -4,7 +4,7 @@
  */
 import { MAX_REQUESTS_OF_ONE_ID } from "../../kernel/requests.ts";
 import type { Send } from "./copies.ts";
-import { type Copies, endOf, NONE } from "./copies.ts";
+import { type Copies, endOf, type Id, NONE } from "./copies.ts";
 import type { History } from "./history.ts";
 import type { Entry } from "./log-tree.ts";
 import { Stuck } from "./stuck.ts";
@@ -84,7 +84,7 @@ class Incarnation {
   /** By term: the first request of each candidate, also from before a restart. */
   readonly #voteRequests: Map<number, Received[]>;
   /** By sender, and then by id. */
-  readonly #byId: Map<string, Received[]>[] = [];
+  readonly #byId: Map<Id, Received[]>[] = [];
   /** By sender, and then by term: its latest requests with different ends. */
   readonly #recent: Map<number, Received[]>[] = [];
   /** The sender and the term of each request without entries. */
@@ -116,10 +116,11 @@ class Incarnation {
     } else if (kind !== "Ask" && kind !== "PreVote") return;
     if (ids === undefined) return;
     this.#byId[from] ??= new Map();
-    const known = this.#byId[from].get(`${ids}`);
+    const id = typeof ids === "object" ? `${ids}` : ids;
+    const known = this.#byId[from].get(id);
     const isAlike = ({ message: it }: Received) =>
       it.kind === kind && it.term === term && endOf(it) === endOf(message);
-    if (known === undefined) this.#byId[from].set(`${ids}`, [received]);
+    if (known === undefined) this.#byId[from].set(id, [received]);
     // The kernel accepts no more than this, and a longer list would make the search slow.
     else if (known.length <= MAX_REQUESTS_OF_ONE_ID && !known.some(isAlike)) known.push(received);
   }
@@ -158,8 +159,8 @@ class Incarnation {
   /** The requests that a reply names. Undefined if it has no id. */
   #named({ ids, to }: Copies): readonly Received[] | undefined {
     if (ids === undefined) return undefined;
-    const withId = (id: string): readonly Received[] => this.#byId[to]?.get(id) ?? NONE;
-    return typeof ids === "string" ? withId(ids) : ids.flatMap(withId);
+    const withId = (id: Id): readonly Received[] => this.#byId[to]?.get(id) ?? NONE;
+    return typeof ids === "object" ? ids.flatMap(withId) : withId(ids);
   }
 
   #vote(send: Send, position: number): Decision | undefined {

@@ -50,7 +50,6 @@ export function explainServer(agenda: Agenda, history: History): Server | Stuck 
       return new Stuck(stuck.position, `${stuck.reason}, and the search has reached its limit`);
     stuck = next;
   }
-  run.server.forgetUnusedLogs();
   return run.server;
 }
 
@@ -106,7 +105,7 @@ class Run {
       checkpoint = this.#checkpoints.pop() as Checkpoint;
     this.#next = checkpoint.line;
     server.state = checkpoint.state;
-    server.steps.length = checkpoint.steps;
+    server.steps.sources.length = checkpoint.steps;
     server.matches.length = checkpoint.matches;
     server.choices.made.length = checkpoint.choices;
   }
@@ -141,7 +140,7 @@ class Run {
     this.#checkpoints.push({
       line: this.#next,
       state: state.copy(),
-      steps: steps.length,
+      steps: steps.sources.length,
       matches: matches.length,
       choices: choices.made.length,
     });

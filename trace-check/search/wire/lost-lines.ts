@@ -2,8 +2,8 @@
 import type { MessageName } from "../../kernel/certificate.ts";
 import type { PackedLines } from "../../kernel/packed-lines.ts";
 import type { Message } from "../../kernel/read-message.ts";
-import { type Copies, NONE } from "./copies.ts";
-import { isEvidence, type Line, matters, sendOf } from "./trace.ts";
+import type { Copies } from "./copies.ts";
+import { isEvidence, Line, matters } from "./trace.ts";
 
 export class LostLines {
   count = 0;
@@ -28,18 +28,9 @@ export class LostLines {
       });
     this.#seen[server] = order.length;
     const sent = this.#name(receipt, "received", matters, receipt.received.indexOf(message));
-    const position = this.#packed.length + this.count++;
-    const lost = ["lost", server, names, sent] as const;
-    return {
-      position,
-      server,
-      isRestart: false,
-      received,
-      sent: [sendOf(message)],
-      applied: 0,
-      delivered: NONE,
-      lost,
-    };
+    const line = new Line(this.#packed.length + this.count++, server, received, [message]);
+    line.lost = ["lost", server, names, sent];
+    return line;
   }
 
   /** @param offset among the messages that the search has kept */

@@ -2,14 +2,17 @@
 import type { Matches, Move, Runs, Start } from "../../kernel/certificate.ts";
 import { claimsNothing } from "../../kernel/read-message.ts";
 import type { Entry } from "./log-tree.ts";
-import type { Server, Source, Step } from "./server.ts";
+import type { Server } from "./server.ts";
+import type { Source, Steps } from "./steps.ts";
 import type { Line } from "./trace.ts";
 
 /** The moves are made while they are read, so that they need no memory. */
 export class Moves implements Iterable<Move> {
   readonly start: Start;
   readonly #order: readonly Line[];
-  readonly #steps: readonly (readonly Step[])[];
+  readonly #steps: readonly Steps[];
+  /** By server and step: its number in the certificate, or 0 if it is left out. */
+  readonly #numbers: readonly Int32Array[];
   /** By step: how many lines come before the last one that needs its message. */
   readonly #lastUses: Int32Array;
 
@@ -17,19 +20,47 @@ export class Moves implements Iterable<Move> {
     this.start = startOf(servers);
     this.#order = order;
     this.#steps = servers.map(({ steps }) => steps);
+    this.#numbers = this.#steps.map(({ sources }) => new Int32Array(sources.length));
     const turns = new Int32Array(order.length);
-    const lastUses = new Int32Array(numberSteps(order, servers) + 1);
+    const lastUses = new Int32Array(this.#numberSteps() + 1);
     this.#lastUses = lastUses;
+    for (const { id, matches } of servers)
+      for (const { send, step, isNamed } of matches)
+        send[isNamed ? "commitStep" : "step"] = this.#findNumber(id, step);
     order.forEach(({ position, sent, received }, turn) => {
       turns[position] = turn;
       for (const { step } of sent) lastUses[step] = turn;
       for (const { first } of received) lastUses[first?.step ?? 0] = turn;
     });
-    for (const steps of this.#steps)
-      for (const { source, position } of steps) {
-        const step = source === undefined ? 0 : numberOf(source);
-        lastUses[step] = Math.max(lastUses[step] as number, turns[position] as number);
-      }
+    for (const { id, steps } of servers)
+      steps.sources.forEach((source, step) => {
+        const used = source === undefined ? 0 : this.#findNumber(id, source);
+        lastUses[used] = Math.max(
+          lastUses[used] as number,
+          turns[steps.getPosition(step) as number] as number,
+        );
+      });
+  }
+
+  /** It leaves out each StoreLog whose log never comes back. Returns the count of the others. */
+  #numberSteps(): number {
+    const taken = this.#steps.map(() => 0);
+    const recovered = this.#steps.map((steps) => new Set(steps.listSources("RecoverLog")));
+    let count = 0;
+    for (const { position, server } of this.#order) {
+      const steps = this.#steps[server - 1] as Steps;
+      let step = taken[server - 1] as number;
+      for (; steps.getPosition(step) === position; step++)
+        if (steps.getAction(step) !== "StoreLog" || recovered[server - 1]?.has(step))
+          (this.#numbers[server - 1] as Int32Array)[step] = ++count;
+      taken[server - 1] = step;
+    }
+    return count;
+  }
+
+  #findNumber(server: number, source: Source): number {
+    if (typeof source === "number") return this.#numbers[server - 1]?.[source] as number;
+    return "step" in source ? source.step : source.namedBy.commitStep;
   }
 
   /** Whether the message of a step is needed after this many lines. */
@@ -49,16 +80,19 @@ export class Moves implements Iterable<Move> {
   /** @param taken by server: how many of its steps are written */
   #writeLine(line: Line, taken: number[]): readonly Move[] {
     const { position, server } = line;
-    const steps = this.#steps[server - 1] as readonly Step[];
+    const steps = this.#steps[server - 1] as Steps;
     const moves: Move[] = [line.lost ?? ["begin", position]];
-    let next = taken[server - 1] as number;
-    for (let step = steps[next]; step?.position === position; step = steps[++next]) {
-      const move: [string, number, ...unknown[]] = [step.action, server];
-      if (step.source !== undefined) move.push(numberOf(step.source));
-      for (const argument of step.args) move.push(argument);
+    let step = taken[server - 1] as number;
+    for (; steps.getPosition(step) === position; step++) {
+      if (this.#findNumber(server, step) === 0) continue;
+      const source = steps.sources[step];
+      const move: [string, number, ...unknown[]] = [steps.getAction(step), server];
+      if (source !== undefined) move.push(this.#findNumber(server, source));
+      for (let offset = 0; offset < steps.countArguments(step); offset++)
+        move.push(steps.getArgument(step, offset));
       moves.push(move);
     }
-    taken[server - 1] = next;
+    taken[server - 1] = step;
     moves.push(line.sent.length === 0 ? END : ["end", matchesOf(line)]);
     return moves;
   }
@@ -66,33 +100,14 @@ export class Moves implements Iterable<Move> {
 
 const END: Move = ["end"];
 
-/** @returns how many there are */
-function numberSteps(order: readonly Line[], servers: readonly Server[]): number {
-  const taken = servers.map(() => 0);
-  let count = 0;
-  for (const { position, server } of order) {
-    const { steps } = servers[server - 1] as Server;
-    let next = taken[server - 1] as number;
-    for (let step = steps[next]; step?.position === position; step = steps[++next])
-      step.number = ++count;
-    taken[server - 1] = next;
-  }
-  for (const { matches } of servers)
-    for (const { send, step, isNamed } of matches)
-      send[isNamed ? "commitStep" : "step"] = step.number;
-  return count;
-}
-
-function numberOf(source: Source): number {
-  if ("step" in source) return source.step;
-  return "number" in source ? source.number : source.namedBy.commitStep;
-}
-
 function matchesOf({ sent }: Line): Matches {
-  const steps = sent.filter(({ message }) => !claimsNothing(message.kind)).map(({ step }) => step);
-  const naming = sent.filter(({ commitStep }) => commitStep > 0);
-  if (naming.length === 0) return { sent: steps };
-  return { sent: steps, commits: naming.map(({ commitStep }) => commitStep) };
+  const steps: number[] = [];
+  let commits: number[] | undefined;
+  for (const { message, step, commitStep } of sent) {
+    if (!claimsNothing(message.kind)) steps.push(step);
+    if (commitStep > 0) commits = [...(commits ?? []), commitStep];
+  }
+  return { sent: steps, commits };
 }
 
 function startOf(servers: readonly Server[]): Start {

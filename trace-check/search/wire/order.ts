@@ -67,8 +67,10 @@ function mayArrive(message: Copies): boolean {
   return message.first !== undefined || !isEvidence(message) || isEmptyAck;
 }
 
-function gainsNothingByWaiting(line: Line): boolean {
-  return mayBeNext(line) && !line.received.some(mayMeanMoreLater);
+function gainsNothingByWaiting({ received }: Line): boolean {
+  for (const message of received)
+    if (!mayArrive(message) || mayMeanMoreLater(message)) return false;
+  return true;
 }
 
 /** Replies with neither an id nor a matchIndex all look the same, and a later one promises more. */
@@ -82,7 +84,7 @@ function deliver(line: Line): void {
     const { underWay, kind } = message;
     if (underWay === undefined) continue;
     message.underWay = undefined;
-    if (kind === "Ack" || kind === "Vote") line.delivered = [...line.delivered, underWay];
+    if (kind === "Ack" || kind === "Vote") line.deliver(underWay);
     for (let send: typeof underWay | undefined = underWay; send; send = send.earlier)
       send.isDelivered = true;
   }

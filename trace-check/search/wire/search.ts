@@ -104,15 +104,13 @@ function explainAll(history: History, order: readonly Line[]): readonly Server[]
 }
 
 function countedBy({ steps }: Server): readonly Send[] {
-  const acks: Send[] = [];
-  for (const { action, source } of steps)
-    if (action === "CountAck" && source !== undefined && "promise" in source) acks.push(source);
-  return acks;
+  return steps.listSources("CountAck").filter((it) => typeof it === "object") as Send[];
 }
 
 /** Notes what each acknowledgement of a server does promise. */
-function settlePromises({ agenda, matches }: Server): void {
+function settlePromises({ agenda, matches, steps }: Server): void {
   for (const { send, isOptional } of agenda.decisions) if (isOptional) send.promise = 0;
   for (const { send, step } of matches)
-    if (step.action === "Acknowledge") send.promise = step.args[1] as number;
+    if (steps.getAction(step) === "Acknowledge")
+      send.promise = steps.getArgument(step, 1) as number;
 }

@@ -6,23 +6,8 @@ import { NONE } from "./copies.ts";
 import type { History } from "./history.ts";
 import type { Entry, Leadership } from "./log-tree.ts";
 import type { Counting } from "./quorums.ts";
+import { type Source, type Step, Steps } from "./steps.ts";
 import { Stuck } from "./stuck.ts";
-
-/**
- * The message that a step uses: a logged one, the commit that it names, or one to the server
- * itself.
- */
-export type Source = Send | { readonly namedBy: Send } | Step;
-
-export interface Step {
-  /** The position of the line inside which it is taken. */
-  readonly position: number;
-  readonly action: string;
-  readonly source: Source | undefined;
-  readonly args: readonly unknown[];
-  /** Its number in the certificate, once that is written. */
-  number: number;
-}
 
 /** A logged message, and the step that sends it. */
 export interface Match {
@@ -91,7 +76,7 @@ export class Server {
   readonly agenda: Agenda;
   readonly history: History;
   readonly choices: Choices;
-  steps: Step[] = [];
+  readonly steps = new Steps();
   readonly matches: Match[] = [];
   state: State;
   /** The position of the line that it is in. */
@@ -122,20 +107,11 @@ export class Server {
 
   /** Records a step. The caller has checked its guards, and changes the state. */
   take(action: string, args: readonly unknown[] = NONE, source?: Source): Step {
-    const step = { position: this.now, action, source, args, number: 0 };
-    this.steps.push(step);
-    return step;
+    return this.steps.add(this.now, action, args, source);
   }
 
   match(send: Send, step: Step, isNamed = false): void {
     this.matches.push({ send, step, isNamed });
-  }
-
-  /** Removes each StoreLog whose log never comes back. The kernel would have to keep that log. */
-  forgetUnusedLogs(): void {
-    const recoveries = this.steps.filter(({ action }) => action === "RecoverLog");
-    const used = new Set(recoveries.map(({ source }) => source));
-    this.steps = this.steps.filter((step) => step.action !== "StoreLog" || used.has(step));
   }
 
   /** @throws Stuck always */

@@ -5,19 +5,53 @@ import type { Line as LoggedLine } from "../../kernel/read-line.ts";
 import { claimsNothing, type Message } from "../../kernel/read-message.ts";
 import { type Copies, CopiesTable, NONE, type Send } from "./copies.ts";
 
-export interface Line {
+/** Most lists of a line have one item. It is kept without its list, which needs more memory. */
+type Few<Item> = Item | readonly Item[];
+const toFew = <Item>(items: readonly Item[]) => (items.length > 1 ? items : (items[0] ?? NONE));
+const toList = <Item>(few: Few<Item>): readonly Item[] =>
+  Array.isArray(few) ? few : [few as Item];
+
+export class Line {
   /** The kernel's name for it. It grows from each line of a server to the next. */
   readonly position: number;
   readonly server: number;
-  readonly isRestart: boolean;
-  readonly received: readonly Copies[];
-  readonly sent: readonly Send[];
+  isRestart = false;
   /** The highest index that it applies, or 0. */
-  readonly applied: number;
-  /** For each receipt of a reply, the last send that it delivers. order.ts sets it. */
-  delivered: readonly Send[];
+  applied = 0;
   /** If the trace lacks this line: the move that begins it. */
-  readonly lost?: Extract<Move, { 0: "lost" }>;
+  lost: Extract<Move, { 0: "lost" }> | undefined;
+  readonly #received: Few<Copies>;
+  readonly #sent: Few<Send>;
+  #delivered: Few<Send> = NONE;
+
+  constructor(
+    position: number,
+    server: number,
+    received: readonly Copies[],
+    sent: readonly Copies[],
+  ) {
+    this.position = position;
+    this.server = server;
+    this.#received = toFew(received);
+    this.#sent = toFew(sent.map(sendOf));
+  }
+
+  get received(): readonly Copies[] {
+    return toList(this.#received);
+  }
+
+  get sent(): readonly Send[] {
+    return toList(this.#sent);
+  }
+
+  /** For each receipt of a reply, the last send that it delivers. */
+  get delivered(): readonly Send[] {
+    return toList(this.#delivered);
+  }
+
+  deliver(send: Send): void {
+    this.#delivered = this.#delivered === NONE ? send : [...this.delivered, send];
+  }
 }
 
 export function readTrace(lines: PackedLines): readonly Line[] {
@@ -26,17 +60,15 @@ export function readTrace(lines: PackedLines): readonly Line[] {
   return Array.from({ length }, (_, position) => lineOf(lines.read(position), position, known));
 }
 
-function lineOf(line: LoggedLine, position: number, known: CopiesTable): Line {
-  let received: readonly Copies[] = NONE;
-  let sent: readonly Send[] = NONE;
-  if (line.received.length > 0)
-    received = line.received.filter(matters).map((it) => known.copiesOf(it));
-  if (line.sent.length > 0)
-    sent = line.sent.filter(isEvidence).map((it) => sendOf(known.copiesOf(it)));
-  let applied = 0;
-  for (const { index = 0 } of line.applied ?? NONE) applied = Math.max(applied, index);
-  const { server, isRestart } = line;
-  return { position, server, isRestart, received, sent, applied, delivered: NONE };
+function lineOf(logged: LoggedLine, position: number, known: CopiesTable): Line {
+  const received: Copies[] = [];
+  const sent: Copies[] = [];
+  for (const it of logged.received) if (matters(it)) received.push(known.copiesOf(it));
+  for (const it of logged.sent) if (isEvidence(it)) sent.push(known.copiesOf(it));
+  const line = new Line(position, logged.server, received, sent);
+  line.isRestart = logged.isRestart;
+  for (const { index = 0 } of logged.applied ?? NONE) line.applied = Math.max(line.applied, index);
+  return line;
 }
 
 /** A granted pre-vote may look like a vote. Only its id shows the difference. */
@@ -49,7 +81,7 @@ export function isEvidence({ kind, commit }: Message | Copies): boolean {
   return !claimsNothing(kind) || commit !== undefined;
 }
 
-export function sendOf(message: Copies): Send {
+function sendOf(message: Copies): Send {
   message.unsent++;
   const { term } = message;
   return {

@@ -95,7 +95,9 @@ function pair(server: WireServer, { kind, message, at }: MessageEvent): Positive
     return { message, at, requests: all ? [all.first, all.best] : [], term: message.term };
   }
   const named = route.named(message.id);
-  const requests = named.filter((it) => isChecked(it) && (it.kind === "vote") === isVote);
+  const fits = (it: WireRequest) => isChecked(it) && (it.kind === "vote") === isVote;
+  // The facts keep this list, and a filtered one needs more memory.
+  const requests = named.every(fits) ? named : named.filter(fits);
   const [first] = requests;
   if (first === undefined) {
     // The id names no request of the reply's kind. That is an error, unless it names a pre-vote or

@@ -200,5 +200,6 @@ function runsOf({ index }: WireRequest, entries: readonly LoggedEntry[]): LogPoi
   const runs: LogPoint[] = [];
   for (const [position, { term = 0 }] of entries.entries())
     if (entries[position + 1]?.term !== term) runs.push({ index: index + position + 1, term });
-  return runs;
+  // A list that has grown has room for 17 items. Its copy has none to spare.
+  return runs.slice();
 }
