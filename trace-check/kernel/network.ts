@@ -8,6 +8,7 @@ import { nameOf } from "./json.ts";
 import { claimsNothing, type Message } from "./read-message.ts";
 import { type IsNeeded, Recent } from "./recent.ts";
 import { Requests } from "./requests.ts";
+import { hashMessage, looksSame } from "./same-message.ts";
 import { itemsOf, termOf, type Value } from "./spec.ts";
 import { type SpecMessage, specMessage } from "./spec-message.ts";
 import type { Context } from "./state.ts";
@@ -15,16 +16,17 @@ import { need, needSame, reject } from "./verdict.ts";
 
 /** Sent messages with equal logged fields. A received message may be a copy of any of them. */
 export interface Copies {
+  readonly logged: Message;
   /** The spec's message for the last one. Undefined if it claims or promises nothing. */
   message: SpecMessage | undefined;
   /** The step that has sent the first one, or 0. */
   readonly firstStep: number;
   /** The spec's messages that they stand for, and that have not been received yet. */
-  inFlight: SpecMessage[];
+  inFlight: SpecMessage[] | undefined;
   /** The sender's vector clock when it sent the last one. */
   clock: Value;
-  /** Their ids, while no receipt has been compared with them. */
-  unreadIds: unknown[];
+  /** How many were sent with an id since the last receipt. */
+  unreceived: number;
 }
 
 export class Network {
@@ -34,7 +36,8 @@ export class Network {
   steps = 0;
   /** By the number of a step, the message that it sent. */
   readonly #bySteps = new Recent<unknown, SpecMessage>();
-  readonly #copies = new Recent<string, Copies>();
+  /** By their hashes. */
+  readonly #copies = new Recent<number, readonly Copies[]>();
   readonly #requests: Requests;
   readonly #header: Header;
   readonly #context: Context;
@@ -101,32 +104,42 @@ export class Network {
     if (isReply(logged))
       host.unanswered[logged.to] = Math.max(0, (host.unanswered[logged.to] ?? 0) - 1);
     if (this.#isIgnored(logged)) return;
-    const key = keyOf(logged);
+    const hash = hashMessage(logged);
     const clock = spec.clock(host.server);
-    const copies = this.#copies.get(key) ?? {
-      message,
-      firstStep: message?.step ?? 0,
-      inFlight: [],
-      clock,
-      unreadIds: [],
-    };
-    this.#copies.set(key, copies);
+    let all = this.#copies.get(hash);
+    let copies = all?.find((it) => looksSame(it.logged, logged));
+    if (all === undefined || copies === undefined) {
+      copies = {
+        logged,
+        message,
+        firstStep: message?.step ?? 0,
+        inFlight: undefined,
+        clock,
+        unreceived: 0,
+      };
+      all = all ? [...all, copies] : [copies];
+    }
+    this.#copies.set(hash, all);
     copies.message = message ?? copies.message;
     copies.clock = clock;
-    if (message !== undefined && logged.id !== undefined) copies.unreadIds.push(logged.id);
+    if (message !== undefined && logged.id !== undefined) copies.unreceived++;
     for (const each of [message, this.#namedCommit(logged, commits, host)]) {
       if (each === undefined) continue;
       each.id = each.isLogged ? undefined : logged.id;
       each.clock ??= clock;
       each.isLogged = true;
-      if (!each.isReceived) copies.inFlight.push(each);
+      if (each.isReceived) continue;
+      if (copies.inFlight === undefined) copies.inFlight = [each];
+      else copies.inFlight.push(each);
     }
   }
 
   /** The sent copies of a received message. Undefined if it needs none, and null if it lacks them. */
   findCopies(logged: Message, host: Host): Copies | undefined | null {
     const mayHaveSender = logged.to === host.server && !this.#isIgnored(logged);
-    const copies = mayHaveSender ? this.#copies.get(keyOf(logged)) : undefined;
+    const copies = mayHaveSender
+      ? this.#copies.get(hashMessage(logged))?.find((it) => looksSame(it.logged, logged))
+      : undefined;
     const isEmptyAck = logged.kind === "Ack" && logged.index === 0;
     const mayBeUnsent = (claimsNothing(logged.kind) || isEmptyAck) && logged.commit === undefined;
     return copies ?? (mayBeUnsent ? undefined : null);
@@ -148,15 +161,15 @@ export class Network {
     this.#compareClaim(logged, message);
     if (message.id === undefined) reader.leaveUnread("ids that only a receiver logs", logged.id);
     const clock = message.clock ?? spec.clock(message.to);
-    return { message, firstStep: message.step, inFlight: [message], clock, unreadIds: [] };
+    return { logged, message, firstStep: message.step, inFlight: [message], clock, unreceived: 0 };
   }
 
   /** A line receives a message. */
   receive(logged: Message, copies: Copies | undefined, host: Host): void {
     if (copies !== undefined) {
-      for (const each of copies.inFlight) each.isReceived = true;
-      copies.inFlight = [];
-      copies.unreadIds = [];
+      for (const each of copies.inFlight ?? []) each.isReceived = true;
+      copies.inFlight = undefined;
+      copies.unreceived = 0;
     }
     const message = copies?.message;
     if (message !== undefined && !isReply(logged))
@@ -191,13 +204,16 @@ export class Network {
   forget(isNeeded: IsNeeded): void {
     this.#bySteps.forget(({ step }) => isNeeded(step));
     this.#requests.forget(isNeeded);
-    this.#copies.forget(({ firstStep, message, inFlight, unreadIds }) => {
-      const isKept =
-        isNeeded(firstStep) ||
-        isNeeded(message?.step ?? 0) ||
-        inFlight.some(({ step }) => isNeeded(step));
-      if (!isKept) this.#context.reader.leaveUnread("the id of a lost message", unreadIds);
-      return isKept;
+    const isKept = ({ firstStep, message, inFlight }: Copies) =>
+      isNeeded(firstStep) ||
+      isNeeded(message?.step ?? 0) ||
+      inFlight?.some(({ step }) => isNeeded(step));
+    this.#copies.forget((all) => {
+      if (all.some(isKept)) return true;
+      for (const { logged, unreceived } of all)
+        for (let count = 0; count < unreceived; count++)
+          this.#context.reader.leaveUnread("the id of a lost message", logged.id);
+      return false;
     });
   }
 
@@ -298,14 +314,3 @@ export class Network {
 
 export const isReply = ({ kind }: Message) =>
   kind === "Vote" || kind === "Ack" || kind === "NegativeReply";
-
-/** All logged fields of a message except its entries. Those are compared with the spec's. */
-function keyOf(it: Message): string {
-  const { isPositive, index = "", indexTerm = "", leaderCommit = "", count = "", isDone } = it;
-  const { commit = "", rest = "" } = it;
-  // The length marks where an id ends, whatever characters it has.
-  const name = it.id === undefined ? undefined : nameOf(it.id);
-  const id = name === undefined ? "" : `${name.length}:${name}`;
-  const claim = `${isPositive ?? ""} ${index} ${indexTerm} ${leaderCommit} ${count} ${isDone ?? ""}`;
-  return `${it.kind} ${it.from} ${it.to} ${it.term} ${claim} ${commit} ${id} ${rest}`;
-}

@@ -4,14 +4,12 @@ import type { Entry } from "./read-entry.ts";
 import type { Applied, Line } from "./read-line.ts";
 import { KINDS, type Kind, type Message } from "./read-message.ts";
 
-const PAGE_BITS = 12;
-const PAGE_MASK = 2 ** PAGE_BITS - 1;
 const NONE: readonly never[] = [];
 const NO_STATE = {};
 
 export class PackedLines {
   /** A natural number stands for itself. Any other number is the complement of a place in `#others`. */
-  readonly #pages: Int32Array[] = [];
+  #numbers = new Int32Array(4096);
   readonly #others: unknown[] = [undefined, false, true];
   /** By the position of a line: where its numbers begin. */
   readonly #starts: number[] = [];
@@ -52,7 +50,7 @@ export class PackedLines {
   }
 
   read(position: number): Line {
-    this.locate(position);
+    this.#next = (this.#starts[position] as number) + 2;
     return {
       server: this.#get(),
       seq: this.#get(),
@@ -92,13 +90,15 @@ export class PackedLines {
     indexTerm: this.#get(),
     leaderCommit: this.#get(),
     count: this.#get(),
-    entries: this.#getList(() => this.#get<Entry>()),
+    entries: this.#getList(this.#getEntry),
     isDone: this.#get(),
     configuration: this.#get(),
     commit: this.#get(),
     rest: this.#get(),
     values: this.#get(),
   });
+
+  readonly #getEntry = (): Entry => this.#get();
 
   readonly #getApplied = (): Applied => ({
     index: this.#get(),
@@ -123,14 +123,18 @@ export class PackedLines {
   }
 
   #putNumber(number: number): void {
-    const at = this.#end++;
-    if ((at & PAGE_MASK) === 0) this.#pages.push(new Int32Array(PAGE_MASK + 1));
-    (this.#pages[at >> PAGE_BITS] as Int32Array)[at & PAGE_MASK] = number;
+    if (this.#end === this.#numbers.length) this.#grow();
+    this.#numbers[this.#end++] = number;
+  }
+
+  #grow(): void {
+    const full = this.#numbers;
+    this.#numbers = new Int32Array(2 * full.length);
+    this.#numbers.set(full);
   }
 
   #get<Value>(): Value {
-    const at = this.#next++;
-    const number = (this.#pages[at >> PAGE_BITS] as Int32Array)[at & PAGE_MASK] as number;
+    const number = this.#numbers[this.#next++] as number;
     return (number >= 0 ? number : this.#others[~number]) as Value;
   }
 }

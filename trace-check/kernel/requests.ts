@@ -5,9 +5,9 @@
  */
 import type { Header } from "./header.ts";
 import type { Host } from "./host.ts";
-import { nameOf } from "./json.ts";
 import type { Message } from "./read-message.ts";
 import { type IsNeeded, Recent } from "./recent.ts";
+import { toKey } from "./same-message.ts";
 import type { SpecMessage } from "./spec-message.ts";
 import { need } from "./verdict.ts";
 
@@ -169,13 +169,6 @@ export class Requests {
     const isRequest = last?.kind === "Entries" || last?.kind === "Commit";
     return this.#format !== "wire" && isRequest && last.from === to ? this.#last : undefined;
   }
-}
-
-/** Two ids are equal exactly if their keys are. A number is faster than its digits. */
-export function toKey(id: unknown): string | number {
-  if (typeof id === "number") return id;
-  const name = nameOf(id);
-  return `${Number(name)}` === name && name !== "NaN" ? Number(name) : name;
 }
 
 /** Adds a request to a list, unless that has an earlier one like it. */

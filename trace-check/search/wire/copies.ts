@@ -1,8 +1,8 @@
-/** Finds the logged messages that look the same, by the kernel's standard in `keyOf`. */
+/** Finds the logged messages that look the same, by the kernel's standard in `looksSame`. */
 
 import type { Voters } from "../../kernel/read-entry.ts";
 import type { Kind, Message } from "../../kernel/read-message.ts";
-import { toKey } from "../../kernel/requests.ts";
+import { hashMessage, toKey } from "../../kernel/same-message.ts";
 
 export const NONE: readonly never[] = [];
 
@@ -76,7 +76,7 @@ export class CopiesTable {
     const ids = Array.isArray(id) ? id.map(toKey) : id === undefined ? undefined : toKey(id);
     // A pre-vote has the term that its sender would begin.
     const term = message.term === undefined ? 0 : message.term - Number(message.kind === "PreVote");
-    const bucket = hashOf(message, term, ids) % this.#buckets.length;
+    const bucket = hashMessage(message) % this.#buckets.length;
     for (let known = this.#buckets[bucket]; known; known = known.next)
       if (
         known.term === term &&
@@ -103,20 +103,6 @@ export class CopiesTable {
     this.#lastEntries.set(own.length, own);
     return own;
   }
-}
-
-function hashOf(message: Message, term: number, ids: Copies["ids"] = 0): number {
-  const { from, to, index = 0, leaderCommit = 0, count = 0, commit, rest = "" } = message;
-  let hash = mix(mix(mix(mix(mix(mix(0, from), to), term), index), leaderCommit), count);
-  if (typeof ids === "number") hash = mix(hash, ids);
-  const text = typeof ids === "number" ? rest : `${ids}${rest}`;
-  for (let at = 0; at < text.length; at++) hash = mix(hash, text.charCodeAt(at));
-  return mix(hash, commit?.[0] ?? 0) >>> 2;
-}
-
-function mix(hash: number, value: number): number {
-  const product = Math.imul(hash ^ value, 0x9e3779b1);
-  return product ^ (product >>> 15);
 }
 
 function isCopy(message: Message, known: Copies): boolean {

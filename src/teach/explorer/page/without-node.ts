@@ -51,3 +51,6 @@ export class HeapFullError extends Error {}
 
 /** A page cannot measure its heap. */
 export function requireHeap(): void {}
+
+/** A page cannot ask for a collection. */
+export function collectGarbage(): void {}
