@@ -23,6 +23,8 @@ const STRINGS = /"[^"\\]*(?:\\.[^"\\]*)*"/g;
 const STRINGS_AND_NUMBERS = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 const MAY_BE_ROUNDED = /[\d.]{16}|\d[eE][-+]?\d{3}|-0(?![.\d]*[1-9])/;
 
+export const NONE: readonly never[] = [];
+
 export function isObject(value: unknown): value is Fields {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
@@ -140,7 +142,7 @@ export function natural(value: unknown, name: string): number {
 
 /** Returns the value if it is a list. A missing list is empty. */
 export function list(value: unknown, name: string): readonly unknown[] {
-  if (value === undefined || value === null) return [];
+  if (value === undefined || value === null) return NONE;
   return Array.isArray(value) ? value : reject(`${name} is not a list`);
 }
 

@@ -19,7 +19,7 @@ export interface Copies {
   readonly logged: Message;
   /** The spec's message for the last one. Undefined if it claims or promises nothing. */
   message: SpecMessage | undefined;
-  /** The step that has sent the first one, or 0. */
+  /** What `IsNeeded` calls the first one. */
   readonly firstStep: number;
   /** The spec's messages that they stand for, and that have not been received yet. */
   inFlight: SpecMessage[] | undefined;
@@ -34,6 +34,7 @@ export class Network {
   hasCompared = false;
   /** How many steps the certificate has taken. */
   steps = 0;
+  #sends = 0;
   /** By the number of a step, the message that it sent. */
   readonly #bySteps = new Recent<unknown, SpecMessage>();
   /** By their hashes. */
@@ -104,6 +105,7 @@ export class Network {
     if (isReply(logged))
       host.unanswered[logged.to] = Math.max(0, (host.unanswered[logged.to] ?? 0) - 1);
     if (this.#isIgnored(logged)) return;
+    this.#sends++;
     const hash = hashMessage(logged);
     const clock = spec.clock(host.server);
     let all = this.#copies.get(hash);
@@ -112,7 +114,7 @@ export class Network {
       copies = {
         logged,
         message,
-        firstStep: message?.step ?? 0,
+        firstStep: message?.step ?? -this.#sends,
         inFlight: undefined,
         clock,
         unreceived: 0,
@@ -188,7 +190,7 @@ export class Network {
       );
       this.#leaveReplyUnread(logged, logged.from);
     }
-    this.#requests.receive(logged, message, host, this.steps);
+    this.#requests.receive(logged, message, host, this.steps, copies?.firstStep ?? 0);
   }
 
   finish(): void {

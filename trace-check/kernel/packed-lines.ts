@@ -1,11 +1,8 @@
 /** Keeps the lines of a wire trace as integers. As objects, they need five times the memory. */
-import { isSame } from "./json.ts";
+import { isSame, NONE } from "./json.ts";
 import type { Entry } from "./read-entry.ts";
-import type { Applied, Line } from "./read-line.ts";
+import { type Applied, type Line, NO_STATE } from "./read-line.ts";
 import { KINDS, type Kind, type Message } from "./read-message.ts";
-
-const NONE: readonly never[] = [];
-const NO_STATE = {};
 
 export class PackedLines {
   /** A natural number stands for itself. Any other number is the complement of a place in `#others`. */

@@ -1,10 +1,10 @@
 /** Reads a line of a wire trace or of a handler trace. */
 
 import { ROLES } from "./canonical.ts";
-import { countValues, type Fields, flag, isObject, list, nameOf, natural } from "./json.ts";
+import { countValues, type Fields, flag, isObject, list, NONE, nameOf, natural } from "./json.ts";
 import type { Section } from "./lines.ts";
 import { type Entry, readEntry } from "./read-entry.ts";
-import { type Message, readMessage } from "./read-message.ts";
+import { type Message, type MessagePlace, readMessage } from "./read-message.ts";
 import { indexOfApplied, type Reader } from "./reader.ts";
 import { need, reject } from "./verdict.ts";
 
@@ -69,28 +69,48 @@ export interface Line {
   readonly answered: readonly Answered[];
 }
 
+export const NO_STATE: State = {};
+
 export function readLine(value: Fields, section: Section, isWire: boolean, reader: Reader): Line {
   const own = reader.fields("line", value);
   const { header } = section;
-  if (isWire && countValues([own.state ?? [], own.asked ?? [], own.answered ?? []]) > 0)
+  const { state = null, asked, answered } = own;
+  if (
+    isWire &&
+    (state ?? asked ?? answered) !== undefined &&
+    countValues([state ?? [], asked ?? [], answered ?? []]) > 0
+  )
     reject("a wire trace has no states and no clients");
   const server = reader.server(own.server ?? header.server);
-  const messages = (end: "from" | "to", all: unknown) =>
-    oneOrMany(all).map((it) => readMessage(it, { server, end, isWire }, reader));
   return {
     server,
     seq: reader.term(own.seq, "seq"),
     isInitial: flag(own.initial, "initial") === true,
     isRestart: flag(own.restarted, "restarted") === true,
-    received: messages("to", own.received),
-    sent: messages("from", own.sent),
-    state: readState(reader.fields("state", own.state ?? {}), reader),
+    received: readMessages(own.received, { server, end: "to", isWire }, reader),
+    sent: readMessages(own.sent, { server, end: "from", isWire }, reader),
+    state: state === null ? NO_STATE : readState(reader.fields("state", state), reader),
     applied: (own.applied ?? null) === null ? undefined : readApplied(own.applied, isWire, reader),
-    asked: list(own.asked, "asked").map((it) => readAsked(reader.fields("asked", it), reader)),
-    answered: list(own.answered, "answered").map((it) =>
-      readAnswered(reader.fields("answered", it), reader),
-    ),
+    asked: readEach(asked, "asked", readAsked, reader),
+    answered: readEach(answered, "answered", readAnswered, reader),
   };
+}
+
+function readMessages(all: unknown, place: MessagePlace, reader: Reader): readonly Message[] {
+  if (all === undefined) return NONE;
+  if (isObject(all)) return [readMessage(all, place, reader)];
+  return oneOrMany(all).map((it) => readMessage(it, place, reader));
+}
+
+function readEach<Item>(
+  all: unknown,
+  place: "asked" | "answered",
+  read: (own: Fields, reader: Reader) => Item,
+  reader: Reader,
+): readonly Item[] {
+  return all === undefined
+    ? NONE
+    : list(all, place).map((it) => read(reader.fields(place, it), reader));
 }
 
 function oneOrMany(value: unknown): readonly unknown[] {

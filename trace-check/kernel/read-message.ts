@@ -1,8 +1,8 @@
 /** Reads a logged message: what it claims, and which of its fields carry that claim. */
-import { canonical, countValues, type Fields, flag, isObject, list, nameOf } from "./json.ts";
+import { canonical, type Fields, flag, isObject, list, nameOf } from "./json.ts";
 import { type Entry, readEntry, readVoters, type Voters } from "./read-entry.ts";
 import type { Reader } from "./reader.ts";
-import { need } from "./verdict.ts";
+import { need, reject } from "./verdict.ts";
 
 /**
  * The type of the spec's message: see SpecMessage. The last three claim nothing, so the spec has no
@@ -44,7 +44,7 @@ export interface Message {
   readonly commit?: readonly [index: number, term: number] | undefined;
   /** The other fields of a message that claims nothing, as text. A copy has the same. */
   readonly rest?: string | undefined;
-  /** How many values a vote or an acknowledgement has. */
+  /** How many of its fields are read. */
   readonly values?: number | undefined;
   /** In a trace of etcd's raft: the message as the line has it. */
   readonly raw?: unknown;
@@ -119,7 +119,10 @@ export function readMessage(
   const own = reader.fields("message", logged);
   const { kind, flagField, index, indexTerm, fields } = meaningOf(own, isWire);
   let rest: Fields | undefined;
-  for (const key in own) if (!fields.has(key)) rest = { ...rest, [key]: own[key] };
+  let values = 0;
+  for (const key in own)
+    if (fields.has(key)) values++;
+    else rest = { ...rest, [key]: own[key] };
 
   const isClaim = !claimsNothing(kind);
   const serverAt = (at: "from" | "to") => {
@@ -155,14 +158,14 @@ export function readMessage(
     isDone: kind === "Commit" ? (flag(own.done, "done") ?? true) : undefined,
     configuration: kind === "Commit" ? readSnapshotVoters(own.configuration, reader) : undefined,
     commit,
-    rest: isClaim ? undefined : rest && canonical(rest),
-    values: flagField === undefined ? undefined : countValues(logged),
+    rest: isClaim || (isWire && commit === undefined) ? undefined : rest && canonical(rest),
+    values,
   };
   if (isClaim) {
-    need(message[end] === server, `the message names another server in ${end}`);
+    if (message[end] !== server) reject(`the message names another server in ${end}`);
     need(message.term !== undefined, "a message has no term");
     for (const key in rest) reader.leaveUnread(`the field ${key} of the message`, rest[key]);
-    if (message.commit === undefined)
+    if (commit === undefined && (own.commit !== undefined || own.commitTerm !== undefined))
       reader.leaveUnread("a commit that names no entry", [own.commit, own.commitTerm]);
   } else {
     const what = { NegativeReply: "rejections", PreVote: "pre-votes" }[kind as string];

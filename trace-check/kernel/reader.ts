@@ -46,6 +46,7 @@ export class Reader {
 
   /** Counts the values of something that is not compared. */
   leaveUnread(kind: string, value: unknown): void {
+    if (value === undefined) return;
     const count = countValues(value);
     if (count === 0) return;
     const key = this.unread.has(kind) || this.unread.size < MAX_KINDS ? kind : "other kinds";

@@ -1,4 +1,7 @@
-/** Whether a later line may need the message that a step has sent. The kernel does not trust it. */
+/**
+ * Whether a later line may need the message that a step has sent. A message without a step has the
+ * negated number of its send. The kernel does not trust the answer.
+ */
 export type IsNeeded = (step: number) => boolean;
 
 /** A map that forgets what was not set for a whole period. Each call of `forget` ends a period. */

@@ -7,7 +7,7 @@ import { configurationOf, Entries, votersOf } from "./entries.ts";
 import { EtcdLines } from "./etcd.ts";
 import type { Header } from "./header.ts";
 import { Host } from "./host.ts";
-import { type Fields, flag, list, natural } from "./json.ts";
+import { type Fields, flag, list, NONE, natural } from "./json.ts";
 import type { Lines } from "./lines.ts";
 import { StateMachine } from "./machine.ts";
 import { type Copies, isReply, Network } from "./network.ts";
@@ -72,7 +72,8 @@ export class Replay {
   }
 
   move(move: Move): void {
-    const [name, first] = move;
+    const name = move[0];
+    const first = move[1];
     if (name === "begin") this.#begin(() => this.#read(first));
     else if (name === "lost") this.#begin(() => this.#readLost(first, move[2], move[3]));
     else if (name === "receive") this.#receiveFrom(first);
@@ -81,7 +82,7 @@ export class Replay {
     else if (name === "skip") this.#skip(first);
     else if (name === "TakeStatus" || name === "BeginRead")
       this.#reads.takeStatus(name, this.#server(first).host.server, natural(move[2], "an index"));
-    else this.#step(name, this.#server(first), move.slice(2));
+    else this.#step(name, this.#server(first), move);
   }
 
   /** The only way to a certified verdict. */
@@ -130,7 +131,7 @@ export class Replay {
   }
 
   /** Takes a step of SafeRaft. */
-  #step(name: string, { host, appended }: Server, given: readonly unknown[]): void {
+  #step(name: string, { host, appended }: Server, move: Move): void {
     const { spec, entries } = this.#context;
     const { server } = host;
     const { sorts, sends, only } = ACTIONS.get(name) ?? reject(`${name} is not an allowed action`);
@@ -138,15 +139,16 @@ export class Replay {
     if (only === "recovering" && !host.isRecovering) reject(`${name} needs a restart`);
     if (only === "lineHasLog" && (own?.state.log ?? own?.state.lastLogIndex) === undefined)
       reject(`${name} needs a line that has the log`);
-    let count = 0;
+    // The arguments follow the action and the server.
+    let count = 2;
     const args = sorts.map((sort) =>
       sort === "command"
         ? entries.newCommand(name === "ChangeConfiguration")
-        : this.#argument(sort, given[count++], server, own),
+        : this.#argument(sort, move[count++], server, own),
     );
-    if (count !== given.length) reject(`${name} has too many arguments`);
+    if (count !== move.length) reject(`${name} has too many arguments`);
 
-    if (name === "InstallSnapshot") noteSnapshot(this.network.sentBy(given[0]), host, spec);
+    if (name === "InstallSnapshot") noteSnapshot(this.network.sentBy(move[2]), host, spec);
     const sent = spec.take(name, server, ...args);
     this.network.addStep(host, sends && sent);
     if (name === "Drop" && host.unchangedUpTo < Number.POSITIVE_INFINITY)
@@ -338,7 +340,7 @@ export class Replay {
   }
 
   /** The line ends. Every value that it logs must agree with the spec's current state. */
-  #end({ sent = [], commits = [], applied = [], reads = [] }: Matches): void {
+  #end({ sent = NONE, commits = NONE, applied = NONE, reads = NONE }: Matches): void {
     const line = this.#open ?? reject("no line has begun");
     const { host, machine, appended } = this.#server(line.server);
     const { state } = line;
@@ -349,12 +351,17 @@ export class Replay {
       const step = claimsNothing(logged.kind) ? 0 : sent[claims++];
       this.network.send(logged, step, commits, host, line.received);
     }
+    if (this.#header.format === "wire") {
+      host.isRecovering = false;
+      this.#apply(line, applied, host, machine);
+      return;
+    }
     compareState(state, host, this.#context);
     this.#etcd?.compareVoters(line, this.#header.voters);
     this.#hasComparedState ||=
       (state.role ?? state.log ?? state.votedFor ?? state.commitIndex) !== undefined;
     const hasTermAndVote = state.currentTerm !== undefined && state.votedFor !== undefined;
-    if (hasTermAndVote || this.#header.format === "wire") host.isRecovering = false;
+    if (hasTermAndVote) host.isRecovering = false;
 
     for (const [index, entry] of appended.splice(0))
       this.#clients.append(line.server, index, entry, line.asked);

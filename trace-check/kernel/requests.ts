@@ -5,6 +5,7 @@
  */
 import type { Header } from "./header.ts";
 import type { Host } from "./host.ts";
+import { NONE } from "./json.ts";
 import type { Message } from "./read-message.ts";
 import { type IsNeeded, Recent } from "./recent.ts";
 import { toKey } from "./same-message.ts";
@@ -21,7 +22,7 @@ interface Request {
   readonly hasEntries: boolean;
   /** How many steps came before the receipt. */
   readonly time: number;
-  /** The step that has sent it, or 0. */
+  /** What `IsNeeded` calls it. */
   readonly step: number;
 }
 
@@ -33,8 +34,6 @@ class Route {
   readonly byEnd = new Recent<number, readonly Request[]>();
   readonly termsWithHeartbeat = new Set<number | undefined>();
 }
-
-const NONE: readonly Request[] = [];
 
 export const MAX_REQUESTS_OF_ONE_ID = 64;
 
@@ -69,7 +68,13 @@ export class Requests {
   }
 
   /** @param message what the logged message is in the spec */
-  receive(logged: Message, message: SpecMessage | undefined, { server }: Host, time: number): void {
+  receive(
+    logged: Message,
+    message: SpecMessage | undefined,
+    { server }: Host,
+    time: number,
+    step: number,
+  ): void {
     const { kind, from, term, id } = logged;
     if (kind === "Vote" || kind === "Ack" || kind === "NegativeReply" || kind === "Other") return;
     const count = message?.count ?? 0;
@@ -82,7 +87,7 @@ export class Requests {
       end,
       hasEntries: count > 0,
       time,
-      step: message?.step ?? 0,
+      step,
     };
     this.#last = request;
     const { byId, byEnd, termsWithHeartbeat } = this.#route(server, from);

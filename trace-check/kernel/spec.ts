@@ -99,7 +99,7 @@ export class Spec {
   /** Takes a step of SafeRaft. Returns the message that it sends, if any. */
   take(action: string, server: number, ...args: Value[]): Value | undefined {
     this.state = this.#require(this.#steps, this.state, action, server, args);
-    const [sent] = itemsOf(this.state.messages);
+    const sent = itemsOf(this.state.messages)[0];
     this.#observer?.step(action, server, args, sent);
     return sent;
   }

@@ -28,7 +28,7 @@ export interface WireCertifierOptions {
   readonly period?: number | undefined;
 }
 
-const PERIOD = 2048;
+const PERIOD = 512;
 const SEARCH_BYTES_PER_LINE = 500;
 
 const shiftBy = (positions: number, progress: number): Numbering => ({

@@ -59,6 +59,8 @@ export interface Copies {
   underWay: Send | undefined;
   /** How many copies are still to be sent. */
   unsent: number;
+  /** The position of the last reply that may answer it, or -1. decisions.ts sets it. */
+  lastReply: number;
 }
 
 /** A hash table. A Map with a text for each message would cost more than the rest of the search. */
@@ -146,6 +148,7 @@ function newCopies(
     first: undefined,
     underWay: undefined,
     unsent: 0,
+    lastReply: -1,
   };
 }
 

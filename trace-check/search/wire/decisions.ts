@@ -129,6 +129,9 @@ class Incarnation {
   decisionOf(send: Send, position: number): Decision | undefined {
     const { message } = send;
     const { kind, term, index = 0, indexTerm } = message;
+    if (kind === "Vote" || kind === "Ack")
+      for (const request of this.#named(message) ?? this.#recent[message.to]?.get(term) ?? NONE)
+        request.message.lastReply = position;
     if (kind === "Vote") return this.#vote(send, position);
     if (kind === "Ack") return this.#acknowledgement(send, position);
     if (kind !== "Ask" && kind !== "Entries") return undefined;

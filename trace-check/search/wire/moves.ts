@@ -1,6 +1,7 @@
 /** Merges the steps of all servers into the moves of a certificate. */
 import type { Matches, Move, Runs, Start } from "../../kernel/certificate.ts";
 import { claimsNothing } from "../../kernel/read-message.ts";
+import type { Send } from "./copies.ts";
 import type { Entry } from "./log-tree.ts";
 import type { Server } from "./server.ts";
 import type { Source, Steps } from "./steps.ts";
@@ -15,6 +16,8 @@ export class Moves implements Iterable<Move> {
   readonly #numbers: readonly Int32Array[];
   /** By step: how many lines come before the last one that needs its message. */
   readonly #lastUses: Int32Array;
+  /** The same for the messages that no step sends. */
+  readonly #lastReceipts = new Map<number, number>();
 
   constructor(order: readonly Line[], servers: readonly Server[]) {
     this.start = startOf(servers);
@@ -27,10 +30,22 @@ export class Moves implements Iterable<Move> {
     for (const { id, matches } of servers)
       for (const { send, step, isNamed } of matches)
         send[isNamed ? "commitStep" : "step"] = this.#findNumber(id, step);
-    order.forEach(({ position, sent, received }, turn) => {
+    const withoutStep = new Map<Send, number>();
+    let sends = 0;
+    order.forEach(({ position }, turn) => {
       turns[position] = turn;
-      for (const { step } of sent) lastUses[step] = turn;
-      for (const { first } of received) lastUses[first?.step ?? 0] = turn;
+    });
+    order.forEach(({ sent, received }, turn) => {
+      for (const { first, lastReply } of received) {
+        if (first === undefined) continue;
+        if (first.step === 0) this.#lastReceipts.set(withoutStep.get(first) as number, turn);
+        lastUses[first.step] = lastReply < 0 ? turn : Math.max(turn, turns[lastReply] as number);
+      }
+      for (const send of sent) {
+        sends++;
+        if (send.step === 0) withoutStep.set(send, -sends);
+        lastUses[send.step] = Math.max(turn, lastUses[send.step] as number);
+      }
     });
     for (const { id, steps } of servers)
       steps.sources.forEach((source, step) => {
@@ -65,7 +80,7 @@ export class Moves implements Iterable<Move> {
 
   /** Whether the message of a step is needed after this many lines. */
   isNeeded(step: number, lines: number): boolean {
-    return step > 0 && (this.#lastUses[step] as number) >= lines;
+    return ((step > 0 ? this.#lastUses[step] : this.#lastReceipts.get(step)) ?? 0) >= lines;
   }
 
   *byLine(): Generator<readonly Move[]> {

@@ -42,8 +42,8 @@ export class Exchange {
 export class LineOrder {
   /** False if buffers or clocks have put a first message of a term before its send. */
   isInTimeOrder = true;
-  /** By type, term, sender and receiver: whether the first line is a send. */
-  readonly #beginsWithSend = new Map<string, boolean>();
+  /** By term and receiver: the first line of each type and sender. */
+  readonly #firsts = new Map<number, Map<string, First[]>>();
   #previous: WireEvent | undefined;
 
   /** Call it for each event. */
@@ -54,21 +54,31 @@ export class LineOrder {
     const { type, from, to, term, voteGranted } = event.message;
     const isSent = event.kind === "sent";
     if (type === "RequestVoteRequest" || type === "AppendEntriesRequest" || voteGranted) {
-      const key = `${type} ${term} ${from} ${to}`;
-      if (!obtain(this.#beginsWithSend, key, () => isSent) && isSent) this.isInTimeOrder = false;
+      const firsts = obtain(
+        obtain(this.#firsts, term, () => new Map()),
+        to,
+        (): First[] => [],
+      );
+      const first = firsts.find((it: First) => it.type === type && it.from === from);
+      if (first === undefined) firsts.push({ type, from, isSent });
+      else if (isSent && !first.isSent) this.isInTimeOrder = false;
     }
     if (!isSent && previous?.kind === "sent" && isSameReply(previous.message, event.message))
       facts.server(from).answeredAt = event.at;
   }
 }
 
+type First = Pick<LoggedMessage, "type" | "from"> & { readonly isSent: boolean };
+
 /** `FollowsItsSend` of spec/Wire.tla. */
 function isSameReply(sent: LoggedMessage, received: LoggedMessage): boolean {
   if (!sent.type.endsWith("Response") || !received.type.endsWith("Response")) return false;
+  if (sent.from !== received.from || sent.to !== received.to) return false;
+  if (sent.term !== received.term || sent.id !== received.id) return false;
   const isSame = (field: keyof LoggedMessage) => sent[field] === received[field];
-  if (!(isSame("from") && isSame("to") && isSame("term") && isSame("id"))) return false;
-  if (sent.id !== undefined) return true;
-  return isSame("success") && isSame("voteGranted") && isSame("matchIndex");
+  return (
+    sent.id !== undefined || (isSame("success") && isSame("voteGranted") && isSame("matchIndex"))
+  );
 }
 
 /** What one server has logged of messages of unknown types. */

@@ -8,6 +8,9 @@ import type { Ended } from "./leaders.ts";
 import { isSameVoters, votersText } from "./members.ts";
 import { endOf } from "./requests.ts";
 
+/** Any other broken rule may be the cause of such harm, so it comes after those of all terms. */
+const LAST = Number.MAX_SAFE_INTEGER;
+
 /** Checks OneStatePerIndex. */
 export function checkDigest(facts: Facts, { server, at, index, stateDigest }: AppliedEvent): void {
   if (stateDigest === undefined || index === 0) return;
@@ -15,9 +18,7 @@ export function checkDigest(facts: Facts, { server, at, index, stateDigest }: Ap
   facts.hasComparedDigests ||= first.at !== at;
   if (first.stateDigest === stateDigest) return;
   const text = `after index ${index}, the state machine of ${server} has the digest ${commandText(stateDigest)}, and that of ${first.server} has ${commandText(first.stateDigest)}`;
-  // Any other broken rule may be the cause, so this one comes after those of all terms.
-  const term = Number.POSITIVE_INFINITY;
-  facts.findings.add({ rule: "OneStatePerIndex", term, at, evidence: [first.at], text });
+  facts.findings.add({ rule: "OneStatePerIndex", term: LAST, at, evidence: [first.at], text });
 }
 
 /** Checks `SkipsNoCommand`, a part of AppliedInOrder. */
@@ -45,7 +46,7 @@ export function checkJumps({ facts, start }: Ended, commits: Commits): void {
       if (other === undefined || isListed || (entry !== undefined && maySkip(entry))) continue;
       if (mayHaveLoaded(index)) continue;
       const text = `${to.server} applies index ${to.index} and has skipped index ${index}, where ${other.server} applies ${commandText(other.command?.json)}`;
-      const finding = { term: facts.lastTerm, at: to.at, evidence: [...evidence, other.at], text };
+      const finding = { term: LAST, at: to.at, evidence: [...evidence, other.at], text };
       facts.findings.add({ rule: "AppliedInOrder", ...finding });
       break;
     }

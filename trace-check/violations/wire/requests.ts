@@ -1,5 +1,6 @@
 /** Finds the requests that a reply may answer: `Answers` of spec/Wire.tla. */
 import { FormatError } from "../../../src/trace/error.ts";
+import { toKey } from "../../kernel/same-message.ts";
 import { canonicalJson, parseJson } from "../../read/files/json.ts";
 import type { At } from "../../read/wire/format.ts";
 
@@ -46,7 +47,7 @@ export const isChecked = ({ kind }: WireRequest) => kind !== "preVote" && kind !
 
 /** The requests that one server has sent to another, or received from it. */
 export class RequestRoute {
-  readonly #byId = new Map<string, WireRequest | WireRequest[]>();
+  readonly #byId = new Map<string | number, WireRequest | WireRequest[]>();
   readonly #votes = new Map<number, RequestsOfTerm>();
   readonly #entries = new Map<number, RequestsOfTerm>();
 
@@ -66,9 +67,10 @@ export class RequestRoute {
    * @throws FormatError
    */
   #addById(request: WireRequest, id: string): void {
-    const known = this.#byId.get(id);
+    const key = toKey(id);
+    const known = this.#byId.get(key);
     if (known === undefined) {
-      this.#byId.set(id, request);
+      this.#byId.set(key, request);
       return;
     }
     const all = Array.isArray(known) ? known : [known];
@@ -77,7 +79,7 @@ export class RequestRoute {
       const problem = `more than ${MAX_REQUESTS_PER_ID} different requests have the id ${id}`;
       throw new FormatError("id", problem, "Give each request an id of its own, or none");
     }
-    this.#byId.set(id, [...all, request]);
+    this.#byId.set(key, [...all, request]);
   }
 
   /**
@@ -86,14 +88,14 @@ export class RequestRoute {
    * @param id the id of a reply: that of one request, or a list of them
    */
   named(id: string): readonly WireRequest[] {
-    const known = this.#byId.get(id);
+    const known = this.#byId.get(toKey(id));
     if (known !== undefined) return Array.isArray(known) ? known : [known];
     // An id that is not a string is kept as canonical JSON. The items of a list are converted
     // likewise.
     const list = id.startsWith("[") ? parseJson(id) : undefined;
     if (!Array.isArray(list)) return [];
     const textOf = (each: unknown) => (typeof each === "string" ? each : canonicalJson(each));
-    return list.flatMap((each) => this.#byId.get(textOf(each)) ?? []);
+    return list.flatMap((each) => this.#byId.get(toKey(textOf(each))) ?? []);
   }
 
   ofTerm(isVote: boolean, term: number): RequestsOfTerm | undefined {
