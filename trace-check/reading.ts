@@ -56,8 +56,9 @@ export async function checkExecution(
   });
   const isClear = base.verdict !== "invalid" && base.mapping.speller.unknown.size === 0;
   const mayBeMisread = base.verdict !== "certified" && base.mapping.speller.isUnsure;
-  if (isClear && !mayBeMisread && stated.length === 0 && !onProposal && !onCanonical)
-    return finish(base);
+  // In a whole mapping, a misspelled path leaves a name unknown. But these entries fail in silence.
+  const mayBeIdle = stated.some((it) => !mapping?.includes(it) || /entry\.|=.*[!=|]/.test(it));
+  if (isClear && !mayBeMisread && !mayBeIdle && !onProposal && !onCanonical) return finish(base);
 
   sample ??= await takeSample(sections);
   const idle =
@@ -131,7 +132,7 @@ async function decide(
   const named = guesses.filter(({ evidence }) => evidence === "name");
   const [problem, remedy] = explain(sections, proposal, options);
   const place = { file: `${sections[0]?.file}`, line: WHOLE_FILE };
-  const refuse = () => invalid(place, "", problem, remedy);
+  const giveNoVerdict = () => invalid(place, "", problem, remedy);
   const leaveOpen = (it: Trial) => withhold(sections, finish(it), `${problem}. ${remedy}`);
   const isPass = ({ verdict }: Trial) => verdict === "certified" || verdict === "uncertified";
 
@@ -148,7 +149,7 @@ async function decide(
       !(base.outcome instanceof TraceFormatError) ||
       !base.outcome.remedy.startsWith("Did you mean")
     )
-      return refuse();
+      return giveNoVerdict();
     const { file, line, field, problem: fault, remedy: meant } = base.outcome;
     throw new TraceFormatError(
       file,
@@ -158,7 +159,7 @@ async function decide(
   }
   if (trial.verdict === "failed") {
     const byNames = named.length === guesses.length ? trial : await check(named);
-    if (byNames.verdict === "failed") return refuse();
+    if (byNames.verdict === "failed") return giveNoVerdict();
   }
   if (guesses.length === 0)
     return doubts.length > 0 && base.verdict === "certified" ? leaveOpen(base) : finish(base);

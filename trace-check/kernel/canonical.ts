@@ -53,10 +53,20 @@ export function listFields(place: Place, kind?: MessageKind): readonly string[] 
   return [...KINDS[kind], ...(RARE_FIELDS[kind] ?? [])];
 }
 
+const FLAGS = [
+  "success",
+  "voteGranted",
+  "done",
+  "preVote",
+  "restarted",
+  "initial",
+  "read",
+  "refused",
+];
+
 /** What a field takes, if that is only one type of JSON. */
 export function findValueType(place: Place, field: string): "number" | "boolean" | undefined {
-  if (/^(success|voteGranted|done|preVote|restarted|initial|read|refused)$/.test(field))
-    return "boolean";
+  if (FLAGS.includes(field)) return "boolean";
   const isByPeer = place === "state" && /^(match|next)Index$/.test(field);
   return !isByPeer && /(term|index|leaderCommit|lastApplied)$/i.test(field) ? "number" : undefined;
 }

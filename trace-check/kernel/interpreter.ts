@@ -46,7 +46,7 @@ export class Interpreter {
     line = convertEach(line, "state", this.#readState);
     line = convertEach(line, "applied", this.#readApplied);
     // A state machine that gets an empty entry may log its empty data.
-    if (this.mapping.emptyRules.length > 0 && line.applied)
+    if (line.applied && this.mapping.emptyRules.some(({ source }) => source.fallback))
       line = { ...line, applied: nullEmptyData(line.applied, this.#isWire) };
     line = convertEach(line, "asked", this.#readAsked);
     return convertEach(line, "answered", this.#readAnswered);

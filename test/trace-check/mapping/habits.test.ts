@@ -3,7 +3,7 @@
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
 import type { Line } from "../damage/correct-runs.ts";
-import { committed, HEADER, standingOf } from "../handlers/lines.ts";
+import { committed, HEADER, LOG, standingOf } from "../handlers/lines.ts";
 import { type Rewrite, rewritten, verified } from "../wire/rewrite.ts";
 import { EMPTY, entry, Script } from "../wire/script.ts";
 import { check as checkAndPropose } from "./outcome.ts";
@@ -133,4 +133,18 @@ test.each([
       reason: "",
     });
   }
+});
+
+test("a flag in the stored entries accuses nobody, also if its entry is misspelled", async () => {
+  const log = (committed: boolean) => LOG.map((it) => ({ ...it, committed }));
+  const flagged = [false, true].map((it) => ({ server: "n1", state: { log: log(it) } }));
+  const lines = [HEADER, ...committed, ...flagged];
+  expect(await checkAndPropose(lines)).toMatchObject({
+    verdict: "no verdict",
+    proposal: ["entry.ignore=committed"],
+  });
+  expect((await checkAndPropose(lines, ["entry.ignore=committed"])).verdict).toBe("certified");
+  expect((await checkAndPropose(lines, ["entry.ignore=comitted"])).reason).toContain(
+    "Did you mean committed?",
+  );
 });

@@ -10,7 +10,7 @@ import { EMPTY, entry, Script } from "./script.ts";
 async function outcomeOf(lines: readonly Line[], read: string[] = []): Promise<string> {
   const report = await checkTraces({ lines }, { read });
   if (report.malformed.length > 0)
-    return /would break \w+/.exec(verdictOf(report))?.[0] ?? "refused";
+    return /would break \w+/.exec(verdictOf(report))?.[0] ?? "no verdict";
   if (report.divergences.length > 0) return verdictOf(report);
   return report.certified ? "certified" : "uncertified";
 }
@@ -42,7 +42,7 @@ test("of two unknown replies to one request, the user must choose", async () => 
       success === undefined ? it : { ...it, type: "Done", ok: success },
     );
   expect(await outcomeOf(lines(false))).toBe("uncertified");
-  expect(await outcomeOf(lines(true))).toMatch(/refused|would break/);
+  expect(await outcomeOf(lines(true))).toMatch(/no verdict|would break/);
   const read = await confirmed(lines(false), ["Delivered=ignore"]);
   expect(await outcomeOf(lines(false), read)).toBe("certified");
   expect(await outcomeOf(lines(true), read)).toBe("IsCommitted");
@@ -51,7 +51,7 @@ test("of two unknown replies to one request, the user must choose", async () => 
 test("an unknown reply beside the format's own is neither counted nor held against the leader", async () => {
   const script = elected().copy(1, "3", 1, EMPTY, []);
   script.accept(script.append(1, 2, 1, EMPTY, [entry(1)]), { type: "Done" }).commit(1, 1, [1, 1]);
-  expect(await outcomeOf(script.lines)).toBe("refused");
+  expect(await outcomeOf(script.lines)).toBe("no verdict");
   expect(await outcomeOf(script.lines, ["Done=AppendEntriesResponse"])).toBe("certified");
 });
 
@@ -136,7 +136,7 @@ test("a pass gets no certificate while a field may be there under another name",
   script.append(1, 2, 1, EMPTY, [entry(1)], 1);
   const lines = rewritten(script.lines, ({ leaderCommit: decided, ...it }) => ({ ...it, decided }));
   expect(await outcomeOf(lines)).toBe("would break IsCommitted");
-  expect(await outcomeOf(lines, ["leaderCommit=decidd"])).toBe("refused");
+  expect(await outcomeOf(lines, ["leaderCommit=decidd"])).toBe("no verdict");
   expect(await outcomeOf(lines, ["leaderCommit=decided"])).toBe("IsCommitted");
   expect(await outcomeOf(lines, ["leaderCommit=leaderCommit"])).toBe("certified");
 });
@@ -169,11 +169,11 @@ test.each([
 
 test("a correction that fits nothing makes no reply positive, and no two entries equal", async () => {
   const lines = rejectedWith({ type: "Done", failed: true });
-  expect(await outcomeOf(lines, [`Done=${ACK}`, "success=!faild"])).toBe("refused");
+  expect(await outcomeOf(lines, [`Done=${ACK}`, "success=!faild"])).toBe("no verdict");
   expect(await outcomeOf(lines, [`Done=${ACK}`, "success=!failed"])).toBe("IsCommitted");
   const script = elected().copy(1, "2", 1, EMPTY, [{ term: 1, op: "set", value: 1 }]);
   script.copy(1, "3", 1, EMPTY, [{ term: 1, op: "set", value: 2 }]);
-  expect(await outcomeOf(script.lines, ["entry.command=op,valeu"])).toBe("refused");
+  expect(await outcomeOf(script.lines, ["entry.command=op,valeu"])).toBe("no verdict");
 });
 
 test("a longer tuple is compared, however many pairs follow it", async () => {

@@ -7,10 +7,12 @@ import { fieldsOf } from "../files/fields.ts";
 import { canonicalJson, parseJson } from "../files/json.ts";
 import { fieldNamed, normalizeName, Spelling } from "../lenient/spelling.ts";
 import { inField, integer, listOf, numberOf, serverName } from "../lenient/values.ts";
-import { PAYLOADS } from "../mapping/spellings.ts";
 import type { AppliedValue, LoggedEntry } from "./call.ts";
 import { hasAnyContent, isCalledNoOp, isEmptyCommand } from "./empty-entries.ts";
 import { type EntryTypes, hasTypes, readTypes } from "./entry-types.ts";
+
+/** The first of these that an entry has is what a state machine gets, if it has no `command`. */
+export const PAYLOADS = ["data", "value", "op", "cmd"];
 
 /** The fields of the format. Their case is not part of a command. */
 const OWN_NAMES = new Set(["term", "index", "command", "configuration"]);

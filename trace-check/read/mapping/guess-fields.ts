@@ -1,10 +1,17 @@
 /** Guesses which unknown field is a missing one, by its name and by its values. */
-import { findValueType, KINDS, listFields, ROLES } from "../../kernel/canonical.ts";
+
+import { findValueType, KINDS, listFields } from "../../kernel/canonical.ts";
 import { type Fields, isObject, nameOf } from "../../kernel/json.ts";
-import { parseSource, REQUEST_TERM } from "../../kernel/notation.ts";
-import { fieldsOf } from "../files/fields.ts";
-import { type Guess, makeGuess, NEGATIVE, POSITIVE, splitName } from "./guess.ts";
-import { writeType } from "./spellings.ts";
+import { REQUEST_TERM } from "../../kernel/notation.ts";
+import {
+  type Guess,
+  isMissing,
+  isNumber,
+  makeGuess,
+  NEGATIVE,
+  POSITIVE,
+  splitName,
+} from "./guess.ts";
 import {
   type Group,
   groupBy,
@@ -63,13 +70,6 @@ const NEEDED =
 /** Parts of a path that only wrap the fields. */
 const WRAPPER =
   /^$|\b(append|request|reply|install|body|payload|params|header|campaign|heartbeat|data|content|event)\b/;
-/** What a server may note in its own copy of an entry. */
-const LOCAL_NOTE =
-  /^(commit|applied|persisted|synced|flushed|durable|stable|replicated|acks?|responses|(received|appended|stored) at)$/;
-
-/** Fields that a log adds to any entry. */
-const BOOKKEEPING = /\b(index|type|kind|id|time|timestamp|at|checksum|crc( 32)?)$/;
-const USUAL_TYPE = /no.?op|nop|blank|empty|barrier|normal|init|term|leader|app|command|data|conf/i;
 
 /** An unknown path, and its values in the objects that lack a field. */
 interface Candidate {
@@ -78,9 +78,6 @@ interface Candidate {
   readonly values: readonly (readonly [value: unknown, read: Fields])[];
 }
 
-const isNumber = (value: unknown) =>
-  Number.isInteger(value) || (typeof value === "string" && /^\d+$/.test(value));
-const isMissing = (value: unknown) => value === undefined || value === null;
 const measure = (value: unknown) => (Array.isArray(value) ? value.length : Number(value));
 
 /** @param refuted entries that a trial has spoken against */
@@ -356,65 +353,4 @@ function guessConstant(
   const isBare = !hasCandidates && read.type !== logged.type && !/reply/.test(words);
   if (!NEGATIVE.test(words) && !(POSITIVE.test(words) && !hasCandidates) && !isBare) return [];
   return [makeGuess(`${prefix}${field}=${!NEGATIVE.test(words)}`, logged, "values")];
-}
-
-/** Guesses the payload of entries, and the notes in them that may differ between servers. */
-export function guessContent({ groups, mapping }: Survey): readonly Guess[] {
-  const entries = groups.find(({ place }) => place === "entry")?.sightings ?? [];
-  const others = new Map(
-    entries
-      .flatMap(({ read }) => Object.entries(read))
-      .filter(([key]) => !listFields("entry").includes(key)),
-  );
-  const notes = [...others].filter(([key]) => LOCAL_NOTE.test(splitName(key)));
-  const guesses = notes.map(([key, value]) => makeGuess(`entry.ignore=${key}`, value, "none"));
-  const isCount = (key: string) =>
-    /^\d$/.test(key) && others.size > 1 && entries.every(({ read }) => isNumber(read[key]));
-  const content = [...others.keys()].filter(
-    (key) => !BOOKKEEPING.test(splitName(key)) && !LOCAL_NOTE.test(splitName(key)) && !isCount(key),
-  );
-  const hasCommand = entries.some(({ read }) => "command" in read);
-  const [payload, second] = hasCommand
-    ? [entries[0]?.plan.rules.findLast((it) => it.field === "command")?.right, ...content]
-    : content;
-  if (payload === undefined || second !== undefined || others.size === 0) return guesses;
-  if (!hasCommand && !mapping.payloads.includes(payload)) {
-    const field = others.size === 1 && /^\d$/.test(payload) ? "command" : "payload";
-    guesses.push(makeGuess(`entry.${field}=${payload}`, others.get(payload)));
-  }
-  // A type such as "increment" makes a command that needs no data.
-  const isOperation = ([key, it]: [string, unknown]) =>
-    /(type|kind)$/i.test(key) && typeof it === "string" && !USUAL_TYPE.test(it);
-  const bare = entries.filter(({ logged }) => parseSource(`!${payload}`).read(logged) !== false);
-  const isEmpty = ({ read }: Sighting) =>
-    !Object.entries(read).some(isOperation) &&
-    read[hasCommand ? "command" : payload] !== 0 &&
-    read[hasCommand ? "command" : payload] !== false;
-  if (bare.length > 0 && bare.every(isEmpty) && mapping.emptyRules.length === 0)
-    guesses.push(makeGuess(`entry.empty=!${payload}`, bare[0]?.logged, "none"));
-  return guesses;
-}
-
-/** A role with an unknown word or a number shows in what its server sends. */
-export function guessRoles({ groups, mapping }: Survey): readonly Guess[] {
-  const kinds = new Map<unknown, unknown>(
-    groups.flatMap(({ sightings }) =>
-      sightings.map(
-        ({ logged, read, plan }) =>
-          [logged, plan.kind ? read.preVote !== true && plan.kind : read.role] as const,
-      ),
-    ),
-  );
-  const lines = groups.find(({ place }) => place === "line")?.sightings ?? [];
-  const withRole = lines.filter(({ read }) => !isMissing(kinds.get(read.state)));
-  return [...groupBy(withRole, ({ read }) => nameOf(kinds.get(read.state)))].flatMap(
-    ([word, all]) => {
-      if (mapping.findRole(word) !== undefined) return [];
-      const sent = all.flatMap(({ read }) => read.sent ?? []).map((it) => kinds.get(it));
-      const role = sent.includes("AppendEntriesRequest")
-        ? 2
-        : Number(sent.includes("RequestVoteRequest"));
-      return makeGuess(`${writeType(word)}=${ROLES[role]}`, fieldsOf(all[0]?.read.state), "values");
-    },
-  );
 }

@@ -63,3 +63,7 @@ export const POSITIVE =
   /\b(ok|okay|suc+e\w*|grant\w*|accept\w*|agree\w*|approve\w*|ack\w*|matched|fits|yes|true|voted|appended)\b/;
 export const NEGATIVE =
   /\b(not|nack|fail\w*|reject\w*|refus\w*|den[iy]\w*|declin\w*|stale|conflict\w*|mismatch\w*|inconsist\w*|unsuc\w*|err|error|already|higher)\b/;
+
+export const isNumber = (value: unknown) =>
+  Number.isInteger(value) || (typeof value === "string" && /^\d+$/.test(value));
+export const isMissing = (value: unknown) => value === undefined || value === null;

@@ -6,7 +6,8 @@ import { isIgnoring } from "../../kernel/mapping.ts";
 import { type Rule, readPath, writePath } from "../../kernel/notation.ts";
 import { fieldsOf } from "../files/fields.ts";
 import { type Guess, makeGuess, NEGATIVE, POSITIVE, splitName } from "./guess.ts";
-import { guessContent, guessFields, guessRoles } from "./guess-fields.ts";
+import { guessContent, guessRoles } from "./guess-content.ts";
+import { guessFields } from "./guess-fields.ts";
 import { guessLines, guessState, guessTypes } from "./guess-types.ts";
 import type { SpellingOptions } from "./spellings.ts";
 import { listFieldsIn, listLeaves, type Sample, type Survey, survey } from "./survey.ts";
@@ -94,7 +95,7 @@ export function findIdleEntries({ groups, mapping }: Survey): readonly IdleEntry
         ? []
         : { entry, meant, hasEffect: false };
     }
-    if (field === "payload" || field === "type" || field === right) return [];
+    if (field === "type" || field === right) return [];
     if (selector && !names.has(selector.name) && !names.has(selector.text)) {
       const others =
         field === "kind" ? unknownTypes : declared.includes(selector.name) ? [] : names;
@@ -105,7 +106,7 @@ export function findIdleEntries({ groups, mapping }: Survey): readonly IdleEntry
       return { entry, meant, hasEffect: false };
     }
     const own = all.filter(({ plan }) =>
-      field === "empty" ? plan.place === "entry" : plan.rules.includes(rule),
+      rule.place === "entry" ? plan.place === "entry" : plan.rules.includes(rule),
     );
     if (own.length === 0) return [];
     const absent = source.paths.find((path) =>

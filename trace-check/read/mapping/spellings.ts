@@ -1,4 +1,5 @@
 /** The spellings that need no mapping. They become its entries, as their names occur in a trace. */
+
 import { withArticle } from "../../../src/support/counted.ts";
 import { closestName } from "../../../src/support/suggest.ts";
 import { FormatError } from "../../../src/trace/error.ts";
@@ -14,12 +15,10 @@ import {
   writeKeys,
   writePath,
 } from "../../kernel/notation.ts";
+import { PAYLOADS } from "../handlers/read-entry.ts";
 import { messageType, typeNamed } from "../lenient/messages.ts";
 import { fieldNamed, normalizeName } from "../lenient/spelling.ts";
 import { LIBRARIES, type Library } from "./libraries.ts";
-
-/** The first of these that an entry has is what a state machine gets, if it has no `command`. */
-export const PAYLOADS = ["data", "value", "op", "cmd"];
 
 /** By place and field: other names, in lower case and without punctuation. */
 const ALIASES: Partial<Record<Place, Readonly<Record<string, string>>>> = {
@@ -182,9 +181,10 @@ export class KnownSpellings implements Speller {
     // A second name may contradict the first.
     if (field && Object.hasOwn(object, field) && nameOf(object[field]) !== nameOf(object[key]))
       note(this.#ignored, name);
-    // The released meaning of `entry.command` is that nothing else of an entry is compared.
-    if (field !== undefined || (place === "entry" && !keepsRest && this.#options.mode !== "strict"))
-      return [entry];
+    if (field !== undefined) return [entry];
+    // `--read entry.command` says that nothing else of an entry is compared.
+    if (place === "entry" && !keepsRest && this.#options.mode !== "strict")
+      return this.#ignoreUnknown(entry);
     this.isUnsure ||= place === "entry";
     if (keepsRest)
       return place === "entry"
@@ -270,9 +270,9 @@ export class KnownSpellings implements Speller {
     throw new FormatError(name, `${what} has no such field`, `Did you mean ${meant}?`);
   }
 
-  #ignoreUnknown(entry: string, name: string): readonly string[] {
+  #ignoreUnknown(entry: string, name?: string): readonly string[] {
     if (this.unknown.size < MAX_NAMES) this.unknown.add(entry);
-    note(this.#ignored, name);
+    if (name !== undefined) note(this.#ignored, name);
     return [entry];
   }
 
