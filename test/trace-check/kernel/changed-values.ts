@@ -1,6 +1,8 @@
 /** Changes one value of a certified trace, and gives the kernel the old certificate. */
+
 import type { Certificate } from "../../../trace-check/kernel/certificate.ts";
 import { canonical, countValues } from "../../../trace-check/kernel/json.ts";
+import { Mapping } from "../../../trace-check/kernel/mapping.ts";
 import { Reader } from "../../../trace-check/kernel/reader.ts";
 import { findExecutions, verify } from "../../../trace-check/verify-files.ts";
 import type { Line, Random } from "../damage/correct-runs.ts";
@@ -44,7 +46,12 @@ async function unreadIn(lines: readonly unknown[], certificate: Certificate) {
     total += countValues(values);
     leaveUnread.call(this, kind, values);
   };
-  const verdict = await verify(execution, certificate);
+  // A stored certificate has the entries of its mapping, and nothing that adds more.
+  const { statedTexts, known } = certificate.mapping ?? new Mapping();
+  const verdict = await verify(execution, {
+    ...certificate,
+    mapping: new Mapping(statedTexts, [...known.keys()]),
+  });
   Reader.prototype.leaveUnread = leaveUnread;
   if (!verdict.isCertified) return undefined;
   if (total !== verdict.unread.reduce((sum, { count }) => sum + count, 0))

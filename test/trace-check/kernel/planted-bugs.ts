@@ -10,11 +10,11 @@ const ETCD = "read/etcd-raft/calls.ts";
 /** In the decoders, the mapping and the rules. Each should let an unsafe trace pass the rules. */
 // biome-ignore format: one bug a line
 export const BEFORE_THE_VERDICT: readonly Bug[] = [
-  ["a leader is read as a follower", "read/lenient/values.ts", 'value === "Leader") return «value»', '"Follower"'],
+  ["a leader is read as a follower", "read/lenient/values.ts", "return «value as Role»", 'value === "Leader" ? "Follower" : value'],
   ["each list loses its last item", "read/lenient/values.ts", "for (const item of «list») items.push", "list.slice(0, Math.max(1, list.length - 1))"],
   ["the term is not read", CALL, 'currentTerm: «this.#parts.integer(fields.currentTerm, "currentTerm")»', "undefined"],
   ["the vote is not read", CALL, "«votedFor === undefined» ? undefined", "true"],
-  ["the role is not read", CALL, 'role: «readOptional(fields.role, "role", roleOfCall)»', "undefined"],
+  ["the role is not read", CALL, 'role: «readOptional(fields.role, "role", readRole)»', "undefined"],
   ["the log is not read", CALL, "log: «log === undefined» ? undefined", "true"],
   ["commitIndex is read as 0", CALL, '«this.#parts.integer(fields.commitIndex, "commitIndex")»', "0"],
   ["lastApplied is not read", CALL, '«this.#parts.integer(fields.lastApplied, "lastApplied")»', "undefined"],
@@ -34,7 +34,7 @@ export const BEFORE_THE_VERDICT: readonly Bug[] = [
   ["each answer is a rejection", "read/handlers/read-clients.ts", 'if («readOptional(fields.refused, "refused", boolean) === true»)', "true"],
   ["etcd's commit is read as the start's", ETCD, "commitIndex: «event.commit»", "Math.min(event.commit, start.commit)"],
   ["etcd's vote is not read", ETCD, "votedFor: «event.vote»", "undefined"],
-  ["etcd's large index is read as 0", ETCD, "reject ? undefined : «index»", "index > 50 ? 0 : index"],
+  ["etcd's large index is read as 0", ETCD, "return «own as unknown as LoggedMessage»", "own.matchIndex > 50 ? { ...own, matchIndex: 0 } : own"],
   ["etcd's last line is dropped", ETCD, "«line > surveyed.last.line») return null", "line >= surveyed.last.line"],
   ["the wire rules miss a sent vote", "read/wire/read.ts", "«shared.take({ kind, at, file, line, server, message })»", 'message.voteGranted && message.to !== "n1" || shared.take({ kind, at, file, line, server, message })'],
   ["the wire rules miss applied commands", "read/wire/read.ts", 'eachOf(«fields.applied», "applied"', "undefined"],
