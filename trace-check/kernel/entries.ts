@@ -166,12 +166,19 @@ export class Entries {
       reject(`two state machines have different digests after entry ${index}`);
   }
 
-  /** A snapshot has the voters that its last entry has. */
-  compareSnapshot(logged: Voters, entry: Value, index: number): void {
-    if (index <= this.committedAtStart)
-      this.#reader.leaveUnread("voters from before the trace", logged);
-    else if (!isSame(logged, votersOf(configurationOf(entry))))
+  /**
+   * A snapshot has the voters that its last entry has.
+   *
+   * @param votersChange whether an entry that no line logs may have changed them
+   */
+  compareSnapshot(logged: Voters, entry: Value, index: number, votersChange: boolean): void {
+    if (isSame(logged, votersOf(configurationOf(entry)))) return;
+    const covered = votersChange
+      ? this.contents.slice(this.committedAtStart, commandOf(entry) + 1)
+      : [];
+    if (index > this.committedAtStart && covered.every(({ firstLogged }) => firstLogged))
       reject(`the snapshot up to ${index} has other voters than in the spec`);
+    this.#reader.leaveUnread("voters that no logged entry has", logged);
   }
 
   /** Notes that a state machine or a client treats this entry as a command. */

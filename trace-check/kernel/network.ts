@@ -277,7 +277,12 @@ export class Network {
 
   #compareVoters({ configuration }: Message, { lastEntry, index }: SpecMessage): void {
     if (configuration !== undefined && lastEntry !== undefined)
-      this.#context.entries.compareSnapshot(configuration, lastEntry, index);
+      this.#context.entries.compareSnapshot(
+        configuration,
+        lastEntry,
+        index,
+        this.#header.votersChange,
+      );
   }
 
   #compareEntries({ count, entries = [], to }: Message, message: SpecMessage): void {

@@ -9,6 +9,8 @@ import type { Answered, Asked } from "./call.ts";
 import { flatNameOf, isEmptyCommand } from "./entries.ts";
 import { readApplied } from "./read-entry.ts";
 
+export { findSerial };
+
 /** Reads a client's request: a read, or a command. @throws FormatError */
 export function readAsked(fields: Fields): Asked {
   const id = readId(fields.id);

@@ -3,10 +3,10 @@
  * retry that a table of sessions drops. This turns such a list into one value for each entry.
  */
 
-import { findSerial } from "../../kernel/retries.ts";
 import { canonicalJson, parseJson } from "../../read/files/json.ts";
 import type { AppliedValue, LoggedEntry } from "../../read/handlers/call.ts";
 import { carries, entryJson, flatNameOf, isInBatch, maySkip } from "../../read/handlers/entries.ts";
+import { findSerial } from "../../read/handlers/read-clients.ts";
 import { commandAsValue } from "../../read/handlers/read-entry.ts";
 import { type KnownLog, LOOKAHEAD, nextCommand } from "./applied-list.ts";
 

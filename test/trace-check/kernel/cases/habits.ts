@@ -1,7 +1,18 @@
 /** Habits of logging that the kernel accepts, the voters of snapshots, and digests. */
 import type { Move } from "../../../../trace-check/kernel/certificate.ts";
 import type { Fields } from "../../../../trace-check/kernel/json.ts";
-import { A, ACK, APPEND, type Case, handlers, LAST, type Run, SNAPSHOT, wire } from "../run.ts";
+import {
+  A,
+  ACK,
+  APPEND,
+  CAMPAIGN,
+  type Case,
+  handlers,
+  LAST,
+  type Run,
+  SNAPSHOT,
+  wire,
+} from "../run.ts";
 
 const TAKE: Move = ["Take", 2, LAST];
 const ACKNOWLEDGE: Move = ["Acknowledge", 2, 1, 1];
@@ -78,6 +89,7 @@ export const HABITS: readonly Case[] = [
 
   ["a snapshot that is sent with other voters", "has other voters", (ok) => sendsSnapshot(withVoters(ok))],
   ["a snapshot that arrives with other voters", "has other voters", (ok) => sendsSnapshot(SNAPSHOT).call(2, { received: withVoters(ok) })],
+  ["a snapshot with other voters, of entries that are all logged", "has other voters", (ok) => wire({ voters: ["n1"], votersChange: true }).call(1, {}, ...CAMPAIGN, ["Lead", 1], ["Propose", 1], ["Acknowledge", 1, 1, 1], ["CountAck", 1, LAST], ["Commit", 1, 1]).call(1, ok ? {} : { sent: APPEND }, ["SendEntries", 1, 2, 0, 1, 0]).call(1, { sent: withVoters(false) }, ["SendSnapshot", 1, 2, 1, true])],
   ["two digests at one index", "different digests", (ok) => commit("a").shows(1, { lastApplied: 1, stateDigest: 5 }).shows(1, { lastApplied: 1, stateDigest: ok ? 5 : 6 })],
   ["a digest after an entry that is not committed", "ClaimCommit", (ok) => wire().committed().call(ok ? 1 : 2, { applied: { index: 1, stateDigest: 5 } })],
 ];

@@ -2,16 +2,16 @@
  * Lets the kernel follow the search through a handler trace. It stays one period behind, because a
  * message that is logged late gets a step in the past. After each period, both forget old messages.
  */
-import { requireHeap } from "../../../src/support/heap.ts";
-import type { Certificate, Move } from "../../kernel/certificate.ts";
-import type { Kernel } from "../../kernel/verify.ts";
-import type { Section } from "../../read/files/sections.ts";
-import type { Call } from "../../read/handlers/call.ts";
-import { type Certification, createKernel, Feed, type OnStage } from "../feed.ts";
-import { describeStart, MoveWriter } from "../from-calls.ts";
-import { forgetOldMessages, type Receipts } from "../safe-raft/forgetting.ts";
-import type { Message } from "../safe-raft/state.ts";
-import type { CallChecker } from "./checker.ts";
+import { requireHeap } from "../../src/support/heap.ts";
+import type { Certificate, Move } from "../kernel/certificate.ts";
+import type { Kernel } from "../kernel/verify.ts";
+import type { Section } from "../read/files/sections.ts";
+import type { Call } from "../read/handlers/call.ts";
+import type { CallChecker } from "./calls/checker.ts";
+import { type Certification, createKernel, Feed, type OnStage } from "./feed.ts";
+import { describeStart, MoveWriter } from "./from-calls.ts";
+import { forgetOldMessages, type Receipts } from "./safe-raft/forgetting.ts";
+import type { Message } from "./safe-raft/state.ts";
 
 /** How one pass over the trace goes. */
 export interface Pass {
