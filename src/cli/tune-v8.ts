@@ -18,6 +18,11 @@ export function tuneV8(): void {
     setFlagsFromString("--max-inlined-bytecode-size-cumulative=50");
 }
 
+/** By default the heap may grow to four times its live size, which is a gigabyte in a long trace. */
+export function tuneForLongTrace(): void {
+  setFlagsFromString("--heap-growing-percent=100");
+}
+
 /** Tunes V8 for a search of the compiled engine. Call it before a module of TLA+ is parsed. */
 export function tuneForSearch(): void {
   // The parser's WebAssembly is done before its optimised code is, which takes a second to make.

@@ -25,7 +25,7 @@ import { jsonText } from "../io.ts";
 import { optionsHelp } from "../option-table.ts";
 import { counted, progressReporter, withCommas } from "../progress.ts";
 import { type FileReport, printerOf, ReportFiles, reportChoices } from "../report-files.ts";
-import { tuneV8 } from "../tune-v8.ts";
+import { tuneForLongTrace, tuneV8 } from "../tune-v8.ts";
 import { allowText } from "./allow.ts";
 import {
   CHECK_OPTIONS,
@@ -174,6 +174,16 @@ function stderrLines(
   return lines;
 }
 
+/** Only a long trace has stages. Their progress is printed less often, because it lasts longer. */
+function createStageReporter(io: CommandIo): (text: () => string) => void {
+  const report = progressReporter(io, { everySeconds: 5 * SECONDS_BETWEEN_PROGRESS });
+  let stages = 0;
+  return (text) => {
+    if (stages++ === 0) tuneForLongTrace();
+    report(text);
+  };
+}
+
 async function checkFiles(
   options: CheckArguments,
   reports: readonly Report[],
@@ -205,7 +215,7 @@ async function checkFiles(
       onVerdict: (checked) => {
         for (const report of reports) report.take?.(checked);
       },
-      onStage: progressReporter(io, { everySeconds: 5 * SECONDS_BETWEEN_PROGRESS }),
+      onStage: createStageReporter(io),
       onProgress: (traces, events) =>
         reportProgress(
           () =>
