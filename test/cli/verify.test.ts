@@ -100,9 +100,7 @@ test("it prints the table of names, and the kernel applies only that table", asy
   writeFileSync(spelled, readFileSync(trace, "utf8").replaceAll("votedFor", "voted_for"));
   const own = await certificateOf("spelled", spelled);
   expect((await verify(spelled, own)).text).toContain("read as votedFor: the state voted_for");
-  expect((await verify(spelled, certificate)).text).toContain(
-    "does not read voted_for as votedFor",
-  );
+  expect((await verify(spelled, certificate)).text).toContain("does not say what voted_for");
 });
 
 test.each([
@@ -116,9 +114,9 @@ test.each([
   ],
   [
     "has another version",
-    (text: string) => text.replace('"version":1', '"version":2'),
+    (text: string) => text.replace('"version":2', '"version":3'),
     2,
-    "only version 1",
+    "only versions 1 and 2",
   ],
   [
     "is huge",

@@ -45,10 +45,11 @@ describe("PASSED", () => {
   test("says the verdict, what it means, what was seen, and what was unread", async () => {
     const { exitCode, stdout, stderr } = await check(good, "--require-certificate");
     expect([exitCode, stderr]).toEqual([0, ""]);
-    expect(linesOf(stdout).slice(0, 4)).toEqual([
+    expect(linesOf(stdout).slice(0, 5)).toEqual([
       expect.stringMatching(/^PASSED: 1 trace, certified; \d+ events by compiled$/),
       expect.stringMatching(/^means: .* proved safe, explains every line/),
       expect.stringMatching(/^seen: .* 1 leader, 3 committed entries/),
+      "did not see: applied commands, members",
       expect.stringMatching(/^unread: (none|\d+) of \d+ values/),
     ]);
   });
