@@ -20,7 +20,7 @@ export function tuneV8(): void {
 
 /** By default the heap may grow to four times its live size, which is a gigabyte in a long trace. */
 export function tuneForLongTrace(): void {
-  setFlagsFromString("--heap-growing-percent=100");
+  setFlagsFromString("--heap-growing-percent=70");
 }
 
 /** Tunes V8 for a search of the compiled engine. Call it before a module of TLA+ is parsed. */

@@ -4,7 +4,7 @@
  */
 import type { ReadAnswer } from "./certificate.ts";
 import { commandOf } from "./entries.ts";
-import { canonical, isSame } from "./json.ts";
+import { canonical, isSame, NONE } from "./json.ts";
 import type { Entry } from "./read-entry.ts";
 import type { Answered, Asked } from "./read-line.ts";
 import type { Reads } from "./reads.ts";
@@ -16,7 +16,7 @@ import { need, reject } from "./verdict.ts";
 /** One copy of a command in an entry. It can be acknowledged to only one request. */
 interface Copy {
   readonly command: number;
-  owner?: Request;
+  owner: Request | undefined;
 }
 
 /** A client's request, with all attempts that have its id. */
@@ -29,15 +29,16 @@ interface Request {
   answers: number;
   rejections: number;
   /** For a read, by server: how many statuses that server had taken when the read first came. */
-  askedAt: Map<number, number>;
+  readonly askedAt: Map<number, number> | undefined;
   /** For a command: the entries that may hold it, and their records in the spec. */
-  copies: Copy[];
-  carriers: Value[];
+  copies: readonly Copy[];
+  carriers: readonly Value[];
 }
 
 /** The requests that have the same command. */
 interface EqualRequests {
-  readonly unanswered: Set<Request>;
+  /** Undefined if there is none, because a long trace has too many commands for a set each. */
+  unanswered: Set<Request> | undefined;
   /** The one that was answered last. The network may duplicate a forwarded request. */
   last: Request;
   lastRejected?: Request;
@@ -84,24 +85,33 @@ export class Clients {
       request = this.#byCommand.get(canonical(command))?.newest;
     // A read begins with its first attempt. A rejected command starts again as a new request.
     if (request === undefined || (command !== undefined && isRejected(request))) {
-      const counts = { number: ++this.#lastNumber, attempts: 0, answers: 0, rejections: 0 };
-      request = { command, ...counts, askedAt: new Map(), copies: [], carriers: [] };
+      const askedAt = command === undefined ? new Map() : undefined;
+      request = {
+        command,
+        number: ++this.#lastNumber,
+        attempts: 0,
+        answers: 0,
+        rejections: 0,
+        askedAt,
+        copies: NONE,
+        carriers: NONE,
+      };
     }
     this.#requests.set(id, request);
     request.attempts++;
-    if (command === undefined) {
+    if (request.askedAt !== undefined) {
       this.#context.reader.leaveUnread(UNREAD_IDS, id);
       if (!request.askedAt.has(server)) request.askedAt.set(server, this.#reads.timeAt(server));
       return;
     }
     const equals = this.#byCommand.get(canonical(command)) ?? {
-      unanswered: new Set(),
+      unanswered: undefined,
       last: request,
       newest: request,
     };
     this.#byCommand.set(canonical(command), equals);
     equals.newest = request;
-    equals.unanswered.add(request);
+    equals.unanswered = (equals.unanswered ?? new Set()).add(request);
   }
 
   /**
@@ -124,14 +134,14 @@ export class Clients {
     }
     const own = asked.map(({ id }) => this.#requests.get(id) as Request);
     for (const equals of commands) {
-      const copy = { command: commandOf(entry) };
+      const copy = { command: commandOf(entry), owner: undefined };
       const candidates = candidatesFor(equals, own);
       equals.hasSurplus ||= candidates.every(({ copies, attempts }) => copies.length >= attempts);
       for (const request of candidates) {
         const refused = setOf(isRejected(request) ? [request.number] : []);
         const after = spec.takeForClients("Carry", server, [request.number, index], { refused });
-        request.carriers.push(itemsOf(after.carriers)[0] as Value);
-        request.copies.push(copy);
+        request.carriers = request.carriers.concat([itemsOf(after.carriers)[0] as Value]);
+        request.copies = request.copies.concat(copy);
       }
     }
   }
@@ -155,13 +165,14 @@ export class Clients {
     request.answers++;
     if (index === undefined) request.rejections++;
     if (index === undefined || request.command === undefined) reader.leaveUnread(UNREAD_IDS, id);
-    if (request.command === undefined) {
+    if (request.askedAt !== undefined) {
       if (index !== undefined)
         this.#reads.answer(server, index, request.askedAt, applied, nextRead());
       return;
     }
     const equals = this.#byCommand.get(canonical(request.command)) as EqualRequests;
-    if (!isOpen(request)) equals.unanswered.delete(request);
+    if (!isOpen(request)) equals.unanswered?.delete(request);
+    if (equals.unanswered?.size === 0) equals.unanswered = undefined;
     equals.last = request;
     if (index !== undefined) {
       const command = commandOf(spec.entry(server, index));
@@ -213,7 +224,7 @@ const isRejected = ({ attempts, rejections }: Request) => rejections >= attempts
 
 /** The requests for which a new entry may have been appended. */
 function candidatesFor(
-  { unanswered, last, lastRejected }: EqualRequests,
+  { unanswered = new Set(), last, lastRejected }: EqualRequests,
   ofLine: readonly Request[],
 ): readonly Request[] {
   const own = ofLine.filter((request) => unanswered.has(request));

@@ -215,7 +215,8 @@ export class InvariantChecker {
     const { lastApplied: index, stateDigest: digest } = call.state;
     if (!index || digest === undefined) return;
     const first = this.#digests.get(index);
-    if (first === undefined) this.#digests.set(index, { ...originOf(call), digest });
+    const { file, line, server } = call;
+    if (first === undefined) this.#digests.set(index, { file, line, server, digest });
     if (first === undefined || first.digest === digest) return;
     const facts = `After entry ${index}, the state machine of ${call.server} has the digest ${valueText(digest)}. That of ${first.server} has ${valueText(first.digest)} (${lineText(first, call)}).`;
     throw new Violation("OneStatePerIndex", call, facts, [first.digest, digest]);
