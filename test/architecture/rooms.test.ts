@@ -56,7 +56,7 @@ test("no arrow leads from the checker to the core, and none leaves the core", ()
 test("an import against an arrow is found", () => {
   const reversed = "kernel/ ─▶ read/ ─▶ violations/ ─▶ search/ ─▶ report/";
   expect(forbiddenImports(reversed, "trace-check/")).toContain(
-    "trace-check/search/certify.ts imports trace-check/kernel/verify.ts",
+    "trace-check/search/feed.ts imports trace-check/kernel/verify.ts",
   );
 });
 

@@ -99,3 +99,6 @@ export interface Certificate {
   readonly start: Start;
   readonly moves: Iterable<Move>;
 }
+
+/** The part of a certificate that says how lines are read. */
+export type Reading = Omit<Certificate, "start" | "moves">;

@@ -1,9 +1,19 @@
 /** The cluster of an execution, as its headers describe it. */
 
+import type { Reading } from "./certificate.ts";
+import type { Ignored } from "./interpreter.ts";
 import { canonical, type Fields, flag, list, nameOf, natural } from "./json.ts";
-import type { Reading, Section } from "./lines.ts";
 import type { Reader } from "./reader.ts";
 import { need, reject } from "./verdict.ts";
+
+/** The lines of one group that follow one header. */
+export interface Section {
+  readonly file: string;
+  readonly headerLine: number;
+  /** Empty in a file of etcd's raft, which has no header. */
+  readonly header: Fields;
+  readonly ignored?: readonly Ignored[] | undefined;
+}
 
 export interface Header {
   readonly format: "wire" | "handlers" | "etcd";

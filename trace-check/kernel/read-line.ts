@@ -1,8 +1,8 @@
 /** Reads a line of a wire trace or of a handler trace. */
 
 import { ROLES } from "./canonical.ts";
+import type { Section } from "./header.ts";
 import { countValues, type Fields, flag, isObject, list, NONE, nameOf, natural } from "./json.ts";
-import type { Section } from "./lines.ts";
 import { type Entry, readEntry } from "./read-entry.ts";
 import { type Message, type MessagePlace, readMessage } from "./read-message.ts";
 import { indexOfApplied, type Reader } from "./reader.ts";

@@ -1,6 +1,7 @@
 /** The kernel's entry point. README.md in this folder explains what its verdict means. */
-import type { Move, Start } from "./certificate.ts";
-import { Lines, type ParsedLine, type Place, type Reading, type Section } from "./lines.ts";
+import type { Move, Reading, Start } from "./certificate.ts";
+import type { Section } from "./header.ts";
+import { Lines, type ParsedLine, type Place } from "./lines.ts";
 import type { IsNeeded } from "./recent.ts";
 import { Replay } from "./replay.ts";
 import type { Observer } from "./spec.ts";

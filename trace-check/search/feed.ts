@@ -1,7 +1,6 @@
 /** Gives the kernel the same parsed lines that the rules read. A pass trusts it to leave none out. */
 import { withCommas } from "../../src/support/counted.ts";
-import type { Certificate, MessageName, Move } from "../kernel/certificate.ts";
-import type { Reading } from "../kernel/lines.ts";
+import type { Certificate, MessageName, Move, Reading } from "../kernel/certificate.ts";
 import type { NotCertified, Verdict } from "../kernel/verdict.ts";
 import { Kernel } from "../kernel/verify.ts";
 import { fieldsOf } from "../read/files/fields.ts";

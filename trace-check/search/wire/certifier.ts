@@ -2,8 +2,7 @@
 import { withCommas } from "../../../src/support/counted.ts";
 import { collectGarbage, requireHeap } from "../../../src/support/heap.ts";
 import { errorText } from "../../../src/support/unknown.ts";
-import type { Numbering } from "../../kernel/certificate.ts";
-import type { Reading } from "../../kernel/lines.ts";
+import type { Numbering, Reading } from "../../kernel/certificate.ts";
 import type { NotCertified } from "../../kernel/verdict.ts";
 import type { Kernel } from "../../kernel/verify.ts";
 import type { Section } from "../../read/files/sections.ts";
