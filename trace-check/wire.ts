@@ -1,38 +1,39 @@
 /** Reads and checks the wire trace of one execution. */
 import { TraceFormatError } from "../src/trace/error.ts";
 import type { Section } from "./read/files/sections.ts";
-import { invalid, type LoadedTrace } from "./read/files/traces.ts";
+import { type FileLocation, invalid, type LoadedTrace } from "./read/files/traces.ts";
 import { executionName, groupOf } from "./read/handlers/groups.ts";
 import type { At, WireEvent, WireHeader } from "./read/wire/format.ts";
-import type { FieldNames } from "./read/wire/other-names.ts";
+
 import { WireReader } from "./read/wire/read.ts";
-import { doubtLines, withRemedies } from "./read/wire/remedies.ts";
 import { showsState } from "./read/wire/stateless.ts";
 import type { Explanation } from "./report/explain/explain.ts";
 import {
   eventsAt,
   explainFinding,
+  type FieldNames,
   type Picture,
   pictureOf,
   snapshotsBefore,
   withOtherEnds,
 } from "./report/explain/wire-evidence.ts";
 import type { CheckResult } from "./report/formats/result.ts";
+import type { Certification } from "./search/feed.ts";
 import type { AllowedRule } from "./search/safe-raft/allowed.ts";
 import type { Verdict } from "./search/steps/engine.ts";
+import { WireCertifier, type WireCertifierOptions } from "./search/wire/certifier.ts";
 import { WireChecker } from "./violations/wire/checker.ts";
 import type { Findings, WireFinding } from "./violations/wire/findings.ts";
-import { appointmentIn, restsOnMessages } from "./violations/wire/gaps.ts";
+import { appointmentIn } from "./violations/wire/gaps.ts";
 import type { Ended } from "./violations/wire/leaders.ts";
 import { HARMS, UNSENT_CHANGE } from "./violations/wire/rules.ts";
 import { checkBestReading } from "./wire-reading.ts";
 
-export interface WireOptions {
+export interface WireOptions extends WireCertifierOptions {
+  readonly skipsCertificates?: boolean | undefined;
   readonly from?: string | undefined;
   readonly strict?: boolean | undefined;
   readonly allow?: readonly string[] | undefined;
-  /** Corrections of how messages are read, as `--read` takes them. */
-  readonly read?: readonly string[] | undefined;
   /** The program's names of fields, if the trace has the format's in their place. */
   readonly fieldNames?: FieldNames | undefined;
   /** Whether a report needs all events, also of a valid trace. */
@@ -40,17 +41,13 @@ export interface WireOptions {
 }
 
 export interface WireResult {
-  /** How many lines were checked. A certificate must explain as many. */
-  readonly lines: number;
   /** What reports call the execution. */
   readonly name: string;
   readonly counts: Partial<CheckResult> & Pick<CheckResult, "allowed">;
-  /** How the rules have read it. Its certificate reads it in the same way. */
-  readonly reading: Pick<WireReader, "translations" | "uncounted">;
-  /**
-   * Why that reading may be wrong, or may have missed something; null if there is no such doubt.
-   */
-  readonly doubt: string | null;
+  /** Looks for its certificate, which reads it as the rules did. */
+  readonly certify: () => Promise<Certification>;
+  /** The first rule that is broken, and not allowed. */
+  readonly broken?: FileLocation & { readonly rule: string };
   /** Present if the trace fails, or if its events are needed. */
   readonly checked?: {
     readonly loaded: LoadedTrace;
@@ -96,7 +93,8 @@ export async function checkWire(
   options: WireOptions,
 ): Promise<WireResult> {
   const first = sections[0] as Section;
-  const reader = new WireReader(sections);
+  const certifier = new WireCertifier(sections, options);
+  const reader = new WireReader(options.skipsCertificates ? sections : certifier.sections);
   const { header } = reader;
   const outcome = await checkBestReading(sections, reader, options);
   const { checker, ended, basis, notes, all } = outcome;
@@ -112,10 +110,10 @@ export async function checkWire(
   const allowed = allow.map((rule) => allowedRule(rule, findings, eventAt));
   const counts = { events: checker.events, coverage: checker.coverage, notes, allowed, basis };
   const name = executionName(first, header);
-  const { lines, translations, uncounted } = reader;
-  const { isUnsure, guessed } = outcome.retry.names;
-  const doubt = isUnsure || guessed.length > 0 ? doubtLines(outcome.retry).join(" ") : null;
-  const result = { name, lines, counts, reading: { translations, uncounted }, doubt };
+  const { uncounted } = reader;
+  // A closure would keep the facts of the rules in memory during the search.
+  const certify = certifier.certify.bind(certifier, { uncounted });
+  const result = { name, counts, certify };
   if (finding === undefined) {
     if (!options.needsEvents) return result;
     const { loaded } = pictureOf(name, header, all);
@@ -135,9 +133,10 @@ export async function checkWire(
     ...(appointment ? [`${appointment}. If that is your design, add --allow IsMajority.`] : []),
     ...((await mayBeUnsentChange(reader, ended, finding)) ? [UNSENT_CHANGE] : []),
   ];
-  const fieldNames = { ...outcome.retry.names.fieldNames, ...options.fieldNames };
+  const fieldNames = { ...listFieldNames(first), ...options.fieldNames };
   return {
     ...result,
+    broken: { file: failing.file, line: failing.line, rule: finding.rule },
     checked: explained(whole, picture, drawn, { first, header, hints, fieldNames }),
   };
 }
@@ -164,7 +163,7 @@ async function mayBeUnsentChange(reader: WireReader, { members }: Ended, finding
  * @throws TraceFormatError
  */
 function requireNoDoubt(
-  { checker: { gaps, facts }, ended, retry }: Awaited<ReturnType<typeof checkBestReading>>,
+  { checker: { gaps, facts }, ended }: Awaited<ReturnType<typeof checkBestReading>>,
   finding: WireFinding,
   allow: readonly string[],
   eventAt: (at: At) => WireEvent,
@@ -172,10 +171,6 @@ function requireNoDoubt(
   const errorFor = (each: WireFinding) => {
     try {
       gaps.requireNoDoubt(ended, each, eventAt(each.at));
-      if (retry.names.lacksMessages && restsOnMessages(each.rule)) {
-        const problem = `${each.rule} cannot be checked: some messages of Raft may not have been read`;
-        invalid(eventAt(each.at), "", problem, "Say with --read what they are");
-      }
       return null;
     } catch (error) {
       if (error instanceof TraceFormatError) return error;
@@ -186,8 +181,22 @@ function requireNoDoubt(
   if (error === null) return;
   const doubtful = facts.findings.firsts.filter(errorFor).map(({ rule }) => rule);
   const rules = [...new Set([...gaps.rulesWithoutLogEnd, ...doubtful])];
-  const canBeAllowed = !rules.some((rule) => HARMS.includes(rule));
-  throw withRemedies(error, retry, canBeAllowed ? rules.filter((it) => !allow.includes(it)) : []);
+  const flags = rules.filter((it) => !allow.includes(it)).map((rule) => `--allow ${rule}`);
+  if (flags.length === 0 || rules.some((rule) => HARMS.includes(rule))) throw error;
+  const remedy = `${error.remedy}. If your design cannot show that, ${flags.join(" ")} gives a weaker verdict.`;
+  invalid(error, error.field, error.problem, remedy);
+}
+
+/** The program's own name of each field of a message. */
+function listFieldNames({ mapping }: Section): FieldNames {
+  const rules = [...(mapping?.known.values() ?? []), ...(mapping?.stated ?? [])];
+  const renames = rules.filter(
+    ({ place, field, right, source }) =>
+      place === "message" &&
+      !/^(from|to|id|type|ignore)$/.test(field) &&
+      source.paths[0]?.join(".") === right,
+  );
+  return Object.fromEntries(renames.map(({ field, right }) => [field, right]));
 }
 
 /** How often an allowed rule was broken, and where first. */

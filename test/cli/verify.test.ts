@@ -4,10 +4,13 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { CommandError } from "../../src/cli/command.ts";
 import { verifyCommand } from "../../src/cli/verify.ts";
-import { executionsOf, sectionsOf } from "../../trace-check/kernel/files.ts";
-import { verify as runKernel } from "../../trace-check/kernel/verify.ts";
 import { readCertificates } from "../../trace-check/search/certificate-file.ts";
 import { KernelRun } from "../../trace-check/search/tlc/kernel-run.ts";
+import {
+  type Execution,
+  findExecutions,
+  verify as runKernel,
+} from "../../trace-check/verify-files.ts";
 import { nightly } from "../nightly.ts";
 import { committed, filesOf, HEADER } from "../trace-check/handlers/lines.ts";
 import { check } from "../trace-check/reports/run-check.ts";
@@ -97,9 +100,7 @@ test("it prints the table of names, and the kernel applies only that table", asy
   writeFileSync(spelled, readFileSync(trace, "utf8").replaceAll("votedFor", "voted_for"));
   const own = await certificateOf("spelled", spelled);
   expect((await verify(spelled, own)).text).toContain("read as votedFor: the state voted_for");
-  expect((await verify(spelled, certificate)).text).toContain(
-    "does not read voted_for as votedFor",
-  );
+  expect((await verify(spelled, certificate)).text).toContain("does not say what voted_for");
 });
 
 test.each([
@@ -113,9 +114,9 @@ test.each([
   ],
   [
     "has another version",
-    (text: string) => text.replace('"version":1', '"version":2'),
+    (text: string) => text.replace('"version":2', '"version":3'),
     2,
-    "only version 1",
+    "only versions 1 and 2",
   ],
   [
     "is huge",
@@ -188,20 +189,20 @@ nightly(
   "TLC notices each kind of value that the compiled spec gets wrong",
   { timeout: TLC_MILLISECONDS },
   async () => {
-    const [execution = []] = executionsOf(
-      await sectionsOf({ name: trace, bytes: readFileSync(trace) }),
-    );
+    const [execution] = await findExecutions([{ file: trace }]);
     const [own] = await readCertificates({ file: certificate }, 1_000_000);
-    const runWithWrong = (wrong: string) => {
+    const runWithWrong = async (wrong: string) => {
       const run = new KernelRun();
       const read = run.read.bind(run);
       run.read = (name, server, index, value) =>
         read(name, server, index, name === wrong ? Number(value) + 1 : value);
-      expect(runKernel(execution, own as NonNullable<typeof own>, run).isCertified).toBe(true);
+      expect(
+        (await runKernel(execution as Execution, own as NonNullable<typeof own>, run)).isCertified,
+      ).toBe(true);
       return run.run(wrong);
     };
     const kinds = ["nothing", "currentTerm", "votedFor", "commitIndex", "lastIndex", "committed"];
-    expect(await tlc().confirm?.(kinds.map(runWithWrong))).toEqual(
+    expect(await tlc().confirm?.(await Promise.all(kinds.map(runWithWrong)))).toEqual(
       kinds.map((kind) => kind === "nothing"),
     );
   },

@@ -5,7 +5,7 @@ export class Host {
   /** Its number in the spec. */
   readonly server: number;
   readonly isWitness: boolean;
-  /** The position of its last line, the file of all its lines, and its last sequence number. */
+  /** The number of its last line, the file of all its lines, and its last sequence number. */
   lastLine = -1;
   file: string | undefined;
   seq: number | undefined = 0;
@@ -22,6 +22,9 @@ export class Host {
   installedIndex = 0;
   /** The last AppendEntries that it has received, among those of the highest term. */
   lastAppendEntries: Value | undefined;
+
+  /** By peer: how many more requests it has received than it has logged replies. */
+  readonly unanswered: number[] = [];
 
   constructor(server: number, isWitness: boolean) {
     this.server = server;

@@ -6,7 +6,9 @@ import type { Header } from "./header.ts";
 import type { Host } from "./host.ts";
 import { nameOf } from "./json.ts";
 import { claimsNothing, type Message } from "./read-message.ts";
+import { type IsNeeded, Recent } from "./recent.ts";
 import { Requests } from "./requests.ts";
+import { hashMessage, looksSame } from "./same-message.ts";
 import { itemsOf, termOf, type Value } from "./spec.ts";
 import { type SpecMessage, specMessage } from "./spec-message.ts";
 import type { Context } from "./state.ts";
@@ -14,22 +16,29 @@ import { need, needSame, reject } from "./verdict.ts";
 
 /** Sent messages with equal logged fields. A received message may be a copy of any of them. */
 export interface Copies {
+  readonly logged: Message;
   /** The spec's message for the last one. Undefined if it claims or promises nothing. */
   message: SpecMessage | undefined;
+  /** What `IsNeeded` calls the first one. */
+  readonly firstStep: number;
   /** The spec's messages that they stand for, and that have not been received yet. */
-  inFlight: SpecMessage[];
+  inFlight: SpecMessage[] | undefined;
   /** The sender's vector clock when it sent the last one. */
   clock: Value;
-  /** Their ids, while no receipt has been compared with them. */
-  unreadIds: unknown[];
+  /** How many were sent with an id since the last receipt. */
+  unreceived: number;
 }
 
 export class Network {
   /** Whether any logged message was compared with one of the spec. */
   hasCompared = false;
+  /** How many steps the certificate has taken. */
+  steps = 0;
+  #sends = 0;
   /** By the number of a step, the message that it sent. */
-  readonly #bySteps: (SpecMessage | undefined)[] = [undefined];
-  readonly #copies = new Map<string, Copies>();
+  readonly #bySteps = new Recent<unknown, SpecMessage>();
+  /** By their hashes. */
+  readonly #copies = new Recent<number, readonly Copies[]>();
   readonly #requests: Requests;
   readonly #header: Header;
   readonly #context: Context;
@@ -43,21 +52,19 @@ export class Network {
     this.#requests = new Requests(header.format);
   }
 
-  /** How many steps the certificate has taken. */
-  get steps(): number {
-    return this.#bySteps.length - 1;
-  }
-
   /** Counts a step of a server, and keeps the message that it has sent. */
   addStep(host: Host, sent: Value | undefined): void {
-    const step = this.#bySteps.length;
-    this.#bySteps.push(sent === undefined ? undefined : specMessage(sent, step, host.incarnation));
+    this.steps++;
+    if (sent === undefined) return;
+    const message = specMessage(sent, this.steps, host.incarnation);
+    if (message.type === "Commit" && message.index > 0)
+      message.lastEntry = this.#context.spec.entry(host.server, message.index);
+    this.#bySteps.set(this.steps, message);
   }
 
   /** The message that a step has sent. */
   sentBy(step: unknown): SpecMessage {
-    const message = typeof step === "number" ? this.#bySteps[step] : undefined;
-    return message ?? reject(`step ${step} has sent no message`);
+    return this.#bySteps.get(step) ?? reject(`step ${step} has sent no message`);
   }
 
   restart(host: Host): void {
@@ -78,12 +85,15 @@ export class Network {
     host: Host,
     received: readonly Message[],
   ): void {
-    const { spec, reader } = this.#context;
+    const { spec } = this.#context;
     const message = step === 0 ? undefined : this.sentBy(step);
     if (message !== undefined) this.#compare(logged, message, host, received);
     else if (!claimsNothing(logged.kind)) {
-      need(this.#requests.promisesNothing(logged, host, received), "no step sends this message");
-      reader.leaveUnread("replies that promise nothing", logged.raw);
+      need(
+        this.#requests.promisesNothing(logged, host, received, spec.of("currentTerm", host.server)),
+        "no step sends this message",
+      );
+      this.#leaveReplyUnread(logged, logged.to);
     }
     // A negative reply may be evidence for a read, but only if its sender is not in a later term.
     if (logged.kind === "NegativeReply" && this.#header.format !== "wire")
@@ -92,36 +102,81 @@ export class Network {
         "a rejection has a later term than its sender",
       );
 
+    if (isReply(logged))
+      host.unanswered[logged.to] = Math.max(0, (host.unanswered[logged.to] ?? 0) - 1);
     if (this.#isIgnored(logged)) return;
-    const key = keyOf(logged);
+    this.#sends++;
+    const hash = hashMessage(logged);
     const clock = spec.clock(host.server);
-    const copies = this.#copies.get(key) ?? { message, inFlight: [], clock, unreadIds: [] };
-    this.#copies.set(key, copies);
+    let all = this.#copies.get(hash);
+    let copies = all?.find((it) => looksSame(it.logged, logged));
+    if (all === undefined || copies === undefined) {
+      copies = {
+        logged,
+        message,
+        firstStep: message?.step ?? -this.#sends,
+        inFlight: undefined,
+        clock,
+        unreceived: 0,
+      };
+      all = all ? [...all, copies] : [copies];
+    }
+    this.#copies.set(hash, all);
     copies.message = message ?? copies.message;
     copies.clock = clock;
-    if (message !== undefined && logged.id !== undefined) copies.unreadIds.push(logged.id);
+    if (message !== undefined && logged.id !== undefined) copies.unreceived++;
     for (const each of [message, this.#namedCommit(logged, commits, host)]) {
       if (each === undefined) continue;
+      each.id = each.isLogged ? undefined : logged.id;
+      each.clock ??= clock;
       each.isLogged = true;
-      if (!each.isReceived) copies.inFlight.push(each);
+      if (each.isReceived) continue;
+      if (copies.inFlight === undefined) copies.inFlight = [each];
+      else copies.inFlight.push(each);
     }
   }
 
-  /** A line receives a message. Returns its sent copies, or undefined if it needs no sender. */
-  receive(logged: Message, host: Host): Copies | undefined {
-    const { reader } = this.#context;
+  /** The sent copies of a received message. Undefined if it needs none, and null if it lacks them. */
+  findCopies(logged: Message, host: Host): Copies | undefined | null {
     const mayHaveSender = logged.to === host.server && !this.#isIgnored(logged);
-    const copies = mayHaveSender ? this.#copies.get(keyOf(logged)) : undefined;
+    const copies = mayHaveSender
+      ? this.#copies.get(hashMessage(logged))?.find((it) => looksSame(it.logged, logged))
+      : undefined;
     const isEmptyAck = logged.kind === "Ack" && logged.index === 0;
-    if (copies === undefined) {
-      const mayBeUnsent = (claimsNothing(logged.kind) || isEmptyAck) && logged.commit === undefined;
-      need(mayBeUnsent, "no earlier line sends this message");
-    } else {
-      for (const each of copies.inFlight) each.isReceived = true;
-      copies.inFlight = [];
-      copies.unreadIds = [];
+    const mayBeUnsent = (claimsNothing(logged.kind) || isEmptyAck) && logged.commit === undefined;
+    return copies ?? (mayBeUnsent ? undefined : null);
+  }
+
+  /**
+   * Ties a receipt to a step directly. Its sender has logged other fields, or has not logged it.
+   * That may be a reply, which a handler returns, or a RequestVote.
+   */
+  matchStep(logged: Message, message: SpecMessage, sender: Host): Copies {
+    const { spec, reader } = this.#context;
+    const { isLogged, type, id = logged.id, index } = message;
+    const isOwed = isReply(logged) && (sender.unanswered[message.to] ?? 0) > 0;
+    const mayBeUnlogged = type === "Ask" || isOwed || (type === "Ack" && index === 0);
+    const isSent = isLogged ? nameOf(logged.id ?? id) === nameOf(id) : mayBeUnlogged;
+    need(isSent && logged.commit === undefined, "no earlier line sends this message");
+    needSame("the term of a message", logged.term, message.term);
+    this.#compareEnvelope(logged, message);
+    this.#compareClaim(logged, message);
+    if (message.id === undefined) reader.leaveUnread("ids that only a receiver logs", logged.id);
+    const clock = message.clock ?? spec.clock(message.to);
+    return { logged, message, firstStep: message.step, inFlight: [message], clock, unreceived: 0 };
+  }
+
+  /** A line receives a message. */
+  receive(logged: Message, copies: Copies | undefined, host: Host): void {
+    if (copies !== undefined) {
+      for (const each of copies.inFlight ?? []) each.isReceived = true;
+      copies.inFlight = undefined;
+      copies.unreceived = 0;
     }
     const message = copies?.message;
+    if (message !== undefined && !isReply(logged))
+      host.unanswered[logged.from] = (host.unanswered[logged.from] ?? 0) + 1;
+    if (message?.type === "Commit") this.#compareVoters(logged, message);
     if (message?.type === "Entries") {
       this.#compareEntries(logged, message);
       if (host.lastAppendEntries === undefined || message.term >= termOf(host.lastAppendEntries))
@@ -129,11 +184,13 @@ export class Network {
     }
     if (message === undefined && !claimsNothing(logged.kind)) {
       // In etcd's raft, an acknowledgement that arrives shows that its entries were stored.
-      need(!logged.index, "an acknowledgement arrives, and no step has sent it");
-      reader.leaveUnread("replies that promise nothing", logged.raw);
+      need(
+        !logged.index || this.#header.format === "wire",
+        "an acknowledgement arrives, and no step has sent it",
+      );
+      this.#leaveReplyUnread(logged, logged.from);
     }
-    this.#requests.receive(logged, message, host, this.steps);
-    return copies;
+    this.#requests.receive(logged, message, host, this.steps, copies?.firstStep ?? 0);
   }
 
   finish(): void {
@@ -141,8 +198,33 @@ export class Network {
       !(this.#logsEntries && this.#omitsEntries),
       "a request without entries has some in the spec",
     );
-    for (const { unreadIds } of this.#copies.values())
-      this.#context.reader.leaveUnread("the id of a lost message", unreadIds);
+    // Two periods without a message forget all, and so count the lost ones.
+    this.forget(() => false);
+    this.forget(() => false);
+  }
+
+  forget(isNeeded: IsNeeded): void {
+    this.#bySteps.forget(({ step }) => isNeeded(step));
+    this.#requests.forget(isNeeded);
+    const isKept = ({ firstStep, message, inFlight }: Copies) =>
+      isNeeded(firstStep) ||
+      isNeeded(message?.step ?? 0) ||
+      inFlight?.some(({ step }) => isNeeded(step));
+    this.#copies.forget((all) => {
+      if (all.some(isKept)) return true;
+      for (const { logged, unreceived } of all)
+        for (let count = 0; count < unreceived; count++)
+          this.#context.reader.leaveUnread("the id of a lost message", logged.id);
+      return false;
+    });
+  }
+
+  /** @param peer the end of the reply that its line must name. It may leave out the other one. */
+  #leaveReplyUnread(reply: Message, peer: number): void {
+    const { kind, from, to, term, id, isPositive, index, values, raw } = reply;
+    const all = [peer, term, id, isPositive, index, kind, peer === to ? from : to];
+    const logged = raw ?? all.filter((it) => it !== undefined).slice(0, values);
+    this.#context.reader.leaveUnread("replies that promise nothing", logged);
   }
 
   /** A message that claims nothing is only evidence for a read, and a wire trace has no reads. */
@@ -153,9 +235,7 @@ export class Network {
   /** Compares a sent message with the spec's. */
   #compare(logged: Message, message: SpecMessage, host: Host, received: readonly Message[]): void {
     this.hasCompared = true;
-    needSame("the type of a message", logged.kind, message.type);
-    needSame("the sender of a message", logged.from, message.from);
-    needSame("the receiver of a message", logged.to, message.to);
+    this.#compareEnvelope(logged, message);
     // A wire trace logs no state. Only this check limits what a server remembers after a restart.
     const isRepeatedVote = message.type === "Vote" && message.isLogged;
     if (this.#header.format === "wire" && !isRepeatedVote)
@@ -164,30 +244,49 @@ export class Network {
         "the spec has sent this message before a restart",
       );
 
-    const isReply = message.type === "Vote" || message.type === "Ack";
     const hasTermOfRequest =
-      isReply && this.#requests.requireAnswer(logged, message, host, received);
+      isReply(logged) && this.#requests.requireAnswer(logged, message, host, received);
     // A higher term makes the receiver of a snapshot wait longer: see CommitIsNotAhead.
     const isOldSnapshot = message.type === "Commit" && (logged.term as number) < message.term;
     if (!hasTermOfRequest && !isOldSnapshot)
       needSame("the term of a message", logged.term, message.term);
     else if (logged.term !== message.term)
       this.#context.reader.leaveUnread("the term of a late message", logged.term);
+    if (logged.count !== undefined) this.#logsEntries = true;
+    else if (message.type === "Entries" && message.count > 0) this.#omitsEntries = true;
+    this.#compareClaim(logged, message);
+  }
 
+  #compareEnvelope(logged: Message, message: SpecMessage): void {
+    needSame("the type of a message", logged.kind, message.type);
+    needSame("the sender of a message", logged.from, message.from);
+    needSame("the receiver of a message", logged.to, message.to);
+  }
+
+  #compareClaim(logged: Message, message: SpecMessage): void {
     // A heartbeat that names no entry has the index 0.
     const index = logged.index ?? (message.type === "Entries" ? 0 : message.index);
     needSame("the index in a message", index, message.index);
     needSame("the term at that index", logged.indexTerm ?? message.indexTerm, message.indexTerm);
     if (message.type === "Commit") needSame("done", logged.isDone, message.count > 0);
+    if (message.type === "Commit") this.#compareVoters(logged, message);
     if (message.type !== "Entries") return;
     needSame("leaderCommit", logged.leaderCommit ?? message.leaderCommit, message.leaderCommit);
     this.#compareEntries(logged, message);
   }
 
+  #compareVoters({ configuration }: Message, { lastEntry, index }: SpecMessage): void {
+    if (configuration !== undefined && lastEntry !== undefined)
+      this.#context.entries.compareSnapshot(
+        configuration,
+        lastEntry,
+        index,
+        this.#header.votersChange,
+      );
+  }
+
   #compareEntries({ count, entries = [], to }: Message, message: SpecMessage): void {
     needSame("the number of entries", count ?? message.count, message.count);
-    if (count !== undefined) this.#logsEntries = true;
-    else if (message.count > 0) this.#omitsEntries = true;
     if (entries.length === 0) return;
     const own = itemsOf(message.entries);
     const isToWitness = this.#header.witnesses.includes(to);
@@ -220,13 +319,5 @@ export class Network {
   }
 }
 
-/** All logged fields of a message except its entries. Those are compared with the spec's. */
-function keyOf(it: Message): string {
-  const { isPositive, index = "", indexTerm = "", leaderCommit = "", count = "", isDone } = it;
-  const { commit = "", rest = "" } = it;
-  // The length marks where an id ends, whatever characters it has.
-  const name = it.id === undefined ? undefined : nameOf(it.id);
-  const id = name === undefined ? "" : `${name.length}:${name}`;
-  const claim = `${isPositive ?? ""} ${index} ${indexTerm} ${leaderCommit} ${count} ${isDone ?? ""}`;
-  return `${it.kind} ${it.from} ${it.to} ${it.term} ${claim} ${commit} ${id} ${rest}`;
-}
+export const isReply = ({ kind }: Message) =>
+  kind === "Vote" || kind === "Ack" || kind === "NegativeReply";

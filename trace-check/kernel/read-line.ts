@@ -1,10 +1,11 @@
 /** Reads a line of a wire trace or of a handler trace. */
-import { groupOf, type Section } from "./files.ts";
-import { countValues, type Fields, flag, isObject, list, nameOf, natural } from "./json.ts";
+
+import { ROLES } from "./canonical.ts";
+import type { Section } from "./header.ts";
+import { countValues, type Fields, flag, isObject, list, NONE, nameOf, natural } from "./json.ts";
 import { type Entry, readEntry } from "./read-entry.ts";
-import { type Message, readMessage } from "./read-message.ts";
+import { type Message, type MessagePlace, readMessage } from "./read-message.ts";
 import { indexOfApplied, type Reader } from "./reader.ts";
-import type { Translator } from "./translator.ts";
 import { need, reject } from "./verdict.ts";
 
 /** The log of a server: its entries from an index on. Nothing before that index has changed. */
@@ -24,6 +25,8 @@ export interface State {
   readonly lastLogTerm?: number | undefined;
   readonly commitIndex?: number | undefined;
   readonly lastApplied?: number | undefined;
+  /** Of the state machine, after `lastApplied`. */
+  readonly stateDigest?: unknown;
   readonly snapshotIndex?: number | undefined;
   readonly snapshotTerm?: number | undefined;
   readonly votesGranted?: readonly number[] | undefined;
@@ -34,6 +37,8 @@ export interface State {
 export interface Applied {
   readonly index: number | undefined;
   readonly value: unknown;
+  /** Of the state machine, after this index. */
+  readonly stateDigest?: unknown;
 }
 
 /** A client's request. */
@@ -64,39 +69,48 @@ export interface Line {
   readonly answered: readonly Answered[];
 }
 
-export function readLine(
-  value: Fields,
-  section: Section,
-  isWire: boolean,
-  reader: Reader,
-  translator?: Translator,
-): Line {
+export const NO_STATE: State = {};
+
+export function readLine(value: Fields, section: Section, isWire: boolean, reader: Reader): Line {
   const own = reader.fields("line", value);
-  const { header, group } = section;
-  need(groupOf(own.group ?? header.group) === group, "the kernel reads a group only from `group`");
-  if (isWire && countValues([own.state ?? [], own.asked ?? [], own.answered ?? []]) > 0)
+  const { header } = section;
+  const { state = null, asked, answered } = own;
+  if (
+    isWire &&
+    (state ?? asked ?? answered) !== undefined &&
+    countValues([state ?? [], asked ?? [], answered ?? []]) > 0
+  )
     reject("a wire trace has no states and no clients");
   const server = reader.server(own.server ?? header.server);
-  const messages = (end: "from" | "to", all: unknown) =>
-    oneOrMany(all).map(
-      (it) =>
-        translator?.read(it, { server, end, isWire }, header) ??
-        readMessage(it, { server, end, isWire }, reader),
-    );
   return {
     server,
     seq: reader.term(own.seq, "seq"),
     isInitial: flag(own.initial, "initial") === true,
     isRestart: flag(own.restarted, "restarted") === true,
-    received: messages("to", own.received),
-    sent: messages("from", own.sent),
-    state: readState(reader.fields("state", own.state ?? {}), reader),
+    received: readMessages(own.received, { server, end: "to", isWire }, reader),
+    sent: readMessages(own.sent, { server, end: "from", isWire }, reader),
+    state: state === null ? NO_STATE : readState(reader.fields("state", state), reader),
     applied: (own.applied ?? null) === null ? undefined : readApplied(own.applied, isWire, reader),
-    asked: list(own.asked, "asked").map((it) => readAsked(reader.fields("asked", it), reader)),
-    answered: list(own.answered, "answered").map((it) =>
-      readAnswered(reader.fields("answered", it), reader),
-    ),
+    asked: readEach(asked, "asked", readAsked, reader),
+    answered: readEach(answered, "answered", readAnswered, reader),
   };
+}
+
+function readMessages(all: unknown, place: MessagePlace, reader: Reader): readonly Message[] {
+  if (all === undefined) return NONE;
+  if (isObject(all)) return [readMessage(all, place, reader)];
+  return oneOrMany(all).map((it) => readMessage(it, place, reader));
+}
+
+function readEach<Item>(
+  all: unknown,
+  place: "asked" | "answered",
+  read: (own: Fields, reader: Reader) => Item,
+  reader: Reader,
+): readonly Item[] {
+  return all === undefined
+    ? NONE
+    : list(all, place).map((it) => read(reader.fields(place, it), reader));
 }
 
 function oneOrMany(value: unknown): readonly unknown[] {
@@ -114,12 +128,13 @@ function readState(own: Fields, reader: Reader): State {
     role:
       role === null
         ? undefined
-        : (reader.ownName("role", nameOf(role), role) ?? reject(`${nameOf(role)} is not a role`)),
+        : (ROLES.find((it) => it === role) ?? reject(`${nameOf(role)} is not a role`)),
     log: own.log === undefined ? undefined : readLog(own.log, snapshotIndex ?? 0, reader),
     lastLogIndex: reader.position(own.lastLogIndex, "lastLogIndex"),
     lastLogTerm: reader.term(own.lastLogTerm, "lastLogTerm"),
     commitIndex: reader.progress(own.commitIndex, "commitIndex"),
     lastApplied: reader.progress(own.lastApplied, "lastApplied"),
+    stateDigest: own.stateDigest ?? undefined,
     snapshotIndex,
     snapshotTerm: reader.term(own.snapshotTerm, "snapshotTerm"),
     votesGranted: votesGranted === null ? undefined : readVotes(votesGranted, reader),
@@ -167,13 +182,13 @@ function readLog(value: unknown, snapshotIndex: number, reader: Reader): Log {
 function readApplied(all: unknown, isWire: boolean, reader: Reader): readonly Applied[] {
   if (!isWire) return list(all, "applied").map((value) => ({ index: undefined, value }));
   return oneOrMany(all).map((each) => {
-    const { index, command } = reader.fields("applied", each);
-    need(
-      command !== undefined || Object.keys(each as Fields).length === 1,
-      "an applied entry has fields, and no command",
-    );
+    const { index, command, stateDigest } = reader.fields("applied", each);
     const number = reader.position(index, "index") ?? reject("no index is applied");
-    return { index: indexOfApplied(number, reader.numbering.uncounted), value: command };
+    return {
+      index: indexOfApplied(number, reader.numbering.uncounted),
+      value: command,
+      stateDigest: stateDigest ?? undefined,
+    };
   });
 }
 

@@ -1,22 +1,24 @@
 /** Reads a logged message: what it claims, and which of its fields carry that claim. */
-import { canonical, type Fields, flag, list, nameOf } from "./json.ts";
-import { type Entry, readEntry } from "./read-entry.ts";
+import { canonical, type Fields, flag, isObject, list, nameOf } from "./json.ts";
+import { type Entry, readEntry, readVoters, type Voters } from "./read-entry.ts";
 import type { Reader } from "./reader.ts";
-import { need } from "./verdict.ts";
+import { need, reject } from "./verdict.ts";
 
 /**
  * The type of the spec's message: see SpecMessage. The last three claim nothing, so the spec has no
  * message for them.
  */
-export type Kind =
-  | "Ask"
-  | "Vote"
-  | "Entries"
-  | "Ack"
-  | "Commit"
-  | "NegativeReply"
-  | "PreVote"
-  | "Other";
+export const KINDS = [
+  "Ask",
+  "Vote",
+  "Entries",
+  "Ack",
+  "Commit",
+  "NegativeReply",
+  "PreVote",
+  "Other",
+] as const;
+export type Kind = (typeof KINDS)[number];
 
 /** A number is undefined if the line leaves it out. */
 export interface Message {
@@ -36,12 +38,16 @@ export interface Message {
   readonly entries?: readonly Entry[] | undefined;
   /** False in a part of a snapshot that is not the last. */
   readonly isDone?: boolean | undefined;
+  /** The voters that a snapshot has. */
+  readonly configuration?: Voters | undefined;
   /** A committed entry that any message may name. */
   readonly commit?: readonly [index: number, term: number] | undefined;
-  /** The fields that the kernel does not know, as text. A copy of the message has the same. */
+  /** The other fields of a message that claims nothing, as text. A copy has the same. */
   readonly rest?: string | undefined;
-  /** The message as the line has it. */
-  readonly raw: unknown;
+  /** How many of its fields are read. */
+  readonly values?: number | undefined;
+  /** In a trace of etcd's raft: the message as the line has it. */
+  readonly raw?: unknown;
 }
 
 /** The names of the fields that a type of message has. */
@@ -82,6 +88,7 @@ const MEANINGS: Readonly<Record<string, Meaning>> = {
     { index: "lastIncludedIndex", indexTerm: "lastIncludedTerm" },
     "term",
     "done",
+    "configuration",
   ),
   InstallSnapshotResponse: ACK,
 };
@@ -92,11 +99,6 @@ const OTHER = meaning("Other", {});
 /** Whether the spec has no message for this kind. */
 export function claimsNothing(kind: Kind): boolean {
   return kind === "NegativeReply" || kind === "PreVote" || kind === "Other";
-}
-
-/** Whether a message of this type has such a field. */
-export function readsField(type: string, field = ""): boolean {
-  return MEANINGS[type]?.fields.has(field) === true;
 }
 
 /** Where a message is logged. */
@@ -114,15 +116,13 @@ export function readMessage(
   { server, end, isWire }: MessagePlace,
   reader: Reader,
 ): Message {
-  const [own, others] = reader.split("message", logged);
-  const { kind, flagField, index, indexTerm, fields } = meaningOf(
-    own,
-    logged as Fields,
-    isWire,
-    reader,
-  );
-  let rest = others;
-  for (const key in own) if (!fields.has(key)) rest = { ...rest, [key]: own[key] };
+  const own = reader.fields("message", logged);
+  const { kind, flagField, index, indexTerm, fields } = meaningOf(own, isWire);
+  let rest: Fields | undefined;
+  let values = 0;
+  for (const key in own)
+    if (fields.has(key)) values++;
+    else rest = { ...rest, [key]: own[key] };
 
   const isClaim = !claimsNothing(kind);
   const serverAt = (at: "from" | "to") => {
@@ -134,11 +134,14 @@ export function readMessage(
   const entries = hasEntries
     ? list(own.entries, "entries").map((it) => readEntry(it, reader))
     : undefined;
+  // The kernel compares no such term with the spec's. It helps the search.
+  const clue = isWire && typeof own.term === "number" ? own.term : undefined;
+  const commit = commitOf(own, reader);
   const message: Message = {
     kind,
     from: serverAt("from"),
     to: serverAt("to"),
-    term: fields.has("term") ? reader.term(own.term, "term") : undefined,
+    term: fields.has("term") ? reader.term(own.term, "term") : clue,
     id: own.id ?? undefined,
     isPositive: flagField === undefined ? undefined : flag(own[flagField], flagField),
     // A missing matchIndex is never 0: the request then determines what the reply acknowledges.
@@ -153,38 +156,32 @@ export function readMessage(
     count: entries?.length,
     entries,
     isDone: kind === "Commit" ? (flag(own.done, "done") ?? true) : undefined,
-    commit: commitOf(own, reader),
-    rest: rest && canonical(rest),
-    raw: logged,
+    configuration: kind === "Commit" ? readSnapshotVoters(own.configuration, reader) : undefined,
+    commit,
+    rest: isClaim || (isWire && commit === undefined) ? undefined : rest && canonical(rest),
+    values,
   };
   if (isClaim) {
-    need(message[end] === server, `the message names another server in ${end}`);
+    if (message[end] !== server) reject(`the message names another server in ${end}`);
     need(message.term !== undefined, "a message has no term");
     for (const key in rest) reader.leaveUnread(`the field ${key} of the message`, rest[key]);
-    if (message.commit === undefined)
+    if (commit === undefined && (own.commit !== undefined || own.commitTerm !== undefined))
       reader.leaveUnread("a commit that names no entry", [own.commit, own.commitTerm]);
   } else {
     const what = { NegativeReply: "rejections", PreVote: "pre-votes" }[kind as string];
-    const { commit, commitTerm, ...unnamed } = own;
-    const unread = message.commit === undefined ? logged : [unnamed, others];
-    reader.leaveUnread(what ?? `messages of the type ${nameOf(own.type)}`, unread);
+    const { name = own.type, ...all } = own;
+    const unread =
+      commit === undefined ? all : { ...all, commit: undefined, commitTerm: undefined };
+    reader.leaveUnread(what ?? `messages of the type ${nameOf(name)}`, unread);
   }
   return message;
 }
 
-/** The format's type of a message. Undefined if it has none. */
-export function typeOf(own: Fields, logged: Fields, reader: Reader): string | undefined {
-  // Some programs give a request and its reply one name, or none. So the name includes the fields.
-  const isOwn = typeof own.type === "string" && Object.hasOwn(MEANINGS, own.type);
-  const name = () => `${nameOf(own.type)} {${Object.keys(logged).sort()}}`;
-  return isOwn ? (own.type as string) : reader.ownName("type", name(), logged);
-}
-
-function meaningOf(own: Fields, logged: Fields, isWire: boolean, reader: Reader): Meaning {
-  const type = typeOf(own, logged, reader);
-  if (type === undefined) return OTHER;
+function meaningOf(own: Fields, isWire: boolean): Meaning {
+  const { type } = own;
+  if (type === "Other") return OTHER;
   if (type === "PreVote") return PRE_VOTE;
-  const found = MEANINGS[type] as Meaning;
+  const found = MEANINGS[type as string] as Meaning;
   if (found.fields.has("preVote") && flag(own.preVote, "preVote") === true) return PRE_VOTE;
   if (found.flagField === undefined) return found;
   // The paper's reply to a snapshot has no field `success`.
@@ -192,6 +189,15 @@ function meaningOf(own: Fields, logged: Fields, isWire: boolean, reader: Reader)
   return (flag(own[found.flagField], found.flagField) ?? ifMissing) === false
     ? NEGATIVE_REPLY
     : found;
+}
+
+function readSnapshotVoters(value: unknown, reader: Reader): Voters | undefined {
+  if (isObject(value) && Array.isArray(value.voters) && !value.voters.some(isObject)) {
+    reader.leaveUnread("other fields of a configuration", reader.split("configuration", value)[1]);
+    return readVoters(value, reader);
+  }
+  reader.leaveUnread("a configuration without a list of voters", value);
+  return undefined;
 }
 
 function commitOf({ commit, commitTerm }: Fields, reader: Reader): Message["commit"] {

@@ -1,23 +1,23 @@
 /** Replays the moves of a certificate in the spec, and compares each line with the result. */
+
 import { ACTIONS, type Sort } from "./actions.ts";
-import type { Certificate, Matches, Move } from "./certificate.ts";
+import type { Matches, MessageName, Move, Start } from "./certificate.ts";
 import { Clients } from "./clients.ts";
 import { configurationOf, Entries, votersOf } from "./entries.ts";
 import { EtcdLines } from "./etcd.ts";
-import { type Header, readHeader } from "./header.ts";
+import type { Header } from "./header.ts";
 import { Host } from "./host.ts";
-import { flag, list, natural } from "./json.ts";
+import { type Fields, flag, list, NONE, natural } from "./json.ts";
 import type { Lines } from "./lines.ts";
 import { StateMachine } from "./machine.ts";
-import { Network } from "./network.ts";
-import { type Line, readLine } from "./read-line.ts";
-import { claimsNothing } from "./read-message.ts";
-import { Reader } from "./reader.ts";
+import { type Copies, isReply, Network } from "./network.ts";
+import type { Line } from "./read-line.ts";
+import { claimsNothing, type Message } from "./read-message.ts";
 import { Reads } from "./reads.ts";
 import { type Observer, Spec, setOf, type Value } from "./spec.ts";
 import { entriesIn, startOf } from "./start.ts";
 import { type Context, compareState, leaveUnreadIfLower, noteSnapshot } from "./state.ts";
-import { Translator } from "./translator.ts";
+import { SUBJECTS } from "./subjects.ts";
 import { type Certified, need, reject } from "./verdict.ts";
 
 /** A server, with its state machine and the entries that it has appended since its last line. */
@@ -32,24 +32,26 @@ export class Replay {
   readonly #header: Header;
   readonly #context: Context;
   readonly #servers: readonly Server[];
-  readonly #network: Network;
+  readonly network: Network;
   readonly #reads: Reads;
   readonly #clients: Clients;
   readonly #etcd: EtcdLines | undefined;
-  readonly #translator: Translator | undefined;
   /** How many entries of `numbering.uncounted` have been checked to be empty. */
   #uncounted = 0;
   /** False until a handler trace has its initial states. Earlier steps lead to those states. */
   #hasBegun: boolean;
   /** The line that has begun, and has not ended. */
   #open: Line | undefined;
+  /** What that line has received, if no line has sent it alike. A move `receive` must follow. */
+  #unmatched: Message | undefined;
   #hasComparedState = false;
+  readonly #unseen = new Map(Object.entries(SUBJECTS));
 
-  constructor(lines: Lines, certificate: Certificate, observer?: Observer) {
-    const reader = new Reader(certificate.names, certificate.numbering);
-    const header = readHeader(lines.execution, certificate, reader);
+  constructor(lines: Lines, first: Start, observer?: Observer) {
+    const { reader, header } = lines;
+    reader.addsServers = false;
     const entries = new Entries(reader);
-    const start = startOf(certificate.start, header, () => entries.newCommand());
+    const start = startOf(first, header, () => entries.newCommand());
     const spec = new Spec(header, start, observer);
     this.#lines = lines;
     this.#header = header;
@@ -59,36 +61,37 @@ export class Replay {
       machine: new StateMachine(server, spec, entries),
       appended: [],
     }));
-    this.#network = new Network(header, this.#context);
+    this.network = new Network(header, this.#context);
     this.#reads = new Reads(this.#context);
     this.#clients = new Clients(this.#reads, this.#context, lines.isOneFile);
     this.#etcd = header.format === "etcd" ? new EtcdLines(this.#context) : undefined;
     this.#hasBegun = header.format === "wire";
-    const { translations = [] } = certificate;
-    if (this.#hasBegun) this.#translator = new Translator(translations, reader);
-    entries.committedAtStart = entriesIn(certificate.start.committed);
+    entries.committedAtStart = entriesIn(first.committed);
     if (this.#hasBegun)
       for (const { host, machine } of this.#servers) machine.beginWith(spec.lastIndex(host.server));
   }
 
   move(move: Move): void {
-    const [name, first] = move;
-    if (name === "begin") this.#begin(first);
+    const name = move[0];
+    const first = move[1];
+    if (name === "begin") this.#begin(() => this.#read(first));
+    else if (name === "lost") this.#begin(() => this.#readLost(first, move[2], move[3]));
+    else if (name === "receive") this.#receiveFrom(first);
     else if (name === "end") this.#end((first ?? {}) as Matches);
     else if (name === "initial") this.#takeInitialStates(list(first, "the initial lines"));
     else if (name === "skip") this.#skip(first);
     else if (name === "TakeStatus" || name === "BeginRead")
       this.#reads.takeStatus(name, this.#server(first).host.server, natural(move[2], "an index"));
-    else this.#step(name, this.#server(first), move.slice(2));
+    else this.#step(name, this.#server(first), move);
   }
 
   /** The only way to a certified verdict. */
   finish(): Certified {
     const { reader, entries } = this.#context;
     need(this.#open === undefined, "the certificate ends inside a line");
-    this.#lines.finish(reader);
+    this.#lines.finish();
     need(
-      this.#hasComparedState || this.#network.hasCompared,
+      this.#hasComparedState || this.network.hasCompared,
       "the trace logs no state and no message of Raft",
     );
     // In one file, the order of the lines determines what a client could know at its request.
@@ -103,18 +106,21 @@ export class Replay {
     );
     const silent = [...reader.servers].filter(([, it]) => this.#server(it).host.lastLine < 0);
     for (const [name] of silent) reader.leaveUnread("servers without lines", name);
+    // If a program lists commands late, its trace may end before the last list.
+    if (!this.#servers.some(({ machine }) => machine.listsLate))
+      for (const { machine } of this.#servers) machine.requireListed();
     reader.finish();
     entries.finish();
-    this.#network.finish();
+    this.network.finish();
     this.#clients.finish();
     this.#etcd?.finish();
-    this.#translator?.finish();
     return {
       isCertified: true,
-      steps: this.#network.steps,
+      steps: this.network.steps,
       values: this.#lines.values,
       unread: [...reader.unread].map(([kind, count]) => ({ kind, count })),
-      readAs: reader.readAs,
+      readAs: reader.mapping.readAs,
+      unseen: [...this.#unseen.keys()],
       hiddenEntries: entries.contents.filter(({ firstLogged }) => firstLogged === undefined).length,
     };
   }
@@ -125,7 +131,7 @@ export class Replay {
   }
 
   /** Takes a step of SafeRaft. */
-  #step(name: string, { host, appended }: Server, given: readonly unknown[]): void {
+  #step(name: string, { host, appended }: Server, move: Move): void {
     const { spec, entries } = this.#context;
     const { server } = host;
     const { sorts, sends, only } = ACTIONS.get(name) ?? reject(`${name} is not an allowed action`);
@@ -133,17 +139,18 @@ export class Replay {
     if (only === "recovering" && !host.isRecovering) reject(`${name} needs a restart`);
     if (only === "lineHasLog" && (own?.state.log ?? own?.state.lastLogIndex) === undefined)
       reject(`${name} needs a line that has the log`);
-    let count = 0;
+    // The arguments follow the action and the server.
+    let count = 2;
     const args = sorts.map((sort) =>
       sort === "command"
         ? entries.newCommand(name === "ChangeConfiguration")
-        : this.#argument(sort, given[count++], server, own),
+        : this.#argument(sort, move[count++], server, own),
     );
-    if (count !== given.length) reject(`${name} has too many arguments`);
+    if (count !== move.length) reject(`${name} has too many arguments`);
 
-    if (name === "InstallSnapshot") noteSnapshot(this.#network.sentBy(given[0]), host, spec);
+    if (name === "InstallSnapshot") noteSnapshot(this.network.sentBy(move[2]), host, spec);
     const sent = spec.take(name, server, ...args);
-    this.#network.addStep(host, sends && sent);
+    this.network.addStep(host, sends && sent);
     if (name === "Drop" && host.unchangedUpTo < Number.POSITIVE_INFINITY)
       host.unchangedUpTo = Math.min(host.unchangedUpTo, spec.lastIndex(server));
     if (sorts[0] !== "command") return;
@@ -151,8 +158,10 @@ export class Replay {
     const entry = spec.entry(server, index);
     if (this.#header.format === "handlers") appended.push([index, entry]);
     const { voters, newVoters } = votersOf(configurationOf(entry));
-    if (this.#etcd?.logsChangeTo(server, newVoters.length > 0 ? newVoters : voters))
+    if (this.#etcd?.logsChangeTo(server, newVoters.length > 0 ? newVoters : voters)) {
       entries.contentOf(entry).isUnloggedChange = false;
+      if (name === "ChangeConfiguration") this.#unseen.delete("members");
+    }
   }
 
   /** @param own the line that has begun, if it is this server's */
@@ -162,23 +171,24 @@ export class Replay {
     if (sort === "server") return this.#server(given).host.server;
     if (sort === "servers")
       return setOf(list(given, "an argument").map((it) => this.#server(it).host.server));
-    const message = this.#network.sentBy(given);
+    const message = this.network.sentBy(given);
     // A process can be killed after it has handled a message, and before it has logged the call.
     const mayBeUnlogged =
       own?.isRestart === true && this.#header.format !== "wire" && message.isLogged;
     const isAvailable =
       message.isReceived || message.from === server || mayBeUnlogged || !this.#hasBegun;
-    need(isAvailable, "a step uses a message that its server has not received");
+    need(
+      isAvailable,
+      this.#unmatched
+        ? "no earlier line sends this message"
+        : "a step uses a message that its server has not received",
+    );
     return message.value;
   }
 
   /** Reads a line, which must be the next one of its server. */
   #read(position: unknown): Line {
-    const { value, section } = this.#lines.take(position);
-    const isWire = this.#header.format === "wire";
-    const line =
-      this.#etcd?.read(value, position as number) ??
-      readLine(value, section, isWire, this.#context.reader, this.#translator);
+    const line = this.#etcd?.read(...this.#takeEvent(position)) ?? this.#lines.take(position);
     const { host } = this.#server(line.server);
     this.#lines.requireNext(host);
     // The numbers may begin at 0 or at 1, and again after a restart.
@@ -186,6 +196,8 @@ export class Replay {
     const isNext = line.seq === undefined || host.seq === undefined || line.seq === host.seq + 1;
     need(isNext || beginsAgain, "seq shows that a line is lost");
     host.seq = line.seq;
+    for (const [name, isIn] of this.#unseen)
+      if (isIn(line, this.#header.format === "wire")) this.#unseen.delete(name);
     return line;
   }
 
@@ -220,6 +232,7 @@ export class Replay {
         state.lastApplied,
       );
       spec.claim("ClaimCommit", server, lastApplied);
+      this.#compareDigest(state.stateDigest, lastApplied, host);
       loggedAsCommitted = Math.max(loggedAsCommitted, commitIndex, lastApplied, snapshotIndex);
     }
     need(
@@ -238,19 +251,24 @@ export class Replay {
     }
   }
 
+  #takeEvent(position: unknown): readonly [event: Fields, line: number] {
+    const [, { value, line }] = this.#lines.takeParsed(position);
+    return [value as Fields, line];
+  }
+
   #skip(position: unknown): void {
     need(this.#etcd !== undefined && this.#open === undefined, "the certificate skips a line");
-    const server = this.#etcd.skip(this.#lines.take(position).value, position as number);
+    const server = this.#etcd.skip(...this.#takeEvent(position));
     if (server !== undefined) this.#lines.requireNext(this.#server(server).host);
   }
 
   /** A line begins: its server restarts, and receives its messages and the requests of clients. */
-  #begin(position: unknown): void {
+  #begin(read: () => Line): void {
     need(
       this.#hasBegun && this.#open === undefined,
       "a line begins before the start, or inside another line",
     );
-    const line = this.#read(position);
+    const line = read();
     need(!line.isInitial, "an initial state comes after the start");
     this.#lines.noteOrder();
     this.#open = line;
@@ -260,36 +278,90 @@ export class Replay {
       host.incarnation++;
       host.isRecovering = true;
       machine.restart();
-      this.#network.restart(host);
+      this.network.restart(host);
     }
     for (const logged of line.received) {
-      const copies = this.#network.receive(logged, host);
-      if (copies === undefined) continue;
-      this.#reads.hear(line.server, copies.clock);
-      const { message } = copies;
-      const isSnapshot = message?.type === "Commit" && message.count > 0;
-      if (isSnapshot && logged.from !== line.server) machine.receiveSnapshot(message.index);
+      const copies = this.network.findCopies(logged, host);
+      if (copies !== null) this.#receive(logged, copies, line.server);
+      else if (
+        this.#header.format === "handlers" &&
+        line.received.length === 1 &&
+        logged.to === line.server
+      )
+        this.#unmatched = logged;
+      else reject("no earlier line sends this message");
     }
     for (const asked of line.asked) this.#clients.ask(line.server, asked);
   }
 
+  #receive(logged: Message, copies: Copies | undefined, server: number): void {
+    const { host, machine } = this.#server(server);
+    this.network.receive(logged, copies, host);
+    if (copies === undefined) return;
+    this.#reads.hear(server, copies.clock);
+    const { message } = copies;
+    const isSnapshot = message?.type === "Commit" && message.count > 0;
+    if (isSnapshot && logged.from !== server) machine.receiveSnapshot(message.index);
+  }
+
+  #receiveFrom(step: unknown): void {
+    const logged = this.#unmatched;
+    if (logged === undefined) return;
+    this.#unmatched = undefined;
+    const message = this.network.sentBy(step);
+    this.#receive(
+      logged,
+      this.network.matchStep(logged, message, this.#server(message.from).host),
+      logged.to,
+    );
+  }
+
+  /** Builds a lost line from the messages of other lines. No line of its server can follow it. */
+  #readLost(number: unknown, receipts: unknown, send: unknown): Line {
+    const { packed } = this.#lines;
+    const { host } = this.#server(number);
+    const find = (name: unknown, field: "sent" | "received") => {
+      const [position, offset] = name as MessageName;
+      const message = packed.has(position) ? packed.read(position)[field].at(offset) : undefined;
+      return message ?? reject("the certificate names a message that the trace lacks");
+    };
+    const received = list(receipts, "the receipts").map((it) => find(it, "sent"));
+    const sent = find(send, "received");
+    const isAsked =
+      received.some(({ from }) => from === sent.to) || (host.unanswered[sent.to] ?? 0) > 0;
+    need(
+      host.lastLine > 0 && sent.from === host.server && (isAsked || !isReply(sent)),
+      "no earlier line sends this message",
+    );
+    host.lastLine = Number.POSITIVE_INFINITY;
+    this.#context.reader.leaveUnread("sends after the last line of their server", sent.from);
+    const empty = { isInitial: false, isRestart: false, state: {}, asked: [], answered: [] };
+    return { ...empty, server: host.server, received, sent: [sent] };
+  }
+
   /** The line ends. Every value that it logs must agree with the spec's current state. */
-  #end({ sent = [], commits = [], applied = [], reads = [] }: Matches): void {
+  #end({ sent = NONE, commits = NONE, applied = NONE, reads = NONE }: Matches): void {
     const line = this.#open ?? reject("no line has begun");
     const { host, machine, appended } = this.#server(line.server);
     const { state } = line;
     this.#open = undefined;
+    need(this.#unmatched === undefined, "no earlier line sends this message");
     let claims = 0;
     for (const logged of line.sent) {
       const step = claimsNothing(logged.kind) ? 0 : sent[claims++];
-      this.#network.send(logged, step, commits, host, line.received);
+      this.network.send(logged, step, commits, host, line.received);
+    }
+    if (this.#header.format === "wire") {
+      host.isRecovering = false;
+      this.#apply(line, applied, host, machine);
+      return;
     }
     compareState(state, host, this.#context);
     this.#etcd?.compareVoters(line, this.#header.voters);
     this.#hasComparedState ||=
       (state.role ?? state.log ?? state.votedFor ?? state.commitIndex) !== undefined;
     const hasTermAndVote = state.currentTerm !== undefined && state.votedFor !== undefined;
-    if (hasTermAndVote || this.#header.format === "wire") host.isRecovering = false;
+    if (hasTermAndVote) host.isRecovering = false;
 
     for (const [index, entry] of appended.splice(0))
       this.#clients.append(line.server, index, entry, line.asked);
@@ -298,11 +370,22 @@ export class Replay {
     const nextRead = () =>
       reads[served++] ??
       reject("the certificate has no evidence for this read, and a lease is not evidence");
-    const appliedUpTo = host.isWitness ? 0 : (state.lastApplied ?? machine.limit);
+    const claimed = machine.isBehind ? undefined : state.lastApplied;
+    const appliedUpTo = host.isWitness ? 0 : (claimed ?? machine.limit);
     for (const answered of line.answered) {
       const servedBefore = served;
       this.#clients.answer(line.server, answered, appliedUpTo, nextRead);
       if (served > servedBefore) machine.serve(answered.index as number);
+    }
+  }
+
+  #compareDigest(digest: unknown, index: number | undefined, { server, isWitness }: Host): void {
+    if (digest === undefined) return;
+    const { spec, reader, entries } = this.#context;
+    if (!index || isWitness) reader.leaveUnread("digests without an applied entry", digest);
+    else {
+      spec.claim("ClaimCommit", server, index);
+      entries.compareDigest(digest, spec.entry(server, index), index);
     }
   }
 
@@ -318,7 +401,7 @@ export class Replay {
 
   /** @param indexes the certificate's indexes for the applied values, if the line has none */
   #apply(
-    { applied, state: { lastApplied } }: Line,
+    { applied, state: { lastApplied, stateDigest } }: Line,
     indexes: readonly number[],
     host: Host,
     machine: StateMachine,
@@ -327,11 +410,21 @@ export class Replay {
     if (host.isWitness) reader.leaveUnread("the entries of witnesses", applied);
     else if (applied !== undefined) {
       machine.noteAppliedList();
-      for (const [position, { index = indexes[position], value }] of applied.entries()) {
-        machine.apply(natural(index, "the index of an applied value"), value);
-        this.#requireEmptyBefore(index as number, host.server);
+      const values: unknown[] = [];
+      for (const [position, each] of applied.entries()) {
+        const index = natural(each.index ?? indexes[position], "the index of an applied value");
+        // A digest alone only describes a state. It applies nothing.
+        if (each.value !== undefined || each.stateDigest === undefined) values.push(each.value);
+        const isInBatch =
+          each.index === undefined &&
+          position + 1 < applied.length &&
+          indexes[position + 1] === index;
+        if (!isInBatch && values.length > 0) machine.apply(index, values.splice(0));
+        this.#compareDigest(each.stateDigest, index, host);
+        this.#requireEmptyBefore(index, host.server);
       }
     }
+    this.#compareDigest(stateDigest, lastApplied, host);
     if (lastApplied === undefined) return;
     machine.reach(lastApplied);
     leaveUnreadIfLower("lastApplied", lastApplied, spec.of("commitIndex", host.server), reader);

@@ -17,12 +17,18 @@ export interface SpecMessage {
   readonly leaderCommit: number;
   readonly entries: Value | undefined;
   readonly count: number;
+  /** For a snapshot or a part of one: the entry at `index`. */
+  lastEntry: Value | undefined;
   /** The step that sent it, and how often its sender had restarted by then. */
   readonly step: number;
   readonly incarnation: number;
   /** Whether a line has logged it as sent, and whether one has logged it as received. */
   isLogged: boolean;
   isReceived: boolean;
+  /** The id with which it was sent. Undefined if it has none, or was logged more than once. */
+  id: unknown;
+  /** Its sender's vector clock when it was first logged. */
+  clock: Value | undefined;
 }
 
 const typeOf = fieldOf<SpecMessage["type"]>("type");
@@ -55,9 +61,12 @@ export function specMessage(value: Value, step: number, incarnation: number): Sp
     leaderCommit: type === "Entries" ? leaderCommitOf(value) : 0,
     entries,
     count: entries === undefined ? 0 : lengthOf(entries),
+    lastEntry: undefined,
     step,
     incarnation,
     isLogged: false,
     isReceived: false,
+    id: undefined,
+    clock: undefined,
   };
 }

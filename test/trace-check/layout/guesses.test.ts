@@ -95,7 +95,7 @@ function appliedFirst(applied: readonly string[], state: object) {
 // biome-ignore format: one run a line
 const CASES: readonly (readonly [name: string, lines: () => readonly object[], outcome: string])[] = [
   ["the entry of an earlier, equal request", () => unanswered("incr").answer("n1", "c", 2).lines, "uncertified 1+0"],
-  ["the same with a serial number", () => unanswered(NUMBERED).answer("n1", "c", 2).lines, "uncertified"],
+  ["the same with a serial number", () => unanswered(NUMBERED).answer("n1", "c", 2).lines, "certified"],
   ["an entry of its own behind an equal one", () => runs(unanswered("incr"), "incr").answer("n1", "c", 3).lines, "certified"],
   ["a part of another client's list", () => runs(asked("x").call("n1", asks("w", ["del", "x"])), ["del", "x"]).answer("n1", "c", 2).lines, "uncertified 1+0"],
   ["a part of a list that nobody asked for", () => runs(asked("x"), ["del", "x"]).answer("n1", "c", 2).lines, "uncertified 1+0"],
@@ -130,7 +130,7 @@ const CASES: readonly (readonly [name: string, lines: () => readonly object[], o
   ["a read that goes back by an entry without content", () => withEntry(readAt(runs(written({ reads: "lease" }), "E").read("n1", "q").answer("n1", "q", 2), 1), { index: 2 }), "uncertified 1+0"],
   ["a skipped entry of zeros", () => skipped({ op: 0, key: 0, value: null }), "uncertified 0+1"],
   ["an applied value that is one field of its entry", () => withEntry(runs(written(), "E").call("n1", { applied: ["c1", "add"] }).lines, { op: "add", amount: 5 }), "certified"],
-  ["a skipped empty entry", () => skipped({ type: "EntryNormal", data: null }), "uncertified"],
+  ["a skipped empty entry", () => skipped({ type: "EntryNormal", data: null }), "certified"],
   ["a skipped empty value of a client", () => runs(acknowledged(""), "b").call("n1", { applied: ["c1", "b"] }).lines, "uncertified 0+1"],
   ["a read before the line that shows it as applied", () => [...readAt(written(), 1), { server: "n1", state: { lastApplied: 1 } }], "uncertified 1+0"],
   ["a read behind the line that shows it as applied", () => readAt(written().call("n1", { applied: ["c1"] }), 1), "certified"],

@@ -2,6 +2,7 @@
  * TLC evaluates spec/Wire.tla on the twins, and nightly on damaged copies. The checker must find
  * the same rules false.
  */
+
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -10,6 +11,7 @@ import { specFile } from "../../../src/tla/setup/spec-folders.ts";
 import { SHORT_SEARCH_FLAGS } from "../../../src/tla/setup/tlc-pool.ts";
 import { TraceFormatError } from "../../../src/trace/error.ts";
 import { locateTlcInstallation, sectionsOf } from "../../../trace-check/index.ts";
+import { mapSections } from "../../../trace-check/read/mapping/canonical.ts";
 import { WireReader } from "../../../trace-check/read/wire/read.ts";
 import { WireChecker } from "../../../trace-check/violations/wire/checker.ts";
 import { WIRE_RULES } from "../../../trace-check/violations/wire/rules.ts";
@@ -48,7 +50,13 @@ const isContent = (field: string) => !["type", "term", "from", "to"].includes(fi
 function eventOf({ server, sent, received, applied }: Line): Line {
   const message = sent ?? received;
   if (applied)
-    return { server, kind: "applied", index: applied.index, command: applied.command ?? "" };
+    return {
+      server,
+      kind: "applied",
+      index: applied.index,
+      command: applied.command ?? "",
+      digest: applied.stateDigest ?? "",
+    };
   if (!message) return { server, kind: "restarted" };
   const { from = server, to = server, term, id = [], entries = [], matchIndex = -1 } = message;
   const type = TYPES[message.type] ?? "Other";
@@ -71,6 +79,8 @@ function eventOf({ server, sent, received, applied }: Line): Line {
       0,
     commit: message.leaderCommit ?? message.lastIncludedIndex ?? message.commit ?? 0,
     matchIndex,
+    voters: new Set(message.configuration?.voters),
+    newVoters: new Set(message.configuration?.newVoters),
     entries: entries.map(({ term, command, configuration }: Line) => ({
       term,
       command,
@@ -124,7 +134,7 @@ async function byTlc(traces: readonly (readonly Line[])[]): Promise<string[][]> 
 async function byChecker(lines: readonly Line[]): Promise<string[] | null> {
   const content = Buffer.from(lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
   try {
-    const reader = new WireReader(await sectionsOf({ file: "trace", content }));
+    const reader = new WireReader(await mapSections(await sectionsOf({ file: "trace", content })));
     const checker = new WireChecker(reader.header);
     await reader.read((event) => checker.take(event));
     checker.end();

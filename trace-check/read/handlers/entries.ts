@@ -34,6 +34,7 @@ export function isEmptyEntry({ command, fields }: LoggedEntry): boolean {
   if (fields === undefined) return isEmptyCommand(command);
   if (isCalledNoOp(fields)) return true;
   if (command !== undefined) return isEmptyCommand(command) && !hasKnownContent(fields);
+
   return [...fields.values()].some(isEmptyCommand) && !hasAnyContent(fields);
 }
 

@@ -1,4 +1,5 @@
 /** Reads entries. Every field of an entry is kept, so that every field is compared. */
+
 import { FormatError } from "../../../src/trace/error.ts";
 import type { TraceConfiguration } from "../../../src/trace/format.ts";
 import { asObject } from "../../../src/trace/shape.ts";
@@ -10,8 +11,8 @@ import type { AppliedValue, LoggedEntry } from "./call.ts";
 import { hasAnyContent, isCalledNoOp, isEmptyCommand } from "./empty-entries.ts";
 import { type EntryTypes, hasTypes, readTypes } from "./entry-types.ts";
 
-/** The first of these that an entry has is its command. */
-const COMMAND_NAMES = ["command", "data", "value", "op", "cmd"];
+/** The first of these that an entry has is what a state machine gets, if it has no `command`. */
+export const PAYLOADS = ["data", "value", "op", "cmd"];
 
 /** The fields of the format. Their case is not part of a command. */
 const OWN_NAMES = new Set(["term", "index", "command", "configuration"]);
@@ -107,7 +108,7 @@ function readWithOtherFields(object: Record<string, unknown>, termOf: TermReader
   }
   // Without `command`, a field such as `data` takes its place.
   if (command === undefined && fields !== undefined) {
-    const name = COMMAND_NAMES.find((each) => fields?.has(each));
+    const name = PAYLOADS.find((each) => fields?.has(each));
     if (name !== undefined) {
       names.push(name);
       command = takeCommand(fields, name);
@@ -157,6 +158,13 @@ function readConfiguration(value: unknown, keep: (name: string, value: unknown) 
   if (newVoters.length + learners.length > 0)
     keep("configuration", { voters, newVoters, learners });
   return undefined;
+}
+
+/** The members of a snapshot. Undefined unless the value lists the names of voters. */
+export function readSnapshotMembers(value: unknown): TraceConfiguration | undefined {
+  const { voters } = fieldsOf(value);
+  const hasNames = Array.isArray(voters) && voters.every((it) => typeof it !== "object");
+  return hasNames ? readConfiguration(value, () => {}) : undefined;
 }
 
 /** A client's command, as a value that `carries` can compare with an entry. */

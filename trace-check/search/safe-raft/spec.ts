@@ -27,9 +27,10 @@ export interface RecordedCall {
   applied: readonly number[];
 }
 
-/** Where a call begins or ends, among the steps. */
+/** Where a call begins, receives its message or ends, among the steps. */
 export interface CallMark {
-  readonly mark: "begin" | "end";
+  readonly mark: "begin" | "receive" | "end";
+  readonly message?: Message;
   readonly call: RecordedCall;
   readonly time: number;
 }
@@ -183,6 +184,12 @@ export class SafeSpec {
     this.steps.push({ mark: "begin", call: this.call, time: this.#time });
   }
 
+  /** Records which message the call receives, if no line has sent it with the same fields. */
+  noteReceipt(message: Message): void {
+    if (this.call !== null)
+      this.steps?.push({ mark: "receive", call: this.call, message, time: this.#time });
+  }
+
   /** Records that the call has passed. */
   endCall(): void {
     if (this.call !== null) this.steps?.push({ mark: "end", call: this.call, time: this.#time });
@@ -194,6 +201,12 @@ export class SafeSpec {
    */
   get behavior(): readonly (RecordedStep | CallMark)[] {
     return (this.steps ?? []).sort((a, b) => a.time - b.time);
+  }
+
+  /** Removes the beginning of `behavior`, and returns it. */
+  removeStepsUpTo(time: number): readonly (RecordedStep | CallMark)[] {
+    const count = this.behavior.findLastIndex((step) => step.time <= time) + 1;
+    return this.steps?.splice(0, count) ?? [];
   }
 
   get now(): Moment {

@@ -4,7 +4,7 @@
  */
 import { MAX_REQUESTS_OF_ONE_ID } from "../../kernel/requests.ts";
 import type { Send } from "./copies.ts";
-import { type Copies, endOf, NONE } from "./copies.ts";
+import { type Copies, endOf, type Id, NONE } from "./copies.ts";
 import type { History } from "./history.ts";
 import type { Entry } from "./log-tree.ts";
 import { Stuck } from "./stuck.ts";
@@ -38,6 +38,8 @@ export interface Reading {
 /** A request. Its index is where its entries end. */
 interface Received extends Reading {
   readonly message: Copies;
+  /** The highest term in which its receiver had decided anything by then. */
+  readonly shownTerm: number;
 }
 
 /** An acknowledgement without an id or a matchIndex is tried for this many recent requests. */
@@ -51,14 +53,16 @@ const RECENT_REQUESTS = 16;
 export function decisionsOf(lines: readonly Line[], history: History): readonly Decision[] {
   const decisions: Decision[] = [];
   let incarnation = new Incarnation(0, history, new Map());
+  let shownTerm = 0;
   for (const { position, isRestart, received, sent } of lines) {
     if (isRestart) incarnation = incarnation.next();
     for (const message of received)
-      incarnation.receive({ message, position, index: endOf(message) });
+      incarnation.receive({ message, position, index: endOf(message), shownTerm });
     for (const send of sent) {
       const decision = incarnation.decisionOf(send, position);
       if (decision === undefined) continue;
       decisions.push(decision);
+      if (!decision.isOptional) shownTerm = Math.max(shownTerm, decision.term);
       send.term = decision.term;
       send.promise = send.message.kind === "Vote" ? 1 : (decision.readings[0]?.index ?? 0);
     }
@@ -80,7 +84,7 @@ class Incarnation {
   /** By term: the first request of each candidate, also from before a restart. */
   readonly #voteRequests: Map<number, Received[]>;
   /** By sender, and then by id. */
-  readonly #byId: Map<string, Received[]>[] = [];
+  readonly #byId: Map<Id, Received[]>[] = [];
   /** By sender, and then by term: its latest requests with different ends. */
   readonly #recent: Map<number, Received[]>[] = [];
   /** The sender and the term of each request without entries. */
@@ -112,10 +116,11 @@ class Incarnation {
     } else if (kind !== "Ask" && kind !== "PreVote") return;
     if (ids === undefined) return;
     this.#byId[from] ??= new Map();
-    const known = this.#byId[from].get(`${ids}`);
+    const id = typeof ids === "object" ? `${ids}` : ids;
+    const known = this.#byId[from].get(id);
     const isAlike = ({ message: it }: Received) =>
       it.kind === kind && it.term === term && endOf(it) === endOf(message);
-    if (known === undefined) this.#byId[from].set(`${ids}`, [received]);
+    if (known === undefined) this.#byId[from].set(id, [received]);
     // The kernel accepts no more than this, and a longer list would make the search slow.
     else if (known.length <= MAX_REQUESTS_OF_ONE_ID && !known.some(isAlike)) known.push(received);
   }
@@ -124,6 +129,9 @@ class Incarnation {
   decisionOf(send: Send, position: number): Decision | undefined {
     const { message } = send;
     const { kind, term, index = 0, indexTerm } = message;
+    if (kind === "Vote" || kind === "Ack")
+      for (const request of this.#named(message) ?? this.#recent[message.to]?.get(term) ?? NONE)
+        request.message.lastReply = position;
     if (kind === "Vote") return this.#vote(send, position);
     if (kind === "Ack") return this.#acknowledgement(send, position);
     if (kind !== "Ask" && kind !== "Entries") return undefined;
@@ -154,8 +162,8 @@ class Incarnation {
   /** The requests that a reply names. Undefined if it has no id. */
   #named({ ids, to }: Copies): readonly Received[] | undefined {
     if (ids === undefined) return undefined;
-    const withId = (id: string): readonly Received[] => this.#byId[to]?.get(id) ?? NONE;
-    return typeof ids === "string" ? withId(ids) : ids.flatMap(withId);
+    const withId = (id: Id): readonly Received[] => this.#byId[to]?.get(id) ?? NONE;
+    return typeof ids === "object" ? ids.flatMap(withId) : withId(ids);
   }
 
   #vote(send: Send, position: number): Decision | undefined {
@@ -175,6 +183,7 @@ class Incarnation {
   #acknowledgement(send: Send, position: number): Decision | undefined {
     const { message } = send;
     const named = this.#named(message)?.filter((it) => isFromLeader(it.message));
+    if (named?.length && named.every(isLateSnapshot)) return undefined;
     const isOptional = mayPromiseNothing(message, named, this.#sentNoEntries);
     if (isOptional && !send.isDelivered) return undefined;
     const term = named === undefined ? message.term : termAmong(named, message);
@@ -198,6 +207,9 @@ class Incarnation {
 type Mutable<Type> = { -readonly [Key in keyof Type]: Type[Key] };
 
 const NO_REQUEST = "a positive reply answers no request that its server has received";
+
+const isLateSnapshot = ({ message, shownTerm }: Received) =>
+  message.kind === "Commit" && message.term < shownTerm;
 
 function byIndex(one: Reading, other: Reading): number {
   return other.index - one.index;

@@ -1,100 +1,78 @@
-/** Reads a wire trace as the kernel will, and keeps only what the search needs. */
-import type { Certificate, Numbering, Translation } from "../../kernel/certificate.ts";
-import type { Execution, Section, TextLine } from "../../kernel/files.ts";
-import { type Header, readHeader } from "../../kernel/header.ts";
-import { type Fields, list, nameOf, parseLine } from "../../kernel/json.ts";
-import { type Line as LoggedLine, readLine } from "../../kernel/read-line.ts";
+/** Keeps what the search needs of the lines that the kernel has read. */
+import type { Move } from "../../kernel/certificate.ts";
+import type { PackedLines } from "../../kernel/packed-lines.ts";
+import type { Line as LoggedLine } from "../../kernel/read-line.ts";
 import { claimsNothing, type Message } from "../../kernel/read-message.ts";
-import { Reader } from "../../kernel/reader.ts";
-import { Translator } from "../../kernel/translator.ts";
-import { Rejection } from "../../kernel/verdict.ts";
-import { lenientNames } from "../names.ts";
 import { type Copies, CopiesTable, NONE, type Send } from "./copies.ts";
-import { Stuck } from "./stuck.ts";
 
-export interface Line {
+/** Most lists of a line have one item. It is kept without its list, which needs more memory. */
+type Few<Item> = Item | readonly Item[];
+const toFew = <Item>(items: readonly Item[]) => (items.length > 1 ? items : (items[0] ?? NONE));
+const toList = <Item>(few: Few<Item>): readonly Item[] =>
+  Array.isArray(few) ? few : [few as Item];
+
+export class Line {
   /** The kernel's name for it. It grows from each line of a server to the next. */
   readonly position: number;
   readonly server: number;
-  readonly isRestart: boolean;
-  readonly received: readonly Copies[];
-  readonly sent: readonly Send[];
+  isRestart = false;
   /** The highest index that it applies, or 0. */
-  readonly applied: number;
-  /** For each receipt of a reply, the last send that it delivers. order.ts sets it. */
-  delivered: readonly Send[];
-}
+  applied = 0;
+  /** If the trace lacks this line: the move that begins it. */
+  lost: Extract<Move, { 0: "lost" }> | undefined;
+  readonly #received: Few<Copies>;
+  readonly #sent: Few<Send>;
+  #delivered: Few<Send> = NONE;
 
-export interface Trace {
-  readonly header: Header;
-  readonly otherServers: readonly string[];
-  readonly lines: readonly Line[];
-}
-
-/** Takes each new name for a further server, and does not count the unread values. */
-class SearchReader extends Reader {
-  override server(value: unknown): number {
-    const name = nameOf(value);
-    if (!this.servers.has(name)) this.servers.set(name, this.servers.size + 1);
-    return this.servers.get(name) as number;
+  constructor(
+    position: number,
+    server: number,
+    received: readonly Copies[],
+    sent: readonly Copies[],
+  ) {
+    this.position = position;
+    this.server = server;
+    this.#received = toFew(received);
+    this.#sent = toFew(sent.map(sendOf));
   }
 
-  override leaveUnread(_kind: string, _value: unknown, _count = 0): void {}
-}
-
-/** @throws Stuck at a line that the kernel cannot read */
-export function readTrace(
-  execution: Execution,
-  numbering: Numbering,
-  translations: readonly Translation[] = [],
-): Trace {
-  const reader = new SearchReader(lenientNames, numbering);
-  const translator = translations.length > 0 ? new Translator(translations, reader) : undefined;
-  const read = (value: Fields, section: Section) =>
-    readLine(value, section, true, reader, translator);
-  const asWire = { isWire: true, otherServers: NONE } as unknown as Certificate;
-  const header = readHeader(execution, asWire, reader);
-  const known = new CopiesTable(execution.reduce((sum, { lines }) => sum + lines.length, 0));
-  const lines: Line[] = [];
-  try {
-    for (const section of execution)
-      for (const line of section.lines)
-        lines.push(lineOf(line, lines.length, section, read, known));
-  } catch (error) {
-    if (!(error instanceof Rejection)) throw error;
-    throw new Stuck(lines.length, error.message);
+  get received(): readonly Copies[] {
+    return toList(this.#received);
   }
-  const listed = list(execution[0]?.header.servers, "servers").length;
-  const otherServers = [...reader.servers.keys()].slice(listed);
-  return { header: { ...header, size: reader.servers.size }, otherServers, lines };
+
+  get sent(): readonly Send[] {
+    return toList(this.#sent);
+  }
+
+  /** For each receipt of a reply, the last send that it delivers. */
+  get delivered(): readonly Send[] {
+    return toList(this.#delivered);
+  }
+
+  deliver(send: Send): void {
+    this.#delivered = this.#delivered === NONE ? send : [...this.delivered, send];
+  }
 }
 
-/** Only such a line may have an id that JSON.parse rounds. */
-const LONG_NUMBER = /\d{16}/;
+export function readTrace(lines: PackedLines): readonly Line[] {
+  const { length } = lines;
+  const known = new CopiesTable(length);
+  return Array.from({ length }, (_, position) => lineOf(lines.read(position), position, known));
+}
 
-function lineOf(
-  { text }: TextLine,
-  position: number,
-  section: Section,
-  read: (value: Fields, section: Section) => LoggedLine,
-  known: CopiesTable,
-): Line {
-  const value = LONG_NUMBER.test(text) ? parseLine(text).fields : JSON.parse(text);
-  const line = read(value, section);
-  let received: readonly Copies[] = NONE;
-  let sent: readonly Send[] = NONE;
-  if (line.received.length > 0)
-    received = line.received.filter(matters).map((it) => known.copiesOf(it));
-  if (line.sent.length > 0)
-    sent = line.sent.filter(isEvidence).map((it) => sendOf(known.copiesOf(it)));
-  let applied = 0;
-  for (const { index = 0 } of line.applied ?? NONE) applied = Math.max(applied, index);
-  const { server, isRestart } = line;
-  return { position, server, isRestart, received, sent, applied, delivered: NONE };
+function lineOf(logged: LoggedLine, position: number, known: CopiesTable): Line {
+  const received: Copies[] = [];
+  const sent: Copies[] = [];
+  for (const it of logged.received) if (matters(it)) received.push(known.copiesOf(it));
+  for (const it of logged.sent) if (isEvidence(it)) sent.push(known.copiesOf(it));
+  const line = new Line(position, logged.server, received, sent);
+  line.isRestart = logged.isRestart;
+  for (const { index = 0 } of logged.applied ?? NONE) line.applied = Math.max(line.applied, index);
+  return line;
 }
 
 /** A granted pre-vote may look like a vote. Only its id shows the difference. */
-function matters(received: Message): boolean {
+export function matters(received: Message): boolean {
   return isEvidence(received) || (received.kind === "PreVote" && received.id !== undefined);
 }
 

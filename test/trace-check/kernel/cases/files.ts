@@ -1,4 +1,4 @@
-/** Files, JSON, headers and names. */
+/** Files, JSON, headers and numberings. */
 import type { Fields } from "../../../../trace-check/kernel/json.ts";
 import { ACK, APPEND, type Case, FROM_ONE, fileOf, handlers, type Run, wire } from "../run.ts";
 
@@ -42,11 +42,11 @@ function withByte(byte: number): Run {
 // biome-ignore format: one case a line
 export const FILES: readonly Case[] = [
   ["a file without lines", "the trace has no lines", (ok) => (ok ? idle() : handlers())],
-  ["a byte that is not UTF-8", "not valid", (ok) => withByte(ok ? 65 : 0xff)],
+  ["a byte that is not UTF-8", "not UTF-8", (ok) => withByte(ok ? 65 : 0xff)],
   ["a line that is cut in the middle of the file", "the line is not JSON", (ok) => withText(`{"server":"n2"${ok ? "}" : ""}`)],
-  ["a repeated field", "a field is there twice", (ok) => withText(`{"server":"n2","state":{"${ok ? "x" : "currentTerm"}":7,"currentTerm":0}}`)],
-  ["a repeated field beside a colon in a string", "a field is there twice", (ok) => withText(`{"server":"n2","a":":","${ok ? "b" : "a"}":":"}`)],
-  ["a repeated field with a tab before its colon", "a field is there twice", (ok) => withText(`{"server":"n2","a"\t:1,"${ok ? "b" : "a"}":2}`)],
+  ["a repeated field", "field is there twice", (ok) => withText(`{"server":"n2","state":{"${ok ? "x" : "currentTerm"}":7,"currentTerm":0}}`)],
+  ["a repeated field beside a colon in a string", "field is there twice", (ok) => withText(`{"server":"n2","a":":","${ok ? "b" : "a"}":":"}`)],
+  ["a repeated field with a tab before its colon", "field is there twice", (ok) => withText(`{"server":"n2","a"\t:1,"${ok ? "b" : "a"}":2}`)],
   ["two integers that are one double", "entry 1 differs", (ok) => showsTwice("9007199254740993", ok ? "9007199254740993" : "9007199254740992")],
   ["two numbers beyond a double", "entry 1 differs", (ok) => showsTwice("1e400", ok ? "1e400" : "2e400")],
   ["zero and minus zero", "entry 1 differs", (ok) => showsTwice("0", ok ? "0" : "-0")],
@@ -59,29 +59,18 @@ export const FILES: readonly Case[] = [
   ["a number for a state", "the state is not an object", (ok) => idle().call(2, { state: ok ? {} : 1 })],
   ["a line of an unknown server", "n4 is not a server", (ok) => idle().call(ok ? 3 : 4, {})],
   ["a vote for an unknown server", "n4 is not a server", (ok) => idle().shows(2, { votedFor: ok ? "n3" : "n4" })],
-  ["a line of another group", "reads a group only from `group`", (ok) => idle().call(2, ok ? {} : { Group: "b" }).with({ names: () => "group" })],
 
   ["a server that is listed twice", "the server n2 is listed twice", (ok) => idle(ok ? {} : { servers: ["n1", "n2", "n2", "n3"] })],
   ["too many servers", "more than 1000 servers", (ok) => idle().with({ otherServers: numbered(ok ? 0 : 998) })],
   ["another version", "only version 1", (ok) => idle({ version: ok ? 1 : 2 })],
-  ["another format", "only wire traces and handler traces", (ok) => idle(ok ? {} : { format: "lockstep-raft-trace" })],
+  ["another format", "only wire traces and handler traces", (ok) => idle(ok ? {} : { format: "lockstep-raft-other" })],
   ["a commit quorum of the header that is not reached", "does not enable Commit", (ok) => handlers({ commitQuorum: ok ? 2 : 3 }).committed()],
   ["two headers that differ", "the headers of the execution differ", (ok) => inTwoFiles(idle().call(2, {}), ok ? {} : { voters: ["n2"] })],
   ["a server in two files", "a server has lines in two files", (ok) => inTwoFiles(idle().call(ok ? 2 : 1, {}))],
 
-  ["a name that the certificate hides", "does not read voted_for as votedFor", (ok) => handlers().shows(1, { ...FOLLOWER, voted_for: null }).with({ names: () => (ok ? "votedFor" : undefined) })],
-  ["a type that the certificate hides", "does not read append_entries_request", (ok) => wire().elected().sends({ type: "append_entries_request" }).with({ names: () => (ok ? "AppendEntriesRequest" : undefined) })],
-  ["a leader that the certificate hides", "does not read StateLeader as Leader", (ok) => handlers().elected().shows(1, { role: "StateLeader" }).with({ names: () => (ok ? "Leader" : "Candidate") })],
-  ["a field of the header that the certificate renames", "reads seeds as voters", (ok) => idle({ seeds: ["n1"] }).with({ names: () => (ok ? undefined : "voters") })],
   ["a shift that no line shows", "no line counts from 0", (ok) => handlers().shows(1, { ...FOLLOWER, ...(ok && { commitIndex: -1 }) }).with({ numbering: { ...FROM_ONE, progress: 1 } })],
-  ["an applied command under an unknown name", "has fields, and no command", (ok) => wire().committed().call(1, { applied: { index: 1, [ok ? "command" : "data"]: "a" } })],
   ["an acknowledgement without an id that no heartbeat explains", "no step sends this message", (ok) => (ok ? wire().elected().call(1, { sent: { ...APPEND, entries: [] } }, ["SendEntries", 1, 2, 0, 0, 0]) : wire().elected().sends()).receives(2, { sent: { ...ACK, matchIndex: undefined } }).matching({ sent: [0] })],
-  ["a line that looks like a header", "leaves out this line", (ok) => (ok ? idle() : idle().write({ server: "n1", format: "json" }))],
   ["a command again after an initial state", "goes back to entry 0", (ok) => handlers().begins({ server: "n1", initial: true, state: { currentTerm: 1, log: APPEND.entries, lastApplied: ok ? 0 : 1, commitIndex: 1 } }).from({ currentTerm: [1, 0, 0], log: [[[1, 1]], [], []], commitIndex: [1, 0, 0], committed: [[1, 1]], firstTerm: 2 }).shows(2, FOLLOWER).call(1, { applied: ["a"] }).matching({ applied: [1] })],
-  ["a name that the certificate invents", "ballot is not a name of the format", (ok) => handlers().shows(1, { ...FOLLOWER, vote: null }).with({ names: () => (ok ? "votedFor" : "ballot") })],
-  ["a value under another name", "currentTerm is 1 in the trace", (ok) => handlers().shows(1, { ...FOLLOWER, term: ok ? 0 : 1 }).with({ names: () => "currentTerm" })],
-  ["another name that would replace the format's own", "currentTerm is 1 in the trace", (ok) => handlers().shows(1, { ...FOLLOWER, currentTerm: ok ? 0 : 1, term: 0 }).with({ names: () => "currentTerm" })],
-  ["too many unknown names", "more than 1000 unknown names", (ok) => idle().call(2, Object.fromEntries(numbered(ok ? 1000 : 1001).map((name) => [name, 0])))],
   ["an unknown numbering", "an unknown numbering", (ok) => handlers().committed().shows(1, { log: [ok ? 0 : -1, APPEND.entries] }).with({ numbering: { ...FROM_ONE, logFrom: ok ? 1 : 2 } })],
   ["uncounted entries in falling order", "not in rising order", (ok) => wire().asks().with({ numbering: { ...FROM_ONE, uncounted: ok ? [1, 2] : [2, 1] } })],
   ["a state in a wire trace", "a wire trace has no states", (ok) => wire().asks().call(2, ok ? {} : { state: FOLLOWER })],

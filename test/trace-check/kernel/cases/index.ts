@@ -1,29 +1,29 @@
 /** The table of small cases, and how the kernel is asked about one. */
-import type { executionsOf, sectionsOf } from "../../../../trace-check/kernel/files.ts";
-import type { verify } from "../../../../trace-check/kernel/verify.ts";
-import type { Case, Run } from "../run.ts";
+import type { findExecutions, verify } from "../../../../trace-check/verify-files.ts";
+import { type Case, type Run, toSource } from "../run.ts";
 import { CERTIFICATES } from "./certificates.ts";
 import { CLIENTS } from "./clients.ts";
 import { ETCD } from "./etcd.ts";
 import { FILES } from "./files.ts";
+import { HABITS } from "./habits.ts";
+import { MAPPINGS } from "./mappings.ts";
 import { MESSAGES } from "./messages.ts";
 import { STATES } from "./states.ts";
-import { TRANSLATIONS } from "./translations.ts";
 
 export const CASES: Readonly<Record<string, readonly Case[]>> = {
   files: FILES,
   certificates: CERTIFICATES,
   messages: MESSAGES,
-  translations: TRANSLATIONS,
+  mappings: MAPPINGS,
   states: STATES,
   clients: CLIENTS,
+  habits: HABITS,
   etcd: ETCD,
 };
 
 /** The real kernel, or a changed copy. */
 export interface Kernel {
-  readonly sectionsOf: typeof sectionsOf;
-  readonly executionsOf: typeof executionsOf;
+  readonly findExecutions: typeof findExecutions;
   readonly verify: typeof verify;
 }
 
@@ -31,9 +31,9 @@ export const CERTIFIED = "certified";
 
 /** CERTIFIED, or the reason why the run is not. */
 export async function answerOf(kernel: Kernel, { files, certificate }: Run): Promise<string> {
-  const sections = await Promise.all(files.map(kernel.sectionsOf)).catch(String);
-  if (typeof sections === "string") return sections;
-  const [execution = []] = kernel.executionsOf(sections.flat());
-  const verdict = kernel.verify(execution, certificate);
+  const executions = await kernel.findExecutions(files.map(toSource)).catch(String);
+  if (typeof executions === "string") return executions;
+  const [execution = { sections: [], ends: [], values: 0 }] = executions;
+  const verdict = await kernel.verify(execution, certificate);
   return verdict.isCertified ? CERTIFIED : verdict.reason;
 }

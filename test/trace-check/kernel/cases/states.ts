@@ -1,5 +1,7 @@
 /** Logged states, entries and state machines. */
+
 import type { Fields } from "../../../../trace-check/kernel/json.ts";
+import { Mapping } from "../../../../trace-check/kernel/mapping.ts";
 import {
   A,
   APPEND,
@@ -93,7 +95,7 @@ export const STATES: readonly Case[] = [
   ["an entry of another term", "the term of an entry", (ok) => stored().shows(2, { log: [{ ...A, term: ok ? 1 : 2 }] })],
   ["an entry with another index", "the index of an entry", (ok) => stored().shows(2, { log: [{ ...A, index: ok ? 1 : 2 }] })],
   ["an entry with another command", "entry 1 differs", (ok) => stored().shows(2, { log: [ok ? A : B] })],
-  ["an entry with another name for its command", "entry 1 differs", (ok) => committed({ term: 1, Incr: "x" }).shows(2, { log: [{ term: 1, [ok ? "Incr" : "Decr"]: "x" }] }).with({ names: (place) => (place === "entry" ? "command" : undefined) })],
+  ["an entry with another name for its command", "entry 1 differs", (ok) => committed({ term: 1, Incr: "x" }).shows(2, { log: [{ term: 1, [ok ? "Incr" : "Decr"]: "x" }] }).with({ mapping: new Mapping(["entry.payload=Incr", "entry.payload=Decr"]) })],
   ["an entry with another unknown field", "entry 1 differs", (ok) => committed({ ...A, key: 1 }).shows(2, { log: [{ ...A, key: ok ? 1 : 2 }] })],
   ["an entry without its command, outside a witness", "entry 1 differs", (ok) => handlers({ witnesses: ok ? ["n2"] : [] }).elected().sends().stores().shows(2, { log: [{ term: 1 }] })],
   ["a change of the voters that the entry lacks", "and not in the trace", (ok) => changes(ok ? { voters: ["n1", "n2"] } : null)],
@@ -110,7 +112,7 @@ export const STATES: readonly Case[] = [
   ["a skipped command", "did not get entry 1", (ok) => applies(withLog(ok ? EMPTY : A), { 2: "b" })],
   ["a skipped entry that turns out to be a command", "did not get entry 1", (ok) => applies(unlogged(), { 2: "b" }).shows(1, { log: [ok ? EMPTY : A, B] })],
   ["a skipped no-op that was applied before", "did not get entry 1", (ok) => applies(applies(withLog({ term: 1, command: "noop" }), { 2: "b" }), ok ? {} : { 1: "noop" }, { restarted: true })],
-  ["a command that lastApplied passes before the first list", "no list of applied commands has entry 1", (ok) => applies(withLog(ok ? EMPTY : A).shows(1, { lastApplied: 1 }), { 2: "b" })],
+  ["a command that lastApplied passes before the first list", "did not get entry 1", (ok) => applies(withLog(ok ? EMPTY : A).shows(1, { lastApplied: 1 }), { 2: "b" })],
   ["a jump of the state machine without a whole snapshot", "did not get entry 1", catchesUp],
   ["a wire trace that applies in another order", "did not get entry", (ok) => alone(wire({ voters: ["n1"] })).call(1, { applied: (ok ? [1, 2] : [2]).map((index) => ({ index })) }).call(1, { restarted: true, applied: { index: 1 } })],
   ["an applied command without an index", "no index is applied", (ok) => wire().committed().call(1, { applied: { index: ok ? 1 : undefined, command: "a" } }).matching({ applied: [1] })],

@@ -2,7 +2,10 @@
  * Phase 7: the end of a call. The invariant check, and not this phase, compares the applied
  * commands.
  */
-import type { AppliedValue, Call, LoggedState } from "../../../read/handlers/call.ts";
+
+import { findSerial } from "../../../kernel/retries.ts";
+import { canonicalJson, parseJson } from "../../../read/files/json.ts";
+import type { AppliedValue, Call, LoggedEntry, LoggedState } from "../../../read/handlers/call.ts";
 import { carries } from "../../../read/handlers/entries.ts";
 import type { Server } from "../cluster.ts";
 import { commitThrough } from "../commits.ts";
@@ -30,17 +33,42 @@ function applyLogged(server: Server, { state: { lastApplied }, applied }: Call):
 }
 
 /** The index of each applied value, for a certificate. They are found from the last one back. */
-function indexesOf(server: Server, { applied = [], state }: Call): readonly number[] {
+function indexesOf(server: Server, { applied = [], state, isRestart }: Call): readonly number[] {
   const { commands } = server.cluster;
-  const isPassed = (index: number, value: AppliedValue) =>
-    commands.maySkip(server.entryAt(index)) &&
-    !carries(commands.logged(server.entryAt(index)), value);
-  let index = Math.min(Math.max(server.listedUpTo, state.lastApplied ?? 0), server.lastIndex);
-  const indexes = applied.toReversed().map((value) => {
-    while (index > 0 && isPassed(index, value)) index--;
-    return index--;
-  });
+  const { lastApplied = 0 } = state;
+  // A list may be ahead of lastApplied. If that has not grown, the list may also be behind it.
+  const hasGrown = isRestart || lastApplied !== server.lastLogged.lastApplied;
+  let index = Math.min(Math.max(server.listedUpTo, hasGrown ? lastApplied : 0), server.lastIndex);
+  const indexes: number[] = [];
+  const next = () => applied[applied.length - 1 - indexes.length];
+  // By command: how many more copies the entries have than the list. A table of sessions drops
+  // the later ones.
+  const surplus = new Map<string, number>();
+  const count = (json: string, change: number) =>
+    surplus.set(json, (surplus.get(json) ?? 0) + change);
+  if (applied.some(({ entry }) => entry !== undefined)) {
+    for (const { json } of applied) count(json, -1);
+    for (let at = server.listedFrom + 1; at <= index; at++)
+      for (const json of listParts(commands.logged(server.entryAt(at)))) count(json, 1);
+  }
+  const take = (json: string) => {
+    if ((surplus.get(json) ?? 0) > 0 && findSerial(parseJson(json))) count(json, -1);
+    else if (json === next()?.json) indexes.push(index);
+  };
+  for (; index > 0 && indexes.length < applied.length; index--) {
+    const entry = commands.logged(server.entryAt(index));
+    const value = next() as AppliedValue;
+    if (carries(entry, value)) take(value.json);
+    else for (const json of listParts(entry).toReversed()) take(json);
+  }
   return indexes.reverse();
+}
+
+/** The commands of a batch, or else the one command of an entry. */
+function listParts({ command = "null" }: LoggedEntry): readonly string[] {
+  return command.startsWith("[")
+    ? (parseJson(command) as unknown[]).map((it) => canonicalJson(it))
+    : [command];
 }
 
 /** Applying an entry shows that it is committed, also if the line has no commitIndex. */
