@@ -57,8 +57,6 @@ type State struct {
 	VotesGranted  interface{} `json:"votesGranted,omitempty"` // a slice of servers, or a map to bool
 	NextIndex     interface{} `json:"nextIndex,omitempty"`    // of a leader: a map by peer, or a slice in the order of the servers
 	MatchIndex    interface{} `json:"matchIndex,omitempty"`
-	// StateDigest is a hash of the state machine after LastApplied. Equal states need equal digests.
-	StateDigest string `json:"stateDigest,omitempty"`
 }
 
 // Message is one that a handler received or sends, what it applied, or what it did for a client.
@@ -116,7 +114,7 @@ type Trace struct {
 	logs      map[string]*loggedLog
 	restarted map[string]bool
 	leftOut   map[string]bool
-	ends      map[string]map[string]interface{} // of logs, for the next line of each server
+	ends      map[string]map[string]interface{} // further fields, for the next line of each server
 	encoder   encoder
 }
 
@@ -241,9 +239,25 @@ func (t *Trace) Call(server interface{}, state State, messages ...Message) error
 // EndOfLog gives lastLogIndex and lastLogTerm for the server's next line. If the log is too long to log,
 // leave the Log of the State nil, and call this before each Call, under the same lock.
 func (t *Trace) EndOfLog(server, lastLogIndex, lastLogTerm interface{}) {
+	t.addToNextState(server, map[string]interface{}{"lastLogIndex": lastLogIndex, "lastLogTerm": lastLogTerm})
+}
+
+// StateDigest gives the server's next line a hash of its state machine after LastApplied.
+// Equal states need equal digests.
+func (t *Trace) StateDigest(server interface{}, digest string) {
+	t.addToNextState(server, map[string]interface{}{"stateDigest": digest})
+}
+
+func (t *Trace) addToNextState(server interface{}, fields map[string]interface{}) {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
-	t.ends[fmt.Sprint(server)] = map[string]interface{}{"lastLogIndex": lastLogIndex, "lastLogTerm": lastLogTerm}
+	name := fmt.Sprint(server)
+	if t.ends[name] == nil {
+		t.ends[name] = map[string]interface{}{}
+	}
+	for field, value := range fields {
+		t.ends[name][field] = value
+	}
 }
 
 // BeforeCompaction compares the whole log of the server's last call. Call it, under the server's lock,

@@ -59,7 +59,7 @@ func (rf *Raft) last() int { return len(rf.log) - 1 }
 func (rf *Raft) traced() rafttrace.State {
 	state := rafttrace.State{
 		CurrentTerm: rf.currentTerm, VotedFor: rf.votedFor, Role: rf.state, Log: rf.log[1:],
-		CommitIndex: rf.commitIndex, LastApplied: rf.lastApplied, StateDigest: strconv.Itoa(rf.lastApplied),
+		CommitIndex: rf.commitIndex, LastApplied: rf.lastApplied,
 	}
 	if rf.state == "Leader" {
 		state.NextIndex, state.MatchIndex = rf.nextIndex, rf.matchIndex
@@ -244,6 +244,7 @@ func main() {
 		}
 		messages = append(messages, rafttrace.Applied(rf.log[applied[rf.me]+1:rf.lastApplied+1]))
 		applied[rf.me] = rf.lastApplied
+		trace.StateDigest(rf.me, strconv.Itoa(rf.lastApplied))
 		if err := trace.Call(rf.me, rf.traced(), messages...); err != nil {
 			panic(err)
 		}

@@ -76,7 +76,7 @@ public final class WireCases {
       wire.applied("n1", 1, command);
       wire.digest("n1", 1, "5f");
       wire.restarted("n2");
-      expect(Files.readAllLines(Path.of(file)).size() == 11, "each line is written at once");
+      expect(Files.readAllLines(Path.of(file)).size() == 12, "each line is written at once");
     }
   }
 

@@ -15,7 +15,7 @@ async function unreadIn(lines: readonly object[]): Promise<readonly string[]> {
 
 test.each([
   ["rejections", { server: "n1", received: denial, state: {} }],
-  ["uncertified", { server: "n3", received: vote, state: {} }],
+  ["ids that only a receiver logs", { server: "n3", received: { ...vote, id: 99 }, state: {} }],
   [
     "votesGranted outside a campaign",
     { server: "n1", state: { role: "Leader", votesGranted: ["n3"] } },

@@ -60,7 +60,7 @@ nightly(
     const effectOfChange = async () => {
       let effect = "none";
       for (const [position, run] of runs.entries()) {
-        const answer = await answerOf(kernel, run);
+        const answer = await answerOf(kernel, run).catch((error) => `it is damaged: ${error}`);
         if (answer === right[position]) continue;
         // A TypeError rejects a trace too, but only by luck.
         if ([answer, right[position]].includes(CERTIFIED) || answer.includes("is damaged"))

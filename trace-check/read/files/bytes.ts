@@ -28,11 +28,6 @@ export function bytesOf(source: Source, notices?: Set<string>): Bytes {
   return unzipped(() => storedBytesOf(source), source.file, notices);
 }
 
-/** All bytes of a source, as they are stored. */
-export async function storedBytes({ file, content }: Source): Promise<Uint8Array> {
-  return content ?? (await readFile(file));
-}
-
 /** A pipe can be read only once, so its bytes are kept in memory. */
 export async function rereadable(source: Source): Promise<Source> {
   const isPipe = !source.content && statsOf(source.file)?.isFIFO();

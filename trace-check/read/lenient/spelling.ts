@@ -76,11 +76,6 @@ export class Spelling {
     return { fields, unknown };
   }
 
-  /** The field that a key stands for; undefined if the key is not known. */
-  fieldFor(key: string): string | undefined {
-    return this.#names.get(normalizeName(key)) ?? this.#aliases.get(normalizeName(key));
-  }
-
   /** Whether all fields of the object are known, and have the format's own spelling. */
   isExact(object: object): boolean {
     let position = 0;

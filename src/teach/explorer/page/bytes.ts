@@ -16,11 +16,6 @@ export async function* bytesOf(
   yield bytes;
 }
 
-/** All bytes of a source, as they are stored. */
-export async function storedBytes({ content = new Uint8Array() }: Source): Promise<Uint8Array> {
-  return content;
-}
-
 /** Content in memory can be read any number of times. */
 export async function rereadable(source: Source): Promise<Source> {
   return source;
