@@ -575,11 +575,14 @@ MayApply ==
 \* The events of a server since its last restart, up to n.
 Life(n) == {k \in Before(n, Events) : \A j \in Before(n, Events) : E[j].kind = "restarted" => j < k}
 
+\* A line with only a digest describes a state machine, and does not move it.
+Moving == {n \in Applied : n \in Commands \/ E[n].digest = NoDigest}
+
 \* A line without a command may be a restored snapshot, or come from another thread.  So it may take
 \* the state machine back, and it never takes it forward.
 GoesBack(n) ==
   LET earlier == Life(n) \cap Commands
-  IN  earlier # {} /\ \A k \in Life(n) \cap Applied : k >= Max(earlier) => E[n].index <= E[k].index
+  IN  earlier # {} /\ \A k \in Life(n) \cap Moving : k >= Max(earlier) => E[n].index <= E[k].index
 
 \* A state machine goes back only in a restart, or once for each snapshot.  It goes on behind the
 \* snapshot, or replays it from the first command.
@@ -590,14 +593,13 @@ NeverGoesBack ==
         /\ Cardinality({k \in Life(n) \cap Commands : GoesBack(k)}) < Cardinality(snapshots)
 
 \* The state machine has come to n without index i.  After a restart, it may begin anywhere.
-\* A line with only a digest applies nothing.  A message of an unknown type may be a snapshot,
-\* so it excuses an entry that no request has brought.
+\* A message of an unknown type may be a snapshot, so it excuses an entry that no request has brought.
 Skips(n, i) ==
-  LET earlier == {k \in Life(n) \cap Applied : k \in Commands \/ E[k].digest = NoDigest}
+  LET earlier == Life(n) \cap Moving
   IN  /\ i \in (Start + 1) .. (E[n].index - 1)
       /\ earlier # {} \/ Life(n) = Before(n, Events)
       /\ \A k \in earlier \cup Snapshots(n) : E[k].index < i
-      /\ \A k \in By(E[n].server, Applied \ Commands) : E[k].index # i
+      /\ \A k \in By(E[n].server, Moving \ Commands) : E[k].index # i
       /\ \/ Before(n, Opaque("received")) = {}
          \/ \E k \in Before(n, Logged("received", {"Entries"})) : i \in (E[k].index + 1) .. End(k)
 

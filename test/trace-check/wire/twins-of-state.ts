@@ -253,6 +253,23 @@ const threeApplied = (second = entry(1, "b")) =>
 const MACHINES: readonly Twins[] = [
   [
     "AppliedInOrder",
+    "a digest does not stand for its command",
+    (isSafe) =>
+      threeApplied()
+        .apply(2, 1, "a")
+        .apply(2, 2, isSafe ? "b" : undefined, "ab")
+        .apply(2, 3, "c"),
+  ],
+  [
+    "AppliedInOrder",
+    "a late digest does not take a state machine back",
+    (isSafe) =>
+      threeApplied()
+        .apply(1, 2, undefined, "ab")
+        .apply(1, 3, isSafe ? undefined : "c", "abc"),
+  ],
+  [
+    "AppliedInOrder",
     "a message of an unknown type may be a snapshot of entries that never came",
     (isSafe) =>
       and(threeApplied(), (it) => {

@@ -32,8 +32,7 @@ export class ApplyOrder {
    */
   findJump(to: AppliedEvent, hasRestarted: boolean): Jump | undefined {
     const after = this.#highest ?? (hasRestarted ? to.index : NO_INDEX);
-    if (to.command !== undefined || to.stateDigest === undefined)
-      this.#highest = Math.max(after, to.index);
+    this.#highest = Math.max(after, to.index);
     if (to.command === undefined || to.index <= after + 1) return undefined;
     return { after, to, evidence: this.#last ? [this.#last.at] : [] };
   }

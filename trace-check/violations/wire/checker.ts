@@ -121,9 +121,13 @@ export class WireChecker {
     const { name, lastLed } = server;
     const term = server.shown?.term ?? 0;
     const isWitness = this.facts.header.witnesses?.includes(name);
-    const jump = server.applyOrder.findJump(event, server.restarts.length > 0);
-    if (jump !== undefined && !isWitness) this.facts.jumps.push(jump);
-    server.applyOrder.apply(event, term, this.facts.findings);
+    const isOnlyDigest = logged === undefined && event.stateDigest !== undefined;
+    if (!isOnlyDigest) {
+      const jump = server.applyOrder.findJump(event, server.restarts.length > 0);
+      if (jump !== undefined && !isWitness) this.facts.jumps.push(jump);
+      server.applyOrder.apply(event, term, this.facts.findings);
+      if (logged === undefined) server.appliedWithoutCommand.add(index);
+    }
     if (!isWitness) checkDigest(this.facts, event);
     this.coverage.Apply++;
     const command = isWitness ? undefined : logged;

@@ -117,6 +117,8 @@ export class WireServer {
   /** Its last restart, and what it had shown before that. Undefined if it had shown no term. */
   restart: { readonly at: At; readonly shown: Shown } | undefined;
   readonly receipts: Receipt[] = [];
+  /** The indexes of its lines `applied` that have neither a command nor a digest. */
+  readonly appliedWithoutCommand = new Set<number>();
   /** The snapshots that it has received. */
   readonly snapshots: WireRequest[] = [];
   /**

@@ -26,7 +26,7 @@ export function checkJumps({ facts, start }: Ended, commits: Commits): void {
   if (facts.jumps.length === 0) return;
   const applied = byKey(facts.applied);
   for (const { after, to, evidence } of facts.jumps) {
-    const { snapshots, receipts, unknown } = facts.server(to.server);
+    const { snapshots, receipts, unknown, appliedWithoutCommand } = facts.server(to.server);
     // A message of an unknown type may be a snapshot. It excuses the entries that never came.
     const mayHaveLoaded = (index: number) =>
       [...unknown.received.values()].some(({ first }) => first.at < to.at) &&
@@ -41,7 +41,7 @@ export function checkJumps({ facts, start }: Ended, commits: Commits): void {
       const other = all.find(
         (it) => it.server !== to.server && it.command && !isEmptyCommand(it.command.json),
       );
-      const isListed = all.some((it) => it.server === to.server && it.command === undefined);
+      const isListed = appliedWithoutCommand.has(index);
       const entry = commits.entryAt(index);
       if (other === undefined || isListed || (entry !== undefined && maySkip(entry))) continue;
       if (mayHaveLoaded(index)) continue;
