@@ -9,12 +9,12 @@ import type { Section } from "./read/files/sections.ts";
 import { invalid, WHOLE_FILE } from "./read/files/traces.ts";
 import { mapSections, readHeaderEntries } from "./read/mapping/canonical.ts";
 import type { Guess } from "./read/mapping/guess.ts";
-import { LIBRARIES } from "./read/mapping/libraries.ts";
-import { findIdleEntries, listUnknown } from "./read/mapping/propose.ts";
+import { findIdleEntries } from "./read/mapping/propose.ts";
 import { convertReplyNames, namesReply } from "./read/mapping/released.ts";
-import { HOW_TO_NAME_MESSAGES, type SpellingOptions } from "./read/mapping/spellings.ts";
+import type { SpellingOptions } from "./read/mapping/spellings.ts";
 import { type Sample, type Survey, survey, takeSample } from "./read/mapping/survey.ts";
 import { findProposal, type Trial, type TriedProposal, tryMapping } from "./trials.ts";
+import { MAX_LISTED, NEEDED, quote, requireAllRead } from "./unread-names.ts";
 
 export interface MappingOptions {
   /** Single entries of a mapping, such as `leaderCommit=decided`. */
@@ -32,7 +32,8 @@ export interface MappingOptions {
 type Options = AttemptOptions & MappingOptions & SpellingOptions;
 
 /** A guess that only adds a value to compare. A rule that is broken without it stays broken. */
-const ONLY_ADDS = /^(state\.(?!snapshot)|line\.applied|applied\.|entry\.payload)|:matchIndex=/;
+const ONLY_ADDS =
+  /^(state\.(?!snapshot)|line\.applied|applied\.|entry\.payload)|:(matchIndex|configuration)=/;
 /** A guess that may supply a vote or an acknowledgement which a faulty Raft lacks. */
 const MAY_EXCUSE = /:(success|voteGranted)=|=\w+(Request|Response)$/;
 
@@ -74,7 +75,11 @@ export async function checkExecution(
   if (proposal !== undefined) onProposal?.(proposal);
   const { trial = base } = proposal ?? {};
   await onCanonical?.(await mapSections(sections, trial.mapping), trial !== base);
-  const attempt = proposal ? await decide(sections, base, proposal, check, options) : finish(base);
+  const attempt = proposal
+    ? await decide(sections, base, proposal, check, options)
+    : base.verdict === "failed"
+      ? requireAllRead(finish(base), survey(sample, stated, options))
+      : finish(base);
   const describe = (entry: string) => `the entry ${entry} fits nothing in the trace`;
   // One file serves many runs, and each run needs only some of its entries.
   const unused = idle
@@ -193,78 +198,6 @@ function withhold([first]: readonly Section[], attempt: Attempt, reason: string)
   const uncertified = [{ trace, file: `${first?.file}`, line: WHOLE_FILE, reason }];
   return { ...attempt, part: { counts: { uncertified } } };
 }
-
-/** By kind of message: what it needs, so that a quorum or a log can be checked. */
-const NEEDED = Object.entries({
-  RequestVoteRequest: "lastLogIndex",
-  RequestVoteResponse: "voteGranted",
-  AppendEntriesRequest: "prevLogIndex",
-  AppendEntriesResponse: "success",
-});
-
-/** A rule may be false only because no guess has found a message or a field. @throws TraceFormatError */
-function requireAllRead(attempt: Attempt, seen: Survey): Attempt {
-  const { broken } = attempt;
-  const unknown = listUnknown(seen).map(({ entry }) => entry);
-  if (broken && hasUnmarkedChange(seen)) {
-    const problem = `${broken.rule} cannot be checked: an entry changes the members, and does not name them`;
-    invalid(
-      broken,
-      "",
-      problem,
-      'Log "configuration":{"voters":[…]} in it, or add the entry entry.configuration.voters=PATH',
-    );
-  }
-  if (broken?.rule === "WasSent") return attempt;
-  const isElection = /Majority|Vote|UpToDate|Election/.test(`${broken?.rule}`);
-  for (const [kind, field] of NEEDED.filter(
-    ([it]) => it.startsWith("RequestVote") === isElection,
-  )) {
-    const groups = seen.groups.filter((it) => it.kind === kind);
-    if (groups.some(({ sightings }) => sightings.some(({ read }) => read[field] !== undefined)))
-      continue;
-    const open = unknown.filter((entry) =>
-      groups.length === 0
-        ? entry.endsWith("=ignore")
-        : groups.some(({ prefix }) => entry.startsWith(prefix)),
-    );
-    if (open.length === 0 || broken === undefined) continue;
-    const problem = `${broken.rule} cannot be checked: no ${kind} with ${field} was read, and some names are unknown`;
-    const ignoring = open
-      .slice(0, MAX_LISTED)
-      .map((it) => `--read ${quote(it)}`)
-      .join(" ");
-    invalid(
-      broken,
-      "",
-      problem,
-      `Say what they mean in the file of --write-mapping FILE. If they are not Raft's, add ${ignoring}${groups.length === 0 ? `. Note that ${HOW_TO_NAME_MESSAGES}` : ""}`,
-    );
-  }
-  return attempt;
-}
-
-/** A library's changes of members are bytes to us. Those of term 1 only set the first voters. */
-function hasUnmarkedChange({ groups, mapping: { speller } }: Survey): boolean {
-  const types = LIBRARIES.flatMap(({ name, changes = [] }) =>
-    speller.libraries.has(name) ? changes : [],
-  );
-  const entries = groups.find(({ place }) => place === "entry")?.sightings ?? [];
-  return entries.some(
-    ({ read, logged }) =>
-      Number(read.term) > 1 &&
-      !read.configuration &&
-      Object.entries(logged).some(
-        ([key, value]) => /type$/i.test(key) && types.includes(`${value}`),
-      ),
-  );
-}
-
-const MAX_LISTED = 10;
-
-/** As one word for a POSIX shell. */
-const quote = (word: string) =>
-  /^[\w./:@=,+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 
 /** What the guesses would show, and the command that confirms them. */
 function explain(

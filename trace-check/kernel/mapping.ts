@@ -263,7 +263,7 @@ function filterMet(selectors: readonly Selector[], message: Fields, request?: st
 }
 
 /** A tag is a word in an object, or the name of a field that is not null. */
-export function hasTag(object: Fields, tag: string): boolean {
+function hasTag(object: Fields, tag: string): boolean {
   return Object.entries(object).some(
     ([key, it]) => it === tag || (key === tag && it !== null) || (isObject(it) && hasTag(it, tag)),
   );

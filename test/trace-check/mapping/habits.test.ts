@@ -3,7 +3,7 @@
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
 import type { Line } from "../damage/correct-runs.ts";
-import { committed, HEADER, LOG, standingOf } from "../handlers/lines.ts";
+import { ask, committed, HEADER, LOG, standingOf, vote } from "../handlers/lines.ts";
 import { type Rewrite, rewritten, verified } from "../wire/rewrite.ts";
 import { EMPTY, entry, Script } from "../wire/script.ts";
 import { check as checkAndPropose } from "./outcome.ts";
@@ -147,4 +147,51 @@ test("a flag in the stored entries accuses nobody, also if its entry is misspell
   expect((await checkAndPropose(lines, ["entry.ignore=comitted"])).reason).toContain(
     "Did you mean committed?",
   );
+});
+
+test.each([
+  ["force", "VoteIsFree in line 8"],
+  ["is_prevote", "certified"],
+])(
+  "a second vote for a request with the flag %s gives %s by the proposal",
+  async (flag, verdict) => {
+    const { lines: plain } = new Script().elect(1, "2", 1).elect(3, "2", 1);
+    const lines = rewritten(plain, (it) =>
+      "lastLogTerm" in it ? { ...it, [flag]: it.from === "n3" } : it,
+    );
+    expect((await checkAndPropose(lines, (await checkAndPropose(lines)).proposal)).verdict).toBe(
+      verdict,
+    );
+  },
+);
+
+const poll = { ...ask("n2"), id: 9, is_pre_election: true };
+const alone = { term: 1, operation: { votingMembers: ["n1"] } };
+
+test.each<[string, readonly object[], string]>([
+  [
+    "a pre-vote that only its request marks",
+    [
+      { server: "n1", sent: [poll], state: { currentTerm: 0 } },
+      { server: "n2", received: poll, sent: [{ ...vote("n2"), id: 9 }], state: { currentTerm: 0 } },
+      ...committed,
+    ],
+    "certified",
+  ],
+  [
+    "a log that has a startIndex",
+    [...committed, { server: "n1", state: { log: [], startIndex: 3 } }],
+    "certified",
+  ],
+  [
+    "members under another name",
+    [...committed, { server: "n1", state: { log: [...LOG, alone], commitIndex: 4 } }],
+    "no verdict",
+  ],
+])("%s accuses nobody", async (_, calls, byProposal) => {
+  const { verdict, proposal } = await checkAndPropose([HEADER, ...calls]);
+  expect([verdict, (await checkAndPropose([HEADER, ...calls], proposal)).verdict]).toEqual([
+    "no verdict",
+    byProposal,
+  ]);
 });

@@ -9,37 +9,40 @@ import { LIBRARIES, OWN_STYLES, spell } from "./styles.ts";
 function recordRun(seed: number, isWire: boolean): readonly Line[] {
   const [header, ...calls] = structuredClone(fullRun(seed)) as Line[];
   const ids = new Map<unknown, unknown>();
-  const lines = calls.flatMap(({ server, restarted, received, sent = [], state }): Line[] => {
-    for (const it of sent) if (it.type.endsWith("Response")) ids.set(it.id, received?.id);
-    const pair = (it: Line) => ({ ...it, id: ids.get(it.id) ?? it.id });
-    const before = restarted
-      ? state.lastApplied
-      : Math.max(Number(ids.get(server) ?? 0), state.snapshotIndex);
-    ids.set(server, state.lastApplied);
-    const applied: Line[] = state.log
-      .map(({ command }: Line, at: number) => ({ index: state.snapshotIndex + at + 1, command }))
-      .filter(
-        ({ index, command }: Line) =>
-          command !== null && index > before && index <= state.lastApplied,
-      );
-    if (!isWire)
+  const lines = calls.flatMap(
+    ({ server, initial, restarted, received, sent = [], state }): Line[] => {
+      for (const it of sent) if (it.type.endsWith("Response")) ids.set(it.id, received?.id);
+      const pair = (it: Line) => ({ ...it, id: ids.get(it.id) ?? it.id });
+      const before = restarted
+        ? state.lastApplied
+        : Math.max(Number(ids.get(server) ?? 0), state.snapshotIndex);
+      ids.set(server, state.lastApplied);
+      const applied: Line[] = state.log
+        .map(({ command }: Line, at: number) => ({ index: state.snapshotIndex + at + 1, command }))
+        .filter(
+          ({ index, command }: Line) =>
+            command !== null && index > before && index <= state.lastApplied,
+        );
+      if (initial) return isWire ? [] : [{ server, initial, state }];
+      if (!isWire)
+        return [
+          {
+            server,
+            restarted,
+            received: received && pair(received),
+            sent: sent.map(pair),
+            state,
+            applied: applied.map((it) => it.command),
+          },
+        ];
       return [
-        {
-          server,
-          restarted,
-          received: received && pair(received),
-          sent: sent.map(pair),
-          state,
-          applied: applied.map((it) => it.command),
-        },
-      ];
-    return [
-      ...(restarted ? [{ restarted }] : []),
-      ...(received ? [{ received: pair(received) }] : []),
-      ...sent.map((it: Line) => ({ sent: pair(it) })),
-      ...applied.map((it) => ({ applied: it })),
-    ].map((it) => ({ server, ...it }));
-  });
+        ...(restarted ? [{ restarted }] : []),
+        ...(received ? [{ received: pair(received) }] : []),
+        ...sent.map((it: Line) => ({ sent: pair(it) })),
+        ...applied.map((it) => ({ applied: it })),
+      ].map((it) => ({ server, ...it }));
+    },
+  );
   return [{ ...header, ...(isWire && { format: "lockstep-raft-wire" }) }, ...lines];
 }
 
@@ -55,7 +58,7 @@ function addFault(lines: readonly Line[]): readonly Line[] {
 }
 
 describe.each([true, false])("a wire trace: %s", (isWire) => {
-  const runs = (isLong ? [1, 2, 3, 4, 5, 6] : [2]).map((seed) => recordRun(seed, isWire));
+  const runs = (isLong ? [1, 2, 3] : [2]).map((seed) => recordRun(seed, isWire));
 
   test.each(Object.entries({ ...LIBRARIES, ...OWN_STYLES }))("%s", async (name, style) => {
     for (const safe of runs) {

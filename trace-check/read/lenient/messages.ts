@@ -74,7 +74,7 @@ export function typeNamed(name: unknown): MessageType | undefined {
 }
 
 /** The value of a message's field `type`, in any spelling. */
-export function nameOfType(message: Readonly<Record<string, unknown>>): unknown {
+function nameOfType(message: Readonly<Record<string, unknown>>): unknown {
   return message.type ?? fieldNamed(message, "type");
 }
 
@@ -117,7 +117,7 @@ function withoutPackage(name: string): string {
  * Whether this is a pre-vote or the reply to one. It has the fields of a vote, but changes no
  * state.
  */
-export function isPreVote(message: Readonly<Record<string, unknown>>): boolean {
+function isPreVote(message: Readonly<Record<string, unknown>>): boolean {
   if (fieldNamed(message, "prevote") === true) return true;
   const type = nameOfType(message);
   return typeof type === "string" && /pre(request)?vote/.test(normalizeName(type));

@@ -50,7 +50,7 @@ export class Spelling {
    */
   read(value: unknown): { readonly fields: Fields; readonly unknown: readonly string[] } {
     const object = asObject(value, this.#what);
-    if (this.isExact(object)) return { fields: object, unknown: NO_FIELDS };
+    if (this.#isExact(object)) return { fields: object, unknown: NO_FIELDS };
     const fields: Record<string, unknown> = {};
     const rest: string[] = [];
     for (const key in object) {
@@ -77,7 +77,7 @@ export class Spelling {
   }
 
   /** Whether all fields of the object are known, and have the format's own spelling. */
-  isExact(object: object): boolean {
+  #isExact(object: object): boolean {
     let position = 0;
     for (const key in object) {
       if (key !== this.#lastExactKeys[position]) {

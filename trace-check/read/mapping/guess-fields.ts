@@ -3,6 +3,7 @@
 import { findValueType, KINDS, listFields } from "../../kernel/canonical.ts";
 import { type Fields, isObject, nameOf } from "../../kernel/json.ts";
 import { REQUEST_TERM } from "../../kernel/notation.ts";
+import { typeNamed } from "../lenient/messages.ts";
 import {
   type Guess,
   isMissing,
@@ -22,6 +23,7 @@ import {
 } from "./survey.ts";
 
 const FLAG = [/\b(grant\w*|suc+e\w*)$/, POSITIVE, NEGATIVE, /\b(vote|reply|status|code|outcome)$/];
+const DIGEST = /^(state|machine|state machine|fsm|sm|kv|store) (hash|digest|checksum|crc)$/;
 const POSITION = "(?!.*\\b(term|commit|applied|time|leader id|node id|count)\\b)";
 const namePosition = (...patterns: string[]) =>
   patterns.map((it) => new RegExp(`^${POSITION}${it}`));
@@ -34,7 +36,7 @@ const NAMES: Readonly<Record<string, Readonly<Record<string, readonly RegExp[]>>
     from: [/\b(from|source|src|sender|origin)\b/, /\b(peer|remote|server|node|follower|voter|leader|candidate)\b/],
     id: [/^(in )?reply to$/, /^((request|call|correlation|corr) )?id$|^xid$/],
     term: [/^(current )?term( id| index)?$/, /^(?!.*\b(prev|last|log|snapshot|commit|conflict|entry|meta\w*)\b).*\bterm\b/],
-    preVote: [/^prev (vote|election)$/, /^(dry( run)?|prev|trial)$/],
+    preVote: [/^prev (vote|election)$/, /^(dry( run)?|prev|trial|probe|poll)$/],
     voteGranted: FLAG,
     success: FLAG,
     entries: [/\bentries$/, /\b(log|entry)$/],
@@ -46,6 +48,7 @@ const NAMES: Readonly<Record<string, Readonly<Record<string, readonly RegExp[]>>
     lastIncludedTerm: [/\b(snapshot|last)\b.*\bterm\b/, /. term$/],
     lastIncludedIndex: namePosition("(?!.*conf).*\\blast\\b.*\\b(index|id)$", "(?!.*conf).*\\b(snapshot|meta\\w*|log) index$", "index$"),
     done: [/^(done|final|complete|finished|eof|last( chunk)?)$/],
+    configuration: [/\b(conf\w*|members\w*)( state)?$/],
     matchIndex: namePosition(".*\\b(match\\w*|ack|acked|acknowledged)\\b"),
   },
   state: {
@@ -57,11 +60,12 @@ const NAMES: Readonly<Record<string, Readonly<Record<string, readonly RegExp[]>>
     lastApplied: [/^((\w+ )?state |volatile |log |last )*(applied|apply|executed)( log)?( index| id| to)?$/, /^(?!.*\b(term|time|at|config\w*)\b).*\b(last applied|applied index)\b/],
     snapshotTerm: [/^(?!.*pending).*\bsnapshot\b.*\bterm$/],
     snapshotIndex: [/^(?!.*pending).*\bsnapshot\b.*\bindex$/],
+    stateDigest: [DIGEST],
     lastLogTerm: [/^(log )?last (log |entry )*(id )?term$/],
     lastLogIndex: [/^(log )?last (log |entry )*(id )?(index|id)$/],
   },
   entry: { term: [/^(entry |log )?term$/, /\bterm\b/] },
-  applied: { index: [/^(command |log |entry )?index$/, /\b(index|id)$/], command: [/\b(command|cmd|data|value|op\w*|payload|entry)$/] },
+  applied: { stateDigest: [DIGEST], index: [/^(command |log |entry )?index$/, /\b(index|id)$/], command: [/\b(command|cmd|data|value|op\w*|payload|entry)$/] },
 };
 
 /** If these are missing, the check takes them as 0, false or empty, or cannot read the object. */
@@ -143,13 +147,9 @@ export function guessFields(
             it !== named && it.values.some(([value]) => typeof value === "string" || it.rank === 1),
         );
       const { entry, sample } = verdict || named;
-      guesses.push(
-        makeGuess(
-          entry,
-          sample,
-          field === "id" ? "none" : verdict || /=.*=/.test(entry) ? "values" : "name",
-        ),
-      );
+      // A hash may also cover what differs between servers, and its values cannot show that.
+      const isWeak = verdict || /=.*=/.test(entry) || field === "stateDigest";
+      guesses.push(makeGuess(entry, sample, field === "id" ? "none" : isWeak ? "values" : "name"));
       continue;
     }
     // Terms change less often than indexes do.
@@ -161,10 +161,10 @@ export function guessFields(
       if (field === "term" && !isAlways) continue;
       const isFit = isNeeded && !isLogged && !isZero(it) && isPlausible(field, it);
       const mayMatter =
-        field === "matchIndex" ||
-        (!isZero(it) && (hasDefault || /^(snapshotIndex|preVote|done|log|command)$/.test(field)));
-      const isSetting =
-        field === "preVote" && it.values.filter(([value]) => value).length === sightings.length;
+        (field === "matchIndex" && !/\b(term|commit)\b/.test(it.words)) ||
+        (field !== "matchIndex" &&
+          !isZero(it) &&
+          (hasDefault || /^(snapshotIndex|log|command)$/.test(field)));
       // The places of a tuple have no names.
       if (isFit)
         byValues.push(
@@ -174,7 +174,7 @@ export function guessFields(
             /^\d$/.test(it.path) && found.length === 1 ? "name" : "values",
           ),
         );
-      else if (mayMatter && !isSetting) guesses.push(makeGuess(it.entry, it.sample, "none"));
+      else if (mayMatter) guesses.push(makeGuess(it.entry, it.sample, "none"));
     }
     if (isNeeded && !isLogged)
       byValues.unshift(
@@ -274,7 +274,9 @@ function writeSource(
     return values.some((it) => /lead|follow|candid/i.test(nameOf(it)))
       ? accept((it) => !isObject(it))
       : undefined;
-  if (field === "id" || field === "command") return path;
+  if (field === "configuration")
+    return accept((it) => isObject(it) && Array.isArray(it.voters) && it.voters.every(isServer));
+  if (field === "id" || field === "command" || field === "stateDigest") return path;
   if (field === "entries" || field === "log")
     return accept((it) =>
       Array.isArray(it)
@@ -284,7 +286,8 @@ function writeSource(
   if (findValueType("message", field) !== "boolean") {
     if (/^(leader|candidate|node|server|follower|peer|sender|group|cluster)( id)?$/.test(words))
       return undefined;
-    const isNext = /\b(next|start|first)\b/.test(words) && field.endsWith("Index");
+    const isNext =
+      /\b(next|start|first)\b/.test(words) && field.endsWith("Index") && field !== "snapshotIndex";
     return accept(isNumber, isNext ? `${path}-1` : path);
   }
   const isNegative = NEGATIVE.test(words);
@@ -345,12 +348,12 @@ function guessConstant(
   { prefix, kind, sightings }: Group,
   hasCandidates: boolean,
 ): readonly Guess[] {
-  const [{ logged, request, read }] = sightings as [Sighting];
+  const [{ logged, request, name }] = sightings as [Sighting];
   if (!kind?.endsWith("Response")) return [];
   if (field === "term")
     return request ? [makeGuess(`${prefix}term=${REQUEST_TERM}`, logged, "values")] : [];
   const words = splitName(prefix.replace(/ \{.*| after .*/, ""));
-  const isBare = !hasCandidates && read.type !== logged.type && !/reply/.test(words);
+  const isBare = !hasCandidates && typeNamed(name) === undefined;
   if (!NEGATIVE.test(words) && !(POSITIVE.test(words) && !hasCandidates) && !isBare) return [];
   return [makeGuess(`${prefix}${field}=${!NEGATIVE.test(words)}`, logged, "values")];
 }

@@ -218,7 +218,7 @@ function guessKind(sighting: Sighting, label: string, mayBePreVote: boolean): st
 
 /** Requests come first, because a reply may be known only by its request. */
 export function guessTypes(
-  { groups, mapping }: Survey,
+  { groups, mapping, isWire }: Survey,
   guessed: ReadonlySet<string>,
 ): readonly Guess[] {
   const messages = groups.flatMap(({ place, sightings }) => (place === "message" ? sightings : []));
@@ -287,6 +287,23 @@ export function guessTypes(
       );
     }
   }
+  // The rules for messages find such a reply by its id. In a call, it needs a type of its own.
+  const unmarked = messages.find(
+    ({ plan, request, read }) =>
+      plan.kind === "RequestVoteResponse" && request === "PreVote" && read.preVote === undefined,
+  );
+  if (
+    unmarked &&
+    !isWire &&
+    !mayBePreVote &&
+    ![...unmarked.unknown.keys()].some((it) => /pre|dry/i.test(it))
+  )
+    guesses.push(
+      makeGuess(
+        `${unmarked.plan.scope?.replace(/ \{.*/, "")} after PreVote=PreVote`,
+        unmarked.logged,
+      ),
+    );
   // A transport may confirm each request too. Then only a trial shows which type is the reply.
   const vague = guesses.filter(
     ({ entry }) =>

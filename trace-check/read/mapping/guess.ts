@@ -49,7 +49,7 @@ export function splitName(name: string): string {
     .replace(/%../g, " ")
     .replace(/([a-z0-9])([A-Z])|([A-Z])([A-Z][a-z])/g, "$1$3 $2$4");
   const joined =
-    /(last|prev(?:ious)?|log(?!s|g|i)|term(?!i)|index|idx|commit(?:t?ed|s)?|vote[drs]*|append(?:ed)?|entries|request|response|reply|leader|snapshot)/g;
+    /(last|pre(?=vot)|prev(?:ious)?|log(?!s|g|i)|term(?!i|ark)|index|idx|commit(?:t?ed|s)?|vote[drs]*|append(?:ed)?|entries|request|response|reply|leader|snapshot)/g;
   const words =
     spaced
       .toLowerCase()

@@ -126,6 +126,6 @@ export const LIBRARIES: readonly Library[] = [
   {
     name: "MIT's lab",
     ignored: "",
-    rows: [["", "state", "snapshotIndex=lastIncludedIndex snapshotTerm=lastIncludedTerm"]],
+    rows: [["", "state", "snapshotIndex=lastIncludedIndex snapshotTerm=lastIncludedTerm?"]],
   },
 ];

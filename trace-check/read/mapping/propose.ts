@@ -1,7 +1,7 @@
 /** The proposer: it writes entries for the names that a mapping leaves unknown. It is not trusted. */
 
 import { closestName } from "../../../src/support/suggest.ts";
-import { nameOf } from "../../kernel/json.ts";
+import { isObject, nameOf } from "../../kernel/json.ts";
 import { isIgnoring } from "../../kernel/mapping.ts";
 import { type Rule, readPath, writePath } from "../../kernel/notation.ts";
 import { fieldsOf } from "../files/fields.ts";
@@ -56,10 +56,17 @@ export function propose(sample: Sample, stated: readonly string[], findings: Fin
 
 /** An entry that ignores it for each name that is still unknown. */
 export function listUnknown({ groups, mapping }: Survey): readonly Guess[] {
-  return groups.flatMap(({ prefix, sightings }) => {
+  return groups.flatMap(({ kind, prefix, sightings }) => {
     const other = sightings.find(({ plan }) => mapping.speller.unknown.has(`${plan.scope}=ignore`));
     if (other !== undefined) return makeGuess(`${prefix.slice(0, -1)}=ignore`, other.logged);
-    const fields = new Map(sightings.flatMap(({ unknown }) => [...unknown]));
+    // Another run may have a rejection inside an object of a reply. That must not be ignored too.
+    const open = (path: string, value: unknown): (readonly [string, unknown])[] =>
+      kind?.endsWith("Response") && isObject(value) && Object.keys(value).length > 0
+        ? listFieldsIn(value).map(([key, it]) => [`${path}.${key}`, it])
+        : [[path, value]];
+    const fields = new Map(
+      sightings.flatMap(({ unknown }) => [...unknown].flatMap((it) => open(...it))),
+    );
     return [...fields].map(([path, value]) => makeGuess(`${prefix}ignore=${path}`, value));
   });
 }

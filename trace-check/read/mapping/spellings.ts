@@ -185,7 +185,7 @@ export class KnownSpellings implements Speller {
     // `--read entry.command` says that nothing else of an entry is compared.
     if (place === "entry" && !keepsRest && this.#options.mode !== "strict")
       return this.#ignoreUnknown(entry);
-    this.isUnsure ||= place === "entry";
+    this.isUnsure ||= place === "entry" || place === "configuration";
     if (keepsRest)
       return place === "entry"
         ? [...spellPayload(path, object), ...this.#spellEntryOfLibrary(object)]
