@@ -13,7 +13,7 @@ function inTwoFiles(run: Run, secondHeader: Fields = {}): Run {
   const header = { ...run.header, execution: "run" };
   return run.storedAs(({ lines: [first, second] }) => [
     fileOf("a", [header, first]),
-    fileOf("b", [{ ...header, ...secondHeader }, second]),
+    fileOf("b", [{ ...header, ...secondHeader }, "", second]),
   ]);
 }
 

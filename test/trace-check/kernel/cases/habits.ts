@@ -67,6 +67,7 @@ const sendsSnapshot = (sent: Fields) =>
 // biome-ignore format: one case a line
 export const HABITS: readonly Case[] = [
   ["an unlogged acknowledgement of a rejected request", NOT_SENT, (ok) => hears(sent().receives(2, ok ? {} : { sent: REJECTION }, TAKE, ACKNOWLEDGE))],
+  ["a receipt that no line sends, and that names no step", NOT_SENT, (ok) => (ok ? sent().stores() : sent()).call(1, { received: ACK })],
   ["a receipt with another id than its send", NOT_SENT, (ok) => hears(sent().stores({ id: 1 }), { id: ok ? 1 : 2, matchIndex: undefined })],
   ["a receipt with another term than its step", "the term of a message", (ok) => hears(sent().stores({ id: 1 }), { term: ok ? 1 : 2 })],
   ["a receipt with another index than its step", "the index in a message", (ok) => hears(sent().stores({ id: 1 }), { matchIndex: ok ? 1 : 2 })],
@@ -85,6 +86,7 @@ export const HABITS: readonly Case[] = [
   ["a retry that is dropped once, and applied once", "different commands of entry 2", (ok) => lists(lists(commit(FIRST, FIRST, "b"), [FIRST, "b"], [1, 3]), ok ? [FIRST] : [FIRST, FIRST], [1, 2], { restarted: true })],
   ["a late list that never comes", "did not get entry 1", (ok) => lists(lists(commit("a"), [], [], { state: { lastApplied: 1 } }), ok ? ["a"] : [], [1])],
   ["two commands for an entry that has only its term", "apply different values", (ok) => lists(lists(commit(undefined), ["a"], [1]), [ok ? "a" : "b"], [1], { restarted: true })],
+  ["a command for an entry that was applied as empty", "not the committed entry 1", (ok) => lists(lists(commit(undefined), [null], [1]), [ok ? null : "a"], [1], { restarted: true })],
   ["a command for an empty entry, where other entries have commands", "its entry has none", (ok) => lists(commit(undefined), ["a"], [1]).shows(1, { log: [2, [ok ? { term: 1 } : A]] }, ["Propose", 1])],
 
   ["a snapshot that is sent with other voters", "has other voters", (ok) => sendsSnapshot(withVoters(ok))],
