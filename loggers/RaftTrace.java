@@ -746,7 +746,9 @@ public final class RaftTrace implements AutoCloseable {
   }
 
   private static boolean hasVoters(Object value) {
-    return hasFields(value) && byPlainName(fieldsOf(value, true)).containsKey("voters");
+    if (!hasFields(value)) return false;
+    Map<String, ?> fields = byPlainName(fieldsOf(value, true));
+    return fields.containsKey("voters") || fields.containsKey("votersets");
   }
 
   private static boolean hasOwnSupertype(Class<?> type) {

@@ -594,7 +594,8 @@ function entryOfLog(
   if (kinds.size === 0 && types !== "exact") return logged;
   const isOfRaft = (/** @type {string} */ name) =>
     /^(term|index)$/i.test(name) ||
-    (/^configuration$/i.test(name) && logged[name]?.voters !== undefined);
+    (/^configuration$/i.test(name) &&
+      (logged[name]?.voterSets ?? logged[name]?.voters) !== undefined);
   const content = Object.keys(logged).filter(
     (name) => !isOfRaft(name) && logged[name] !== undefined,
   );

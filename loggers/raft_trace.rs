@@ -337,6 +337,13 @@ impl WireMessage<'_> {
         self
     }
 
+    /// The same for any number of voter sets, the oldest first. A quorum has a majority of each.
+    pub fn with_voter_sets<'n>(mut self, position: usize, sets: &[impl AsRef<[&'n str]>]) -> Self {
+        let sets: Vec<String> = sets.iter().map(|set| names_json(set.as_ref())).collect();
+        self.configurations.insert(position, format!("{{\"voterSets\":[{}]}}", sets.join(",")));
+        self
+    }
+
     fn json(&self) -> String {
         let id = self.id.as_deref().map_or(String::new(), |id| format!(",\"id\":{}", text(id)));
         let pre_vote = if self.is_pre_vote { ",\"preVote\":true" } else { "" };

@@ -1090,7 +1090,7 @@ func (e *encoder) entry(value reflect.Value, depth int) (interface{}, error) {
 		}
 		if strings.HasPrefix(key, "conf") {
 			members, err := e.plain(each, depth)
-			if fields, _ := members.(map[string]interface{}); err != nil || fieldOf(fields, "voters") != nil {
+			if fields, _ := members.(map[string]interface{}); err != nil || fieldOf(fields, "voters") != nil || fieldOf(fields, "votersets") != nil {
 				return members, err
 			}
 		}

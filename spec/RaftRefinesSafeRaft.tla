@@ -21,7 +21,7 @@ safeVars == <<sMessages, sTerm, sVote, sRole, sLog, sPromised, sAgreed, sCommit,
 bothVars == <<vars, safeVars>>
 
 Majorities == [voters |-> Server, goesByApplied |-> FALSE, electionQuorum |-> 0, commitQuorum |-> 0]
-AllVote    == [index |-> 0, voters |-> Server, newVoters |-> {}]
+AllVote    == [index |-> 0, voters |-> Server, newVoters |-> {}, middleSets |-> {}]
 
 \* This is <<>>, written so that the prover sees the type of its elements.
 NoEntries == SubSeq(<<[term |-> 1, command |-> NoOp, configuration |-> AllVote]>>, 1, 0)

@@ -91,8 +91,9 @@ IsDialect(d) ==
      \/ /\ d.electionQuorum > 0 /\ 2 * d.electionQuorum > Cardinality(d.voters)
         /\ d.commitQuorum > 0 /\ d.electionQuorum + d.commitQuorum > Cardinality(d.voters)
 
-\* A configuration has the index of the entry that introduced it.  newVoters is empty unless it is joint.
-FirstConfiguration(d) == [index |-> 0, voters |-> d.voters, newVoters |-> {}]
+\* A configuration has the index of the entry that introduced it, and any number of voter sets.
+\* `voters` is the first set.  A joint one also has a last set, newVoters, and may have sets between the two.
+FirstConfiguration(d) == [index |-> 0, voters |-> d.voters, newVoters |-> {}, middleSets |-> {}]
 
 \* The servers may have run before.  start.committed lists the entries that were committed then.
 \* start.firstTerm is the first term that may still get a leader.  No change of voters is under way.
@@ -117,7 +118,7 @@ IsStart(d, start) ==
 EmptyStart == [currentTerm |-> Each(0), votedFor |-> Each(Nil), log |-> Each(<<>>),
                commitIndex |-> Each(0), committed |-> <<>>, firstTerm |-> 1, leader |-> Nil]
 
-Configuration == [index : Nat, voters : SUBSET Server, newVoters : SUBSET Server]
+Configuration == [index : Nat, voters : SUBSET Server, newVoters : SUBSET Server, middleSets : SUBSET (SUBSET Server)]
 Entry    == [term : Nat, command : Command, configuration : Configuration]
 Dialects == [voters : SUBSET Server, goesByApplied : BOOLEAN, electionQuorum : Nat, commitQuorum : Nat] \cup
             [voters : SUBSET Server, goesByApplied : BOOLEAN, electionQuorum : Nat, commitQuorum : Nat,
@@ -137,6 +138,8 @@ ConfigurationAt(s, i) == IF i = 0 THEN FirstConfiguration(DialectOf(s)) ELSE log
 Latest(s)   == ConfigurationAt(s, LastIndex(s))
 Previous(s) == ConfigurationAt(s, Max(Latest(s).index, 1) - 1)
 IsJoint(c)  == c.newVoters # {}
+LastSet(c)  == IF IsJoint(c) THEN c.newVoters ELSE c.voters
+SetsOf(c)   == IF IsJoint(c) THEN {c.voters, c.newVoters} \cup c.middleSets ELSE {c.voters}
 GoesByApplied(s) == DialectOf(s).goesByApplied
 
 -----------------------------------------------------------------------------
@@ -206,33 +209,9 @@ SnapshotIsComplete(m)    == Len(m.entries) = m.commit
 \* it, so this rule also reads the history variable `committed`.
 CommitIsNotAhead(s, m) == m.term <= currentTerm[s] \/ committed[m.commit].term <= currentTerm[s]
 
-\* Changes of the voters (section 6, and chapter 4 of Ongaro's dissertation with its correction of 2015)
-UsesMajorities(s)          == DialectOf(s).electionQuorum = 0
-LatestChangeIsCommitted(s) == Latest(s).index <= commitIndex[s]
-IsOneVoterApart(old, new)  == Cardinality((old \ new) \cup (new \ old)) <= 1
-OwnTermIsCommitted(s)      == GoesByApplied(s) \/ TermAt(log[s], commitIndex[s]) = currentTerm[s]
-HasOneVoter(s)             == Cardinality(Latest(s).voters) = 1
-BeginsJointPhase(now, next) == next.voters = now.voters
-EndsJointPhase(now, next)   == next.voters = now.newVoters
-
-\* A joint phase ends with its new voters ("goes on") or with its old ones ("goes back").  Either
-\* end may begin the next joint phase at once.  If one leader goes on and another goes back, their
-\* quorums need not intersect.  So both must have committed an entry of their own terms.  No leader
-\* can know what another one did, so these two rules read the history variable `exits`.
-MayGoOn(s)   == OwnTermIsCommitted(s) \/ Latest(s).index \notin exits.back
-MayGoBack(s) == OwnTermIsCommitted(s) /\ Latest(s).index \notin exits.early
-
-GoesBack(now, next) == IsJoint(now) /\ next.voters = now.voters /\ next.voters # now.newVoters
-
-MayFollow(s, next) ==
-  IF GoesBack(Latest(s), next) THEN MayGoBack(s)
-  ELSE IF IsJoint(Latest(s)) THEN EndsJointPhase(Latest(s), next) /\ MayGoOn(s)
-  ELSE IF IsJoint(next) THEN BeginsJointPhase(Latest(s), next)
-  ELSE IsOneVoterApart(Latest(s).voters, next.voters) /\ (HasOneVoter(s) \/ OwnTermIsCommitted(s))
-
 \* Quorums
 IsMajority(servers, voters) == 2 * Cardinality(servers \cap voters) > Cardinality(voters)
-NewVotersAgree(servers, c)  == IsJoint(c) => IsMajority(servers, c.newVoters)
+NewVotersAgree(servers, c)  == IsJoint(c) => IsMajority(servers, c.newVoters) /\ \A v \in c.middleSets : IsMajority(servers, v)
 IsQuorum(servers, c, size)  == IF size = 0 THEN IsMajority(servers, c.voters) /\ NewVotersAgree(servers, c)
                                ELSE Cardinality(servers \cap c.voters) >= size
 
@@ -250,6 +229,43 @@ MayElect(s)     == \/ LatestCounts(s) /\ Elects(s, Latest(s))
                    \/ PreviousElects(s) /\ Elects(s, Previous(s))
 MayCommit(s, i) == \/ LatestCounts(s) /\ Commits(s, Latest(s), i)
                    \/ PreviousCommits(s, i) /\ Commits(s, Previous(s), i)
+
+\* Changes of the voters (section 6, and chapter 4 of Ongaro's dissertation with its correction of 2015)
+UsesMajorities(s)          == DialectOf(s).electionQuorum = 0
+LatestChangeIsCommitted(s) == Latest(s).index <= commitIndex[s]
+
+\* Every quorum of `now` has a server in common with every quorum of `next`.  It is enough that the majorities
+\* of an old and a new voter set meet.  If none do, every set of servers is tried, so there must be few.
+MajoritiesMeet(v, w) == (Cardinality(v) \div 2 + 1) + (Cardinality(w) \div 2 + 1) > Cardinality(v \cup w)
+QuorumsMeet(now, next) ==
+  (~\E v \in SetsOf(now), w \in SetsOf(next) : MajoritiesMeet(v, w)) =>
+    Cardinality(Server) <= 16 /\ ~\E q \in SUBSET Server : IsQuorum(q, now, 0) /\ IsQuorum(Server \ q, next, 0)
+
+\* Reports and `--forget` name this one rule by the kind of the change.
+IsOneVoterApart(now, next)  == ~IsJoint(now) /\ ~IsJoint(next) => QuorumsMeet(now, next)
+BeginsJointPhase(now, next) == ~IsJoint(now) /\ IsJoint(next) => QuorumsMeet(now, next)
+EndsJointPhase(now, next)   == IsJoint(now) => QuorumsMeet(now, next)
+
+\* That is not enough.  Two leaders may make different changes from one configuration, and the quorums
+\* of those two need not meet.  So a leader first commits an entry of its term, which rules out the
+\* changes of earlier leaders.  It need not wait if it keeps the last voter set, or if there is one voter.
+OwnTermIsCommitted(s)   == GoesByApplied(s) \/ TermAt(log[s], commitIndex[s]) = currentTerm[s]
+HasOneVoter(s)          == Cardinality(Latest(s).voters) = 1
+KeepsLastSet(now, next) == LastSet(now) \in SetsOf(next)
+
+\* A change from a joint phase keeps its last set ("goes on"), or does not ("goes back").  If one leader
+\* goes on and another goes back, both must have committed an entry of their own terms.  No leader
+\* can know what another one did, so these two rules read the history variable `exits`.
+MayGoOn(s)   == OwnTermIsCommitted(s) \/ Latest(s).index \notin exits.back
+MayGoBack(s) == OwnTermIsCommitted(s) /\ Latest(s).index \notin exits.early
+
+GoesBack(now, next) == IsJoint(now) /\ ~KeepsLastSet(now, next)
+
+MayFollow(s, next) ==
+  /\ IsOneVoterApart(Latest(s), next) /\ BeginsJointPhase(Latest(s), next) /\ EndsJointPhase(Latest(s), next)
+  /\ IF GoesBack(Latest(s), next) THEN MayGoBack(s)
+     ELSE IF IsJoint(Latest(s)) THEN MayGoOn(s)
+     ELSE ~KeepsLastSet(Latest(s), next) => HasOneVoter(s) \/ OwnTermIsCommitted(s)
 
 -----------------------------------------------------------------------------
 (* Messages tell the truth *)
@@ -417,18 +433,20 @@ Propose(s, command) ==
   /\ TakesCommands(s)
   /\ Extend(s, [term |-> currentTerm[s], command |-> command, configuration |-> Latest(s)]) /\ UNCHANGED exits
 
-Successor(s, voters, newVoters) == [index |-> LastIndex(s) + 1, voters |-> voters, newVoters |-> newVoters]
+Successor(s, voters, newVoters, middleSets) ==
+  [index |-> LastIndex(s) + 1, voters |-> voters, newVoters |-> newVoters, middleSets |-> middleSets]
 
 ExitsAfter(s, next) ==
   IF GoesBack(Latest(s), next) THEN [exits EXCEPT !.back = @ \cup {Latest(s).index}]
   ELSE IF IsJoint(Latest(s)) /\ ~OwnTermIsCommitted(s) THEN [exits EXCEPT !.early = @ \cup {Latest(s).index}]
   ELSE exits
 
-ChangeConfiguration(s, command, voters, newVoters) ==
+ChangeConfiguration(s, command, voters, newVoters, middleSets) ==
   /\ TakesCommands(s) /\ UsesMajorities(s) /\ LatestChangeIsCommitted(s)
-  /\ MayFollow(s, Successor(s, voters, newVoters))
-  /\ Extend(s, [term |-> currentTerm[s], command |-> command, configuration |-> Successor(s, voters, newVoters)])
-  /\ exits' = ExitsAfter(s, Successor(s, voters, newVoters))
+  /\ MayFollow(s, Successor(s, voters, newVoters, middleSets))
+  /\ Extend(s, [term |-> currentTerm[s], command |-> command,
+                configuration |-> Successor(s, voters, newVoters, middleSets)])
+  /\ exits' = ExitsAfter(s, Successor(s, voters, newVoters, middleSets))
 
 CountAck(s, m) ==
   /\ Receives(s, m, "Ack") /\ ResponseIsOfThisTerm(s, m)
@@ -521,7 +539,9 @@ InitWith(start) ==
 
 Init == InitWith(Start)
 
-Terms == Nat
+\* A model may replace these two.
+Terms      == Nat
+MiddleSets == SUBSET (SUBSET Server)
 
 Next ==
   \E s \in Server :
@@ -530,7 +550,8 @@ Next ==
     \/ \E i \in 0 .. LastIndex(s) : Drop(s, i) \/ Commit(s, i) \/ CommitOnAll(s, i) \/ Apply(s, i)
     \/ \E command \in Command :
          \/ Propose(s, command)
-         \/ \E voters, newVoters \in SUBSET Server : ChangeConfiguration(s, command, voters, newVoters)
+         \/ \E voters, newVoters \in SUBSET Server, middleSets \in MiddleSets :
+              ChangeConfiguration(s, command, voters, newVoters, middleSets)
     \/ \E p \in Server :
          \/ RecordVote(s, p)
          \/ \E i \in 0 .. LastIndex(s), t \in Terms : AskForVoteWith(s, p, i, t)

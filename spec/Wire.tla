@@ -23,7 +23,7 @@ EXTENDS Integers, Sequences, FiniteSets
 (*   "Ask"       index, indexTerm: the candidate's last entry              *)
 (*   "Entries"   index, indexTerm: the entry before; entries; commit       *)
 (*   "Snapshot"  index, indexTerm: its last entry; no entries; commit;     *)
-(*               voters and newVoters, which are empty if not logged       *)
+(*               voters, newVoters and middleSets, empty if not logged     *)
 (*   "Vote"                                                                *)
 (*   "Ack"       matchIndex, or -1                                         *)
 (*   "Commit"    commit, indexTerm: any message may name a committed entry *)
@@ -31,10 +31,10 @@ EXTENDS Integers, Sequences, FiniteSets
 (*   "Other"     of: its unknown type; hasContent: it has more than that,  *)
 (*               a term and its two ends                                   *)
 (*                                                                         *)
-(* An entry has term, command, voters and newVoters.  Its voters are empty *)
-(* unless it is a configuration.  Indexes count from 1.  A pre-vote claims *)
-(* nothing, so it is not an event.  Nor is a message to oneself, except a  *)
-(* vote that is sent.                                                      *)
+(* An entry has term, command, voters, newVoters and middleSets.  Its      *)
+(* voters are empty unless it is a configuration.  Indexes count from 1.   *)
+(* A pre-vote claims nothing, so it is not an event.  Nor is a message to  *)
+(* oneself, except a vote that is sent.                                    *)
 (***************************************************************************)
 CONSTANT Trace
 
@@ -191,10 +191,11 @@ LogMatching      == \A p \in Seen : /\ Cardinality(EntriesAt(p)) <= 1 /\ Cardina
 -----------------------------------------------------------------------------
 (* Voters *)
 
-First   == [voters |-> Trace.voters, newVoters |-> {}]
-Unknown == [voters |-> {}, newVoters |-> {}]
-VotersIn(entry) == [voters |-> entry.voters, newVoters |-> entry.newVoters]
+First   == [voters |-> Trace.voters, newVoters |-> {}, middleSets |-> {}]
+Unknown == [voters |-> {}, newVoters |-> {}, middleSets |-> {}]
+VotersIn(entry) == [voters |-> entry.voters, newVoters |-> entry.newVoters, middleSets |-> entry.middleSets]
 IsJoint(c)      == c.newVoters # {}
+SetsOf(c)       == IF IsJoint(c) THEN {c.voters, c.newVoters} \cup c.middleSets ELSE {c.voters}
 
 Configurations == {VotersIn(c.entry) : c \in {d \in Carried : d.point.index > Start /\ d.entry.voters # {}}}
 
@@ -222,8 +223,7 @@ Counting(log, i) ==
 
 Count(servers, voters)      == Cardinality(servers \cap voters)
 HasMajority(servers, voters) == 2 * Count(servers, voters) > Cardinality(voters)
-IsQuorum(servers, c) ==
-  c = Unknown \/ (HasMajority(servers, c.voters) /\ (IsJoint(c) => HasMajority(servers, c.newVoters)))
+IsQuorum(servers, c) == c = Unknown \/ \A voters \in SetsOf(c) : HasMajority(servers, voters)
 
 Elect(servers, t) ==
   IF Trace.commitQuorum > 0
@@ -232,13 +232,12 @@ Elect(servers, t) ==
   ELSE LET i == Min(IndexesOf(t)) IN \E c \in Counting(Below[Point(i, t)], i - 1) : IsQuorum(servers, c)
 
 \* When a leader commits i, it may have appended one more change, which counts at once.
-\* It need not have sent that change.
+\* It need not have sent that change.  Then any servers may be a quorum that meet each present one.
 NextIsQuorum(servers, t, i, now) ==
   LET later == {p \in OwnChanges(t) : p.index >= i}
       next  == {VotersAt(Below[p], p.index) : p \in {q \in later : \A r \in later : q.index <= r.index}} \ {Unknown}
   IN  IF next # {} THEN \E c \in next : IsQuorum(servers, c)
-      ELSE IF IsJoint(now) THEN HasMajority(servers, now.voters) \/ HasMajority(servers, now.newVoters)
-      ELSE 2 * Count(servers, now.voters) >= Cardinality(now.voters)
+      ELSE \E voters \in SetsOf(now) : 2 * Count(servers, voters) >= Cardinality(voters)
 
 Commit(servers, t, i) ==
   IF Trace.commitQuorum > 0 THEN Count(servers, Trace.voters) >= Trace.commitQuorum
@@ -248,7 +247,7 @@ Commit(servers, t, i) ==
 
 \* A single voter leads and commits without a message.  One of two can make itself the single one.
 Loners ==
-  UNION {voters \in UNION {{c.voters, c.newVoters} : c \in Configurations \cup {First}} :
+  UNION {voters \in UNION {SetsOf(c) : c \in Configurations \cup {First}} :
            Trace.commitQuorum = 1 \/ Cardinality(voters) <= (IF MayChange THEN 2 ELSE 1)}
 MayHaveWritten(s, t) == s \in Loners /\ (t \in Led => Leader(t) = s)
 MayBeAlone(log, i) == \E c \in Counting(log, i) : c = Unknown \/ (Cardinality(c.voters) = 1 /\ ~IsJoint(c))
@@ -450,17 +449,22 @@ Changes ==
            now |-> VotersAt(Below[p], p.index - 1), next |-> VotersAt(Below[p], p.index)] :
             p \in {q \in UNION {OwnChanges(t) : t \in Led} : Sends(q) # {}}} :
      c.now # Unknown /\ c.next # Unknown}
-SingleChanges == {c \in Changes : ~IsJoint(c.now) /\ ~IsJoint(c.next)}
 
 LatestChangeIsCommitted == \A c \in Changes : Knows(c.term, c.event, c.since)
-BeginsJointPhase == \A c \in Changes : ~IsJoint(c.now) /\ IsJoint(c.next) => c.next.voters = c.now.voters
-EndsJointPhase   == \A c \in Changes : IsJoint(c.now) => c.next.voters \in {c.now.voters, c.now.newVoters}
-IsOneVoterApart  == \A c \in SingleChanges :
-                      Cardinality((c.now.voters \ c.next.voters) \cup (c.next.voters \ c.now.voters)) <= 1
+
+\* Every old quorum has a server in common with every new one.  Reports name this rule by the kind of the change.
+QuorumsMeet(c)   == \A q \in SUBSET UNION SetsOf(c.now) : IsQuorum(q, c.now) => ~IsQuorum((UNION SetsOf(c.next)) \ q, c.next)
+IsOneVoterApart  == \A c \in Changes : ~IsJoint(c.now) /\ ~IsJoint(c.next) => QuorumsMeet(c)
+BeginsJointPhase == \A c \in Changes : ~IsJoint(c.now) /\ IsJoint(c.next) => QuorumsMeet(c)
+EndsJointPhase   == \A c \in Changes : IsJoint(c.now) => QuorumsMeet(c)
+
 OwnTermIsCommitted ==
-  \A c \in SingleChanges :
-    \/ Trace.goesByApplied \/ Cardinality(c.now.voters) = 1 \/ Min(IndexesOf(c.term)) <= Start
-    \/ c.index # LastOld(c.term) + 1 /\ HasQuorum(c.term, c.event, LastOld(c.term) + 1)
+  \A c \in Changes :
+    \/ SetsOf(c.now) \cap SetsOf(c.next) # {} \/ (Cardinality(c.now.voters) = 1 /\ ~IsJoint(c.now))
+    \/ Trace.goesByApplied \/ Min(IndexesOf(c.term)) <= Start
+    \/ /\ c.index # LastOld(c.term) + 1 /\ HasQuorum(c.term, c.event, LastOld(c.term) + 1)
+       \* Before the first change of the term, only the old voters can have committed that entry.
+       /\ c.since <= LastOld(c.term) => IsQuorum(Holders(c.term, c.event, LastOld(c.term) + 1), c.now)
 
 -----------------------------------------------------------------------------
 (* Promises (sections 5.3 and 5.4.1) *)

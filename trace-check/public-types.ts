@@ -9,6 +9,7 @@ export type {
   Asked,
   Call,
   Logged,
+  LoggedConfiguration,
   LoggedEntry,
   LoggedLog,
   LoggedMessage,

@@ -45,20 +45,23 @@ ForgottenSnapshotIsNews(s, m)       == m.commit > commitIndex[s]
 ForgottenSnapshotIsComplete(m)      == TRUE
 ForgottenCommitIsNotAhead(s, m)     == TRUE
 
-ForgottenUsesMajorities(s)           == TRUE
-ForgottenLatestChangeIsCommitted(s)  == TRUE
-ForgottenIsOneVoterApart(old, new)   == TRUE
-ForgottenOwnTermIsCommitted(s)       == TRUE
-ForgottenHasOneVoter(s)              == TRUE
-ForgottenBeginsJointPhase(now, next) == TRUE
-ForgottenEndsJointPhase(now, next)   == TRUE
-ForgottenMayGoOn(s)                  == TRUE
-ForgottenMayGoBack(s)                == TRUE
-
 ForgottenIsMajority(servers, voters) == 2 * Cardinality(servers \cap voters) >= Cardinality(voters)
 ForgottenNewVotersAgree(servers, c)  == TRUE
 ForgottenLatestCounts(s)             == TRUE
 ForgottenPreviousElects(s)           == TRUE
 ForgottenPreviousCommits(s, i)       == TRUE
 ForgottenHoldersOf(s, i)             == {p \in Server : matchIndex[s][p] + 1 >= i}
+
+ForgottenUsesMajorities(s)           == TRUE
+ForgottenLatestChangeIsCommitted(s)  == TRUE
+ForgottenMajoritiesMeet(v, w)        == v \cap w # {}
+ForgottenQuorumsMeet(now, next)      == TRUE
+ForgottenIsOneVoterApart(now, next)  == TRUE
+ForgottenBeginsJointPhase(now, next) == TRUE
+ForgottenEndsJointPhase(now, next)   == TRUE
+ForgottenOwnTermIsCommitted(s)       == TRUE
+ForgottenHasOneVoter(s)              == TRUE
+ForgottenKeepsLastSet(now, next)     == TRUE
+ForgottenMayGoOn(s)                  == TRUE
+ForgottenMayGoBack(s)                == TRUE
 =============================================================================

@@ -31,14 +31,17 @@ NearMajoritiesMeet ==
      /\ 2 * Cardinality(B \cap W) > Cardinality(W)
      /\ U = W \/ Cardinality((U \ W) \cup (W \ U)) <= 1) => \E s \in A : s \in B
 
-\* A set of one server has an element.
-OneHasElement == \A U \in SUBSET Server : Cardinality(U) = 1 => \E s \in U : TRUE
+\* A meets B if their parts of U and W are too large for those two sets.  It also does if B has more
+\* of W than the servers outside A have.
+CrowdedSetsMeet ==
+  \A A, B, U, W \in SUBSET Server :
+    /\ Cardinality(A \cap U) + Cardinality(B \cap W) > Cardinality(U \cup W) => \E s \in A : s \in B
+    /\ Cardinality(B \cap W) > Cardinality((Server \ A) \cap W) => \E s \in A : s \in B
 
-\* If W differs from that set in at most one server, every majority of W has that element.
-SoleVoterIsNeeded ==
-  \A A, U, W \in SUBSET Server :
-    (/\ Cardinality(U) = 1 /\ Cardinality((U \ W) \cup (W \ U)) <= 1
-     /\ 2 * Cardinality(A \cap W) > Cardinality(W)) => U \subseteq A
+\* If U is one server, then U and every set that meets U have all of it.
+SoleVoterDecides ==
+  \A A, U \in SUBSET Server :
+    Cardinality(U) = 1 => Cardinality(U \cap U) = 1 /\ ((\E s \in U : s \in A) => Cardinality(A \cap U) = 1)
 
-Axioms == <<LargeSetsMeet, LargePartsMeet, LargerSetHasMore, NearMajoritiesMeet, OneHasElement, SoleVoterIsNeeded>>
+Axioms == <<LargeSetsMeet, LargePartsMeet, LargerSetHasMore, NearMajoritiesMeet, CrowdedSetsMeet, SoleVoterDecides>>
 =============================================================================

@@ -49,9 +49,9 @@ AlsoNoteInit ==
 
 AlsoNotePropose(s, command) == changeAt' = [changeAt EXCEPT ![currentTerm[s]][LastIndex(s) + 1] = LastChange(s)]
 
-AlsoNoteChangeConfiguration(s, command, voters, newVoters) ==
+AlsoNoteChangeConfiguration(s, command, voters, newVoters, middleSets) ==
   changeAt' = [changeAt EXCEPT ![currentTerm[s]][LastIndex(s) + 1] =
-                 [now |-> Successor(s, voters, newVoters),
+                 [now |-> Successor(s, voters, newVoters, middleSets),
                   before |-> Latest(s), term |-> currentTerm[s], base |-> commitIndex[s]]]
 
 AlsoNoteLead(s) == winOf' = [winOf EXCEPT ![currentTerm[s]] = Win(s)]
@@ -91,11 +91,12 @@ ChangesAreTrue ==
              ELSE x[j].term <= c.term /\ (j >= c.before.index => x[j].configuration = c.before)
 
 \* The proof has its own words for counting, so that they stay true when a rule is forgotten.
-OneApart(v, w) == Cardinality((v \ w) \cup (w \ v)) <= 1
 MostOf(servers, v) == 2 * Cardinality(servers \cap v) > Cardinality(v)
 Decide(servers, c, size) ==
-  IF size = 0 THEN MostOf(servers, c.voters) /\ (IsJoint(c) => MostOf(servers, c.newVoters))
+  IF size = 0
+  THEN MostOf(servers, c.voters) /\ (IsJoint(c) => MostOf(servers, c.newVoters) /\ \A v \in c.middleSets : MostOf(servers, v))
   ELSE Cardinality(servers \cap c.voters) >= size
+Meet(a, b) == \A A, B \in SUBSET Server : Decide(A, a, 0) /\ Decide(B, b, 0) => \E s \in A : s \in B
 
 \* A change starts from a committed configuration.
 ChangesStartFromCommitted ==
@@ -105,17 +106,40 @@ ChangesStartFromCommitted ==
         /\ c.before.index = 0 => c.before = First
         /\ IF c.now.index = 0 THEN c.now = First ELSE c.base < c.now.index /\ Dialect.electionQuorum = 0
 
-\* A change leaves a joint phase, begins one, or moves one voter.
+\* The two tests of QuorumsMeet.
+Overlap(v, w)  == (Cardinality(v) \div 2 + 1) + (Cardinality(w) \div 2 + 1) > Cardinality(v \cup w)
+SetsOverlap(c) == \E v \in SetsOf(c.before), w \in SetsOf(c.now) : Overlap(v, w)
+NoSplit(c)     == \A q \in SUBSET Server : Decide(q, c.before, 0) => ~Decide(Server \ q, c.now, 0)
+
+\* One of them held for each change.
+ChangesWereTested ==
+  \A t \in Terms, n \in Indexes : LET c == changeAt[t][n] IN c.now.index > 0 => SetsOverlap(c) \/ NoSplit(c)
+
+\* The first is enough.
+OverlapIsEnough ==
+  \A A, B, v, w \in SUBSET Server : MostOf(A, v) /\ MostOf(B, w) /\ Overlap(v, w) => \E s \in A : s \in B
+
+\* So is the second: if two quorums do not meet, the servers outside one are a quorum too.
+RestDecides ==
+  \A t \in Terms, n \in Indexes, A, B \in SUBSET Server :
+    LET c == changeAt[t][n]
+    IN  Decide(A, c.before, 0) /\ Decide(B, c.now, 0) /\ (\A s \in A : s \notin B) => Decide(Server \ A, c.now, 0)
+
+\* So the quorums before and after a change meet.
+ChangesMeet == \A t \in Terms, n \in Indexes : LET c == changeAt[t][n] IN c.now.index > 0 => Meet(c.before, c.now)
+
+IsSettled(c) == ByApply \/ CommittedTerm(c.base) = c.term
+
+\* A change waits for a commit in its term, or keeps the last voter set, or starts from a single voter.
 ChangesFollowRules ==
   \A t \in Terms, n \in Indexes :
     LET c == changeAt[t][n]
-        isSettled == ByApply \/ CommittedTerm(c.base) = c.term
+        keepsLastSet == LastSet(c.before) \in SetsOf(c.now)
     IN  c.now.index > 0 =>
           IF IsJoint(c.before)
-          THEN \/ c.now.voters = c.before.newVoters /\ (isSettled \/ c.before.index \in exits.early)
-               \/ c.now.voters = c.before.voters /\ isSettled /\ c.before.index \in exits.back
-          ELSE IF IsJoint(c.now) THEN c.now.voters = c.before.voters
-          ELSE OneApart(c.before.voters, c.now.voters) /\ (isSettled \/ Cardinality(c.before.voters) = 1)
+          THEN \/ keepsLastSet /\ (IsSettled(c) \/ c.before.index \in exits.early)
+               \/ IsSettled(c) /\ c.before.index \in exits.back
+          ELSE IsSettled(c) \/ keepsLastSet \/ Cardinality(c.before.voters) = 1
 
 \* No joint phase was left both ways.
 ExitsDiffer == \A i \in Indexes : ~(i \in exits.back /\ i \in exits.early)
@@ -139,6 +163,20 @@ OneChangeInATerm ==
   \A t, u \in Terms, n, m \in Indexes :
     LET c == changeAt[t][n]  d == changeAt[u][m]
     IN  c.now.index > 0 /\ d.now.index > 0 /\ c.term = d.term /\ c.before.index = d.before.index => c.now = d.now
+
+\* After a change that did not wait, each quorum has a majority of the last set from before.
+EarlyChangeNeedsLastSet ==
+  \A t \in Terms, n \in Indexes, A \in SUBSET Server :
+    LET c == changeAt[t][n]
+    IN  c.now.index > 0 /\ ~IsSettled(c) /\ Decide(A, c.now, 0) => MostOf(A, LastSet(c.before))
+
+\* c did not wait, and d starts from the same configuration.
+Competes(c, d) == c.now.index > 0 /\ d.now.index > 0 /\ c.before = d.before /\ ~IsSettled(c)
+
+\* Then their quorums meet.
+CompetingChangesMeet ==
+  \A t, u \in Terms, n, m \in Indexes :
+    LET c == changeAt[t][n]  d == changeAt[u][m] IN Competes(c, d) => Meet(c.now, d.now)
 
 \* The log x has the committed entries up to k.
 Holds(x, k) == k \in 0 .. Min(Len(x), Len(committed)) /\ TermAt(x, k) = CommittedTerm(k)
@@ -232,13 +270,18 @@ HoldersDecided == \A k \in NewCommits : Decide(commitOf[k].holders, CountsBy(com
 HoldEachOther(d, x, e, y) == Holds(x, e.basis) /\ e.basis <= d.length /\ Holds(y, d.basis) /\ d.basis <= e.length
 SeeEachOther(d, e) == \A a \in {ChangeOf(d)}, b \in {ChangeOf(e)} : Sees(a, e.basis) /\ Sees(b, d.basis)
 
+Links(c, a, b) == c.now.index > 0 /\ ((a = c.before /\ b = c.now) \/ (b = c.before /\ a = c.now))
+
 Near(d, e) ==
-  \A a \in {CountsBy(d)}, b \in {CountsBy(e)}, old \in {ChangeOf(d).before.voters} :
+  \A a \in {CountsBy(d)}, b \in {CountsBy(e)}, x \in {ChangeOf(d)}, y \in {ChangeOf(e)} :
       IF Dialect.electionQuorum # 0 THEN a.voters = Dialect.voters /\ b.voters = Dialect.voters
-      ELSE \/ a.voters = b.voters \/ OneApart(a.voters, b.voters) \/ OneApart(b.voters, a.voters)
-           \/ IsJoint(a) /\ a.newVoters = b.voters
-           \/ IsJoint(b) /\ b.newVoters = a.voters
-           \/ Cardinality(old) = 1 /\ OneApart(old, a.voters) /\ OneApart(old, b.voters)
+      ELSE \/ a.voters = b.voters \/ Links(x, a, b) \/ Links(y, a, b)
+           \/ a = x.now /\ b = y.now /\ (Competes(x, y) \/ Competes(y, x))
+
+\* If the holders commit by d, and the voters elect by e, then a server is among both.
+Share(holders, d, voters, e) ==
+  \A a \in {CountsBy(d)}, b \in {CountsBy(e)} :
+    Decide(holders, a, Dialect.commitQuorum) /\ Decide(voters, b, Dialect.electionQuorum) => \E v \in voters : v \in holders
 
 \* A leader had what earlier terms committed when it was elected.
 WinsHoldCommitted ==
@@ -275,6 +318,11 @@ LoserSees ==
 LoserIsNear ==
   \A s \in Server : \A i \in 1 .. LastIndex(s) : CountsLost(s, i) => \A d \in {Count(s, i)}, e \in {winOf[Loser(s, i)]} :
     Near(d, e)
+
+\* So their quorums meet.
+LoserMeets ==
+  \A s \in Server : \A i \in 1 .. LastIndex(s) : CountsLost(s, i) => \A d \in {Count(s, i)}, e \in {winOf[Loser(s, i)]} :
+    Share(HoldersOf(s, i), d, electors[Loser(s, i)], e)
 
 \* Then an elector acknowledged the entry, which is impossible.
 CountedIsNotLost == \A s \in Server : \A i \in 1 .. LastIndex(s) : ~CountsLost(s, i)
@@ -330,6 +378,11 @@ LackerSees ==
 LackerIsNear ==
   \A s \in Server, k \in NewCommits : LacksFirst(s, k) => \A d \in {Win(s)}, e \in {commitOf[k].decision} :
     Near(d, e)
+
+\* So their quorums meet.
+LackerMeets ==
+  \A s \in Server, k \in NewCommits : LacksFirst(s, k) => \A d \in {Win(s)}, e \in {commitOf[k].decision} :
+    Share(commitOf[k].holders, e, votesGranted[s], d)
 
 \* Then a holder voted for it, which is impossible.
 WinnerLacksNothingFirst == \A s \in Server, k \in NewCommits : ~LacksFirst(s, k)

@@ -65,7 +65,7 @@ Lemmas ==
     AgreedIsTrue, AcknowledgementsAreTrue, AcknowledgedExists, LossIsRecorded, LossIsTrue,
     AcknowledgedIsKept, CandidateHasWhatVotersHad, LostWasNotAcknowledged, CommitsAreInOrder, PastStays,
     LaterLeadersHaveCommitted, CommitIndexesAreTrue, SnapshotsAreTrue, StateMachineSafety,
-    EmptyLogHasNoChange, ChangesAreTrue, ChangesStartFromCommitted, ChangesFollowRules, ChangesWereProposed,
+    EmptyLogHasNoChange, ChangesAreTrue, ChangesStartFromCommitted, ChangesWereTested, ChangesFollowRules, ChangesWereProposed,
     WinsWereDecisions, ElectorsDecided, CommitsWereDecisions, CommitsWereAcknowledged, HoldersDecided,
     LastLedIsTrue, LoserReliedOnKept, ExitsDiffer, RefusersHaveLeft, UnrefusedIsKept, LeadersHaveUnrefused, AllAcknowledged,
     LeadersStoreCommands, SomeHolderStoresCommands, WitnessesSendNoCommands,
@@ -74,10 +74,11 @@ Lemmas ==
 Consequences ==
   <<TakerHasPrefix, NextEntryIsFresh, UpToDateHasAll, CommittedIsPrefix, SnapshotIsPrefix, CommittedMatches,
     CommittedIsNotAhead, CommittedIsAgreed, KeptFitsCommitted, LastChangeIsTrue, CommittedChangeIsKnown, OneChangeInATerm,
+    OverlapIsEnough, RestDecides, ChangesMeet, EarlyChangeNeedsLastSet, CompetingChangesMeet,
     LogsHoldTheirBase, LatestIsDecision, PreviousIsDecision, WinnerDecides, CounterDecides, WinsHoldCommitted,
     WinnerReliesOnKept, LaterLeadersHaveHeldByAll, HeldByAllFitsCommitted, AllKeepCommitted,
-    LoserHolds, LoserSees, LoserIsNear, CountedIsNotLost, LaterLeadersHaveCounted, CountedFitsCommitted,
-    CommitsAreNotLost, LackerHasNoHolder, LackerHolds, LackerSees, LackerIsNear, WinnerLacksNothingFirst,
+    LoserHolds, LoserSees, LoserIsNear, LoserMeets, CountedIsNotLost, LaterLeadersHaveCounted, CountedFitsCommitted,
+    CommitsAreNotLost, LackerHasNoHolder, LackerHolds, LackerSees, LackerIsNear, LackerMeets, WinnerLacksNothingFirst,
     WinnerHasPast, WinnerLacksNothing, WinnerHasNoOwnEntry, RivalHolds, RivalSees, RivalIsNear, WinnerIsFirst,
     WinnerHasCommitted, HoldersKeepCommitted, ElectionSafety, LogMatching, LeaderCompleteness,
     CommandsSurvive, ClientConsequences>>
@@ -93,8 +94,8 @@ Copies   == <<TakerHasPrefix, SnapshotIsPrefix>>
 Promises == <<Leaders, WinnerHasNoOwnEntry, AcknowledgedExists>>
 Known    == <<CommitIndexesAreTrue, CommitsAreInOrder, StateMachineSafety>>
 Seeing   == <<ChangesAreTrue, CommittedMatches, ChangesStartFromCommitted>>
-Nearness == <<ChangesStartFromCommitted, ChangesFollowRules, OneChangeInATerm, ExitsDiffer>>
-Meeting  == <<NearMajoritiesMeet, LargePartsMeet, OneHasElement, SoleVoterIsNeeded>>
+Nearness == <<ChangesStartFromCommitted, OneChangeInATerm>>
+Meeting  == <<LargePartsMeet, ChangesMeet, CompetingChangesMeet>>
 
 MessageTypesBy              == <<CommitIndexesAreTrue>>
 ServerTypesBy               == <<LastLedIsTrue, ElectorsVoted>>
@@ -157,6 +158,11 @@ KeptFitsCommittedBy         == <<CommitsAreInOrder, LaterLeadersHaveCommitted, L
 LastChangeIsTrueBy          == <<ChangesAreTrue, ChangesStartFromCommitted>>
 CommittedChangeIsKnownBy    == <<ChangesAreTrue, ChangesStartFromCommitted, StateMachineSafety>>
 OneChangeInATermBy          == <<ChangesAreTrue, ChangesStartFromCommitted, ChangesWereProposed>>
+OverlapIsEnoughBy           == <<CrowdedSetsMeet>>
+RestDecidesBy               == <<CrowdedSetsMeet>>
+ChangesMeetBy               == <<ChangesWereTested, OverlapIsEnough, RestDecides>>
+EarlyChangeNeedsLastSetBy   == <<ChangesFollowRules, ChangesMeet, SoleVoterDecides>>
+CompetingChangesMeetBy      == <<EarlyChangeNeedsLastSet, ChangesFollowRules, ChangesMeet, ExitsDiffer, LargePartsMeet>>
 LogsHoldTheirBaseBy         == <<ChangesStartFromCommitted, ChangesWereProposed, LaterLeadersHaveCommitted, AllLogsMatch>>
 PreviousIsDecisionBy        == <<LastChangeIsTrue, ChangesAreTrue, LogsHoldTheirBase, ChangesStartFromCommitted, ChangesWereProposed, TermsRise>>
 LatestIsDecisionBy          == <<PreviousIsDecisionBy, Known, CommittedChangeIsKnown>>
@@ -171,7 +177,8 @@ HeldByAllFitsCommittedBy    == <<LaterLeadersHaveHeldByAll, LaterLeadersHaveComm
 AllKeepCommittedBy          == <<AllAcknowledged, UnrefusedIsKept, CommitsAreInOrder, LaterLeadersHaveCommitted, CommittedMatches>>
 LoserSeesBy                 == <<LoserHolds, Seeing, CounterDecides, WinsWereDecisions, LossIsTrue>>
 LoserIsNearBy               == <<LoserSees, Nearness, CounterDecides, WinsWereDecisions, LossIsTrue>>
-CountedIsNotLostBy          == <<LoserIsNear, Meeting, CounterDecides, ElectorsDecided, LossIsTrue, LostWasNotAcknowledged,
+LoserMeetsBy                == <<LoserIsNear, Meeting>>
+CountedIsNotLostBy          == <<LoserMeets, CounterDecides, ElectorsDecided, LossIsTrue, LostWasNotAcknowledged,
                                  LeaderHasTermLog, AcknowledgementsAreTrue>>
 LaterLeadersHaveCountedBy   == <<CountedIsNotLost, LossIsRecorded, LeaderHasTermLog, AllLogsMatch>>
 CountedFitsCommittedBy      == <<LaterLeadersHaveCounted, LaterLeadersHaveCommitted, CommitsAreInOrder, LeadersAreRecorded>>
@@ -180,7 +187,8 @@ LackerHasNoHolderBy         == <<CommitsAreNotLost, CommitsWereAcknowledged, Can
 LackerHoldsBy               == <<WinnerDecides, CommitsWereDecisions, CommitsWereAcknowledged, CommittedMatches, CommittedIsPrefix>>
 LackerSeesBy                == <<LackerHolds, Seeing, WinnerDecides, CommitsWereDecisions>>
 LackerIsNearBy              == <<LackerSees, Nearness, WinnerDecides, CommitsWereDecisions>>
-WinnerLacksNothingFirstBy   == <<LackerIsNear, Meeting, WinnerDecides, HoldersDecided, LackerHasNoHolder>>
+LackerMeetsBy               == <<LackerIsNear, Meeting>>
+WinnerLacksNothingFirstBy   == <<LackerMeets, WinnerDecides, HoldersDecided, LackerHasNoHolder>>
 WinnerHasPastBy             == <<PastStays, CommitsAreInOrder, LaterLeadersHaveCommitted, AllLogsMatch>>
 WinnerLacksNothingBy        == <<"Induction", WinnerLacksNothingFirst, WinnerHasPast, CommitsWereDecisions, AllKeepCommitted>>
 WinnerHasNoOwnEntryBy       == <<TermsRise>>

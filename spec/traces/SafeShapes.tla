@@ -5,7 +5,7 @@
 (***************************************************************************)
 EXTENDS SafeSteps
 
-ConfigurationShape == [index : Nat, voters : SUBSET Nat, newVoters : SUBSET Nat]
+ConfigurationShape == [index : Nat, voters : SUBSET Nat, newVoters : SUBSET Nat, middleSets : SUBSET (SUBSET Nat)]
 EntryShape         == [term : Nat, command : Nat, configuration : ConfigurationShape]
 DialectShape       == [voters : SUBSET Nat, witnesses : SUBSET Nat, goesByApplied : BOOLEAN,
                        electionQuorum : Nat, commitQuorum : Nat]
@@ -47,5 +47,6 @@ Shapes ==
 \* The parameters of the definitions that the engine calls.
 Operands ==
   [s : Server, p : Nat, m : MessageShape, i : Nat, t : Nat, n : Nat, prev : Nat, last : Nat,
-   commit : Nat, done : BOOLEAN, command : Nat, voters : SUBSET Nat, newVoters : SUBSET Nat]
+   commit : Nat, done : BOOLEAN, command : Nat, voters : SUBSET Nat, newVoters : SUBSET Nat,
+   middleSets : SUBSET (SUBSET Nat)]
 =============================================================================

@@ -6,9 +6,10 @@
 
 /**
  * The type of an argument. A certificate gives a message as the number of the step that sent it. It
- * gives no command: each new entry gets a fresh number, and the lines log the real command.
+ * gives no command: each new entry gets a fresh number, and the lines log the real command. It may
+ * leave out `sets`, a list of sets of servers, if there are none.
  */
-export type Sort = "server" | "servers" | "number" | "boolean" | "message" | "command";
+export type Sort = "server" | "servers" | "sets" | "number" | "boolean" | "message" | "command";
 
 export interface Action {
   /** The arguments after the server. */
@@ -37,7 +38,7 @@ export const ACTIONS = new Map<unknown, Action>([
   ["Resume", { sorts: [] }],
   // A leader
   ["Propose", { sorts: ["command"] }],
-  ["ChangeConfiguration", { sorts: ["command", "servers", "servers"] }],
+  ["ChangeConfiguration", { sorts: ["command", "servers", "servers", "sets"] }],
   ["SendEntries", { sorts: ["server", "number", "number", "number"], sends: true }],
   ["CountAck", { sorts: ["message"] }],
   ["Commit", { sorts: ["number"] }],

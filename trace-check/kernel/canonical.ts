@@ -10,7 +10,7 @@ export const PLACES = {
   state: split(`currentTerm votedFor role log lastLogIndex lastLogTerm commitIndex lastApplied
     snapshotIndex snapshotTerm votesGranted matchIndex nextIndex stateDigest`),
   entry: split("term index command configuration $types"),
-  configuration: split("voters newVoters learners"),
+  configuration: split("voters newVoters voterSets learners"),
   applied: split("index command stateDigest"),
   asked: split("id command read"),
   answered: split("id index refused"),

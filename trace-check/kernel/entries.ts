@@ -3,7 +3,7 @@
  * defines the real command for that number. Every later line must log the same command.
  */
 import { canonical, type Fields, isObject, isSame } from "./json.ts";
-import { type Entry, readEntry, type Voters } from "./read-entry.ts";
+import { type Entry, makeVoters, readEntry, type Voters } from "./read-entry.ts";
 import type { Reader } from "./reader.ts";
 import { fieldOf, itemsOf, termOf, type Value } from "./spec.ts";
 import { need, needSame, reject } from "./verdict.ts";
@@ -36,13 +36,15 @@ export const configurationOf = fieldOf<Value>("configuration");
 export const indexOf = fieldOf("index");
 const votersIn = fieldOf<Value>("voters");
 const newVotersIn = fieldOf<Value>("newVoters");
+const middleSetsIn = fieldOf<Value>("middleSets");
 
 /** The voters of a configuration of the spec. */
 export function votersOf(configuration: Value): Voters {
-  return {
-    voters: itemsOf(votersIn(configuration)),
-    newVoters: itemsOf(newVotersIn(configuration)),
-  };
+  return makeVoters(
+    itemsOf(votersIn(configuration)),
+    itemsOf(middleSetsIn(configuration)).map(itemsOf<number>),
+    itemsOf(newVotersIn(configuration)),
+  );
 }
 
 export class Entries {

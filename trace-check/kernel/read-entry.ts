@@ -1,11 +1,25 @@
 /** Reads a logged entry. */
 import { type Fields, isObject, list } from "./json.ts";
 import type { Reader } from "./reader.ts";
+import { need } from "./verdict.ts";
 
-/** Two sets of servers, each in ascending order. `newVoters` is empty unless the phase is joint. */
+/** Sets of servers, each in ascending order. `newVoters` is empty unless the phase is joint. */
 export interface Voters {
   readonly voters: readonly number[];
   readonly newVoters: readonly number[];
+  /** The sets between those two, if there are any. */
+  readonly middleSets?: readonly (readonly number[])[];
+}
+
+/** Gives equal results for equal configurations: the order of the middle sets means nothing. */
+export function makeVoters<Servers>(
+  voters: Servers,
+  middle: readonly Servers[],
+  newVoters: Servers,
+) {
+  if (middle.length === 0) return { voters, newVoters };
+  const texts = [...new Set(middle.map((set) => JSON.stringify(set)))].sort();
+  return { voters, newVoters, middleSets: texts.map((text): Servers => JSON.parse(text)) };
 }
 
 export interface Entry {
@@ -56,7 +70,19 @@ function leaveOut(fields: Fields, name: string): Fields | undefined {
 export function readVoters(own: Fields, reader: Reader): Voters | undefined {
   reader.leaveUnread("learners", own.learners);
   const voters = serverSet(own.voters, reader);
-  return voters.length === 0 ? undefined : { voters, newVoters: serverSet(own.newVoters, reader) };
+  const sets = list(own.voterSets, "voterSets").map((names) => serverSet(names, reader));
+  const [first, ...later] = sets;
+  if (first === undefined)
+    return voters.length === 0
+      ? undefined
+      : { voters, newVoters: serverSet(own.newVoters, reader) };
+  const hasBothForms = voters.length + serverSet(own.newVoters, reader).length > 0;
+  need(!hasBothForms, "a configuration has voterSets, and also voters or newVoters");
+  need(
+    sets.every((set) => set.length > 0),
+    "a voter set is empty",
+  );
+  return makeVoters(first, later.slice(0, -1), later.at(-1) ?? []);
 }
 
 /** The servers of a list, each once and in ascending order. */

@@ -192,7 +192,8 @@ function meaningOf(own: Fields, isWire: boolean): Meaning {
 }
 
 function readSnapshotVoters(value: unknown, reader: Reader): Voters | undefined {
-  if (isObject(value) && Array.isArray(value.voters) && !value.voters.some(isObject)) {
+  const names = isObject(value) && (value.voterSets ?? value.voters);
+  if (isObject(value) && Array.isArray(names) && !names.flat().some(isObject)) {
     reader.leaveUnread("other fields of a configuration", reader.split("configuration", value)[1]);
     return readVoters(value, reader);
   }

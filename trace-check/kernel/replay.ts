@@ -146,7 +146,8 @@ export class Replay {
         ? entries.newCommand(name === "ChangeConfiguration")
         : this.#argument(sort, move[count++], server, own),
     );
-    if (count !== move.length) reject(`${name} has too many arguments`);
+    const lacksSets = count === move.length + 1 && sorts.at(-1) === "sets";
+    if (count !== move.length && !lacksSets) reject(`${name} has too many arguments`);
 
     if (name === "InstallSnapshot") noteSnapshot(this.network.sentBy(move[2]), host, spec);
     const sent = spec.take(name, server, ...args);
@@ -171,6 +172,10 @@ export class Replay {
     if (sort === "server") return this.#server(given).host.server;
     if (sort === "servers")
       return setOf(list(given, "an argument").map((it) => this.#server(it).host.server));
+    if (sort === "sets")
+      return setOf(
+        list(given, "an argument").map((it) => this.#argument("servers", it, server, own)),
+      );
     const message = this.network.sentBy(given);
     // A process can be killed after it has handled a message, and before it has logged the call.
     const mayBeUnlogged =

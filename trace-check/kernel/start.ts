@@ -18,7 +18,12 @@ export const MAX_CERTIFIED_START = 100_000;
  * @param newCommand gives the command of an entry that the start has
  */
 export function startOf(start: Start, header: Header, newCommand: () => number): Value {
-  const configuration = record({ index: 0, voters: setOf(header.voters), newVoters: setOf([]) });
+  const configuration = record({
+    index: 0,
+    voters: setOf(header.voters),
+    newVoters: setOf([]),
+    middleSets: setOf([]),
+  });
   // An index and a term identify one entry, in every log that has it.
   const entries = new Map<string, Value>();
   const logOf = (runs: Runs): Value => {

@@ -107,8 +107,10 @@ function stepOf({ action, server, message, args }: RecordedStep): Move {
   if (message !== null) return [action, server, message.step, ...args];
   // The first argument of these two is a command, which the kernel chooses.
   if (action === "Propose") return [action, server];
-  if (action === "ChangeConfiguration")
-    return [action, server, ...args.slice(1).map((set) => itemsOf(set))];
+  if (action === "ChangeConfiguration") {
+    const [, voters, newVoters, middleSets] = args;
+    return [action, server, itemsOf(voters), itemsOf(newVoters), itemsOf(middleSets).map(itemsOf)];
+  }
   return [action, server, ...args];
 }
 

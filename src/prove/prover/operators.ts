@@ -13,6 +13,7 @@ import {
   not,
   or,
   plus,
+  type Sort,
   string,
   type Term,
   TRUE,
@@ -86,21 +87,27 @@ export function setOfRecords(pairs: readonly (readonly [string, Value])[]): SetV
   return V.set(has, () => uncovered("a quantifier over a set of all records"));
 }
 
-/** `SUBSET superset`. Only sets of servers are terms, so only those can be enumerated. */
+/**
+ * `SUBSET superset`. Only sets of servers, and sets of such sets, are terms. So only those can be
+ * enumerated.
+ */
 function subsetsOf(superset: SetValue): SetValue {
   const has = (value: Value) => {
     const subset = as("set", value);
     return superset === V.SERVER && subset.isServers ? TRUE : V.every(subset, superset.has);
   };
-  const all = V.image(
-    V.setOfSort("Servers", () => TRUE),
-    (servers) => V.servers(as("term", servers)),
-  );
-  return V.set(has, () =>
-    superset === V.SERVER || superset.isServers
-      ? V.filter(all, has).parts()
-      : uncovered("a quantifier over subsets of anything but servers"),
-  );
+  const all = (sort: Sort, toSet: (term: Term) => SetValue) =>
+    V.image(
+      V.setOfSort(sort, () => TRUE),
+      (each) => toSet(as("term", each)),
+    );
+  const parts = () => {
+    if (superset.isAllServerSets) return all("Family", V.family).parts();
+    return superset === V.SERVER || superset.isServers
+      ? V.filter(all("Servers", V.servers), has).parts()
+      : uncovered("a quantifier over subsets of anything but servers");
+  };
+  return { ...V.set(has, parts), isAllServerSets: superset === V.SERVER };
 }
 
 /** `[domain -> range]`. Without a domain, `Seq(range)`. */

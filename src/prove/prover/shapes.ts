@@ -30,6 +30,7 @@ import { as, type Field, type SetValue, type Value } from "./values.ts";
 export type Shape =
   | { readonly kind: "term"; readonly sort: Sort }
   | { readonly kind: "servers" }
+  | { readonly kind: "family" }
   | { readonly kind: "sequence" | "set"; readonly of: Shape }
   | { readonly kind: "function"; readonly domain: "Server" | "Nat"; readonly of: Shape }
   | { readonly kind: "record"; readonly fields: readonly FieldShape[] };
@@ -97,7 +98,8 @@ export function shapeOf(syntax: Syntax, set: ScopedExpr): Shape {
 /** A shape that every subset of the set has. */
 export function shapeOfSubsets(syntax: Syntax, set: ScopedExpr): Shape {
   if (nameOf(syntax, set) === "Server") return { kind: "servers" };
-  return { kind: "set", of: shapeOf(syntax, set) };
+  const of = shapeOf(syntax, set);
+  return of.kind === "servers" ? { kind: "family" } : { kind: "set", of };
 }
 
 /** The constant, variable or standard operator at the top of the expression. Empty for any other. */
@@ -143,6 +145,7 @@ export function anyValue(shape: Shape, name: string, args: readonly Term[] = [])
   // code-replay/world.ts parses these names, to find the part of a real value for each symbol.
   if (shape.kind === "term") return call(name, shape.sort, args);
   if (shape.kind === "servers") return V.servers(call(name, "Servers", args));
+  if (shape.kind === "family") return V.family(call(name, "Family", args));
   if (shape.kind === "set") return anySet(shape.of, name, args);
   if (shape.kind === "record") {
     const fields = shape.fields.map((field): [string, Field] => [
@@ -196,6 +199,10 @@ export function fitted(value: Value, shape: Shape, name: string): Value {
   if (shape.kind === "term") return V.ofSort(shape.sort, value);
   if (shape.kind === "servers") {
     need(not(as("set", value).has(V.NIL)));
+    return value;
+  }
+  if (shape.kind === "family") {
+    V.needForEach(as("set", value), (each) => fitted(each, { kind: "servers" }, name));
     return value;
   }
   if (shape.kind === "record") return fittedRecord(as("record", value), shape.fields, name);

@@ -210,12 +210,15 @@ export class Translator implements Expressions {
       case "$BoundedForall":
       case "$BoundedExists": {
         const quantifier = operator === "$BoundedForall" ? V.every : V.some;
-        const nest = ([first, ...rest]: ReturnType<typeof binders>, body: ScopedExpr): Term =>
-          first === undefined
-            ? this.truth(body, states)
-            : quantifier(as("set", value(first.domain)), (element) =>
-                nest(rest, bind(body, first.id, element)),
-              );
+        const nest = ([first, ...rest]: ReturnType<typeof binders>, body: ScopedExpr): Term => {
+          if (first === undefined) return this.truth(body, states);
+          const domain = as("set", value(first.domain));
+          const formula = quantifier(domain, (element) =>
+            nest(rest, bind(body, first.id, element)),
+          );
+          // Every quorum has such a formula. With a name, z3 sees at once that two copies are equal.
+          return domain.family === undefined ? formula : withoutQuantifier(formula);
+        };
         return nest(binders(expr), operand(expr, 0));
       }
       case "$BoundedChoose":

@@ -74,6 +74,10 @@ export interface SetValue {
   readonly term?: () => Term;
   /** It has nothing but servers, not even Nil. So `term` is all of it. */
   readonly isServers?: boolean;
+  /** It is a set of sets of servers, and this term is all of it. */
+  readonly family?: Term;
+  /** It is `SUBSET Server`. */
+  readonly isAllServerSets?: boolean;
   /** It is `low .. high`. */
   readonly ends?: { readonly low: Term; readonly high: Term };
   /** If it is a set of numbers, it is part of an interval. */
@@ -222,6 +226,30 @@ export function servers(term: Term): SetValue {
   };
 }
 
+/** The set of sets of servers that a term of the sort Family stands for. */
+export function family(term: Term): SetValue {
+  const terms = setOfSort("Servers", (each) => call("includes", "Bool", [term, each]));
+  const has = (value: Value) => {
+    const element = as("set", value);
+    // `termOf` leaves out Nil, and no set of the family has it.
+    return and(element.isServers ? TRUE : not(element.has(NIL)), terms.has(termOf(element)));
+  };
+  return { ...set(has, image(terms, (each) => servers(as("term", each))).parts), family: term };
+}
+
+const EMPTY_FAMILY: Term = call("no-sets", "Family", [], () => [
+  every(family(EMPTY_FAMILY), () => FALSE),
+]);
+
+/** Both sets as terms, if one is a family, and the other is a family or `{}`. */
+function findFamilies(a: SetValue, b: SetValue): readonly [Term, Term] | undefined {
+  if (a.family === undefined && b.family === undefined) return undefined;
+  const [first, second] = [a, b].map(
+    (each) => each.family ?? (each.parts().length === 0 ? EMPTY_FAMILY : undefined),
+  );
+  return first && second && [first, second];
+}
+
 /** `s \cap Server` as one term. */
 export function termOf(s: SetValue): Term {
   if (s.term !== undefined) return s.term();
@@ -317,6 +345,8 @@ export function equal(a: Value, b: Value): Term {
  * term leaves out Nil, so the other set must lack Nil too.
  */
 function equalSets(a: SetValue, b: SetValue): Term {
+  const families = findFamilies(a, b);
+  if (families !== undefined) return eq(...families);
   if (!a.isServers && !b.isServers) return and(every(a, b.has), every(b, a.has));
   const lackNil = [a, b].map((elements) => (elements.isServers ? TRUE : not(elements.has(NIL))));
   return and(eq(termOf(a), termOf(b)), ...lackNil);
@@ -349,6 +379,8 @@ export function choice(condition: Term, a: Value, b: Value): Value {
 
 /** `choice` for sets. The result is a set of servers only if neither set can have Nil. */
 function choiceOfSets(condition: Term, a: SetValue, b: SetValue): SetValue {
+  const families = findFamilies(a, b);
+  if (families !== undefined) return family(ite(condition, ...families));
   const term = () => ite(condition, termOf(a), termOf(b));
   if (
     (a.isServers || b.isServers) &&

@@ -107,6 +107,7 @@ const SAFE_STEPS: EngineModule = {
     "IsDialect",
     "IsStart",
     "LatestCommits",
+    "ChangeMeets",
     "MayElect",
     "MayCommit",
     "LogIsUpToDate",

@@ -60,6 +60,9 @@ describe.for(LANGUAGES)("the wire trace of %s", ([name, isHere, ...commands]) =>
     expect(linesOf(members).at(-1).sent.entries).toMatchObject([
       { configuration: { voters: ["n1"], newVoters: ["n1", "n2"] } },
     ]);
+    expect(linesOf(join(folder, "sets.ndjson")).at(-1).sent.entries).toMatchObject([
+      { configuration: { voterSets: [["n1"], ["n2"], ["n3"]] } },
+    ]);
   });
 });
 

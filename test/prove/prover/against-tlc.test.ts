@@ -5,7 +5,15 @@ import { Syntax } from "../../../src/prove/prover/syntax.ts";
 import { FALSE } from "../../../src/prove/prover/terms.ts";
 import { Translator } from "../../../src/prove/prover/translator.ts";
 import { nightly } from "../../nightly.ts";
-import { type Data, type Fields, NUMBERS, SERVERS, SUBSETS, show } from "./interpretation.ts";
+import {
+  type Data,
+  FAMILIES,
+  type Fields,
+  NUMBERS,
+  SERVERS,
+  SUBSETS,
+  show,
+} from "./interpretation.ts";
 import { type Sample, Sampler } from "./samples.ts";
 import { outputOfTlc, treeOf, Z3 } from "./tools.ts";
 
@@ -43,7 +51,7 @@ nightly(
   async () => {
     const each = (data: Data) => Object.fromEntries(SERVERS.map((s) => [s, data]));
     const voters = new Set(["a", "b"]);
-    const configuration = { index: 0, voters, newVoters: NOBODY };
+    const configuration = { index: 0, voters, newVoters: NOBODY, middleSets: NOBODY };
     const entries = (...terms: number[]) =>
       terms.map((term) => ({ term, command: "c1", configuration }));
     const Start = {
@@ -139,6 +147,7 @@ async function askTlc(
     Server: new Set(SERVERS),
     Terms: new Set(NUMBERS),
     Indexes: new Set(NUMBERS),
+    ...(syntax.byName.has("MiddleSets") && { MiddleSets: new Set(FAMILIES) }),
     ...(syntax.byName.has("Requests") && { Requests: new Set(NUMBERS) }),
   });
   const next = [...state.keys()]

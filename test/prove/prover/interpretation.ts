@@ -15,6 +15,11 @@ export const SUBSETS = SERVERS.reduce(
   [new Set<Data>()],
 );
 
+/** What stands for all sets of sets of servers. With all 256, a state has too many successors. */
+export const FAMILIES = [[], [["c"], ["a", "c"]]].map(
+  (sets) => new Set<Data>(sets.map((set) => new Set(set))),
+);
+
 function memoized<K extends object, T>(make: (key: K) => T): (key: K) => T {
   const known = new WeakMap<K, T>();
   return (key) => known.get(key) ?? (known.set(key, make(key)).get(key) as T);
@@ -53,6 +58,8 @@ const OPERATORS: Readonly<Record<string, (a: Data, b: Data) => Data>> = {
   "*": (a, b) => Number(a) * Number(b),
   div: (a, b) => Math.floor(Number(a) / Number(b)),
   member: (x, set) => (set as Set<Data>).has(x),
+  includes: (family, set) => has(family, set),
+  "no-sets": () => new Set(),
   size: (set) => elements(set).length,
   both: (a, b) => new Set(elements(a).filter((x) => has(b, x))),
   either: (a, b) => new Set([...elements(a), ...elements(b)]),
@@ -85,6 +92,7 @@ export class Interpretation {
       Str: [""],
       Node: ["Nil", ...SERVERS],
       Servers: SUBSETS,
+      Family: FAMILIES,
       Cmd,
     };
     const collect = (shape: Shape | undefined, data: Data): void => {

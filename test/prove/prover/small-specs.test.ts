@@ -61,11 +61,15 @@ test("proves true claims, and none that is false or has no value", async () => {
     "CASE Limit = 0 -> FALSE [] OTHER -> TRUE",
     "(CHOOSE n \\in {0} \\cup (1 .. Limit) : \\A k \\in {0} \\cup (1 .. Limit) : k <= n) = Limit",
     "HasRoom <=> ENABLED Push",
+    "\\A f \\in SUBSET (SUBSET Server) : {Nil} \\notin f /\\ \\A v \\in f : v \\in f /\\ f # {}",
     "~ENABLED (Push /\\ ~Grows)",
   ];
   const fails = [
     "Limit >= 4",
     "~IsFast",
+    "\\A f \\in SUBSET (SUBSET Server) : f = {}",
+    "\\A f \\in SUBSET (SUBSET Server) : \\A v, w \\in f : v = w",
+    "\\A f \\in SUBSET (SUBSET Server) : {} \\in f => {Nil} \\in f",
     "ENABLED Push",
     "\\E s \\in Server : TRUE",
     "\\A s, p \\in Server : s = p",

@@ -276,7 +276,27 @@ const COMMITS_AND_CHANGES: readonly Twins[] = [
     "a joint phase leads to another",
     "MayFollow",
     (isSafe) =>
-      inJointPhase(THREE, ["n1", "n2"]).change("n1", isSafe ? ["n1", "n2"] : ["n1", "n4"], ["n4"]),
+      inJointPhase(THREE, ["n1", "n2"]).change("n1", isSafe ? ["n1", "n2"] : ["n3", "n4"], ["n4"]),
+  ],
+  [
+    "one of four voters is swapped, or one of three",
+    "IsOneVoterApart",
+    (isSafe) =>
+      new Script({ servers: [...FOUR, "n5"], voters: isSafe ? FOUR : THREE })
+        .elect("n1", 1, "n2", "n3")
+        .propose("n1", "a")
+        .commit("n1", "n2", "n3")
+        .change("n1", [...(isSafe ? THREE : ["n1", "n2"]), "n5"]),
+  ],
+  [
+    "a commit needs each of three voter sets",
+    "VoterSets",
+    (isSafe) =>
+      new Script({ servers: FOUR, voters: THREE })
+        .elect("n1", 1, "n2")
+        .propose("n1", "members", { voterSets: [THREE, ["n4"], ["n1", "n2"]] })
+        .propose("n1", "a")
+        .commit("n1", "n2", isSafe ? "n4" : "n3"),
   ],
   [
     "a sole voter adds another at once",

@@ -79,15 +79,22 @@ function eventOf({ server, sent, received, applied }: Line): Line {
       0,
     commit: message.leaderCommit ?? message.lastIncludedIndex ?? message.commit ?? 0,
     matchIndex,
-    voters: new Set(message.configuration?.voters),
-    newVoters: new Set(message.configuration?.newVoters),
+    ...toSets(message.configuration),
     entries: entries.map(({ term, command, configuration }: Line) => ({
       term,
       command,
-      voters: new Set(configuration?.voters),
-      newVoters: new Set(configuration?.newVoters),
+      ...toSets(configuration),
     })),
   };
+}
+
+function toSets(configuration: Line | undefined) {
+  const lists: string[][] = configuration?.voterSets ?? [
+    configuration?.voters,
+    configuration?.newVoters,
+  ];
+  const [voters, ...later] = lists.map((list) => new Set(list));
+  return { voters, newVoters: later.at(-1) ?? new Set(), middleSets: new Set(later.slice(0, -1)) };
 }
 
 function traceOf([header = {}, ...lines]: readonly Line[]): string {

@@ -15,6 +15,12 @@ export const change = (term: number, voters: string, newVoters = ""): Line => ({
   configuration: { voters: names(voters), newVoters: names(newVoters) },
 });
 
+/** "123+145" stands for two voter sets. */
+export const changeSets = (term: number, sets: string): Line => ({
+  ...entry(term, "change"),
+  configuration: { voterSets: sets.split("+").map(names) },
+});
+
 /** "123" stands for n1, n2 and n3. */
 export const names = (digits: string) => [...digits].map((digit) => `n${digit}`);
 

@@ -1,6 +1,7 @@
 /** Pairs of short runs. One is safe. Its twin differs in one thing, and breaks a rule. */
 import type { WireRuleName } from "../../../trace-check/violations/wire/rules.ts";
 import { change, EMPTY, entry, names, Script } from "./script.ts";
+import { CHANGES_OF_SETS } from "./twins-of-sets.ts";
 
 export type Twins = readonly [rule: WireRuleName, safe: string, run: (isSafe: boolean) => Script];
 
@@ -555,6 +556,7 @@ const UNSENT_CHANGES: readonly Twins[] = [
 ];
 
 export const TWINS = [
+  ...CHANGES_OF_SETS,
   ...ELECTIONS,
   ...PROMISES,
   NAMED_COMMIT,

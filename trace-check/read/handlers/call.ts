@@ -36,7 +36,7 @@ export type LoggedEntry = Logged<{
   /** The types that JSON does not show: see entry-types.ts. */
   types: ReadonlyMap<string, string>;
   /** The members from here on, in an entry that changes them. */
-  configuration: TraceConfiguration;
+  configuration: LoggedConfiguration;
 }>;
 
 /**
@@ -68,7 +68,7 @@ export interface LoggedMessage extends Logged<Record<MessageInteger, number>> {
   /** False in a part of a snapshot that is not the last. */
   done?: boolean | undefined;
   /** The members that a snapshot has. */
-  configuration?: TraceConfiguration | undefined;
+  configuration?: LoggedConfiguration | undefined;
   entries?: readonly LoggedEntry[] | undefined;
   /** The logger's own name of the message. */
   id?: string | undefined;
@@ -261,4 +261,10 @@ function serverList(value: unknown, read: (name: unknown) => string): readonly s
   if (servers.length === 0) throw new FormatError("", "the list is empty", "List all servers");
   if (new Set(servers).size === servers.length) return servers;
   throw new FormatError("", "a server is listed twice", "List each once");
+}
+
+/** The members in an entry or a snapshot. */
+export interface LoggedConfiguration extends TraceConfiguration {
+  /** If `voterSets` has more than two sets: those between `voters` and `newVoters`. */
+  readonly middleSets?: readonly (readonly string[])[];
 }

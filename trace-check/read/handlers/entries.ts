@@ -176,8 +176,14 @@ export function entryJson({ term, command, fields, types, configuration }: Logge
     ["command", command],
     ...(fields ?? []),
     ["$types", types && typesJson(types)],
-    ["configuration", JSON.stringify(configuration)],
+    ["configuration", configuration && writeConfiguration(configuration)],
   ];
   const present = all.filter(([, value]) => value !== undefined);
   return `{${present.map(([name, value]) => `${JSON.stringify(name)}:${value}`)}}`;
+}
+
+function writeConfiguration(configuration: NonNullable<LoggedEntry["configuration"]>): string {
+  const { voters, middleSets, newVoters, learners } = configuration;
+  if (middleSets === undefined) return JSON.stringify(configuration);
+  return JSON.stringify({ voterSets: [voters, ...middleSets, newVoters], learners });
 }

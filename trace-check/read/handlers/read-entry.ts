@@ -1,13 +1,13 @@
 /** Reads entries. Every field of an entry is kept, so that every field is compared. */
 
 import { FormatError } from "../../../src/trace/error.ts";
-import type { TraceConfiguration } from "../../../src/trace/format.ts";
 import { asObject } from "../../../src/trace/shape.ts";
+import { makeVoters } from "../../kernel/read-entry.ts";
 import { fieldsOf } from "../files/fields.ts";
 import { canonicalJson, parseJson } from "../files/json.ts";
 import { fieldNamed, normalizeName, Spelling } from "../lenient/spelling.ts";
 import { inField, integer, listOf, numberOf, serverName } from "../lenient/values.ts";
-import type { AppliedValue, LoggedEntry } from "./call.ts";
+import type { AppliedValue, LoggedConfiguration, LoggedEntry } from "./call.ts";
 import { hasAnyContent, isCalledNoOp, isEmptyCommand } from "./empty-entries.ts";
 import { type EntryTypes, hasTypes, readTypes } from "./entry-types.ts";
 
@@ -17,7 +17,7 @@ export const PAYLOADS = ["data", "value", "op", "cmd"];
 /** The fields of the format. Their case is not part of a command. */
 const OWN_NAMES = new Set(["term", "index", "command", "configuration"]);
 
-const CONFIGURATION = new Spelling("a configuration", "voters newVoters learners");
+const CONFIGURATION = new Spelling("a configuration", "voters newVoters voterSets learners");
 
 /** Throws a FormatError. */
 export function readEntries(value: unknown): readonly LoggedEntry[] {
@@ -73,7 +73,7 @@ function readWithOtherFields(object: Record<string, unknown>, termOf: TermReader
   let term: unknown;
   let command: string | undefined;
   let fields = undefined as Map<string, string> | undefined;
-  let configuration: TraceConfiguration | undefined;
+  let configuration: LoggedConfiguration | undefined;
   let types: EntryTypes | undefined;
   const names: string[] = [];
   const keep = (name: string, value: unknown) => {
@@ -94,7 +94,8 @@ function readWithOtherFields(object: Record<string, unknown>, termOf: TermReader
     else if (
       name === "configuration" &&
       configuration === undefined &&
-      (value === null || fieldNamed(fieldsOf(value), "voters") !== undefined)
+      (value === null ||
+        ["voters", "votersets"].some((it) => fieldNamed(fieldsOf(value), it) !== undefined))
     ) {
       configuration = inField(name, () => readConfiguration(value ?? {}, keep));
       // A command may have a field of this name. Then a list without voters is not its null.
@@ -151,9 +152,22 @@ function keysOf(object: object): readonly string[] {
 function readConfiguration(value: unknown, keep: (name: string, value: unknown) => void) {
   const { fields, unknown } = CONFIGURATION.read(value);
   for (const key of unknown) keep(`configuration.${key}`, fieldsOf(value)[key]);
-  const list = (name: string) =>
-    [...new Set(inField(name, () => listOf(fields[name], "the servers", serverName)))].sort();
+  const readSet = (names: unknown) => [...new Set(listOf(names, "the servers", serverName))].sort();
+  const list = (name: string) => inField(name, () => readSet(fields[name]));
   const [voters, newVoters, learners] = [list("voters"), list("newVoters"), list("learners")];
+  const sets = inField("voterSets", () => listOf(fields.voterSets, "the voter sets", readSet));
+  const [first, ...later] = sets;
+  if (first !== undefined) {
+    if (voters.length + newVoters.length > 0)
+      throw new FormatError(
+        "voterSets",
+        "the configuration also has voters or newVoters",
+        "Log only voterSets",
+      );
+    if (sets.some((set) => set.length === 0))
+      throw new FormatError("voterSets", "one set is empty", "Leave that set out");
+    return { ...makeVoters(first, later.slice(0, -1), later.at(-1) ?? []), learners };
+  }
   if (voters.length > 0) return { voters, newVoters, learners };
   if (newVoters.length + learners.length > 0)
     keep("configuration", { voters, newVoters, learners });
@@ -161,9 +175,10 @@ function readConfiguration(value: unknown, keep: (name: string, value: unknown) 
 }
 
 /** The members of a snapshot. Undefined unless the value lists the names of voters. */
-export function readSnapshotMembers(value: unknown): TraceConfiguration | undefined {
-  const { voters } = fieldsOf(value);
-  const hasNames = Array.isArray(voters) && voters.every((it) => typeof it !== "object");
+export function readSnapshotMembers(value: unknown): LoggedConfiguration | undefined {
+  const { voters, voterSets } = fieldsOf(value);
+  const names = Array.isArray(voterSets) ? voterSets.flat() : voters;
+  const hasNames = Array.isArray(names) && names.every((it) => typeof it !== "object");
   return hasNames ? readConfiguration(value, () => {}) : undefined;
 }
 

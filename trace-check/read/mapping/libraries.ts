@@ -119,7 +119,7 @@ export const LIBRARIES: readonly Library[] = [
       ["", "RequestVoteResponse", "term=vote.leader_id.term"],
       ["", "AppendEntriesResponse", "term=vote.leader_id.term"],
       ["", "InstallSnapshotResponse", "term=vote.leader_id.term"],
-      ["", "entry", "term=log_id.leader_id.term index=log_id.index command=payload.Normal? empty=payload=Blank? configuration.voters=payload.Membership.configs.0? configuration.newVoters=payload.Membership.configs.1?"],
+      ["", "entry", "term=log_id.leader_id.term index=log_id.index command=payload.Normal? empty=payload=Blank? configuration.voterSets=payload.Membership.configs?"],
       ["", "state", "votedFor=vote.leader_id.voted_for commitIndex=committed.index|0"],
     ],
   },

@@ -4,6 +4,9 @@ import { counted, withCommas } from "../../../src/support/counted.ts";
 import { setOf } from "../../../src/tla/engine/runtime.ts";
 import type { Value } from "../../../src/tla/engine/values.ts";
 import { FormatError } from "../../../src/trace/error.ts";
+import { votersOf } from "../../kernel/entries.ts";
+import { isSame } from "../../kernel/json.ts";
+import { makeVoters } from "../../kernel/read-entry.ts";
 import {
   type Call,
   type LoggedEntry,
@@ -13,10 +16,11 @@ import {
   MAX_UNLOGGED_ENTRIES,
 } from "../../read/handlers/call.ts";
 import { entryJson } from "../../read/handlers/entries.ts";
+import { hasSet, keepsLastSet, listSets } from "../../violations/wire/quorums.ts";
 import type { Cluster, Server } from "./cluster.ts";
 import { commitUpTo, firstOfOwnTerm } from "./commits.ts";
 import { mismatch } from "./faults.ts";
-import { indexOf, type Message, voterSets } from "./state.ts";
+import { indexOf, type Message } from "./state.ts";
 import { stepDown } from "./terms.ts";
 
 type Entries = readonly LoggedEntry[];
@@ -313,15 +317,20 @@ function requireEntry(server: Server, index: number, entry: LoggedEntry): void {
 /** Notes a change that the spec has just allowed, and the paper does not. */
 function noteChange(server: Server, before: Value): void {
   const { notes, header } = server.cluster;
-  // `joint` has the new voters of the phase before this change. It is empty if that was not joint.
-  const [, joint] = voterSets(before);
-  const [voters, newVoters] = voterSets(server.configuration());
-  // `MayFollow` allows a direct change that is not settled only if there was a single voter.
+  const [now, next] = [votersOf(before), votersOf(server.configuration())];
+  const [old, coming] = [listSets(now), listSets(next)];
   const isSettled = header.goesByApplied || server.termAt(server.commitIndex) === server.term;
-  if (joint.length > 0) {
-    // The paper leaves a joint phase only for its new voters. The lists are compared as texts.
-    if (newVoters.length > 0 || `${voters}` !== `${joint}`) notes.add("MayFollow");
-  } else if (newVoters.length === 0 && !isSettled) notes.add("HasOneVoter");
+  const addedOrRemoved = [...now.voters, ...next.voters].filter(
+    (id) => now.voters.includes(id) !== next.voters.includes(id),
+  );
+  const isDirect = old.length === 1 && coming.length === 1;
+  const isUsual = isDirect ? addedOrRemoved.length <= 1 : hasSet(now, next.voters);
+  if (!isUsual || coming.length > 2) notes.add("QuorumsMeet");
+  // The paper leaves a joint phase only for its new voters.
+  else if (old.length > 1 && (coming.length > 1 || !keepsLastSet(now, next)))
+    notes.add("MayFollow");
+  // `MayFollow` allows a direct change that is not settled only if there was a single voter.
+  if (isDirect && !isSettled) notes.add("HasOneVoter");
 }
 
 /** How far a leader that shows no commitIndex commits before it changes the voters. */
@@ -339,13 +348,16 @@ function commitBeforeChange(server: Server): number {
  */
 export function propose(server: Server, entry: LoggedEntry, { state }: Call): void {
   const { commands } = server.cluster;
-  const idsOf = (names: readonly string[]) => setOf(names.map((name) => server.cluster.idOf(name)));
-  const next =
-    entry.configuration && [entry.configuration.voters, entry.configuration.newVoters].map(idsOf);
+  const idsOf = (names: readonly string[]) =>
+    names.map((name) => server.cluster.idOf(name)).sort((a, b) => a - b);
+  const logged = entry.configuration;
+  const middle = logged?.middleSets?.map(idsOf) ?? [];
+  const next = logged && makeVoters(idsOf(logged.voters), middle, idsOf(logged.newVoters));
   const now = server.configuration();
-  if (next?.some((voters, position) => `${voters.list()}` !== `${voterSets(now)[position]}`)) {
+  if (next !== undefined && !isSame(next, votersOf(now))) {
     commitUpTo(server, Math.max(state.commitIndex ?? commitBeforeChange(server), indexOf(now)));
-    server.take("ChangeConfiguration", commands.add(entry), ...next);
+    const sets = [next.voters, next.newVoters, middle.map(setOf)].map(setOf);
+    server.take("ChangeConfiguration", commands.add(entry), ...sets);
     noteChange(server, now);
   } else server.take("Propose", commands.add(entry));
   requireEntry(server, server.lastIndex, entry);

@@ -73,6 +73,10 @@ export const NOTES = {
   SnapshotFromFollower: ["7", "sent a snapshot while it did not lead"],
   ConfigurationOf: ["6", "committed with a majority of the configuration before its latest one"],
   MayFollow: ["6", "left a joint phase for its old voters, or for another joint phase"],
+  QuorumsMeet: [
+    "6",
+    "changed the voters in a way that the paper does not have. All old and new quorums meet",
+  ],
   HasOneVoter: [
     "6",
     "changed the voters before it had committed in its term. There was only one voter",

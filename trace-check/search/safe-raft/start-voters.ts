@@ -3,15 +3,16 @@
  * start.
  */
 import { FormatError } from "../../../src/trace/error.ts";
-import type { TraceConfiguration } from "../../../src/trace/format.ts";
 import { sameServers } from "../../../src/trace/same-servers.ts";
 import { atLine } from "../../read/files/traces.ts";
 import type { Call } from "../../read/handlers/call.ts";
+import { isSameVoters, type Voters } from "../../violations/wire/members.ts";
+import { listSets } from "../../violations/wire/quorums.ts";
 
 interface Change {
   readonly index: number;
   readonly term: number | undefined;
-  readonly configuration: TraceConfiguration;
+  readonly configuration: Voters;
 }
 
 /**
@@ -66,13 +67,13 @@ function changesIn({ state: { log } }: Call): readonly Change[] {
  * not know what is committed. It is enough that all old and new voters have the change.
  */
 function isSettled({ configuration: old }: Change, change: Change, all: readonly Call[]): boolean {
-  const { voters, newVoters } = change.configuration;
-  if (sameServers(old.voters, voters) && sameServers(old.newVoters, newVoters)) return true;
+  if (isSameVoters(old, change.configuration)) return true;
   const holders = all.filter(
     ({ state: { log } }) => log?.entries[change.index - log.from]?.term === change.term,
   );
   const names = new Set(holders.map(({ server }) => server));
-  return [...old.voters, ...old.newVoters, ...voters, ...newVoters].every((name) =>
-    names.has(name),
-  );
+  return [old, change.configuration]
+    .flatMap(listSets)
+    .flat()
+    .every((name) => names.has(name));
 }

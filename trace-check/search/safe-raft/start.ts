@@ -24,7 +24,7 @@ const START = recordShape(
   "currentTerm votedFor log commitIndex committed firstTerm leader".split(" "),
 );
 const ENTRY = recordShape(["term", "command", "configuration"]);
-const CONFIGURATION = recordShape(["index", "voters", "newVoters"]);
+const CONFIGURATION = recordShape(["index", "voters", "newVoters", "middleSets"]);
 
 export class Start {
   /** The first voters. */
@@ -45,7 +45,7 @@ export class Start {
   constructor(header: HandlerHeader, voters: Value, commands: Commands) {
     this.#header = header;
     this.#commands = commands;
-    this.configuration = record(CONFIGURATION, [0, voters, EMPTY_SET]);
+    this.configuration = record(CONFIGURATION, [0, voters, EMPTY_SET, EMPTY_SET]);
   }
 
   /**

@@ -1,8 +1,11 @@
 /** Reads the states and messages of SafeRaft. Servers are numbers from 1, and 0 is nobody. */
+
 import { field, fieldName } from "../../../src/tla/engine/runtime.ts";
 import type { State } from "../../../src/tla/engine/spec.ts";
 import type { FunctionValue, SetValue, Value } from "../../../src/tla/engine/values.ts";
 import type { Role } from "../../../src/trace/protocol/index.ts";
+import { votersOf } from "../../kernel/entries.ts";
+import { listSets } from "../../violations/wire/quorums.ts";
 
 export const NOBODY = 0;
 
@@ -17,8 +20,6 @@ export const configurationOf = reader<Value>("configuration");
 export const committedIn = reader<FunctionValue>("committed");
 export const entryIn = reader<Value>("entry");
 export const indexOf = reader("index");
-const votersOf = reader<SetValue>("voters");
-const newVotersOf = reader<SetValue>("newVoters");
 export const voteOf = reader("vote");
 const typeOf = reader<keyof typeof POSITION_READERS>("type");
 const entriesOf = reader<FunctionValue>("entries");
@@ -76,12 +77,9 @@ export class Message {
   }
 }
 
-/** The voters of a configuration, and the new voters of a joint one. */
-export function voterSets(configuration: Value): readonly [readonly number[], readonly number[]] {
-  return [
-    votersOf(configuration).list() as number[],
-    newVotersOf(configuration).list() as number[],
-  ];
+/** The voter sets of a configuration, from the first to the last. */
+export function voterSets(configuration: Value): readonly (readonly number[])[] {
+  return listSets(votersOf(configuration));
 }
 
 /** The variables of one server in a state. */

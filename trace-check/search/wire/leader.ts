@@ -113,7 +113,7 @@ function append(server: Server, entry: Entry, voters: Voters | undefined): strin
     if (!tryToCommit(server, now.index)) return "LatestChangeIsCommitted";
     const waits = needsOwnCommit(now, next) && !history.header.goesByApplied;
     if (waits && !tryToCommit(server, state.firstOwnIndex)) return "OwnTermIsCommitted";
-    server.take("ChangeConfiguration", [next.voters, next.newVoters]);
+    server.take("ChangeConfiguration", [next.voters, next.newVoters, next.middleSets ?? []]);
   }
   state.log = entry;
   state.agreed = entry.index;

@@ -3,6 +3,7 @@
  * log is just its last entry.
  */
 import type { Voters } from "../../kernel/read-entry.ts";
+import { listSets } from "../../violations/wire/quorums.ts";
 
 export interface Configuration extends Voters {
   /** The index of the entry that introduced it. */
@@ -84,7 +85,7 @@ export class Entry {
 }
 
 export function areSame(one: Voters, other: Voters): boolean {
-  return `${one.voters} ${one.newVoters}` === `${other.voters} ${other.newVoters}`;
+  return listSets(one).join(" ") === listSets(other).join(" ");
 }
 
 /** One term of one leader. */

@@ -1,7 +1,13 @@
 /** SafeRaft's rules for quorums and changes of the voters. The kernel checks them again. */
 import type { Header } from "../../kernel/header.ts";
 import type { Voters } from "../../kernel/read-entry.ts";
-import { areSame, type Configuration } from "./log-tree.ts";
+import {
+  findDisjointQuorums,
+  hasMajorities,
+  keepsLastSet,
+  listSets,
+} from "../../violations/wire/quorums.ts";
+import type { Configuration } from "./log-tree.ts";
 
 /** Whether a server has voted, or holds an entry. */
 export type Agrees = (server: number) => boolean;
@@ -32,26 +38,13 @@ export function mayCommit(counting: Counting, index: number, agrees: Agrees): bo
 }
 
 /** @param size 0 for majorities */
-export function isQuorum({ voters, newVoters }: Voters, size: number, agrees: Agrees): boolean {
-  if (size > 0) return countOf(voters, agrees) >= size;
-  if (2 * countOf(voters, agrees) <= voters.length) return false;
-  return newVoters.length === 0 || 2 * countOf(newVoters, agrees) > newVoters.length;
-}
-
-function countOf(servers: readonly number[], agrees: Agrees): number {
-  let count = 0;
-  for (const server of servers) if (agrees(server)) count++;
-  return count;
+export function isQuorum(members: Voters, size: number, agrees: Agrees): boolean {
+  return size > 0 ? members.voters.filter(agrees).length >= size : hasMajorities(members, agrees);
 }
 
 /** Whether an entry with these voters may come next, once enough is committed. */
 export function mayFollow(now: Voters, next: Voters): boolean {
-  if (areSame(now, next)) return true;
-  const keepsVoters = `${next.voters}` === `${now.voters}`;
-  if (now.newVoters.length > 0) return keepsVoters || `${next.voters}` === `${now.newVoters}`;
-  if (next.newVoters.length > 0) return keepsVoters;
-  const kept = now.voters.filter((voter) => next.voters.includes(voter)).length;
-  return now.voters.length + next.voters.length - 2 * kept <= 1;
+  return findDisjointQuorums(now, next) === undefined;
 }
 
 /**
@@ -76,16 +69,18 @@ export function changeBetween(
 
 /** Whether a leader must have committed an entry of its term before this change. */
 export function needsOwnCommit(now: Voters, next: Voters): boolean {
-  if (now.newVoters.length > 0) return `${next.voters}` !== `${now.newVoters}`;
-  return next.newVoters.length === 0 && now.voters.length > 1;
+  return !keepsLastSet(now, next) && now.voters.length + now.newVoters.length > 1;
 }
 
-/** The changes after which a leader needs fewer of the other servers. */
-export function smallerQuorums({ voters, newVoters }: Voters, leader: number): readonly Voters[] {
-  if (newVoters.length > 0) return [newVoters, voters].map(plain);
-  if (voters.length % 2 === 1) return [];
-  const others = voters.filter((voter) => voter !== leader);
-  return others.map((removed) => plain(voters.filter((voter) => voter !== removed)));
+/** The changes after which a leader needs fewer of the other servers, the likeliest first. */
+export function smallerQuorums(members: Voters, leader: number): readonly Voters[] {
+  const sets = listSets(members).toReversed();
+  const removeOne = (voters: readonly number[]) =>
+    voters
+      .filter((voter) => voter !== leader)
+      .map((removed) => voters.filter((voter) => voter !== removed));
+  const smaller = sets.filter((voters) => voters.length % 2 === 0).flatMap(removeOne);
+  return [...(sets.length > 1 ? sets : []), ...smaller].map(plain);
 }
 
 function plain(voters: readonly number[]): Voters {

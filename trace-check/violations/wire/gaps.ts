@@ -13,7 +13,8 @@ import type { Facts, WireServer } from "./facts.ts";
 import type { WireFinding } from "./findings.ts";
 import type { Ended } from "./leaders.ts";
 import { type LogPoint, nameOf } from "./logs.ts";
-import { isSameSet, type Voters } from "./members.ts";
+import type { Voters } from "./members.ts";
+import { isSameSet } from "./quorums.ts";
 import type { WireRuleName } from "./rules.ts";
 
 type Field = keyof LoggedMessage;

@@ -18,7 +18,8 @@ import {
 import type { WireFinding } from "./findings.ts";
 import type { Holdings } from "./holdings.ts";
 import { nameOf } from "./logs.ts";
-import { isJoint, isSameSet, type Members, type Phase, votersText } from "./members.ts";
+import { isJoint, type Members, type Phase, type Voters, votersText } from "./members.ts";
+import { describeDisjoint, findDisjointQuorums, hasSet, isQuorum, listSets } from "./quorums.ts";
 import { namedBy, type WireRequest } from "./requests.ts";
 
 /** What all rules read when the trace has ended. */
@@ -300,29 +301,27 @@ export class Leadership {
       const why = `, but the change in entry ${previous.index} is not committed`;
       accuse("LatestChangeIsCommitted", [...before, ...this.#evidence], why);
     }
-    // A joint phase ends with its new voters, or goes back to the old ones. It begins with the
-    // present voters as its old ones. Any other change may add or remove one voter.
-    if (isJoint(now)) {
-      if (!isSameSet(next.voters, now.newVoters) && !isSameSet(next.voters, now.voters))
-        accuse("EndsJointPhase", before);
-    } else if (isJoint(next)) {
-      if (!isSameSet(next.voters, now.voters)) accuse("BeginsJointPhase", before);
-    } else {
-      const all = new Set([...now.voters, ...next.voters]);
-      // The number of voters that are in only one of the two sets.
-      const addedOrRemoved = 2 * all.size - now.voters.length - next.voters.length;
-      if (addedOrRemoved > 1) accuse("IsOneVoterApart", before);
-      const { facts, start } = this.#ended;
-      // The entries of the start count as committed, and one of them may be of this term.
-      const beganWithOwn = (facts.logs.stretches.get(term)?.low ?? index) <= start;
-      // As in `MayFollow` of SafeRaft, the rule is not for a single voter or for changes by apply.
-      const needsOwnTerm = !facts.header.goesByApplied && now.voters.length > 1 && !beganWithOwn;
-      const firstOwn = this.#lastOld + 1;
-      // If the change is the first entry of the term, no entry of the term is committed before it.
-      if (needsOwnTerm && (index === firstOwn || !this.#hasQuorum(firstOwn)))
-        accuse("OwnTermIsCommitted", this.#evidence, ", before it has committed in its term");
-    }
+    const disjoint = findDisjointQuorums(now, next);
+    if (disjoint) accuse(nameQuorumRule(now, next), before, `. ${describeDisjoint(disjoint)}`);
+    const { facts, start } = this.#ended;
+    // The entries of the start count as committed, and one of them may be of this term.
+    const beganWithOwn = (facts.logs.stretches.get(term)?.low ?? index) <= start;
+    const hasOneVoter = now.voters.length === 1 && !isJoint(now);
+    const keepsSet = listSets(now).some((set) => hasSet(next, set));
+    if (facts.header.goesByApplied || beganWithOwn || hasOneVoter || keepsSet) return;
+    const firstOwn = this.#lastOld + 1;
+    // Before the first change of the term, only the old voters can have committed that entry.
+    const lacksOldQuorum = previous.index < firstOwn && !isQuorum(this.#holders(firstOwn), now);
+    // If the change is the first entry of the term, no entry of the term is committed before it.
+    if (index === firstOwn || lacksOldQuorum || !this.#hasQuorum(firstOwn))
+      accuse("OwnTermIsCommitted", this.#evidence, ", before it has committed in its term");
   }
+}
+
+/** `QuorumsMeet` has a name for each kind of change. */
+function nameQuorumRule(now: Voters, next: Voters): WireFinding["rule"] {
+  if (isJoint(now)) return "EndsJointPhase";
+  return isJoint(next) ? "BeginsJointPhase" : "IsOneVoterApart";
 }
 
 const votersOf = (phase: Phase | undefined) =>

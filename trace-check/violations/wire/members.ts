@@ -1,13 +1,11 @@
 /** The voters at each place in a log, and their quorums: "Voters" in spec/Wire.tla. */
+
 import { byKey, firstPosition } from "./collections.ts";
 import type { Facts } from "./facts.ts";
 import type { CarriedEntry, LogPoint, Logs, Stretch } from "./logs.ts";
+import { isQuorum, isSameSet, listSets, type VoterSets } from "./quorums.ts";
 
-export interface Voters {
-  readonly voters: readonly string[];
-  /** Empty, except in a joint phase. */
-  readonly newVoters: readonly string[];
-}
+export type Voters = VoterSets<string>;
 
 /** The voters from one index on, up to the next change. */
 export interface Phase {
@@ -23,14 +21,8 @@ export interface Phase {
 
 export const isJoint = ({ newVoters }: Voters) => newVoters.length > 0;
 
-export const isSameSet = (one: readonly string[], other: readonly string[]) =>
-  one.length === other.length && one.every((name) => other.includes(name));
-
 const countIn = (servers: readonly string[], voters: readonly string[]) =>
   voters.filter((name) => servers.includes(name)).length;
-
-const isMajority = (servers: readonly string[], voters: readonly string[]) =>
-  2 * countIn(servers, voters) > voters.length;
 
 /** In place of the voters, from an entry on that no message shows. */
 const UNKNOWN_VOTERS = null;
@@ -69,7 +61,7 @@ export class Members {
     this.mayChange =
       header.votersChange || all.length > 1 || header.voters.length < header.servers.length;
     const maxVoters = maxVotersToActAlone(header.commitQuorum, this.mayChange);
-    for (const voters of all.flatMap((it) => [it.voters, it.newVoters]))
+    for (const voters of all.flatMap(listSets))
       if (voters.length <= maxVoters) for (const name of voters) this.mayLeadAlone.add(name);
     if (this.mayChange) for (const [, stretch] of byKey(logs.stretches)) this.#addPhases(stretch);
   }
@@ -178,7 +170,7 @@ export class Members {
     // The leader may have appended one more change, which counts at once.
     const changes = this.changesOf(term);
     const next = changes[firstPosition(changes, (it) => it.index >= index)];
-    if (next?.members) return isQuorumOf(servers, next.members);
+    if (next?.members) return isQuorum(servers, next.members);
     // The voters are known here: `#isQuorum` accepts any servers if they are not.
     return isQuorumOfNext(servers, phase?.members as Voters);
   }
@@ -190,7 +182,7 @@ export class Members {
   #isQuorum(servers: readonly string[], phase: Phase | undefined): boolean {
     const all =
       phase === undefined ? [UNKNOWN_VOTERS] : this.#counting(phase).map((it) => it.members);
-    if (all.some((members) => members !== null && isQuorumOf(servers, members))) return true;
+    if (all.some((members) => members !== null && isQuorum(servers, members))) return true;
     return all.includes(UNKNOWN_VOTERS);
   }
 }
@@ -202,26 +194,23 @@ function maxVotersToActAlone(commitQuorum: number | null, mayChange: boolean): n
   return mayChange ? 2 : 1;
 }
 
-function isQuorumOf(servers: readonly string[], members: Voters): boolean {
-  const { voters, newVoters } = members;
-  return isMajority(servers, voters) && (!isJoint(members) || isMajority(servers, newVoters));
-}
-
-/** Whether the servers are a quorum after some change that may follow these voters. */
+/**
+ * Whether the servers are a quorum after some change that may follow these voters. They must meet
+ * each present quorum, so they need half of one set.
+ */
 function isQuorumOfNext(servers: readonly string[], members: Voters): boolean {
-  const { voters, newVoters } = members;
-  if (isJoint(members)) return isMajority(servers, voters) || isMajority(servers, newVoters);
-  // After the removal of one other voter, half of the present voters are a majority.
-  return 2 * countIn(servers, voters) >= voters.length;
+  return listSets(members).some((voters) => 2 * countIn(servers, voters) >= voters.length);
 }
 
 export function isSameVoters(one: Voters | null, other: Voters | null): boolean {
   if (one === null || other === null) return one === other;
-  return isSameSet(one.voters, other.voters) && isSameSet(one.newVoters, other.newVoters);
+  const [own, theirs] = [listSets(one), listSets(other)];
+  return own.length === theirs.length && own.every((set, at) => isSameSet(set, theirs[at] ?? []));
 }
 
 /** The voters in words. */
 export function votersText(members: Voters): string {
-  const { voters, newVoters } = members;
-  return `[${voters.join(", ")}]${isJoint(members) ? ` and [${newVoters.join(", ")}]` : ""}`;
+  return listSets(members)
+    .map((voters) => `[${voters.join(", ")}]`)
+    .join(" and ");
 }

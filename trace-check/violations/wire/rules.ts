@@ -111,26 +111,27 @@ export const WIRE_RULES = {
   },
   OwnTermIsCommitted: {
     section: "6",
-    sentence: "A leader changes a single voter only after it has committed an entry of its term.",
+    sentence:
+      "A change that keeps no voter set waits until its leader has committed an entry of its term.",
     instead: "A new leader commits an empty entry first.",
     hint: MEMBERS,
   },
   IsOneVoterApart: {
     section: "6",
-    sentence: "A change without a joint phase adds or removes one voter.",
+    sentence: "In a change without a joint phase, every old quorum meets every new one.",
     instead: "A leader changes several voters through a joint phase, or one after the other.",
     hint: MEMBERS,
   },
   BeginsJointPhase: {
     section: "6",
-    sentence: "A joint phase has the voters from before it as its old voters.",
+    sentence: "When a joint phase begins, every old quorum meets every new one.",
     instead: "A leader keeps the old voters until the joint phase is committed.",
     hint: MEMBERS,
   },
   EndsJointPhase: {
     section: "6",
-    sentence: "A joint phase ends with its new voters, or goes back to its old ones.",
-    instead: "A leader ends a joint phase before it makes another change.",
+    sentence: "In a change from a joint phase, every old quorum meets every new one.",
+    instead: "A leader keeps one of the voter sets of the joint phase.",
     hint: MEMBERS,
   },
   EntryIsOfThisTerm: {

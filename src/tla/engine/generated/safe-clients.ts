@@ -29,7 +29,7 @@ function same(): Value {
   return (sameValue ??= R.subsetsOf(Server));
 }
 
-/** Dialects, module SafeRaft, line 122. */
+/** Dialects, module SafeRaft, line 123. */
 let DialectsValue: Value;
 function Dialects(): Value {
   return (DialectsValue ??= R.union(R.recordsOf(["commitQuorum","electionQuorum","goesByApplied","voters"], [R.Nat, R.Nat, R.BOOLEAN, same()]), R.recordsOf(["commitQuorum","electionQuorum","goesByApplied","voters","witnesses"], [R.Nat, R.Nat, R.BOOLEAN, same(), same()])));
@@ -65,19 +65,24 @@ function same_2(): Value {
   return (same_2Value ??= R.union(Server, same_3()));
 }
 
-/** Configuration, module SafeRaft, line 120. */
-let ConfigurationValue: Value;
-function Configuration(): Value {
-  return (ConfigurationValue ??= R.recordsOf(["index","newVoters","voters"], [R.Nat, same(), same()]));
+let same_4Value: Value;
+function same_4(): Value {
+  return (same_4Value ??= R.subsetsOf(same()));
 }
 
-/** Entry, module SafeRaft, line 121. */
+/** Configuration, module SafeRaft, line 121. */
+let ConfigurationValue: Value;
+function Configuration(): Value {
+  return (ConfigurationValue ??= R.recordsOf(["index","middleSets","newVoters","voters"], [R.Nat, same_4(), same(), same()]));
+}
+
+/** Entry, module SafeRaft, line 122. */
 let EntryValue: Value;
 function Entry(): Value {
   return (EntryValue ??= R.recordsOf(["command","configuration","term"], [Command, Configuration(), R.Nat]));
 }
 
-/** Starts, module SafeRaft, line 125. */
+/** Starts, module SafeRaft, line 126. */
 let StartsValue: Value;
 function Starts(): Value {
   return (StartsValue ??= R.union(R.recordsOf(["commitIndex","committed","currentTerm","firstTerm","log","votedFor"], [R.functionsOf(Server, R.Nat), R.sequencesOf(Entry()), R.functionsOf(Server, R.Nat), R.Nat, R.functionsOf(Server, R.sequencesOf(Entry())), R.functionsOf(Server, same_2())]), R.recordsOf(["commitIndex","committed","currentTerm","firstTerm","leader","log","votedFor"], [R.functionsOf(Server, R.Nat), R.sequencesOf(Entry()), R.functionsOf(Server, R.Nat), R.Nat, same_2(), R.functionsOf(Server, R.sequencesOf(Entry())), R.functionsOf(Server, same_2())])));
@@ -89,11 +94,11 @@ const field_committed: Value = R.fieldName("committed");
 
 const field_configuration: Value = R.fieldName("configuration");
 
-const shape_index_newVoters_voters: Value = R.recordShape(["index","newVoters","voters"]);
+const shape_index_middleSets_newVoters_voters: Value = R.recordShape(["index","middleSets","newVoters","voters"]);
 
-/** FirstConfiguration, module SafeRaft, line 95. */
+/** FirstConfiguration, module SafeRaft, line 96. */
 function FirstConfiguration(d: Value): Value {
-  return R.record(shape_index_newVoters_voters, [0, R.EMPTY_SET, R.field(d, field_voters)]);
+  return R.record(shape_index_middleSets_newVoters_voters, [0, R.EMPTY_SET, R.EMPTY_SET, R.field(d, field_voters)]);
 }
 
 const field_term: Value = R.fieldName("term");
@@ -105,7 +110,7 @@ function forAll(d: Value, start: Value, entries: Value): Value {
   return true;
 }
 
-/** IsStartLog, module SafeRaft, line 100. */
+/** IsStartLog, module SafeRaft, line 101. */
 function IsStartLog(d: Value, start: Value, entries: Value): Value {
   return forAll(d, start, entries);
 }
@@ -178,7 +183,7 @@ function forAll_7(d: Value, start: Value): Value {
   return true;
 }
 
-/** IsStart, module SafeRaft, line 106. */
+/** IsStart, module SafeRaft, line 107. */
 function IsStart(d: Value, start: Value): Value {
   return ((R.greater(R.field(start, field_firstTerm), 0) && IsStartLog(d, start, R.field(start, field_committed))) && forAll_2(d, start) && forAll_7(d, start));
 }
@@ -214,24 +219,24 @@ const shape_clock: Value = R.recordShape(["clock"]);
 
 const DialectOf_supplied: Value = R.foreign(H, "DialectOf");
 
-/** GoesByApplied, module SafeRaft, line 140. */
+/** GoesByApplied, module SafeRaft, line 143. */
 function GoesByApplied(s: Value): Value {
   return R.field(DialectOf_supplied(s), field_goesByApplied);
 }
 
-/** ConfigurationAt, module SafeRaft, line 136. */
+/** ConfigurationAt, module SafeRaft, line 137. */
 function ConfigurationAt(now: Value, s: Value, i: Value): Value {
   return ((i === 0) ? FirstConfiguration(DialectOf_supplied(s)) : R.field(R.apply(R.apply(now.log, s), i), field_configuration));
 }
 
-/** Latest, module SafeRaft, line 137. */
+/** Latest, module SafeRaft, line 138. */
 function Latest(now: Value, s: Value): Value {
   return ConfigurationAt(now, s, LastIndex(now, s));
 }
 
 const field_index: Value = R.fieldName("index");
 
-/** LatestCounts, module SafeRaft, line 241. */
+/** LatestCounts, module SafeRaft, line 220. */
 function LatestCounts(now: Value, s: Value): Value {
   return (!R.truth(GoesByApplied(s)) || R.lessOrEqual(R.field(Latest(now, s), field_index), R.apply(now.commitIndex, s)));
 }
@@ -241,7 +246,7 @@ function Max_2(a: Value, b: Value): Value {
   return (R.greater(a, b) ? a : b);
 }
 
-/** Previous, module SafeRaft, line 138. */
+/** Previous, module SafeRaft, line 139. */
 function Previous(now: Value, s: Value): Value {
   return ConfigurationAt(now, s, R.subtract(Max_2(R.field(Latest(now, s), field_index), 1), 1));
 }
@@ -606,24 +611,34 @@ function exists(now: Value, s: Value, r: Value, leader: Value, evidence: Value, 
 
 const field_latest: Value = R.fieldName("latest");
 
-/** IsMajority, module SafeRaft, line 234. */
+/** IsMajority, module SafeRaft, line 213. */
 function IsMajority(servers: Value, voters: Value): Value {
   return (R.multiply(2, R.Cardinality(R.intersection(servers, voters))) > R.Cardinality(voters));
 }
 
 const field_newVoters: Value = R.fieldName("newVoters");
 
-/** IsJoint, module SafeRaft, line 139. */
+/** IsJoint, module SafeRaft, line 140. */
 function IsJoint(c: Value): Value {
   return !R.equal(R.field(c, field_newVoters), R.EMPTY_SET);
 }
 
-/** NewVotersAgree, module SafeRaft, line 235. */
-function NewVotersAgree(servers: Value, c: Value): Value {
-  return (!IsJoint(c) || IsMajority(servers, R.field(c, field_newVoters)));
+const field_middleSets: Value = R.fieldName("middleSets");
+
+function forAll_8(servers: Value, c: Value): Value {
+  for (let all = R.members(R.field(c, field_middleSets)), i = 0; i < all.length; i++) {
+    const v = all.at(i);
+    if (!IsMajority(servers, v)) return false;
+  }
+  return true;
 }
 
-/** IsQuorum, module SafeRaft, line 236. */
+/** NewVotersAgree, module SafeRaft, line 214. */
+function NewVotersAgree(servers: Value, c: Value): Value {
+  return (!IsJoint(c) || (IsMajority(servers, R.field(c, field_newVoters)) && forAll_8(servers, c)));
+}
+
+/** IsQuorum, module SafeRaft, line 215. */
 function IsQuorum(servers: Value, c: Value, size: Value): Value {
   return (R.equal(size, 0) ? (IsMajority(servers, R.field(c, field_voters)) && NewVotersAgree(servers, c)) : R.greaterOrEqual(R.Cardinality(R.intersection(servers, R.field(c, field_voters))), size));
 }
@@ -1010,7 +1025,7 @@ const field_request: Value = R.fieldName("request");
 
 const StartOf_supplied: Value = R.foreign(H, "StartOf");
 
-function forAll_8(now: Value, s: Value, request: Value): Value {
+function forAll_9(now: Value, s: Value, request: Value): Value {
   for (let all = R.members(now.carriers), i = 0; i < all.length; i++) {
     const c = all.at(i);
     let i_2: Value, i_3: Value;
@@ -1021,7 +1036,7 @@ function forAll_8(now: Value, s: Value, request: Value): Value {
 
 /** RefusedCannotCommit, module SafeClients, line 49. */
 function RefusedCannotCommit(now: Value, s: Value, request: Value): Value {
-  return forAll_8(now, s, request);
+  return forAll_9(now, s, request);
 }
 
 /** Refuse, module SafeClients, line 160: makes states. */
@@ -1119,17 +1134,25 @@ function Refuse_step(now: Value, after: Value, s: Value, request: Value, then: V
   }
 }
 
-/** IsMajority, module SafeRaft, line 234. */
+/** IsMajority, module SafeRaft, line 213. */
 function IsMajority_2(servers: Value, voters: Value): Value {
   return (R.multiply(2, R.Cardinality(R.intersection(servers, voters))) > R.Cardinality(voters));
 }
 
-/** NewVotersAgree, module SafeRaft, line 235. */
-function NewVotersAgree_2(servers: Value, c: Value): Value {
-  return (!IsJoint(c) || IsMajority_2(servers, R.field(c, field_newVoters)));
+function forAll_10(servers: Value, c: Value): Value {
+  for (let all = R.members(R.field(c, field_middleSets)), i = 0; i < all.length; i++) {
+    const v = all.at(i);
+    if (!IsMajority_2(servers, v)) return false;
+  }
+  return true;
 }
 
-/** IsQuorum, module SafeRaft, line 236. */
+/** NewVotersAgree, module SafeRaft, line 214. */
+function NewVotersAgree_2(servers: Value, c: Value): Value {
+  return (!IsJoint(c) || (IsMajority_2(servers, R.field(c, field_newVoters)) && forAll_10(servers, c)));
+}
+
+/** IsQuorum, module SafeRaft, line 215. */
 function IsQuorum_2(servers: Value, c: Value, size: Value): Value {
   return (R.equal(size, 0) ? (IsMajority_2(servers, R.field(c, field_voters)) && NewVotersAgree_2(servers, c)) : R.greaterOrEqual(R.Cardinality(R.intersection(servers, R.field(c, field_voters))), size));
 }
@@ -1144,6 +1167,7 @@ function configure(constants: Value): Value {
   DialectsValue = undefined;
   same_3Value = undefined;
   same_2Value = undefined;
+  same_4Value = undefined;
   ConfigurationValue = undefined;
   EntryValue = undefined;
   StartsValue = undefined;
@@ -1187,6 +1211,6 @@ return {
   },
   conjuncts: [{"place":"module SafeClients, line 109, column 6","name":"EarlierTermsEndAt","kind":"guard","text":"EarlierTermsEndAt(s, n)","operands":["s","n"]},{"place":"module SafeClients, line 104, column 19","name":"clock","kind":"variable","text":"clock' = [clock EXCEPT ![s] = c] /\\ stamps' = stamps \\cup {[clock |-> c]}"},{"place":"module SafeClients, line 104, column 55","name":"stamps","kind":"variable","text":"stamps' = stamps \\cup {[clock |-> c]}"},{"place":"module SafeClients, line 106, column 49","name":"statuses","kind":"variable","text":"statuses' = statuses \\cup {Status(s, n)}"},{"place":"module SafeClients, line 111, column 16","name":"messages","kind":"variable","text":"<<vars, reads, refusals, answers>>"},{"place":"module SafeClients, line 111, column 16","name":"currentTerm","kind":"variable","text":"<<vars, reads, refusals, answers>>"},{"place":"module SafeClients, line 111, column 16","name":"votedFor","kind":"variable","text":"<<vars, reads, refusals, answers>>"},{"place":"module SafeClients, line 111, column 16","name":"campaigned","kind":"variable","text":"<<vars, reads, refusals, answers>>"},{"place":"module SafeClients, line 111, column 16","name":"shown","kind":"variable","text":"<<vars, reads, refusals, answers>>"},{"place":"module SafeClients, line 111, column 16","name":"lastLed","kind":"variable","text":"<<vars, reads, refusals, answers>>"},{"place":"module SafeClients, line 111, column 16","name":"role","kind":"variable","text":"<<vars, reads, refusals, answers>>"},{"place":"module SafeClients, line 111, column 16","name":"log","kind":"variable","text":"<<vars, reads, refusals, answers>>"},{"place":"module SafeClients, line 111, column 16","name":"promised","kind":"variable","text":"<<vars, reads, refusals, answers>>"},{"place":"module SafeClients, line 111, column 16","name":"agreed","kind":"variable","text":"<<vars, reads, refusals, answers>>"},{"place":"module SafeClients, line 111, column 16","name":"commitIndex","kind":"variable","text":"<<vars, reads, refusals, answers>>"},{"place":"module SafeClients, line 111, column 16","name":"lastApplied","kind":"variable","text":"<<vars, reads, refusals, answers>>"},{"place":"module SafeClients, line 111, column 16","name":"votesGranted","kind":"variable","text":"<<vars, reads, refusals, answers>>"},{"place":"module SafeClients, line 111, column 16","name":"matchIndex","kind":"variable","text":"<<vars, reads, refusals, answers>>"},{"place":"module SafeClients, line 111, column 16","name":"elections","kind":"variable","text":"<<vars, reads, refusals, answers>>"},{"place":"module SafeClients, line 111, column 16","name":"committed","kind":"variable","text":"<<vars, reads, refusals, answers>>"},{"place":"module SafeClients, line 111, column 16","name":"exits","kind":"variable","text":"<<vars, reads, refusals, answers>>"},{"place":"module SafeClients, line 111, column 16","name":"reads","kind":"variable","text":"<<vars, reads, refusals, answers>>"},{"place":"module SafeClients, line 111, column 16","name":"carriers","kind":"variable","text":"<<vars, reads, refusals, answers>>"},{"place":"module SafeClients, line 111, column 16","name":"refused","kind":"variable","text":"<<vars, reads, refusals, answers>>"},{"place":"module SafeClients, line 111, column 16","name":"acknowledged","kind":"variable","text":"<<vars, reads, refusals, answers>>"},{"place":"module SafeClients, line 111, column 16","name":"served","kind":"variable","text":"<<vars, reads, refusals, answers>>"},{"place":"module SafeClients, line 111, column 16","name":"answeredUpTo","kind":"variable","text":"<<vars, reads, refusals, answers>>"},{"place":"module SafeClients, line 115, column 6","name":"","kind":"guard","text":"stamp \\in stamps","comparison":"\\in"},{"place":"module SafeClients, line 104, column 19","name":"clock","kind":"variable","text":"clock' = [clock EXCEPT ![s] = c] /\\ stamps' = stamps \\cup {[clock |-> c]}"},{"place":"module SafeClients, line 104, column 55","name":"stamps","kind":"variable","text":"stamps' = stamps \\cup {[clock |-> c]}"},{"place":"module SafeClients, line 117, column 16","name":"messages","kind":"variable","text":"<<vars, statuses, reads, refusals, answers>>"},{"place":"module SafeClients, line 117, column 16","name":"currentTerm","kind":"variable","text":"<<vars, statuses, reads, refusals, answers>>"},{"place":"module SafeClients, line 117, column 16","name":"votedFor","kind":"variable","text":"<<vars, statuses, reads, refusals, answers>>"},{"place":"module SafeClients, line 117, column 16","name":"campaigned","kind":"variable","text":"<<vars, statuses, reads, refusals, answers>>"},{"place":"module SafeClients, line 117, column 16","name":"shown","kind":"variable","text":"<<vars, statuses, reads, refusals, answers>>"},{"place":"module SafeClients, line 117, column 16","name":"lastLed","kind":"variable","text":"<<vars, statuses, reads, refusals, answers>>"},{"place":"module SafeClients, line 117, column 16","name":"role","kind":"variable","text":"<<vars, statuses, reads, refusals, answers>>"},{"place":"module SafeClients, line 117, column 16","name":"log","kind":"variable","text":"<<vars, statuses, reads, refusals, answers>>"},{"place":"module SafeClients, line 117, column 16","name":"promised","kind":"variable","text":"<<vars, statuses, reads, refusals, answers>>"},{"place":"module SafeClients, line 117, column 16","name":"agreed","kind":"variable","text":"<<vars, statuses, reads, refusals, answers>>"},{"place":"module SafeClients, line 117, column 16","name":"commitIndex","kind":"variable","text":"<<vars, statuses, reads, refusals, answers>>"},{"place":"module SafeClients, line 117, column 16","name":"lastApplied","kind":"variable","text":"<<vars, statuses, reads, refusals, answers>>"},{"place":"module SafeClients, line 117, column 16","name":"votesGranted","kind":"variable","text":"<<vars, statuses, reads, refusals, answers>>"},{"place":"module SafeClients, line 117, column 16","name":"matchIndex","kind":"variable","text":"<<vars, statuses, reads, refusals, answers>>"},{"place":"module SafeClients, line 117, column 16","name":"elections","kind":"variable","text":"<<vars, statuses, reads, refusals, answers>>"},{"place":"module SafeClients, line 117, column 16","name":"committed","kind":"variable","text":"<<vars, statuses, reads, refusals, answers>>"},{"place":"module SafeClients, line 117, column 16","name":"exits","kind":"variable","text":"<<vars, statuses, reads, refusals, answers>>"},{"place":"module SafeClients, line 117, column 16","name":"statuses","kind":"variable","text":"<<vars, statuses, reads, refusals, answers>>"},{"place":"module SafeClients, line 117, column 16","name":"reads","kind":"variable","text":"<<vars, statuses, reads, refusals, answers>>"},{"place":"module SafeClients, line 117, column 16","name":"carriers","kind":"variable","text":"<<vars, statuses, reads, refusals, answers>>"},{"place":"module SafeClients, line 117, column 16","name":"refused","kind":"variable","text":"<<vars, statuses, reads, refusals, answers>>"},{"place":"module SafeClients, line 117, column 16","name":"acknowledged","kind":"variable","text":"<<vars, statuses, reads, refusals, answers>>"},{"place":"module SafeClients, line 117, column 16","name":"served","kind":"variable","text":"<<vars, statuses, reads, refusals, answers>>"},{"place":"module SafeClients, line 117, column 16","name":"answeredUpTo","kind":"variable","text":"<<vars, statuses, reads, refusals, answers>>"},{"place":"module SafeClients, line 123, column 6","name":"EarlierTermsEndAt","kind":"guard","text":"EarlierTermsEndAt(s, n)","operands":["s","n"]},{"place":"module SafeClients, line 125, column 6","name":"reads","kind":"variable","text":"reads' = reads \\cup {[server |-> s, time |-> NextTime(s), earlier |-> answeredUpTo]}"},{"place":"module SafeClients, line 126, column 16","name":"messages","kind":"variable","text":"<<vars, refusals, answers>>"},{"place":"module SafeClients, line 126, column 16","name":"currentTerm","kind":"variable","text":"<<vars, refusals, answers>>"},{"place":"module SafeClients, line 126, column 16","name":"votedFor","kind":"variable","text":"<<vars, refusals, answers>>"},{"place":"module SafeClients, line 126, column 16","name":"campaigned","kind":"variable","text":"<<vars, refusals, answers>>"},{"place":"module SafeClients, line 126, column 16","name":"shown","kind":"variable","text":"<<vars, refusals, answers>>"},{"place":"module SafeClients, line 126, column 16","name":"lastLed","kind":"variable","text":"<<vars, refusals, answers>>"},{"place":"module SafeClients, line 126, column 16","name":"role","kind":"variable","text":"<<vars, refusals, answers>>"},{"place":"module SafeClients, line 126, column 16","name":"log","kind":"variable","text":"<<vars, refusals, answers>>"},{"place":"module SafeClients, line 126, column 16","name":"promised","kind":"variable","text":"<<vars, refusals, answers>>"},{"place":"module SafeClients, line 126, column 16","name":"agreed","kind":"variable","text":"<<vars, refusals, answers>>"},{"place":"module SafeClients, line 126, column 16","name":"commitIndex","kind":"variable","text":"<<vars, refusals, answers>>"},{"place":"module SafeClients, line 126, column 16","name":"lastApplied","kind":"variable","text":"<<vars, refusals, answers>>"},{"place":"module SafeClients, line 126, column 16","name":"votesGranted","kind":"variable","text":"<<vars, refusals, answers>>"},{"place":"module SafeClients, line 126, column 16","name":"matchIndex","kind":"variable","text":"<<vars, refusals, answers>>"},{"place":"module SafeClients, line 126, column 16","name":"elections","kind":"variable","text":"<<vars, refusals, answers>>"},{"place":"module SafeClients, line 126, column 16","name":"committed","kind":"variable","text":"<<vars, refusals, answers>>"},{"place":"module SafeClients, line 126, column 16","name":"exits","kind":"variable","text":"<<vars, refusals, answers>>"},{"place":"module SafeClients, line 126, column 16","name":"carriers","kind":"variable","text":"<<vars, refusals, answers>>"},{"place":"module SafeClients, line 126, column 16","name":"refused","kind":"variable","text":"<<vars, refusals, answers>>"},{"place":"module SafeClients, line 126, column 16","name":"acknowledged","kind":"variable","text":"<<vars, refusals, answers>>"},{"place":"module SafeClients, line 126, column 16","name":"served","kind":"variable","text":"<<vars, refusals, answers>>"},{"place":"module SafeClients, line 126, column 16","name":"answeredUpTo","kind":"variable","text":"<<vars, refusals, answers>>"},{"place":"module SafeClients, line 136, column 6","name":"AnswerIsCommitted","kind":"guard","text":"AnswerIsCommitted(s, i) /\\ ReadHasLeader(s, r, leader) /\\ LeaderIsConfirmed(s, r, leader)","operands":["s","i"]},{"place":"module SafeClients, line 136, column 33","name":"ReadHasLeader","kind":"guard","text":"ReadHasLeader(s, r, leader) /\\ LeaderIsConfirmed(s, r, leader)","operands":["s","r","leader"]},{"place":"module SafeClients, line 136, column 64","name":"LeaderIsConfirmed","kind":"guard","text":"LeaderIsConfirmed(s, r, leader)","operands":["s","r","leader"]},{"place":"module SafeClients, line 137, column 6","name":"ReadSeesCommitIndex","kind":"guard","text":"ReadSeesCommitIndex(leader, i) /\\ ReadSeesEarlierTerms(leader, i)","operands":["leader","i"]},{"place":"module SafeClients, line 137, column 40","name":"ReadSeesEarlierTerms","kind":"guard","text":"ReadSeesEarlierTerms(leader, i)","operands":["leader","i"]},{"place":"module SafeClients, line 130, column 6","name":"served","kind":"variable","text":"served'       = served \\cup {[index |-> i, earlier |-> r.earlier]}"},{"place":"module SafeClients, line 131, column 6","name":"answeredUpTo","kind":"variable","text":"answeredUpTo' = Max(answeredUpTo, i)"},{"place":"module SafeClients, line 132, column 16","name":"messages","kind":"variable","text":"<<vars, knowledge, reads, refusals, acknowledged>>"},{"place":"module SafeClients, line 132, column 16","name":"currentTerm","kind":"variable","text":"<<vars, knowledge, reads, refusals, acknowledged>>"},{"place":"module SafeClients, line 132, column 16","name":"votedFor","kind":"variable","text":"<<vars, knowledge, reads, refusals, acknowledged>>"},{"place":"module SafeClients, line 132, column 16","name":"campaigned","kind":"variable","text":"<<vars, knowledge, reads, refusals, acknowledged>>"},{"place":"module SafeClients, line 132, column 16","name":"shown","kind":"variable","text":"<<vars, knowledge, reads, refusals, acknowledged>>"},{"place":"module SafeClients, line 132, column 16","name":"lastLed","kind":"variable","text":"<<vars, knowledge, reads, refusals, acknowledged>>"},{"place":"module SafeClients, line 132, column 16","name":"role","kind":"variable","text":"<<vars, knowledge, reads, refusals, acknowledged>>"},{"place":"module SafeClients, line 132, column 16","name":"log","kind":"variable","text":"<<vars, knowledge, reads, refusals, acknowledged>>"},{"place":"module SafeClients, line 132, column 16","name":"promised","kind":"variable","text":"<<vars, knowledge, reads, refusals, acknowledged>>"},{"place":"module SafeClients, line 132, column 16","name":"agreed","kind":"variable","text":"<<vars, knowledge, reads, refusals, acknowledged>>"},{"place":"module SafeClients, line 132, column 16","name":"commitIndex","kind":"variable","text":"<<vars, knowledge, reads, refusals, acknowledged>>"},{"place":"module SafeClients, line 132, column 16","name":"lastApplied","kind":"variable","text":"<<vars, knowledge, reads, refusals, acknowledged>>"},{"place":"module SafeClients, line 132, column 16","name":"votesGranted","kind":"variable","text":"<<vars, knowledge, reads, refusals, acknowledged>>"},{"place":"module SafeClients, line 132, column 16","name":"matchIndex","kind":"variable","text":"<<vars, knowledge, reads, refusals, acknowledged>>"},{"place":"module SafeClients, line 132, column 16","name":"elections","kind":"variable","text":"<<vars, knowledge, reads, refusals, acknowledged>>"},{"place":"module SafeClients, line 132, column 16","name":"committed","kind":"variable","text":"<<vars, knowledge, reads, refusals, acknowledged>>"},{"place":"module SafeClients, line 132, column 16","name":"exits","kind":"variable","text":"<<vars, knowledge, reads, refusals, acknowledged>>"},{"place":"module SafeClients, line 132, column 16","name":"clock","kind":"variable","text":"<<vars, knowledge, reads, refusals, acknowledged>>"},{"place":"module SafeClients, line 132, column 16","name":"stamps","kind":"variable","text":"<<vars, knowledge, reads, refusals, acknowledged>>"},{"place":"module SafeClients, line 132, column 16","name":"statuses","kind":"variable","text":"<<vars, knowledge, reads, refusals, acknowledged>>"},{"place":"module SafeClients, line 132, column 16","name":"reads","kind":"variable","text":"<<vars, knowledge, reads, refusals, acknowledged>>"},{"place":"module SafeClients, line 132, column 16","name":"carriers","kind":"variable","text":"<<vars, knowledge, reads, refusals, acknowledged>>"},{"place":"module SafeClients, line 132, column 16","name":"refused","kind":"variable","text":"<<vars, knowledge, reads, refusals, acknowledged>>"},{"place":"module SafeClients, line 132, column 16","name":"acknowledged","kind":"variable","text":"<<vars, knowledge, reads, refusals, acknowledged>>"},{"place":"module SafeClients, line 142, column 6","name":"AnswerIsCommitted","kind":"guard","text":"AnswerIsCommitted(s, i) /\\ ReadHasLeader(s, r, leader) /\\ ReadEntryIsCommitted(s, leader, i)","operands":["s","i"]},{"place":"module SafeClients, line 142, column 33","name":"ReadHasLeader","kind":"guard","text":"ReadHasLeader(s, r, leader) /\\ ReadEntryIsCommitted(s, leader, i)","operands":["s","r","leader"]},{"place":"module SafeClients, line 142, column 64","name":"ReadEntryIsCommitted","kind":"guard","text":"ReadEntryIsCommitted(s, leader, i)","operands":["s","leader","i"]},{"place":"module SafeClients, line 149, column 6","name":"AnswerIsCommitted","kind":"guard","text":"AnswerIsCommitted(s, i) /\\ AnswerHoldsCommand(s, command, i)","operands":["s","i"]},{"place":"module SafeClients, line 149, column 33","name":"AnswerHoldsCommand","kind":"guard","text":"AnswerHoldsCommand(s, command, i)","operands":["s","command","i"]},{"place":"module SafeClients, line 150, column 6","name":"acknowledged","kind":"variable","text":"acknowledged' = acknowledged \\cup {[command |-> command, index |-> i]}"},{"place":"module SafeClients, line 151, column 6","name":"answeredUpTo","kind":"variable","text":"answeredUpTo' = Max(answeredUpTo, i)"},{"place":"module SafeClients, line 152, column 16","name":"messages","kind":"variable","text":"<<vars, knowledge, reads, refusals, served>>"},{"place":"module SafeClients, line 152, column 16","name":"currentTerm","kind":"variable","text":"<<vars, knowledge, reads, refusals, served>>"},{"place":"module SafeClients, line 152, column 16","name":"votedFor","kind":"variable","text":"<<vars, knowledge, reads, refusals, served>>"},{"place":"module SafeClients, line 152, column 16","name":"campaigned","kind":"variable","text":"<<vars, knowledge, reads, refusals, served>>"},{"place":"module SafeClients, line 152, column 16","name":"shown","kind":"variable","text":"<<vars, knowledge, reads, refusals, served>>"},{"place":"module SafeClients, line 152, column 16","name":"lastLed","kind":"variable","text":"<<vars, knowledge, reads, refusals, served>>"},{"place":"module SafeClients, line 152, column 16","name":"role","kind":"variable","text":"<<vars, knowledge, reads, refusals, served>>"},{"place":"module SafeClients, line 152, column 16","name":"log","kind":"variable","text":"<<vars, knowledge, reads, refusals, served>>"},{"place":"module SafeClients, line 152, column 16","name":"promised","kind":"variable","text":"<<vars, knowledge, reads, refusals, served>>"},{"place":"module SafeClients, line 152, column 16","name":"agreed","kind":"variable","text":"<<vars, knowledge, reads, refusals, served>>"},{"place":"module SafeClients, line 152, column 16","name":"commitIndex","kind":"variable","text":"<<vars, knowledge, reads, refusals, served>>"},{"place":"module SafeClients, line 152, column 16","name":"lastApplied","kind":"variable","text":"<<vars, knowledge, reads, refusals, served>>"},{"place":"module SafeClients, line 152, column 16","name":"votesGranted","kind":"variable","text":"<<vars, knowledge, reads, refusals, served>>"},{"place":"module SafeClients, line 152, column 16","name":"matchIndex","kind":"variable","text":"<<vars, knowledge, reads, refusals, served>>"},{"place":"module SafeClients, line 152, column 16","name":"elections","kind":"variable","text":"<<vars, knowledge, reads, refusals, served>>"},{"place":"module SafeClients, line 152, column 16","name":"committed","kind":"variable","text":"<<vars, knowledge, reads, refusals, served>>"},{"place":"module SafeClients, line 152, column 16","name":"exits","kind":"variable","text":"<<vars, knowledge, reads, refusals, served>>"},{"place":"module SafeClients, line 152, column 16","name":"clock","kind":"variable","text":"<<vars, knowledge, reads, refusals, served>>"},{"place":"module SafeClients, line 152, column 16","name":"stamps","kind":"variable","text":"<<vars, knowledge, reads, refusals, served>>"},{"place":"module SafeClients, line 152, column 16","name":"statuses","kind":"variable","text":"<<vars, knowledge, reads, refusals, served>>"},{"place":"module SafeClients, line 152, column 16","name":"reads","kind":"variable","text":"<<vars, knowledge, reads, refusals, served>>"},{"place":"module SafeClients, line 152, column 16","name":"carriers","kind":"variable","text":"<<vars, knowledge, reads, refusals, served>>"},{"place":"module SafeClients, line 152, column 16","name":"refused","kind":"variable","text":"<<vars, knowledge, reads, refusals, served>>"},{"place":"module SafeClients, line 152, column 16","name":"served","kind":"variable","text":"<<vars, knowledge, reads, refusals, served>>"},{"place":"module SafeClients, line 156, column 6","name":"RefusedStaysOut","kind":"guard","text":"RefusedStaysOut(request)","operands":["request"]},{"place":"module SafeClients, line 157, column 6","name":"carriers","kind":"variable","text":"carriers' = carriers \\cup {[request |-> request, index |-> i, term |-> log[s][i].term]}"},{"place":"module SafeClients, line 158, column 16","name":"messages","kind":"variable","text":"<<vars, knowledge, reads, refused, answers>>"},{"place":"module SafeClients, line 158, column 16","name":"currentTerm","kind":"variable","text":"<<vars, knowledge, reads, refused, answers>>"},{"place":"module SafeClients, line 158, column 16","name":"votedFor","kind":"variable","text":"<<vars, knowledge, reads, refused, answers>>"},{"place":"module SafeClients, line 158, column 16","name":"campaigned","kind":"variable","text":"<<vars, knowledge, reads, refused, answers>>"},{"place":"module SafeClients, line 158, column 16","name":"shown","kind":"variable","text":"<<vars, knowledge, reads, refused, answers>>"},{"place":"module SafeClients, line 158, column 16","name":"lastLed","kind":"variable","text":"<<vars, knowledge, reads, refused, answers>>"},{"place":"module SafeClients, line 158, column 16","name":"role","kind":"variable","text":"<<vars, knowledge, reads, refused, answers>>"},{"place":"module SafeClients, line 158, column 16","name":"log","kind":"variable","text":"<<vars, knowledge, reads, refused, answers>>"},{"place":"module SafeClients, line 158, column 16","name":"promised","kind":"variable","text":"<<vars, knowledge, reads, refused, answers>>"},{"place":"module SafeClients, line 158, column 16","name":"agreed","kind":"variable","text":"<<vars, knowledge, reads, refused, answers>>"},{"place":"module SafeClients, line 158, column 16","name":"commitIndex","kind":"variable","text":"<<vars, knowledge, reads, refused, answers>>"},{"place":"module SafeClients, line 158, column 16","name":"lastApplied","kind":"variable","text":"<<vars, knowledge, reads, refused, answers>>"},{"place":"module SafeClients, line 158, column 16","name":"votesGranted","kind":"variable","text":"<<vars, knowledge, reads, refused, answers>>"},{"place":"module SafeClients, line 158, column 16","name":"matchIndex","kind":"variable","text":"<<vars, knowledge, reads, refused, answers>>"},{"place":"module SafeClients, line 158, column 16","name":"elections","kind":"variable","text":"<<vars, knowledge, reads, refused, answers>>"},{"place":"module SafeClients, line 158, column 16","name":"committed","kind":"variable","text":"<<vars, knowledge, reads, refused, answers>>"},{"place":"module SafeClients, line 158, column 16","name":"exits","kind":"variable","text":"<<vars, knowledge, reads, refused, answers>>"},{"place":"module SafeClients, line 158, column 16","name":"clock","kind":"variable","text":"<<vars, knowledge, reads, refused, answers>>"},{"place":"module SafeClients, line 158, column 16","name":"stamps","kind":"variable","text":"<<vars, knowledge, reads, refused, answers>>"},{"place":"module SafeClients, line 158, column 16","name":"statuses","kind":"variable","text":"<<vars, knowledge, reads, refused, answers>>"},{"place":"module SafeClients, line 158, column 16","name":"reads","kind":"variable","text":"<<vars, knowledge, reads, refused, answers>>"},{"place":"module SafeClients, line 158, column 16","name":"refused","kind":"variable","text":"<<vars, knowledge, reads, refused, answers>>"},{"place":"module SafeClients, line 158, column 16","name":"acknowledged","kind":"variable","text":"<<vars, knowledge, reads, refused, answers>>"},{"place":"module SafeClients, line 158, column 16","name":"served","kind":"variable","text":"<<vars, knowledge, reads, refused, answers>>"},{"place":"module SafeClients, line 158, column 16","name":"answeredUpTo","kind":"variable","text":"<<vars, knowledge, reads, refused, answers>>"},{"place":"module SafeClients, line 161, column 6","name":"RefusedCannotCommit","kind":"guard","text":"RefusedCannotCommit(s, request)","operands":["s","request"]},{"place":"module SafeClients, line 162, column 6","name":"refused","kind":"variable","text":"refused' = refused \\cup {request}"},{"place":"module SafeClients, line 163, column 16","name":"messages","kind":"variable","text":"<<vars, knowledge, reads, carriers, answers>>"},{"place":"module SafeClients, line 163, column 16","name":"currentTerm","kind":"variable","text":"<<vars, knowledge, reads, carriers, answers>>"},{"place":"module SafeClients, line 163, column 16","name":"votedFor","kind":"variable","text":"<<vars, knowledge, reads, carriers, answers>>"},{"place":"module SafeClients, line 163, column 16","name":"campaigned","kind":"variable","text":"<<vars, knowledge, reads, carriers, answers>>"},{"place":"module SafeClients, line 163, column 16","name":"shown","kind":"variable","text":"<<vars, knowledge, reads, carriers, answers>>"},{"place":"module SafeClients, line 163, column 16","name":"lastLed","kind":"variable","text":"<<vars, knowledge, reads, carriers, answers>>"},{"place":"module SafeClients, line 163, column 16","name":"role","kind":"variable","text":"<<vars, knowledge, reads, carriers, answers>>"},{"place":"module SafeClients, line 163, column 16","name":"log","kind":"variable","text":"<<vars, knowledge, reads, carriers, answers>>"},{"place":"module SafeClients, line 163, column 16","name":"promised","kind":"variable","text":"<<vars, knowledge, reads, carriers, answers>>"},{"place":"module SafeClients, line 163, column 16","name":"agreed","kind":"variable","text":"<<vars, knowledge, reads, carriers, answers>>"},{"place":"module SafeClients, line 163, column 16","name":"commitIndex","kind":"variable","text":"<<vars, knowledge, reads, carriers, answers>>"},{"place":"module SafeClients, line 163, column 16","name":"lastApplied","kind":"variable","text":"<<vars, knowledge, reads, carriers, answers>>"},{"place":"module SafeClients, line 163, column 16","name":"votesGranted","kind":"variable","text":"<<vars, knowledge, reads, carriers, answers>>"},{"place":"module SafeClients, line 163, column 16","name":"matchIndex","kind":"variable","text":"<<vars, knowledge, reads, carriers, answers>>"},{"place":"module SafeClients, line 163, column 16","name":"elections","kind":"variable","text":"<<vars, knowledge, reads, carriers, answers>>"},{"place":"module SafeClients, line 163, column 16","name":"committed","kind":"variable","text":"<<vars, knowledge, reads, carriers, answers>>"},{"place":"module SafeClients, line 163, column 16","name":"exits","kind":"variable","text":"<<vars, knowledge, reads, carriers, answers>>"},{"place":"module SafeClients, line 163, column 16","name":"clock","kind":"variable","text":"<<vars, knowledge, reads, carriers, answers>>"},{"place":"module SafeClients, line 163, column 16","name":"stamps","kind":"variable","text":"<<vars, knowledge, reads, carriers, answers>>"},{"place":"module SafeClients, line 163, column 16","name":"statuses","kind":"variable","text":"<<vars, knowledge, reads, carriers, answers>>"},{"place":"module SafeClients, line 163, column 16","name":"reads","kind":"variable","text":"<<vars, knowledge, reads, carriers, answers>>"},{"place":"module SafeClients, line 163, column 16","name":"carriers","kind":"variable","text":"<<vars, knowledge, reads, carriers, answers>>"},{"place":"module SafeClients, line 163, column 16","name":"acknowledged","kind":"variable","text":"<<vars, knowledge, reads, carriers, answers>>"},{"place":"module SafeClients, line 163, column 16","name":"served","kind":"variable","text":"<<vars, knowledge, reads, carriers, answers>>"},{"place":"module SafeClients, line 163, column 16","name":"answeredUpTo","kind":"variable","text":"<<vars, knowledge, reads, carriers, answers>>"}],
   actions: ["TakeStatus","Hear","BeginRead","AnswerRead","AnswerReadByEntry","AnswerCommand","Carry","Refuse"],
-  places: {"TakeStatus":"module SafeClients, line 108, column 1","Hear":"module SafeClients, line 114, column 1","BeginRead":"module SafeClients, line 122, column 1","AnswerRead":"module SafeClients, line 135, column 1","AnswerReadByEntry":"module SafeClients, line 141, column 1","AnswerCommand":"module SafeClients, line 148, column 1","Carry":"module SafeClients, line 155, column 1","Refuse":"module SafeClients, line 160, column 1","ASSUME 1":"module SafeRaft, line 130, column 28","ASSUME 2":"module SafeRaft, line 131, column 28","ASSUME 3":"module SafeRaft, line 132, column 28","ASSUME 4":"module SafeRaft, line 133, column 28"},
+  places: {"TakeStatus":"module SafeClients, line 108, column 1","Hear":"module SafeClients, line 114, column 1","BeginRead":"module SafeClients, line 122, column 1","AnswerRead":"module SafeClients, line 135, column 1","AnswerReadByEntry":"module SafeClients, line 141, column 1","AnswerCommand":"module SafeClients, line 148, column 1","Carry":"module SafeClients, line 155, column 1","Refuse":"module SafeClients, line 160, column 1","ASSUME 1":"module SafeRaft, line 131, column 28","ASSUME 2":"module SafeRaft, line 132, column 28","ASSUME 3":"module SafeRaft, line 133, column 28","ASSUME 4":"module SafeRaft, line 134, column 28"},
 };
 }

@@ -58,6 +58,8 @@ fn write_members() {
     }
     let change = message("n1", "n2", entries(None, 0));
     trace.sent("n1", change.with_id(2).with_voters(0, &["n1"], Some(&["n1", "n2"]))).unwrap();
+    let trace = WireTrace::open_with_voters("sets.ndjson", &SERVERS, None, &["n1"]).unwrap();
+    trace.sent("n1", change.with_id(1).with_voter_sets(0, &[["n1"], ["n2"], ["n3"]])).unwrap();
 }
 
 fn main() {

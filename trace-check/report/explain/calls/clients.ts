@@ -7,7 +7,13 @@ import type { ReadBasis } from "../../../search/safe-clients/reads.ts";
 import type { Request } from "../../../search/safe-clients/requests.ts";
 import { voterSets } from "../../../search/safe-raft/state.ts";
 import { shortened } from "../text.ts";
-import { type CallContext, type Diagnosers, type Diagnosis, namesOf } from "./context.ts";
+import {
+  type CallContext,
+  type Diagnosers,
+  type Diagnosis,
+  describeSets,
+  namesOf,
+} from "./context.ts";
 
 /**
  * The answer that was rejected, with its request. Only AnswerIsCommitted can be false without a
@@ -135,12 +141,11 @@ function notConfirmed(context: CallContext): Diagnosis {
   const early = repliersSinceRead(context, basis).filter(
     (server) => !serversOf(heard).includes(server),
   );
-  const [voters, newVoters] = voterSets(configurationIn(leader));
   const facts = [
     answerText(context),
     `Since then, messages show only ${namesOf(context, confirmers)} to be still in term ${leader.term}, which ${namesOf(context, [leader.server])} leads.`,
     later.length > 0 && `A later term has reached ${namesOf(context, later)}.`,
-    `The voters are ${namesOf(context, voters)}${newVoters.length > 0 ? `, and the new voters ${namesOf(context, newVoters)}` : ""}.`,
+    `The voters are ${describeSets(context, voterSets(configurationIn(leader)))}.`,
     early.length > 0 &&
       `The reply of ${namesOf(context, early)} came after the read began, but was sent before its sender had heard of the read.`,
   ];

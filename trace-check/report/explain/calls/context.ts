@@ -49,6 +49,11 @@ export function namesOf({ cluster }: CallContext, ids: readonly number[]): strin
   return joined(ids.map((id) => cluster.nameOf(id) ?? "nobody")) || "nobody";
 }
 
+/** The voter sets of a configuration in words. */
+export function describeSets(context: CallContext, sets: readonly (readonly number[])[]): string {
+  return sets.map((set) => namesOf(context, set)).join(", and the new voters ");
+}
+
 /**
  * A sentence about the voters of the server's latest configuration, and the rule that is broken if
  * the servers in `counted` are taken for a quorum.
@@ -58,13 +63,10 @@ export function votersOf(
   counted: readonly number[],
 ): { rule: string; text: string } {
   const { cluster, server } = context;
-  const [voters, newVoters] = voterSets(server.configuration());
-  const text = `The voters are ${namesOf(context, voters)}`;
-  if (newVoters.length > 0)
-    return {
-      rule: "VoterSets",
-      text: `${text}, and the new voters ${namesOf(context, newVoters)}.`,
-    };
+  const sets = voterSets(server.configuration());
+  const [voters = []] = sets;
+  const text = `The voters are ${describeSets(context, sets)}`;
+  if (sets.length > 1) return { rule: "VoterSets", text: `${text}.` };
   // If enough servers were counted, the mistake is that one of them is not a voter.
   const isEnough = 2 * counted.length > voters.length;
   const outsider = isEnough ? counted.find((id) => !voters.includes(id)) : undefined;

@@ -1,9 +1,23 @@
 /** Diagnoses a rejected step about entries, commits or members, by the name of the false guard. */
 
+import { votersOf as readVoters } from "../../../kernel/entries.ts";
 import { indexOf, voterSets } from "../../../search/safe-raft/state.ts";
 import { plainValue } from "../../../search/steps/plain-values.ts";
+import {
+  describeDisjoint,
+  findDisjointQuorums,
+  keepsLastSet,
+  listSets,
+} from "../../../violations/wire/quorums.ts";
 import { entriesText } from "../event-text.ts";
-import { type CallContext, type Diagnosers, type Diagnosis, namesOf, votersOf } from "./context.ts";
+import {
+  type CallContext,
+  type Diagnosers,
+  type Diagnosis,
+  describeSets,
+  namesOf,
+  votersOf,
+} from "./context.ts";
 import { requestOfOtherTerm } from "./elections.ts";
 
 /** Applies if the server accepted a request that it had to reject. */
@@ -220,25 +234,30 @@ function conflictingJointExit(
   ];
 }
 
+type ChangeArguments = [command: number, voters: number[], newVoters: number[], middle: number[][]];
+
 /**
  * A new configuration may not follow the present one. The rule depends on whether either is joint.
  */
 function invalidChange(context: CallContext): Diagnosis {
   const { who, server, step } = context;
-  const [, voters = [], newVoters = []] = (step?.args.map(plainValue) ?? []) as number[][];
-  const [old, joint] = voterSets(server.configuration());
-  const facts = `${votersOf(context, []).text} The new entry names ${namesOf(context, voters)}.`;
-  const order = "In a joint configuration, voters should be the old set and newVoters the new one.";
-  // The new entry leaves a joint phase, for the old voters or the new ones. The lists are compared
-  // as texts.
-  const isExit = [old, joint].some((each) => joint.length > 0 && `${each}` === `${voters}`);
-  if (isExit) return conflictingJointExit(context, { goesBack: `${joint}` !== `${voters}` });
-  if (joint.length + newVoters.length > 0) return ["MayFollow", facts, order];
-  const addedOrRemoved = [...old, ...voters].filter(
-    (id) => old.includes(id) !== voters.includes(id),
-  );
-  if (addedOrRemoved.length > 1)
-    return ["IsOneVoterApart", facts, "change one voter at a time, or use a joint configuration"];
+  const [, voters, newVoters, middleSets] = (step?.args.map(plainValue) ?? []) as ChangeArguments;
+  const [now, next] = [readVoters(server.configuration()), { voters, newVoters, middleSets }];
+  const facts = `${votersOf(context, []).text} The new entry names ${describeSets(context, listSets(next))}.`;
+  const isJoint = now.newVoters.length > 0;
+  const keepOneSet = "keep one of the present voter sets in the new configuration";
+  const disjoint = findDisjointQuorums(now, next);
+  if (disjoint !== undefined) {
+    const names = disjoint.map((quorum) => quorum.map((id) => context.cluster.nameOf(id)));
+    const all = `${facts} ${describeDisjoint(names)}.`;
+    if (isJoint || newVoters.length > 0) return ["MayFollow", all, keepOneSet];
+    return ["IsOneVoterApart", all, "change one voter at a time, or use a joint configuration"];
+  }
+  if (!server.holds("ChangeMeets", ...(step?.args.slice(1) ?? []))) {
+    const limit = "All quorums meet, but the specification cannot show that for so many servers.";
+    return ["MayFollow", `${facts} ${limit}`, keepOneSet];
+  }
+  if (isJoint) return conflictingJointExit(context, { goesBack: !keepsLastSet(now, next) });
   const early = `${who} has not committed an entry of term ${server.term}.`;
   return ["OwnTermIsCommitted", early, "commit an entry of its term first"];
 }
@@ -278,8 +297,8 @@ export const REPLICATION_DIAGNOSERS: Diagnosers = {
   MayBeOverwritten: [requestOfOtherTerm, leaderErases],
   EntryIsOfThisTerm({ who, server, args: [index = 0] }) {
     const facts = `Entry ${index} is of term ${server.termAt(index)}, and ${who} leads term ${server.term}.`;
-    const [voters, newVoters] = voterSets(server.configuration());
-    if ([...voters, ...newVoters].every((id) => id === server.id)) {
+    const voters = voterSets(server.configuration()).flat();
+    if (voters.every((id) => id === server.id)) {
       const alone = `${who} is the only voter. The proof does not cover a single voter that commits such an entry before all servers have it.`;
       const should = `append an entry of term ${server.term}, and commit that`;
       return ["EntryIsOfThisTerm", `${facts} ${alone}`, should];
