@@ -168,7 +168,7 @@ export const COSTLY = [
   {
     kind: "other Rafts",
     stays: "peers/etcd-raft",
-    moved: ["peers/under-faults", "trace-check/etcd-raft/etcd-raft"],
+    moved: ["peers/known-findings", "peers/under-faults", "trace-check/etcd-raft/etcd-raft"],
   },
   {
     kind: "models for TLC",

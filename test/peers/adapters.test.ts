@@ -71,6 +71,8 @@ async function expectKnownFaults(program: string, library: string) {
     // A broken rule of safety must end in harm. The other faults are panics and stalls.
     const [{ firstWrongStep = null, harm = null } = {}] = exposed.failures;
     if (firstWrongStep !== null) expect.soft(harm, name).not.toBeNull();
+    if (/votes-before-write|^raft-rs.(snapshot-older|single-voter-sends|repeated)/.test(name))
+      expect.soft(firstWrongStep?.known, name).toContain(library);
     expect.soft((await fuzz(program, replay)).failures, name).toEqual([]);
   }
 }

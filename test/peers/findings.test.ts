@@ -161,7 +161,7 @@ describe("the findings", { timeout: 3_600_000 }, () => {
     await expectHarm(library, names, command);
   });
 
-  nightly.each(["raft-rs", "openraft"])("do harm in %s alone", async (library) => {
+  nightly.each(["raft-rs", "openraft", "openraft-0.9"])("do harm in %s alone", async (library) => {
     const args = ["test", "--locked", "--lib", "--"];
     const listed = await run(join(FINDINGS, library), "cargo", ...args, "--list");
     expect(listed.failed, listed.output).toBe(false);

@@ -409,7 +409,7 @@ function startLines({ voters, settings }: Counterexample): readonly string[] {
 export function reasonLines(counterexample: Counterexample): readonly string[] {
   const { firstWrongStep, advice, harm, movesWithoutHarm = 0 } = counterexample;
   if (firstWrongStep === null) return advice === undefined ? [] : [`Hint:      ${advice}`];
-  const { did, because, instead, allow } = firstWrongStep;
+  const { did, because, instead, allow, known } = firstWrongStep;
   const rules = because.flatMap(({ meaning }) => meaning ?? []);
   return [
     `${harm === null ? "Last move:" : "The cause:"} ${did}`,
@@ -418,6 +418,7 @@ export function reasonLines(counterexample: Counterexample): readonly string[] {
         `The rule:  ${sentence}${section && ` (Raft, section ${section})`}`,
     ),
     ...(instead ? [`Instead:   ${instead}`] : []),
+    ...(known ? [`Known:     ${known}`] : []),
     // Without a search, this would invite the reader to allow a rule that hides harm.
     ...(allow && movesWithoutHarm > 0 ? [`By design? ${allow}`] : []),
   ].map((line) => excerpt(line, LONG_EXCERPT));

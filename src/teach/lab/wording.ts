@@ -31,8 +31,13 @@ export function forStudent(
     ...rest,
     explanation: spelled(rest.explanation),
     ...(advice !== undefined && hasHints && { advice: spelled(advice) }),
-    // The lab has no option --allow.
-    firstWrongStep: step && { ...step, allow: null, instead: hasHints ? step.instead : "" },
+    // The lab has no option --allow, and a student uses no library.
+    firstWrongStep: step && {
+      ...step,
+      allow: null,
+      known: undefined,
+      instead: hasHints ? step.instead : "",
+    },
   };
 }
 

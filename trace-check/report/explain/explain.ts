@@ -41,6 +41,8 @@ export interface Explanation
   readonly hints: readonly string[];
   /** For a rule that safe designs are known to break: how to allow it, and when that is safe. */
   readonly allow?: string | null;
+  /** The known fault of a library that fails in the same way, if there is one. */
+  readonly known?: string | undefined;
   /** The server's state in the spec before the event. `stateText` has the same in one line. */
   readonly state: ServerState | null;
   readonly stateText: string | null;

@@ -20,6 +20,7 @@ import { WIRE_RULES, type WireRule } from "../../violations/wire/rules.ts";
 import { messageData } from "./calls/call-json.ts";
 import { messageText } from "./calls/call-text.ts";
 import { baseExplanation, type Explanation } from "./explain.ts";
+import { nameKnownFinding } from "./known-findings.ts";
 
 /** Events in an order in which each receipt follows its send. */
 export interface Picture {
@@ -261,6 +262,7 @@ export function explainFinding(
   const event = events[position] as WireEvent;
   const explanation: Explanation = {
     ...baseExplanation(withCauses(new Set(finding.evidence)), divergence, null, () => meaning),
+    ...nameKnownFinding(rule, `${text}.`),
     byMessages: true,
     did: `${withOwnNames(text, names)}.`,
     because: [{ name: rule, holds: false, meaning, facts: null }],

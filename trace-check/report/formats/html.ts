@@ -170,6 +170,7 @@ const LABELS = {
   "why not": "Why not",
   instead: "Instead",
   nearest: "Nearest",
+  known: "Known",
   "or logged": "Or logged so",
   "by design": "If this is by design",
 };

@@ -12,7 +12,14 @@ interface Sentence {
 }
 
 interface ReportSection {
-  readonly label: "why not" | "instead" | "looks like" | "nearest" | "or logged" | "by design";
+  readonly label:
+    | "why not"
+    | "instead"
+    | "looks like"
+    | "nearest"
+    | "known"
+    | "or logged"
+    | "by design";
   readonly sentences: readonly Sentence[];
 }
 
@@ -44,6 +51,7 @@ export function reportSections(divergence: Explanation): readonly ReportSection[
     ...section("instead", [instead]),
     ...section("looks like", forgotten),
     ...section("nearest", near),
+    ...section("known", divergence.known ? [divergence.known] : []),
     ...section("or logged", hints),
     ...section("by design", divergence.allow ? [divergence.allow] : []),
   ];

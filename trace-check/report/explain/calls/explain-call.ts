@@ -8,6 +8,7 @@ import type { ServerState } from "../../../search/steps/plain-values.ts";
 import { type ExplainedConjunct, locateConjunct } from "../diagnose.ts";
 import { describeEvent } from "../event-text.ts";
 import { baseExplanation, type Explanation } from "../explain.ts";
+import { nameKnownFinding } from "../known-findings.ts";
 import type { Words } from "../meanings.ts";
 import { EXPLAINED_RULES } from "../rules/index.ts";
 import { allowAdvice } from "./allow-advice.ts";
@@ -47,8 +48,10 @@ export function explainCall(
   // rule whose failure other mistakes cause too.
   const sentence = fault.kind === "note" || isAmbiguous ? undefined : meaning?.forgotten;
   const { received } = call;
+  const base = baseExplanation(loaded, divergence, stateBefore(checker, failure), () => meaning);
   return {
-    ...baseExplanation(loaded, divergence, stateBefore(checker, failure), () => meaning),
+    ...base,
+    ...nameKnownFinding(rule, `${base.did} ${facts}`),
     findings,
     because: [{ name: rule, holds, meaning, facts }],
     instead,
