@@ -34,7 +34,7 @@ function withSwitches(file: string, text: string, checks: string[]): string {
 const ONLY_EARLIER: Readonly<Record<string, string>> = {
   MAX_SERVERS: "It bounds time and memory.",
   MAX_CERTIFIED_START: "It bounds time and memory.",
-  "is not JSON": "Otherwise the reason would be that a field is there twice.",
+  "is not a server": "Otherwise the reason would blame the certificate for an unknown server.",
   "the state machine goes back": "Otherwise the reason would be that a log has no entry 0.",
 };
 
