@@ -1,11 +1,11 @@
 # A GitHub Action. Copy this file and dist/lockstep.mjs into one folder of your repository, and name
 # that folder in `uses`. docs/ci.md of Lockstep has a whole workflow.
 name: Lockstep
-description: Check the traces of a Raft, or fuzz it through an adapter or as a node for Maelstrom.
+description: Check the traces of a Raft, or fuzz it through an adapter, as a node for Maelstrom, or as a solution of MIT's lab.
 
 inputs:
   traces:
-    description: The folders or files with traces, one on each line. Ignored if exec or maelstrom is given.
+    description: The folders or files with traces, one on each line. Ignored if exec, maelstrom or labrpc is given.
     default: traces
   mapping:
     description: The file that says what the names in your traces mean. lockstep check --write-mapping proposes one.
@@ -15,6 +15,9 @@ inputs:
     default: ""
   maelstrom:
     description: The command that starts your node for Maelstrom. With it, the action fuzzes that node.
+    default: ""
+  labrpc:
+    description: The folder of your solution of MIT's Raft lab. With it, the action fuzzes that Raft. The job needs Go.
     default: ""
   options:
     description: More options of lockstep check or lockstep fuzz, with blanks between them.
@@ -56,6 +59,7 @@ runs:
         LOCKSTEP_MAPPING: ${{ inputs.mapping }}
         LOCKSTEP_EXEC: ${{ inputs.exec }}
         LOCKSTEP_MAELSTROM: ${{ inputs.maelstrom }}
+        LOCKSTEP_LABRPC: ${{ inputs.labrpc }}
         LOCKSTEP_OPTIONS: ${{ inputs.options }}
         LOCKSTEP_REQUIRE_CERTIFICATE: ${{ inputs.require-certificate }}
         LOCKSTEP_MINIMISE: ${{ inputs.minimise }}

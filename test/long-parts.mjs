@@ -57,6 +57,7 @@ export const PARTS = [
   { name: "peers", paths: ["peers/"] },
   ...cut("planted", "fuzz/whole-servers/planted", [/is found: a /]),
   ...cut("whole-servers", "fuzz/whole-servers/command", [/seeds (1|501) to/]),
+  ...cut("labrpc", "fuzz/labrpc/command", [/finds a removed rule/]),
   { name: "fuzz", paths: ["fuzz/", "mutants/"] },
   { name: "designs", paths: ["docs/book/designs"] },
   { name: "docs", paths: ["docs/"] },

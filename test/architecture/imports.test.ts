@@ -52,7 +52,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   ],
   "src/fuzz/adapter": ["src/fuzz/sim", "src/trace", "trace-check"],
   "src/fuzz/maelstrom": ["src/fuzz/adapter", "src/fuzz/sim", "src/fuzz/history", "trace-check"],
-  "src/fuzz/labrpc": ["src/fuzz/maelstrom", "trace-check"],
+  "src/fuzz/labrpc": ["src/fuzz/maelstrom", "src/fuzz/sim", "trace-check"],
   "src/fuzz/replay": ["src/core", "src/trace", "src/tla/engine"],
   "src/teach/lab": ["src/fuzz/adapter", "src/fuzz/sim", "src/trace"],
   "src/teach/exercises": [

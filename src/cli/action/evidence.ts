@@ -3,7 +3,7 @@ import { cpSync, lstatSync, readdirSync, readFileSync } from "node:fs";
 import { basename, isAbsolute, join, relative, sep } from "node:path";
 import { parseArgs } from "node:util";
 import { statsOf } from "../../support/folders.ts";
-import { MAELSTROM_FOLDER } from "../fuzz/maelstrom-options.ts";
+import { LABRPC_FOLDER, MAELSTROM_FOLDER } from "../fuzz/maelstrom-options.ts";
 import { FAILURE_FOLDER } from "../fuzz/options.ts";
 import { type Inputs, REPORTS } from "./inputs.ts";
 
@@ -64,7 +64,9 @@ function savedFiles({ job, options }: Inputs): readonly string[] {
   if (job === "check") return [];
   const known = { out: { type: "string" } } as const;
   const { out } = parseArgs({ args: [...options], options: known, strict: false }).values;
-  const byDefault = job === "exec" ? FAILURE_FOLDER : MAELSTROM_FOLDER;
+  const byDefault = { exec: FAILURE_FOLDER, maelstrom: MAELSTROM_FOLDER, labrpc: LABRPC_FOLDER }[
+    job
+  ];
   const folder = typeof out === "string" ? out : byDefault;
   const names = statsOf(folder)?.isDirectory() ? readdirSync(folder) : [];
   return names.filter((name) => SAVED_DURING_RUNS.test(name)).map((name) => join(folder, name));

@@ -13,14 +13,19 @@ export const REPORTS = {
 /** Only a check of traces writes this report. */
 export const SARIF = "report.sarif";
 
+/** Each is an input, and an option of `fuzz`. */
+const FUZZ_JOBS = ["exec", "maelstrom", "labrpc"] as const;
+
 export interface Inputs {
-  readonly job: "check" | "exec" | "maelstrom";
+  readonly job: "check" | "exec" | "maelstrom" | "labrpc";
   readonly traces: readonly string[];
   /** The file for `--mapping`. Empty for none. */
   readonly mapping: string;
   /** The commands of `fuzz --exec` and `fuzz --maelstrom`. Each is empty if it is not given. */
   readonly exec: string;
   readonly maelstrom: string;
+  /** The folder of `fuzz --labrpc`; or empty. */
+  readonly labrpc: string;
   readonly options: readonly string[];
   readonly minimises: boolean;
   readonly requiresCertificate: boolean;
@@ -37,14 +42,12 @@ export function inputsOf(env: NodeJS.ProcessEnv): Inputs {
     input(name)
       .split(separator)
       .filter((item) => item !== "");
-  const [exec, maelstrom] = [input("EXEC"), input("MAELSTROM")];
-  const withoutMaelstrom = exec === "" ? "check" : "exec";
+  const targets = { exec: input("EXEC"), maelstrom: input("MAELSTROM"), labrpc: input("LABRPC") };
   return {
-    job: maelstrom === "" ? withoutMaelstrom : "maelstrom",
+    job: FUZZ_JOBS.find((job) => targets[job] !== "") ?? "check",
     traces: listed("TRACES", /\r?\n/),
     mapping: input("MAPPING"),
-    exec,
-    maelstrom,
+    ...targets,
     options: listed("OPTIONS", /\s+/),
     minimises: input("MINIMISE") === "true",
     // A misspelled value must not switch the requirement off.
@@ -73,9 +76,7 @@ function checkArguments(inputs: Inputs, sarifFile: string): readonly string[] {
 }
 
 /** It does not test that only one command is given: `fuzz` reports that error. */
-function fuzzArguments({ exec, maelstrom }: Inputs): readonly string[] {
-  const args = ["fuzz"];
-  if (exec !== "") args.push(`--exec=${exec}`);
-  if (maelstrom !== "") args.push(`--maelstrom=${maelstrom}`);
-  return args;
+function fuzzArguments(inputs: Inputs): readonly string[] {
+  const given = FUZZ_JOBS.filter((job) => inputs[job] !== "");
+  return ["fuzz", ...given.map((job) => `--${job}=${inputs[job]}`)];
 }

@@ -1,5 +1,5 @@
 /** The options of `lockstep fuzz --maelstrom` and `--labrpc`. */
-
+import { findUnmetNeed, SCENARIO_NAMES } from "../../fuzz/maelstrom/fault-scenarios.ts";
 import { FAULTS, type Fault } from "../../fuzz/maelstrom/network.ts";
 import { CAN_PAUSE } from "../../fuzz/maelstrom/node-process.ts";
 import { parseCorrections } from "../../fuzz/maelstrom/reading/names/corrections.ts";
@@ -11,14 +11,20 @@ import { given, integerOption, oneOf } from "../options.ts";
 const DEFAULT_SECONDS = 60;
 export const MAELSTROM_FOLDER = "maelstrom-runs";
 
-const LABRPC_FOLDER = "labrpc-runs";
+export const LABRPC_FOLDER = "labrpc-runs";
 /** The lab's servers mostly wait, so even one core runs several clusters. */
 const LABRPC_WORKERS = 4;
+/** Simulated time may get so far before the default time is up. Each run must then be certified. */
+const LABRPC_RUNS = 24;
+/** The runs take these in turn. Without snapshots, logs differ for longer. */
+const SNAPSHOT_INTERVALS = [3, 10, 0];
 
 export const LABRPC_OPTIONS = {
   "labrpc DIR": `build the Raft in or below this folder with Go, and run it like a node of Maelstrom,
     but with snapshots and restarts, and ${LABRPC_WORKERS} clusters at a time. --faults also takes restart. All
-    files are kept, in ${LABRPC_FOLDER} or in --out`,
+    files are kept, in ${LABRPC_FOLDER} or in --out. Without --runs and --for, it also ends at a failure, or after ${LABRPC_RUNS} runs`,
+  "snapshot-every N": `call Snapshot after every N commands, up to 10; 0 for never (${SNAPSHOT_INTERVALS.join(", ")} in turn)`,
+  "real-time": "do not simulate time with Go's testing/synctest",
 };
 
 export const MAELSTROM_OPTIONS = {
@@ -28,6 +34,7 @@ export const MAELSTROM_OPTIONS = {
   "election-timeout MS": "the node's election timeout, which scales the faults (measured)",
   restarts: "also kill and restart nodes; they must store their state",
   "faults LIST": `only these of ${FAULTS.join(",")}`,
+  "scenarios LIST": "play these fault scenarios in each run, in this order; or none (all, in turn)",
   "read FIELD=PATH...": "correct how a field is read, or with TYPE=KIND a type of messages",
   "mapping FILE": "the same corrections from a file, one on each line",
 };
@@ -47,6 +54,13 @@ const NOT_WITH_MAELSTROM = [
   "open",
 ];
 
+/** How the user gives a scenario what it needs. */
+const NEEDS: Readonly<Record<string, string>> = {
+  "four servers": "4 or more --servers",
+  snapshots: "--labrpc, and a --snapshot-every above 0",
+  restart: "--restarts",
+};
+
 type Values = OptionValues<typeof MAELSTROM_OPTIONS & typeof LABRPC_OPTIONS> &
   Readonly<Record<string, unknown>>;
 
@@ -65,8 +79,18 @@ export type MaelstromOptions = NonNullable<ReturnType<typeof maelstromOptions>>;
 /** @throws CommandError if the options do not go together */
 export function checkMaelstrom(values: Values): void {
   const [mode, otherMode] = given(values, ["maelstrom", "labrpc"]);
+  const [ofLab] = given(values, ["snapshot-every", "real-time"]);
+  if (ofLab !== undefined && values.labrpc === undefined)
+    throw badInput(`--${ofLab} needs --labrpc.`);
   if (mode === undefined) {
-    const [option] = given(values, ["election-timeout", "restarts", "faults", "read", "mapping"]);
+    const [option] = given(values, [
+      "election-timeout",
+      "restarts",
+      "faults",
+      "scenarios",
+      "read",
+      "mapping",
+    ]);
     if (option !== undefined) throw badInput(`--${option} needs --maelstrom or --labrpc.`);
     return;
   }
@@ -106,6 +130,7 @@ export function maelstromOptions(values: Values, shared: Shared) {
   const faults = new Set<Fault>(named ?? all);
   if (!CAN_PAUSE) faults.delete("pause");
   if (values.restarts) faults.add("restart");
+  const isDefaultLab = isLab && shared.runs === null && shared.duration === null;
   return {
     command,
     /** The folder of a solution of the lab, which takes the place of `command`; or null. */
@@ -115,11 +140,38 @@ export function maelstromOptions(values: Values, shared: Shared) {
     electionTimeout:
       integerOption("--election-timeout", values["election-timeout"], 10, 600_000) ?? null,
     // Either limit may be given alone. With neither, the search ends after the default time.
-    runs: shared.runs ?? Number.POSITIVE_INFINITY,
+    runs: shared.runs ?? (isDefaultLab ? LABRPC_RUNS : Number.POSITIVE_INFINITY),
+    endsAtFailure: isDefaultLab,
     duration: shared.duration ?? (shared.runs === null ? DEFAULT_SECONDS : null),
     workers: shared.workers ?? (isLab ? LABRPC_WORKERS : 1),
-    sizes: shared.sizes ?? [3, 5],
+    ...chooseScenarios(values, faults, shared.sizes ?? [3, 5]),
+    isRealTime: values["real-time"] === true,
     out: shared.out ?? (isLab ? LABRPC_FOLDER : MAELSTROM_FOLDER),
     initSeconds: shared.initSeconds,
+  };
+}
+
+/** The given scenarios, with the sizes and the intervals of snapshots that they can be played with. */
+function chooseScenarios(values: Values, faults: ReadonlySet<Fault>, sizes: readonly number[]) {
+  const every = integerOption("--snapshot-every", values["snapshot-every"], 0, 10) ?? null;
+  const intervals = every === null ? SNAPSHOT_INTERVALS : [every];
+  const names = values.scenarios === "none" ? [] : values.scenarios?.split(",");
+  const scenarios = names?.map((name) => oneOf("--scenarios", name, SCENARIO_NAMES)) ?? null;
+  const findProblem = (servers: number, interval: number) => {
+    const takesSnapshots = values.labrpc !== undefined && interval > 0;
+    for (const name of scenarios ?? []) {
+      const need = findUnmetNeed(name, { faults, servers, takesSnapshots });
+      if (need !== undefined)
+        return `--scenarios: ${name} needs ${NEEDS[need] ?? `${need} in --faults`}.`;
+    }
+    return null;
+  };
+  const [mostServers, longest] = [Math.max(...sizes), Math.max(...intervals)];
+  const problem = findProblem(mostServers, longest);
+  if (problem !== null) throw badInput(problem);
+  return {
+    scenarios,
+    sizes: sizes.filter((servers) => findProblem(servers, longest) === null),
+    snapshotIntervals: intervals.filter((interval) => findProblem(mostServers, interval) === null),
   };
 }

@@ -3,11 +3,10 @@ import { allowedLines, type Outline, type ReportedFailure } from "../../../trace
 import type { RunCertificates } from "../../fuzz/adapter/certified-runs.ts";
 import { OPERATIONS } from "../../fuzz/maelstrom/answers.ts";
 import type { CheckedRun } from "../../fuzz/maelstrom/campaign.ts";
-import { HARD_CASES } from "../../fuzz/maelstrom/observer.ts";
 import { allowText } from "../check/allow.ts";
 import type { CommandIo, RunVerdict } from "../command.ts";
 import { jsonText, verdictWord } from "../io.ts";
-import { counted, table, withCommas } from "../progress.ts";
+import { counted, withCommas } from "../progress.ts";
 import { LOCKSTEP, quoted, quotedAll } from "../quoted.ts";
 import {
   certificateLines,
@@ -17,13 +16,17 @@ import {
   passOutline,
 } from "./certificates.ts";
 import { fuzzOutline, OUTLINE_REPORTS, textPage } from "./exec-reports.ts";
+import type { BuiltSolution } from "./labrpc.ts";
+import { describeReplay, type Replay } from "./labrpc-replay.ts";
 import { readingLines } from "./maelstrom-reading.ts";
 import type { ExecFormat } from "./options.ts";
+import { describeTestedRules } from "./tested-rules.ts";
 
 export interface MaelstromResult {
   readonly runs: readonly CheckedRun[];
   /** Null unless the nodes are a solution of MIT's lab. */
-  readonly lab: { readonly findsRaces: boolean } | null;
+  readonly lab: Pick<BuiltSolution, "findsRaces" | "whyRealTime"> | null;
+  readonly replays: readonly Replay[];
   readonly allow: readonly string[];
   /** The arguments of the command, without its name. */
   readonly args: readonly string[];
@@ -69,8 +72,16 @@ export function verdictOfRun(run: CheckedRun): RunVerdict {
     : "violated";
 }
 
+/**
+ * A run may show too little for one checker, as when no read was answered. The other runs then decide,
+ * if they are the majority. Its messages must still be read and certified.
+ */
 export function verdictOf({ runs, isInterrupted }: MaelstromResult): RunVerdict {
-  return worst([...runs.map(verdictOfRun), isInterrupted ? "undecided" : "holds"]);
+  const verdicts = runs.map(verdictOfRun);
+  if (verdicts.includes("violated")) return "violated";
+  if (isInterrupted || runs.some(({ messages }) => messages.isUnread)) return "undecided";
+  const decided = verdicts.filter((verdict) => verdict === "holds").length;
+  return 2 * decided > runs.length ? "holds" : "undecided";
 }
 
 /** What decides between PASSED and UNCERTIFIED, if every run has passed. */
@@ -93,7 +104,7 @@ export function runLine(run: CheckedRun): string {
 /** What a node did, with the end of its standard error. */
 export function nodeFaultText(fault: NonNullable<CheckedRun["nodeFault"]>): string {
   const { kind, message, server, stderr, stderrFile } = fault;
-  if (kind === "KeepsInterface") return `${message}.`;
+  if (kind === "KeepsInterface" || kind === "SnapshotMatchesLog") return `${message}.`;
   if (stderr === "") return `${message}.\n${server} wrote nothing to standard error.`;
   return `${message}.\n${kind === "NeverRaces" ? "From" : "The end of"} ${stderrFile}:\n${stderr.replace(/^/gm, "  ")}`;
 }
@@ -126,6 +137,8 @@ function documentOf(result: MaelstromResult): object {
     judges: Object.fromEntries(CHECKERS.map((checker) => [checker, countsOf(runs, checker)])),
     faults: totals(runs.map(({ faults }) => faults)),
     hardCases: totals(runs.map(({ hardCases }) => hardCases)),
+    tested: totals(runs.map(({ tested }) => tested)),
+    replays: result.replays,
     runs: runs.map((run) => ({
       verdict: verdictOfRun(run),
       ...run,
@@ -134,10 +147,11 @@ function documentOf(result: MaelstromResult): object {
   };
 }
 
-/** The first failure of each kind. An undecided run is listed too, because it does not pass. */
+/** The first failure of each kind. An undecided run is listed too, with the reason. */
 function failuresOf({
   runs,
   lab,
+  replays,
   allow,
   args,
   isInterrupted,
@@ -147,7 +161,9 @@ function failuresOf({
     const { nodeFault, messages, folder, traceFile, historyFile } = run;
     const check = checkCommands(run, allow);
     const add = (kind: string, title: string, file: string, text: string, line = 0) => {
-      if (!first.has(kind)) first.set(kind, { kind, title, file, line, text: text.trimEnd() });
+      const replay = replays.filter(({ failure }) => failure === kind).map(describeReplay);
+      const whole = [text.trimEnd(), ...replay].join("\n");
+      if (!first.has(kind)) first.set(kind, { kind, title, file, line, text: whole });
     };
     if (nodeFault !== null) {
       const { kind, message, stderrFile } = nodeFault;
@@ -228,16 +244,15 @@ function coverageLines(result: MaelstromResult): readonly string[] {
     ...(timeout ? [`election timeout ${withCommas(timeout)} ms`] : []),
   ];
   const faults = Object.entries(totals(runs.map(({ faults }) => faults)));
-  const cases = totals(runs.map(({ hardCases }) => hardCases));
-  const caseRows = Object.entries(HARD_CASES).map(([name, text], index) => {
-    return [index === 0 ? "reached" : "", withCommas(cases[name] ?? 0), text];
-  });
   const notes = [
     ...clientNotes(runs),
-    ...(sum(({ faults }) => faults.restart) > 0
+    ...(sum(({ faults }) => faults.restart) > 0 || verdictOf(result) === "violated"
       ? []
       : [result.lab === null ? NO_RESTARTS.maelstrom : NO_RESTARTS.labrpc]),
     ...(result.lab?.findsRaces === false ? [NO_RACE_DETECTOR] : []),
+    ...(result.lab?.whyRealTime
+      ? [`The servers ran in real time, because ${result.lab.whyRealTime}.`]
+      : []),
     ...(runs.some(({ sharesFolder }) => sharesFolder)
       ? ["The command starts only in this folder, so all nodes ran in it."]
       : []),
@@ -246,7 +261,9 @@ function coverageLines(result: MaelstromResult): readonly string[] {
   return [
     counts.join(", "),
     `faults   ${faults.map(([fault, count]) => `${fault} ${withCommas(count)}`).join(", ")}`,
-    ...table(caseRows, [1]).split("\n"),
+    ...(verdictOf(result) === "holds"
+      ? describeTestedRules(totals(runs.map(({ tested }) => tested)))
+      : []),
     ...readingLines(runs.map(({ reading }) => reading)),
     ...notes.map((note) => `note     ${note}`),
     ...allowedLines(allowedIn(runs)),

@@ -1,11 +1,11 @@
 /** `lockstep fuzz --maelstrom`: an unchanged node of Maelstrom's `lin-kv` under faults. */
+import { certifyRun, joinCertificates, NONE_TRIED } from "../../fuzz/adapter/certified-runs.ts";
 import {
-  CertificateBudget,
-  certifyRun,
-  joinCertificates,
-  NONE_TRIED,
-} from "../../fuzz/adapter/certified-runs.ts";
-import { type CheckedRun, isBadInput, runCampaign } from "../../fuzz/maelstrom/campaign.ts";
+  type CheckedRun,
+  isBadInput,
+  listFailures,
+  runCampaign,
+} from "../../fuzz/maelstrom/campaign.ts";
 import { withScratchFolder } from "../../support/scratch.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode, exitCodeOfVerdict } from "../command.ts";
 import { outFolder } from "../out-folder.ts";
@@ -13,6 +13,7 @@ import { interruption } from "../signals.ts";
 import { lacksRequiredCertificate } from "./certificates.ts";
 import { withReports } from "./exec-reports.ts";
 import { type BuiltSolution, buildSolution } from "./labrpc.ts";
+import { findReplay, type Replay } from "./labrpc-replay.ts";
 import type { MaelstromOptions } from "./maelstrom-options.ts";
 import {
   type MaelstromResult,
@@ -24,6 +25,11 @@ import {
   verdictOfRun,
 } from "./maelstrom-reports.ts";
 import type { FuzzOptions } from "./options.ts";
+
+/** The search goes on after these failures, which would otherwise hide worse ones. */
+const LESSER_FAILURES = ["NeverRaces", "SnapshotMatchesLog"];
+/** At most so many failures get a short schedule. */
+const MAX_REPLAYS = 3;
 
 export async function fuzzMaelstrom(
   settings: MaelstromOptions,
@@ -53,7 +59,7 @@ function buildAndRun(
   const { labrpc } = settings;
   if (labrpc === null) return runAll(settings, null, options, io);
   return withScratchFolder("lockstep-labrpc-", async (scratch) =>
-    runAll(settings, await buildSolution(labrpc, scratch, io), options, io),
+    runAll(settings, await buildSolution(labrpc, settings, scratch, io), options, io),
   );
 }
 
@@ -68,16 +74,25 @@ async function runAll(
   const onRun = (run: CheckedRun) => {
     if (!isBadInput(run)) io.stderr(`${runLine(run)}\n`);
   };
-  io.stderr(`Running the nodes in real time. The files of each run go to ${settings.out}.\n`);
-  const budget = new CertificateBudget();
-  const runs = await runCampaign({
-    ...settings,
-    env: io.env,
-    ...lab?.campaign,
-    allow,
-    signal,
-    onRun,
-  }).finally(end);
+  const time = lab?.whyRealTime === null ? "simulated" : "real";
+  io.stderr(`Running the nodes in ${time} time. The files of each run go to ${settings.out}.\n`);
+  const isLast = (run: CheckedRun) =>
+    settings.endsAtFailure && listFailures(run).some((each) => !LESSER_FAILURES.includes(each));
+  const campaign = { ...settings, env: io.env, ...lab?.campaign, allow, signal, isLast, onRun };
+  const replays: Replay[] = [];
+  let runs: readonly CheckedRun[];
+  try {
+    runs = await runCampaign(campaign);
+    // With --scenarios, the user has a schedule already.
+    for (const failed of settings.scenarios === null ? listFirstFailures(runs) : []) {
+      if (lab === null || signal.aborted) break;
+      io.stderr(`Looking for a short schedule for ${failed.failure}. Ctrl-C skips that.\n`);
+      const replay = await findReplay(failed, lab, campaign, args);
+      if (!signal.aborted) replays.push(replay);
+    }
+  } finally {
+    end();
+  }
   const fault = runs.find(isBadInput)?.nodeFault;
   // A run that does not start must not hide the failure of an earlier one.
   if (fault && !runs.some((run) => !isBadInput(run) && verdictOfRun(run) === "violated"))
@@ -86,16 +101,29 @@ async function runAll(
   const result = {
     runs,
     lab,
+    replays,
     allow,
     args,
     isInterrupted,
     requiresCertificate,
     certificates: NONE_TRIED,
   };
-  // Only now, because the nodes run in real time, and a search would hold up their messages.
-  for (const { traceFile } of verdictOf(result) === "holds" ? runs : []) {
-    const tried = await budget.spend(() => certifyRun({ file: traceFile }, allow));
-    result.certificates = joinCertificates(result.certificates, tried);
-  }
+  if (verdictOf(result) !== "holds") return result;
+  // Only now, because a search would hold up the messages of nodes that run in real time.
+  io.stderr("Certifying each run.\n");
+  for (const { traceFile: file } of runs)
+    result.certificates = joinCertificates(result.certificates, await certifyRun({ file }, allow));
   return result;
+}
+
+/** The first run with each failure. A run's further failures mostly follow from its first. */
+function listFirstFailures(runs: readonly CheckedRun[]) {
+  const first = new Map<string, CheckedRun>();
+  for (const run of runs) {
+    const [failure] = listFailures(run);
+    // Each flood costs much time and disk.
+    if (isBadInput(run) || run.nodeFault?.kind === "NeverFloods") continue;
+    if (failure !== undefined && !first.has(failure)) first.set(failure, run);
+  }
+  return [...first].slice(0, MAX_REPLAYS).map(([failure, run]) => ({ failure, run }));
 }

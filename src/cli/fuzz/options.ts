@@ -69,7 +69,7 @@ export const EXEC_OPTIONS = {
   strict: "a safe difference from the paper fails too",
   "allow RULE...":
     "count where RULE is false, and go on; the proof then does not cover the verdict",
-  "require-certificate": `exit with 1 if a run that was tried has no certificate; as many are tried as
+  "require-certificate": `exit with 1 if a run that was tried has no certificate; --exec tries as many as
     a tenth of the time allows`,
   "harm-moves N": "after a broken rule, search N moves for harm (100000; with --replay 0)",
   "timeout T": "seconds that an answer may take (5; six times as many for the first)",

@@ -15,11 +15,14 @@ export interface Host {
   readonly plain: string;
   /** Null if Go has no race detector here. It needs a C compiler on most systems. */
   readonly withRaceDetector: string | null;
+  /** Null before Go 1.25, or if the Raft uses a part of `sync` that locks.go lacks. */
+  readonly simulated: string | null;
 }
 
 /** The folder below the Raft's in which Go sees host.go. It does not exist. */
 export const HOST_FOLDER = "lockstep_host";
 const IMPORT_OF_LABRPC = /^\s*(?:import\s+)?(?:\w+\s+)?"([^"\n]*\/)?labrpc"/m;
+const IMPORT_OF_SYNC = /^(\s*(?:import\s+)?(?:\w+\s+)?)"sync"(?=\s*(?:$|\/\/))/m;
 const CLIENT_END = /^type ClientEnd struct \{/m;
 const CALL = /^func \((\w+) \*ClientEnd\) Call\((\w+) string, (\w+)[^,]*, (\w+) [^)]*\) bool \{/m;
 const NO_NETWORK = /dial tcp|module lookup disabled|toolchain not available|proxyconnect/;
@@ -59,14 +62,31 @@ export async function buildHost(folder: string, scratch: string, userEnv: Env): 
     ),
     ...divertedCalls(packages.find(([name = ""]) => basename(name) === "labrpc")?.[1], folder),
   };
-  const overlay = writeOverlay(files, scratch);
-  const build = (program: string, ...flags: string[]) =>
-    go("build", ...flags, "-overlay", overlay, "-o", program, join(HOST_FOLDER, "main.go"));
-  const [plain, withRaceDetector] = [join(scratch, "host.exe"), join(scratch, "host-race.exe")];
-  const { error } = await build(plain);
-  if (error !== null) throw buildError(folder, error);
-  const hasRaceDetector = (await build(withRaceDetector, "-race")).error === null;
-  return { plain, withRaceDetector: hasRaceDetector ? withRaceDetector : null };
+  const build = async (name: string, added: Files, ...args: string[]) => {
+    const program = join(scratch, `${name}.exe`);
+    const overlay = writeOverlay({ ...files, ...added }, scratch);
+    // Stacks need no debug information, and the linker is faster without it.
+    const flags = ["-ldflags=-w", "-overlay", overlay, "-o", program];
+    const { error } = await go("build", ...flags, ...args, join(HOST_FOLDER, "main.go"));
+    return { program: error === null ? program : null, error };
+  };
+  const { program: plain, error } = await build("host", {});
+  if (plain === null) throw buildError(folder, error ?? "");
+  const raced = await build("host-race", {}, "-race");
+  const simulation = makeSimulationFiles(folder, path.startsWith("_") ? "." : path);
+  const simulated = await build("host-simulated", simulation, join(HOST_FOLDER, "simulated.go"));
+  return { plain, withRaceDetector: raced.program, simulated: simulated.program };
+}
+
+/** Adds simulated.go, and lets the Raft import locks.go as `sync`. Every line keeps its number. */
+function makeSimulationFiles(folder: string, importPath: string): Files {
+  const locks = `$1"${importPath}/${HOST_FOLDER}/sync"`;
+  const withLocks = (file: string) => readFileSync(file, "utf8").replace(IMPORT_OF_SYNC, locks);
+  return {
+    ...Object.fromEntries(goFilesIn(folder).map((file) => [file, withLocks(file)])),
+    [join(folder, HOST_FOLDER, "simulated.go")]: readPackageFile("src/fuzz/labrpc/simulated.go"),
+    [join(folder, HOST_FOLDER, "sync", "locks.go")]: readPackageFile("src/fuzz/labrpc/locks.go"),
+  };
 }
 
 /**

@@ -19,6 +19,9 @@ export type Order =
       readonly readsDuringMake: boolean;
     }
   | { readonly order: "crash" }
+  /** Only in simulated time. The host answers "settle" when all its goroutines wait. */
+  | { readonly order: "sleep"; readonly nanoseconds: number }
+  | { readonly order: "settle" }
   | { readonly order: "start"; readonly command: number }
   | { readonly order: "handle"; readonly id: number; readonly method: string; readonly gob: string }
   /** Ends a call. Without `gob`, the call fails. */
@@ -43,6 +46,7 @@ export type HostEvent = {
       readonly event: "started";
       readonly command: number;
       readonly index: number;
+      readonly term: number;
       readonly isLeader: boolean;
     }
   | { readonly event: "applied"; readonly index: number; readonly command: number }

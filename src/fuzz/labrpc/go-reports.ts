@@ -1,6 +1,6 @@
 /** Finds the place in the user's code for a panic, a data race or a deadlock. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { join, relative } from "node:path";
 import type { CheckedRun } from "../maelstrom/campaign.ts";
 import { HOST_FOLDER } from "./build.ts";
 
@@ -50,7 +50,7 @@ function placeIn(stack: string, folder: string): string | null {
   });
   // The package beside the Raft's may be the user's too, but the lab's are not the cause.
   const frame =
-    frames.find(({ file }) => !file.startsWith("..") && dirname(file) !== HOST_FOLDER) ??
+    frames.find(({ file }) => !file.startsWith("..") && !file.startsWith(HOST_FOLDER)) ??
     frames.find(({ file }) => /^\.\.[\\/](?!\.\.|labrpc)/.test(file));
   return frame === undefined ? null : `${frame.file}:${frame.line} (${frame.name})`;
 }
@@ -97,7 +97,11 @@ function waitsIn(stderr: string, folder: string): string {
   const counts = new Map<string, number>();
   for (const stack of dump.split(/^goroutine /m).slice(1)) {
     const place = placeIn(stack, folder);
-    const wait = `${/\[([^,\]]*)/.exec(stack)?.[1]} at ${place}`;
+    // The locks of simulated time wait on a Cond. Go calls each wait in simulated time "durable".
+    const state = stack.includes(`${HOST_FOLDER}/sync`)
+      ? "sync.Mutex.Lock"
+      : /\[([^,\]]*)/.exec(stack)?.[1]?.replace(" (durable)", "");
+    const wait = `${state} at ${place}`;
     if (place !== null) counts.set(wait, (counts.get(wait) ?? 0) + 1);
   }
   const waitsForLock = (wait: string) =>

@@ -11,6 +11,7 @@ import (
 	"encoding/gob"
 	"encoding/json"
 	"fmt"
+	"io"
 	"os"
 	"reflect"
 	"regexp"
@@ -37,6 +38,7 @@ type order struct {
 	Order, Method                           string
 	ID, Me, Servers, Command, SnapshotEvery int
 	AsksToInstall, ReadsDuringMake          bool
+	Nanoseconds                             int64
 	Gob                                     []byte
 }
 
@@ -50,8 +52,12 @@ type incarnation struct {
 }
 
 var (
-	output = os.Stdout
-	began  = time.Now()
+	// simulated.go replaces these three.
+	output io.Writer = os.Stdout
+	run              = serve
+	settle func()
+
+	began time.Time
 	// It guards isCrashed, and the variables below.
 	lock sync.Mutex
 	// The persister's content at the last output. A crash loses what was saved later.
@@ -63,6 +69,11 @@ var (
 
 func main() {
 	os.Stdout = os.Stderr
+	run()
+}
+
+func serve() {
+	began = time.Now()
 	orders := json.NewDecoder(bufio.NewReader(os.Stdin))
 	var current *incarnation
 	for {
@@ -81,6 +92,10 @@ func main() {
 			go current.handle(next)
 		case "return":
 			endCall(next.ID, next.Gob)
+		case "sleep":
+			time.Sleep(time.Duration(next.Nanoseconds))
+		case "settle":
+			settle()
 		}
 	}
 }
@@ -168,7 +183,7 @@ func (server *incarnation) crash() {
 func (server *incarnation) start(command int) {
 	<-server.made
 	result := server.call("Start", command)
-	server.emit(object{"event": "started", "command": command, "index": result[0].Int(), "isLeader": result[2].Bool()})
+	server.emit(object{"event": "started", "command": command, "index": result[0].Int(), "term": result[1].Int(), "isLeader": result[2].Bool()})
 }
 
 // Authors give the parameters and results types of their own, which no Go interface would fit.

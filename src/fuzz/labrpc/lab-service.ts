@@ -1,12 +1,13 @@
 /** Makes nodes for Maelstrom of the processes of host.go: calls become messages. */
 
-import type { Fault } from "../maelstrom/network.ts";
+import type { Fault, Packet } from "../maelstrom/network.ts";
 import type { Envelope, NodeEvents, RunningNode } from "../maelstrom/nodes.ts";
 import type { Body } from "../maelstrom/reading/names/fields.ts";
 import type { ProgressWatch, Service, ServiceTools } from "../maelstrom/service.ts";
 import { Contract, FIRST_COMMAND } from "./contract.ts";
 import { type HostEvent, TICK_MILLISECONDS } from "./events.ts";
 import { HostProcess } from "./host-process.ts";
+import { InstalledSnapshot } from "./kept-tail.ts";
 import { execute, NOT_LEADER } from "./store.ts";
 
 /** How the tester of the solution's year treats a Raft. */
@@ -28,6 +29,7 @@ interface Incarnation {
   readonly waiting: Set<number>;
   /** The requests that it has got, and not answered. */
   readonly handling: Set<number>;
+  installed: InstalledSnapshot | null;
   ticks: number;
   isStuck: boolean;
 }
@@ -42,8 +44,6 @@ interface Parcel {
 }
 
 const INIT_OK = { type: "init_ok" };
-/** The runs take these in turn. Without snapshots, logs differ for longer. */
-const SNAPSHOT_INTERVALS = [3, 10, 0];
 /** A call whose message is lost fails within one of these times, in milliseconds. */
 const FAILURE_DELAYS = [30, 100, 100, 1000];
 /** A process with fewer of its ticks than this share may be too slow to make progress. */
@@ -63,15 +63,18 @@ export class LabService implements Service {
   /** The clients' requests, by their commands. */
   readonly #requests = new Map<number, Envelope>();
   readonly #appliedAt = new Map<string, number>();
+  /** By command: the term that `Start` has returned. */
+  readonly #terms = new Map<number, number>();
+  #largestTerm = 0;
   #lastEventAt = 0;
   #names: readonly string[] = [];
 
-  /** @param run counts the runs from 0 */
-  constructor(tools: ServiceTools, tester: Tester, run: number) {
+  /** @param snapshotEvery after so many commands a server takes a snapshot; 0 for never */
+  constructor(tools: ServiceTools, tester: Tester, snapshotEvery: number) {
     this.#tools = tools;
     this.#tester = tester;
     this.#contract = new Contract(tester.allowsRepeats);
-    this.#snapshotEvery = SNAPSHOT_INTERVALS[run % SNAPSHOT_INTERVALS.length] ?? 0;
+    this.#snapshotEvery = snapshotEvery;
     // A Raft that never saves its state has not reached that part of the lab.
     this.faults = new Set([...tools.faults].filter((fault) => fault !== "restart"));
   }
@@ -86,6 +89,7 @@ export class LabService implements Service {
       store: new Map(),
       waiting: new Set(),
       handling: new Set(),
+      installed: null,
       ticks: 0,
       isStuck: false,
     };
@@ -110,6 +114,14 @@ export class LabService implements Service {
 
   async stop(): Promise<void> {
     await Promise.all([...this.#incarnations.values()].map(({ host }) => host.process.kill()));
+  }
+
+  onSent({ from: server, gist }: Packet): void {
+    if (gist === null) return;
+    this.#largestTerm = Math.max(this.#largestTerm, gist.term);
+    const kept = this.#incarnations.get(server)?.installed?.findKeptTail(gist);
+    if (kept)
+      this.#tools.fail({ kind: "SnapshotMatchesLog", server, message: `${server} ${kept}` });
   }
 
   onLost({ body }: Envelope): void {
@@ -218,6 +230,7 @@ export class LabService implements Service {
         break;
       }
       case "started":
+        this.#terms.set(event.command, event.term);
         if (event.isLeader)
           this.#check(server, this.#contract.started(server, event.command, event.index));
         else this.#answerClient(incarnation, event.command, NOT_LEADER);
@@ -225,9 +238,13 @@ export class LabService implements Service {
       case "applied":
         this.#apply(incarnation, event.index, event.command);
         break;
-      case "installed":
+      case "installed": {
+        // The lab's tester ignores SnapshotTerm, so a Raft may put any term there.
+        const term = this.#terms.get(event.commands.at(-1) ?? 0) ?? 0;
+        incarnation.installed = new InstalledSnapshot(event.index, term, this.#largestTerm);
         this.#restore(incarnation, event.index, event.commands);
         break;
+      }
       case "leads":
         this.#check(server, this.#contract.leads(server, event.term));
         break;

@@ -3,13 +3,16 @@ import { randomInt } from "node:crypto";
 import { mkdirSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { checkAnswers, checkMessages, type WireVerdict } from "./checkers.ts";
+import { ScenarioDeck, type ScenarioName } from "./fault-scenarios.ts";
 import type { Fault } from "./network.ts";
 import { startProcess } from "./node-process.ts";
 import type { NodeFault, StartNode } from "./nodes.ts";
+import type { WayCounts } from "./paper-rules.ts";
 import type { AnswerVerdict } from "./progress.ts";
 import { Dialect } from "./reading/dialect.ts";
 import type { Corrections } from "./reading/names/corrections.ts";
 import { type LoggedLine, type Reading, writeWireTrace } from "./reading/wire-trace.ts";
+import { RuleCounter } from "./rule-counter.ts";
 import { type RunOptions, type RunOutcome, runNodes } from "./run.ts";
 import {
   LinesFile,
@@ -34,6 +37,8 @@ export interface CampaignOptions {
   /** How many clusters run at once. */
   readonly workers: number;
   readonly faults: ReadonlySet<Fault>;
+  /** What each run plays; null to let the runs share all scenarios. */
+  readonly scenarios: readonly ScenarioName[] | null;
   /** In milliseconds; null to measure it in each run. */
   readonly electionTimeout: number | null;
   readonly initSeconds: number;
@@ -41,10 +46,17 @@ export interface CampaignOptions {
   readonly allow: readonly string[];
   readonly signal: AbortSignal;
   /** What differs from run to run. It is called before each one. */
-  prepare?(): Pick<CampaignOptions, "command"> & Pick<RunOptions, "service">;
-  /** Adds what only the files of a run show. */
-  amend?(run: CheckedRun): CheckedRun;
+  prepare?(): PreparedRun;
+  /** Whether this run ends the campaign. Those that run beside it are stopped, and count only if they fail. */
+  isLast?(run: CheckedRun): boolean;
   onRun(run: CheckedRun): void;
+}
+
+export interface PreparedRun
+  extends Pick<CampaignOptions, "command">,
+    Pick<RunOptions, "service" | "simulation"> {
+  /** Adds what only the files of the run show. @returns null if another run must take its place */
+  amend(run: CheckedRun): CheckedRun | null;
 }
 
 /** A run, with the verdict of each checker. */
@@ -58,6 +70,8 @@ export interface CheckedRun
     | "faults"
     | "hardCases"
     | "progress"
+    | "schedule"
+    | "hasStalled"
   > {
   readonly folder: string;
   readonly traceFile: string;
@@ -65,6 +79,12 @@ export interface CheckedRun
   readonly servers: number;
   readonly sent: number;
   readonly messages: WireVerdict;
+  /** The millisecond of the message that breaks a rule; null if none does. */
+  readonly ruleBrokenAt: number | null;
+  readonly tested: WayCounts;
+  readonly isSimulated: boolean;
+  /** Only for the lab: after so many commands a server took a snapshot; 0 for never. */
+  readonly snapshotEvery?: number;
   readonly answers: AnswerVerdict;
   /** With the end of the node's standard error. */
   readonly nodeFault: (NodeFault & { readonly stderr: string; readonly stderrFile: string }) | null;
@@ -81,12 +101,25 @@ export function isBadInput({ nodeFault }: CheckedRun): boolean {
   return ["protocol", "endsAtStart", "unsupported"].includes(nodeFault?.kind ?? "");
 }
 
+/** The rule or the kind of each failure of a run. The likeliest cause of the others comes first. */
+export function listFailures({ messages, nodeFault, answers, progress }: CheckedRun): string[] {
+  return [
+    messages.rule ?? [],
+    nodeFault?.kind ?? [],
+    answers.verdict === "violated" ? "Linearizable" : [],
+    progress.verdict === "violated" ? "Progress" : [],
+  ].flat();
+}
+
 /**
- * A failure does not end the campaign, so that the failures of each checker can be counted. A flood
- * does, because each one costs much time and disk.
+ * Without `isLast`, a failure does not end the campaign, so that the failures of each checker
+ * can be counted. A flood does, because each one costs much time and disk.
  */
 export async function runCampaign(options: CampaignOptions): Promise<readonly CheckedRun[]> {
-  const { duration, sizes, signal } = options;
+  const { duration, sizes } = options;
+  const ending = new AbortController();
+  const signal = AbortSignal.any([options.signal, ending.signal]);
+  const deck = new ScenarioDeck();
   const deadline = REAL_CLOCK.now() + 1000 * (duration ?? Number.POSITIVE_INFINITY);
   const runs: CheckedRun[] = [];
   let { electionTimeout } = options;
@@ -100,7 +133,7 @@ export async function runCampaign(options: CampaignOptions): Promise<readonly Ch
       if (started >= options.runs || (sharesFolder && worker > 0)) return;
       const servers = sizes[started++ % sizes.length] ?? 3;
       // The plan keeps the values of this moment. Other workers may change them during the run.
-      const plan = { servers, deadline, electionTimeout, sharesFolder };
+      const plan = { servers, deadline, electionTimeout, sharesFolder, deck, signal };
       let run = await runOnce(options, plan);
       // The command may start only in the current folder. So worker 0 tries again there, and each
       // other worker gives its run back and ends.
@@ -115,7 +148,11 @@ export async function runCampaign(options: CampaignOptions): Promise<readonly Ch
         }
         run = await runOnce(options, { ...plan, sharesFolder });
       }
-      run = options.amend?.(run) ?? run;
+      if (ending.signal.aborted && listFailures(run).length === 0) {
+        rmSync(run.folder, { recursive: true, force: true });
+        return;
+      }
+      if (options.isLast?.(run)) ending.abort();
       electionTimeout ??= run.electionTimeout;
       isOver ||= isBadInput(run) || run.messages.isUnread || run.nodeFault?.kind === "NeverFloods";
       runs.push(run);
@@ -135,6 +172,8 @@ export async function runCampaign(options: CampaignOptions): Promise<readonly Ch
 }
 
 interface Plan {
+  readonly deck: ScenarioDeck;
+  readonly signal: AbortSignal;
   readonly servers: number;
   readonly deadline: number;
   readonly electionTimeout: number | null;
@@ -142,7 +181,18 @@ interface Plan {
 }
 
 async function runOnce(campaign: CampaignOptions, plan: Plan): Promise<CheckedRun> {
-  const options = { ...campaign, ...campaign.prepare?.() };
+  const prepared = campaign.prepare?.();
+  const run = await runAndCheck({ ...campaign, ...prepared }, plan);
+  const amended = prepared === undefined ? run : prepared.amend(run);
+  if (amended !== null) return amended;
+  rmSync(run.folder, { recursive: true, force: true });
+  return await runOnce(campaign, plan);
+}
+
+async function runAndCheck(
+  options: CampaignOptions & Partial<PreparedRun>,
+  plan: Plan,
+): Promise<CheckedRun> {
   const { sharesFolder } = plan;
   const folder = newRunFolder(options.out);
   const log = new LinesFile(join(folder, "messages.log"));
@@ -172,7 +222,15 @@ async function runOnce(campaign: CampaignOptions, plan: Plan): Promise<CheckedRu
   history.close();
   const trace = new LinesFile(join(folder, "wire.ndjson"));
   trace.write({ format: "lockstep-raft-wire", version: 1, servers: outcome.servers });
-  const reading = await writeWireTrace(dialect, () => log.read<LoggedLine>(), trace.write);
+  const counter = new RuleCounter(plan.servers);
+  // The time of each line, beginning with the header.
+  const times = [0];
+  const write = (line: { readonly t?: number }) => {
+    trace.write(line);
+    counter.take(line);
+    times.push(line.t ?? 0);
+  };
+  const reading = await writeWireTrace(dialect, () => log.read<LoggedLine>(), write);
   trace.close();
   // Only now, because `writeWireTrace` reads the log.
   await packIfLarge(log.path);
@@ -180,6 +238,7 @@ async function runOnce(campaign: CampaignOptions, plan: Plan): Promise<CheckedRu
 
   const { electionTimeout, served, faults, hardCases, progress, nodeFault } = outcome;
   const stderr = stderrs.get(nodeFault?.server ?? "");
+  const messages = await checkMessages(traceFile, reading, options.allow);
   return {
     folder,
     traceFile,
@@ -190,7 +249,12 @@ async function runOnce(campaign: CampaignOptions, plan: Plan): Promise<CheckedRu
     served,
     operations: outcome.operations,
     clientNotes: outcome.clientNotes,
-    messages: await checkMessages(traceFile, reading, options.allow),
+    messages,
+    ruleBrokenAt: times[(messages.failure?.line ?? 0) - 1] ?? null,
+    tested: counter.counts,
+    schedule: outcome.schedule,
+    isSimulated: options.simulation !== undefined,
+    hasStalled: outcome.hasStalled,
     answers: checkAnswers(outcome.history),
     progress,
     nodeFault: nodeFault && {

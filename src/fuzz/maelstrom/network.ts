@@ -27,6 +27,8 @@ export type Choice = (packet: Packet) => boolean;
 
 /** A message is late by at most so many election timeouts. */
 export const MAX_DELAY = 3;
+/** A scenario may hold a message for longer, because it waits for several elections. */
+const MAX_HOLD = 15;
 export const NONE: Choice = () => false;
 
 export class Network {
@@ -84,18 +86,24 @@ export class Network {
 
   /**
    * Keeps the chosen messages back, in place of the earlier choice. Those that were held and are no
-   * longer chosen arrive now, whatever `blocks` says. One that is later than MAX_DELAY is lost.
+   * longer chosen arrive now, whatever `blocks` says. One that is later than MAX_HOLD is lost.
    */
   hold(choice: Choice): void {
     this.#holds = choice;
     const released = this.#held.filter((packet) => !choice(packet));
     this.#held = this.#held.filter(choice);
     for (const packet of released) {
-      const isTooLate = this.#timers.now - packet.sentAt > MAX_DELAY * this.timeout;
+      const isTooLate = this.#timers.now - packet.sentAt > MAX_HOLD * this.timeout;
       this.counts[isTooLate ? "lose" : "delay"]++;
       if (isTooLate) this.onLost(packet);
       else this.#deliver(packet);
     }
+  }
+
+  /** A copy of an earlier message arrives now, whatever is blocked or held. */
+  repeat(packet: Packet): void {
+    this.counts.repeat++;
+    this.#deliver(packet);
   }
 
   /** Ends all faults. Messages that are late still arrive. */

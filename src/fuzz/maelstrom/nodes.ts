@@ -39,6 +39,7 @@ export interface NodeFault {
     | "NeverFloods"
     | "NeverRaces"
     | "KeepsInterface"
+    | "SnapshotMatchesLog"
     | "KeepsProtocol"
     | "endsAtStart"
     | "unsupported"

@@ -24,6 +24,7 @@ export interface Moment extends Gist {
   readonly from: string;
   readonly to: string;
   readonly id: number;
+  readonly packet: Packet;
 }
 
 /** What a server's messages have shown. */
@@ -46,6 +47,7 @@ export class Observer {
   leader: { readonly server: string; readonly term: number } | null = null;
   /** The last other server that led before it; null if there is none. */
   formerLeader: string | null = null;
+  largestTerm = 0;
   /** When a leader last went further back in its log, to bring a follower up to date. */
   lastCatchUp = Number.NEGATIVE_INFINITY;
   /** How many replies came soon after their request, and how many did not. */
@@ -64,12 +66,26 @@ export class Observer {
     this.#timers = timers;
   }
 
-  see(event: Moment["event"], { gist, from, to, id }: Packet): void {
+  see(event: Moment["event"], packet: Packet): void {
+    const { gist, from, to, id } = packet;
     if (gist === null) return;
-    const moment = { ...gist, event, from, to, id };
+    const moment = { ...gist, event, from, to, id, packet };
     if (event === "sent") this.#sent(moment);
     else this.#received(moment);
     for (const waiter of this.#waiters) waiter(moment);
+  }
+
+  /** The moments that fit, from now until `during` has ended. */
+  async collect(
+    fits: (moment: Moment) => boolean,
+    during: () => Promise<unknown>,
+  ): Promise<Moment[]> {
+    const moments: Moment[] = [];
+    const waiter = (moment: Moment) => fits(moment) && moments.push(moment);
+    this.#waiters.add(waiter);
+    await during();
+    this.#waiters.delete(waiter);
+    return moments;
   }
 
   /** The next moment that fits; null if none comes in time. */
@@ -99,6 +115,7 @@ export class Observer {
   #sent({ kind, term, from, to, index }: Moment): void {
     const observed = this.#observedOf(from);
     observed.term = Math.max(observed.term, term);
+    this.largestTerm = Math.max(this.largestTerm, term);
     const askedAt = this.#askedAt.get(from);
     if (kind.endsWith("Response") && askedAt !== undefined) {
       this.replies[this.#timers.now - askedAt > this.slowAfter ? "slow" : "quick"]++;

@@ -1,7 +1,7 @@
 /** The third checker: a cluster without faults must serve a write. */
 import { excerpt } from "../adapter/protocol.ts";
 import type { Clients } from "./clients.ts";
-import type { Stage } from "./fault-scenarios.ts";
+import type { Stage } from "./scenarios/nemesis.ts";
 
 /** The verdict of one checker on one run. */
 export interface AnswerVerdict {

@@ -4,14 +4,21 @@ import { Random } from "../../support/random.ts";
 import type { HistoryOperation } from "../history/linearizability.ts";
 import { Clients } from "./clients.ts";
 import { MEASURING_SECONDS, TimeoutMeter } from "./election-timeout.ts";
-import { FaultScenarios, type Stage } from "./fault-scenarios.ts";
+import {
+  findUnmetNeed,
+  playScenario,
+  SCENARIO_NAMES,
+  ScenarioDeck,
+  type ScenarioName,
+} from "./fault-scenarios.ts";
 import { type Fault, Network, type Packet } from "./network.ts";
 import { type Envelope, type NodeFault, Nodes, type StartNode } from "./nodes.ts";
 import { type HardCase, Observer } from "./observer.ts";
 import { type AnswerVerdict, awaitProgress } from "./progress.ts";
 import type { Dialect } from "./reading/dialect.ts";
 import type { LoggedLine } from "./reading/wire-trace.ts";
-import type { Service, ServiceTools } from "./service.ts";
+import type { Stage } from "./scenarios/nemesis.ts";
+import type { Service, ServiceTools, Simulation } from "./service.ts";
 import { type Clock, Timers } from "./timers.ts";
 
 export interface RunOptions {
@@ -20,6 +27,11 @@ export interface RunOptions {
   /** For processes that do not speak Maelstrom's protocol themselves. */
   readonly service?: (tools: ServiceTools) => Service;
   readonly clock: Clock;
+  /** With it, `clock` only decides about the deadline. */
+  readonly simulation?: Simulation;
+  /** The scenarios to play, in this order. Without them, `deck` deals some. */
+  readonly scenarios?: readonly ScenarioName[] | null;
+  readonly deck?: ScenarioDeck;
   readonly seed: number;
   readonly faults: ReadonlySet<Fault>;
   readonly dialect: Dialect;
@@ -47,6 +59,10 @@ export interface RunOutcome {
   readonly nodeFault: NodeFault | null;
   readonly faults: Readonly<Record<Fault, number>>;
   readonly hardCases: Readonly<Record<HardCase, number>>;
+  /** The scenarios that were played, each with the millisecond in which it began. */
+  readonly schedule: readonly { readonly scenario: ScenarioName; readonly t: number }[];
+  /** True if simulated time stood still, which has ended the run. */
+  readonly hasStalled: boolean;
 }
 
 /** Short runs keep logs short, so that a follower soon catches up. */
@@ -77,14 +93,16 @@ class Run {
   /** Null if the election timeout was given, and once it is measured. */
   #meter: TimeoutMeter | null;
   #nodeFault: NodeFault | null = null;
+  readonly #schedule: RunOutcome["schedule"][number][] = [];
   #messages = 0;
   #characters = 0;
   #stop: (why: string) => void = () => {};
 
   constructor(options: RunOptions) {
     this.#options = options;
-    const { servers, start, initSeconds, faults } = options;
-    const timers = new Timers(options.clock);
+    const { servers, simulation, initSeconds, faults } = options;
+    const start = simulation?.control(options.start) ?? options.start;
+    const timers = new Timers(simulation ?? options.clock);
     const random = new Random(options.seed);
     const fail = (fault: NodeFault) => this.#fail(fault);
     const service = options.service?.({ start, faults, timers, random, fail }) ?? null;
@@ -119,15 +137,24 @@ class Run {
 
   async run(): Promise<RunOutcome> {
     const { nodes, network, observer, timers } = this.#stage;
-    const { signal } = this.#options;
+    const { signal, simulation } = this.#options;
     const stopped = new Promise<AnswerVerdict>((resolve) => {
       this.#stop = (explanation) => resolve({ verdict: "undecided", explanation });
     });
     const interrupt = () => this.#stop("the run was interrupted");
     signal?.addEventListener("abort", interrupt);
+    if (signal?.aborted) interrupt();
+    let hasStalled = false;
+    const onStall = () => {
+      hasStalled = true;
+      this.#stop("simulated time stood still");
+    };
     let progress: AnswerVerdict;
     try {
-      progress = await Promise.race([stopped, this.#play()]);
+      const played = this.#play();
+      // The simulation ends first only by an error.
+      const simulated = simulation?.run(onStall).then(() => stopped);
+      progress = await Promise.race([stopped, played, simulated ?? stopped]);
     } finally {
       signal?.removeEventListener("abort", interrupt);
       timers.stop();
@@ -145,6 +172,8 @@ class Run {
       nodeFault: this.#nodeFault,
       faults: network.counts,
       hardCases: observer.cases,
+      schedule: this.#schedule,
+      hasStalled,
     };
   }
 
@@ -152,7 +181,6 @@ class Run {
   async #play(): Promise<AnswerVerdict> {
     const stage = this.#stage;
     const { nodes, network, observer, timers } = stage;
-    const { clock, deadline } = this.#options;
     // Without messages, each node times out again and again, which is what the meter measures.
     if (this.#meter !== null) network.blocks = () => true;
     await Promise.all(nodes.names.map((server) => nodes.start(server)));
@@ -161,13 +189,7 @@ class Run {
     if (first.verdict !== "holds") return first;
 
     this.#keepAsking();
-    const scenarios = new FaultScenarios(stage);
-    for (let count = 0; count < SCENARIOS_A_RUN; count++) {
-      await scenarios.playOne();
-      // A run without any fault would pass too easily.
-      const hadFault = Object.values(network.counts).some((faults) => faults > 0);
-      if ((hadFault && clock.now() >= deadline) || this.#fullness > 0.5) break;
-    }
+    await this.#playScenarios();
 
     stage.isQuiet = true;
     const progress = await awaitProgress(stage, this.#clients, "after the faults");
@@ -178,6 +200,24 @@ class Run {
     do await timers.sleep(network.timeout / 2);
     while (--waits > 0 && this.#clients.served === served);
     return progress;
+  }
+
+  async #playScenarios(): Promise<void> {
+    const stage = this.#stage;
+    const { faults, network, service, timers } = stage;
+    const { clock, deadline, servers, scenarios, deck = new ScenarioDeck() } = this.#options;
+    const conditions = { faults, servers, takesSnapshots: service?.takesSnapshots === true };
+    const possible = (scenarios ?? SCENARIO_NAMES).filter(
+      (name) => !findUnmetNeed(name, conditions),
+    );
+    for (let count = 0; count < (scenarios ? possible.length : SCENARIOS_A_RUN); count++) {
+      const scenario = (scenarios && possible[count]) ?? deck.deal(possible, stage);
+      this.#schedule.push({ scenario, t: Math.round(timers.now) });
+      await playScenario(scenario, stage);
+      // A run without any fault would pass too easily. So would a part of a given schedule.
+      const hadFault = Object.values(network.counts).some((faults) => faults > 0);
+      if ((hadFault && !scenarios && clock.now() >= deadline) || this.#fullness > 0.5) break;
+    }
   }
 
   async #measure(meter: TimeoutMeter): Promise<void> {
@@ -245,6 +285,7 @@ class Run {
     }
     this.#meter?.see({ ...packet, sentAt: this.#stage.service?.senderTime ?? packet.sentAt });
     this.#see("sent", packet);
+    this.#stage.service?.onSent(packet);
     network.send(packet);
   }
 

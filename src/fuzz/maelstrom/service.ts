@@ -1,8 +1,8 @@
 /** How a Raft that does not speak Maelstrom's protocol takes part in a run. */
 import type { Random } from "../../support/random.ts";
-import type { Fault } from "./network.ts";
+import type { Fault, Packet } from "./network.ts";
 import type { Envelope, NodeFault, StartNode } from "./nodes.ts";
-import type { Timers } from "./timers.ts";
+import type { Clock, Timers } from "./timers.ts";
 
 /** Stands between the processes of one run and the network, and makes nodes of them. */
 export interface Service {
@@ -15,6 +15,8 @@ export interface Service {
   readonly senderTime: number;
   /** The run is over. Resolves when all processes have ended. */
   stop(): Promise<void>;
+  /** A server has sent this message to another one. */
+  onSent(packet: Packet): void;
   /** The network has lost this message. */
   onLost(envelope: Envelope): void;
   /** A wait for progress begins. */
@@ -40,4 +42,12 @@ export interface ServiceTools {
   readonly random: Random;
   /** Ends the run. */
   fail(fault: NodeFault): void;
+}
+
+/** A clock that the processes of one run obey. */
+export interface Simulation extends Clock {
+  /** Puts each process that is started under this clock. */
+  control(start: StartNode): StartNode;
+  /** Lets time pass, until all processes are killed. @param onStall a process does not come to rest */
+  run(onStall: () => void): Promise<void>;
 }

@@ -1,4 +1,4 @@
-/** The time of a run. Tests replace the clock. */
+/** The time of a run. It is real, or simulated. */
 
 /** Milliseconds. */
 export interface Clock {

@@ -120,6 +120,17 @@ describe.skipIf(process.platform === "win32")("in a repository", () => {
     expect(existsSync(join(other.artifact, "nodes", "run-1", "wire.ndjson"))).toBe(true);
   });
 
+  test("the input labrpc names the folder of a solution", async () => {
+    const result = await new Job(repository, newRun()).run({
+      ...fuzzes,
+      with: { labrpc: "my raft" },
+    });
+    expect([result.exitCode, result.summary]).toEqual([
+      2,
+      expect.stringContaining("my raft is not a folder"),
+    ]);
+  });
+
   test("a failed run is replayed from the artifact, also with --out", async () => {
     const out = "found";
     const { exitCode, artifact, annotations } = await runAction(failingFuzz(`--out ${out}`));

@@ -12,16 +12,16 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import type { CheckedRun } from "../../../src/fuzz/maelstrom/campaign.ts";
 import { lockstepAgain, ROOT, runProgram } from "../../cli/program.ts";
 import { nightly } from "../../nightly.ts";
+import { type Edit, REMOVED_RULES } from "./removed-rules.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "lockstep-labrpc-test-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const LAB = join(import.meta.dirname, "lab");
 const MINUTES = 60_000;
-
-type Edit = readonly [from: string | RegExp, to: string];
 
 /** A copy of the lab, in a folder named `src` below one with a blank. */
 function labWith(...edits: readonly Edit[]): string {
@@ -55,6 +55,17 @@ async function expectFinding(src: string, finding: RegExp, ...args: readonly str
   expect(result.exitCode).toBe(1);
 }
 
+/** The first run of a command has the race detector, and is in real time. Without C there is no detector. */
+async function fuzzSimulated(src: string, ...args: readonly string[]) {
+  const options = { cwd: mkdtempSync(join(folder, "cwd-")), env: { CGO_ENABLED: "0" } };
+  const { stdout, stderr } = await lockstepAgain(
+    ["fuzz", "--labrpc", src, "--json", ...args],
+    options,
+  );
+  expect(stdout, stderr).not.toBe("");
+  return JSON.parse(stdout);
+}
+
 function filesOf(src: string) {
   return readdirSync(src, { recursive: true, withFileTypes: true }).map((entry) => {
     const path = join(entry.parentPath, entry.name);
@@ -67,6 +78,11 @@ test.each([
   [["--labrpc=x", "--maelstrom=y"], "not both"],
   [["--labrpc=x", "--seed=1"], "--labrpc does not take --seed"],
   [["--labrpc=x", "--servers=2"], "with --labrpc, give 3 or more"],
+  [["--labrpc=x", "--scenarios=rival"], "rivals"],
+  [["--labrpc=x", "--scenarios=lead-again", "--servers=3"], "lead-again needs 4 or more --servers"],
+  [["--labrpc=x", "--scenarios=rivals", "--faults=split"], "rivals needs delay in --faults"],
+  [["--maelstrom=x", "--scenarios=snapshot"], "snapshot needs --labrpc"],
+  [["--maelstrom=x", "--real-time"], "--real-time needs --labrpc"],
   [["--labrpc=missing"], "missing is not a folder"],
   [["--labrpc", join(LAB, "labrpc")], "has the lab's func Make"],
 ])("%j is invalid", async (args, message) => {
@@ -98,7 +114,7 @@ describe.skipIf(spawnSync("go", ["version"]).status !== 0)(
       const { stdout, stderr } = await fuzz(src, "--runs=3", "--json");
       const { verdict, certificates, faults } = JSON.parse(stdout);
       expect(verdict, stderr).toBe("holds");
-      expect(certificates.certified).toBe(certificates.tried);
+      expect(certificates.certified).toBe(3);
       expect(faults.restart).toBeGreaterThan(0);
       expect(stdout).toContain("InstallSnapshotRequest");
       expect(filesOf(src)).toEqual(before);
@@ -189,23 +205,53 @@ describe.skipIf(spawnSync("go", ["version"]).status !== 0)(
       ]);
     });
 
-    nightly.each<[string, Edit, RegExp]>([
-      ["a vote that is not stored", ["rf.save() // the vote", ""], /VoteIsFree/],
-      ["a commit of an earlier term", [" && rf.termAt(index) == rf.Term", ""], /EntryIsOfThisTerm/],
+    nightly("finds a wrong term after a snapshot", () => {
+      const src = labWith(["{{Term: args.LastIncludedTerm}}", "{{}}"]);
+      return expectFinding(src, /KeepsPromise|ClaimsOwnLog/, "--scenarios=snapshot,snapshot");
+    });
+
+    nightly.each(REMOVED_RULES)("finds a removed rule: %s, by %s", async (_, scenario, edits) => {
+      const scenarios = `--scenarios=${scenario},${scenario},${scenario}`;
+      // A kept tail does not end the search.
+      const limit = scenario === "snapshot-over-conflict" ? ["--runs=3"] : [];
+      const { runs } = await fuzzSimulated(labWith(...edits), scenarios, "--workers=1", ...limit);
+      const isUnsafe = ({ messages, nodeFault }: CheckedRun) =>
+        messages.rule !== null || /KeepsInterface|SnapshotMatchesLog/.test(nodeFault?.kind ?? "");
+      expect(runs.some(isUnsafe)).toBe(true);
+    });
+
+    nightly("a failure gets a schedule, and its command fails again", async () => {
+      const src = labWith([" && rf.termAt(index) == rf.Term", ""]);
+      const { replays } = await fuzzSimulated(src, "--servers", "3", "--workers=1");
+      const [{ failure, command, failed }] = replays;
+      expect([failure, failed > 0]).toEqual(["EntryIsOfThisTerm", true]);
+      const again = await fuzzSimulated(
+        src,
+        ...command.split(" --json ")[1].replaceAll("'", "").split(" "),
+      );
+      expect(again.judges.messages.violated).toBeGreaterThan(0);
+    });
+
+    const hasSynctest = spawnSync("go", ["list", "testing/synctest"]).status === 0;
+    nightly.each<[string, Edit, boolean]>([
       [
-        "truncation by a stale request",
-        [
-          "rf.save() // the entries",
-          "if index >= rf.commit { rf.Log = rf.Log[:index-rf.Base+1] }\n$&",
-        ],
-        /KeepsPromise/,
+        "sleeps with its lock",
+        ["rf.save() // the entries", "time.Sleep(2 * time.Millisecond)\n$&"],
+        hasSynctest,
       ],
       [
-        "a wrong term after a snapshot",
-        ["{{Term: args.LastIncludedTerm}}", "{{}}"],
-        /KeepsPromise|ClaimsOwnLog/,
+        "waits on a global channel",
+        [/(func Make.*\n)/, "var never = make(chan int)\n$1go func() { <-never }()\n"],
+        false,
       ],
-    ])("finds %s", (_, bug, finding) => expectFinding(labWith(bug), finding, "--runs=4"));
+    ])("a Raft that %s passes, in the time that it allows", async (_, change, isSimulated) => {
+      const report = await fuzzSimulated(
+        labWith(change),
+        "--runs=1",
+        "--scenarios=bad-links,partition",
+      );
+      expect(report).toMatchObject({ verdict: "holds", runs: [{ isSimulated }] });
+    });
 
     nightly.each<[string, Edit, RegExp]>([
       [
@@ -232,7 +278,7 @@ describe.skipIf(spawnSync("go", ["version"]).status !== 0)(
         /KeepsInterface: n\d sent index 2 on applyCh, but index 1 was next/,
       ],
     ])("reports %s with its place", (_, bug, finding) =>
-      expectFinding(labWith(bug), finding, "--runs=1", "--for=5s"),
+      expectFinding(labWith(bug), finding, "--runs=2", "--scenarios=partition,bad-links"),
     );
   },
 );

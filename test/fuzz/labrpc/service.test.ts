@@ -2,7 +2,9 @@
 import { describe, expect, test } from "vitest";
 import { Contract } from "../../../src/fuzz/labrpc/contract.ts";
 import { MARK } from "../../../src/fuzz/labrpc/events.ts";
+import { InstalledSnapshot } from "../../../src/fuzz/labrpc/kept-tail.ts";
 import { LabService } from "../../../src/fuzz/labrpc/lab-service.ts";
+import { shortenSchedule } from "../../../src/fuzz/labrpc/shorten.ts";
 import type { Envelope, NodeEvents } from "../../../src/fuzz/maelstrom/nodes.ts";
 import { Timers } from "../../../src/fuzz/maelstrom/timers.ts";
 import { Random } from "../../../src/support/random.ts";
@@ -165,4 +167,34 @@ describe("the contract", () => {
     expect([contract.leads("n0", 1), contract.leads("n1", 2)]).toEqual([null, null]);
     expect(contract.leads("n1", 1)).toContain("as n0 did");
   });
+});
+
+test.each([
+  ["an older entry behind the snapshot", { term: 7, index: 12, logTerm: 3 }, true],
+  ["a campaign that may have begun before", { term: 6, index: 12, logTerm: 3 }, false],
+  ["entries of the snapshot's term", { term: 7, index: 12, logTerm: 4 }, false],
+  ["a last term that was not read", { term: 7, index: 12, logTerm: 0 }, false],
+])("whether a tail was kept: %s", (_, claim, isKept) => {
+  const campaign = { kind: "RequestVoteRequest", isPositive: false, entries: 0, ...claim } as const;
+  expect(new InstalledSnapshot(10, 4, 5).findKeptTail(campaign) !== null).toBe(isKept);
+});
+
+test.each([
+  [["overtake"], ["overtake"]],
+  [
+    ["overtake", "rivals"],
+    ["overtake", "rivals"],
+  ],
+  [["pause"], ["pause", "partition", "old-log", "overtake", "rivals"]],
+] as const)("a failure that needs %j gets the schedule %j", async (needed, scenarios) => {
+  const trial = await shortenSchedule(
+    ["pause", "partition", "old-log", "overtake", "rivals"],
+    async (tried, runs) => ({
+      scenarios: tried,
+      runs,
+      failed: needed.every((name) => tried.includes(name)) ? runs : 0,
+    }),
+    () => true,
+  );
+  expect(trial).toEqual({ scenarios, runs: 10, failed: 10 });
 });

@@ -1,11 +1,16 @@
 /** The network, the faults and the clients of `fuzz --maelstrom`, in virtual time. */
 import { expect, test } from "vitest";
+import { describeTestedRules } from "../../../src/cli/fuzz/tested-rules.ts";
 import { checkAnswers } from "../../../src/fuzz/maelstrom/checkers.ts";
+import { ScenarioDeck, type ScenarioName } from "../../../src/fuzz/maelstrom/fault-scenarios.ts";
 import type { StartNode } from "../../../src/fuzz/maelstrom/nodes.ts";
-import { nightly } from "../../nightly.ts";
+import type { Way } from "../../../src/fuzz/maelstrom/paper-rules.ts";
+import { RuleCounter } from "../../../src/fuzz/maelstrom/rule-counter.ts";
+import { nightly, sampled } from "../../nightly.ts";
 import { type Json, type MockOptions, TIMEOUT, virtualRun } from "./virtual.ts";
 
-const runs = await Promise.all([1, 2, 3, 4].map((seed) => virtualRun(seed)));
+const deck = new ScenarioDeck();
+const runs = await Promise.all([1, 2, 3, 4].map((seed) => virtualRun(seed, {}, { deck })));
 
 test("a correct node gives linearizable answers, and makes progress", () => {
   for (const { history, progress, nodeFault, reading, served } of runs) {
@@ -22,6 +27,45 @@ test("a few runs make every fault, and reach every hard case", () => {
   );
   const reached = counts.filter(([, count]) => count > 0);
   expect(new Set(reached.map(([name]) => name))).toEqual(new Set(counts.map(([name]) => name)));
+});
+
+async function countWays(scenarios: readonly ScenarioName[], servers = 3) {
+  const { trace } = await virtualRun(1, {}, { scenarios, servers, electionTimeout: 1.5 * TIMEOUT });
+  const counter = new RuleCounter(servers);
+  for (const line of trace.slice(1)) counter.take(line);
+  return counter.counts;
+}
+
+const calm = await countWays([]);
+
+sampled<[ScenarioName, Way, number]>(
+  [
+    ["rivals-after-reply", "rivalInKnownTerm", 3],
+    ["rivals-after-rejection", "rivalInKnownTerm", 5],
+    ["rivals-after-leader", "rivalAfterLeader", 3],
+    ["rivals", "rivalAfterRestart", 3],
+    ["ask-candidate", "rivalAfterOwnRestart", 3],
+    ["old-candidate", "oldCandidate", 3],
+    ["old-log", "olderLog", 3],
+    ["repair-log", "previousDiffers", 3],
+    ["entries-again", "oldEntries", 3],
+    ["lead-again-late", "oldAcknowledgement", 5],
+    ["restart-all", "campaignAfterLeading", 3],
+    ["restart-after-heartbeat", "restartAfterLearntTerm", 3],
+  ],
+  ([name]) => name === "rivals-after-reply",
+)("%s leads to %s, and a calm run does not", async (name, way, servers) => {
+  expect((await countWays([name, name, name], servers))[way]).toBeGreaterThan(0);
+  expect(calm[way]).toBe(0);
+});
+
+test("the report names the rules and the ways that were never put to the test", () => {
+  const lines = describeTestedRules({ ...calm, shorterLog: 2 });
+  expect(lines).toContain("untested votedFor is persistent");
+  expect(lines.filter((line) => line.includes("up to date"))).toEqual([
+    expect.stringMatching(/ 2 +RequestVote 2/),
+    expect.stringMatching(/^untested .*, when .* ends in an earlier term$/),
+  ]);
 });
 
 test("the election timeout is measured", () => {

@@ -1,0 +1,22 @@
+/** Which rules of the paper's Figures 2 and 13 the runs have put to the test. */
+import { PAPER_RULES } from "../../fuzz/maelstrom/paper-rules.ts";
+import { table, withCommas } from "../progress.ts";
+
+/** A line for each rule that has decided, and one for each way that never occurred. @param counts by way */
+export function describeTestedRules(counts: Readonly<Record<string, number>>): readonly string[] {
+  const rules = Object.entries(PAPER_RULES).map(([rule, ways]) => ({
+    rule,
+    count: Object.keys(ways).reduce((sum, way) => sum + (counts[way] ?? 0), 0),
+    missed: Object.entries(ways).filter(([way]) => !counts[way]),
+  }));
+  const tested = rules
+    .filter(({ count }) => count > 0)
+    .map(({ rule, count }, index) => [index === 0 ? "tested " : "", withCommas(count), rule]);
+  const untested = rules.flatMap(({ rule, count, missed }) =>
+    count === 0 ? rule : missed.map(([, text]) => `${rule}, when ${text}`),
+  );
+  return [
+    ...(tested.length === 0 ? [] : table(tested, [1]).split("\n")),
+    ...untested.map((text) => `untested ${text}`),
+  ];
+}
