@@ -504,7 +504,17 @@ ForgetsSnapshotTerm(n) ==
   /\ E[n].indexTerm = 0 /\ Claim(n).index > Start
   /\ \E k \in Snapshots(n) : E[k].index = Claim(n).index /\ E[k].indexTerm > 0
 
-KeepsPromise  == \A n \in Logged("sent", {"Ask"}) : IsUpToDate(n, n) /\ ~ForgetsSnapshotTerm(n)
+\* Its matchIndex has covered a snapshot, and a later campaign claims an older entry behind that
+\* snapshot (Figure 13, step 7).  A reply without matchIndex does not show an installation.
+Installations == {j \in SentAcks : /\ E[j].ids # {} /\ Answers[j] # {} /\ E[j].matchIndex >= 0
+                                   /\ \A k \in Answers[j] : E[k].type = "Snapshot" /\ E[j].matchIndex >= E[k].index}
+KeepsConflictingTail(n) ==
+  /\ Before(n, Installations) # {}
+  /\ LET j == Max(Before(n, Installations))
+     IN  \A k \in Answers[j] : /\ E[n].term > Max({E[j].term, ShownBefore(k)})
+                               /\ Claim(n).index > E[k].index /\ E[n].indexTerm \in 1 .. (E[k].indexTerm - 1)
+
+KeepsPromise  == \A n \in Logged("sent", {"Ask"}) : IsUpToDate(n, n) /\ ~ForgetsSnapshotTerm(n) /\ ~KeepsConflictingTail(n)
 LogIsUpToDate == \A n \in SentYes : E[n].type = "Vote" /\ Answers[n] # {} => \E k \in Answers[n] : IsUpToDate(n, k)
 
 -----------------------------------------------------------------------------

@@ -132,6 +132,17 @@ const PROMISES: readonly Twins[] = [
       }),
   ],
   [
+    "KeepsPromise",
+    "a snapshot replaces a log that conflicts with it",
+    (isSafe) =>
+      and(begun(), (it) => {
+        it.append(1, 2, 1, [1, 1], [entry(1), entry(1)]);
+        it.elect(2, "3", 2, [1, 1]).copy(2, "3", 2, EMPTY, [entry(1), entry(2)]);
+        it.accept(it.snapshot(2, 1, 2, [2, 2]), { matchIndex: 2 });
+        it.ask(1, 3, 3, isSafe ? [2, 2] : [3, 1]);
+      }),
+  ],
+  [
     "IsCommitted",
     "only the first candidate shows the entries that all servers begin with",
     (isSafe) => new Script().elect(1, "2", 2, [isSafe ? 3 : 2, 1]).commit(1, 2, EMPTY, 3),

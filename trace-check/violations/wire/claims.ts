@@ -2,7 +2,7 @@
 
 import type { At } from "../../read/wire/format.ts";
 import { NO_INDEX } from "../../read/wire/format.ts";
-import { obtain } from "./collections.ts";
+import { firstPosition, obtain } from "./collections.ts";
 import { eventsOf, type WireServer } from "./facts.ts";
 import type { Holdings } from "./holdings.ts";
 import type { Ended } from "./leaders.ts";
@@ -58,6 +58,7 @@ export function checkClaims(ended: Ended, server: WireServer, isExact: boolean):
       const claim = { index: request.index - excess, term: request.indexTerm };
       if (claim.term === 0 && claim.index > start)
         requireSnapshotTerm(ended, server, request, snapshots.get(claim.index));
+      requireDiscardedTail(ended, server, request, claim);
       // The server may have had that entry before the trace began.
       if (claim.term < facts.firstTerm || claim.index <= (facts.header.startIndex ?? NO_INDEX))
         continue;
@@ -79,6 +80,23 @@ export function checkClaims(ended: Ended, server: WireServer, isExact: boolean):
       facts.findings.add({ rule: "ClaimsOwnLog", term, at, evidence: disproof.evidence, text });
     }
   }
+}
+
+/** `KeepsConflictingTail` of spec/Wire.tla. */
+function requireDiscardedTail(
+  { facts }: Ended,
+  { name, installations }: WireServer,
+  { term, at }: WireRequest,
+  claim: LogPoint,
+): void {
+  const last = installations[firstPosition(installations, (it) => it.at > at) - 1];
+  const snapshot = last?.requests[0];
+  if (last === undefined || snapshot === undefined || term <= last.term || claim.term <= 0) return;
+  const conflicts = ({ index, indexTerm, shownBefore }: WireRequest) =>
+    term > (shownBefore?.term ?? 0) && claim.index > index && claim.term < indexTerm;
+  if (!last.requests.every(conflicts)) return;
+  const text = `${name} has acknowledged a snapshot up to ${nameOf(namedBy(snapshot))}, and then claims a log that ends with ${nameOf(claim)}. Step 7 of Figure 13 discards such entries. No harm from them alone is known`;
+  facts.findings.add({ rule: "KeepsPromise", term, at, evidence: [snapshot.at, last.at], text });
 }
 
 /**

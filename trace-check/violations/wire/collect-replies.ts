@@ -180,6 +180,10 @@ function acknowledge(facts: Facts, server: WireServer, reply: PositiveReply): vo
     // `#isValidCredit` in leaders.ts withdraws the leader's credit if the server lacked the entry.
     server.heartbeats.set(heartbeatKey(to, id), { at, requests });
   }
+  const isInstalled = ({ kind, index }: WireRequest) =>
+    kind === "snapshot" && matchIndex !== undefined && matchIndex >= index;
+  if (id !== undefined && requests.length > 0 && requests.every(isInstalled))
+    server.installations.push({ at, term: message.term, requests });
   if (term === undefined || (!hasEntries && matchIndex === undefined)) return;
   // A snapshot has only committed entries, so a server may install it in any later term.
   if (id !== undefined && requests.some((it) => it.kind === "snapshot")) return;

@@ -121,6 +121,8 @@ export class WireServer {
   readonly appliedWithoutCommand = new Set<number>();
   /** The snapshots that it has received. */
   readonly snapshots: WireRequest[] = [];
+  /** Its replies whose matchIndex covers a snapshot, each with the requests that it may answer. */
+  readonly installations: { at: At; term: number; requests: readonly WireRequest[] }[] = [];
   /**
    * The highest committed entry that a message to it has named with its term, besides a snapshot.
    */
