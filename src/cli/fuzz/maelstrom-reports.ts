@@ -244,6 +244,7 @@ function coverageLines(result: MaelstromResult): readonly string[] {
     ...(timeout ? [`election timeout ${withCommas(timeout)} ms`] : []),
   ];
   const faults = Object.entries(totals(runs.map(({ faults }) => faults)));
+  const guesses = [...new Set(runs.flatMap((run) => run.guesses))];
   const notes = [
     ...clientNotes(runs),
     ...(sum(({ faults }) => faults.restart) > 0 || verdictOf(result) === "violated"
@@ -265,6 +266,7 @@ function coverageLines(result: MaelstromResult): readonly string[] {
       ? describeTestedRules(totals(runs.map(({ tested }) => tested)))
       : []),
     ...readingLines(runs.map(({ reading }) => reading)),
+    ...guesses.map((guess) => `guessed  --read ${quoted(guess)}`),
     ...notes.map((note) => `note     ${note}`),
     ...allowedLines(allowedIn(runs)),
   ];

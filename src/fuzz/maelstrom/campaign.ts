@@ -2,17 +2,15 @@
 import { randomInt } from "node:crypto";
 import { mkdirSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { checkAnswers, checkMessages, type WireVerdict } from "./checkers.ts";
+import { checkAnswers } from "./checkers.ts";
 import { ScenarioDeck, type ScenarioName } from "./fault-scenarios.ts";
 import type { Fault } from "./network.ts";
 import { startProcess } from "./node-process.ts";
 import type { NodeFault, StartNode } from "./nodes.ts";
-import type { WayCounts } from "./paper-rules.ts";
 import type { AnswerVerdict } from "./progress.ts";
+import { type ReadRun, readRun } from "./read-run.ts";
 import { Dialect } from "./reading/dialect.ts";
-import type { Corrections } from "./reading/names/corrections.ts";
-import { type LoggedLine, type Reading, writeWireTrace } from "./reading/wire-trace.ts";
-import { RuleCounter } from "./rule-counter.ts";
+import { addGuesses, type Corrections } from "./reading/names/corrections.ts";
 import { type RunOptions, type RunOutcome, runNodes } from "./run.ts";
 import {
   LinesFile,
@@ -61,34 +59,29 @@ export interface PreparedRun
 
 /** A run, with the verdict of each checker. */
 export interface CheckedRun
-  extends Pick<
-    RunOutcome,
-    | "electionTimeout"
-    | "served"
-    | "operations"
-    | "clientNotes"
-    | "faults"
-    | "hardCases"
-    | "progress"
-    | "schedule"
-    | "hasStalled"
-  > {
+  extends ReadRun,
+    Pick<
+      RunOutcome,
+      | "electionTimeout"
+      | "served"
+      | "operations"
+      | "clientNotes"
+      | "faults"
+      | "hardCases"
+      | "progress"
+      | "schedule"
+      | "hasStalled"
+    > {
   readonly folder: string;
-  readonly traceFile: string;
   readonly historyFile: string;
   readonly servers: number;
   readonly sent: number;
-  readonly messages: WireVerdict;
-  /** The millisecond of the message that breaks a rule; null if none does. */
-  readonly ruleBrokenAt: number | null;
-  readonly tested: WayCounts;
   readonly isSimulated: boolean;
   /** Only for the lab: after so many commands a server took a snapshot; 0 for never. */
   readonly snapshotEvery?: number;
   readonly answers: AnswerVerdict;
   /** With the end of the node's standard error. */
   readonly nodeFault: (NodeFault & { readonly stderr: string; readonly stderrFile: string }) | null;
-  readonly reading: Reading;
   /** True if the command starts only in the current folder. */
   readonly sharesFolder: boolean;
 }
@@ -120,6 +113,7 @@ export async function runCampaign(options: CampaignOptions): Promise<readonly Ch
   const ending = new AbortController();
   const signal = AbortSignal.any([options.signal, ending.signal]);
   const deck = new ScenarioDeck();
+  const guesses = new Set<string>();
   const deadline = REAL_CLOCK.now() + 1000 * (duration ?? Number.POSITIVE_INFINITY);
   const runs: CheckedRun[] = [];
   let { electionTimeout } = options;
@@ -133,7 +127,15 @@ export async function runCampaign(options: CampaignOptions): Promise<readonly Ch
       if (started >= options.runs || (sharesFolder && worker > 0)) return;
       const servers = sizes[started++ % sizes.length] ?? 3;
       // The plan keeps the values of this moment. Other workers may change them during the run.
-      const plan = { servers, deadline, electionTimeout, sharesFolder, deck, signal };
+      const plan = {
+        servers,
+        deadline,
+        electionTimeout,
+        sharesFolder,
+        deck,
+        signal,
+        guesses: [...guesses],
+      };
       let run = await runOnce(options, plan);
       // The command may start only in the current folder. So worker 0 tries again there, and each
       // other worker gives its run back and ends.
@@ -153,6 +155,9 @@ export async function runCampaign(options: CampaignOptions): Promise<readonly Ch
         return;
       }
       if (options.isLast?.(run)) ending.abort();
+      // With them, later runs can aim their faults. A service may fail a run by what a candidate
+      // claims, so it must not see a guess about that.
+      for (const guess of run.guesses) if (!/(^|:)lastLog/.test(guess)) guesses.add(guess);
       electionTimeout ??= run.electionTimeout;
       isOver ||= isBadInput(run) || run.messages.isUnread || run.nodeFault?.kind === "NeverFloods";
       runs.push(run);
@@ -172,6 +177,7 @@ export async function runCampaign(options: CampaignOptions): Promise<readonly Ch
 }
 
 interface Plan {
+  readonly guesses: readonly string[];
   readonly deck: ScenarioDeck;
   readonly signal: AbortSignal;
   readonly servers: number;
@@ -209,7 +215,7 @@ async function runAndCheck(
     const cwd = sharesFolder ? "." : own;
     return startProcess({ command, cwd, env, onStderr: stderr.write }, events);
   };
-  const dialect = new Dialect(options.corrections);
+  const dialect = new Dialect(addGuesses(options.corrections, plan.guesses));
   const seed = randomInt(2 ** 31);
   const settings = { ...options, ...plan, start, clock: REAL_CLOCK, seed, dialect, log: log.write };
   const outcome = await runNodes(settings).finally(() => {
@@ -220,28 +226,15 @@ async function runAndCheck(
   const history = new LinesFile(join(folder, "history.jsonl"));
   for (const operation of outcome.history) history.write(operation);
   history.close();
-  const trace = new LinesFile(join(folder, "wire.ndjson"));
-  trace.write({ format: "lockstep-raft-wire", version: 1, servers: outcome.servers });
-  const counter = new RuleCounter(plan.servers);
-  // The time of each line, beginning with the header.
-  const times = [0];
-  const write = (line: { readonly t?: number }) => {
-    trace.write(line);
-    counter.take(line);
-    times.push(line.t ?? 0);
-  };
-  const reading = await writeWireTrace(dialect, () => log.read<LoggedLine>(), write);
-  trace.close();
-  // Only now, because `writeWireTrace` reads the log.
+  const read = await readRun({ ...options, log, servers: outcome.servers }, dialect, plan.guesses);
+  // Only now, because `readRun` reads the log.
   await packIfLarge(log.path);
-  const traceFile = await packIfLarge(trace.path);
 
   const { electionTimeout, served, faults, hardCases, progress, nodeFault } = outcome;
   const stderr = stderrs.get(nodeFault?.server ?? "");
-  const messages = await checkMessages(traceFile, reading, options.allow);
   return {
     folder,
-    traceFile,
+    ...read,
     historyFile: history.path,
     servers: plan.servers,
     electionTimeout,
@@ -249,9 +242,6 @@ async function runAndCheck(
     served,
     operations: outcome.operations,
     clientNotes: outcome.clientNotes,
-    messages,
-    ruleBrokenAt: times[(messages.failure?.line ?? 0) - 1] ?? null,
-    tested: counter.counts,
     schedule: outcome.schedule,
     isSimulated: options.simulation !== undefined,
     hasStalled: outcome.hasStalled,
@@ -264,7 +254,6 @@ async function runAndCheck(
     },
     faults,
     hardCases,
-    reading,
     sharesFolder,
   };
 }

@@ -4,10 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { checkMessages } from "../../../src/fuzz/maelstrom/checkers.ts";
+import { readRun } from "../../../src/fuzz/maelstrom/read-run.ts";
 import { LinesFile, packIfLarge } from "../../../src/fuzz/maelstrom/run-folder.ts";
 import { forgetRule } from "../../../src/fuzz/sim/forgotten-rules.ts";
 import { isLong, nightly } from "../../nightly.ts";
-import { type Json, type MockOptions, virtualRun } from "./virtual.ts";
+import { dialectOf, type Json, type MockOptions, virtualRun } from "./virtual.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "lockstep-maelstrom-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -39,6 +40,39 @@ test("messages that show no commit do not pass, also in a packed file", async ()
   const respell = ({ leaderCommit: _commit, ...body }: Json) => body;
   expect(await checked(1, { respell }, 0)).toMatchObject({ verdict: "undecided", isUnread: false });
   expect(readdirSync(folder)).toEqual(["wire.ndjson.gz"]);
+});
+
+async function readWithUnknownNames(mock: MockOptions) {
+  const respell = ({ success, prevLogIndex, ...body }: Json) => ({
+    ...body,
+    indexBeforeEntries: prevLogIndex,
+    ...(success !== undefined && { outcome: success ? 1 : 2 }),
+  });
+  const dialect = dialectOf();
+  const { logged, servers } = await virtualRun(
+    1,
+    { ...mock, respell },
+    { dialect, scenarios: ["rivals", "rivals"] },
+  );
+  const log = new LinesFile(join(mkdtempSync(join(folder, "run-")), "messages.log"));
+  for (const line of logged) log.write(line);
+  log.close();
+  const corrections = { kinds: new Map(), fields: new Map() };
+  return await readRun({ log, servers, corrections, allow: [] }, dialect, []);
+}
+
+test("guessed names let a correct node pass, and let a wrong one neither pass nor fail", async () => {
+  const guesses = ["prevLogIndex=indexBeforeEntries", "success=outcome=1"];
+  expect(await readWithUnknownNames({})).toMatchObject({ guesses, messages: { verdict: "holds" } });
+  const rules = forgetRule("VoteIsFree") ?? expect.fail("VoteIsFree is not a rule");
+  expect(await readWithUnknownNames({ rules })).toMatchObject({
+    reading: { proposals: guesses },
+    messages: {
+      verdict: "undecided",
+      isUnread: true,
+      explanation: expect.stringContaining("would break"),
+    },
+  });
 });
 
 /** The first failure of a node without this rule; null if so many runs pass. */

@@ -32,6 +32,18 @@ export function parseCorrections(texts: readonly string[]): Corrections | string
   return { kinds, fields };
 }
 
+/** Adds guesses of the form FIELD=PATH. What the user has given stays. */
+export function addGuesses(
+  { kinds, fields }: Corrections,
+  guesses: readonly string[],
+): Corrections {
+  const guessed = parseCorrections(guesses);
+  if (typeof guessed === "string") return { kinds, fields };
+  const isOpen = ([key]: [string, string]) => !fields.has(key.slice(key.lastIndexOf(":") + 1));
+  const added = [...guessed.fields].filter(isOpen);
+  return { kinds, fields: new Map([...added, ...fields]) };
+}
+
 /** Where the value of a field comes from. */
 export type Source = ReturnType<typeof sourceOf>;
 

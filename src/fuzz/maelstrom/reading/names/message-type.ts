@@ -170,9 +170,11 @@ export class LearnedType {
     const known = this.#paths.size;
     for (const [path, value] of leaves) {
       if (!this.#paths.has(path) && this.#paths.size < MAX_PATHS)
-        this.#paths.set(path, { types: new Set(), words: new Set() });
+        this.#paths.set(path, { types: new Set(), words: new Set(), numbers: new Map() });
       const seen = this.#paths.get(path);
       if (value !== null) seen?.types.add(typeof value);
+      if (typeof value === "number" && seen && seen.numbers.size < MAX_WORDS)
+        seen.numbers.set(value, (seen.numbers.get(value) ?? 0) + 1);
       if (typeof value === "string" && seen && seen.words.size < MAX_WORDS)
         seen.words.add(value.slice(0, 80));
     }
@@ -220,7 +222,12 @@ export class LearnedType {
   /** The user's `--read` for a field. One for this type comes before one for all types. */
   #correction(field: Field): string | undefined {
     const { fields } = this.#corrections;
-    return fields.get(`${this.name}:${field}`) ?? fields.get(field);
+    const general = fields.get(field);
+    // The reply to a snapshot needs no verdict, and mostly lacks the one of AppendEntries.
+    const isOptional = field === "success" && this.kind === "InstallSnapshotResponse";
+    const path = isOptional && general !== undefined ? sourceOf(general).path : null;
+    const applies = path === null || this.#paths.has(path);
+    return fields.get(`${this.name}:${field}`) ?? (applies ? general : undefined);
   }
 
   #found(field: Field): readonly string[] {

@@ -1,4 +1,4 @@
-/** Proposes a `--read` for a field that was not found. The user decides, so it may be a guess. */
+/** Proposes a `--read` for a field that was not found. It is a guess, by which no run may fail. */
 import { type Field, lastName } from "./fields.ts";
 
 /** What the messages of one type have at a path. */
@@ -7,10 +7,14 @@ export interface Seen {
   readonly types: Set<string>;
   /** Some of its values that are strings. */
   readonly words: Set<string>;
+  /** How often each of its first few numbers occurred. */
+  readonly numbers: Map<number, number>;
 }
 
 const POSITIVE = /ok|suc+es|grant|accept|match|fit|yes|true/i;
 const NEGATIVE = /^no|^un|mis|fail|reject|refus|den[iy]|stale|conflict|err/i;
+/** The name of a numbered constant that may be the verdict of a reply. */
+const OUTCOME = /(outcome|result|status|state|code|err(or)?|suc+es+)$/;
 /** The parts of a name that show which number it is. */
 const PARTS = [/term|epoch/, /prev|pre|before/, /last/, /commit|decid/, /snap|includ/];
 
@@ -31,7 +35,12 @@ export function propose(
     const [path, seen] = having("string")[0] ?? [];
     const words = [...(seen?.words ?? [])].filter((word) => !NEGATIVE.test(word));
     const word = words.find((each) => POSITIVE.test(each)) ?? words[0];
-    return path === undefined || word === undefined ? undefined : { path, text: `${path}=${word}` };
+    if (path !== undefined && word !== undefined) return { path, text: `${path}=${word}` };
+    // Most requests of a leader succeed. Most requests for votes need not.
+    const [outcome, values] = having("number").find(([it]) => OUTCOME.test(lastName(it))) ?? [];
+    const [commonest] = [...(values?.numbers ?? [])].sort((one, other) => other[1] - one[1]);
+    if (field !== "success" || outcome === undefined || commonest === undefined) return undefined;
+    return { path: outcome, text: `${outcome}=${commonest[0]}` };
   }
   const likeness = (path: string) =>
     PARTS.filter((part) => part.test(lastName(path)) === part.test(lastName(field))).length;
