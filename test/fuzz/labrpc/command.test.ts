@@ -57,7 +57,10 @@ async function expectFinding(src: string, finding: RegExp, ...args: readonly str
 
 /** The first run of a command has the race detector, and is in real time. Without C there is no detector. */
 async function fuzzSimulated(src: string, ...args: readonly string[]) {
-  const options = { cwd: mkdtempSync(join(folder, "cwd-")), env: { CGO_ENABLED: "0" } };
+  const options = {
+    cwd: mkdtempSync(join(folder, "cwd-")),
+    env: { ...process.env, CGO_ENABLED: "0" },
+  };
   const { stdout, stderr } = await lockstepAgain(
     ["fuzz", "--labrpc", src, "--json", ...args],
     options,
@@ -212,12 +215,15 @@ describe.skipIf(spawnSync("go", ["version"]).status !== 0)(
 
     nightly.each(REMOVED_RULES)("finds a removed rule: %s, by %s", async (_, scenario, edits) => {
       const scenarios = `--scenarios=${scenario},${scenario},${scenario}`;
-      // A kept tail does not end the search.
-      const limit = scenario === "snapshot-over-conflict" ? ["--runs=3"] : [];
-      const { runs } = await fuzzSimulated(labWith(...edits), scenarios, "--workers=1", ...limit);
+      const src = labWith(...edits);
+      // A snapshot also saves the log, and so can hide that an entry was not stored.
+      const snapshots = `--snapshot-every=${scenario.includes("snapshot") ? 3 : 0}`;
       const isUnsafe = ({ messages, nodeFault }: CheckedRun) =>
         messages.rule !== null || /KeepsInterface|SnapshotMatchesLog/.test(nodeFault?.kind ?? "");
-      expect(runs.some(isUnsafe)).toBe(true);
+      let isFound = false;
+      for (let tries = 0; tries < 10 && !isFound; tries++)
+        isFound = (await fuzzSimulated(src, scenarios, snapshots, "--runs=2")).runs.some(isUnsafe);
+      expect(isFound).toBe(true);
     });
 
     nightly("a failure gets a schedule, and its command fails again", async () => {

@@ -31,6 +31,12 @@ export async function lateVotes(nemesis: Nemesis): Promise<void> {
   await nemesis.sleep(0.1, 0.2);
 }
 
+/** Only these servers do not hear the leader. So one of them campaigns while all other votes are free. */
+async function campaignFirst(nemesis: Nemesis, servers: readonly string[]): Promise<void> {
+  nemesis.block(({ to, gist }) => servers.includes(to) && gist?.kind.endsWith("Request") === true);
+  await nemesis.next(({ kind }) => kind === "RequestVoteResponse", { withinTimeouts: 3 });
+}
+
 /** A bare majority commits entries. Then only servers that lack them may ask for votes. */
 export async function favourShortLog(nemesis: Nemesis): Promise<void> {
   const leader = nemesis.leader;
@@ -38,6 +44,7 @@ export async function favourShortLog(nemesis: Nemesis): Promise<void> {
   nemesis.block(across(behind));
   await nemesis.entriesAcknowledged(leader);
   await nemesis.sleep(0.2, 0.5);
+  await campaignFirst(nemesis, behind);
   nemesis.block(
     (packet) =>
       across([leader])(packet) ||
@@ -51,6 +58,7 @@ export async function favourShortLog(nemesis: Nemesis): Promise<void> {
 export async function favourOldLog(nemesis: Nemesis): Promise<void> {
   const old = await nemesis.diverge({ lost: 5, kept: nemesis.stage.random.between(1, 3) });
   if (old === null) return;
+  await campaignFirst(nemesis, [old]);
   nemesis.favour(old);
   if (await nemesis.awaitCampaign(old)) await nemesis.sleep(0.2, 0.4);
 }
