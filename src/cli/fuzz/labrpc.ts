@@ -86,12 +86,16 @@ function findDoubtAboutSimulation({
   progress,
   served,
 }: CheckedRun): string | null {
-  if (hasStalled || nodeFault?.kind === "NeverFloods")
+  // Go ends a program in which nothing can wake up.
+  const isAsleep = nodeFault?.stderr.includes("all goroutines are asleep");
+  if (hasStalled || isAsleep || nodeFault?.kind === "NeverFloods")
     return "simulated time stood still. A goroutine may loop without a sleep, or wait on a global channel";
   // Some Rafts look into a Mutex by reflection, and those of locks.go have other fields.
   if (/^(panic|fatal error): .*(synctest|bubble|reflect)/m.test(nodeFault?.stderr ?? ""))
     return "the Raft does something that simulated time does not support";
   const hasNotBegun =
-    served === 0 && (progress.verdict === "violated" || nodeFault?.kind === "protocol");
+    served === 0 &&
+    (progress.verdict === "violated" ||
+      ["protocol", "endsAtStart"].includes(nodeFault?.kind ?? ""));
   return hasNotBegun ? "the Raft served no command in simulated time" : null;
 }

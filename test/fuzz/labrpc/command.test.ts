@@ -250,6 +250,16 @@ describe.skipIf(spawnSync("go", ["version"]).status !== 0)(
         [/(func Make.*\n)/, "var never = make(chan int)\n$1go func() { <-never }()\n"],
         false,
       ],
+      [
+        "later waits on one",
+        [/(func .* campaign.*\n)/, "var never = make(chan int)\n$1go func() { <-never }()\n"],
+        false,
+      ],
+      [
+        "spins",
+        ["votes := 1", "$&\nfor at := time.Now(); time.Since(at) < time.Millisecond; {}"],
+        false,
+      ],
     ])("a Raft that %s passes, in the time that it allows", async (_, change, isSimulated) => {
       const report = await fuzzSimulated(
         labWith(change),
