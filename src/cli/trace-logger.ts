@@ -27,6 +27,7 @@ each handler; lockstep check then checks what it wrote. docs/your-own-raft.md sh
 A Raft with threads logs only its messages, with the same file. go-network wraps a transport in Go:
 it logs, and makes faults. go-hashicorp adds hashicorp/raft to it. See loggers/go.md.
 java-network and java-ratis do the same for Java and Apache Ratis. See loggers/java.md.
+To install a logger as a package, see loggers/README.md. For openraft, see loggers/rust.md.
 
 Usage: lockstep trace-logger LANGUAGE [--json]
 

@@ -41,7 +41,7 @@ export const MANUAL = [
     .filter((name) => /\.(md|svg)$/.test(name))
     .sort()
     .map((name) => `docs/${name}`),
-  ...["README", "go", "java"].map((name) => `loggers/${name}.md`),
+  ...["README", "go", "java", "rust"].map((name) => `loggers/${name}.md`),
 ];
 
 /** The book, which the page shows together with the lessons. */

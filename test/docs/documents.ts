@@ -43,6 +43,7 @@ export const PAGES: readonly string[] = [
   "loggers/README.md",
   "loggers/go.md",
   "loggers/java.md",
+  "loggers/rust.md",
   ...["findings", "real-bugs", "canonical-raft"].map((name) => `test/peers/${name}/README.md`),
   "src/prove/prover/README.md",
   "src/prove/code-proof/README.md",

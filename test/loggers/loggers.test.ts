@@ -144,7 +144,8 @@ const CASES: readonly (readonly [string, number, ...string[]])[] = [
 /** A folder with the loggers and a folder of cases, in which these commands have run. */
 function afterCommands(name: string, cases: string, commands: readonly string[]): string {
   const home = join(folder, name);
-  for (const source of [join(HERE, cases), LOGGERS]) cpSync(source, home, { recursive: true });
+  // The manifests of the cases replace those of the loggers.
+  for (const source of [LOGGERS, join(HERE, cases)]) cpSync(source, home, { recursive: true });
   cpSync(join(LOGGERS, "rafttrace.go"), join(home, "rafttrace", "rafttrace.go"));
   writeFileSync(join(home, "go.mod"), "module cases\n\ngo 1.15\n");
   for (const [program = "", ...args] of commands.map((each) => each.split(" ")))

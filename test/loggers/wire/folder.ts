@@ -22,7 +22,9 @@ export const has = (program: string, argument = "--version") =>
 export function withLoggers(source: string, goMod = "module cases\n\ngo 1.15\n"): string {
   const folder = newFolder();
   cpSync(join(import.meta.dirname, source), folder, { recursive: true });
-  for (const file of readdirSync(LOGGERS).filter((each) => !each.includes("hashicorp")))
+  for (const file of readdirSync(LOGGERS).filter((each) =>
+    /(?<!hashicorp)\.(go|rs|py|mjs|java)$/.test(each),
+  ))
     cpSync(join(LOGGERS, file), join(folder, file.endsWith(".go") ? "rafttrace" : "", file));
   writeFileSync(join(folder, "go.mod"), goMod);
   return folder;

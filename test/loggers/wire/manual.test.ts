@@ -56,7 +56,7 @@ describe("the page's test", { timeout: 900_000 }, () => {
     const example = join(peer.source, "example");
     cpSync(join(import.meta.dirname, "hashicorp"), example, { recursive: true });
     applyDiff(
-      HASHICORP.replace("example.com/app", "lockstep-raft.test/peers/hashicorp-raft"),
+      HASHICORP.replace("lockstep-raft.test/hashicorp", "lockstep-raft.test/peers/hashicorp-raft"),
       example,
     );
     const env = { GOFLAGS: `-modfile=${join(library, "go.mod")}` };

@@ -1,0 +1,1495 @@
+// Package rafttrace writes what a Raft server does, for `lockstep check`: one line for each call of
+// a handler.
+//
+//	trace, err := rafttrace.Open("n1.ndjson", []string{"n1", "n2", "n3"}, "run 1")
+//
+//	func (rf *Raft) RequestVote(args *RequestVoteArgs, reply *RequestVoteReply) {
+//		rf.mu.Lock()
+//		defer rf.mu.Unlock()
+//		...
+//		trace.Call("n1", rf.traced(), rafttrace.From(args.CandidateId, args), rafttrace.To(args.CandidateId, reply))
+//	}
+//
+// Call it at the end of each handler, under the lock that guards the server's state, and before the
+// messages leave. Messages and entries may be structs or maps, with fields named as in the
+// paper's Figure 2. If the servers do not begin with an empty log, call Initial before the first Call.
+// Protobuf messages are structs like any other. A value that cannot be written whole is an error
+// that names its field; the tag `json:"-"` leaves a field out. A call does not compare the whole log:
+// see loggedLog and BeforeCompaction. When the servers have stopped, call Close, and then Check.
+//
+// If you cannot log under the server's lock, log only its messages: see WireTrace.
+//
+// Copy this file; it needs nothing but Go 1.15.
+package rafttrace
+
+import (
+	"bytes"
+	"encoding"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/ioutil"
+	"math"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"reflect"
+	"regexp"
+	"strconv"
+	"strings"
+	"sync"
+	"unicode/utf8"
+	"unsafe"
+)
+
+// State is a server's state after a call. Fields that are left at nil are not checked.
+type State struct {
+	CurrentTerm interface{} `json:"currentTerm"`
+	VotedFor    interface{} `json:"votedFor"` // nil, "" or -1 for nobody
+	Role        interface{} `json:"role"`     // "Follower", "Candidate" or "Leader", or a type whose String gives that
+	CommitIndex interface{} `json:"commitIndex,omitempty"`
+	LastApplied interface{} `json:"lastApplied,omitempty"`
+	// Log is a slice of structs with Term and Command: the first entry has index 1, or the one
+	// behind SnapshotIndex. If your indexes begin at 0, leave them so: the check sees it.
+	Log           interface{} `json:"-"`
+	SnapshotIndex int         `json:"snapshotIndex,omitempty"`
+	SnapshotTerm  int         `json:"snapshotTerm,omitempty"`
+	VotesGranted  interface{} `json:"votesGranted,omitempty"` // a slice of servers, or a map to bool
+	NextIndex     interface{} `json:"nextIndex,omitempty"`    // of a leader: a map by peer, or a slice in the order of the servers
+	MatchIndex    interface{} `json:"matchIndex,omitempty"`
+}
+
+// Message is one that a handler received or sends, what it applied, or what it did for a client.
+type Message struct {
+	end, peer string
+	content   interface{}
+	id        interface{}
+}
+
+// From is a message that came from a peer.
+func From(peer, content interface{}) Message { return Message{"from", fmt.Sprint(peer), content, nil} }
+
+// To is a message for a peer.
+func To(peer, content interface{}) Message { return Message{"to", fmt.Sprint(peer), content, nil} }
+
+// WithID gives a request an id, or a reply the id of its request.
+func (m Message) WithID(id interface{}) Message {
+	m.id = id
+	return m
+}
+
+// address adds the other end and the id to the fields of the message. They replace fields with these names.
+func (m Message) address(fields map[string]interface{}) {
+	if m.id != nil {
+		setField(fields, "id", m.id)
+	}
+	setField(fields, m.end, m.peer)
+}
+
+// Applied is what the call gave to the state machine: a slice of entries or of their commands.
+func Applied(entries interface{}) Message { return Message{end: "applied", content: entries} }
+
+// Asked says that the call took a client's command. The id names the request in the whole run.
+func Asked(id, command interface{}) Message { return ofClient("asked", id, "command", command) }
+
+// AskedToRead says that the call took a client's read. An id that comes again is a retry.
+func AskedToRead(id interface{}) Message { return ofClient("asked", id, "read", true) }
+
+// Answered says that a command is committed at this index, or that a read is served from a state
+// machine that has applied exactly this much.
+func Answered(id, index interface{}) Message { return ofClient("answered", id, "index", index) }
+
+// Refused is the reply to a client that its request will never run.
+func Refused(id interface{}) Message { return ofClient("answered", id, "refused", true) }
+
+func ofClient(list string, id interface{}, field string, value interface{}) Message {
+	return Message{end: list, content: map[string]interface{}{"id": id, field: value}}
+}
+
+// Trace is the file that calls are logged to.
+type Trace struct {
+	mutex     sync.Mutex
+	file      *os.File
+	servers   []string
+	logs      map[string]*loggedLog
+	restarted map[string]bool
+	leftOut   map[string]bool
+	ends      map[string]map[string]interface{} // further fields, for the next line of each server
+	encoder   encoder
+}
+
+// Header has more fields for the first line, such as "voters".
+type Header map[string]interface{}
+
+// Open opens a file. In one that is there a new run begins, or the same execution continues.
+// The execution names the run; it may be empty. It joins the files of all servers, where each
+// writes its own, and a process that comes back after a crash continues it. Give each run another one.
+func Open(path string, servers []string, execution string, more ...Header) (*Trace, error) {
+	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o644)
+	if err != nil {
+		return nil, err
+	}
+	trace := &Trace{file: file, servers: servers, logs: map[string]*loggedLog{}, restarted: map[string]bool{}}
+	trace.leftOut, trace.ends = map[string]bool{}, map[string]map[string]interface{}{}
+	trace.encoder = encoder{typesByName: map[string][]reflect.Type{}, commandTypes: map[reflect.Type]bool{}}
+	trace.encoder.ignoresTypes = os.Getenv("LOCKSTEP_TYPES") == "ignore"
+	header := map[string]interface{}{"format": "lockstep-raft-handlers", "version": 1, "servers": servers}
+	if execution != "" {
+		header["execution"] = execution
+	}
+	for _, fields := range more {
+		for name, value := range fields {
+			header[name] = value
+		}
+	}
+	line, err := json.Marshal(header)
+	if err != nil {
+		return nil, err
+	}
+	lines, err := wholeLines(file)
+	if err != nil {
+		return nil, err
+	}
+	start := bytes.Index(lines, append(line, '\n'))
+	if execution == "" || start < 0 {
+		return trace, trace.write(header)
+	}
+	for _, server := range servers {
+		name, _ := json.Marshal(server)
+		trace.restarted[server] = bytes.Contains(lines[start:], []byte(`"server":`+string(name)+","))
+	}
+	return trace, nil
+}
+
+// Initial logs a server's first state. After a restart of the process it logs nothing.
+func (t *Trace) Initial(server interface{}, state State) error {
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	name := fmt.Sprint(server)
+	if t.restarted[name] {
+		return nil
+	}
+	t.encoder.learnFrom(state.Log)
+	fields, err := t.stateOf(name, state, nil)
+	if err != nil {
+		return t.refuse(name, err)
+	}
+	return t.write(map[string]interface{}{"server": name, "initial": true, "state": fields})
+}
+
+// Call logs one call of a handler: the state afterwards, the message that came in, if there was one,
+// and those that it sends.
+func (t *Trace) Call(server interface{}, state State, messages ...Message) error {
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	name := fmt.Sprint(server)
+	line := map[string]interface{}{"server": name}
+	if t.restarted[name] {
+		delete(t.restarted, name)
+		line["restarted"] = true
+	}
+	var sent []interface{}
+	var received map[string]interface{}
+	var err error
+	t.encoder.learnFrom(state.Log)
+	for _, message := range messages {
+		if message.end == "applied" {
+			continue
+		}
+		content, err := t.encoder.fieldsOf(message.content)
+		if err != nil {
+			return t.refuse(name, inField(message.end, err))
+		}
+		if message.end == "asked" || message.end == "answered" {
+			earlier, _ := line[message.end].([]interface{})
+			line[message.end] = append(earlier, content)
+			continue
+		}
+		t.encoder.completeMessage(content, reflect.ValueOf(message.content))
+		content[message.end] = message.peer
+		if message.id != nil {
+			setField(content, "id", message.id)
+		}
+		if message.end == "from" {
+			line["received"], received = content, content
+		} else {
+			sent = append(sent, content)
+		}
+	}
+	if sent != nil {
+		line["sent"] = sent
+	}
+	if line["state"], err = t.stateOf(name, state, received); err != nil {
+		return t.refuse(name, err)
+	}
+	// Last, because the log shows which types are commands.
+	for _, message := range messages {
+		if message.end == "applied" {
+			applied, err := t.encoder.appliedList(message.content)
+			if err != nil {
+				return t.refuse(name, inField("applied", err))
+			}
+			earlier, _ := line["applied"].([]interface{})
+			line["applied"] = append(append([]interface{}{}, earlier...), applied...)
+		}
+	}
+	return t.write(line)
+}
+
+// EndOfLog gives lastLogIndex and lastLogTerm for the server's next line. If the log is too long to log,
+// leave the Log of the State nil, and call this before each Call, under the same lock.
+func (t *Trace) EndOfLog(server, lastLogIndex, lastLogTerm interface{}) {
+	t.addToNextState(server, map[string]interface{}{"lastLogIndex": lastLogIndex, "lastLogTerm": lastLogTerm})
+}
+
+// StateDigest gives the server's next line a hash of its state machine after LastApplied.
+// Equal states need equal digests.
+func (t *Trace) StateDigest(server interface{}, digest string) {
+	t.addToNextState(server, map[string]interface{}{"stateDigest": digest})
+}
+
+func (t *Trace) addToNextState(server interface{}, fields map[string]interface{}) {
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	name := fmt.Sprint(server)
+	if t.ends[name] == nil {
+		t.ends[name] = map[string]interface{}{}
+	}
+	for field, value := range fields {
+		t.ends[name][field] = value
+	}
+}
+
+// BeforeCompaction compares the whole log of the server's last call. Call it, under the server's lock,
+// before you move, clear or reuse the entries that a snapshot replaces.
+func (t *Trace) BeforeCompaction(server interface{}) error {
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	name := fmt.Sprint(server)
+	logged := t.logs[name]
+	if logged == nil || logged.isCompared {
+		return nil
+	}
+	logged.isCompared = true
+	return t.writeChange(name, logged.lateChange(len(logged.entries), func(position int, entry []byte, _ bool) bool {
+		// The call that compacts may have removed entries that are not committed.
+		return logged.first+position <= logged.committed || logged.isOverwritten(position, entry) && !isCleared(entry, logged.entries[position])
+	}))
+}
+
+// writeChange logs a change that no call has logged, if there is one.
+func (t *Trace) writeChange(server string, late *lateChange) error {
+	if late == nil {
+		return nil
+	}
+	if late.err != nil {
+		return t.refuse(server, late.err)
+	}
+	return t.write(map[string]interface{}{"server": server, "state": map[string]interface{}{"log": late.log}})
+}
+
+// Restarted says that a server restarts from its storage within the same process, as in a test.
+func (t *Trace) Restarted(server interface{}) {
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	t.restarted[fmt.Sprint(server)] = true
+	delete(t.logs, fmt.Sprint(server))
+	delete(t.ends, fmt.Sprint(server))
+}
+
+// LeaveOut leaves a field of the state out of all later lines, such as "votedFor" if you cannot read it.
+func (t *Trace) LeaveOut(field string) {
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	t.leftOut[plainName(field)] = true
+	if t.leftOut["log"] {
+		t.logs = map[string]*loggedLog{}
+	}
+}
+
+// Close compares the whole of each server's last log, and ends the file. The servers must have stopped.
+func (t *Trace) Close() error {
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	var failure error
+	for server, logged := range t.logs {
+		if err := t.writeChange(server, logged.changeAtClose()); err != nil {
+			failure = err
+		}
+	}
+	if err := t.file.Close(); err != nil {
+		return err
+	}
+	return failure
+}
+
+// WireTrace is the file for a wire trace: the messages of a Raft, without its state. Any goroutine may call
+// its methods, with no lock of the Raft. Each writes its line before it returns.
+//
+//	trace.Sent("n1", rafttrace.To("n2", args).WithID(7))       // before the request leaves
+//	trace.Received("n2", rafttrace.From("n1", args).WithID(7)) // before the Raft gets it
+//	trace.Sent("n2", rafttrace.To("n1", reply).WithID(7))
+//
+// A request's id must be unique for its sender and receiver, also across restarts. If a method returns an
+// error, drop the message. If goroutines of a stopped server may still run, give a Life as the server.
+type WireTrace struct {
+	trace *Trace
+	lines map[string]int
+	lives map[string]int
+}
+
+// Life is an incarnation: a server between two restarts.
+type Life struct {
+	server string
+	number int
+}
+
+// String gives the name of the server.
+func (l Life) String() string { return l.server }
+
+// ErrOldLife says that nothing was logged, because the server has restarted since this Life.
+var ErrOldLife = errors.New("the server has restarted")
+
+// OpenWire opens a file for a wire trace, as Open does.
+func OpenWire(path string, servers []string, execution string, more ...Header) (*WireTrace, error) {
+	trace, err := Open(path, servers, execution, append([]Header{{"format": "lockstep-raft-wire"}}, more...)...)
+	if err != nil {
+		return nil, err
+	}
+	trace.encoder.sentEntries = map[interface{}]json.RawMessage{}
+	return &WireTrace{trace: trace, lines: map[string]int{}, lives: map[string]int{}}, nil
+}
+
+// Sent logs a message that was made with To. Call it before the message leaves.
+func (w *WireTrace) Sent(server interface{}, message Message) error {
+	return w.log(server, "sent", func() (interface{}, error) { return w.fieldsOf(message, "to") })
+}
+
+// Received logs a message that was made with From. Call it before the Raft gets the message.
+func (w *WireTrace) Received(server interface{}, message Message) error {
+	return w.log(server, "received", func() (interface{}, error) { return w.fieldsOf(message, "from") })
+}
+
+// Applied logs that the state machine gets the command of the entry at this index.
+func (w *WireTrace) Applied(server, index, command interface{}) error {
+	return w.log(server, "applied", func() (interface{}, error) {
+		return w.trace.encoder.fieldsOf(map[string]interface{}{"index": index, "command": command})
+	})
+}
+
+// Digest logs a digest of the state machine after this index. Equal states need equal digests.
+func (w *WireTrace) Digest(server, index interface{}, digest string) error {
+	return w.log(server, "applied", func() (interface{}, error) {
+		return w.trace.encoder.fieldsOf(map[string]interface{}{"index": index, "stateDigest": digest})
+	})
+}
+
+// Life returns the current incarnation of a server.
+func (w *WireTrace) Life(server interface{}) Life {
+	w.trace.mutex.Lock()
+	defer w.trace.mutex.Unlock()
+	return Life{fmt.Sprint(server), w.lives[fmt.Sprint(server)]}
+}
+
+// Restarted ends the incarnation of a server, and returns its next one. Call it before the new
+// server reads the storage, and before you copy the storage for it.
+func (w *WireTrace) Restarted(server interface{}) (Life, error) {
+	w.trace.mutex.Lock()
+	defer w.trace.mutex.Unlock()
+	name := fmt.Sprint(server)
+	w.lives[name]++
+	delete(w.trace.restarted, name)
+	return Life{name, w.lives[name]}, w.write(name, "restarted", true)
+}
+
+// Close ends the file. Later calls return an error.
+func (w *WireTrace) Close() error { return w.trace.Close() }
+
+func (w *WireTrace) log(server interface{}, event string, encode func() (interface{}, error)) error {
+	w.trace.mutex.Lock()
+	defer w.trace.mutex.Unlock()
+	name := fmt.Sprint(server)
+	if life, isLife := server.(Life); isLife && life.number != w.lives[name] {
+		return ErrOldLife
+	}
+	if w.trace.restarted[name] {
+		delete(w.trace.restarted, name)
+		if err := w.write(name, "restarted", true); err != nil {
+			return err
+		}
+	}
+	value, err := encode()
+	if err != nil {
+		// The check rejects this line, so that an ignored error cannot end in a pass.
+		_ = w.write(name, event, err.Error())
+		return inField(event, err)
+	}
+	return w.write(name, event, value)
+}
+
+func (w *WireTrace) write(server, event string, value interface{}) error {
+	w.lines[server]++
+	name, _ := json.Marshal(server)
+	text, err := json.Marshal(value)
+	if err == nil {
+		_, err = fmt.Fprintf(w.trace.file, "{\"server\":%s,\"seq\":%d,%q:%s}\n", name, w.lines[server], event, text)
+	}
+	return err
+}
+
+func (w *WireTrace) fieldsOf(message Message, end string) (map[string]interface{}, error) {
+	if message.end != end {
+		return nil, errors.New("make a sent message with To, and a received one with From")
+	}
+	fields, err := w.encode(message.content)
+	if err == nil {
+		message.address(fields)
+	}
+	return fields, err
+}
+
+// encode gives the fields of a message. Its entries show how commands are declared, for Applied.
+func (w *WireTrace) encode(content interface{}) (map[string]interface{}, error) {
+	if fields, isEncoded := content.(encoded); isEncoded {
+		return fields.copy(), nil
+	}
+	encoder, value := &w.trace.encoder, target(reflect.ValueOf(content))
+	for i := 0; value.Kind() == reflect.Struct && i < value.NumField(); i++ {
+		if field := value.Type().Field(i); plainName(nameOf(field)) == "entries" {
+			encoder.learnFrom(reflect.Zero(field.Type).Interface())
+		}
+	}
+	fields, err := encoder.fieldsOf(content)
+	if err == nil {
+		encoder.completeMessage(fields, value)
+	}
+	return fields, err
+}
+
+// encoded is a message whose fields are already as the trace has them.
+type encoded map[string]interface{}
+
+func (e encoded) copy() encoded {
+	fields := encoded{}
+	for name, value := range e {
+		fields[name] = value
+	}
+	return fields
+}
+
+// Test is the part of *testing.T that Check needs.
+type Test interface {
+	Helper()
+	Fatalf(format string, args ...interface{})
+}
+
+// Check fails a test with Lockstep's report, unless these traces pass. It runs Node.js on the file that
+// the variable LOCKSTEP names, or on a lockstep.mjs in the current folder or above it. A pass prints one
+// line. The verdict UNCERTIFIED goes to the test's log, and does not fail it.
+func Check(test Test, paths ...string) {
+	test.Helper()
+	runCheck(test, nil, paths)
+}
+
+// CheckCertified is like Check, but the verdict UNCERTIFIED fails the test too.
+func CheckCertified(test Test, paths ...string) {
+	test.Helper()
+	runCheck(test, []string{"--require-certificate"}, paths)
+}
+
+func runCheck(test Test, options []string, paths []string) {
+	test.Helper()
+	program := findLockstep()
+	if program == "" {
+		test.Fatalf("lockstep.mjs was not found. Put it into your repository, or set LOCKSTEP to its path.")
+		return
+	}
+	arguments := append([]string{program, "check", "--engine", "compiled"}, options...)
+	arguments = append(append(arguments, "--"), paths...)
+	report, err := exec.Command("node", arguments...).CombinedOutput()
+	if err != nil {
+		test.Fatalf("lockstep check: %v\n%s", err, report)
+		return
+	}
+	for _, line := range strings.Split(string(report), "\n") {
+		if strings.HasPrefix(line, "PASSED") {
+			// The test's log would show it only with -v.
+			fmt.Println("lockstep check:", line)
+		}
+	}
+	logger, hasLog := test.(interface{ Logf(string, ...interface{}) })
+	if hasLog && strings.Contains(string(report), "UNCERTIFIED") {
+		logger.Logf("lockstep check:\n%s", report)
+	}
+}
+
+func findLockstep() string {
+	if named := os.Getenv("LOCKSTEP"); named != "" {
+		return named
+	}
+	folder, _ := os.Getwd()
+	for last := ""; folder != last; last, folder = folder, filepath.Dir(folder) {
+		for _, name := range []string{"lockstep.mjs", ".github/lockstep/lockstep.mjs", "node_modules/lockstep-raft/dist/lockstep.mjs"} {
+			if _, err := os.Stat(filepath.Join(folder, name)); err == nil {
+				return filepath.Join(folder, name)
+			}
+		}
+	}
+	return ""
+}
+
+// refuse writes a line that the check rejects, so that an ignored error cannot end in a pass.
+func (t *Trace) refuse(server string, err error) error {
+	_ = t.write(map[string]interface{}{"server": server, "state": err.Error()})
+	return err
+}
+
+// byServer names the items of a slice that has one item for each server.
+func (t *Trace) byServer(value interface{}) interface{} {
+	items := reflect.ValueOf(value)
+	if items.Kind() != reflect.Slice && items.Kind() != reflect.Array || items.Len() != 0 && items.Len() != len(t.servers) {
+		return value
+	}
+	named := map[string]interface{}{}
+	for i := 0; i < items.Len(); i++ {
+		named[t.servers[i]] = items.Index(i).Interface()
+	}
+	return named
+}
+
+func (t *Trace) stateOf(server string, state State, received map[string]interface{}) (map[string]interface{}, error) {
+	if role, isNamed := state.Role.(fmt.Stringer); isNamed {
+		state.Role = role.String()
+	}
+	if votes, isByServer := state.VotesGranted.([]bool); isByServer {
+		state.VotesGranted = t.byServer(votes)
+	}
+	state.NextIndex, state.MatchIndex = t.byServer(state.NextIndex), t.byServer(state.MatchIndex)
+	fields, err := t.encoder.fieldsOf(state)
+	if err != nil {
+		return nil, err
+	}
+	for name, value := range t.ends[server] {
+		fields[name] = value
+	}
+	delete(t.ends, server)
+	for name := range fields {
+		if t.leftOut[plainName(name)] {
+			delete(fields, name)
+		}
+	}
+	if state.Log == nil || t.leftOut["log"] {
+		return fields, nil
+	}
+	log, logged := reflect.ValueOf(state.Log), t.logs[server]
+	if log.Kind() != reflect.Slice && log.Kind() != reflect.Array {
+		return nil, fmt.Errorf("the log is a %s: give a slice", log.Type())
+	}
+	if logged != nil && logged.first <= state.SnapshotIndex {
+		if err := t.writeChange(server, logged.changeAtCompaction(state.SnapshotIndex+1, log)); err != nil {
+			return nil, err
+		}
+	}
+	if logged == nil || logged.first != state.SnapshotIndex+1 || logged.copies.Type().Elem() != log.Type().Elem() {
+		logged = &loggedLog{first: state.SnapshotIndex + 1, copies: reflect.Zero(reflect.SliceOf(log.Type().Elem()))}
+		logged.encoder = &t.encoder
+		logged.isWhole = os.Getenv("LOCKSTEP_WHOLE_LOG") == "1"
+		t.logs[server] = logged
+	}
+	logged.committed, _ = strconv.Atoi(fmt.Sprint(fields["commitIndex"]))
+	fields["log"], err = logged.change(log, received)
+	return fields, err
+}
+
+// How many old entries a call compares by their memory, and how many by value.
+const byMemory, byValue = 200, 8
+
+// loggedLog is a server's log as the trace has it. A call compares the end of the log, the entries that
+// the received message names, and some older ones in turn. So its time does not grow with the log, and a
+// change of an old entry of a long log may be logged some calls late. A compaction and Close
+// compare all. With LOCKSTEP_WHOLE_LOG=1, each call compares all.
+type loggedLog struct {
+	encoder               *encoder
+	first, committed      int
+	log, copies           reflect.Value
+	entries               []json.RawMessage
+	memoryTurn, valueTurn int
+	isWhole               bool
+	isCompared            bool // by BeforeCompaction, since the last call
+}
+
+// change gives the index of the first changed entry, and the entries from there on.
+func (l *loggedLog) change(log reflect.Value, received map[string]interface{}) (interface{}, error) {
+	l.log, l.isCompared = log, false
+	same := smaller(log.Len(), len(l.entries))
+	for same > 0 && l.differs(same-1) {
+		same--
+	}
+	for _, position := range l.suspects(same, received) {
+		if position < same && l.differs(position) {
+			same = position
+		}
+	}
+	return l.replace(same)
+}
+
+// lateChange is a change of an old entry that no call has logged.
+type lateChange struct {
+	log interface{}
+	err error
+}
+
+// lateChange gives the first change among so many entries, or nil. An entry may have been changed through
+// a pointer, or replaced in the server's array. The caller says which changes count.
+func (l *loggedLog) lateChange(count int, counts func(position int, entry []byte, isInArray bool) bool) *lateChange {
+	for position := 0; position < smaller(count, len(l.entries)); position++ {
+		known := l.entries[position]
+		entry, err := l.jsonAt(l.copies, position)
+		mayCount := err == nil && !bytes.Equal(entry, known) && counts(position, entry, false)
+		if err == nil && !mayCount {
+			entry, err = l.jsonAt(l.log, position)
+			if err == nil && (bytes.Equal(entry, known) || !counts(position, entry, true)) {
+				continue
+			}
+		}
+		if err != nil {
+			return &lateChange{err: err}
+		}
+		l.entries[position] = entry
+		return &lateChange{log: []interface{}{l.first + position, l.entries[position:]}}
+	}
+	return nil
+}
+
+// isOverwritten is false for a change that a call may make before it is logged: a follower replaces an
+// entry that is not committed with one of another term.
+func (l *loggedLog) isOverwritten(position int, entry []byte) bool {
+	return l.first+position <= l.committed ||
+		fieldOf(parsed(entry), "term") == fieldOf(parsed(l.entries[position]), "term")
+}
+
+// changeAtCompaction compares the entries that a snapshot has replaced. The new log begins at the index first.
+func (l *loggedLog) changeAtCompaction(first int, log reflect.Value) *lateChange {
+	if l.isCompared {
+		return nil
+	}
+	isInPlace := log.Kind() == reflect.Slice && l.log.Kind() == reflect.Slice && log.Pointer() == l.log.Pointer()
+	// Many programs make a placeholder of the snapshot's last entry.
+	return l.lateChange(first-l.first-1, func(position int, entry []byte, isInArray bool) bool {
+		if isInArray && isInPlace || isCleared(entry, l.entries[position]) {
+			return false
+		}
+		if !isInArray {
+			return l.isOverwritten(position, entry)
+		}
+		if position < log.Len() {
+			moved, _ := l.jsonAt(log, position)
+			isInPlace = bytes.Equal(entry, moved)
+		}
+		isInPlace = isInPlace || l.hasMoved(position, entry)
+		return !isInPlace && l.isOverwritten(position, entry)
+	})
+}
+
+// changeAtClose gives a change before an unchanged last entry, or nil. Any other may belong to a call that
+// has not ended. That call may also have moved or cleared the first entries, in a compaction in place.
+func (l *loggedLog) changeAtClose() *lateChange {
+	last := len(l.entries) - 1
+	if last < 0 || l.isCompared || l.differs(last) {
+		return nil
+	}
+	isCompacted := false
+	return l.lateChange(last, func(position int, entry []byte, isInArray bool) bool {
+		isCompacted = isCompacted || position < 2 && (isCleared(entry, l.entries[position]) || isInArray && l.hasMoved(position, entry))
+		return !isCompacted && (position >= 2 || l.isOverwritten(position, entry))
+	})
+}
+
+// hasMoved says whether this entry and all behind it have moved forward in the server's array.
+func (l *loggedLog) hasMoved(position int, entry []byte) bool {
+	for source := position + 1; source < len(l.entries); source++ {
+		isSame := bytes.Equal(entry, l.entries[source])
+		for behind := 1; isSame && source+behind < len(l.entries); behind++ {
+			next, _ := l.jsonAt(l.log, position+behind)
+			isSame = bytes.Equal(next, l.entries[source+behind])
+		}
+		if isSame {
+			return true
+		}
+	}
+	return false
+}
+
+var zeroJSON = regexp.MustCompile(`^(null|0|false|""|\[\]|\{\})$`)
+
+// isCleared says whether an entry has only lost its content, as when a compaction frees its memory.
+func isCleared(entry, before []byte) bool {
+	old := parsed(before)
+	var isZero func(text string) bool
+	isZero = func(text string) bool {
+		fields := parsed([]byte(text))
+		for name, each := range fields {
+			if name != "$type" && !isZero(each.(string)) {
+				return false
+			}
+		}
+		return len(fields) > 0 || zeroJSON.MatchString(text) || text == `"0001-01-01T00:00:00Z"`
+	}
+	fields := parsed(entry)
+	for name, each := range fields {
+		if key := plainName(name); key != "term" && key != "index" && each != old[name] && !isZero(each.(string)) {
+			return false
+		}
+	}
+	return len(fields) > 0 || isZero(string(entry))
+}
+
+// parsed gives the JSON text of each field of an object.
+func parsed(object []byte) map[string]interface{} {
+	var texts map[string]json.RawMessage
+	_ = json.Unmarshal(object, &texts) // Any other value has no fields.
+	fields := map[string]interface{}{}
+	for name, text := range texts {
+		fields[name] = string(text)
+	}
+	return fields
+}
+
+func (l *loggedLog) suspects(count int, received map[string]interface{}) (positions []int) {
+	if previous, err := strconv.Atoi(fmt.Sprint(fieldOf(received, "prevlogindex"))); err == nil {
+		entries, _ := fieldOf(received, "entries").([]interface{})
+		// With room for indexes that count from 0.
+		start := previous - l.first
+		for at := start - smaller(start, 0); at < smaller(start+len(entries)+3, count); at++ {
+			positions = append(positions, at)
+		}
+	}
+	end := count
+	if count > byMemory && l.memoryTurn > 0 && l.memoryTurn <= count {
+		end = l.memoryTurn
+	}
+	l.memoryTurn = end - smaller(end, byMemory)
+	if l.log.Kind() == reflect.Slice && !l.hasSameMemory(l.memoryTurn, end) {
+		for at := l.memoryTurn; at < end; at++ {
+			if !l.hasSameMemory(at, at+1) {
+				positions = append(positions, at)
+			}
+		}
+	}
+	for taken := 0; taken < count && (taken < byValue || l.isWhole); taken++ {
+		if l.valueTurn <= 0 || l.valueTurn > count {
+			l.valueTurn = count
+		}
+		l.valueTurn--
+		positions = append(positions, l.valueTurn)
+	}
+	return positions
+}
+
+func (l *loggedLog) hasSameMemory(start, end int) bool {
+	size := (end - start) * int(l.log.Type().Elem().Size())
+	memory := func(slice reflect.Value) []byte {
+		return (*[1 << 30]byte)(unsafe.Pointer(slice.Index(start).UnsafeAddr()))[:size:size]
+	}
+	return size == 0 || bytes.Equal(memory(l.log), memory(l.copies))
+}
+
+// differs counts an entry that cannot be written as changed, so that replace reports it.
+func (l *loggedLog) differs(position int) bool {
+	l.copies.Index(position).Set(l.log.Index(position))
+	entry, err := l.jsonAt(l.log, position)
+	return err != nil || !bytes.Equal(entry, l.entries[position])
+}
+
+func (l *loggedLog) replace(start int) (interface{}, error) {
+	l.entries, l.copies = l.entries[:start], l.copies.Slice(0, start)
+	for position := start; position < l.log.Len(); position++ {
+		entry, err := l.jsonAt(l.log, position)
+		if err != nil {
+			l.entries, l.copies = nil, l.copies.Slice(0, 0)
+			return nil, err
+		}
+		l.entries, l.copies = append(l.entries, entry), reflect.Append(l.copies, l.log.Index(position))
+	}
+	return []interface{}{l.first + start, append([]json.RawMessage{}, l.entries[start:]...)}, nil
+}
+
+func smaller(a, b int) int {
+	if a < b {
+		return a
+	}
+	return b
+}
+
+func (l *loggedLog) jsonAt(log reflect.Value, position int) ([]byte, error) {
+	whole, err := l.encoder.entry(log.Index(position), 0)
+	if err != nil {
+		return nil, inField("log", inField(strconv.Itoa(l.first+position), err))
+	}
+	return json.Marshal(whole)
+}
+
+func plainName(name string) string { return strings.ToLower(strings.ReplaceAll(name, "_", "")) }
+
+// fieldOf gives a field however it is spelled, or nil.
+func fieldOf(fields map[string]interface{}, name string) interface{} {
+	for key, value := range fields {
+		if plainName(key) == name {
+			return value
+		}
+	}
+	return nil
+}
+
+// setField replaces a field however it is spelled.
+func setField(fields map[string]interface{}, name string, value interface{}) {
+	for key := range fields {
+		if plainName(key) == plainName(name) {
+			delete(fields, key)
+		}
+	}
+	fields[name] = value
+}
+
+func hasField(fields map[string]interface{}, name string) bool {
+	for key := range fields {
+		if plainName(key) == name {
+			return true
+		}
+	}
+	return false
+}
+
+var (
+	knownType = regexp.MustCompile(`^((requestvote|appendentries|installsnapshot)(request|response|reply)?|(vote|append)(request|response|reply)|heartbeat(response)?)$`)
+	// Names that the check may not know, of replies that it reads by their fields.
+	looseReply = regexp.MustCompile(`append|entr|snap|heartbeat|replicat|^ae|^(raft|rpc|re(ply|s|sp|sponse|sult)|ack|msg|message)*$`)
+)
+
+// completeMessage adds to a message the name of its struct, and the zeros that omitempty has left out.
+func (e *encoder) completeMessage(fields map[string]interface{}, message reflect.Value) {
+	message = reflect.Indirect(message)
+	if message.Kind() != reflect.Struct {
+		return
+	}
+	if own, err := ownForm(addressable(message)); own != nil || err != nil {
+		return
+	}
+	zeros := map[string]interface{}{}
+	for i := 0; i < message.NumField(); i++ {
+		field := message.Type().Field(i)
+		name, kind := nameOf(field), field.Type.Kind()
+		if field.PkgPath != "" || !strings.Contains(field.Tag.Get("json"), ",omit") {
+			continue
+		}
+		value := reflect.Indirect(message.Field(i))
+		if field.Tag.Get("protobuf") != "" && plainName(name) == "type" && value.IsValid() {
+			fields[name] = fmt.Sprint(value.Interface())
+		} else if _, isThere := fields[name]; !isThere && kind != reflect.Ptr && kind != reflect.Interface {
+			zeros[name], _ = e.plain(message.Field(i), 0)
+		}
+	}
+	// One struct for all messages has the fields of the other types too. Then only a known type tells them apart.
+	ownType := fieldOf(fields, "type")
+	isShared := ownType != nil || fieldOf(zeros, "type") != nil
+	for name, zero := range zeros {
+		if !isShared || knownType.MatchString(plainName(fmt.Sprint(ownType))) || plainName(name) == "term" {
+			fields[name] = zero
+		}
+	}
+	name := plainName(message.Type().Name())
+	isReply := fieldOf(fields, "success") != nil || len(fields) <= 1
+	if !isShared && name != "" && (knownType.MatchString(name) || !isReply || !looseReply.MatchString(name)) {
+		fields["type"] = message.Type().Name()
+	}
+}
+
+func nameOf(field reflect.StructField) string {
+	if name := strings.Split(field.Tag.Get("json"), ",")[0]; name != "" {
+		return name
+	}
+	return field.Name
+}
+
+func (t *Trace) write(line interface{}) error {
+	text, err := json.Marshal(line)
+	if err == nil {
+		_, err = t.file.Write(append(text, '\n'))
+	}
+	return err
+}
+
+func (e *encoder) fieldsOf(value interface{}) (map[string]interface{}, error) {
+	whole, err := e.plain(reflect.ValueOf(value), 0)
+	if err != nil {
+		return nil, err
+	}
+	if fields, isObject := whole.(map[string]interface{}); isObject {
+		return fields, nil
+	}
+	if whole == nil {
+		return nil, fmt.Errorf("a message is nil: leave it out")
+	}
+	text, err := json.Marshal(whole)
+	if err != nil {
+		return nil, err
+	}
+	fields := map[string]interface{}{}
+	decoder := json.NewDecoder(bytes.NewReader(text))
+	decoder.UseNumber()
+	return fields, decoder.Decode(&fields)
+}
+
+// fieldError is a value that cannot be logged whole, with the fields that lead to it.
+type fieldError struct {
+	path  []string
+	cause error
+}
+
+func (f fieldError) Error() string {
+	return strings.Join(f.path[:smaller(len(f.path), 8)], ".") + ": " + f.cause.Error()
+}
+
+func (f fieldError) Unwrap() error { return f.cause }
+
+func inField(name string, err error) error {
+	if inner, hasPath := err.(fieldError); hasPath {
+		return fieldError{append([]string{name}, inner.path...), inner.cause}
+	}
+	if err == nil {
+		return nil
+	}
+	return fieldError{[]string{name}, err}
+}
+
+// encoder makes values of which encoding/json loses nothing. The types in a command are part of it:
+// Put("k") is not Delete("k"). Those of messages and entries are not: a log and a message may use others.
+type encoder struct {
+	// Whether the entries declare the type of their command. Then a conversion to it changes nothing.
+	hasTypedCommands bool
+	// If the entries have no field Command, each type that they declare may be that of the command.
+	declaredTypes map[reflect.Type]bool
+	typesByName   map[string][]reflect.Type
+	commandTypes  map[reflect.Type]bool
+	ignoresTypes  bool // with LOCKSTEP_TYPES=ignore
+	// Of a wire trace: the JSON of entries that were sent before.
+	sentEntries map[interface{}]json.RawMessage
+}
+
+// writer writes one value, such as an item of a list. namedWriter writes the value of a field.
+type writer func(value reflect.Value, depth int) (interface{}, error)
+type namedWriter func(name string, value reflect.Value, depth int) (interface{}, error)
+
+func (e *encoder) learnFrom(log interface{}) {
+	if log == nil {
+		return
+	}
+	entry := innermost(reflect.TypeOf(log))
+	isTyped := map[string]bool{}
+	e.hasTypedCommands = entry.Kind() == reflect.Struct && hasNoInterface(entry, isTyped)
+	if typed, hasCommand := isTyped["command"]; hasCommand {
+		e.hasTypedCommands = typed
+	} else if entry.Kind() == reflect.Struct && !e.hasTypedCommands {
+		e.declaredTypes = map[reflect.Type]bool{}
+		for i := 0; i < entry.NumField(); i++ {
+			e.declaredTypes[entry.Field(i).Type], e.declaredTypes[innermost(entry.Field(i).Type)] = true, true
+		}
+	}
+}
+
+// hasNoInterface says so for a whole struct, and for each of its fields.
+func hasNoInterface(entry reflect.Type, isTyped map[string]bool) bool {
+	all := true
+	for i := 0; i < entry.NumField(); i++ {
+		field := entry.Field(i)
+		name, inner := plainName(nameOf(field)), innermost(field.Type)
+		earlier, isSeen := isTyped[name]
+		isTyped[name] = (earlier || !isSeen) && (inner.Kind() != reflect.Interface || field.Tag.Get("json") == "-")
+		all = all && isTyped[name]
+		if field.Anonymous && !isSeen && inner.Kind() == reflect.Struct {
+			all = hasNoInterface(inner, isTyped) && all
+		}
+	}
+	return all
+}
+
+// innermost gives the type behind pointers and in lists. The bound is for a type that is a list of itself.
+func innermost(outer reflect.Type) reflect.Type {
+	for i := 0; i < 4 && (outer.Kind() == reflect.Ptr || outer.Kind() == reflect.Slice || outer.Kind() == reflect.Array); i++ {
+		outer = outer.Elem()
+	}
+	return outer
+}
+
+// plain writes a value of Raft itself, such as a message, a term or a configuration.
+func (e *encoder) plain(value reflect.Value, depth int) (interface{}, error) {
+	return content(value, depth, e.plain, textOfKey, func(name string, each reflect.Value, depth int) (interface{}, error) {
+		switch plainName(name) {
+		case "entries":
+			if kind := target(each).Kind(); kind == reflect.Slice || kind == reflect.Array {
+				return content(each, depth, e.sentEntry, nil, nil)
+			}
+		case "command":
+			return e.command(each, depth)
+		}
+		return e.plain(each, depth)
+	})
+}
+
+func textOfKey(key reflect.Value, _ int) (interface{}, error) { return fmt.Sprint(key), nil }
+
+// sentEntry remembers flat entries, because a leader may send hundreds of them again in each heartbeat.
+func (e *encoder) sentEntry(value reflect.Value, depth int) (interface{}, error) {
+	if e.sentEntries == nil || value.Kind() != reflect.Struct || !isFlat(value) {
+		return e.entry(value, depth)
+	}
+	key := value.Interface()
+	if text, isKnown := e.sentEntries[key]; isKnown {
+		return text, nil
+	}
+	whole, err := e.entry(value, depth)
+	if err != nil {
+		return nil, err
+	}
+	if len(e.sentEntries) > 10000 {
+		e.sentEntries = map[interface{}]json.RawMessage{}
+	}
+	text, err := json.Marshal(whole)
+	if err == nil {
+		e.sentEntries[key] = text
+	}
+	return whole, err
+}
+
+// isFlat says whether a value has only integers, texts and truth values. Then == compares all of it.
+func isFlat(value reflect.Value) bool {
+	switch kind := value.Kind(); kind {
+	case reflect.Interface:
+		return value.IsNil() || isFlat(value.Elem())
+	case reflect.Struct:
+		for i := 0; i < value.NumField(); i++ {
+			if !isFlat(value.Field(i)) {
+				return false
+			}
+		}
+		return true
+	default:
+		return kind == reflect.String || kind >= reflect.Bool && kind <= reflect.Uint64
+	}
+}
+
+// entry writes an entry of a log or of a message.
+func (e *encoder) entry(value reflect.Value, depth int) (interface{}, error) {
+	isMap := target(value).Kind() == reflect.Map
+	hasTerm, hasContent, hasCommand := false, false, false
+	whole, err := content(value, depth, e.command, textOfKey, func(name string, each reflect.Value, depth int) (interface{}, error) {
+		key := plainName(name)
+		if key == "term" || key == "index" {
+			hasTerm = hasTerm || key == "term"
+			return e.plain(each, depth)
+		}
+		if strings.HasPrefix(key, "conf") {
+			members, err := e.plain(each, depth)
+			if fields, _ := members.(map[string]interface{}); err != nil || fieldOf(fields, "voters") != nil || fieldOf(fields, "votersets") != nil {
+				return members, err
+			}
+		}
+		hasContent = true
+		hasCommand = hasCommand || key == "command"
+		switch {
+		case key == "command":
+			return e.command(each, depth)
+		case key == "type" && isMap:
+			return e.declared(each, depth)
+		}
+		e.noteCommand(each)
+		return e.part(each, depth)
+	})
+	fields, isObject := whole.(map[string]interface{})
+	_, writesItself := whole.(json.RawMessage)
+	if err == nil && !hasTerm && !isMap && !writesItself && (isObject || value.Kind() == reflect.Interface) {
+		return e.command(value, depth)
+	}
+	// In a list of an interface, PutEntry{1, "k"} and DeleteEntry{1, "k"} are different entries.
+	isOneOfSeveral := value.Kind() == reflect.Interface && (!hasCommand || value.NumMethod() > 0)
+	if err == nil && isObject && !isMap && hasContent && isOneOfSeveral && !e.ignoresTypes {
+		fields["$type"], err = e.fullName(target(value).Type())
+	}
+	return whole, err
+}
+
+// appliedList writes entries, or their commands. A command may have a field Term too.
+func (e *encoder) appliedList(list interface{}) ([]interface{}, error) {
+	whole, err := content(reflect.ValueOf(list), 0, func(value reflect.Value, depth int) (interface{}, error) {
+		if inner := target(value); inner.IsValid() && (inner.Kind() == reflect.Map || !e.commandTypes[inner.Type()]) {
+			entry, err := e.entry(inner, depth)
+			fields, _ := entry.(map[string]interface{})
+			if own, writesItself := entry.(json.RawMessage); writesItself {
+				fields = parsed(own)
+			}
+			isCommand := e.commandTypes[inner.Type()] && !hasField(fields, "command")
+			if err != nil || fieldOf(fields, "term") != nil && !isCommand {
+				return entry, err
+			}
+		}
+		return e.command(value, depth)
+	}, textOfKey, func(string, reflect.Value, int) (interface{}, error) { return nil, nil })
+	items, isList := whole.([]interface{})
+	if own, writesItself := whole.(json.RawMessage); writesItself {
+		decoder := json.NewDecoder(bytes.NewReader(own))
+		decoder.UseNumber()
+		isList = decoder.Decode(&items) == nil
+	}
+	if err == nil && whole != nil && !isList {
+		err = fmt.Errorf("it is a %T: give a slice of entries or of commands", list)
+	}
+	return items, err
+}
+
+func (e *encoder) noteCommand(value reflect.Value) {
+	if inner := target(value); inner.IsValid() {
+		e.commandTypes[inner.Type()] = true
+	}
+}
+
+// command writes a whole command, alike in an entry, in Asked and in Applied.
+func (e *encoder) command(value reflect.Value, depth int) (interface{}, error) {
+	e.noteCommand(value)
+	if inner := target(value); e.hasTypedCommands || inner.IsValid() && inner.Type().Name() != "" && e.declaredTypes[inner.Type()] {
+		return e.declared(value, depth)
+	}
+	return e.named(value, depth)
+}
+
+// part writes a part of a command. Only in an interface can its type be another one each time.
+func (e *encoder) part(value reflect.Value, depth int) (interface{}, error) {
+	if value.Kind() == reflect.Interface || value.Kind() == reflect.Ptr && value.Type().Elem().Kind() == reflect.Interface {
+		return e.named(value, depth)
+	}
+	return e.declared(value, depth)
+}
+
+func (e *encoder) field(_ string, value reflect.Value, depth int) (interface{}, error) {
+	return e.part(value, depth)
+}
+
+// declared writes a value whose type is known from its place.
+func (e *encoder) declared(value reflect.Value, depth int) (interface{}, error) {
+	whole, err := content(value, depth, e.part, e.key, e.field)
+	if fields, isObject := whole.(map[string]interface{}); err == nil && isObject && target(value).Kind() == reflect.Struct && !e.ignoresTypes {
+		fields["$type"], err = e.fullName(target(value).Type())
+	}
+	return whole, err
+}
+
+var (
+	// The check knows a leader's empty entry by this word.
+	noOp = regexp.MustCompile(`(?i)^no.?op$`)
+	// Their values are alike before and after a trip through JSON.
+	plainPackages = map[string]bool{"": true, "encoding/json": true, "encoding/json/jsontext": true, "math/big": true, "net": true, "net/netip": true, "time": true}
+)
+
+// named writes a value with the name of its type. The items of a list may be the commands of a batch.
+func (e *encoder) named(value reflect.Value, depth int) (interface{}, error) {
+	whole, err := content(value, depth, e.named, e.key, e.field)
+	inner := target(value)
+	if err != nil || e.ignoresTypes || !inner.IsValid() || plainPackages[inner.Type().PkgPath()] && inner.Type().Name() != "" {
+		return whole, err
+	}
+	isStruct := inner.Kind() == reflect.Struct
+	text, _ := whole.(string)
+	if !isStruct && (inner.Type().Name() == "" || noOp.MatchString(text) || noOp.MatchString(inner.Type().Name()) && inner.IsZero()) {
+		return whole, nil
+	}
+	name, err := e.fullName(inner.Type())
+	if fields, isObject := whole.(map[string]interface{}); isObject && fields["$type"] == nil {
+		fields["$type"] = name
+		return fields, err
+	}
+	if items, isList := whole.([]interface{}); isList {
+		// It stays a list, so that the check finds the commands of a batch in it.
+		return append(items, map[string]interface{}{"$list": name}), err
+	}
+	return map[string]interface{}{"$type": name, "$value": whole}, err
+}
+
+func (e *encoder) fullName(of reflect.Type) (string, error) {
+	if of.Name() == "" {
+		return "", nil
+	}
+	name := of.PkgPath() + "." + of.Name()
+	// Two functions may each declare a type of this name. Then only their fields can tell them apart.
+	for _, other := range e.typesByName[name] {
+		if other == of {
+			return name, nil
+		}
+		if !hasOwnField(of, other) && !hasOwnField(other, of) {
+			return "", fmt.Errorf("two types have the name %s, and their fields do not tell them apart: rename one", name)
+		}
+	}
+	e.typesByName[name] = append(e.typesByName[name], of)
+	return name, nil
+}
+
+// hasOwnField says whether a struct is always written with a field that the other one lacks.
+func hasOwnField(of, other reflect.Type) bool {
+	if of.Kind() != reflect.Struct || other.Kind() != reflect.Struct || hasOwnForm(of) || hasOwnForm(other) {
+		return false
+	}
+	names := map[string]bool{}
+	for i := 0; i < other.NumField(); i++ {
+		if other.Field(i).Anonymous {
+			return false
+		}
+		names[nameOf(other.Field(i))] = true
+	}
+	for i := 0; i < of.NumField(); i++ {
+		field := of.Field(i)
+		if tag := field.Tag.Get("json"); !field.Anonymous && tag != "-" && !strings.Contains(tag, ",omit") && !names[nameOf(field)] {
+			return true
+		}
+	}
+	return false
+}
+
+// key writes a key of a command's map as text. Names that the logger makes begin with one "$".
+func (e *encoder) key(key reflect.Value, depth int) (interface{}, error) {
+	whole, err := e.part(key, depth)
+	if err != nil {
+		return nil, err
+	}
+	if text, isText := whole.(string); isText {
+		if strings.HasPrefix(text, "$") {
+			return "$" + text, nil
+		}
+		return text, nil
+	}
+	text, err := json.Marshal(whole)
+	if kind := key.Kind(); kind >= reflect.Bool && kind <= reflect.Uintptr {
+		return string(text), err
+	}
+	return "$" + string(text), err
+}
+
+// target gives the value behind pointers and interfaces. It is not valid if one of them is nil.
+func target(value reflect.Value) reflect.Value {
+	for i := 0; i < 100 && (value.Kind() == reflect.Ptr || value.Kind() == reflect.Interface); i++ {
+		value = value.Elem()
+	}
+	return value
+}
+
+// addressable copies only if it must: a copy would read what protobuf writes while another goroutine
+// encodes the message.
+func addressable(value reflect.Value) reflect.Value {
+	if value.CanAddr() {
+		return value
+	}
+	copied := reflect.New(value.Type()).Elem()
+	copied.Set(value)
+	return copied
+}
+
+// fieldAt gives a field of an addressable struct, also an unexported one.
+func fieldAt(value reflect.Value, i int) reflect.Value {
+	return reflect.NewAt(value.Field(i).Type(), unsafe.Pointer(value.Field(i).UnsafeAddr())).Elem()
+}
+
+// content writes what a value holds, without its type. The writers are for what is inside it.
+func content(value reflect.Value, depth int, item, key writer, field namedWriter) (whole interface{}, err error) {
+	value = target(value)
+	kind := value.Kind()
+	if kind == reflect.Invalid || (kind == reflect.Slice || kind == reflect.Map) && value.IsNil() {
+		return nil, nil
+	}
+	if depth > 100 || kind == reflect.Ptr || kind == reflect.Interface {
+		return nil, fmt.Errorf("a %s contains itself, or is nested too deeply: give the logger text or bytes, or tag the field `json:\"-\"`", value.Type())
+	}
+	if kind == reflect.Chan || kind == reflect.Func || kind == reflect.UnsafePointer {
+		return nil, fmt.Errorf("a %s cannot be logged whole: give the logger text or bytes, or tag the field `json:\"-\"`", value.Type())
+	}
+	value = addressable(value)
+	if own, err := ownForm(value); own != nil || err != nil {
+		return own, err
+	}
+	switch kind {
+	case reflect.String:
+		if number, isNumber := value.Interface().(json.Number); isNumber {
+			text, err := json.Marshal(number)
+			return json.RawMessage(text), err
+		}
+		return wholeText(value.String()), nil
+	case reflect.Float32, reflect.Float64:
+		if math.IsInf(value.Float(), 0) || math.IsNaN(value.Float()) {
+			return map[string]interface{}{"$float": fmt.Sprint(value.Float())}, nil
+		}
+	case reflect.Complex64, reflect.Complex128:
+		return map[string]interface{}{"$complex": fmt.Sprint(value.Complex())}, nil
+	case reflect.Slice, reflect.Array:
+		if data, isBytes := value.Addr().Interface().(*[]byte); isBytes {
+			return *data, nil
+		}
+		items := make([]interface{}, value.Len())
+		for i := range items {
+			if items[i], err = item(value.Index(i), depth+1); err != nil {
+				return nil, inField(strconv.Itoa(i), err)
+			}
+		}
+		return items, nil
+	case reflect.Map:
+		fields := map[string]interface{}{}
+		for each := value.MapRange(); each.Next(); {
+			text, err := key(each.Key(), depth+1)
+			if err != nil {
+				return nil, err
+			}
+			name := text.(string)
+			if fields[name], err = field(name, each.Value(), depth+1); err != nil {
+				return nil, inField(name, err)
+			}
+		}
+		if len(fields) < value.Len() {
+			err = fmt.Errorf("two keys of a %s have the same text: use keys of one type", value.Type())
+		}
+		return fields, err
+	case reflect.Struct:
+		fields := map[string]interface{}{}
+		return fields, addFields(fields, map[string]bool{"$type": true}, value, depth, field)
+	}
+	return value.Interface(), nil
+}
+
+// wholeText keeps the bytes that encoding/json would replace.
+func wholeText(text string) interface{} {
+	if utf8.ValidString(text) {
+		return text
+	}
+	return map[string]interface{}{"$text": []byte(text)}
+}
+
+// ownForm gives what an addressable value writes for itself, or nil. A method that a struct only has from
+// an embedded field, such as a time.Time, does not count: it would hide the other fields.
+func ownForm(value reflect.Value) (interface{}, error) {
+	if !hasOwnForm(value.Type()) {
+		return nil, nil
+	}
+	var embedded []reflect.Value
+	for i := 0; value.Kind() == reflect.Struct && i < value.NumField(); i++ {
+		if field := value.Type().Field(i); field.Anonymous && hasOwnForm(field.Type) {
+			inner := target(fieldAt(value, i))
+			if !inner.IsValid() {
+				return nil, nil
+			}
+			if own, err := ownForm(addressable(inner)); own == nil && err == nil {
+				return nil, nil
+			}
+			embedded = append(embedded, addressable(inner))
+		}
+	}
+	own, err := marshalled(value)
+	for _, inner := range embedded {
+		if inherited, _ := marshalled(inner); err == nil && value.NumField() > 1 && reflect.DeepEqual(own, inherited) {
+			return nil, nil
+		}
+	}
+	return own, err
+}
+
+var (
+	jsonMarshaler = reflect.TypeOf((*json.Marshaler)(nil)).Elem()
+	textMarshaler = reflect.TypeOf((*encoding.TextMarshaler)(nil)).Elem()
+)
+
+func hasOwnForm(of reflect.Type) bool {
+	if of.Kind() != reflect.Ptr && of.Kind() != reflect.Interface {
+		of = reflect.PtrTo(of)
+	}
+	return of.Implements(jsonMarshaler) || of.Implements(textMarshaler)
+}
+
+func marshalled(value reflect.Value) (interface{}, error) {
+	switch own := value.Addr().Interface().(type) {
+	case json.Marshaler:
+		text, err := json.Marshal(own)
+		return json.RawMessage(text), err
+	case encoding.TextMarshaler:
+		text, err := own.MarshalText()
+		return wholeText(string(text)), err
+	}
+	return nil, nil
+}
+
+// addFields adds the fields of a struct, unexported ones too, under the names of their json tags. Those of
+// embedded structs come last. A name that is taken gets a mark.
+func addFields(fields map[string]interface{}, taken map[string]bool, value reflect.Value, depth int, write namedWriter) (err error) {
+	if depth > 100 {
+		return fmt.Errorf("a %s contains itself: tag the field `json:\"-\"`", value.Type())
+	}
+	hasCaches := isProtobuf(value)
+	var embedded []reflect.Value
+	for i := 0; i < value.NumField(); i++ {
+		field, each := value.Type().Field(i), fieldAt(value, i)
+		tag, name := field.Tag.Get("json"), nameOf(field)
+		isEmpty := func() bool {
+			return each.IsZero() || (each.Kind() == reflect.Slice || each.Kind() == reflect.Map) && each.Len() == 0
+		}
+		if tag == "-" || hasCaches && field.PkgPath != "" {
+			if (name == "unknownFields" || field.Name == "XXX_unrecognized") && !isEmpty() {
+				fields["$unknown"] = each.Interface()
+			} else if name == "extensionFields" && !isEmpty() {
+				fields["$extensions"] = fmt.Sprint(value.Addr().Interface())
+			}
+			continue
+		}
+		if inner := reflect.Indirect(each); field.Anonymous && tag == "" && inner.Kind() == reflect.Struct {
+			if own, err := ownForm(inner); own == nil && err == nil {
+				embedded = append(embedded, inner)
+				continue
+			}
+		}
+		for taken[name] {
+			name += "'"
+		}
+		taken[name] = true
+		if strings.Contains(tag, ",omit") && !strings.EqualFold(name, "term") && isEmpty() {
+			continue
+		}
+		if fields[name], err = write(name, each, depth+1); err != nil {
+			return inField(name, err)
+		}
+	}
+	for _, inner := range embedded {
+		if err := addFields(fields, taken, inner, depth+1, write); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// isProtobuf is false for a struct that only embeds a message of protobuf: its own fields are
+// not caches.
+func isProtobuf(value reflect.Value) bool {
+	if !value.Addr().MethodByName("ProtoReflect").IsValid() {
+		return false
+	}
+	for i := 0; i < value.NumField(); i++ {
+		if value.Type().Field(i).Anonymous {
+			return false
+		}
+	}
+	return true
+}
+
+// wholeLines gives what is in a file, without a last line that a killed process did not finish: that
+// is removed.
+func wholeLines(file *os.File) ([]byte, error) {
+	lines, err := ioutil.ReadAll(file)
+	if err != nil {
+		return nil, err
+	}
+	end := bytes.LastIndexByte(lines, '\n') + 1
+	if end < len(lines) {
+		err = os.Truncate(file.Name(), int64(end))
+	}
+	return lines[:end], err
+}

@@ -1,0 +1,187 @@
+//! The network of one test: its trace, its servers and its verdict.
+
+use crate::messages::{Cluster, Supported};
+use raft_trace::{Faults, WireTrace};
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
+use std::time::Duration;
+use std::{env, fs, io, thread};
+use tokio::time::Instant;
+
+/// Logs the calls between the servers of a test, and disturbs them.
+/// End the test with [`Network::check_certified`]. A network that is only dropped makes the same check.
+pub struct Network<C: Supported> {
+    shared: Arc<Shared<C>>,
+    path: PathBuf,
+    requires_certificate: bool,
+}
+
+/// One incarnation of a server. It wraps that server's transport and state machine.
+#[derive(Clone)]
+pub struct Node<C: Supported> {
+    pub(crate) shared: Arc<Shared<C>>,
+    pub(crate) server: usize,
+    incarnation: u64,
+}
+
+pub(crate) struct Shared<C: Supported> {
+    pub cluster: Cluster<C>,
+    pub names: Vec<String>,
+    trace: WireTrace,
+    state: Mutex<State>,
+}
+
+pub(crate) struct State {
+    /// The faults, and when they began.
+    pub faults: Option<(Faults, Instant)>,
+    pub calls: u64,
+    incarnations: Vec<u64>,
+    is_running: Vec<bool>,
+}
+
+impl<C: Supported> Network<C> {
+    /// Makes a network without faults, in which all servers vote. The trace is a new file `NAME-1.ndjson`,
+    /// `NAME-2.ndjson` and so on, in the folder that `LOCKSTEP_TRACES` names, or else in `traces`.
+    pub fn new(name: &str, servers: impl IntoIterator<Item = C::NodeId>) -> Self {
+        Self::open(name, servers.into_iter().collect(), None)
+    }
+
+    /// The same for a test with learners or changes of members. `first_voters` are those of `initialize`.
+    pub fn with_changing_voters(
+        name: &str,
+        servers: impl IntoIterator<Item = C::NodeId>,
+        first_voters: impl IntoIterator<Item = C::NodeId>,
+    ) -> Self {
+        Self::open(name, servers.into_iter().collect(), Some(first_voters.into_iter().collect()))
+    }
+
+    fn open(name: &str, servers: BTreeSet<C::NodeId>, first_voters: Option<BTreeSet<C::NodeId>>) -> Self {
+        let cluster = Cluster::<C> {
+            servers: servers.iter().cloned().collect(),
+            do_voters_change: first_voters.is_some(),
+            first_voters: first_voters.unwrap_or(servers),
+            describe_command: |command| format!("{command:?}"),
+            problem: OnceLock::new(),
+        };
+        let names: Vec<String> = cluster.servers.iter().map(ToString::to_string).collect();
+        let all: Vec<&str> = names.iter().map(String::as_str).collect();
+        let voters: Vec<&str> = cluster.first_voters.iter().map(|id| all[cluster.find_server(id)]).collect();
+        let path = create_file(name).expect("the trace cannot be created: set LOCKSTEP_TRACES to a writable folder");
+        let open =
+            if cluster.do_voters_change { WireTrace::open_with_changing_voters } else { WireTrace::open_with_voters };
+        let trace = open(&path.to_string_lossy(), &all, None, &voters).expect("the trace cannot be written");
+        let state =
+            State { faults: None, calls: 0, incarnations: vec![0; all.len()], is_running: vec![false; all.len()] };
+        let shared = Arc::new(Shared { cluster, names, trace, state: Mutex::new(state) });
+        Network { shared, path, requires_certificate: true }
+    }
+
+    /// Replaces `Debug` as the text of a command. Two commands must have the same text exactly if they are equal.
+    pub fn describe_commands(mut self, describe: fn(&C::D) -> String) -> Self {
+        let shared = Arc::get_mut(&mut self.shared).expect("call describe_commands before you start a server");
+        shared.cluster.describe_command = describe;
+        self
+    }
+
+    /// Begins to lose, repeat and delay messages, and to split the network.
+    pub fn start_faults(&self, seed: u64, election_timeout: Duration) {
+        let faults = Faults::new(seed, self.shared.names.len(), election_timeout);
+        self.shared.lock().faults = Some((faults, Instant::now()));
+    }
+
+    /// Heals the network. Late messages still arrive.
+    pub fn end_faults(&self) {
+        self.shared.lock().faults = None;
+    }
+
+    /// Begins an incarnation of a server. If it has run before, wait for its `shutdown` first.
+    pub fn start(&self, id: C::NodeId) -> Node<C> {
+        let server = self.shared.cluster.find_server(&id);
+        let mut state = self.shared.lock();
+        if state.incarnations[server] > 0 {
+            self.shared.note_error(self.shared.trace.restarted(&self.shared.names[server]));
+        }
+        state.incarnations[server] += 1;
+        state.is_running[server] = true;
+        Node { shared: self.shared.clone(), server, incarnation: state.incarnations[server] }
+    }
+
+    /// Cuts a server off until its next `start`. Call it before you copy the storage of a running server.
+    pub fn stop(&self, id: C::NodeId) {
+        let server = self.shared.cluster.find_server(&id);
+        self.shared.lock().is_running[server] = false;
+    }
+
+    /// Cuts all servers off, and checks the trace. It panics with the report unless the verdict is PASSED.
+    pub fn check_certified(self) {
+        drop(self)
+    }
+
+    /// Like [`Network::check_certified`], but the verdict UNCERTIFIED is only printed.
+    pub fn check(mut self) {
+        self.requires_certificate = false;
+        drop(self)
+    }
+}
+
+/// The check is here, so that a test which returns early cannot pass without it.
+impl<C: Supported> Drop for Network<C> {
+    fn drop(&mut self) {
+        self.shared.lock().is_running.fill(false);
+        if thread::panicking() {
+            eprintln!("The test failed before its check. Run: lockstep check {}", self.path.display());
+        } else if let Some(problem) = self.shared.cluster.problem.get() {
+            panic!("Lockstep has no verdict: {problem}");
+        } else if self.requires_certificate {
+            raft_trace::check_certified(&self.path);
+        } else {
+            raft_trace::check(&self.path);
+        }
+    }
+}
+
+impl<C: Supported> Shared<C> {
+    pub fn lock(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(|poisoned| poisoned.into_inner())
+    }
+
+    fn note_error<T>(&self, written: io::Result<T>) {
+        if let Err(error) = written {
+            self.cluster.problem.get_or_init(|| format!("the trace cannot be written: {error}"));
+        }
+    }
+}
+
+impl<C: Supported> Node<C> {
+    /// The current incarnation of another server.
+    pub(crate) fn find_peer(&self, server: usize) -> Node<C> {
+        Node { shared: self.shared.clone(), server, incarnation: self.shared.lock().incarnations[server] }
+    }
+
+    /// Writes a line if this incarnation still runs, and says whether it does. No line follows `stop`, because of the lock.
+    pub(crate) fn log(&self, write: impl FnOnce(&WireTrace, &str) -> io::Result<bool>) -> bool {
+        let state = self.shared.lock();
+        let is_running = state.is_running[self.server] && state.incarnations[self.server] == self.incarnation;
+        if is_running {
+            self.shared.note_error(write(&self.shared.trace, &self.shared.names[self.server]));
+        }
+        is_running
+    }
+}
+
+/// A failure may not come back, so no trace is overwritten.
+fn create_file(name: &str) -> io::Result<PathBuf> {
+    let folder =
+        PathBuf::from(env::var_os("LOCKSTEP_TRACES").filter(|named| !named.is_empty()).unwrap_or("traces".into()));
+    fs::create_dir_all(&folder)?;
+    let name = name.replace(|letter: char| !letter.is_alphanumeric(), "_");
+    let mut number = 1;
+    loop {
+        let path = folder.join(format!("{name}-{number}.ndjson"));
+        match fs::File::create_new(&path) {
+            Err(error) if error.kind() == io::ErrorKind::AlreadyExists => number += 1,
+            created => return created.map(|_| path),
+        }
+    }
+}

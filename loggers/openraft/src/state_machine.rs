@@ -1,0 +1,56 @@
+//! Logs the commands that reach the user's state machine.
+
+use crate::messages::Supported;
+use crate::network::Node;
+use futures_util::{Stream, TryStreamExt};
+use openraft::storage::{EntryResponder, RaftStateMachine};
+use openraft::type_config::alias::{LogIdOf, SnapshotMetaOf, SnapshotOf, StoredMembershipOf};
+use std::io::Result;
+
+/// A state machine that logs each command before it applies it.
+pub struct StateMachine<C: Supported, M> {
+    node: Node<C>,
+    inner: M,
+}
+
+impl<C: Supported> Node<C> {
+    /// Wraps the state machine that this server gives to `Raft::new`.
+    pub fn wrap_state_machine<M: RaftStateMachine<C>>(&self, inner: M) -> StateMachine<C, M> {
+        StateMachine { node: self.clone(), inner }
+    }
+}
+
+impl<C: Supported, M: RaftStateMachine<C>> RaftStateMachine<C> for StateMachine<C, M> {
+    type SnapshotData = M::SnapshotData;
+    type SnapshotBuilder = M::SnapshotBuilder;
+
+    async fn apply<S: Stream<Item = Result<EntryResponder<C>>> + Unpin + Send>(&mut self, entries: S) -> Result<()> {
+        let node = &self.node;
+        let log = |(entry, _): &EntryResponder<C>| {
+            if let Some(command) = node.shared.cluster.translate_command(entry) {
+                node.log(|trace, name| trace.applied(name, entry.log_id.index, Some(&command)));
+            }
+        };
+        self.inner.apply(entries.inspect_ok(log)).await
+    }
+
+    async fn applied_state(&mut self) -> Result<(Option<LogIdOf<C>>, StoredMembershipOf<C>)> {
+        self.inner.applied_state().await
+    }
+
+    async fn try_create_snapshot_builder(&mut self, force: bool) -> Option<M::SnapshotBuilder> {
+        self.inner.try_create_snapshot_builder(force).await
+    }
+
+    async fn get_snapshot_builder(&mut self) -> M::SnapshotBuilder {
+        self.inner.get_snapshot_builder().await
+    }
+
+    async fn install_snapshot(&mut self, meta: &SnapshotMetaOf<C>, data: M::SnapshotData) -> Result<()> {
+        self.inner.install_snapshot(meta, data).await
+    }
+
+    async fn get_current_snapshot(&mut self) -> Result<Option<SnapshotOf<C, M::SnapshotData>>> {
+        self.inner.get_current_snapshot().await
+    }
+}
