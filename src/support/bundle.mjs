@@ -85,7 +85,8 @@ const leaveOut = {
       const module = relative(cli, resolve(resolveDir, path)).replaceAll(sep, "/");
       const isOtherCommand =
         importer === join(cli, "commands.ts") && !Object.values(COMMANDS).includes(module);
-      return isOtherCommand || module === "fuzz/whole-servers.ts" ? { external: true } : null;
+      const isOtherOption = ["fuzz/whole-servers.ts", "model/accept.ts"].includes(module);
+      return isOtherCommand || isOtherOption ? { external: true } : null;
     });
   },
 };

@@ -3,6 +3,7 @@ import { rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { EnvironmentError } from "./environment-error.ts";
+import { guardFolder } from "./processes/guard.ts";
 import { reasonOf } from "./system-error.ts";
 
 /** A temporary folder for one run. */
@@ -21,12 +22,17 @@ export interface ScratchFolder {
  */
 export function makeScratchFolder(prefix: string): ScratchFolder {
   const folder = createTemporaryFolder(prefix);
-  const removeAtExit = (): void => removeWithRetries(folder);
+  const release = guardFolder(folder);
+  const removeAtExit = (): void => {
+    removeWithRetries(folder);
+    release();
+  };
   process.once("exit", removeAtExit);
   return {
     folder,
     remove: async () => {
       await rm(folder, { recursive: true, force: true, maxRetries: 3 });
+      release();
       process.removeListener("exit", removeAtExit);
     },
   };

@@ -18,6 +18,7 @@ import { readManifest } from "../../src/tla/model-check/manifest.ts";
 import { readTree } from "../../src/tla/parser/in-node.ts";
 import { readModules } from "../../src/tla/setup/read-modules.ts";
 import { specFile, specFolders } from "../../src/tla/setup/spec-folders.ts";
+import { sampled } from "../nightly.ts";
 import { runHere } from "../tla/model-check/run-here.ts";
 
 const scratch = realpathSync(mkdtempSync(join(tmpdir(), "lockstep-edits-")));
@@ -148,6 +149,12 @@ describe("a new action is reported, also after the edit is accepted", () => {
     for (const name of checks) expect(report(name), name).toMatch(/^Seize .* leaves it out/m);
   });
 
+  test("if another action calls it behind a guard", () => {
+    edit("Raft.tla", "\\/ Restart(s)", "$& \\/ Lead(s)");
+    accept();
+    expect(report("PreVote")).toMatch(/^Lead .* leaves it out/m);
+  });
+
   test("until the model takes it or names it", () => {
     addAction("Raft", "Next");
     accept();
@@ -187,7 +194,7 @@ test.each([
 ])("an edit of %s is reported where it is ignored", (_, from, to, definition, checks) => {
   edit("Raft.tla", from, to);
   for (const name of checks)
-    expect(report(name), name).toMatch(new RegExp(`^${definition} .* has changed`));
+    expect(report(name), name).toMatch(new RegExp(`^${definition} .* has changed`, "m"));
   expect(report("Plain") + report("RaftProof")).toBe("");
 });
 
@@ -204,7 +211,7 @@ test("a new property is reported until a check names it, and cannot be accepted 
 
 test("a changed property is reported by the trace spec, which has its own form of it", () => {
   edit("RaftProperties.tla", "LogMatching ==", "$& FALSE /\\");
-  expect(report("TraceRaft")).toMatch(/^LogMatching .* has changed/);
+  expect(report("TraceRaft")).toMatch(/^LogMatching .* its own version in IncrementalOthers/);
 });
 
 test("a new variable is reported until the VIEW has it", () => {
@@ -220,6 +227,13 @@ test("comments, empty lines, CRLF and a BOM are not edits", () => {
   edit("Raft.tla", /\n/g, "\r\n");
   for (const file of ["Raft.tla", "copies.json"]) edit(file, /^/, "\uFEFF");
   expect(report("Smoke")).toBe("");
+});
+
+test("layout is an edit only where it can change a list", () => {
+  edit("Raft.tla", "VoteIsFree(s, m, vote) ==", "$&\n");
+  expect(report("Smoke")).toBe("");
+  edit("Raft.tla", "  \\/ Restart(s)", "\\/ Restart(s)");
+  expect(report("Smoke")).toMatch(/^Next .* has changed/);
 });
 
 test("a misspelled field of copies.json is an error", () => {
@@ -258,13 +272,37 @@ describe("lockstep model", () => {
 
   test("fails a model of --new that ignores an edit, until the edit is accepted", async () => {
     await run("--new", "spec/models/Mine");
-    edit("Raft.tla", "\\/ AppendNoOp(s)", "");
+    edit("Raft.tla", "\\/ AppendNoOp(s)", "\\/ AppendNoOp(s) /\\ TRUE");
     const { code, stdout } = await check("spec/models/Mine.cfg");
     expect(stdout).toMatch(/Mine: a part of the spec was not checked.*\n +Next .* RestrictedNext/);
     expect(code).toBe(1);
     originals.set(join(home, "accepted.json"), read("accepted.json"));
-    expect((await run("--accept", home)).stdout).toContain("Accepted: Next of Raft.tla");
+    expect((await run("--accept", home)).stdout).toContain(
+      "Accepted: Next of Raft.tla. Safety is proved",
+    );
     expect((await check("spec/models/Mine.cfg")).code).toBe(0);
+  });
+
+  sampled(
+    [
+      [
+        "a false property",
+        "RaftProperties.tla",
+        "LeaderCompleteness ==",
+        "$& committed = <<>> /\\",
+      ],
+      ["a broken rule", "Raft.tla", "vote \\in {Nil, m.from}", "TRUE"],
+      ["an unsafe disjunct", "Raft.tla", "\\/ Restart(s)", "$& \\/ Lead(s)"],
+    ],
+    (_, position) => position === 1,
+  )("does not accept %s", { timeout: 1_200_000 }, async (_, file, from, to) => {
+    const before = read("accepted.json");
+    edit(file, from, to);
+    expect(await run("--accept", home)).toMatchObject({
+      code: 1,
+      stdout: expect.stringMatching(/^NOT PROVED/),
+    });
+    expect(read("accepted.json")).toBe(before);
   });
 
   test("accepts neither another folder nor an unused definition", async () => {

@@ -43,3 +43,12 @@ test.each([
 ])("nothing is left by a program that ends %s", async (_when, lines) => {
   expect(await leftBy(lines)).toEqual([]);
 });
+
+test("nothing is left by a program that has started a child, and gets SIGKILL", async () => {
+  const children = new URL("processes/children.js", MODULE).href;
+  await leftBy(`
+    const { startChild } = await import(${JSON.stringify(children)});
+    startChild(process.execPath, ["--eval", "setTimeout(() => {}, 60_000)"], { stdio: "ignore" });
+    process.kill(process.pid, "SIGKILL");`);
+  await expect.poll(() => readdirSync(folder), { timeout: 120_000 }).toEqual([]);
+});

@@ -30,8 +30,8 @@ export const CUSTOM_MODEL_OPTIONS = {
 
 export const COMMON_OPTIONS = {
   "new NAME": "write NAME.tla and NAME.cfg, a model on Raft.tla to begin with",
-  "accept FOLDER": `after an edit of spec/, record that the models and proofs that copy its
-    definitions are up to date`,
+  "accept FOLDER": `after an edit of spec/, prove that it is safe, and record that the copies of
+    its definitions are up to date`,
   "engine tlc|compiled|both": `what explores the states: TLC (the default), or the spec compiled to
     JavaScript, which does not support all of TLA+ (liveness, for example), and needs Java only to
     read rare syntax, such as proofs; or, for a model of your own, both, which must agree`,

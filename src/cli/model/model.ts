@@ -1,6 +1,7 @@
 /** `lockstep model`: checks models of the spec, and compares the results with the manifest. */
 
 import { availableParallelism } from "node:os";
+import { needsPackage, SINGLE_FILE } from "../../support/single-file.ts";
 import { checkModel, type ModelChecker } from "../../tla/model-check/check-model.ts";
 import {
   type Checkpoints,
@@ -22,7 +23,6 @@ import { optionsHelp } from "../option-table.ts";
 import { outFolder } from "../out-folder.ts";
 import { counted, duration } from "../progress.ts";
 import { tuneForSearch } from "../tune-v8.ts";
-import { acceptSpec } from "./accept.ts";
 import {
   COMMON_OPTIONS,
   CUSTOM_MODEL_OPTIONS,
@@ -84,7 +84,11 @@ export const modelCommand: Command = {
   run: async (args, io) => {
     const options = parseModelArguments(args);
     if (options.newModel !== null) return createModel(options.newModel, io);
-    if (options.accept !== null) return acceptSpec(options.accept, io);
+    if (options.accept !== null) {
+      if (SINGLE_FILE !== null) throw needsPackage("model --accept");
+      const { acceptSpec } = await import("./accept.ts");
+      return await acceptSpec(options.accept, io);
+    }
     if (options.engine !== "tlc" || options.names.some(isModelFile)) tuneForSearch();
     if (options.names.some(isModelFile)) return await checkCustomModel(options, io);
     const models = selectModels(options);

@@ -1,10 +1,11 @@
 /**
  * The guard kills our children if this process cannot, as after SIGKILL. Each line of its input
- * lists the families that run. The system closes that input when this process ends.
+ * lists the families that run, and then the scratch folders, which it removes. The system closes
+ * that input when this process ends.
  */
 import { spawn } from "node:child_process";
 import type { Socket } from "node:net";
-import { parse } from "node:path";
+import { parse, resolve } from "node:path";
 import { type Family, findMembers, listProcesses, signalFamily } from "./family.ts";
 
 /** The program is a text, because the single file has no other file beside it. */
@@ -14,7 +15,10 @@ const PROGRAM = `
   require("node:readline").createInterface({ input: process.stdin })
     .on("line", (line) => { if (line === "[]" || line.endsWith("}]")) last = line; })
     .on("close", () => {
-      for (const family of JSON.parse(last)) (${signalFamily})(family, "SIGKILL", find);
+      for (const each of JSON.parse(last)) {
+        if (each.scratch === undefined) (${signalFamily})(each, "SIGKILL", find);
+        else require("node:fs").rm(each.scratch, { recursive: true, maxRetries: 5 }, () => {});
+      }
     });`;
 
 /** A shell waits at almost no cost. It starts Node only if something is left to kill. */
@@ -22,11 +26,34 @@ const WAIT = `last=[]; while read -r line; do last=$line; done
 [ "$last" = "[]" ] || printf '%s\\n' "$last" | "$1" -e "$LOCKSTEP_GUARD"`;
 
 let input: Socket | undefined;
+let running: readonly Family[] = [];
+const folders = new Set<string>();
 
 /** Tells the guard which families run now. The first call starts it. */
 export function tellGuard(families: Iterable<Family>): void {
   if (!input?.writable) input = startGuard();
-  input?.write(`${JSON.stringify([...families])}\n`);
+  running = [...families];
+  writeLine();
+}
+
+/**
+ * Lets the guard remove a scratch folder, which a child may fill with gigabytes.
+ *
+ * @returns the function to call once the folder is gone
+ */
+export function guardFolder(folder: string): () => void {
+  const path = resolve(folder);
+  folders.add(path);
+  writeLine();
+  return () => {
+    folders.delete(path);
+    writeLine();
+  };
+}
+
+function writeLine(): void {
+  const scratches = [...folders].map((scratch) => ({ scratch }));
+  input?.write(`${JSON.stringify([...running, ...scratches])}\n`);
 }
 
 /** @returns its input, or undefined if the system has no file descriptor left for it */

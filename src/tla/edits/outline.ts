@@ -13,7 +13,7 @@ export interface Unit {
   readonly line: number;
   /** The tokens after its head, without the names of fields. `I!Op` is one token. */
   readonly words: readonly string[];
-  /** It ignores comments and empty lines. Columns count, because they group the items of lists. */
+  /** It ignores comments, and any layout that cannot group the items of a list. */
   readonly digest: string;
 }
 
@@ -34,6 +34,7 @@ const COMMENT_TOKEN = /\(\*|\*\)|\n/g;
 const THEOREM = /^(THEOREM|LEMMA|PROPOSITION|COROLLARY)$/;
 const ASSUMPTION = /^(ASSUME|ASSUMPTION|AXIOM)$/;
 const OTHER_START = /^(EXTENDS|CONSTANTS?|VARIABLES?|RECURSIVE|LOCAL|-{4,})$/;
+const BULLET = /^(\/\\|\\\/|\\land|\\lor|∧|∨)$/;
 const NAME = /^\w/;
 
 /** @param text with `\n` at the end of each line */
@@ -128,6 +129,13 @@ function dropFields(words: readonly string[]): string[] {
 }
 
 function digestTokens(tokens: readonly Token[]): string {
-  const text = tokens.map((each) => `${each.column} ${each.text}`).join("\n");
-  return createHash("sha256").update(text).digest("hex").slice(0, 12);
+  const bullets: number[] = [];
+  const words = tokens.map(({ text, line, column }, at) => {
+    // The start of a line continues an item of a list, begins the next item, or ends the list.
+    const beginsLine = tokens[at - 1]?.line !== line;
+    const sides = beginsLine ? bullets.map((each) => Math.sign(column - each)) : [];
+    if (BULLET.test(text)) bullets.push(column);
+    return `${sides} ${text}`;
+  });
+  return createHash("sha256").update(words.join("\n")).digest("hex").slice(0, 12);
 }

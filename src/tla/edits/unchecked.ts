@@ -7,7 +7,7 @@
 import { realpathSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { RefusedError } from "../engine/errors.ts";
-import { COPIES_FILE, type Copy, findHome, readHome } from "./accepted.ts";
+import { ACCEPTED_FILE, COPIES_FILE, type Copy, findHome, readHome } from "./accepted.ts";
 import type { Unit } from "./outline.ts";
 import { type Modules, Uses } from "./uses.ts";
 
@@ -53,13 +53,18 @@ export function requireChecked(...checks: readonly Check[]): void {
     throw new RefusedError(["A part of the spec would not be checked.", ...problems].join("\n  "));
 }
 
+/** The units that a check takes as they are written. */
+export function listEvaluated(check: Check): readonly Unit[] {
+  return [...new Comparison(check).evaluated];
+}
+
 class Comparison {
   readonly #check: Check;
   readonly #uses: Uses;
   readonly #files: ReturnType<typeof readHome>;
   /** What the configuration puts in the place of a definition. */
   readonly #replaced = new Map<Unit, readonly Unit[]>();
-  readonly #evaluated: ReadonlySet<Unit>;
+  readonly evaluated: ReadonlySet<Unit>;
   /** The copies that the check rests on, also through other copies. */
   readonly #copies = new Set<Unit>();
 
@@ -84,7 +89,7 @@ class Comparison {
     ];
     const assumptions = [...uses.scope(root).values()].filter(({ kind }) => kind === "assumption");
     const claims = uses.find(root, check.claims);
-    this.#evaluated = this.#reach([...behavior, ...claims, ...assumptions, ...values]);
+    this.evaluated = this.#reach([...behavior, ...claims, ...assumptions, ...values]);
     for (const unit of this.#reach(behavior)) if (this.#findCopy(unit)) this.#copies.add(unit);
     for (const copy of this.#copies) {
       for (const unit of this.#listChoices(copy)) if (this.#findCopy(unit)) this.#copies.add(unit);
@@ -117,7 +122,8 @@ class Comparison {
       problems.push(
         ...edits,
         "Name a new property in the .cfg or in the proof. Repeat any other edit in the definitions that copy it.",
-        `When that is done, or not needed, run: lockstep model --accept ${showPath(home)}`,
+        `Then prove and accept the edit: lockstep model --accept ${showPath(home)}`,
+        `If you have undone an accepted edit, restore ${ACCEPTED_FILE} too.`,
       );
     }
     if (
@@ -164,7 +170,12 @@ class Comparison {
       if (this.#uses.reach(this.#readField(copy, "reduces")).has(unit))
         return `${start} rests on ${showUnit(copy)}, a reduction of the earlier text.`;
     }
-    return this.#evaluated.has(unit) ? undefined : `${start} does not use it.`;
+    if (this.evaluated.has(unit)) return undefined;
+    for (const [original, [other]] of this.#replaced) {
+      if (other !== undefined && this.#uses.reach([original]).has(unit))
+        return `${start} has its own version in ${showUnit(other)}.`;
+    }
+    return `${start} does not use it.`;
   }
 
   #findMissingActions() {
@@ -175,15 +186,17 @@ class Comparison {
       ...this.#readField(copy, "restates"),
       ...this.#readField(copy, "reduces"),
     ]);
-    const excused = uses.reach([...named, ...this.#replaced.keys()]);
-    const behavior = this.#reach(uses.find(this.#check.root, this.#check.behavior));
+    const behavior = uses.find(this.#check.root, this.#check.behavior);
     const missing = new Map<Unit, { copy: Unit; text: string }>();
     for (const copy of copies) {
       for (const relation of this.#readField(copy, "lists")) {
         // A hypothesis narrows a relation that the check has too, so it needs each action itself.
-        const isHypothesis = this.#check.evaluates !== undefined && this.#evaluated.has(relation);
-        const taken = isHypothesis ? this.#reach([copy]) : behavior;
-        for (const action of this.#splitRelation(relation).actions) {
+        const isHypothesis = this.#check.evaluates !== undefined && this.evaluated.has(relation);
+        const { actions } = this.#splitRelation(relation);
+        // A call from another action does not count, because that adds its own guards.
+        const taken = this.#reach(isHypothesis ? [copy] : behavior, actions);
+        const excused = uses.reach([...named, ...this.#replaced.keys()], undefined, actions);
+        for (const action of actions) {
           if (taken.has(action) || excused.has(action) || missing.has(action)) continue;
           const text =
             `${showUnit(action)} is an action of ${relation.name}, but ${this.#check.subject} leaves it out. ` +
@@ -226,8 +239,8 @@ class Comparison {
       ]);
   }
 
-  #reach(roots: readonly Unit[]): Set<Unit> {
-    return this.#uses.reach(roots, (unit) => this.#replaced.get(unit) ?? [unit]);
+  #reach(roots: readonly Unit[], leaves: readonly Unit[] = []): Set<Unit> {
+    return this.#uses.reach(roots, (unit) => this.#replaced.get(unit) ?? [unit], leaves);
   }
 
   #findCopy({ module, name }: Unit): Copy | undefined {

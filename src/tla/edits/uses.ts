@@ -51,11 +51,20 @@ export class Uses {
       .flatMap((name) => (name === "" ? [] : (scope.get(name) ?? [])));
   }
 
-  /** The roots and all that they use. `replace` gives what is evaluated in place of a unit. */
-  reach(roots: readonly Unit[], replace = (unit: Unit): readonly Unit[] => [unit]): Set<Unit> {
+  /**
+   * The roots and all that they use. `replace` gives what is evaluated in place of a unit. The
+   * search does not look inside the `leaves`.
+   */
+  reach(
+    roots: readonly Unit[],
+    replace = (unit: Unit): readonly Unit[] => [unit],
+    leaves: readonly Unit[] = [],
+  ): Set<Unit> {
     const reached = new Set(roots.flatMap(replace));
-    for (const { module, words } of reached)
-      for (const used of this.find(module, words).flatMap(replace)) reached.add(used);
+    for (const unit of reached) {
+      if (leaves.includes(unit)) continue;
+      for (const used of this.find(unit.module, unit.words).flatMap(replace)) reached.add(used);
+    }
     return reached;
   }
 
