@@ -18,7 +18,7 @@ import { readManifest } from "../../src/tla/model-check/manifest.ts";
 import { readTree } from "../../src/tla/parser/in-node.ts";
 import { readModules } from "../../src/tla/setup/read-modules.ts";
 import { specFile, specFolders } from "../../src/tla/setup/spec-folders.ts";
-import { sampled } from "../nightly.ts";
+import { nightly } from "../nightly.ts";
 import { runHere } from "../tla/model-check/run-here.ts";
 
 const scratch = realpathSync(mkdtempSync(join(tmpdir(), "lockstep-edits-")));
@@ -283,19 +283,11 @@ describe("lockstep model", () => {
     expect((await check("spec/models/Mine.cfg")).code).toBe(0);
   });
 
-  sampled(
-    [
-      [
-        "a false property",
-        "RaftProperties.tla",
-        "LeaderCompleteness ==",
-        "$& committed = <<>> /\\",
-      ],
-      ["a broken rule", "Raft.tla", "vote \\in {Nil, m.from}", "TRUE"],
-      ["an unsafe disjunct", "Raft.tla", "\\/ Restart(s)", "$& \\/ Lead(s)"],
-    ],
-    (_, position) => position === 1,
-  )("does not accept %s", { timeout: 1_200_000 }, async (_, file, from, to) => {
+  nightly.each([
+    ["a false property", "RaftProperties.tla", "LeaderCompleteness ==", "$& committed = <<>> /\\"],
+    ["a broken rule", "Raft.tla", "vote \\in {Nil, m.from}", "TRUE"],
+    ["an unsafe disjunct", "Raft.tla", "\\/ Restart(s)", "$& \\/ Lead(s)"],
+  ])("does not accept %s", { timeout: 1_200_000 }, async (_, file, from, to) => {
     const before = read("accepted.json");
     edit(file, from, to);
     expect(await run("--accept", home)).toMatchObject({
