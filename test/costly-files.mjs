@@ -242,6 +242,7 @@ export const COSTLY = [
       "trace-check/several-deviations",
       "trace-check/small-input",
       "trace/damage",
+      "schemas/schemas",
     ],
   },
   {
@@ -254,6 +255,9 @@ export const COSTLY = [
       "trace-check/layout/layout",
       "trace-check/layout/undecided",
       "trace-check/lenient/entry-fields",
+      "trace-check/mapping/renaming",
+      "trace-check/mapping/styles",
+      "trace-check/search/forgetting",
       "trace-check/search/handler-runs",
     ],
   },

@@ -4,6 +4,7 @@ import { availableParallelism } from "node:os";
 import { allowableRules } from "../../../trace-check/index.ts";
 import { ADAPTER_SIZES } from "../../fuzz/adapter/campaign.ts";
 import { HARM_MOVES } from "../../fuzz/adapter/harm.ts";
+import { SCENARIO_NAMES } from "../../fuzz/maelstrom/fault-scenarios.ts";
 import { FAULTS } from "../../fuzz/maelstrom/network.ts";
 import { MAX_SERVERS } from "../../fuzz/sim/cluster.ts";
 import { forgetRule, RULE_NAMES } from "../../fuzz/sim/forgotten-rules.ts";
@@ -89,7 +90,8 @@ export const FUZZ_OPTIONS = {
 /** What a shell offers for the options. */
 export function fuzzChoices(): Choices {
   const rules = { forget: RULE_NAMES, allow: allowableRules() };
-  return { options: { ...reportChoices(EXEC_FORMATS), ...rules, faults: FAULTS } };
+  const scenarios = [...SCENARIO_NAMES, "none"];
+  return { options: { ...reportChoices(EXEC_FORMATS), ...rules, faults: FAULTS, scenarios } };
 }
 
 /** @throws CommandError, or an error of `parseArgs`, for bad usage */
