@@ -296,7 +296,9 @@ describe("the package, installed elsewhere", () => {
       const files = filesBelow(join(installed, name)).filter(
         (file) => !file.startsWith("peers/findings/"),
       );
-      const others = files.filter((file) => !/(README\.md|\.csv|\.java|host\.go)$/.test(file));
+      const others = files.filter(
+        (file) => !/(README\.md|\.csv|\.java|labrpc\/[\w-]+\.go)$/.test(file),
+      );
       expect(others.filter((file) => !linked.has(join(name, file)))).toEqual([]);
     }
   });

@@ -79,8 +79,12 @@ const EDITS: readonly WrongEdit[] = [
   {
     name: "a property is false",
     change: ["spec/RaftProperties.tla", "e.term = f.term => e = f", "e = f"],
-    direct: { [START]: STOPS, "explore --out raft.html": STOPS, "model Smoke": FAILS },
-    compiled: { fuzz: FAILS },
+    direct: {
+      [START]: STOPS,
+      "explore --out raft.html": STOPS,
+      "model Plain": FAILS,
+      compile: /ElectionSafety .* has its own version/,
+    },
   },
   {
     name: "a false property is added",
