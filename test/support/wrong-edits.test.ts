@@ -82,7 +82,7 @@ const EDITS: readonly WrongEdit[] = [
     direct: {
       [START]: STOPS,
       "explore --out raft.html": STOPS,
-      "model Plain": FAILS,
+      "model Smoke": FAILS,
       compile: /ElectionSafety .* has its own version/,
     },
   },
