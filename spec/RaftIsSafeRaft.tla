@@ -47,7 +47,7 @@ IsBehind(s) ==
 FollowProposal(s, command) ==
   IF /\ IsConfiguration(command)
      /\ <<command.voters, command.newVoters>> # <<Safe!Latest(s).voters, Safe!Latest(s).newVoters>>
-  THEN Safe!ChangeConfiguration(s, command, command.voters, command.newVoters, {})
+  THEN Safe!ChangeVoterSets(s, command, command.voters, command.newVoters, {})
   ELSE Safe!Propose(s, command)
 
 FollowLog(s) ==

@@ -93,7 +93,8 @@ IsDialect(d) ==
 
 \* A configuration has the index of the entry that introduced it, and any number of voter sets.
 \* `voters` is the first set.  A joint one also has a last set, newVoters, and may have sets between the two.
-FirstConfiguration(d) == [index |-> 0, voters |-> d.voters, newVoters |-> {}, middleSets |-> {}]
+OfOneSet(voters)      == [index |-> 0, voters |-> voters, newVoters |-> {}, middleSets |-> {}]
+FirstConfiguration(d) == OfOneSet(d.voters)
 
 \* The servers may have run before.  start.committed lists the entries that were committed then.
 \* start.firstTerm is the first term that may still get a leader.  No change of voters is under way.
@@ -242,7 +243,7 @@ QuorumsMeet(now, next) ==
     Cardinality(Server) <= 16 /\ ~\E q \in SUBSET Server : IsQuorum(q, now, 0) /\ IsQuorum(Server \ q, next, 0)
 
 \* Reports and `--forget` name this one rule by the kind of the change.
-IsOneVoterApart(now, next)  == ~IsJoint(now) /\ ~IsJoint(next) => QuorumsMeet(now, next)
+IsOneVoterApart(old, new)   == QuorumsMeet(OfOneSet(old), OfOneSet(new))
 BeginsJointPhase(now, next) == ~IsJoint(now) /\ IsJoint(next) => QuorumsMeet(now, next)
 EndsJointPhase(now, next)   == IsJoint(now) => QuorumsMeet(now, next)
 
@@ -262,7 +263,8 @@ MayGoBack(s) == OwnTermIsCommitted(s) /\ Latest(s).index \notin exits.early
 GoesBack(now, next) == IsJoint(now) /\ ~KeepsLastSet(now, next)
 
 MayFollow(s, next) ==
-  /\ IsOneVoterApart(Latest(s), next) /\ BeginsJointPhase(Latest(s), next) /\ EndsJointPhase(Latest(s), next)
+  /\ ~IsJoint(Latest(s)) /\ ~IsJoint(next) => IsOneVoterApart(Latest(s).voters, next.voters)
+  /\ BeginsJointPhase(Latest(s), next) /\ EndsJointPhase(Latest(s), next)
   /\ IF GoesBack(Latest(s), next) THEN MayGoBack(s)
      ELSE IF IsJoint(Latest(s)) THEN MayGoOn(s)
      ELSE ~KeepsLastSet(Latest(s), next) => HasOneVoter(s) \/ OwnTermIsCommitted(s)
@@ -433,7 +435,7 @@ Propose(s, command) ==
   /\ TakesCommands(s)
   /\ Extend(s, [term |-> currentTerm[s], command |-> command, configuration |-> Latest(s)]) /\ UNCHANGED exits
 
-Successor(s, voters, newVoters, middleSets) ==
+NextVoterSets(s, voters, newVoters, middleSets) ==
   [index |-> LastIndex(s) + 1, voters |-> voters, newVoters |-> newVoters, middleSets |-> middleSets]
 
 ExitsAfter(s, next) ==
@@ -441,12 +443,16 @@ ExitsAfter(s, next) ==
   ELSE IF IsJoint(Latest(s)) /\ ~OwnTermIsCommitted(s) THEN [exits EXCEPT !.early = @ \cup {Latest(s).index}]
   ELSE exits
 
-ChangeConfiguration(s, command, voters, newVoters, middleSets) ==
+ChangeVoterSets(s, command, voters, newVoters, middleSets) ==
   /\ TakesCommands(s) /\ UsesMajorities(s) /\ LatestChangeIsCommitted(s)
-  /\ MayFollow(s, Successor(s, voters, newVoters, middleSets))
+  /\ MayFollow(s, NextVoterSets(s, voters, newVoters, middleSets))
   /\ Extend(s, [term |-> currentTerm[s], command |-> command,
-                configuration |-> Successor(s, voters, newVoters, middleSets)])
-  /\ exits' = ExitsAfter(s, Successor(s, voters, newVoters, middleSets))
+                configuration |-> NextVoterSets(s, voters, newVoters, middleSets)])
+  /\ exits' = ExitsAfter(s, NextVoterSets(s, voters, newVoters, middleSets))
+
+\* The usual case: at most two voter sets.
+Successor(s, voters, newVoters) == NextVoterSets(s, voters, newVoters, {})
+ChangeConfiguration(s, command, voters, newVoters) == ChangeVoterSets(s, command, voters, newVoters, {})
 
 CountAck(s, m) ==
   /\ Receives(s, m, "Ack") /\ ResponseIsOfThisTerm(s, m)
@@ -551,7 +557,7 @@ Next ==
     \/ \E command \in Command :
          \/ Propose(s, command)
          \/ \E voters, newVoters \in SUBSET Server, middleSets \in MiddleSets :
-              ChangeConfiguration(s, command, voters, newVoters, middleSets)
+              ChangeVoterSets(s, command, voters, newVoters, middleSets)
     \/ \E p \in Server :
          \/ RecordVote(s, p)
          \/ \E i \in 0 .. LastIndex(s), t \in Terms : AskForVoteWith(s, p, i, t)

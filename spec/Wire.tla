@@ -454,7 +454,8 @@ LatestChangeIsCommitted == \A c \in Changes : Knows(c.term, c.event, c.since)
 
 \* Every old quorum has a server in common with every new one.  Reports name this rule by the kind of the change.
 QuorumsMeet(c)   == \A q \in SUBSET UNION SetsOf(c.now) : IsQuorum(q, c.now) => ~IsQuorum((UNION SetsOf(c.next)) \ q, c.next)
-IsOneVoterApart  == \A c \in Changes : ~IsJoint(c.now) /\ ~IsJoint(c.next) => QuorumsMeet(c)
+SingleChanges    == {c \in Changes : ~IsJoint(c.now) /\ ~IsJoint(c.next)}
+IsOneVoterApart  == \A c \in SingleChanges : QuorumsMeet(c)
 BeginsJointPhase == \A c \in Changes : ~IsJoint(c.now) /\ IsJoint(c.next) => QuorumsMeet(c)
 EndsJointPhase   == \A c \in Changes : IsJoint(c.now) => QuorumsMeet(c)
 

@@ -56,7 +56,7 @@ ForgottenUsesMajorities(s)           == TRUE
 ForgottenLatestChangeIsCommitted(s)  == TRUE
 ForgottenMajoritiesMeet(v, w)        == v \cap w # {}
 ForgottenQuorumsMeet(now, next)      == TRUE
-ForgottenIsOneVoterApart(now, next)  == TRUE
+ForgottenIsOneVoterApart(old, new)   == TRUE
 ForgottenBeginsJointPhase(now, next) == TRUE
 ForgottenEndsJointPhase(now, next)   == TRUE
 ForgottenOwnTermIsCommitted(s)       == TRUE

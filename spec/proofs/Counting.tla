@@ -31,6 +31,15 @@ NearMajoritiesMeet ==
      /\ 2 * Cardinality(B \cap W) > Cardinality(W)
      /\ U = W \/ Cardinality((U \ W) \cup (W \ U)) <= 1) => \E s \in A : s \in B
 
+\* A set of one server has an element.
+OneHasElement == \A U \in SUBSET Server : Cardinality(U) = 1 => \E s \in U : TRUE
+
+\* If W differs from that set in at most one server, every majority of W has that element.
+SoleVoterIsNeeded ==
+  \A A, U, W \in SUBSET Server :
+    (/\ Cardinality(U) = 1 /\ Cardinality((U \ W) \cup (W \ U)) <= 1
+     /\ 2 * Cardinality(A \cap W) > Cardinality(W)) => U \subseteq A
+
 \* A meets B if their parts of U and W are too large for those two sets.  It also does if B has more
 \* of W than the servers outside A have.
 CrowdedSetsMeet ==
@@ -43,5 +52,6 @@ SoleVoterDecides ==
   \A A, U \in SUBSET Server :
     Cardinality(U) = 1 => Cardinality(U \cap U) = 1 /\ ((\E s \in U : s \in A) => Cardinality(A \cap U) = 1)
 
-Axioms == <<LargeSetsMeet, LargePartsMeet, LargerSetHasMore, NearMajoritiesMeet, CrowdedSetsMeet, SoleVoterDecides>>
+Axioms == <<LargeSetsMeet, LargePartsMeet, LargerSetHasMore, NearMajoritiesMeet, OneHasElement, SoleVoterIsNeeded,
+            CrowdedSetsMeet, SoleVoterDecides>>
 =============================================================================

@@ -54,7 +54,7 @@ CopyLog(s) == termLog' = [termLog EXCEPT ![currentTerm[s]] = log'[s]]
 NoteRecordVote(s, p)     == voteOf' = [voteOf EXCEPT ![s][currentTerm[s]] = p]
 NoteAcknowledge(s, p, i) == acked' = [acked EXCEPT ![s][currentTerm[s]] = Max(@, i)]
 NotePropose(s, command)  == CopyLog(s)
-NoteChangeConfiguration(s, command, voters, newVoters, middleSets) == CopyLog(s)
+NoteChangeVoterSets(s, command, voters, newVoters, middleSets) == CopyLog(s)
 
 NoteTakeBack(s, t, n) ==
   voteOf' = [voteOf EXCEPT ![s] = [u \in Terms |-> IF u < t THEN voteOf[s][u] ELSE IF u = t THEN ShownVote(s, t) ELSE Nil]]

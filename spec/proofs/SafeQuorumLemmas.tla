@@ -49,9 +49,9 @@ AlsoNoteInit ==
 
 AlsoNotePropose(s, command) == changeAt' = [changeAt EXCEPT ![currentTerm[s]][LastIndex(s) + 1] = LastChange(s)]
 
-AlsoNoteChangeConfiguration(s, command, voters, newVoters, middleSets) ==
+AlsoNoteChangeVoterSets(s, command, voters, newVoters, middleSets) ==
   changeAt' = [changeAt EXCEPT ![currentTerm[s]][LastIndex(s) + 1] =
-                 [now |-> Successor(s, voters, newVoters, middleSets),
+                 [now |-> NextVoterSets(s, voters, newVoters, middleSets),
                   before |-> Latest(s), term |-> currentTerm[s], base |-> commitIndex[s]]]
 
 AlsoNoteLead(s) == winOf' = [winOf EXCEPT ![currentTerm[s]] = Win(s)]

@@ -31,7 +31,7 @@ LoadSnapshot(s, m) == Receives(s, m, "Commit") /\ SnapshotIsComplete(m) /\ Apply
 LatestCommits(s, i) == IsQuorum(HoldersOf(s, i) \cup {s}, Latest(s), DialectOf(s).commitQuorum)
 
 \* For a report: whether a change that is not enabled keeps the rule QuorumsMeet.
-ChangeMeets(s, voters, newVoters, middleSets) == QuorumsMeet(Latest(s), Successor(s, voters, newVoters, middleSets))
+ChangeMeets(s, voters, newVoters, middleSets) == QuorumsMeet(Latest(s), NextVoterSets(s, voters, newVoters, middleSets))
 
 -----------------------------------------------------------------------------
 (* Replacements, so that a step costs the same however long the trace is *)

@@ -71,7 +71,7 @@ Do(action, s, m, a) ==
     [] action = "MatchCommit" -> MatchCommit(s, m)
     [] action = "ReleaseBySnapshot" -> ReleaseBySnapshot(s, m, a[1])
     [] action = "InstallSnapshot" -> InstallSnapshot(s, m)
-    [] action = "ChangeConfiguration" -> ChangeConfiguration(s, a[1], a[2], a[3], a[4])
+    [] action = "ChangeConfiguration" -> ChangeVoterSets(s, a[1], a[2], a[3], a[4])
     [] action = "CommitOnAll" -> CommitOnAll(s, a[1])
     [] action = "TakeBack" -> TakeBack(s, a[1], a[2])
     [] action = "StoreLog" -> StoreLog(s)

@@ -17,6 +17,11 @@ export interface Observer {
   read(variable: string, server: number, index: number, value: Value): void;
 }
 
+/** The operator of the spec that takes a step. A change of the members may have any number of sets. */
+export function nameOperator(action: string): string {
+  return action === "ChangeConfiguration" ? "ChangeVoterSets" : action;
+}
+
 export const tuple = (values: readonly Value[]): Value => R.tuple(values);
 export const setOf = (values: readonly Value[]): Value => R.setOf([...values]);
 
@@ -189,7 +194,7 @@ export class Spec {
     const next = spec.blank();
     let after: State | undefined;
     // A compiled action fills `next`, calls the callback if it is enabled, and then clears `next`.
-    (spec.operators[action] as Operator)(now, next, server, ...args, () => {
+    (spec.operators[nameOperator(action)] as Operator)(now, next, server, ...args, () => {
       after = spec.copy(next);
     });
     return after;

@@ -82,7 +82,7 @@ const SAFE_STEPS: EngineModule = {
     "CommitOnAll",
     "StepDown",
     "Propose",
-    "ChangeConfiguration",
+    "ChangeVoterSets",
     "SendEntries",
     "Agree",
     "Release",

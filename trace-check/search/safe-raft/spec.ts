@@ -3,6 +3,7 @@ import { build } from "../../../src/tla/engine/generated/safe-steps.ts";
 import { EMPTY_SET, replaced, setOf, tuple } from "../../../src/tla/engine/runtime.ts";
 import type { CompiledSpec, State } from "../../../src/tla/engine/spec.ts";
 import type { FunctionValue, SetValue, Value } from "../../../src/tla/engine/values.ts";
+import { nameOperator } from "../../kernel/spec.ts";
 import type { Allowed } from "./allowed.ts";
 import { compressStart } from "./compressed-start.ts";
 import type { SpecStep } from "./faults.ts";
@@ -345,7 +346,7 @@ export class SafeSpec {
    * action writes into `#next`, and calls `#keep` if it is enabled.
    */
   #after(now: State, { action, server, message, args }: SpecStep): State | null {
-    const take = this.#operators()[action];
+    const take = this.#operators()[nameOperator(action)];
     if (take === undefined) throw new RangeError(`SafeSteps has no action ${action}`);
     this.#result = null;
     if (message === null) take(now, this.#next, server, ...args, this.#keep);
