@@ -241,9 +241,15 @@ class SpecReader {
   }
 
   #application(node: XmlElement, place: SourceLocation): Expression {
-    const operator = this.#operator(firstContent(requireChild(node, "operator")));
-    if (operator === null)
-      return unsupported(firstContent(requireChild(node, "operator")).name, place);
+    const reference = firstContent(requireChild(node, "operator"));
+    const operator = this.#operator(reference);
+    if (operator === null) {
+      const isFact = /^(Assume|Theorem)DefRef$/.test(reference.name);
+      const hasOperands = requireChild(node, "operands").children.length > 0;
+      return isFact && !hasOperands
+        ? this.#named(reference, place)
+        : unsupported(reference.name, place);
+    }
     if (operator.kind === "builtin" && UNCOVERED.has(operator.name))
       return unsupported(operator.name, place);
     return {

@@ -143,6 +143,8 @@ export class Expressions {
       case "bound_op":
       case "prefixed_op":
         return this.references.call(node, scope);
+      case "subexpression":
+        return this.references.select(node, scope);
       case "other_arm": {
         const other = { kind: "string", place: NOWHERE, value: "$Other" } as const;
         return builtin("$Pair", place, [other, ...this.#all(node, scope)]);
@@ -195,7 +197,7 @@ export class Expressions {
         // part.
         const bound = { ...node, parts: node.parts.slice(0, -1) };
         if (bound.parts.length > 1) return bounded("$BoundedChoose", [bound], partAt(node, -1));
-        return this.#asUnsupported(
+        return this.markUnsupported(
           bounded("$UnboundedChoose", [bound], partAt(node, -1)),
           "CHOOSE without a set",
         );
@@ -204,7 +206,7 @@ export class Expressions {
         const [name = "", what = null] = UNBOUNDED[partAt(node, 0).type] ?? [];
         const each = partsOfType(node, "identifier").map((part) => ({ ...part, parts: [part] }));
         const application = bounded(name, each, partAt(node, -1));
-        return what === null ? application : this.#asUnsupported(application, what);
+        return what === null ? application : this.markUnsupported(application, what);
       }
       default:
         return notAnExpression(node);
@@ -215,7 +217,7 @@ export class Expressions {
    * Puts an "unsupported" node in place of a construct, as compiler/read.ts does. The compiler
    * rejects it only if it is used. levels.ts still checks the construct, and finds it in `hidden`.
    */
-  #asUnsupported(application: Application, what: string): Expression {
+  markUnsupported(application: Application, what: string): Expression {
     const expression = { kind: "unsupported", place: application.place, what } as const;
     this.tables.hidden.set(expression, application);
     return expression;
@@ -313,7 +315,6 @@ function requireUnambiguous(node: Syntax): void {
 
 const UNREAD: Readonly<Record<string, string>> = {
   label: "a label",
-  subexpression: "the selection of a part with !",
   real_number: "a decimal number",
   binary_number: "a binary number",
   octal_number: "an octal number",

@@ -4,6 +4,7 @@ import {
   applied,
   type Declaration,
   type Definition,
+  type Expression,
   type Id,
   type Instantiated,
 } from "../compiler/tree.ts";
@@ -89,7 +90,13 @@ export function instantiate(
       arities: [...arities, ...meaning.arities],
       home: head === null && !isSubstituted ? (meaning.home ?? module) : into.home,
     };
-    // An instance or a fact has no body in the tree, so only its name is copied.
+    const substitute = (body: Expression): Expression =>
+      isSubstituted ? { kind: "instantiated", place, substitutions, body } : body;
+    if (meaning.kind === "fact") {
+      include(into.scope, { ...meaning, ...copy, body: substitute(meaning.body) }, place);
+      continue;
+    }
+    // An instance has no body in the tree, so only its name is copied.
     if (operator?.kind !== "definition") {
       include(into.scope, { ...meaning, ...copy }, place);
       continue;
@@ -104,7 +111,7 @@ export function instantiate(
       place,
       isRecursive: false,
       parameters: [...parameters, ...own],
-      body: isSubstituted ? { kind: "instantiated", place, substitutions, body } : body,
+      body: substitute(body),
     });
   }
   if (head !== null)

@@ -15,6 +15,9 @@ export class MistakeError extends Error {
   }
 }
 
+/** A name has no definition. */
+export class UnknownNameError extends MistakeError {}
+
 /** A module names another one, which was not found. */
 export class MissingModuleError extends MistakeError {
   constructor(place: SourceLocation, missing: string, advice: string | null) {

@@ -1,8 +1,9 @@
 /**
  * The front end's main file: from the texts of modules to the tree that the compiler takes. It
- * needs neither Java nor Node. It gives SANY's tree, or throws. It never accepts what SANY rejects.
+ * needs neither Java nor Node. It gives SANY's tree, or throws. Outside theorems and their proofs, it
+ * never accepts what SANY rejects.
  *
- * 1. tokens.ts splits a module, and syntax.ts parses it with tree-sitter.
+ * 1. tokens.ts splits a module, proofs.ts removes its proofs, and syntax.ts parses it with tree-sitter.
  * 2. precedence.ts groups operators. expressions.ts, references.ts, definitions.ts and instances.ts
  *    resolve names, and check the numbers of operands.
  * 3. levels.ts checks primes and temporal operators.
@@ -12,13 +13,25 @@
 import { closestName } from "../../support/suggest.ts";
 import type { Declaration, Definition, Expression, SpecTree } from "../compiler/tree.ts";
 import { Definitions, declared, type Start } from "./definitions.ts";
-import { Expressions } from "./expressions.ts";
+import { builtin, Expressions } from "./expressions.ts";
 import { extend, instantiate, type ModuleFinder } from "./instances.ts";
 import { Levels } from "./levels.ts";
-import { MissingModuleError, mistake, unread } from "./mistake.ts";
+import {
+  MissingModuleError,
+  MistakeError,
+  mistake,
+  UnknownNameError,
+  UnreadError,
+  unread,
+} from "./mistake.ts";
 import { ModuleScope, plainArities, Scope, Tables } from "./names.ts";
 import { nameOf } from "./references.ts";
-import { ONLY_IN_TLC, STANDARD_TEXTS, USED_BY_STANDARD_MODULES } from "./standard-modules.ts";
+import {
+  ONLY_IN_TLC,
+  PROOF_LIBRARIES,
+  STANDARD_TEXTS,
+  USED_BY_STANDARD_MODULES,
+} from "./standard-modules.ts";
 import { type ModuleParser, partAt, partsOfType, type Syntax } from "./syntax.ts";
 
 /** The text of the module with a name. Undefined if there is none. */
@@ -28,7 +41,7 @@ export type ModuleTexts = (module: string) => string | undefined;
  * Resolves a root module and all that it uses.
  *
  * @throws MistakeError for the first mistake
- * @throws UnreadError for a construct that only SANY reads, such as a proof
+ * @throws UnreadError for a construct that only SANY reads, such as a label
  */
 export function resolveSpec(
   parse: ModuleParser,
@@ -43,7 +56,10 @@ export function resolveSpec(
   } catch (error) {
     if (error instanceof RangeError && error.message.includes("call stack"))
       unread("an expression that is nested so deeply", start);
-    throw error;
+    const [library] = modules.tables.missingLibraries;
+    if (library === undefined || !(error instanceof UnknownNameError)) throw error;
+    const advice = `If it comes from ${library}, give the folder of that module with --library.`;
+    throw new MistakeError(error.place, error.message, `${error.advice ?? ""} ${advice}`.trim());
   }
   const { definitions, declarations, parameters } = modules.tables;
   // SANY's order is that of a hash table. Reports list variables in the order of their names.
@@ -86,12 +102,15 @@ class Modules {
     if (known === null) mistake(place, `Module ${name} depends on itself.`);
     if (known !== undefined) return known;
     if (STANDARD_TEXTS.has(name)) this.#requireNoNamesakes(name, place);
-    const text = this.#textOf(name) ?? STANDARD_TEXTS.get(name);
+    const text = this.#textOf(name) ?? STANDARD_TEXTS.get(name) ?? PROOF_LIBRARIES.get(name);
     if (text === undefined) {
       if (ONLY_IN_TLC.has(name)) unread(`the module ${name}`, place);
       const closest = closestName(name, STANDARD_TEXTS.keys());
       throw new MissingModuleError(place, name, closest && `Did you mean ${closest}?`);
     }
+    // The module TLAPS has only names of provers.
+    if (text === PROOF_LIBRARIES.get(name) && name !== "TLAPS")
+      this.tables.missingLibraries.push(name);
     this.#scopes.set(name, null);
     const node = this.#parse(name, text);
     const title = partAt(node, 1);
@@ -204,10 +223,32 @@ class ModuleResolver {
   /** An ASSUME or a THEOREM. */
   #fact(node: Syntax): Expression {
     this.#definitions.requireNoneAwaited(node.token.text, node.place);
-    const body = this.#expressions.of(partAt(node, -1), this.#scope);
+    const body = this.#resolveStatement(node);
     for (const { token, place } of partsOfType(node, "identifier"))
-      this.#scope.add({ kind: "fact", name: token.text, place, arities: [], home: this.#scope });
+      this.#scope.add({
+        kind: "fact",
+        name: token.text,
+        place,
+        arities: [],
+        body,
+        home: this.#scope,
+      });
     return body;
+  }
+
+  /** A theorem that cannot be read is an error only if the model uses it. */
+  #resolveStatement(node: Syntax): Expression {
+    try {
+      return this.#expressions.of(partAt(node, -1), this.#scope);
+    } catch (error) {
+      if (node.type !== "theorem") throw error;
+      const hide = (what: string) =>
+        this.#expressions.markUnsupported(builtin("TRUE", node.place, []), what);
+      if (error instanceof UnreadError) return hide(error.what);
+      const [library] = this.#expressions.tables.missingLibraries;
+      if (library === undefined || !(error instanceof UnknownNameError)) throw error;
+      return hide(`a theorem that needs the file ${library}.tla`);
+    }
   }
 
   /** A LET's parts are its definitions, and then its body. */

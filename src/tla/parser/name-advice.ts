@@ -1,7 +1,7 @@
 /** Explains a name that is unknown, or has the wrong number of operands. */
 import { closestName } from "../../support/suggest.ts";
 import type { SourceLocation } from "../engine/errors.ts";
-import { MistakeError } from "./mistake.ts";
+import { MistakeError, UnknownNameError } from "./mistake.ts";
 import type { Scope } from "./names.ts";
 import { FOREIGN_OPERATORS } from "./precedence.ts";
 import { standardModuleOf } from "./standard-modules.ts";
@@ -17,7 +17,7 @@ export function unknownName(
 ): MistakeError {
   const shown = name === "-." ? "The minus sign" : name;
   const advice = adviceOnName(name, place, scope, module);
-  return new MistakeError(place, `${shown} is not defined.`, advice);
+  return new UnknownNameError(place, `${shown} is not defined.`, advice);
 }
 
 function adviceOnName(name: string, place: SourceLocation, scope: Scope, module: Syntax): string {

@@ -28,7 +28,8 @@ interface Named {
 /** An "instance" is the `I` of `I == INSTANCE M`. A "fact" is a named theorem or assumption. */
 export type Meaning =
   | (Named & { readonly kind: "operator"; readonly operator: Operator })
-  | (Named & { readonly kind: "instance" | "fact" });
+  | (Named & { readonly kind: "fact"; readonly body: Expression })
+  | (Named & { readonly kind: "instance" });
 
 /** The meanings of names, in the order of their definitions. TLA+ lets no name hide another. */
 export class Scope {
@@ -111,6 +112,8 @@ export class Tables {
   readonly instantiated = new Map<object, ModuleScope>();
   /** For a LET, its instances. Each is an expression with a constant body. */
   readonly instancesOfLet = new Map<Expression, readonly Expression[]>();
+  /** The libraries of TLAPS whose files were not found, so that their definitions are unknown. */
+  readonly missingLibraries: string[] = [];
   #count = 0;
 
   newId(): Id {

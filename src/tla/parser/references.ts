@@ -1,5 +1,11 @@
 /** Resolves the use of a name or an operator symbol, and checks its operands. */
-import { type Argument, applied, type Expression, type Operator } from "../compiler/tree.ts";
+import {
+  type Argument,
+  applied,
+  type Expression,
+  isExpression,
+  type Operator,
+} from "../compiler/tree.ts";
 import type { SourceLocation } from "../engine/errors.ts";
 import { mistake, unread } from "./mistake.ts";
 import { unknownName, wrongOperandCount } from "./name-advice.ts";
@@ -45,6 +51,13 @@ function pathOf(node: Syntax): readonly PathPart[] {
   }
 }
 
+/** The meaning of a path such as `I!Name`, if it neither takes nor gets operands. */
+function findWithoutOperands(steps: readonly PathPart[], scope: Scope): Meaning | undefined {
+  if (steps.some(({ operands }) => operands.length > 0)) return undefined;
+  const meaning = scope.find(steps.map(({ name }) => name).join("!"));
+  return meaning?.arities.length === 0 ? meaning : undefined;
+}
+
 /** What resolves the operands. */
 interface Expressions {
   readonly tables: Tables;
@@ -62,12 +75,29 @@ export class References {
   /** `name`, `Op(a, b)` or `I(a)!Op(b)`. */
   call(node: Syntax, scope: Scope): Expression {
     const steps = pathOf(node);
+    const fact = findWithoutOperands(steps, scope);
+    if (fact?.kind === "fact") return fact.body;
     const { operator, arities, name } = this.#follow(steps, node.place, scope);
     const written = steps.flatMap(({ operands }) => operands);
     if (written.length !== arities.length)
       throw wrongOperandCount(name, arities.length, written, node.place);
     const operands = written.map((each, i) => this.argument(each, arities[i] ?? 0, scope));
     return applied(operator, node.place, operands);
+  }
+
+  /** `Name!:` is the body of a definition or a fact. `Name!2` is the second item of its list. */
+  select(node: Syntax, scope: Scope): Expression {
+    const meaning = findWithoutOperands(pathOf(partAt(node, 0)), scope);
+    let body = meaning?.kind === "fact" ? meaning.body : undefined;
+    if (meaning?.kind === "operator" && meaning.operator.kind === "definition")
+      body = this.#expressions.tables.definitions.get(meaning.operator.id)?.body;
+    const { text } = partAt(node, -1).token;
+    if (body !== undefined && text === ":") return body;
+    if (body?.kind === "apply" && body.operator.kind === "builtin") {
+      const item = body.operands[Number(text) - 1];
+      if (/^\$(Conj|Disj)List$/.test(body.operator.name) && item && isExpression(item)) return item;
+    }
+    return unread("the selection of a part with !", node.place);
   }
 
   /** The operator that a symbol such as `+` stands for, if its operands are values. */
@@ -142,7 +172,7 @@ export class References {
     name += steps.at(-1)?.name;
     const meaning = this.#find(name, place, scope);
     if (meaning.kind === "operator") return meaning;
-    if (meaning.kind === "fact") unread("the name of a theorem or an ASSUME", place);
+    if (meaning.kind === "fact") unread("this use of a theorem or an ASSUME", place);
     return mistake(place, `${name} is an instance of a module.`, `Write ${name}!Name.`);
   }
 

@@ -70,6 +70,25 @@ export const STANDARD_TEXTS: ReadonlyMap<string, string> = new Map(
   Object.entries(BODIES).map(([name, body]) => [name, `---- MODULE ${name} ----${body}\n====`]),
 );
 
+/**
+ * The libraries of TLAPS, each with the standard modules that it passes on. Only proofs need the rest
+ * of them, so these texts stand in for files that are not there.
+ */
+export const PROOF_LIBRARIES: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    TLAPS: "",
+    NaturalsInduction: "EXTENDS Integers",
+    WellFoundedInduction: "EXTENDS Integers",
+    FiniteSetTheorems: "EXTENDS Integers, FiniteSets",
+    SequenceTheorems: "EXTENDS Sequences",
+    BagsTheorems: "EXTENDS Bags",
+    FunctionTheorems: "",
+    FoldsTheorems: "",
+    FiniteSetsExtTheorems: "",
+    SequencesExtTheorems: "",
+  }).map(([name, body]) => [name, `---- MODULE ${name} ----\n${body}\n====`]),
+);
+
 /** TLC's texts of the standard modules have a LOCAL INSTANCE of these. Ours do not need them. */
 export const USED_BY_STANDARD_MODULES: readonly string[] = ["Naturals", "Sequences", "FiniteSets"];
 

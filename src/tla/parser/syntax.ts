@@ -1,7 +1,9 @@
 /** Parses the tokens of a module with tree-sitter-tlaplus, into a tree of plain objects. */
+
 import { Language, Parser, type TreeCursor } from "web-tree-sitter";
 import type { SourceLocation } from "../engine/errors.ts";
 import { mistake, unread } from "./mistake.ts";
+import { removeProofs } from "./proofs.ts";
 import { syntaxMistake } from "./syntax-advice.ts";
 import { type Token, tokensOf } from "./tokens.ts";
 
@@ -36,7 +38,8 @@ export async function loadParser({ runtime, grammar }: ParserFiles): Promise<Mod
   const latest = new Map<string, { readonly text: string; readonly syntax: Syntax }>();
   return (module, text) => {
     const known = latest.get(module);
-    const syntax = known?.text === text ? known.syntax : parse(parser, tokensOf(module, text));
+    const syntax =
+      known?.text === text ? known.syntax : parse(parser, removeProofs(tokensOf(module, text)));
     latest.set(module, { text, syntax });
     return syntax;
   };

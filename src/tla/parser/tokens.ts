@@ -9,7 +9,16 @@ import { INFIX, POSTFIX, PREFIX } from "./operator-table.ts";
 
 export interface Token {
   /** A "stray" token is not TLA+. It is reported later, when the tokens around it are known. */
-  readonly kind: "name" | "keyword" | "number" | "string" | "symbol" | "rule" | "end" | "stray";
+  readonly kind:
+    | "name"
+    | "keyword"
+    | "number"
+    | "string"
+    | "symbol"
+    | "rule"
+    | "end"
+    | "step"
+    | "stray";
   readonly text: string;
   readonly place: SourceLocation;
 }
@@ -38,12 +47,10 @@ const PATTERNS: readonly (readonly [Token["kind"] | null, RegExp])[] = [
   ["string", /"(?:[^"\\\n]|\\[^\n])*"/y],
   ["rule", /-{4,}/y],
   ["end", /={4,}/y],
+  ["step", /<(?:\d+|[+*])>\w*\.*/y],
   ["symbol", new RegExp(SYMBOLS.join("|"), "y")],
   ["stray", /./suy],
 ];
-
-const PROOF_STEP = /<(?:\d+|[+*])>/y;
-const PROOF_WORDS = new Set(["PROOF", "BY", "OBVIOUS", "OMITTED", "PROVE", "USE", "HIDE"]);
 
 /**
  * The tokens from the module's first line to its last.
@@ -55,7 +62,6 @@ export function tokensOf(module: string, written: string): readonly Token[] {
   reader.skipToModule();
   const tokens: Token[] = [];
   for (let token = reader.next(); token !== null; token = reader.next()) {
-    if (PROOF_WORDS.has(token.text)) unread("a proof", token.place);
     // The second token is the MODULE of the module's own first line.
     if (token.text === "MODULE" && tokens.length > 1 && tokens.at(-1)?.kind === "rule")
       unread("a module inside a module", token.place);
@@ -110,8 +116,6 @@ class Reader {
         continue;
       }
       const place = this.#place;
-      // The patterns would split a step such as `<1>` into two symbols and a number.
-      if (this.#match(PROOF_STEP) !== null) unread("a proof", place);
       for (const [kind, pattern] of PATTERNS) {
         const text = this.#match(pattern);
         if (text === null) continue;

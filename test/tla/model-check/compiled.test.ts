@@ -51,11 +51,11 @@ describe("our parser on the models", async () => {
     });
     afterAll(() => rm(copy, { recursive: true, force: true }));
 
-    test("SANY parses only the modules that depend on a proof", async () => {
+    test("SANY parses only the modules that depend on a label", async () => {
       const file = join(copy, "spec", "RaftReads.tla");
       await writeFile(
         file,
-        (await readFile(file, "utf8")).replace(/^====/m, "LEMMA TRUE OBVIOUS\n$&"),
+        (await readFile(file, "utf8")).replace(/^====/m, "Labelled == here :: TRUE\n$&"),
       );
       const parser = () => Promise.reject(new Error("SANY was asked for"));
       const compiler = new ModelCompiler(parser, specFolders(join(copy, "spec")));
