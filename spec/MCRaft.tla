@@ -1,0 +1,11 @@
+------------------------------- MODULE MCRaft -------------------------------
+(***************************************************************************)
+(* A small model of Spec that needs only this folder and TLC.  TLC also    *)
+(* evaluates the assumptions of Raft.tla, so they can be met.              *)
+(***************************************************************************)
+EXTENDS RaftProperties, RaftTyping
+
+CONSTANTS MaxTerm, MaxLog
+
+WithinBounds == \A s \in Server : currentTerm[s] <= MaxTerm /\ Len(log[s]) <= MaxLog
+=============================================================================
