@@ -50,6 +50,7 @@ export const COSTLY = [
       "docs/commands",
       "support/children",
       "spec/edits",
+      "spec/standard-tools",
       "support/ci-run",
     ],
   },

@@ -20,7 +20,7 @@ import { locateModelChecker } from "../tla/model-check/check-model.ts";
 import { badInput, type Command, type CommandIo, EXIT, type ExitCode } from "./command.ts";
 import { jsonText } from "./io.ts";
 import { JSON_OPTION, type OptionValues, optionsHelp, parseWords } from "./option-table.ts";
-import { integerOption, requireNonEmpty } from "./options.ts";
+import { given, integerOption, oneOf, requireNonEmpty } from "./options.ts";
 import { writeOut } from "./out-folder.ts";
 import { counted, progressReporter } from "./progress.ts";
 import {
@@ -32,6 +32,7 @@ import {
   runCodeProof,
 } from "./prove-code.ts";
 import { hasNoFailure, type NamedProof, proofReport } from "./prove-report.ts";
+import { proveWithTlaps } from "./prove-tlaps.ts";
 import { quoted } from "./quoted.ts";
 import { chooseZ3 } from "./z3.ts";
 
@@ -41,6 +42,7 @@ import { chooseZ3 } from "./z3.ts";
 const ATTEMPTS_WITHOUT_RULE = 6;
 
 const RUN_OPTIONS = {
+  "engine lockstep|tlaps": "who checks: our prover (the default), or TLAPS, with the tlapm on PATH",
   "forget RULE": "remove a rule, and stop at the first obligation that is not proved",
   recheck: `have cvc5 prove the obligations too, and the axioms of Counting.tla; the program is
     cvc5, or what LOCKSTEP_CVC5 names`,
@@ -83,13 +85,18 @@ Code proves the TypeScript of src/core. It needs a clone. Its --only selects fun
 --attempts are 3 by default:
 ${optionsHelp(CODE_OPTIONS)}
 
+--engine tlaps checks the proofs of spec/tlaps, or a .tla file with TLAPS proofs. It needs no Java.
+It takes --forget, --workers and --json. Its --only matches MODULE:THEOREM. Its --record skips the
+modules that spec/tlaps/checked.json has unchanged, and adds the others.
+
 Examples:
   lockstep prove Raft
+  lockstep prove Raft --engine tlaps
   lockstep prove Code --only Vote
   lockstep prove Raft --forget VoteIsFree
 
 Exit codes: 0 every obligation is proved; 1 one is not, or cvc5 does not confirm one; 2 bad usage,
-or a module or code that the prover cannot translate; 3 there is no Java, TLC, z3 or cvc5.
+or a module or code that the prover cannot translate; 3 there is no Java, TLC, z3, cvc5 or tlapm.
 `;
 
 type Flags = OptionValues<typeof OPTIONS>;
@@ -125,6 +132,21 @@ export function throwAsBadInput(error: unknown): never {
 
 async function run(args: readonly string[], io: CommandIo): Promise<ExitCode> {
   const { values: flags, positionals } = parseWords(args, OPTIONS);
+  if (oneOf("--engine", flags.engine ?? "lockstep", ["lockstep", "tlaps"]) === "tlaps") {
+    const [other] = given(flags, [
+      "recheck",
+      "z3",
+      "seed",
+      "attempts",
+      "cache",
+      "dump",
+      "verbose",
+      "core",
+    ]);
+    if (other !== undefined) throw badInput(`--${other} does not go with --engine tlaps.`);
+    const workers = integerOption("--workers", flags.workers, 1, 64) ?? PROOF_WORKERS;
+    return proveWithTlaps(positionals, { ...flags, workers }, io);
+  }
   if (positionals.includes(CODE)) return proveTheCode(positionals, flags, io);
   if (flags.core !== undefined || flags.record) {
     throw badInput(`--core and --record are for the code: run lockstep prove ${CODE}.`);

@@ -31,6 +31,8 @@ const ELSEWHERE: readonly (readonly [command: RegExp, test: string])[] = [
     "test/tla/model-check/custom-models.test.ts",
   ],
   [/^cd docs\/book|^npx lockstep (exercise |.*\bCopies\.)/, "test/docs/book/commands.test.ts"],
+  [/^java .* MCSpec$/, "test/spec/standard-tools.test.ts"],
+  [/^tlapm | --engine tlaps/, "test/prove/tlaps/proofs.test.ts"],
   [/^java -cp tla2tools/, "test/docs/book/plain-tlc.test.ts"],
   [/^openssl |^curl --cacert|--tls-authority/, "test/cli/certificates.test.ts"],
   [/^curl -L .*Idempotency-Key/, "test/server/endpoints/http-api.test.ts"],

@@ -30,6 +30,8 @@ export const CUSTOM_MODEL_OPTIONS = {
 
 export const COMMON_OPTIONS = {
   "new NAME": "write NAME.tla and NAME.cfg, a model on Raft.tla to begin with",
+  "export FOLDER":
+    "copy one model with all its modules into a flat folder, for TLC without Lockstep",
   "accept FOLDER": `after an edit of spec/, prove that it is safe, and record that the copies of
     its definitions are up to date`,
   "engine tlc|compiled|both": `what explores the states: TLC (the default), or the spec compiled to
@@ -64,6 +66,10 @@ export function parseModelArguments(args: readonly string[]) {
   };
   if (values.accept !== undefined && (args.length > 2 || positionals.length > 0))
     throw badInput("--accept takes a folder, and no model or other option.");
+  if (values.export !== undefined) {
+    const others = Object.keys(values).filter((name) => name !== "export" && name !== "library");
+    requireNone(others, "does not go with --export");
+  }
   const engine = oneOf("--engine", values.engine ?? "tlc", ENGINES);
   if (engine !== "tlc") {
     const why = "needs TLC: the compiled engine explores a model in one process, in memory";
@@ -121,6 +127,8 @@ export function parseModelArguments(args: readonly string[]) {
     simulate: integerOption("--simulate", values.simulate, 1, 1_000_000_000) ?? null,
     /** The name of the model that `--new` creates. */
     newModel: values.new ?? null,
+    /** The folder that `--export` fills. */
+    exportTo: values.export ?? null,
     /** The folder whose edits `--accept` records. */
     accept: values.accept ?? null,
   };

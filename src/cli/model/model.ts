@@ -34,6 +34,7 @@ import {
 import { compiledVerdicts, type LeftOut } from "./compiled.ts";
 import { checkCustomModel } from "./custom.ts";
 import { distributedVerdicts, join } from "./distributed.ts";
+import { exportModel } from "./export.ts";
 import { locateChecker } from "./locate.ts";
 import { createModel } from "./new.ts";
 import { listing, modelProgressReporter, verdictText } from "./text.ts";
@@ -66,6 +67,7 @@ Examples:
   lockstep model Reduced4x2 --resume states/
   lockstep model Reads --distributed --workers 2
   lockstep model --list
+  lockstep model Smoke --export smoke/
   lockstep model MyModel.cfg
   lockstep model MyModel.cfg --expect violated:ElectionSafety
 
@@ -84,6 +86,7 @@ export const modelCommand: Command = {
   run: async (args, io) => {
     const options = parseModelArguments(args);
     if (options.newModel !== null) return createModel(options.newModel, io);
+    if (options.exportTo !== null) return exportModel(options.exportTo, options, io);
     if (options.accept !== null) {
       if (SINGLE_FILE !== null) throw needsPackage("model --accept");
       const { acceptSpec } = await import("./accept.ts");

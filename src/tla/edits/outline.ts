@@ -68,7 +68,8 @@ export function outlineModule(module: string, text: string): Outline {
   return { extended, units };
 }
 
-function splitTokens(text: string): Token[] {
+/** The tokens of a module, without its comments. */
+export function splitTokens(text: string): Token[] {
   const tokens: Token[] = [];
   let at = Math.max(0, text.search(/-{4,}\s*MODULE/));
   let line = text.slice(0, at).split("\n").length;

@@ -131,7 +131,8 @@ function isShort({ seconds = Infinity, generatedStates = Infinity }: TlcRun["mod
   return seconds < SHORT_SECONDS || generatedStates < FEW_STATES;
 }
 
-function simulationArguments(simulate: Simulation, folder: string | undefined): string[] {
+/** TLC's arguments for random behaviors. With a folder, it writes them there. */
+export function simulationArguments(simulate: Simulation, folder?: string): string[] {
   // TLC adds the number of the worker, and that of the behavior.
   const file = folder === undefined ? "" : `file=${join(resolve(folder), "behaviour")},`;
   return [

@@ -1,4 +1,4 @@
-------------------------------- MODULE MCRaft -------------------------------
+------------------------------- MODULE MCSpec -------------------------------
 (***************************************************************************)
 (* A small model of Spec that needs only this folder and TLC.  TLC also    *)
 (* evaluates the assumptions of Raft.tla, so they can be met.              *)

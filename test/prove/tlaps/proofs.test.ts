@@ -1,0 +1,123 @@
+/** The real tlapm proves the specification, and rejects what is false. */
+import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { delimiter, dirname, join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { forgetRule } from "../../../src/prove/tlaps/forget.ts";
+import { readTlapsProof, TLAPS_PROOFS } from "../../../src/prove/tlaps/proof.ts";
+import { findRecord } from "../../../src/prove/tlaps/record.ts";
+import { checkModule } from "../../../src/prove/tlaps/tlapm.ts";
+import { runProgram } from "../../cli/program.ts";
+import { nightly } from "../../nightly.ts";
+import { lacksTlapm, prove, writeModules } from "./tools.ts";
+
+/** A rule, and the module, the lemma and the step that need it. */
+const LOST = [
+  ["TermOfElection", "RaftActions", "TimeoutEffect", "<1>3."],
+  ["VoteIsFree", "RaftActions", "VoteRequestEffect", "<1>3."],
+  ["RoleInLargerTerm", "RaftActions", "VoteResponseEffect", "<1>3."],
+  ["VoteIsOfThisTerm", "RaftActions", "VoteResponseEffect", "<1>3."],
+  ["VoteIsGranted", "RaftActions", "VoteResponseEffect", "<1>3."],
+  ["IsMajority", "RaftActions", "LeadEffect", "<1> IsTrueMajority"],
+  ["TakesCommands", "RaftHistory", "NotedStep", "<1>2."],
+  ["TermIsStale", "RaftActions", "AcceptEffect", "<1>4."],
+  ["PreviousEntryExists", "RaftOneState", "AcceptedLog", "<1>2."],
+  ["PreviousTermMatches", "RaftOneState", "AcceptedLog", "<1>2."],
+  ["EntriesAgree", "RaftOneState", "AcceptedLog", "<1>6."],
+  ["ResponseIsOfThisTerm", "RaftActions", "AppendResponseEffect", "<1>3."],
+  ["IsAcknowledgement", "RaftActions", "AppendResponseEffect", "<1>3."],
+  ["HoldersOf", "RaftOneState", "CountedAgrees", "<1>2."],
+  ["EntryIsOfThisTerm", "RaftActions", "CommitEffect", "<1>5."],
+  ["MayApply", "RaftActions", "ApplyEffect", "<1>3."],
+  ["LastTermsDiffer", "RaftInduction", "KeepsCandidateHasWhatVotersHad", "<2>4."],
+  ["LogIsAtLeastAsLong", "RaftInduction", "KeepsCandidateHasWhatVotersHad", "<2>4."],
+  ["RecoveredVotedFor", "RaftActions", "RestartEffect", "<1>3."],
+  ["RecoveredLog", "RaftActions", "RestartEffect", "<1>5."],
+  ["LogBeforeConflict", "RaftOneState", "AcceptedLog", "<2>3. LogAfter(s, m) = K"],
+  ["AcknowledgedIndex", "RaftActions", "AcceptEffect", "<1>4."],
+  ["CommitIndexWithin", "RaftActions", "AcceptEffect", "<2> QED"],
+  ["CommitIndexAfter", "RaftActions", "AcceptEffect", "<1>3."],
+  ["LogIsUpToDate", "RaftInduction", "KeepsCandidateHasWhatVotersHad", "<2>4."],
+  ["RecoveredCurrentTerm", "RaftActions", "RestartEffect", "<1>6."],
+] as const;
+
+test("each safety rule of Raft.tla has a step that needs it", () => {
+  const rules: { name: string; kind: string; module?: string }[] = JSON.parse(
+    readFileSync("spec/rules.json", "utf8"),
+  ).rules;
+  const safety = rules.filter(
+    ({ kind, module = "Raft" }) => kind === "safety" && module === "Raft",
+  );
+  expect(LOST.map(([rule]) => rule).sort()).toEqual(safety.map(({ name }) => name).sort());
+});
+
+nightly("a release has a current record", () => {
+  const isRelease = !/^## Unreleased/m.test(readFileSync("CHANGELOG.md", "utf8"));
+  const modules = [...TLAPS_PROOFS.values()].flatMap((file) => readTlapsProof(file));
+  const due = modules.filter((each) => isRelease && each.needsCheck && !findRecord(each));
+  expect(
+    due.map(({ name }) => name),
+    "run lockstep prove --engine tlaps --record",
+  ).toEqual([]);
+});
+
+describe.skipIf(lacksTlapm)("tlapm", { timeout: 3_600_000 }, () => {
+  nightly.each([...TLAPS_PROOFS])(
+    "proves %s alone, by the command of the README",
+    async (_, file) => {
+      const [command = ""] = /^tlapm .*/m.exec(readFileSync("spec/tlaps/README.md", "utf8")) ?? [];
+      const env = {
+        ...process.env,
+        OCAMLRUNPARAM: "s=8M,o=400",
+        TLAPM_CACHE_DIR: writeModules({}),
+      };
+      const { exitCode, stderr } = await runProgram("sh", ["-c", command], {
+        cwd: dirname(file),
+        env,
+      });
+      expect(exitCode, stderr).toBe(0);
+      for (const { name } of readTlapsProof(file).filter(({ needsCheck }) => needsCheck))
+        expect(stderr).toMatch(
+          new RegExp(`/${name}\\.tla.*\\n.*All [1-9]\\d* obligations? proved`),
+        );
+    },
+  );
+
+  nightly.each(["", "OMITTED", "OBVIOUS"])(
+    "believes no false lemma of another module: %s",
+    async (proof) => {
+      const folder = writeModules({
+        Base: `LEMMA L == FALSE ${proof}`,
+        T: "EXTENDS Base\nTHEOREM FALSE BY L",
+      });
+      expect(await prove([join(folder, "T.tla")])).toEqual({
+        exitCode: 1,
+        text: expect.stringMatching(/NOT PROVED .*Base\.tla:2/),
+      });
+    },
+  );
+
+  nightly.each(LOST)("loses a step without %s", async (rule, name, lemma, step) => {
+    const modules = readTlapsProof(TLAPS_PROOFS.get("Raft") ?? "");
+    const text = modules.find((each) => each.name === name)?.text ?? "";
+    const by = text.indexOf(" BY ", text.indexOf(step, text.indexOf(`LEMMA ${lemma} `)));
+    const line = text.slice(0, by).split("\n").length;
+    const library = execFileSync("tlapm", ["--where"], { encoding: "utf8" }).trim();
+    const PATH = join(library, "..", "backends", "bin") + delimiter + process.env.PATH;
+    // z3 gets a limit of work, so that a busy machine cannot lose the step.
+    const flags = [
+      "--solver",
+      'z3 -smt2 -v:0 AUTO_CONFIG=false smt.MBQI=true rlimit=2000000 "$file"',
+    ];
+    const run = {
+      env: { ...process.env, PATH },
+      lines: [line, line],
+      isOnlySmt: true,
+      flags,
+    } as const;
+    expect((await checkModule(name, modules, run)).failed).toEqual([]);
+    expect((await checkModule(name, forgetRule(modules, rule) ?? [], run)).failed).toMatchObject([
+      { line },
+    ]);
+  });
+});
