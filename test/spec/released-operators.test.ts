@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { specFile } from "../../src/tla/setup/spec-folders.ts";
 
-const RELEASED = readFileSync(new URL("released-operators.txt", import.meta.url), "utf8");
+const RELEASED = readFileSync(new URL("released-operators.list", import.meta.url), "utf8");
 
 test("each released operator of the specification can still be called", () => {
   for (const line of RELEASED.trim().split(/\r?\n/)) {
