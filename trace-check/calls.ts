@@ -34,7 +34,7 @@ const SHARED_OPTIONS = [
 /** Decodes the calls of a section. @throws TraceFormatError */
 export async function* handlerCalls(section: Section, indexing: Indexing): AsyncGenerator<Call[]> {
   const { file } = section;
-  const reader = new CallReader(file, withHeader(section).header, indexing);
+  const reader = new CallReader(file, indexing);
   const decode = ({ value, line }: ParsedLine) =>
     atLine(file, line, () => reader.read(value, line));
   const initial = new Set(section.initial.map(({ line }) => line));
@@ -207,5 +207,5 @@ class MemoryCheck {
 }
 
 function withHeader({ file, header: { value, line } }: Section) {
-  return { file, line, header: atLine(file, line, () => readHandlerHeader(value)) };
+  return { file, line, header: readHandlerHeader(value) };
 }

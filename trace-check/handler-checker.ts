@@ -58,7 +58,7 @@ export class HandlerChecker {
           diagnose: diagnosisOf,
         }),
     );
-    this.#reader = new CallReader(name, this.#checker.cluster.header, this.#checker.indexing);
+    this.#reader = new CallReader(name, this.#checker.indexing);
   }
 
   /** Checks the next line, parsed. Lines after a failure are not read. @throws TraceFormatError */

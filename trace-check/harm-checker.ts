@@ -27,9 +27,9 @@ export class HarmChecker {
   /** @param header the first line, parsed @throws TraceFormatError */
   constructor(header: unknown, name: string) {
     this.#lines = new CanonicalLines({ file: name, header: { value: header, line: HEADER_LINE } });
-    const read = atLine(name, HEADER_LINE, () => readHandlerHeader(this.#lines.header.value));
+    const read = readHandlerHeader(this.#lines.header.value);
     this.#name = name;
-    this.#reader = new CallReader(name, read, this.#indexing);
+    this.#reader = new CallReader(name, this.#indexing);
     this.#outcome = new InvariantChecker(read, this.#indexing);
   }
 

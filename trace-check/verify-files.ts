@@ -138,7 +138,8 @@ export async function verify(
     );
   } catch (error) {
     if (!(error instanceof TraceFormatError)) throw error;
-    return { isCertified: false, file: error.file, line: error.line, reason: error.problem };
+    const { file, line, field, problem } = error;
+    return { isCertified: false, file, line, reason: field ? `${field}: ${problem}` : problem };
   }
 }
 

@@ -69,7 +69,7 @@ test("the invariant check imports nothing of the spec or of the mapping to it", 
   expect(imported.filter((file) => !isReader(file))).toEqual([]);
 });
 
-test("the kernel imports only itself and the compiled spec, and nothing of Node", () => {
+test("the kernel imports only itself, the compiled spec and a class of errors, and nothing of Node", () => {
   const kernel = filesUnder("trace-check/kernel");
   const imported = new Set(kernel.flatMap(importedFiles));
   const outside = [...imported].filter((file) => !kernel.includes(file));
@@ -77,11 +77,13 @@ test("the kernel imports only itself and the compiled spec, and nothing of Node"
     "src/tla/engine/generated/safe-clients.ts",
     "src/tla/engine/generated/safe-steps.ts",
     "src/tla/engine/runtime.ts",
+    "src/trace/error.ts",
   ]);
   // A set also visits the members that are added during the loop.
   const reached = new Set(kernel);
   for (const file of reached) for (const target of importedFiles(file)) reached.add(target);
-  const isTrusted = (file: string) => /^(trace-check\/kernel|src\/tla\/engine)\//.test(file);
+  const isTrusted = (file: string) =>
+    /^(trace-check\/kernel|src\/tla\/engine)\//.test(file) || file === "src/trace/error.ts";
   expect([...reached].filter((file) => !isTrusted(file))).toEqual([]);
   expect([...reached].flatMap(specifiersOf).filter((name) => !name.startsWith("."))).toEqual([]);
   // Node has these without an import.

@@ -68,7 +68,7 @@ describe("a figure within a sentence is that of the code", () => {
     [
       "docs/trace-fields.md",
       '`"lockstep-raft-handlers"`',
-      "trace-check/read/handlers/call.ts",
+      "trace-check/kernel/decode-header.ts",
       'HANDLER_FORMAT = "lockstep-raft-handlers";',
     ],
   ])("%s: %s", (page, sentence, file, definition) => {

@@ -1,7 +1,7 @@
 /** Lines with every field of their format, and the checker's reader for them. */
 
 import { FormatError, TraceFormatError } from "../../src/trace/error.ts";
-import { isHandlerHeader, readHandlerHeader } from "../../trace-check/read/handlers/call.ts";
+import { isHandlerHeader } from "../../trace-check/read/handlers/call.ts";
 import { Indexing } from "../../trace-check/read/handlers/indexing.ts";
 import { CallReader } from "../../trace-check/read/handlers/read-call.ts";
 import {
@@ -75,7 +75,7 @@ export function checkerReading(header: unknown, call?: unknown): Reading {
     const section = { file: "trace", header: { value: header, line: 1 } };
     const mapping = openMapping(header, readHeaderEntries([section]));
     const lines = new CanonicalLines(section, mapping);
-    const reader = new CallReader("trace", readHandlerHeader(lines.header.value), new Indexing());
+    const reader = new CallReader("trace", new Indexing());
     if (call !== undefined) reader.read(lines.read({ value: call, line: 2 }).value, 2);
     // The schema has the format's own names, and no other spelling.
     const isRespelled = [...mapping.known.values()].some(

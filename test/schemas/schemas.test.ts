@@ -15,7 +15,7 @@ const TRACE = "handler-trace.schema.json";
 const ADAPTER = "adapter.schema.json";
 
 const WORDS = wordsOf(
-  ...["call", "read-call", "read-clients"].map((name) => `trace-check/read/handlers/${name}.ts`),
+  ...["kernel/decode", "read/handlers/call"].map((name) => `trace-check/${name}.ts`),
   ...["answer", "offers", "protocol"].map((name) => `src/fuzz/adapter/${name}.ts`),
 );
 

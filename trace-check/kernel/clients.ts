@@ -2,15 +2,14 @@
  * The requests of clients and their answers, as steps of SafeClients. The kernel itself finds the
  * entries that hold a request's command, because a certificate could leave one out.
  */
+
 import type { ReadAnswer } from "./certificate.ts";
-import { commandOf } from "./entries.ts";
+import { type Context, commandOf } from "./entries.ts";
 import { canonical, isSame, NONE } from "./json.ts";
 import type { Entry } from "./read-entry.ts";
 import type { Answered, Asked } from "./read-line.ts";
 import type { Reads } from "./reads.ts";
-import { findSerial } from "./retries.ts";
 import { itemsOf, setOf, type Value } from "./spec.ts";
-import type { Context } from "./state.ts";
 import { need, reject } from "./verdict.ts";
 
 /** One copy of a command in an entry. It can be acknowledged to only one request. */
@@ -81,7 +80,7 @@ export class Clients {
       need(isSameKind && isSame(request.command, command), "one id names two different requests");
     }
     // A command with a serial number is the same request under any id.
-    if (findSerial(command) !== undefined)
+    if (this.#context.reader.mapping.hasMark("serial", command))
       request = this.#byCommand.get(canonical(command))?.newest;
     // A read begins with its first attempt. A rejected command starts again as a new request.
     if (request === undefined || (command !== undefined && isRejected(request))) {

@@ -2,11 +2,20 @@
  * In the spec a command is a number, a new one for each entry. The first line that logs the entry
  * defines the real command for that number. Every later line must log the same command.
  */
-import { canonical, type Fields, isObject, isSame } from "./json.ts";
+
+import { canonical, isObject, isSame, NONE } from "./json.ts";
+import type { Mapping } from "./mapping.ts";
 import { type Entry, makeVoters, readEntry, type Voters } from "./read-entry.ts";
 import type { Reader } from "./reader.ts";
-import { fieldOf, itemsOf, termOf, type Value } from "./spec.ts";
+import { fieldOf, itemsOf, type Spec, termOf, type Value } from "./spec.ts";
 import { need, needSame, reject } from "./verdict.ts";
+
+/** What all comparisons need. */
+export interface Context {
+  readonly spec: Spec;
+  readonly reader: Reader;
+  readonly entries: Entries;
+}
 
 /** What the lines have logged about one entry. */
 export interface Content {
@@ -56,6 +65,8 @@ export class Entries {
   /** Whether any entry is logged with a command, and whether one without is applied as a command. */
   #logsCommands = false;
   #omitsCommands = false;
+  /** How many entries of `numbering.uncounted` have been checked to be empty. */
+  #uncounted = 0;
 
   constructor(reader: Reader) {
     this.#reader = reader;
@@ -198,6 +209,15 @@ export class Entries {
       reject(`the state machine did not get entry ${index} in its turn`);
   }
 
+  /** A server has applied this index. Each uncounted entry before it must be empty. */
+  skipUncounted(index: number, findEntry: (index: number) => Value): void {
+    const { uncounted = NONE } = this.#reader.numbering;
+    for (; (uncounted[this.#uncounted] ?? index) < index; this.#uncounted++) {
+      const empty = uncounted[this.#uncounted] as number;
+      this.skip(findEntry(empty), empty);
+    }
+  }
+
   /** Whether the entry is logged and has no command, so that a state machine may skip it. */
   isEmpty(entry: Value): boolean {
     const { firstLogged, isChange, isApplied, isRequested, applied } = this.contentOf(entry);
@@ -206,7 +226,7 @@ export class Entries {
     // A real command may be "" or "noop", or come with a configuration. Then it is applied or
     // requested.
     if (isApplied || (isRequested && !isChange)) return false;
-    return firstLogged.configuration !== undefined || looksEmpty(firstLogged);
+    return firstLogged.configuration !== undefined || looksEmpty(firstLogged, this.#reader.mapping);
   }
 
   finish(): void {
@@ -249,21 +269,15 @@ function hasSameContent(one: Entry, other: Entry): boolean {
   return isSame(one.command, other.command) && isSame(one.others, other.others);
 }
 
-const NO_OP = /^no[-_ ]?op$/i;
-/** A type that names no operation. */
-const USUAL_TYPE = /^(entry)?_?normal$/i;
 const EMPTY_VALUES = ['""', "{}", "[]", "null"];
 
-function looksEmpty({ command, others, raw }: Entry): boolean {
-  const isNoOp = (value: unknown) => typeof value === "string" && NO_OP.test(value);
-  const isCalledNoOp = ({ type, kind, op }: Fields) => [type, kind, op].some(isNoOp);
-  if (isCalledNoOp(raw)) return true;
-  const isUnset = ([key, value]: [string, unknown]) =>
-    /type$/i.test(key) && (value === 0 || USUAL_TYPE.test(`${value}`));
-  if (!Object.entries(others ?? {}).every(isUnset)) return false;
+function looksEmpty({ command, others = {}, raw }: Entry, mapping: Mapping): boolean {
+  if (mapping.hasMark("noOp", { ...raw, command: undefined })) return true;
+  const isOnlyCommand = Object.keys(others).every((key) =>
+    mapping.hasMark("usual", { [key]: others[key] }),
+  );
   return (
-    isNoOp(command) ||
-    EMPTY_VALUES.includes(canonical(command)) ||
-    (isObject(command) && isCalledNoOp(command))
+    isOnlyCommand &&
+    (EMPTY_VALUES.includes(canonical(command)) || mapping.hasMark("noOp", { command }))
   );
 }

@@ -4,22 +4,24 @@
  * lines of a server.
  */
 
-import { configurationOf, indexOf, votersOf } from "./entries.ts";
-import { ETCD_MAPPING, isTraced } from "./etcd-mapping.ts";
-import { Interpreter } from "./interpreter.ts";
-import { type Fields, isObject, isSame, list, nameOf, natural } from "./json.ts";
-import { serverSet } from "./read-entry.ts";
+import { type Context, configurationOf, indexOf, votersOf } from "./entries.ts";
+import {
+  applyChanges,
+  decodeEtcdEvent,
+  type EtcdEvent,
+  type EtcdMessage,
+  translateMessage,
+} from "./etcd-event.ts";
+import { type Fields, isSame } from "./json.ts";
 import type { Line } from "./read-line.ts";
 import { type Message, readMessage } from "./read-message.ts";
 import type { Reader } from "./reader.ts";
-import type { Context } from "./state.ts";
 import { need, reject } from "./verdict.ts";
 
 /** What the kernel remembers from a server's earlier lines, for its next one. */
 interface Pending {
-  /** The position of the line with its initial state. */
-  readonly initial: number;
-  readonly initialEvent: Fields;
+  /** The line with its initial state. */
+  readonly initial: EtcdEvent;
   /** Up to this index, its skipped lines prove that its log matches its leader's. */
   matched: number;
   /** A line that receives a message logs the state before it. So the next line handles it. */
@@ -42,18 +44,17 @@ export class EtcdLines {
   }
 
   /** Reads a line that the certificate places in the behavior. A server's first is its start. */
-  read(value: Fields, position: number): Line {
+  read(value: Fields, line: number): Line {
     const { reader } = this.#context;
-    const event = eventOf(value) ?? reject("the line is not an event of etcd's raft");
-    const { name, nid, state, role, log, msg, conf, ...others } = event;
-    if (event !== value) reader.leaveUnread("the fields around an event", { ...value, event: [] });
-    reader.leaveUnread("the name and other fields of an event", [name, others]);
-    need(isObject(state), "the event has no state");
-    const server = reader.server(nid);
+    const event = decodeEtcdEvent(value, line) ?? reject("the line is not an event of etcd's raft");
+    const { name, logged, lastIndex: lastLogIndex } = event;
+    const { nid, state, role, log, msg, conf, ...others } = logged;
+    if (logged !== value) reader.leaveUnread("the fields around an event", { ...value, event: [] });
+    reader.leaveUnread("the name and other fields of an event", others);
+    const server = reader.server(event.server);
     const known = this.#pending.get(server);
     const pending = known ?? {
-      initial: position,
-      initialEvent: event,
+      initial: event,
       matched: 0,
       received: undefined,
       phase: "running",
@@ -62,7 +63,7 @@ export class EtcdLines {
     };
     this.#pending.set(server, pending);
     if (known === undefined)
-      need(START_EVENTS.includes(nameOf(name)), "a server does not begin with its start");
+      need(START_EVENTS.includes(name), "a server does not begin with its start");
     else
       need(
         name !== "InitState" && pending.phase !== "undone",
@@ -72,10 +73,9 @@ export class EtcdLines {
     const isRestart = pending.phase === "restarting";
     const received = isRestart ? undefined : pending.received;
     if (isRestart) reader.leaveUnread("lines that a crash has undone", pending.received?.raw);
-    const message = isObject(msg) ? readTraced(msg, reader) : undefined;
-    const sent = nameOf(name).startsWith("Send") ? message : undefined;
+    const message = event.message ? readTraced(event.message, reader) : undefined;
+    const sent = name.startsWith("Send") ? message : undefined;
     need((sent?.from ?? server) === server, "a message is sent in another server's name");
-    const lastLogIndex = natural(log, "log");
     need(
       sent?.kind !== "Ack" || (sent.index ?? 0) <= lastLogIndex,
       "a server acknowledges entries that it lacks",
@@ -83,13 +83,13 @@ export class EtcdLines {
     pending.phase = "running";
     pending.matched = matchedBy(event);
     pending.received = sent === undefined ? message : undefined;
-    const [incoming, outgoing] = list(conf, "conf");
-    reader.leaveUnread("the old voters of a joint phase", outgoing);
-    pending.voters = serverSet(incoming, reader);
-    if (name === "ChangeConf") pending.announced = votersAfter(pending.voters, event, reader);
+    reader.leaveUnread("the old voters of a joint phase", event.outgoing);
+    pending.voters = reader.serverSet(event.incoming);
+    if (name === "ChangeConf")
+      pending.announced = reader.serverSet(applyChanges(event.incoming, event.changes));
 
-    // The tracer logs a vote just before it is recorded. The id 0 stands for nobody.
-    const vote = nameOf(state.vote) === "0" ? undefined : reader.server(state.vote);
+    // The tracer logs a vote just before it is recorded.
+    const vote = event.vote === null ? undefined : reader.server(event.vote);
     return {
       server,
       isInitial: known === undefined,
@@ -97,10 +97,10 @@ export class EtcdLines {
       received: received === undefined ? [] : [received],
       sent: sent === undefined ? [] : [sent],
       state: {
-        currentTerm: natural(state.term, "term"),
+        currentTerm: event.term,
         votedFor: vote ?? (sent?.kind === "Vote" ? sent.to : 0),
-        role: ETCD_MAPPING.findRole(nameOf(role)) ?? reject(`${nameOf(role)} is not a role`),
-        commitIndex: natural(state.commit, "commit"),
+        role: event.role,
+        commitIndex: event.commit,
         lastLogIndex,
       },
       asked: [],
@@ -113,22 +113,19 @@ export class EtcdLines {
    *
    * @returns its server, unless its place among that server's lines does not matter
    */
-  skip(value: Fields, position: number): number | undefined {
+  skip(value: Fields, line: number): number | undefined {
     const { reader } = this.#context;
-    const event = eventOf(value);
-    const server = event && reader.server(event.nid);
-    const pending =
-      server === undefined
-        ? undefined
-        : (this.#pending.get(server) ?? reject("a server has no start"));
-    if (event === undefined || pending === undefined || position < pending.initial) {
-      if (event && pending) requireNothingLost(event, pending.initialEvent);
+    const event = decodeEtcdEvent(value, line);
+    const server = event ? reader.server(event.server) : 0;
+    const pending = event && (this.#pending.get(server) ?? reject("a server has no start"));
+    if (!event || !pending || line < pending.initial.line) {
+      if (event && pending) requireNothingLost(event, pending.initial);
       reader.leaveUnread("lines before a start, or of other loggers", value);
       return undefined;
     }
     reader.leaveUnread("lines that a crash has undone", value);
     pending.matched = Math.max(pending.matched, matchedBy(event));
-    this.#requireNoDecision(server as number, event, pending.matched);
+    this.#requireNoDecision(server, event, pending.matched);
     if (event.name === "InitState") pending.phase = "restarting";
     else if (pending.phase !== "restarting") pending.phase = "undone";
     else need(event.name === "ApplyConfChange", "the first line after a restart is skipped");
@@ -136,16 +133,15 @@ export class EtcdLines {
   }
 
   /** A crash undoes what was not stored. It excuses no election or commit without a quorum. */
-  #requireNoDecision(server: number, { role, state }: Fields, matched: number): void {
+  #requireNoDecision(server: number, { role, term, commit }: EtcdEvent, matched: number): void {
     const { spec } = this.#context;
-    const { term, commit } = state as Fields;
     // A follower may learn of a commit, but only for entries that match its leader's.
-    const learned = role === "StateLeader" ? 0 : Math.min(matched, spec.committed());
+    const learned = role === "Leader" ? 0 : Math.min(matched, spec.committed());
     const limit = Math.max(spec.of("commitIndex", server), learned);
-    need(natural(commit, "commit") <= limit, "a skipped line shows a new commit");
+    need(commit <= limit, "a skipped line shows a new commit");
     const leads =
       spec.of<string>("role", server) === "Leader" && term === spec.of("currentTerm", server);
-    need(leads || role !== "StateLeader", "a skipped line shows a new leader");
+    need(leads || role !== "Leader", "a skipped line shows a new leader");
   }
 
   /** Whether a leader logs a change to these voters: it announces it, or it ends a joint phase. */
@@ -171,13 +167,7 @@ export class EtcdLines {
       if (index === commitIndex) reader.leaveUnread("voters that are not the latest", logged);
       index = indexOf(configuration) - 1;
     }
-    need(
-      isSame(
-        logged,
-        firstVoters.toSorted((a, b) => a - b),
-      ),
-      "the server goes by other voters than in the spec",
-    );
+    need(isSame(logged, firstVoters), "the server goes by other voters than in the spec");
   }
 
   finish(): void {
@@ -188,67 +178,37 @@ export class EtcdLines {
   }
 }
 
-function eventOf(value: Fields): Fields | undefined {
-  const event = value.event ?? value;
-  return isObject(event) && event.nid !== undefined ? event : undefined;
-}
-
 /** A line before a server's initial state must log nothing that this state lacks. */
-function requireNothingLost(earlier: Fields, initial: Fields): void {
-  const isStart = START_EVENTS.includes(nameOf(earlier.name)) && earlier.role === "StateFollower";
+function requireNothingLost(earlier: EtcdEvent, initial: EtcdEvent): void {
+  const isStart = START_EVENTS.includes(earlier.name) && earlier.logged.role === "StateFollower";
   need(isStart, "a server acts before its start");
-  const numbersOf = ({ state, log }: Fields) => {
-    const { term, commit } = isObject(state) ? state : reject("the event has no state");
-    return [natural(term, "term"), natural(commit, "commit"), natural(log, "log")];
-  };
-  const limits = numbersOf(initial);
   need(
-    numbersOf(earlier).every((number, at) => number <= (limits[at] as number)),
+    (["term", "commit", "lastIndex"] as const).every((it) => earlier[it] <= initial[it]),
     "a server had more before its start than in it",
   );
 }
 
 /** The index up to which an event proves that a follower's log matches its leader's. */
-function matchedBy({ name, msg }: Fields): number {
-  if (!isObject(msg) || msg.reject === true) return 0;
-  if (nameOf(name).startsWith("Send"))
-    return msg.type === "MsgAppResp" ? natural(msg.index, "index") : 0;
+function matchedBy({ name, message: msg }: EtcdEvent): number {
+  if (msg === null || msg.reject === true) return 0;
+  if (name.startsWith("Send")) return msg.type === "MsgAppResp" ? msg.index : 0;
   // A leader lowers the commit index of a heartbeat to what the follower has acknowledged.
-  if (msg.type === "MsgHeartbeat") return natural(msg.commit, "commit");
-  return msg.type === "MsgSnap" ? natural(msg.entries, "entries") : 0;
-}
-
-/** The voters after the changes of a ChangeConf. Their field depends on the version of raft. */
-function votersAfter(
-  voters: readonly number[],
-  { cc, prop }: Fields,
-  reader: Reader,
-): readonly number[] {
-  const change = cc ?? (isObject(prop) ? prop.cc : undefined);
-  const next = new Set(voters);
-  for (const each of list(isObject(change) ? change.changes : undefined, "changes")) {
-    need(isObject(each), "a change is not an object");
-    if (each.action === "AddNewServer") next.add(reader.server(each.nid));
-    else next.delete(reader.server(each.nid));
-  }
-  return [...next].sort((a, b) => a - b);
+  if (msg.type === "MsgHeartbeat") return msg.commit;
+  return msg.type === "MsgSnap" ? msg.entries : 0;
 }
 
 /** Undefined for a message of a server to itself, which the spec does not need. */
-function readTraced(logged: Fields, reader: Reader): Message | undefined {
+function readTraced(logged: EtcdMessage, reader: Reader): Message | undefined {
   const server = reader.server(logged.from);
   if (server === reader.server(logged.to)) {
     reader.leaveUnread("messages to oneself", logged);
     return undefined;
   }
-  need(isTraced(logged.type), `the tracer of etcd's raft writes no ${nameOf(logged.type)}`);
-  const interpreter = new Interpreter(ETCD_MAPPING, false);
-  const { entries = 0, ...canonical } = interpreter.readMessage(logged, "from");
-  reader.leaveIgnored(interpreter.ignored);
+  const { message: canonical, count, ignored } = translateMessage(logged);
+  reader.leaveIgnored(ignored);
   // The spec treats a heartbeat as an AppendEntries.
-  if (nameOf(logged.type).startsWith("MsgHeartbeat"))
+  if (logged.type.startsWith("MsgHeartbeat"))
     reader.leaveUnread("the type of a heartbeat", logged.type);
   const message = readMessage(canonical, { server, end: "from", isWire: false }, reader);
-  const count = message.kind === "Entries" ? natural(entries, "entries") : undefined;
   return { ...message, count, raw: logged };
 }

@@ -1,8 +1,9 @@
 /** The cluster of an execution, as its headers describe it. */
 
 import type { Reading } from "./certificate.ts";
+import { type DecodedHeader, HANDLER_FORMAT, WIRE_FORMAT } from "./decode-header.ts";
 import type { Ignored } from "./interpreter.ts";
-import { canonical, type Fields, flag, list, nameOf, natural } from "./json.ts";
+import { canonical, type Fields, list, nameOf } from "./json.ts";
 import type { Reader } from "./reader.ts";
 import { need, reject } from "./verdict.ts";
 
@@ -11,7 +12,7 @@ export interface Section {
   readonly file: string;
   readonly headerLine: number;
   /** Empty in a file of etcd's raft, which has no header. */
-  readonly header: Fields;
+  readonly header: Partial<DecodedHeader> & Fields;
   readonly ignored?: readonly Ignored[] | undefined;
 }
 
@@ -39,9 +40,9 @@ export function readHeader(
   certificate: Reading,
   reader: Reader,
 ): Header {
-  const all = execution.map(({ header }) => reader.fields("header", header));
+  const all = execution.map(({ header }) => header);
   const first = all[0] ?? reject("the trace has no lines");
-  const listed = list(first.servers, "servers");
+  const listed = first.servers ?? [];
   for (const name of [...listed, ...list(certificate.otherServers, "otherServers")].map(nameOf)) {
     need(!reader.servers.has(name), `the server ${name} is listed twice`);
     reader.addServer(name);
@@ -55,27 +56,22 @@ export function readHeader(
   for (const { format, version, servers, server, startIndex, ...settings } of all)
     reader.leaveUnread("settings in the header", settings);
 
-  const format = formatOf(first, certificate);
-  const servers = (value: unknown, name: string) =>
-    list(value, name).map((it) => reader.server(it));
-  const isEtcd = format === "etcd";
+  const isEtcd = first.format === undefined;
+  const isWire = first.format === WIRE_FORMAT;
+  need(
+    isEtcd || isWire || first.format === HANDLER_FORMAT,
+    "the kernel reads only wire traces and handler traces",
+  );
+  const format = isEtcd ? "etcd" : isWire || certificate.isWire === true ? "wire" : "handlers";
   return {
     format,
     size: reader.servers.size,
     listed: listed.length,
-    voters: servers(isEtcd ? certificate.voters : (first.voters ?? listed), "voters"),
-    witnesses: servers(first.witnesses, "witnesses"),
-    goesByApplied: isEtcd || flag(first.goesByApplied, "goesByApplied") === true,
-    commitQuorum: natural(first.commitQuorum ?? 0, "commitQuorum"),
-    startIndex: reader.position(first.startIndex, "startIndex"),
-    votersChange: format === "wire" && flag(first.votersChange, "votersChange") === true,
+    voters: reader.serverSet(isEtcd ? certificate.voters : (first.voters ?? listed)),
+    witnesses: reader.serverSet(first.witnesses),
+    goesByApplied: isEtcd || first.goesByApplied === true,
+    commitQuorum: first.commitQuorum ?? 0,
+    startIndex: reader.position(first.startIndex),
+    votersChange: format === "wire" && first.votersChange === true,
   };
-}
-
-function formatOf({ format, version }: Fields, { isWire }: Reading): Header["format"] {
-  if (format === undefined) return "etcd";
-  need(nameOf(version) === "1", "the kernel reads only version 1 of the format");
-  if (format === "lockstep-raft-wire") return "wire";
-  need(format === "lockstep-raft-handlers", "the kernel reads only wire traces and handler traces");
-  return isWire === true ? "wire" : "handlers";
 }

@@ -1,4 +1,7 @@
 /** What the kernel remembers about a server between its lines, besides the spec's state. */
+
+import type { Context } from "./entries.ts";
+import { StateMachine } from "./machine.ts";
 import type { Value } from "./spec.ts";
 
 export class Host {
@@ -25,8 +28,12 @@ export class Host {
 
   /** By peer: how many more requests it has received than it has logged replies. */
   readonly unanswered: number[] = [];
+  readonly machine: StateMachine;
+  /** The entries that it has appended since its last line. */
+  readonly appended: (readonly [index: number, entry: Value])[] = [];
 
-  constructor(server: number, isWitness: boolean) {
+  constructor(server: number, isWitness: boolean, context: Context) {
+    this.machine = new StateMachine(server, context);
     this.server = server;
     this.isWitness = isWitness;
   }

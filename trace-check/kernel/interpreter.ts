@@ -3,8 +3,10 @@
  * list of ignored values. A part that is canonical already is not copied. A value of the wrong form
  * stays as it is, and its reader rejects it.
  */
+
 import { findValueType, type Place } from "./canonical.ts";
-import { type Fields, hasOnly, isObject, nameOf } from "./json.ts";
+import { isPartOfLog } from "./decode.ts";
+import { convertItems, type Fields, hasOnly, isObject, nameOf, replace } from "./json.ts";
 import { MAX_NAMES, type Mapping, type Node, openNode, type Plan } from "./mapping.ts";
 import { NO_TYPE, type Path, REQUEST_TERM, REST, type Rule } from "./notation.ts";
 import { reject } from "./verdict.ts";
@@ -98,7 +100,7 @@ export class Interpreter {
     const { role = null, log } = state;
     if (role !== null) state = replace(state, "role", this.mapping.findRole(nameOf(role)) ?? role);
     if (!Array.isArray(log)) return state;
-    const isPart = log.length === 2 && typeof log[0] === "number";
+    const isPart = isPartOfLog(log);
     const before = isPart ? log[1] : log;
     const entries = this.#readEntries(before);
     return entries === before ? state : { ...state, log: isPart ? [log[0], entries] : entries };
@@ -297,10 +299,6 @@ function append<Item>(all: Item[], more: readonly Item[]): Item[] {
   return all;
 }
 
-function replace(object: Fields, field: string, value: unknown): Fields {
-  return object[field] === value ? object : { ...object, [field]: value };
-}
-
 /** Converts the object in a field, or each object of its list. */
 function convertEach(object: Fields, field: string, convert: (it: Fields) => unknown): Fields {
   const value = object[field];
@@ -311,15 +309,4 @@ function convertEach(object: Fields, field: string, convert: (it: Fields) => unk
     field,
     convertItems(value, (it) => (isObject(it) ? convert(it) : it)),
   );
-}
-
-/** The list itself, if no item changes. */
-function convertItems(items: readonly unknown[], convert: (item: unknown) => unknown) {
-  let copy: unknown[] | undefined;
-  for (let position = 0; position < items.length; position++) {
-    const item = convert(items[position]);
-    if (item !== items[position]) copy ??= [...items];
-    if (copy !== undefined) copy[position] = item;
-  }
-  return copy ?? items;
 }

@@ -8,7 +8,7 @@ export type Fields = Readonly<Record<string, unknown>>;
 export const EXACT_NUMBER = "\0#";
 
 /** The compiled spec counts with 32 bits, as TLC does. */
-const MAX_NATURAL = 2 ** 31 - 1;
+export const MAX_NATURAL = 2 ** 31 - 1;
 
 /**
  * The deepest nesting of arrays and objects in a line.
@@ -135,9 +135,7 @@ export function nameOf(value: unknown): string {
 
 /** Returns the value if it is a natural number of the spec. */
 export function natural(value: unknown, name: string): number {
-  if (typeof value === "number" && Number.isInteger(value) && value >= 0 && value <= MAX_NATURAL)
-    return value;
-  reject(`${name} is not a natural number`);
+  return isNatural(value) ? value : reject(`${name} is not a natural number`);
 }
 
 /** Returns the value if it is a list. A missing list is empty. */
@@ -150,4 +148,32 @@ export function list(value: unknown, name: string): readonly unknown[] {
 export function flag(value: unknown, name: string): boolean | undefined {
   if (value === undefined || value === null) return undefined;
   return typeof value === "boolean" ? value : reject(`${name} is neither true nor false`);
+}
+
+export const isNatural = (value: unknown): value is number =>
+  typeof value === "number" && (value & MAX_NATURAL) === value;
+
+/** One item, or a list of them. */
+export type Few<Item> = Item | readonly Item[];
+
+export const toList = <Item>(few: Few<Item> = NONE): readonly Item[] =>
+  Array.isArray(few) ? few : [few as Item];
+
+/** The object itself, if the field has that value. */
+export function replace(object: Fields, field: string, value: unknown): Fields {
+  return object[field] === value ? object : { ...object, [field]: value };
+}
+
+/** The list itself, if no item changes. */
+export function convertItems<Item>(
+  items: readonly unknown[],
+  convert: (item: unknown, position: number) => Item,
+) {
+  let copy: unknown[] | undefined;
+  for (let position = 0; position < items.length; position++) {
+    const item = convert(items[position], position);
+    if (item !== items[position]) copy ??= [...items];
+    if (copy !== undefined) copy[position] = item;
+  }
+  return (copy ?? items) as readonly Item[];
 }

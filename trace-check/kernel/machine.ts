@@ -1,7 +1,8 @@
 /** A server's state machine. It applies the committed entries in their order, and each once. */
-import type { Entries } from "./entries.ts";
+
+import type { Context, Entries } from "./entries.ts";
 import { isSame } from "./json.ts";
-import { findSerial } from "./retries.ts";
+import type { Mapping } from "./mapping.ts";
 import type { Spec } from "./spec.ts";
 import { reject } from "./verdict.ts";
 
@@ -30,8 +31,10 @@ export class StateMachine {
   readonly #server: number;
   readonly #spec: Spec;
   readonly #entries: Entries;
+  readonly #mapping: Mapping;
 
-  constructor(server: number, spec: Spec, entries: Entries) {
+  constructor(server: number, { spec, entries, reader }: Context) {
+    this.#mapping = reader.mapping;
     this.#server = server;
     this.#spec = spec;
     this.#entries = entries;
@@ -133,7 +136,7 @@ export class StateMachine {
   }
 
   #isRetry(command: unknown, index: number): boolean {
-    if (findSerial(command) === undefined) return false;
+    if (!this.#mapping.hasMark("serial", command)) return false;
     for (let before = index - 1; before >= Math.max(1, index - MAX_RETRY_DISTANCE); before--) {
       const earlier = this.#entries.listCommands(this.#spec.entry(this.#server, before));
       if (earlier.some((it) => isSame(it, command))) return true;

@@ -1,7 +1,18 @@
 /** A mapping says what each name of a trace means. This file finds its entries for an object. */
+
 import { isKind, KINDS, listFields, type MessageKind, type Place, ROLES } from "./canonical.ts";
 import { type Fields, isObject } from "./json.ts";
-import { type Path, parseRule, REST, type Rule, type Selector, writeKeys } from "./notation.ts";
+import {
+  MARKS,
+  type Mark,
+  type Path,
+  parseRule,
+  REST,
+  type Rule,
+  readPath,
+  type Selector,
+  writeKeys,
+} from "./notation.ts";
 import { need, type ReadAs, reject } from "./verdict.ts";
 
 /** A trace may have any number of names. A certificate lists at most so many. */
@@ -16,6 +27,7 @@ export interface Speller {
   spellTypeField?(message: Fields): readonly string[];
   spellType?(name: string, message: Fields): readonly string[];
   spellRole?(word: string): readonly string[];
+  spellMark?(mark: Mark, fields: Fields): readonly string[];
   spellField(plan: Plan, path: Path, object: Fields): readonly string[];
 }
 
@@ -67,6 +79,7 @@ export class Mapping {
   isFull = false;
   readonly #roles = new Map(ROLES.map((role) => [role, role]));
   readonly #general: Rule[] = [];
+  readonly #marks: Rule[] = [];
   readonly #byType = new Map<string, Shelf>();
   readonly #byPlace = new Map<string, Plan>();
 
@@ -108,6 +121,22 @@ export class Mapping {
   findRole(word: string): string | undefined {
     if (!this.#roles.has(word)) this.learn(this.speller?.spellRole?.(word));
     return this.#roles.get(word);
+  }
+
+  /** @param fields a command for `serial`, and otherwise some fields of an entry */
+  hasMark(mark: Mark, fields: unknown): boolean {
+    if (!isObject(fields)) return false;
+    const fits = ({ field, source }: Rule) => {
+      if (field !== mark) return false;
+      const values = source.paths.map((path) => readPath(fields, path) ?? "");
+      if (mark !== "serial") return typeof values[0] !== "object" && source.read(fields) === true;
+      // A struct whose fields were never set has 0 in all.
+      return !values.includes("") && values.some((it) => it !== 0);
+    };
+    return (
+      this.#marks.some(fits) ||
+      (this.learn(this.speller?.spellMark?.(mark, fields)) && this.#marks.some(fits))
+    );
   }
 
   /** @param name the type of the line or the message that has the object */
@@ -164,6 +193,7 @@ export class Mapping {
     if (field === "type") this.typeRules[place as "message" | "line"].push(rule);
     if (field === "payload") this.payloads.push(`${source.paths[0]?.join(".")}`);
     else if (field === "empty") this.emptyRules.push(rule);
+    else if (MARKS.includes(field as Mark)) this.#marks.push(rule);
     else if (field === "word") this.#roles.set(`${selector?.name}`, right);
     else if (selector === undefined) {
       this.#general.push(rule);

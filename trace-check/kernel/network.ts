@@ -2,16 +2,17 @@
  * Ties the logged messages to those of the spec. A sent message must be one that a step has sent. A
  * received one must be a copy of a sent one. A step may use only what its server has received.
  */
+
+import type { Context } from "./entries.ts";
 import type { Header } from "./header.ts";
 import type { Host } from "./host.ts";
 import { nameOf } from "./json.ts";
-import { claimsNothing, type Message } from "./read-message.ts";
+import { claimsNothing, isReply, type Message } from "./read-message.ts";
 import { type IsNeeded, Recent } from "./recent.ts";
 import { Requests } from "./requests.ts";
 import { hashMessage, looksSame } from "./same-message.ts";
 import { itemsOf, termOf, type Value } from "./spec.ts";
 import { type SpecMessage, specMessage } from "./spec-message.ts";
-import type { Context } from "./state.ts";
 import { need, needSame, reject } from "./verdict.ts";
 
 /** Sent messages with equal logged fields. A received message may be a copy of any of them. */
@@ -318,6 +319,3 @@ export class Network {
     return message ?? reject("no step announces the committed entry that the message names");
   }
 }
-
-export const isReply = ({ kind }: Message) =>
-  kind === "Vote" || kind === "Ack" || kind === "NegativeReply";

@@ -41,6 +41,13 @@ export const REST = ".";
 export const REQUEST_TERM = "@request";
 export const NO_TYPE = "(no type)";
 
+/**
+ * What lets the state machines skip an entry. `noOp` is a word for a no-op, `usual` a type that
+ * names no operation, and `serial` the fields with a command's client and number.
+ */
+export const MARKS = ["noOp", "usual", "serial"] as const;
+export type Mark = (typeof MARKS)[number];
+
 /** What the object in a field is. */
 const INNER: Readonly<Record<string, Place>> = {
   sent: "message",
@@ -56,7 +63,8 @@ export function listTargets(place: Place): readonly string[] {
   const inner = fields.flatMap((field) =>
     INNER[field] ? listFields(INNER[field]).map((it) => `${field}.${it}`) : [],
   );
-  const more = place === "line" ? ["type"] : place === "entry" ? ["payload", "empty"] : [];
+  const more =
+    place === "line" ? ["type"] : place === "entry" ? ["payload", "empty", ...MARKS] : [];
   return [...fields, ...inner, ...more, "ignore"];
 }
 
@@ -79,7 +87,8 @@ export function parseRule(text: string): Rule | undefined {
   const [field = "", inner] = names;
   const selector = colon < 0 ? undefined : parseSelector(left.slice(0, colon));
   if (selector && field === "type") return undefined;
-  const isList = field === "ignore" || (field === "command" && right.includes(","));
+  const isList =
+    field === "ignore" || field === "serial" || (field === "command" && right.includes(","));
   const source = isList ? parseList(right) : parseSource(right);
   return { text, selector, place, field, inner, right, source };
 }

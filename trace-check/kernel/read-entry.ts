@@ -1,7 +1,9 @@
 /** Reads a logged entry. */
-import { type Fields, isObject, list } from "./json.ts";
+
+import { decodeMembers } from "./decode.ts";
+import { decodeAt, index, termAtIndex } from "./forms.ts";
+import type { Fields } from "./json.ts";
 import type { Reader } from "./reader.ts";
-import { need } from "./verdict.ts";
 
 /** Sets of servers, each in ascending order. `newVoters` is empty unless the phase is joint. */
 export interface Voters {
@@ -22,6 +24,11 @@ export function makeVoters<Servers>(
   return { voters, newVoters, middleSets: texts.map((text): Servers => JSON.parse(text)) };
 }
 
+/** @param sets the oldest first */
+export function joinSets<Server>([first = [], ...later]: readonly (readonly Server[])[]) {
+  return makeVoters(first, later.slice(0, -1), later.at(-1) ?? []);
+}
+
 export interface Entry {
   readonly term: number | undefined;
   readonly index: number | undefined;
@@ -35,8 +42,9 @@ export interface Entry {
   readonly raw: Fields;
 }
 
-export function readEntry(logged: unknown, reader: Reader): Entry {
-  const [own, all] = reader.split("entry", logged);
+/** An applied value may be an entry too. Its form is checked only here. */
+export function readEntry(own: Fields, reader: Reader): Entry {
+  const all = reader.findOthers("entry", own);
   const payload =
     all && own.command === undefined
       ? Object.keys(all)
@@ -45,20 +53,23 @@ export function readEntry(logged: unknown, reader: Reader): Entry {
       : undefined;
   const others = payload === undefined ? all : leaveOut(all as Fields, payload);
   reader.leaveUnread("$types", own.$types);
-  const [members, rest] = isObject(own.configuration)
-    ? reader.split("configuration", own.configuration)
-    : [{}];
-  const configuration = readVoters(members, reader);
+  const configuration = own.configuration
+    ? readVoters(decodeMembers(own.configuration), reader)
+    : undefined;
+  const rest = configuration && reader.findOthers("configuration", own.configuration as Fields);
   // A `configuration` without voters is not a change of members. It belongs to the command.
   const content = (configuration === undefined ? own.configuration : rest) ?? null;
   return {
-    term: reader.term(own.term, "an entry's term"),
-    index: reader.position(own.index, "an entry's index"),
+    term: (own.term ?? null) === null ? undefined : termAtIndex(own.term),
+    index:
+      (own.index ?? null) === null
+        ? undefined
+        : reader.position(decodeAt("an entry's index", index, own.index)),
     command: own[payload ?? "command"],
     commandName: own.command === undefined ? payload : "command",
     others: content === null ? others : { ...others, configuration: content },
     configuration,
-    raw: logged as Fields,
+    raw: own,
   };
 }
 
@@ -67,26 +78,10 @@ function leaveOut(fields: Fields, name: string): Fields | undefined {
   return Object.keys(others).length === 0 ? undefined : others;
 }
 
-export function readVoters(own: Fields, reader: Reader): Voters | undefined {
-  reader.leaveUnread("learners", own.learners);
-  const voters = serverSet(own.voters, reader);
-  const sets = list(own.voterSets, "voterSets").map((names) => serverSet(names, reader));
-  const [first, ...later] = sets;
-  if (first === undefined)
-    return voters.length === 0
-      ? undefined
-      : { voters, newVoters: serverSet(own.newVoters, reader) };
-  const hasBothForms = voters.length + serverSet(own.newVoters, reader).length > 0;
-  need(!hasBothForms, "a configuration has voterSets, and also voters or newVoters");
-  need(
-    sets.every((set) => set.length > 0),
-    "a voter set is empty",
-  );
-  return makeVoters(first, later.slice(0, -1), later.at(-1) ?? []);
-}
-
-/** The servers of a list, each once and in ascending order. */
-export function serverSet(names: unknown, reader: Reader): readonly number[] {
-  const servers = list(names, "the voters").map((name) => reader.server(name));
-  return [...new Set(servers)].sort((a, b) => a - b);
+export function readVoters(
+  members: ReturnType<typeof decodeMembers>,
+  reader: Reader,
+): Voters | undefined {
+  reader.leaveUnread("learners", members?.learners);
+  return members && joinSets(members.sets.map((names) => reader.serverSet(names)));
 }

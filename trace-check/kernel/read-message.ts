@@ -1,8 +1,10 @@
 /** Reads a logged message: what it claims, and which of its fields carry that claim. */
-import { canonical, type Fields, flag, isObject, list, nameOf } from "./json.ts";
+
+import { type DecodedMessage, decodeSnapshotMembers, findCommit } from "./decode.ts";
+import { canonical, type Fields, flag, NONE, nameOf } from "./json.ts";
 import { type Entry, readEntry, readVoters, type Voters } from "./read-entry.ts";
 import type { Reader } from "./reader.ts";
-import { need, reject } from "./verdict.ts";
+import { reject } from "./verdict.ts";
 
 /**
  * The type of the spec's message: see SpecMessage. The last three claim nothing, so the spec has no
@@ -53,9 +55,9 @@ export interface Message {
 /** The names of the fields that a type of message has. */
 interface Meaning {
   readonly kind: Kind;
-  readonly flagField?: string;
-  readonly index?: string;
-  readonly indexTerm?: string;
+  readonly flagField?: "success" | "voteGranted";
+  readonly index?: `${"lastLog" | "prevLog" | "lastIncluded" | "match"}Index`;
+  readonly indexTerm?: `${"lastLog" | "prevLog" | "lastIncluded"}Term`;
   /** All fields that are read. */
   readonly fields: ReadonlySet<string>;
 }
@@ -101,6 +103,9 @@ export function claimsNothing(kind: Kind): boolean {
   return kind === "NegativeReply" || kind === "PreVote" || kind === "Other";
 }
 
+export const isReply = ({ kind }: Message) =>
+  kind === "Vote" || kind === "Ack" || kind === "NegativeReply";
+
 /** Where a message is logged. */
 export interface MessagePlace {
   readonly server: number;
@@ -112,11 +117,10 @@ export interface MessagePlace {
 
 /** Reads a message that a server has sent or received. */
 export function readMessage(
-  logged: unknown,
+  own: DecodedMessage,
   { server, end, isWire }: MessagePlace,
   reader: Reader,
 ): Message {
-  const own = reader.fields("message", logged);
   const { kind, flagField, index, indexTerm, fields } = meaningOf(own, isWire);
   let rest: Fields | undefined;
   let values = 0;
@@ -126,36 +130,30 @@ export function readMessage(
 
   const isClaim = !claimsNothing(kind);
   const serverAt = (at: "from" | "to") => {
-    if (at === end && (own[at] ?? null) === null) return server;
-    return isClaim ? reader.server(own[at]) : (reader.servers.get(nameOf(own[at])) ?? 0);
+    const name = own[at];
+    if (name === undefined) return at === end ? server : 0;
+    return isClaim ? reader.server(name) : (reader.servers.get(name) ?? 0);
   };
   const missing = isWire ? 0 : undefined;
   const hasEntries = kind === "Entries" && (isWire || own.entries !== undefined);
-  const entries = hasEntries
-    ? list(own.entries, "entries").map((it) => readEntry(it, reader))
-    : undefined;
+  const entries = hasEntries ? (own.entries ?? NONE).map((it) => readEntry(it, reader)) : undefined;
   // The kernel compares no such term with the spec's. It helps the search.
   const clue = isWire && typeof own.term === "number" ? own.term : undefined;
-  const commit = commitOf(own, reader);
+  const commit = readCommit(own, reader);
   const message: Message = {
     kind,
     from: serverAt("from"),
     to: serverAt("to"),
-    term: fields.has("term") ? reader.term(own.term, "term") : clue,
-    id: own.id ?? undefined,
-    isPositive: flagField === undefined ? undefined : flag(own[flagField], flagField),
+    term: fields.has("term") ? own.term : clue,
+    id: own.id,
+    isPositive: flagField && own[flagField],
     // A missing matchIndex is never 0: the request then determines what the reply acknowledges.
-    index:
-      index === undefined
-        ? undefined
-        : reader.position(own[index] ?? (kind === "Ack" ? undefined : missing), index),
-    indexTerm:
-      indexTerm === undefined ? undefined : reader.term(own[indexTerm] ?? missing, indexTerm),
-    leaderCommit:
-      kind === "Entries" ? reader.progress(own.leaderCommit ?? missing, "leaderCommit") : undefined,
+    index: index && reader.position(own[index] ?? (kind === "Ack" ? undefined : missing)),
+    indexTerm: indexTerm && (own[indexTerm] ?? missing),
+    leaderCommit: kind === "Entries" ? reader.progress(own.leaderCommit ?? missing) : undefined,
     count: entries?.length,
     entries,
-    isDone: kind === "Commit" ? (flag(own.done, "done") ?? true) : undefined,
+    isDone: kind === "Commit" ? (own.done ?? true) : undefined,
     configuration: kind === "Commit" ? readSnapshotVoters(own.configuration, reader) : undefined,
     commit,
     rest: isClaim || (isWire && commit === undefined) ? undefined : rest && canonical(rest),
@@ -163,7 +161,6 @@ export function readMessage(
   };
   if (isClaim) {
     if (message[end] !== server) reject(`the message names another server in ${end}`);
-    need(message.term !== undefined, "a message has no term");
     for (const key in rest) reader.leaveUnread(`the field ${key} of the message`, rest[key]);
     if (commit === undefined && (own.commit !== undefined || own.commitTerm !== undefined))
       reader.leaveUnread("a commit that names no entry", [own.commit, own.commitTerm]);
@@ -186,24 +183,22 @@ function meaningOf(own: Fields, isWire: boolean): Meaning {
   if (found.flagField === undefined) return found;
   // The paper's reply to a snapshot has no field `success`.
   const ifMissing = isWire && type !== "InstallSnapshotResponse" ? false : undefined;
-  return (flag(own[found.flagField], found.flagField) ?? ifMissing) === false
-    ? NEGATIVE_REPLY
-    : found;
+  return (own[found.flagField] ?? ifMissing) === false ? NEGATIVE_REPLY : found;
 }
 
 function readSnapshotVoters(value: unknown, reader: Reader): Voters | undefined {
-  const names = isObject(value) && (value.voterSets ?? value.voters);
-  if (isObject(value) && Array.isArray(names) && !names.flat().some(isObject)) {
-    reader.leaveUnread("other fields of a configuration", reader.split("configuration", value)[1]);
-    return readVoters(value, reader);
-  }
-  reader.leaveUnread("a configuration without a list of voters", value);
-  return undefined;
+  const voters = readVoters(decodeSnapshotMembers(value), reader);
+  if (voters === undefined) reader.leaveUnread("a configuration without a list of voters", value);
+  else
+    reader.leaveUnread(
+      "other fields of a configuration",
+      reader.findOthers("configuration", value as Fields),
+    );
+  return voters;
 }
 
-function commitOf({ commit, commitTerm }: Fields, reader: Reader): Message["commit"] {
-  if (typeof commit !== "number" || typeof commitTerm !== "number" || commitTerm <= 0)
-    return undefined;
-  const index = reader.progress(commit, "commit") as number;
-  return index === 0 ? undefined : [index, commitTerm];
+function readCommit(own: Fields, reader: Reader): Message["commit"] {
+  const named = findCommit(own);
+  const index = reader.progress(named?.commit);
+  return named && index ? [index, named.commitTerm] : undefined;
 }

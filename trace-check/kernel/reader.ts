@@ -1,8 +1,9 @@
 /** Reads the servers and the numbers of a trace, and counts each value that is not compared. */
+
 import { PLACES } from "./canonical.ts";
 import type { Numbering } from "./certificate.ts";
 import { type Ignored, Interpreter } from "./interpreter.ts";
-import { countValues, type Fields, hasOnly, isObject, nameOf, natural } from "./json.ts";
+import { countValues, type Fields, hasOnly, NONE, natural } from "./json.ts";
 import { MAX_NAMES, type Mapping } from "./mapping.ts";
 import { need, reject } from "./verdict.ts";
 
@@ -60,17 +61,11 @@ export class Reader {
       this.leaveUnread(`the field ${path.join(".")} of the ${place}`, value);
   }
 
-  /** Splits an object into the format's fields, and any others. */
-  split(place: Place, value: unknown): readonly [own: Fields, others?: Fields] {
-    if (!isObject(value)) reject(`the ${place} is not an object`);
+  /** The fields of an object that the format does not have. Undefined if there are none. */
+  findOthers(place: Place, value: Fields): Fields | undefined {
     const names = FIELDS.get(place) as ReadonlySet<string>;
-    if (hasOnly(value, names)) return [value];
-    return [value, Object.fromEntries(Object.entries(value).filter(([key]) => !names.has(key)))];
-  }
-
-  /** An object in which the interpreter has left only the format's fields. */
-  fields(place: Place | "message", value: unknown): Fields {
-    return isObject(value) ? value : reject(`the ${place} is not an object`);
+    if (hasOnly(value, names)) return undefined;
+    return Object.fromEntries(Object.entries(value).filter(([key]) => !names.has(key)));
   }
 
   /** An applied value that is not its entry's command may be a part of that entry, as it is logged. */
@@ -78,11 +73,15 @@ export class Reader {
     return new Interpreter(this.mapping, false).readEntry(value);
   }
 
-  server(value: unknown): number {
-    const name = nameOf(value);
+  server(name: string): number {
     const known = this.servers.get(name);
     if (known === undefined && !this.addsServers) reject(`${name} is not a server`);
     return known ?? this.addServer(name);
+  }
+
+  /** Each server once, in ascending order. */
+  serverSet(names: readonly string[] = NONE): readonly number[] {
+    return [...new Set(names.map((name) => this.server(name)))].sort((a, b) => a - b);
   }
 
   addServer(name: string): number {
@@ -94,21 +93,16 @@ export class Reader {
     return this.#hasMinusOne.positions || this.#hasMinusOne.progress;
   }
 
-  /** A term. Before the first entry it may be -1. Undefined if it is missing. */
-  term(value: unknown, name: string): number | undefined {
-    return this.#shifted(value === -1 ? 0 : value, name, 0);
-  }
-
   /** The index of an entry, counted from 1. In any numbering, -1 stands for no entry. */
-  position(value: unknown, name: string): number | undefined {
+  position(value: number | undefined): number | undefined {
     if (value === -1) this.#hasMinusOne.positions = true;
-    return value === -1 ? 0 : this.#shifted(value, name, this.numbering.positions);
+    return value === -1 ? 0 : shift(value, this.numbering.positions);
   }
 
   /** How many entries are committed or applied. A -1 means that the trace counts from 0. */
-  progress(value: unknown, name: string): number | undefined {
+  progress(value: number | undefined): number | undefined {
     if (value === -1) this.#hasMinusOne.progress = true;
-    return this.#shifted(value, name, this.numbering.progress);
+    return shift(value, this.numbering.progress);
   }
 
   /** A shift needs a -1 in the trace. Otherwise a certificate could move every commit by one. */
@@ -120,15 +114,12 @@ export class Reader {
         "no line counts from 0, as the certificate does",
       );
   }
-
-  #shifted(value: unknown, name: string, shift: number): number | undefined {
-    if (value === undefined || value === null) return undefined;
-    const number = typeof value === "string" && /^\d+$/.test(value) ? Number(value) : value;
-    return natural(typeof number === "number" ? number + shift : number, name);
-  }
 }
 
 /** The log index of an applied command, whose logged number skips the uncounted entries. */
 export function indexOfApplied(number: number, uncounted: readonly number[] = []): number {
   return uncounted.reduce((index, each) => (each <= index ? index + 1 : index), number);
 }
+
+const shift = (index: number | undefined, by: number) =>
+  index === undefined ? undefined : natural(index + by, "an index");

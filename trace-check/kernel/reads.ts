@@ -1,8 +1,10 @@
 /** The reads of clients. Each answer is a step of SafeClients, whose guards require evidence. */
+
 import type { ReadAnswer, StatusName } from "./certificate.ts";
+import type { Context } from "./entries.ts";
 import { natural } from "./json.ts";
 import { fieldOf, itemsOf, record, setOf, type Value } from "./spec.ts";
-import { type Context, leaveUnreadIfLower } from "./state.ts";
+import { leaveUnreadIfLower } from "./state.ts";
 import { need, reject } from "./verdict.ts";
 
 const timeOf = fieldOf("time");

@@ -1,43 +1,35 @@
 /** Replays the moves of a certificate in the spec, and compares each line with the result. */
 
 import { ACTIONS, type Sort } from "./actions.ts";
-import type { Matches, MessageName, Move, Start } from "./certificate.ts";
+import { compareApplied } from "./applied.ts";
+import type { Matches, Move, Start } from "./certificate.ts";
 import { Clients } from "./clients.ts";
-import { configurationOf, Entries, votersOf } from "./entries.ts";
+import { isNextSeq } from "./decode.ts";
+import { type Context, configurationOf, Entries, votersOf } from "./entries.ts";
 import { EtcdLines } from "./etcd.ts";
 import type { Header } from "./header.ts";
 import { Host } from "./host.ts";
 import { type Fields, flag, list, NONE, natural } from "./json.ts";
 import type { Lines } from "./lines.ts";
-import { StateMachine } from "./machine.ts";
-import { type Copies, isReply, Network } from "./network.ts";
+import { type Copies, Network } from "./network.ts";
 import type { Line } from "./read-line.ts";
 import { claimsNothing, type Message } from "./read-message.ts";
 import { Reads } from "./reads.ts";
 import { type Observer, Spec, setOf, type Value } from "./spec.ts";
-import { entriesIn, startOf } from "./start.ts";
-import { type Context, compareState, leaveUnreadIfLower, noteSnapshot } from "./state.ts";
+import { compareInitial, entriesIn, finishStart, startOf } from "./start.ts";
+import { compareState, noteSnapshot } from "./state.ts";
 import { SUBJECTS } from "./subjects.ts";
 import { type Certified, need, reject } from "./verdict.ts";
-
-/** A server, with its state machine and the entries that it has appended since its last line. */
-interface Server {
-  readonly host: Host;
-  readonly machine: StateMachine;
-  readonly appended: (readonly [index: number, entry: Value])[];
-}
 
 export class Replay {
   readonly #lines: Lines;
   readonly #header: Header;
   readonly #context: Context;
-  readonly #servers: readonly Server[];
+  readonly #servers: readonly Host[];
   readonly network: Network;
   readonly #reads: Reads;
   readonly #clients: Clients;
   readonly #etcd: EtcdLines | undefined;
-  /** How many entries of `numbering.uncounted` have been checked to be empty. */
-  #uncounted = 0;
   /** False until a handler trace has its initial states. Earlier steps lead to those states. */
   #hasBegun: boolean;
   /** The line that has begun, and has not ended. */
@@ -56,11 +48,9 @@ export class Replay {
     this.#lines = lines;
     this.#header = header;
     this.#context = { spec, reader, entries };
-    this.#servers = [...reader.servers.values()].map((server) => ({
-      host: new Host(server, header.witnesses.includes(server)),
-      machine: new StateMachine(server, spec, entries),
-      appended: [],
-    }));
+    this.#servers = [...reader.servers.values()].map(
+      (server) => new Host(server, header.witnesses.includes(server), this.#context),
+    );
     this.network = new Network(header, this.#context);
     this.#reads = new Reads(this.#context);
     this.#clients = new Clients(this.#reads, this.#context, lines.isOneFile);
@@ -68,20 +58,21 @@ export class Replay {
     this.#hasBegun = header.format === "wire";
     entries.committedAtStart = entriesIn(first.committed);
     if (this.#hasBegun)
-      for (const { host, machine } of this.#servers) machine.beginWith(spec.lastIndex(host.server));
+      for (const { server, machine } of this.#servers) machine.beginWith(spec.lastIndex(server));
   }
 
   move(move: Move): void {
     const name = move[0];
     const first = move[1];
     if (name === "begin") this.#begin(() => this.#read(first));
-    else if (name === "lost") this.#begin(() => this.#readLost(first, move[2], move[3]));
+    else if (name === "lost")
+      this.#begin(() => this.#lines.buildLost(this.#server(first), move[2], move[3]));
     else if (name === "receive") this.#receiveFrom(first);
     else if (name === "end") this.#end((first ?? {}) as Matches);
     else if (name === "initial") this.#takeInitialStates(list(first, "the initial lines"));
     else if (name === "skip") this.#skip(first);
     else if (name === "TakeStatus" || name === "BeginRead")
-      this.#reads.takeStatus(name, this.#server(first).host.server, natural(move[2], "an index"));
+      this.#reads.takeStatus(name, this.#server(first).server, natural(move[2], "an index"));
     else this.#step(name, this.#server(first), move);
   }
 
@@ -104,7 +95,7 @@ export class Replay {
       !hasUnloggedChange || this.#header.votersChange,
       "the certificate changes the voters, and no line logs that",
     );
-    const silent = [...reader.servers].filter(([, it]) => this.#server(it).host.lastLine < 0);
+    const silent = [...reader.servers].filter(([, it]) => this.#server(it).lastLine < 0);
     for (const [name] of silent) reader.leaveUnread("servers without lines", name);
     // If a program lists commands late, its trace may end before the last list.
     if (!this.#servers.some(({ machine }) => machine.listsLate))
@@ -125,15 +116,15 @@ export class Replay {
     };
   }
 
-  #server(number: unknown): Server {
+  #server(number: unknown): Host {
     const server = typeof number === "number" ? this.#servers[number - 1] : undefined;
     return server ?? reject(`the certificate names the unknown server ${number}`);
   }
 
   /** Takes a step of SafeRaft. */
-  #step(name: string, { host, appended }: Server, move: Move): void {
+  #step(name: string, host: Host, move: Move): void {
     const { spec, entries } = this.#context;
-    const { server } = host;
+    const { server, appended } = host;
     const { sorts, sends, only } = ACTIONS.get(name) ?? reject(`${name} is not an allowed action`);
     const own = this.#open?.server === server ? this.#open : undefined;
     if (only === "recovering" && !host.isRecovering) reject(`${name} needs a restart`);
@@ -169,9 +160,9 @@ export class Replay {
   #argument(sort: Sort, given: unknown, server: number, own: Line | undefined): Value {
     if (sort === "number") return natural(given, "an argument");
     if (sort === "boolean") return flag(given, "an argument") === true;
-    if (sort === "server") return this.#server(given).host.server;
+    if (sort === "server") return this.#server(given).server;
     if (sort === "servers")
-      return setOf(list(given, "an argument").map((it) => this.#server(it).host.server));
+      return setOf(list(given, "an argument").map((it) => this.#server(it).server));
     if (sort === "sets")
       return setOf(
         list(given, "an argument").map((it) => this.#argument("servers", it, server, own)),
@@ -194,66 +185,30 @@ export class Replay {
   /** Reads a line, which must be the next one of its server. */
   #read(position: unknown): Line {
     const line = this.#etcd?.read(...this.#takeEvent(position)) ?? this.#lines.take(position);
-    const { host } = this.#server(line.server);
+    const host = this.#server(line.server);
     this.#lines.requireNext(host);
-    // The numbers may begin at 0 or at 1, and again after a restart.
-    const beginsAgain = (host.seq === 0 || line.isRestart) && (line.seq ?? 0) <= 1;
-    const isNext = line.seq === undefined || host.seq === undefined || line.seq === host.seq + 1;
-    need(isNext || beginsAgain, "seq shows that a line is lost");
+    need(
+      isNextSeq(line.seq, host.seq, host.seq === 0 || line.isRestart),
+      "seq shows that a line is lost",
+    );
     host.seq = line.seq;
     for (const [name, isIn] of this.#unseen)
       if (isIn(line, this.#header.format === "wire")) this.#unseen.delete(name);
     return line;
   }
 
-  /** Compares the initial states with the spec's. A server without one must be new. */
   #takeInitialStates(positions: readonly unknown[]): void {
-    const { spec, entries } = this.#context;
     need(!this.#hasBegun, "the trace has begun already");
     this.#hasBegun = true;
-    let loggedAsCommitted = 0;
+    let committed = 0;
     for (const position of positions) {
-      const {
-        server,
-        isInitial,
-        state,
-        received,
-        sent,
-        applied = [],
-        asked,
-        answered,
-      } = this.#read(position);
-      const { host, machine } = this.#server(server);
-      const isOnlyState = [received, sent, applied, asked, answered].every(
-        ({ length }) => length === 0,
+      const line = this.#read(position);
+      committed = Math.max(
+        committed,
+        compareInitial(line, this.#server(line.server), this.#context),
       );
-      const isWhole =
-        state.currentTerm !== undefined && (state.log ?? state.lastLogIndex) !== undefined;
-      need(isInitial && isOnlyState && isWhole, "the line is not an initial state");
-      compareState(state, host, this.#context);
-      const { commitIndex = 0, lastApplied = 0, snapshotIndex = 0 } = state;
-      machine.beginWith(
-        Math.max(state.lastApplied ?? commitIndex, snapshotIndex),
-        state.lastApplied,
-      );
-      spec.claim("ClaimCommit", server, lastApplied);
-      this.#compareDigest(state.stateDigest, lastApplied, host);
-      loggedAsCommitted = Math.max(loggedAsCommitted, commitIndex, lastApplied, snapshotIndex);
     }
-    need(
-      spec.committed() <= loggedAsCommitted,
-      "the start commits more than the initial states do",
-    );
-    entries.committedAtStart = loggedAsCommitted;
-    for (const { host, appended } of this.#servers) {
-      appended.length = 0;
-      if (host.lastLine < 0)
-        compareState(
-          { currentTerm: 0, votedFor: 0, log: { from: 1, entries: [] } },
-          host,
-          this.#context,
-        );
-    }
+    finishStart(committed, this.#servers, this.#context);
   }
 
   #takeEvent(position: unknown): readonly [event: Fields, line: number] {
@@ -264,7 +219,7 @@ export class Replay {
   #skip(position: unknown): void {
     need(this.#etcd !== undefined && this.#open === undefined, "the certificate skips a line");
     const server = this.#etcd.skip(...this.#takeEvent(position));
-    if (server !== undefined) this.#lines.requireNext(this.#server(server).host);
+    if (server !== undefined) this.#lines.requireNext(this.#server(server));
   }
 
   /** A line begins: its server restarts, and receives its messages and the requests of clients. */
@@ -277,12 +232,12 @@ export class Replay {
     need(!line.isInitial, "an initial state comes after the start");
     this.#lines.noteOrder();
     this.#open = line;
-    const { host, machine } = this.#server(line.server);
+    const host = this.#server(line.server);
     if (line.isRestart) {
       this.#context.reader.leaveUnread("restarts, which only allow more", true);
       host.incarnation++;
       host.isRecovering = true;
-      machine.restart();
+      host.machine.restart();
       this.network.restart(host);
     }
     for (const logged of line.received) {
@@ -300,13 +255,13 @@ export class Replay {
   }
 
   #receive(logged: Message, copies: Copies | undefined, server: number): void {
-    const { host, machine } = this.#server(server);
+    const host = this.#server(server);
     this.network.receive(logged, copies, host);
     if (copies === undefined) return;
     this.#reads.hear(server, copies.clock);
     const { message } = copies;
     const isSnapshot = message?.type === "Commit" && message.count > 0;
-    if (isSnapshot && logged.from !== server) machine.receiveSnapshot(message.index);
+    if (isSnapshot && logged.from !== server) host.machine.receiveSnapshot(message.index);
   }
 
   #receiveFrom(step: unknown): void {
@@ -316,38 +271,16 @@ export class Replay {
     const message = this.network.sentBy(step);
     this.#receive(
       logged,
-      this.network.matchStep(logged, message, this.#server(message.from).host),
+      this.network.matchStep(logged, message, this.#server(message.from)),
       logged.to,
     );
-  }
-
-  /** Builds a lost line from the messages of other lines. No line of its server can follow it. */
-  #readLost(number: unknown, receipts: unknown, send: unknown): Line {
-    const { packed } = this.#lines;
-    const { host } = this.#server(number);
-    const find = (name: unknown, field: "sent" | "received") => {
-      const [position, offset] = name as MessageName;
-      const message = packed.has(position) ? packed.read(position)[field].at(offset) : undefined;
-      return message ?? reject("the certificate names a message that the trace lacks");
-    };
-    const received = list(receipts, "the receipts").map((it) => find(it, "sent"));
-    const sent = find(send, "received");
-    const isAsked =
-      received.some(({ from }) => from === sent.to) || (host.unanswered[sent.to] ?? 0) > 0;
-    need(
-      host.lastLine > 0 && sent.from === host.server && (isAsked || !isReply(sent)),
-      "no earlier line sends this message",
-    );
-    host.lastLine = Number.POSITIVE_INFINITY;
-    this.#context.reader.leaveUnread("sends after the last line of their server", sent.from);
-    const empty = { isInitial: false, isRestart: false, state: {}, asked: [], answered: [] };
-    return { ...empty, server: host.server, received, sent: [sent] };
   }
 
   /** The line ends. Every value that it logs must agree with the spec's current state. */
   #end({ sent = NONE, commits = NONE, applied = NONE, reads = NONE }: Matches): void {
     const line = this.#open ?? reject("no line has begun");
-    const { host, machine, appended } = this.#server(line.server);
+    const host = this.#server(line.server);
+    const { machine, appended } = host;
     const { state } = line;
     this.#open = undefined;
     need(this.#unmatched === undefined, "no earlier line sends this message");
@@ -358,7 +291,7 @@ export class Replay {
     }
     if (this.#header.format === "wire") {
       host.isRecovering = false;
-      this.#apply(line, applied, host, machine);
+      compareApplied(line, applied, host, this.#context);
       return;
     }
     compareState(state, host, this.#context);
@@ -370,7 +303,7 @@ export class Replay {
 
     for (const [index, entry] of appended.splice(0))
       this.#clients.append(line.server, index, entry, line.asked);
-    this.#apply(line, applied, host, machine);
+    compareApplied(line, applied, host, this.#context);
     let served = 0;
     const nextRead = () =>
       reads[served++] ??
@@ -382,56 +315,5 @@ export class Replay {
       this.#clients.answer(line.server, answered, appliedUpTo, nextRead);
       if (served > servedBefore) machine.serve(answered.index as number);
     }
-  }
-
-  #compareDigest(digest: unknown, index: number | undefined, { server, isWitness }: Host): void {
-    if (digest === undefined) return;
-    const { spec, reader, entries } = this.#context;
-    if (!index || isWitness) reader.leaveUnread("digests without an applied entry", digest);
-    else {
-      spec.claim("ClaimCommit", server, index);
-      entries.compareDigest(digest, spec.entry(server, index), index);
-    }
-  }
-
-  /** A server has applied this index. Each uncounted entry before it must be empty. */
-  #requireEmptyBefore(index: number, server: number): void {
-    const { spec, reader, entries } = this.#context;
-    const { uncounted = [] } = reader.numbering;
-    for (; (uncounted[this.#uncounted] ?? index) < index; this.#uncounted++) {
-      const empty = uncounted[this.#uncounted] as number;
-      entries.skip(spec.entry(server, empty), empty);
-    }
-  }
-
-  /** @param indexes the certificate's indexes for the applied values, if the line has none */
-  #apply(
-    { applied, state: { lastApplied, stateDigest } }: Line,
-    indexes: readonly number[],
-    host: Host,
-    machine: StateMachine,
-  ): void {
-    const { spec, reader } = this.#context;
-    if (host.isWitness) reader.leaveUnread("the entries of witnesses", applied);
-    else if (applied !== undefined) {
-      machine.noteAppliedList();
-      const values: unknown[] = [];
-      for (const [position, each] of applied.entries()) {
-        const index = natural(each.index ?? indexes[position], "the index of an applied value");
-        // A digest alone only describes a state. It applies nothing.
-        if (each.value !== undefined || each.stateDigest === undefined) values.push(each.value);
-        const isInBatch =
-          each.index === undefined &&
-          position + 1 < applied.length &&
-          indexes[position + 1] === index;
-        if (!isInBatch && values.length > 0) machine.apply(index, values.splice(0));
-        this.#compareDigest(each.stateDigest, index, host);
-        this.#requireEmptyBefore(index, host.server);
-      }
-    }
-    this.#compareDigest(stateDigest, lastApplied, host);
-    if (lastApplied === undefined) return;
-    machine.reach(lastApplied);
-    leaveUnreadIfLower("lastApplied", lastApplied, spec.of("commitIndex", host.server), reader);
   }
 }

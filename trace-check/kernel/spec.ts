@@ -96,11 +96,6 @@ export class Spec {
     observer?.begin(header.size, dialect, start);
   }
 
-  /** The state after an action of SafeRaft, or undefined if it is not enabled. Changes nothing. */
-  after(action: string, server: number, args: readonly Value[]): State | undefined {
-    return this.#evaluate(this.#steps, this.state, action, server, args);
-  }
-
   /** Takes a step of SafeRaft. Returns the message that it sends, if any. */
   take(action: string, server: number, ...args: Value[]): Value | undefined {
     this.state = this.#require(this.#steps, this.state, action, server, args);

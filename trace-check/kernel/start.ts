@@ -1,8 +1,14 @@
-/** The constant Start of SafeRaft, from a certificate. */
+/** The constant Start of SafeRaft, from a certificate, and the initial states of a trace. */
+
+import { compareDigest } from "./applied.ts";
 import type { Runs, Start } from "./certificate.ts";
+import type { Context } from "./entries.ts";
 import type { Header } from "./header.ts";
+import type { Host } from "./host.ts";
 import { canonical, list, natural } from "./json.ts";
+import type { Line } from "./read-line.ts";
 import { record, setOf, tuple, type Value } from "./spec.ts";
+import { compareState } from "./state.ts";
 import { need } from "./verdict.ts";
 
 /**
@@ -76,4 +82,33 @@ function requireNewCluster(start: Start, { startIndex }: Header): void {
   need(isBlank && start.log.every(hasAllOrNone), "a wire trace must begin with new servers");
   const length = entriesIn(start.committed);
   need((startIndex ?? length) === length, "the start is not as long as startIndex says");
+}
+
+/** Compares an initial state with the spec's. Returns the index that it logs as committed. */
+export function compareInitial(line: Line, host: Host, context: Context): number {
+  const { isInitial, state, received, sent, applied = [], asked, answered } = line;
+  const isOnlyState = [received, sent, applied, asked, answered].every((it) => it.length === 0);
+  const isWhole =
+    state.currentTerm !== undefined && (state.log ?? state.lastLogIndex) !== undefined;
+  need(isInitial && isOnlyState && isWhole, "the line is not an initial state");
+  compareState(state, host, context);
+  const { commitIndex = 0, lastApplied = 0, snapshotIndex = 0 } = state;
+  host.machine.beginWith(
+    Math.max(state.lastApplied ?? commitIndex, snapshotIndex),
+    state.lastApplied,
+  );
+  context.spec.claim("ClaimCommit", host.server, lastApplied);
+  compareDigest(state.stateDigest, lastApplied, host, context);
+  return Math.max(commitIndex, lastApplied, snapshotIndex);
+}
+
+/** The initial states log this many entries as committed. A server without one must be new. */
+export function finishStart(committed: number, hosts: readonly Host[], context: Context): void {
+  need(context.spec.committed() <= committed, "the start commits more than the initial states do");
+  context.entries.committedAtStart = committed;
+  for (const host of hosts) {
+    host.appended.length = 0;
+    if (host.lastLine < 0)
+      compareState({ currentTerm: 0, votedFor: 0, log: { from: 1, entries: [] } }, host, context);
+  }
 }

@@ -1,18 +1,11 @@
 /** Compares the logged state of a server with the spec's. */
-import type { Entries } from "./entries.ts";
+import type { Context } from "./entries.ts";
 import type { Host } from "./host.ts";
 import type { Log, State } from "./read-line.ts";
 import type { Reader } from "./reader.ts";
 import { itemsOf, type Spec, termOf, type Value } from "./spec.ts";
 import type { SpecMessage } from "./spec-message.ts";
 import { need, needSame, reject } from "./verdict.ts";
-
-/** What all comparisons need. */
-export interface Context {
-  readonly spec: Spec;
-  readonly reader: Reader;
-  readonly entries: Entries;
-}
 
 /** Compares every field except lastApplied, which machine.ts checks. */
 export function compareState(state: State, host: Host, context: Context): void {

@@ -1,4 +1,5 @@
 /** The kernel's entry point. README.md in this folder explains what its verdict means. */
+import { FormatError } from "../../src/trace/error.ts";
 import type { Move, Reading, Start } from "./certificate.ts";
 import type { Section } from "./header.ts";
 import { Lines, type ParsedLine, type Place } from "./lines.ts";
@@ -72,7 +73,9 @@ export class Kernel {
       if (this.rejection === undefined) return work();
     } catch (error) {
       const reason =
-        error instanceof Rejection ? error.message : `the certificate is damaged (${error})`;
+        error instanceof Rejection || error instanceof FormatError
+          ? error.message
+          : `the certificate is damaged (${error})`;
       this.rejection = { isCertified: false, ...this.#place, reason };
     }
     return undefined;

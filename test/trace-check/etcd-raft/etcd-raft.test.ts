@@ -110,11 +110,11 @@ test.each([
 test("several voters change by way of a joint configuration", () => {
   const before = { voters: ["1", "2", "3"], newVoters: [], learners: [] };
   const changes = [
-    { server: "3", action: "RemoveServer" },
-    { server: "4", action: "AddNewServer" },
+    { nid: "3", action: "RemoveServer" },
+    { nid: "4", action: "AddNewServer" },
   ];
   const joint = { voters: ["1", "2", "3"], newVoters: ["1", "2", "4"], learners: [] };
   expect(configurationAfter(before.voters, changes)).toEqual(joint);
-  const learner = [{ server: "4", action: "AddLearner" }];
+  const learner = [{ nid: "4", action: "AddLearner" }];
   expect(configurationAfter(before.voters, learner)).toEqual(before);
 });

@@ -20,7 +20,7 @@ interface Options {
 export function invariantChecker({ header: fields = {}, isInTimeOrder = true }: Options = {}) {
   const header = readHandlerHeader({ ...HEADER, ...fields });
   const counting = new Indexing();
-  const reader = new CallReader("calls", header, counting);
+  const reader = new CallReader("calls", counting);
   const undecided = new Undecided();
   const checker = new InvariantChecker(header, counting, undecided);
   let line = 1;

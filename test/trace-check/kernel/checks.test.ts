@@ -5,7 +5,7 @@ import { nightly } from "../../nightly.ts";
 import { answerOf, CASES, CERTIFIED, type Kernel } from "./cases/index.ts";
 import { changedCopy, type Insertion, inserted, isOn, withChanges } from "./changed-copy.ts";
 
-const REJECTS = /^(need|needSame|reject)$/;
+const REJECTS = /^(need|needSame|reject|malformed)$/;
 
 /** A step whose result nobody uses is there for its guards. */
 const TAKES_STEP = /spec\.(claim|take|takeForClients)$/;

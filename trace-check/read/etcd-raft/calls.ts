@@ -4,13 +4,13 @@
  * how many entries a message or a log has, and not which.
  */
 
+import { withCommas } from "../../../src/support/counted.ts";
 import { FormatError } from "../../../src/trace/error.ts";
-import { ETCD_MAPPING, isTraced } from "../../kernel/etcd-mapping.ts";
-import { Interpreter } from "../../kernel/interpreter.ts";
+import { type EtcdEvent, type EtcdMessage, translateMessage } from "../../kernel/etcd-event.ts";
 import type { Call, LoggedEntry, LoggedMessage, LoggedState } from "../handlers/call.ts";
+import { MAX_UNLOGGED_ENTRIES } from "../handlers/call.ts";
 import { configurationAfter } from "./configuration.ts";
 import type { Incarnation } from "./crashes.ts";
-import type { EtcdEvent, EtcdMessage } from "./event.ts";
 import type { Survey } from "./survey.ts";
 
 const UNKNOWN: LoggedEntry = {};
@@ -104,7 +104,7 @@ export class EtcdCalls {
         line > incarnation.stored &&
         !deliveries.wasReceived(message, incarnation)
       : message.type === "MsgHeartbeatResp" && deliveries.isRolledBack(message);
-    return isLost ? null : messageOf(message);
+    return isLost ? null : readMessage(message);
   }
 
   /**
@@ -146,28 +146,22 @@ function appendedEntries(event: EtcdEvent, { announced, lastIndex }: Pending): L
   const added = event.lastIndex - lastIndex;
   if (event.role !== "Leader" || added <= 0) return undefined;
   // No line announces the entry that ends a joint phase.
-  const leaves = event.isJoint && added === announced.length + 1;
+  const leaves = event.outgoing.length > 0 && added === announced.length + 1;
   const entries = leaves
     ? [...announced, { configuration: configurationAfter(event.incoming, []) }]
     : announced;
   return entries.length === added ? { from: lastIndex + 1, entries } : undefined;
 }
 
-/**
- * A message of etcd's raft in the terms of the paper.
- *
- * @throws FormatError for a type that it does not trace
- */
-function messageOf(message: EtcdMessage): LoggedMessage {
-  if (!isTraced(message.type)) {
-    const problem = `the tracer of etcd's raft writes no ${message.type}`;
-    throw new FormatError("event.msg.type", problem, "Log its events unchanged");
+/** @throws FormatError */
+function readMessage(logged: EtcdMessage): LoggedMessage {
+  const { message, count } = translateMessage(logged);
+  if ((count ?? 0) > MAX_UNLOGGED_ENTRIES) {
+    const problem = `a message may have at most ${withCommas(MAX_UNLOGGED_ENTRIES)} entries`;
+    throw new FormatError("msg.entries", problem, "Lower MaxSizePerMsg");
   }
-  const { entries = 0, ...own }: Record<string, unknown> = new Interpreter(
-    ETCD_MAPPING,
-    false,
-  ).readMessage(message, "from");
-  if (own.type === "AppendEntriesRequest") own.entries = new Array(entries).fill(UNKNOWN);
+  const own: Record<string, unknown> = message;
+  if (count !== undefined) own.entries = new Array(count).fill(UNKNOWN);
   if (own.success === false) own.matchIndex = undefined;
   return own as unknown as LoggedMessage;
 }

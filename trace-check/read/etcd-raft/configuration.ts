@@ -1,6 +1,7 @@
 /** The voters after a change, by the rules of etcd's raft. */
+
 import type { TraceConfiguration } from "../../../src/trace/format.ts";
-import type { EtcdEvent } from "./event.ts";
+import { applyChanges, type EtcdEvent } from "../../kernel/etcd-event.ts";
 
 /**
  * The configuration of an entry with these changes. Several voters change by a joint configuration.
@@ -11,13 +12,11 @@ export function configurationAfter(
   voters: readonly string[],
   changes: EtcdEvent["changes"],
 ): TraceConfiguration {
-  const next = new Set(voters);
-  for (const { server, action } of changes) {
-    if (action === "AddNewServer") next.add(server);
-    else next.delete(server);
-  }
-  const changed = [...voters, ...next].filter((name) => voters.includes(name) !== next.has(name));
+  const next = applyChanges(voters, changes);
+  const changed = [...voters, ...next].filter(
+    (name) => voters.includes(name) !== next.includes(name),
+  );
   return changed.length <= 1
-    ? { voters: [...next], newVoters: [], learners: [] }
-    : { voters, newVoters: [...next], learners: [] };
+    ? { voters: next, newVoters: [], learners: [] }
+    : { voters, newVoters: next, learners: [] };
 }

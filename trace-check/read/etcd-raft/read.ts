@@ -1,10 +1,11 @@
 /** The decoder for files that etcd-io/raft writes. */
+
 import { counted } from "../../../src/support/counted.ts";
+import { decodeEtcdEvent, type EtcdEvent } from "../../kernel/etcd-event.ts";
 import type { ParsedLine, Section } from "../files/sections.ts";
 import { atLine, invalid, WHOLE_FILE } from "../files/traces.ts";
 import type { Call, HandlerHeader } from "../handlers/call.ts";
 import { EtcdCalls } from "./calls.ts";
-import { type EtcdEvent, readEtcdEvent } from "./event.ts";
 import { Survey } from "./survey.ts";
 
 /**
@@ -14,7 +15,7 @@ import { Survey } from "./survey.ts";
 async function* eventsOf(sections: readonly Section[]): AsyncGenerator<readonly EtcdEvent[]> {
   for (const { file, header, read } of sections) {
     const decode = ({ value, line }: ParsedLine) =>
-      atLine(file, line, () => readEtcdEvent(value, line)) ?? [];
+      atLine(file, line, () => decodeEtcdEvent(value, line)) ?? [];
     yield [header].flatMap(decode);
     for await (const lines of read()) yield lines.flatMap(decode);
   }

@@ -1,7 +1,8 @@
 /** A first pass over a trace of etcd's raft. It collects facts that only later lines show. */
+
 import { sameServers } from "../../../src/trace/same-servers.ts";
+import type { EtcdEvent, EtcdMessage } from "../../kernel/etcd-event.ts";
 import { Incarnation, SentMessages } from "./crashes.ts";
-import type { EtcdEvent, EtcdMessage } from "./event.ts";
 
 /** What the first pass knows of a server. */
 interface SurveyedServer {
@@ -45,7 +46,7 @@ export class Survey {
   take(event: EtcdEvent): void {
     const { name, server, message } = event;
     this.names.add(server);
-    for (const each of [...event.voters, ...event.changes.map((change) => change.server)])
+    for (const each of [...event.voters, ...event.changes.map((change) => change.nid)])
       this.names.add(each);
     const surveyed = this.servers.get(server);
     // A server that starts again before it has done anything is treated as new, and not as

@@ -3,17 +3,11 @@
  * came in, what was sent, and the server's state afterwards. `docs/handler-traces.md` documents it.
  */
 
-import { FormatError } from "../../../src/trace/error.ts";
 import type { TraceConfiguration } from "../../../src/trace/format.ts";
-import { callsWithoutHeader } from "../../../src/trace/header.ts";
 import type { Role } from "../../../src/trace/protocol/index.ts";
-import { asObject, boolean, describeValue } from "../../../src/trace/shape.ts";
+import { type DecodedHeader, HANDLER_FORMAT } from "../../kernel/decode-header.ts";
 import { fieldsOf } from "../files/fields.ts";
 import type { MessageType } from "../lenient/messages.ts";
-import { inField, integer, listOf, member, readOptional, serverName } from "../lenient/values.ts";
-
-export const HANDLER_FORMAT = "lockstep-raft-handlers";
-export const HANDLER_VERSION = 1;
 
 /**
  * The most entries that a call may append without showing them. Each is a step.
@@ -212,55 +206,22 @@ export function isHandlerHeader(value: unknown): boolean {
   return format === HANDLER_FORMAT;
 }
 
-const MIN_QUORUM = 1;
-
-/** Reads the first line. Throws a FormatError. */
+/** Adds the defaults to a decoded header. */
 export function readHandlerHeader(value: unknown): HandlerHeader {
-  const header = asObject(value, "the header");
-  if (header.format === undefined) throw callsWithoutHeader();
-  if (header.version !== HANDLER_VERSION && header.version !== String(HANDLER_VERSION)) {
-    const problem = `version ${describeValue(header.version)} is not known, this reads version ${HANDLER_VERSION}`;
-    throw new FormatError("version", problem, `Write "version":${HANDLER_VERSION}`);
-  }
-  const field = <Value>(name: string, read: (value: unknown) => Value) =>
-    readOptional(header[name], name, read) ?? null;
-  const servers = inField("servers", () => serverList(header.servers, serverName));
-  const known = (name: unknown) => member(name, new Set(servers));
-  const voters = field("voters", (list) => serverList(list, known)) ?? servers;
-  const witnesses = field("witnesses", (list) => listOf(list, "the witnesses", known)) ?? [];
-  const commitQuorum = field("commitQuorum", (size) => integer(size, "", MIN_QUORUM));
-  const voterCount = voters.length;
-  if ((commitQuorum ?? 0) > voterCount)
-    throw new FormatError(
-      "commitQuorum",
-      `there are only ${voterCount} voters`,
-      `Write at most ${voterCount}`,
-    );
+  const header = value as DecodedHeader;
+  const { servers, voters = servers, witnesses = [] } = header;
   return {
     servers,
     voters,
     ...(witnesses.length > 0 && { witnesses }),
-    goesByApplied: field("goesByApplied", boolean) ?? false,
-    commitQuorum,
-    reads: field("reads", kindOfReads) ?? "quorum",
-    allow: field("allow", (rules) => listOf(rules, "the rules", String)) ?? [],
-    server: field("server", known),
-    execution: field("execution", String),
-    replay: field("replay", String),
+    goesByApplied: header.goesByApplied ?? false,
+    commitQuorum: header.commitQuorum ?? null,
+    reads: header.reads ?? "quorum",
+    allow: header.allow ?? [],
+    server: header.server ?? null,
+    execution: header.execution ?? null,
+    replay: header.replay ?? null,
   };
-}
-
-function kindOfReads(value: unknown): "quorum" | "lease" {
-  if (value === "quorum" || value === "lease") return value;
-  const remedy = 'Write "lease" if reads rest on clocks, and otherwise "quorum"';
-  throw new FormatError("", `${describeValue(value)} is not a kind of reads`, remedy);
-}
-
-function serverList(value: unknown, read: (name: unknown) => string): readonly string[] {
-  const servers = listOf(value, "the servers", read);
-  if (servers.length === 0) throw new FormatError("", "the list is empty", "List all servers");
-  if (new Set(servers).size === servers.length) return servers;
-  throw new FormatError("", "a server is listed twice", "List each once");
 }
 
 /** The members in an entry or a snapshot. */

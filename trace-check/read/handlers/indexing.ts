@@ -37,19 +37,24 @@ export class Indexing {
   /** A call is converted once, by the numbering that is known then. */
   readonly #converted = new WeakMap<Call, Call>();
 
-  /** Records that the field of this name was -1. */
-  sawMinusOne(name: string): void {
-    this.#needsConverting = true;
-    if (this.#isFixed) return;
-    this.#hasMinusOne = true;
-    this.#hasMinusOneProgress ||= PROGRESS_FIELDS.includes(name);
+  /** Looks for a -1 in a state, a message or an answer. */
+  #findMinusOne(fields: object | null): void {
+    for (const name in fields) {
+      const value: unknown = fields[name as keyof object];
+      if (value instanceof Map ? ![...value.values()].includes(-1) : value !== -1) continue;
+      this.#needsConverting = true;
+      if (this.#isFixed) return;
+      this.#hasMinusOne = true;
+      this.#hasMinusOneProgress ||= PROGRESS_FIELDS.includes(name);
+    }
   }
 
   /**
    * Looks for signs of the numbering in a line: a log that begins at 0, a placeholder, and the
    * index that goes with term 0.
    */
-  saw({ state, received, sent }: Call): void {
+  saw({ state, received, sent, answered = [] }: Call): void {
+    for (const each of [state, received, ...sent, ...answered]) this.#findMinusOne(each);
     const { log, commitIndex } = state;
     // This also holds after the numbering is fixed, so it comes before the return.
     this.#needsConverting ||= log?.from === 0;

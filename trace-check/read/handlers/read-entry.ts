@@ -1,12 +1,13 @@
 /** Reads entries. Every field of an entry is kept, so that every field is compared. */
 
 import { FormatError } from "../../../src/trace/error.ts";
-import { asObject } from "../../../src/trace/shape.ts";
-import { makeVoters } from "../../kernel/read-entry.ts";
+import { decodeMembers } from "../../kernel/decode.ts";
+import { decodeAt, parseDigits } from "../../kernel/forms.ts";
+import { countValues, type Fields, isObject } from "../../kernel/json.ts";
+import { joinSets } from "../../kernel/read-entry.ts";
 import { fieldsOf } from "../files/fields.ts";
 import { canonicalJson, parseJson } from "../files/json.ts";
 import { fieldNamed, normalizeName, Spelling } from "../lenient/spelling.ts";
-import { inField, integer, listOf, numberOf, serverName } from "../lenient/values.ts";
 import type { AppliedValue, LoggedConfiguration, LoggedEntry } from "./call.ts";
 import { hasAnyContent, isCalledNoOp, isEmptyCommand } from "./empty-entries.ts";
 import { type EntryTypes, hasTypes, readTypes } from "./entry-types.ts";
@@ -19,57 +20,41 @@ const OWN_NAMES = new Set(["term", "index", "command", "configuration"]);
 
 const CONFIGURATION = new Spelling("a configuration", "voters newVoters voterSets learners");
 
-/** Throws a FormatError. */
-export function readEntries(value: unknown): readonly LoggedEntry[] {
-  return listOf(value, "the entries", readEntryOfLog);
-}
-
 /** A term that matches no entry of a log. */
 const IMPOSSIBLE_TERM = -1;
 
-const readTerm = (term: unknown) => integer(term, "term");
-const readEntryOfLog = (entry: unknown) => readEntry(entry, readTerm);
-
-/** Reads the applied values. Each is a command, or an entry of the log. @throws FormatError */
-export function readApplied(all: unknown): readonly AppliedValue[] {
-  // A command may have a field "term" of any type. As an entry, it then equals no entry of the log.
-  const termOf = (term: unknown) => {
-    const number = numberOf(term);
-    return number === undefined || typeof number === "number" ? number : IMPOSSIBLE_TERM;
-  };
-  return listOf(all, "what was applied", (value) => {
-    const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
-    return { json: canonicalJson(value), entry: isObject ? asEntry(value, termOf) : undefined };
-  });
+/** A command may have a field "term" of any type. As an entry, it then equals no entry of a log. */
+function readTerm(term: unknown): number | undefined {
+  const number = parseDigits(term);
+  return number === undefined || typeof number === "number" ? number : IMPOSSIBLE_TERM;
 }
 
-/** A command may have any field. If it cannot be read as an entry, it is only a command. */
-function asEntry(value: object, termOf: TermReader): LoggedEntry | undefined {
+/** An applied value is a command, or an entry of the log. */
+export function readApplied(value: unknown): AppliedValue {
+  const json = canonicalJson(value);
   try {
-    return readEntry(value, termOf);
+    return { json, entry: isObject(value) ? readEntry(value) : undefined };
   } catch (error) {
-    if (error instanceof FormatError) return undefined;
+    // A command may have any field. If it cannot be read as an entry, it is only a command.
+    if (error instanceof FormatError) return { json, entry: undefined };
     throw error;
   }
 }
 
-type TermReader = (term: unknown) => number | undefined;
-
 /** Reads an entry. Its values become canonical JSON. @throws FormatError */
-function readEntry(entry: unknown, termOf: TermReader): LoggedEntry {
-  const object = asObject(entry, "an entry");
+export function readEntry(object: Fields): LoggedEntry {
   // Most entries have only a term and a command, and a line may repeat the whole log.
   for (const key in object)
-    if (key !== "term" && key !== "command") return readWithOtherFields(object, termOf);
+    if (key !== "term" && key !== "command") return readWithOtherFields(object);
   const command = object.command === undefined ? undefined : canonicalJson(object.command);
-  return { term: termOf(object.term), command, fields: undefined, configuration: undefined };
+  return { term: readTerm(object.term), command, fields: undefined, configuration: undefined };
 }
 
 /**
  * Reads an entry that has more than `term` and `command`. Each key that is renamed on the way goes
  * into `names`, so that a pass can say that it matched fields by their names.
  */
-function readWithOtherFields(object: Record<string, unknown>, termOf: TermReader): LoggedEntry {
+function readWithOtherFields(object: Record<string, unknown>): LoggedEntry {
   let term: unknown;
   let command: string | undefined;
   let fields = undefined as Map<string, string> | undefined;
@@ -97,7 +82,7 @@ function readWithOtherFields(object: Record<string, unknown>, termOf: TermReader
       (value === null ||
         ["voters", "votersets"].some((it) => fieldNamed(fieldsOf(value), it) !== undefined))
     ) {
-      configuration = inField(name, () => readConfiguration(value ?? {}, keep));
+      configuration = decodeAt(name, (it) => readConfiguration(it, keep), value ?? {});
       // A command may have a field of this name. Then a list without voters is not its null.
       if (configuration === undefined && value !== null) names.push(key);
       // Encoders write the null beside `command`. Among the fields of a command, it is one of them.
@@ -118,7 +103,7 @@ function readWithOtherFields(object: Record<string, unknown>, termOf: TermReader
   }
   // `names` is one sorted text, so that `===` compares it and the order of the keys does not count.
   const renamed = names.length === 0 ? undefined : JSON.stringify(names.sort());
-  const entry = { term: termOf(term), command, fields, configuration, names: renamed };
+  const entry = { term: readTerm(term), command, fields, configuration, names: renamed };
   return types === undefined ? entry : { ...entry, types };
 }
 
@@ -152,38 +137,20 @@ function keysOf(object: object): readonly string[] {
 function readConfiguration(value: unknown, keep: (name: string, value: unknown) => void) {
   const { fields, unknown } = CONFIGURATION.read(value);
   for (const key of unknown) keep(`configuration.${key}`, fieldsOf(value)[key]);
-  const readSet = (names: unknown) => [...new Set(listOf(names, "the servers", serverName))].sort();
-  const list = (name: string) => inField(name, () => readSet(fields[name]));
-  const [voters, newVoters, learners] = [list("voters"), list("newVoters"), list("learners")];
-  const sets = inField("voterSets", () => listOf(fields.voterSets, "the voter sets", readSet));
-  const [first, ...later] = sets;
-  if (first !== undefined) {
-    if (voters.length + newVoters.length > 0)
-      throw new FormatError(
-        "voterSets",
-        "the configuration also has voters or newVoters",
-        "Log only voterSets",
-      );
-    if (sets.some((set) => set.length === 0))
-      throw new FormatError("voterSets", "one set is empty", "Leave that set out");
-    return { ...makeVoters(first, later.slice(0, -1), later.at(-1) ?? []), learners };
-  }
-  if (voters.length > 0) return { voters, newVoters, learners };
-  if (newVoters.length + learners.length > 0)
-    keep("configuration", { voters, newVoters, learners });
-  return undefined;
+  const members = decodeMembers(fields);
+  if (!members && countValues([fields.newVoters ?? [], fields.learners ?? []]) > 0)
+    keep("configuration", fields);
+  return toConfiguration(members);
 }
 
-/** The members of a snapshot. Undefined unless the value lists the names of voters. */
-export function readSnapshotMembers(value: unknown): LoggedConfiguration | undefined {
-  const { voters, voterSets } = fieldsOf(value);
-  const names = Array.isArray(voterSets) ? voterSets.flat() : voters;
-  const hasNames = Array.isArray(names) && names.every((it) => typeof it !== "object");
-  return hasNames ? readConfiguration(value, () => {}) : undefined;
+export function toConfiguration(
+  members: ReturnType<typeof decodeMembers>,
+): LoggedConfiguration | undefined {
+  return members && { ...joinSets(members.sets), learners: members.learners };
 }
 
 /** A client's command, as a value that `carries` can compare with an entry. */
 export function commandAsValue(json: string): AppliedValue {
   if (!json.startsWith("{")) return { json, entry: undefined };
-  return { json, entry: readApplied([parseJson(json)])[0]?.entry };
+  return { json, entry: readApplied(parseJson(json)).entry };
 }

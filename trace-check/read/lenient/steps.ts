@@ -23,7 +23,11 @@ import {
 } from "../../../src/trace/protocol/index.ts";
 import { asObject, describeValue } from "../../../src/trace/shape.ts";
 import { recoverAfter, type TraceForm, traceForm } from "../../../src/trace/trace-form.ts";
+import { ROLES } from "../../kernel/canonical.ts";
+import { decodeRole } from "../../kernel/decode.ts";
+import { parseDigits } from "../../kernel/forms.ts";
 import { fieldsOf } from "../files/fields.ts";
+import { canonicalJson, largeInteger } from "../files/json.ts";
 import type { StepLine } from "../files/merge.ts";
 import type { OnLineError, ParsedLine, Section } from "../files/sections.ts";
 import { atLine } from "../files/traces.ts";
@@ -31,7 +35,6 @@ import { fieldsOfMessage, messageType } from "./messages.ts";
 import type { References } from "./references.ts";
 import { fieldNamed, normalizeName, Spelling } from "./spelling.ts";
 import { UnreadValues } from "./unread-values.ts";
-import { commandText, numberOf, roleNamed } from "./values.ts";
 
 type MutableFields = Record<string, unknown>;
 
@@ -299,7 +302,7 @@ export class StepReader {
     const earlierStart = this.#logStarts.get(server) ?? 1;
     const start = afterNewSnapshot || earlierStart;
     const [from, entries, ...rest] = isWhole ? [start, log] : log;
-    return { ...changed, log: [numberOf(from), this.#valueOf("entries", entries), ...rest] };
+    return { ...changed, log: [parseDigits(from), this.#valueOf("entries", entries), ...rest] };
   }
 
   /**
@@ -307,7 +310,7 @@ export class StepReader {
    * that the format check reports it.
    */
   #valueOf(domain: string | undefined, value: unknown): unknown {
-    if (domain === "natural" || domain === "positive") return numberOf(value);
+    if (domain === "natural" || domain === "positive") return parseDigits(value);
     if (domain === "role") return roleNamed(value);
     // A server may be named "0". Then that value is a vote for it.
     if (domain === "vote" && NO_VOTE.has(value) && !this.#form.servers.has(`${value}`)) return null;
@@ -327,7 +330,7 @@ export class StepReader {
   /** Converts an entry. The spec has no extra fields, so `References` compares those. */
   #entry(value: unknown): unknown {
     const { fields, unknown } = ENTRY.read(value);
-    const entry = { term: numberOf(fields.term), command: this.#command(fields.command) };
+    const entry = { term: parseDigits(fields.term), command: this.#command(fields.command) };
     for (const name of unknown) {
       this.#converted.add(`entry.${name} (compared like the command)`);
       this.#references.addField(entry, name, fieldsOf(value)[name]);
@@ -376,6 +379,19 @@ function oneForEachMessage(event: MutableFields, values: UnreadValues): readonly
   });
 }
 
+/** The role that a name ends with, as in `StateLeader`. @throws FormatError */
+function roleNamed(value: unknown): string {
+  return decodeRole(
+    ROLES.find((each) => normalizeName(String(value)).endsWith(normalizeName(each))) ?? value,
+  );
+}
+
+/** A command as a string. Equal values give the same string, whatever the order of their fields. */
+function commandText(value: unknown): string | null {
+  if (value === null || typeof value === "string") return largeInteger(value) ?? value;
+  return canonicalJson(value);
+}
+
 /** The name of a server, or of an execution, may be written as a number. */
 function nameOf(value: unknown): unknown {
   return Number.isInteger(value) ? String(value) : value;
@@ -392,5 +408,5 @@ function booleanOf(value: unknown): unknown {
 function indexesOf(value: unknown, server: unknown): unknown {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
   const peers = Object.entries(value).filter(([peer]) => peer !== server);
-  return Object.fromEntries(peers.map(([peer, index]) => [peer, numberOf(index)]));
+  return Object.fromEntries(peers.map(([peer, index]) => [peer, parseDigits(index)]));
 }

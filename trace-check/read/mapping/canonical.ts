@@ -1,5 +1,10 @@
-/** Puts the interpreter between the files of an execution and all that reads them. */
+/** Puts the interpreter and the decoder between the files of an execution and all that reads them. */
+
 import { FormatError, TraceFormatError } from "../../../src/trace/error.ts";
+import { callsWithoutHeader } from "../../../src/trace/header.ts";
+import { decodeLine } from "../../kernel/decode.ts";
+import { type DecodedHeader, decodeHeader } from "../../kernel/decode-header.ts";
+import { decodeAt, listOf } from "../../kernel/forms.ts";
 import { Interpreter } from "../../kernel/interpreter.ts";
 import { Mapping } from "../../kernel/mapping.ts";
 import { Rejection } from "../../kernel/verdict.ts";
@@ -7,7 +12,6 @@ import { fieldsOf } from "../files/fields.ts";
 import type { ParsedLine, Section } from "../files/sections.ts";
 import { atLine } from "../files/traces.ts";
 import { fieldNamed } from "../lenient/spelling.ts";
-import { listOf, readOptional } from "../lenient/values.ts";
 import { isWireHeader } from "../wire/format.ts";
 import { findFaultInEntry } from "./entries.ts";
 import { KnownSpellings, type SpellingOptions } from "./spellings.ts";
@@ -36,7 +40,7 @@ export function readHeaderEntries(sections: readonly WithHeader[]): readonly str
   const all = sections.flatMap(({ file, header: { value, line } }) =>
     atLine(file, line, () => {
       const read = fieldNamed(fieldsOf(value), "read");
-      const entries = readOptional(read, "read", (it) => listOf(it, "the entries", String)) ?? [];
+      const entries = decodeAt("read", listOf("the entries", String), read);
       const fault = entries.map(findFaultInEntry).find((it) => it !== null);
       if (fault !== undefined) throw new FormatError("read", fault, "Correct it");
       return entries;
@@ -64,9 +68,10 @@ export class CanonicalLines {
     const interpreter = this.#interpreter;
     const { line, values } = logged;
     try {
+      if (isHeader && fieldsOf(logged.value).format === undefined) throw callsWithoutHeader();
       const value = isHeader
-        ? interpreter.readObject("header", fieldsOf(logged.value))
-        : interpreter.readLine(logged.value);
+        ? decodeHeader(interpreter.readObject("header", fieldsOf(logged.value)))
+        : decodeLine(interpreter.readLine(logged.value), this.header.value as DecodedHeader);
       return value === logged.value
         ? logged
         : { value, line, values, ignored: interpreter.ignored };

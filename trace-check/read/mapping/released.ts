@@ -5,6 +5,7 @@ import { Mapping, type Speller } from "../../kernel/mapping.ts";
 import { NO_TYPE, parseRule, writeKeys, writePath } from "../../kernel/notation.ts";
 import type { ReadAs } from "../../kernel/verdict.ts";
 import { normalizeName } from "../lenient/spelling.ts";
+import { spellMark } from "./marks.ts";
 import { KnownSpellings, writePrefix, writeType } from "./spellings.ts";
 import { listFieldsIn, listLeaves, type Sample, survey } from "./survey.ts";
 
@@ -42,6 +43,7 @@ export function convertTables(
   });
   const usual = new KnownSpellings([], { withoutLibraries: true });
   const speller: Speller = {
+    spellMark,
     spellTypeField: (message) => usual.spellTypeField(message),
 
     spellType: (name, message) => [`${writeType(name)} {${writeKeys(message)}}=ignore`],

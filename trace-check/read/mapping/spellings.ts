@@ -19,6 +19,7 @@ import { PAYLOADS } from "../handlers/read-entry.ts";
 import { messageType, typeNamed } from "../lenient/messages.ts";
 import { fieldNamed, normalizeName } from "../lenient/spelling.ts";
 import { LIBRARIES, type Library } from "./libraries.ts";
+import { spellMark } from "./marks.ts";
 
 /** By place and field: other names, in lower case and without punctuation. */
 const ALIASES: Partial<Record<Place, Readonly<Record<string, string>>>> = {
@@ -105,6 +106,8 @@ export class KnownSpellings implements Speller {
       ...[...this.libraries].map((name) => `read with the names of ${name}`),
     ];
   }
+
+  readonly spellMark = spellMark;
 
   spellTypeField(message: Fields): readonly string[] {
     const isOfLibrary = (key: string) =>

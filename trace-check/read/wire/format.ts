@@ -3,8 +3,7 @@
  * `docs/wire.md` documents it.
  */
 
-import { boolean } from "../../../src/trace/shape.ts";
-import { fieldsOf } from "../files/fields.ts";
+import { type DecodedHeader, WIRE_FORMAT } from "../../kernel/decode-header.ts";
 import type { FileLocation } from "../files/traces.ts";
 import {
   type AppliedValue,
@@ -13,9 +12,6 @@ import {
   type OtherMessage,
   readHandlerHeader,
 } from "../handlers/call.ts";
-import { integer, readOptional } from "../lenient/values.ts";
-
-export const WIRE_FORMAT = "lockstep-raft-wire";
 
 /** Below every index. A program may give its first entry the index 0. */
 export const NO_INDEX = -1;
@@ -32,7 +28,7 @@ export interface WireHeader extends HandlerHeader {
 /** The number of an event in the order of reading. It orders only the events of one server. */
 export type At = number;
 
-interface EventPlace extends FileLocation {
+export interface EventPlace extends FileLocation {
   readonly at: At;
   readonly server: string;
 }
@@ -74,15 +70,9 @@ export function isWireHeader(value: unknown): boolean {
   return (value as { format?: unknown } | null | undefined)?.format === WIRE_FORMAT;
 }
 
-/** Reads the first line of a wire trace, or of a handler trace. @throws FormatError */
+/** Adds the defaults to the decoded header of a wire trace, or of a handler trace. */
 export function readWireHeader(value: unknown): WireHeader {
-  const header = readHandlerHeader(value);
-  if (!isWireHeader(value))
-    return { ...header, startIndex: null, votersChange: false, isByHandler: true };
-  const fields = fieldsOf(value);
-  const startIndex = readOptional(fields.startIndex, "startIndex", (it) =>
-    integer(it, "", NO_INDEX),
-  );
-  const votersChange = readOptional(fields.votersChange, "votersChange", boolean) ?? false;
-  return { ...header, startIndex: startIndex ?? null, votersChange, isByHandler: false };
+  const isByHandler = !isWireHeader(value);
+  const { startIndex = null, votersChange = false } = isByHandler ? {} : (value as DecodedHeader);
+  return { ...readHandlerHeader(value), startIndex, votersChange, isByHandler };
 }

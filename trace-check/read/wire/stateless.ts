@@ -22,5 +22,5 @@ function hasState(line: unknown): boolean {
 }
 
 function isEmpty(value: unknown): boolean {
-  return typeof value === "object" ? Object.keys(value ?? {}).length === 0 : value === false;
+  return typeof value === "object" ? Object.keys(value ?? {}).length === 0 : !value;
 }

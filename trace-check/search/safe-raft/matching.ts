@@ -3,7 +3,7 @@
  */
 
 import type { FunctionValue, Value } from "../../../src/tla/engine/values.ts";
-import { makeVoters } from "../../kernel/read-entry.ts";
+import { joinSets } from "../../kernel/read-entry.ts";
 import type { LoggedMessage, OtherMessage } from "../../read/handlers/call.ts";
 import { entryJson } from "../../read/handlers/entries.ts";
 import { votersText } from "../../violations/wire/members.ts";
@@ -64,10 +64,10 @@ function compareVoters(cluster: Cluster, { configuration }: LoggedMessage, index
   const { state, start } = cluster.spec;
   const committed = state.committed as FunctionValue;
   if (index <= committedIn(start).domain.size || index > committed.domain.size) return null;
-  const [voters = [], ...later] = voterSets(
-    configurationOf(entryIn(committed.values[index - 1] as Value)),
-  ).map((ids) => ids.map((id) => cluster.nameOf(id) as string).sort());
-  const expected = makeVoters(voters, later.slice(0, -1), later.at(-1) ?? []);
+  const sets = voterSets(configurationOf(entryIn(committed.values[index - 1] as Value))).map(
+    (ids) => ids.map((id) => cluster.nameOf(id) as string).sort(),
+  );
+  const expected = joinSets(sets);
   return differs("the configuration", votersText(expected), votersText(configuration));
 }
 

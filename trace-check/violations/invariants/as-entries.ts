@@ -6,8 +6,8 @@
 import { canonicalJson, parseJson } from "../../read/files/json.ts";
 import type { AppliedValue, LoggedEntry } from "../../read/handlers/call.ts";
 import { carries, entryJson, flatNameOf, isInBatch, maySkip } from "../../read/handlers/entries.ts";
-import { findSerial } from "../../read/handlers/read-clients.ts";
 import { commandAsValue } from "../../read/handlers/read-entry.ts";
+import { findSerial } from "../../read/handlers/retries.ts";
 import { type KnownLog, LOOKAHEAD, nextCommand } from "./applied-list.ts";
 
 /**

@@ -3,6 +3,7 @@
  * spec/Outcome.tla. It knows no rule of Raft and nothing of the mapping to SafeRaft. So it finds
  * only harm that has already happened. No option turns it off.
  */
+
 import type {
   Call,
   HandlerHeader,
@@ -18,7 +19,8 @@ import { Committed } from "./committed.ts";
 import { Kept } from "./kept.ts";
 import { ObservedLog } from "./observed-log.ts";
 import { Sequences } from "./sequences.ts";
-import { type SharedByMachines, StateMachine } from "./state-machine.ts";
+import type { SharedByMachines } from "./shared-lists.ts";
+import { StateMachine } from "./state-machine.ts";
 import { UndecidedEntries } from "./undecided-entries.ts";
 import { lineText, type Origin, originOf, Violation, valueText } from "./violation.ts";
 

@@ -8,6 +8,7 @@
  * works if no line has the log. `reached` is the line's lastApplied if that has grown, and is
  * otherwise undefined.
  */
+
 import type { AppliedValue, Call } from "../../read/handlers/call.ts";
 import { hasNoContent } from "../../read/handlers/entries.ts";
 import {
@@ -16,10 +17,7 @@ import {
   distinct,
   endOfLog,
   isMatch,
-  isSamePoint,
   type KnownLog,
-  type Match,
-  matchList,
   type NoMatch,
   nextCommand,
   noMatchViolation,
@@ -27,28 +25,11 @@ import {
   skippedViolation,
 } from "./applied-list.ts";
 import { asEntries, nextNewCommand } from "./as-entries.ts";
-import type { Committed } from "./committed.ts";
 import { startsByCommand, startsByEnd } from "./on-disk.ts";
-import { isNoOp, pointAfter, type Sequences } from "./sequences.ts";
+import { MAX_POSITIONS, type SharedByMachines, SharedLists } from "./shared-lists.ts";
 import { Snapshots } from "./snapshots.ts";
-import type { UndecidedEntries } from "./undecided-entries.ts";
 import { UnindexedCommands } from "./unindexed-commands.ts";
 import type { Violation } from "./violation.ts";
-
-/** What the state machines of an execution share. */
-export interface SharedByMachines {
-  readonly committed: Committed;
-  readonly sequences: Sequences;
-  /**
-   * Whether a command was listed late: an earlier line's lastApplied had passed it with an empty
-   * list.
-   */
-  listsLate: boolean;
-  readonly gaps: UndecidedEntries;
-}
-
-/** If many commands are equal, a list matches at many positions. The lowest ones are kept. */
-const MAX_POSITIONS = 32;
 
 export class StateMachine {
   /**
@@ -59,6 +40,7 @@ export class StateMachine {
   listedFrom = 0;
   readonly #log: KnownLog;
   readonly #shared: SharedByMachines;
+  readonly #lists: SharedLists;
   readonly #snapshots = new Snapshots();
   readonly #unindexed = new UnindexedCommands();
   /** The possible positions according to its lists, the lowest first. */
@@ -67,8 +49,6 @@ export class StateMachine {
   /** The last new `lastApplied` of a line without `applied`. A list may begin there. 0 for none. */
   #unlistedUpTo = 0;
   #hasListed = false;
-  /** The last index that `#noteLeftOut` has looked at. */
-  #notedUpTo = 0;
   /**
    * From a start until the next list: the highest index that a state machine on disk can have kept.
    * Null at all other times. So it also shows whether the next list is the first after a start.
@@ -80,6 +60,7 @@ export class StateMachine {
   constructor(log: KnownLog, shared: SharedByMachines) {
     this.#log = log;
     this.#shared = shared;
+    this.#lists = new SharedLists(log, shared);
     this.#positions = [this.#at(0)];
   }
 
@@ -203,7 +184,7 @@ export class StateMachine {
     const reach = call.isInitial ? (lastApplied ?? commitIndex) : this.#reach;
     this.#snapshots.start(call, reach);
     this.#keptOnDisk = reach;
-    this.#notedUpTo = 0;
+    this.#lists.restart();
     this.#lastApplied = 0;
     this.#startedAt = 0;
     if (call.isInitial) this.#positions = [this.#at(reach)];
@@ -273,17 +254,18 @@ export class StateMachine {
    */
   #takeList(call: Call, values: readonly AppliedValue[], reached: number | undefined): void {
     const starts = this.#starts(call).filter((start) => this.#isPossible(start));
-    const results = starts.map((start) => this.#matchFrom(start, values, reached, call));
+    const results = starts.map((start) => this.#lists.match(start, values, reached, call));
     // The matches that need no guess about a state machine on disk. `results` grows below.
     const usual = results.filter(isMatch);
     for (const start of this.#startsOnDisk(values, reached, usual.length > 0))
-      results.push(this.#matchFrom(start, values, reached, call));
+      results.push(this.#lists.match(start, values, reached, call));
     const fits = bestMatches(this.#log, results.filter(isMatch), reached);
     if (fits.length === 0) {
       // The list may have a batch command by command, or leave out a retry.
       for (const start of starts) {
         const entries = asEntries(this.#log, start.index, values, reached);
-        if (entries === null || !isMatch(this.#matchFrom(start, entries, reached, call))) continue;
+        if (entries === null || !isMatch(this.#lists.match(start, entries, reached, call)))
+          continue;
         // The rewritten list has a match, so the recursion does not come here again.
         this.#takeList(call, entries, reached);
         return;
@@ -295,11 +277,14 @@ export class StateMachine {
     // Only a guessed start on disk fits, and no lastApplied confirms it.
     if (reached === undefined && !fits.some((fit) => usual.includes(fit)))
       this.#shared.gaps.noteResumed(start);
-    // The order matters. `#recordCommands` reads the new positions.
-    // `#clearSkipped` and `#advance` read `#keptOnDisk`, which is reset last.
+    // The order matters. `record` reads the new positions.
+    // `#clearSkipped` reads `#keptOnDisk`, which is reset last.
     this.#clearSkipped(start);
-    this.#advance(fits, reached);
-    this.#recordCommands(call, values, start, reached);
+    this.#positions = this.#lists.advance(fits, reached);
+    // After a start, a lastApplied from before that start is not a place for a later list to begin.
+    const isStale = this.#keptOnDisk !== null && this.#unlistedUpTo > this.#lastApplied;
+    if (reached !== undefined || isStale) this.#unlistedUpTo = 0;
+    this.#lists.record(call, values, start, this.listedUpTo, reached);
     if (reached === undefined && hasNoContent(this.#log.at(this.listedUpTo)))
       this.#unindexed.add(values);
     else this.#unindexed.clear();
@@ -337,53 +322,6 @@ export class StateMachine {
     return this.#lastApplied === 0 ? startsByCommand(this.#log, values, kept, before, hasFit) : [];
   }
 
-  /**
-   * Compares a list with the log from one start, and with what other servers had applied at
-   * `reached`.
-   *
-   * @param reached the line's lastApplied, if it has grown
-   */
-  #matchFrom(
-    start: Position,
-    values: readonly AppliedValue[],
-    reached: number | undefined,
-    call: Call,
-  ) {
-    const log = this.#log;
-    const mustReach = reached !== undefined;
-    const result = matchList(log, start, values, reached ?? endOfLog(call), mustReach);
-    if (reached === undefined || !isMatch(result)) return result;
-    const isUnknown = nextCommand(log, start.index, reached) === null;
-    const difference = this.#shared.sequences.compare(reached, start.point, values, isUnknown);
-    return difference === null ? result : { ...difference, count: values.length, index: null };
-  }
-
-  /**
-   * Moves to the ends of the matches. Only a list whose start is certain adds to the sequence that
-   * other servers are compared with.
-   */
-  #advance(fits: readonly Match[], reached: number | undefined): void {
-    const first = fits[0] as Match;
-    const isCertain = fits.every(({ start }) => isSamePoint(start, first.start));
-    if (isCertain) for (const value of first.added) first.start.point?.sequence.push(value);
-    // The commands of an uncertain list are in no sequence, so the point after them is unknown.
-    const pointOf = ({ start: { point }, confirmed, added }: Match) =>
-      point && (isCertain || added.length === 0)
-        ? pointAfter(point, confirmed + added.length)
-        : null;
-    // lastApplied fixes the index, so one position is left.
-    if (reached !== undefined) {
-      const point = this.#shared.sequences.reach(reached, isCertain ? pointOf(first) : null);
-      this.#positions = [{ index: reached, point }];
-      this.#unlistedUpTo = 0;
-      return;
-    }
-    const ends = fits.flatMap((fit) => fit.ends.map((index) => ({ index, point: pointOf(fit) })));
-    this.#positions = distinct(ends.sort((a, b) => a.index - b.index).slice(0, MAX_POSITIONS));
-    // After a start, a lastApplied from before that start is not a place for a later list to begin.
-    if (this.#keptOnDisk !== null && this.#unlistedUpTo > this.#lastApplied) this.#unlistedUpTo = 0;
-  }
-
   /** A list begins after `start`. That may make up for a skipped command. */
   #clearSkipped(start: number): void {
     const shared = this.#shared;
@@ -395,39 +333,6 @@ export class StateMachine {
       shared.listsLate ||= !isLoaded && this.#keptOnDisk === null;
       this.skipped = null;
     }
-  }
-
-  /**
-   * A list with one value for each index shows which command is at which index. Of any other list,
-   * only the last value has a known index.
-   */
-  #recordCommands(
-    call: Call,
-    values: readonly AppliedValue[],
-    start: number,
-    reached: number | undefined,
-  ) {
-    const shared = this.#shared;
-    const end = this.listedUpTo;
-    const isExact = end - start === values.length;
-    if (!isExact) this.#noteLeftOut(start, end, values);
-    for (let offset = isExact ? 0 : values.length - 1; offset < values.length; offset++) {
-      const value = values[offset] as AppliedValue;
-      // Counted back from the end, because an inexact list may have skipped entries before its last
-      // value.
-      const index = end - (values.length - 1 - offset);
-      if (!hasNoContent(this.#log.at(index))) continue;
-      // Other servers are compared with a recorded command, so its index must be certain. Without
-      // lastApplied, `end` is only the lowest possible end.
-      if (isExact && reached !== undefined && !isNoOp(value))
-        shared.committed.recordCommand(index, value, "applied", call);
-      else shared.gaps.noteUnlogged(index);
-    }
-  }
-
-  #noteLeftOut(after: number, last: number, values: readonly AppliedValue[]): void {
-    this.#shared.gaps.noteLeftOut(this.#log, Math.max(after, this.#notedUpTo), last, values);
-    this.#notedUpTo = Math.min(last, this.#log.lastCommand);
   }
 
   /**
@@ -443,7 +348,7 @@ export class StateMachine {
     const start = Math.max(this.#highest, ...loaded);
     const index = nextNewCommand(this.#log, start, reached);
     if (index === null) {
-      this.#noteLeftOut(start, reached, []);
+      this.#lists.noteLeftOut(start, reached, []);
       return;
     }
     this.skipped = { index, violation: skippedViolation(this.#log, call, index) };

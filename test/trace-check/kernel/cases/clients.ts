@@ -86,7 +86,7 @@ function appendsUnseen(isLogged: boolean): Run {
 // biome-ignore format: one case a line
 export const CLIENTS: readonly Case[] = [
   ["a request without a command", "neither a command nor a read", (ok) => asks(handlers().elected(), ok ? WRITE : { id: "w" })],
-  ["an answer without an index", "an answer has no index", (ok) => answers(asks(handlers().elected(), WRITE), { id: "w", refused: ok })],
+  ["an answer without an index", "index: the field is missing", (ok) => answers(asks(handlers().elected(), WRITE), { id: "w", refused: ok })],
   ["one id for two commands", "one id names two different requests", (ok) => asks(handlers().elected(), WRITE, { id: "w", command: ok ? "a" : "b" })],
   ["an answer without a request", "no earlier line has the request", (ok) => answers(written(WRITE), { id: ok ? "w" : "v", index: 1 })],
   ["an answer before the commit", "does not enable AnswerCommand", (ok) => answers((ok ? written : appended)(WRITE), { id: "w", index: 1 })],

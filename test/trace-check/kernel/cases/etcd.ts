@@ -15,6 +15,8 @@ function event(nid: number, name: string, fields: Fields = {}): Fields {
     log: 0,
     conf: [VOTERS, []],
     ...fields,
+    // The tracer writes all numbers in each message.
+    ...(fields.msg ? { msg: { entries: 0, logTerm: 0, index: 0, commit: 0, ...fields.msg } } : {}),
   };
 }
 
@@ -118,12 +120,12 @@ function learns(commit: number, role = "StateFollower"): Run {
 // biome-ignore format: one case a line
 export const ETCD: readonly Case[] = [
   ["a line of another logger as an event", "not an event of etcd's raft", (ok) => (ok ? skips(idle(), { level: "info" }) : idle().line({ level: "info" }))],
-  ["an event without a state", "the event has no state", (ok) => idle().line(event(2, "Ready", ok ? {} : { state: undefined }))],
-  ["an unknown role", "StateChief is not a role", (ok) => idle().line(event(2, "Ready", ok ? {} : { role: "StateChief" }))],
+  ["an event without a state", "state: the field is missing", (ok) => idle().line(event(2, "Ready", ok ? {} : { state: undefined }))],
+  ["an unknown role", "is not a role", (ok) => idle().line(event(2, "Ready", ok ? {} : { role: "StateChief" }))],
   ["a commit without a quorum", "does not enable ClaimCommit", (ok) => idle().line(event(2, "Commit", { state: { term: 0, vote: "0", commit: ok ? 0 : 1 } }))],
   ["a first event that is not a start", "does not begin with its start", (ok) => etcd(ok ? "InitState" : "Commit").line(event(1, "Ready"))],
   ["an action before the start", "acts before its start", (ok) => beginsAfter(ok ? "InitState" : "BecomeLeader")],
-  ["an event without a state before the start", "the event has no state", (ok) => beginsAfter("InitState", ok ? {} : { state: undefined })],
+  ["an event without a state before the start", "state: the field is missing", (ok) => beginsAfter("InitState", ok ? {} : { state: undefined })],
   ["a log that is lost before the start", "had more before its start", (ok) => beginsAfter("InitState", { log: ok ? 0 : 1 })],
   ["a server whose lines are all skipped", "a server has no start", (ok) => skips(idle(), event(ok ? 2 : 3, "InitState"))],
   ["a skipped line, and then no crash", "no crash follows them", (ok) => (ok ? restarted(undone()) : undone()).line(event(1, "BecomeFollower"))],
@@ -136,7 +138,7 @@ export const ETCD: readonly Case[] = [
   ["an unknown message", "writes no MsgMagic", (ok) => asks({ ...ASK, type: ok ? "MsgVote" : "MsgMagic" })],
   ["a received message that nobody sent", "no earlier line sends", (ok) => votes({ ...ASK, index: ok ? 0 : 1 })],
   ["a candidate with other voters", "other voters than in the spec", (ok) => asks(ASK, { conf: [ok ? VOTERS : ["1"], []] })],
-  ["a change that is not an object", "a change is not an object", (ok) => grows(ok ? [ADDS("2")] : [ADDS("2"), null])],
+  ["a change that is not an object", "null is not an object", (ok) => grows(ok ? [ADDS("2")] : [ADDS("2"), null])],
   ["another change than the announced one", "no line logs that", (ok) => grows([ADDS(ok ? "2" : "3")])],
   ["a commit in a skipped line", "shows a new commit", (ok) => crashes({ state: { term: 1, vote: "0", commit: ok ? 0 : 1 } })],
   ["a follower's commit in a skipped line that no message covers", "shows a new commit", (ok) => learns(ok ? 1 : 0)],

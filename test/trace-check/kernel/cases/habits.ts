@@ -90,8 +90,8 @@ export const HABITS: readonly Case[] = [
   ["a command for an empty entry, where other entries have commands", "its entry has none", (ok) => lists(commit(undefined), ["a"], [1]).shows(1, { log: [2, [ok ? { term: 1 } : A]] }, ["Propose", 1])],
 
   ["a snapshot that is sent with other voters", "has other voters", (ok) => sendsSnapshot(withVoters(ok))],
-  ["voter sets beside other voters", "also voters or newVoters", (ok) => sendsSnapshot({ ...SNAPSHOT, configuration: { voterSets: [["n1", "n2", "n3"]], voters: ok ? [] : ["n1"] } })],
-  ["an empty voter set", "a voter set is empty", (ok) => sendsSnapshot({ ...SNAPSHOT, configuration: { voterSets: [["n1", "n2", "n3"], ...(ok ? [] : [[]])] } })],
+  ["voter sets beside other voters", "also has voters or newVoters", (ok) => sendsSnapshot({ ...SNAPSHOT, configuration: { voterSets: [["n1", "n2", "n3"]], voters: ok ? [] : ["n1"] } })],
+  ["an empty voter set", "one set is empty", (ok) => sendsSnapshot({ ...SNAPSHOT, configuration: { voterSets: [["n1", "n2", "n3"], ...(ok ? [] : [[]])] } })],
   ["a snapshot that arrives with other voters", "has other voters", (ok) => sendsSnapshot(SNAPSHOT).call(2, { received: withVoters(ok) })],
   ["a snapshot with other voters, of entries that are all logged", "has other voters", (ok) => wire({ voters: ["n1"], votersChange: true }).call(1, {}, ...CAMPAIGN, ["Lead", 1], ["Propose", 1], ["Acknowledge", 1, 1, 1], ["CountAck", 1, LAST], ["Commit", 1, 1]).call(1, ok ? {} : { sent: APPEND }, ["SendEntries", 1, 2, 0, 1, 0]).call(1, { sent: withVoters(false) }, ["SendSnapshot", 1, 2, 1, true])],
   ["two digests at one index", "different digests", (ok) => commit("a").shows(1, { lastApplied: 1, stateDigest: 5 }).shows(1, { lastApplied: 1, stateDigest: ok ? 5 : 6 })],

@@ -74,7 +74,7 @@ export const MESSAGES: readonly Case[] = [
   ["a message in another server's name", "another server in from", (ok) => { const run = wire().asks(); return run.call(ok ? 1 : 3, { sent: ASK }).matching({ sent: [run.lastSent] }); }],
   ["a message to another server", "the receiver of a message", (ok) => wire().asks({ to: ok ? "n2" : "n3" })],
   ["a message of another term", "the term of a message", (ok) => wire().asks({ term: ok ? 1 : 2 })],
-  ["a reply without a term", "a message has no term", (ok) => wire().asks({ id: 7 }).votes({ id: 7, term: ok ? 1 : undefined })],
+  ["a reply without a term", "term: the field is missing", (ok) => wire().asks({ id: 7 }).votes({ id: 7, term: ok ? 1 : undefined })],
   ["a false lastLogIndex", "the index in a message", (ok) => wire().asks({ lastLogIndex: ok ? 0 : 1 })],
   ["a false lastLogTerm", "the term at that index", (ok) => wire().asks({ lastLogTerm: ok ? 0 : 1 })],
   ["a false matchIndex", "the index in a message", (ok) => wire().elected().sends().stores({ matchIndex: ok ? 1 : 2 })],

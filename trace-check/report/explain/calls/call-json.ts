@@ -1,12 +1,11 @@
 /** Writes calls back to JSON, in the format's own spelling. */
-import {
-  type Answered,
-  type Asked,
-  type Call,
-  HANDLER_FORMAT,
-  HANDLER_VERSION,
-  type LoggedMessage,
-  type OtherMessage,
+import { HANDLER_FORMAT } from "../../../kernel/decode-header.ts";
+import type {
+  Answered,
+  Asked,
+  Call,
+  LoggedMessage,
+  OtherMessage,
 } from "../../../read/handlers/call.ts";
 import { entryJson } from "../../../read/handlers/entries.ts";
 import type { Cluster } from "../../../search/safe-raft/cluster.ts";
@@ -78,7 +77,7 @@ export function callsText({ header, servers }: Cluster, calls: readonly Call[]):
   const allow = header.allow?.length ? [...new Set(header.allow)] : undefined;
   const first = {
     format: HANDLER_FORMAT,
-    version: HANDLER_VERSION,
+    version: 1,
     servers: servers.map(({ name }) => name),
   };
   const reads = header.reads === "lease" ? "lease" : undefined;

@@ -3,10 +3,10 @@
  * commands.
  */
 
-import { findSerial } from "../../../kernel/retries.ts";
 import { canonicalJson, parseJson } from "../../../read/files/json.ts";
 import type { AppliedValue, Call, LoggedEntry, LoggedState } from "../../../read/handlers/call.ts";
 import { carries } from "../../../read/handlers/entries.ts";
+import { findSerial } from "../../../read/handlers/retries.ts";
 import type { Server } from "../cluster.ts";
 import { commitThrough } from "../commits.ts";
 import { mismatch } from "../faults.ts";

@@ -1,0 +1,54 @@
+/** Gives a server's state machine what a line logs as applied. */
+
+import type { Context } from "./entries.ts";
+import type { Host } from "./host.ts";
+import { natural } from "./json.ts";
+import type { Line } from "./read-line.ts";
+import { leaveUnreadIfLower } from "./state.ts";
+
+/** @param indexes the certificate's indexes for the applied values, if the line has none */
+export function compareApplied(
+  { applied, state: { lastApplied, stateDigest } }: Line,
+  indexes: readonly number[],
+  host: Host,
+  context: Context,
+): void {
+  const { spec, reader, entries } = context;
+  const { machine } = host;
+  if (host.isWitness) reader.leaveUnread("the entries of witnesses", applied);
+  else if (applied !== undefined) {
+    machine.noteAppliedList();
+    const values: unknown[] = [];
+    for (const [position, each] of applied.entries()) {
+      const index = natural(each.index ?? indexes[position], "the index of an applied value");
+      // A digest alone only describes a state. It applies nothing.
+      if (each.value !== undefined || each.stateDigest === undefined) values.push(each.value);
+      const isInBatch =
+        each.index === undefined &&
+        position + 1 < applied.length &&
+        indexes[position + 1] === index;
+      if (!isInBatch && values.length > 0) machine.apply(index, values.splice(0));
+      compareDigest(each.stateDigest, index, host, context);
+      entries.skipUncounted(index, (at) => spec.entry(host.server, at));
+    }
+  }
+  compareDigest(stateDigest, lastApplied, host, context);
+  if (lastApplied === undefined) return;
+  machine.reach(lastApplied);
+  leaveUnreadIfLower("lastApplied", lastApplied, spec.of("commitIndex", host.server), reader);
+}
+
+export function compareDigest(
+  digest: unknown,
+  index: number | undefined,
+  { server, isWitness }: Host,
+  context: Context,
+): void {
+  if (digest === undefined) return;
+  const { spec, reader, entries } = context;
+  if (!index || isWitness) reader.leaveUnread("digests without an applied entry", digest);
+  else {
+    spec.claim("ClaimCommit", server, index);
+    entries.compareDigest(digest, spec.entry(server, index), index);
+  }
+}

@@ -1,0 +1,59 @@
+/** Checks the form of a header, as decode.ts checks that of a line. */
+
+import * as form from "./forms.ts";
+import { malformed } from "./forms.ts";
+import { canonical, type Fields, nameOf } from "./json.ts";
+
+export const HANDLER_FORMAT = "lockstep-raft-handlers";
+export const WIRE_FORMAT = "lockstep-raft-wire";
+
+const serverList =
+  (name: form.Form<string>): form.Form<readonly string[]> =>
+  (value, servers) => {
+    const names = form.listOf("the servers", name)(value, servers);
+    if (names.length === 0) malformed("", "the list is empty", "List all servers");
+    if (new Set(names).size < names.length)
+      malformed("", "a server is listed twice", "List each once");
+    return names;
+  };
+
+const headerForm = form.objectOf(
+  "the header",
+  {
+    format: String,
+    servers: serverList(form.server),
+    voters: serverList(form.member),
+    witnesses: form.listOf("the witnesses", form.member),
+    goesByApplied: form.boolean,
+    commitQuorum: form.integerFrom(1),
+    reads: form.oneOf(
+      ["quorum", "lease"],
+      "a kind of reads",
+      'Write "lease" if reads rest on clocks, and otherwise "quorum"',
+    ),
+    allow: form.listOf("the rules", String),
+    startIndex: form.integerFrom(-1),
+    votersChange: form.boolean,
+    server: form.member,
+    execution: String,
+    replay: String,
+  },
+  "servers",
+);
+
+export type DecodedHeader = ReturnType<typeof headerForm>;
+
+/** @throws FormatError */
+export function decodeHeader(logged: Fields): DecodedHeader {
+  if (nameOf(logged.version) !== "1")
+    malformed(
+      "version",
+      `version ${canonical(logged.version)} is not known, this reads version 1`,
+      'Write "version":1',
+    );
+  const header = headerForm(logged, headerForm({ servers: logged.servers }).servers);
+  const { length } = header.voters ?? header.servers;
+  if ((header.commitQuorum ?? 0) > length)
+    malformed("commitQuorum", `there are only ${length} voters`, `Write at most ${length}`);
+  return header;
+}
