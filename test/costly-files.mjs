@@ -51,6 +51,7 @@ export const COSTLY = [
       "support/children",
       "spec/edits",
       "spec/standard-tools",
+      "tla/setup/other-machines",
       "support/ci-run",
     ],
   },

@@ -1,7 +1,6 @@
 /** `lockstep adapter`: prints a starting point for an adapter of `fuzz --exec`. */
 import type { Command } from "./command.ts";
-import { JSON_OPTION } from "./option-table.ts";
-import { printSourceFile } from "./source-file.ts";
+import { printSourceFile, SOURCE_OPTIONS } from "./source-file.ts";
 
 const FILES = {
   python: "adapter.py",
@@ -16,17 +15,17 @@ const HELP = `Prints a starting point for the program that connects your Raft to
 as it is, with a stand-in for a cluster of one server. Its first lines say how to run it. Replace
 the stand-in with calls of your Raft. docs/adapters.md has the protocol.
 
-Usage: lockstep adapter LANGUAGE [--json]
+Usage: lockstep adapter LANGUAGE [--out FILE] [--json]
 
 Languages: ${Object.keys(FILES).join(", ")}
 
 Examples:
-  lockstep adapter python > adapter.py
-  lockstep adapter go > adapter.go
-  lockstep adapter rust > src/bin/adapter.rs
-  lockstep adapter java > Adapter.java
-  lockstep adapter javascript > adapter.mjs
-  lockstep adapter typescript > adapter.ts
+  lockstep adapter python --out adapter.py
+  lockstep adapter go --out adapter.go
+  lockstep adapter rust --out src/bin/adapter.rs
+  lockstep adapter java --out Adapter.java
+  lockstep adapter javascript --out adapter.mjs
+  lockstep adapter typescript --out adapter.ts
 
 Exit codes: 0 printed; 2 there is no starting point for that language.
 `;
@@ -34,7 +33,7 @@ Exit codes: 0 printed; 2 there is no starting point for that language.
 export const adapterCommand: Command = {
   name: "adapter",
   help: HELP,
-  options: JSON_OPTION,
+  options: SOURCE_OPTIONS,
   choices: () => ({ words: [{ choices: Object.keys(FILES) }] }),
   run: printSourceFile({
     folder: "adapters",

@@ -85,7 +85,7 @@ function listOf({ isOnRequest }: { readonly isOnRequest: boolean }): string {
 const OPTIONS = {
   "runs N": `how often each is run (${DEFAULT_RUNS})`,
   "commands N": "how many commands restart (1000000) and hour (10000000) execute",
-  "seconds T": `duration of hour (3600), of the traces that validation checks (60), and of what
+  "seconds SECONDS": `duration of hour (3600), of the traces that validation checks (60), and of what
     members measures before it replaces a server (10)`,
   "megabytes N": "the size of the state that members copies to the new server (1000, at most 4000)",
   "samples FILE": "write the samples of hour, one every ten seconds, as CSV",

@@ -65,6 +65,10 @@ export interface ListedCommand {
   readonly name: string;
   /** One line for `lockstep --help`. */
   readonly summary: string;
+  /** Its heading there. */
+  readonly use?: string;
+  /** The options that its help shows first. */
+  readonly common?: readonly string[];
   load(): Promise<Command>;
 }
 

@@ -1,110 +1,143 @@
 import type { ListedCommand } from "./command.ts";
 
+const VERDICT = "Get a verdict on your Raft";
+const LEARN = "Learn or teach Raft";
+const RULES = "Change a rule, and see what breaks";
+const SERVER = "Run a server";
+const ITSELF = "Set up and check Lockstep itself";
+
 /** The commands in the order of `lockstep --help`. Each loads what it needs when it is asked for. */
 export const COMMANDS: readonly ListedCommand[] = [
   {
-    name: "start",
-    summary: "Check everything once: the spec, the implementation, and one against the other.",
-    load: async () => (await import("./start/start.ts")).startCommand,
-  },
-  {
-    name: "model",
-    summary: "Check the models of the spec.",
-    load: async () => (await import("./model/model.ts")).modelCommand,
-  },
-  {
-    name: "prove",
-    summary: "Prove the spec safe for any number of servers, terms and entries.",
-    load: async () => (await import("./prove.ts")).proveCommand,
+    name: "check",
+    summary: "Compare recorded traces with the spec.",
+    use: VERDICT,
+    common: ["mapping", "write-mapping", "require-certificate", "report", "open"],
+    load: async () => (await import("./check/check.ts")).checkCommand,
   },
   {
     name: "fuzz",
     summary: "Run our Raft or yours under random faults.",
+    use: VERDICT,
+    common: ["for", "seed", "replay", "exec", "maelstrom", "labrpc"],
     load: async () => (await import("./fuzz/fuzz.ts")).fuzzCommand,
-  },
-  {
-    name: "check",
-    summary: "Compare recorded traces with the spec.",
-    load: async () => (await import("./check/check.ts")).checkCommand,
-  },
-  {
-    name: "verify",
-    summary: "Check the certificate of a trace with the kernel alone.",
-    load: async () => (await import("./verify.ts")).verifyCommand,
   },
   {
     name: "trace-logger",
     summary: "Print a logger for your own Raft, in its language.",
+    use: VERDICT,
     load: async () => (await import("./trace-logger.ts")).traceLoggerCommand,
   },
   {
     name: "adapter",
     summary: "Print a starting point for fuzzing your own Raft, in its language.",
+    use: VERDICT,
     load: async () => (await import("./adapter.ts")).adapterCommand,
   },
   {
-    name: "replay",
-    summary: "Run behaviors of TLC, or traces, on the implementation.",
-    load: async () => (await import("./replay.ts")).replayCommand,
+    name: "verify",
+    summary: "Check the certificate of a trace with the kernel alone.",
+    use: VERDICT,
+    load: async () => (await import("./verify.ts")).verifyCommand,
   },
   {
     name: "explore",
     summary: "Show Raft step by step in the browser.",
+    use: LEARN,
     load: async () => (await import("./explore/explore.ts")).exploreCommand,
   },
   {
     name: "exercise",
     summary: "Check your answer to an exercise of the book.",
+    use: LEARN,
     load: async () => (await import("./exercise.ts")).exerciseCommand,
   },
   {
     name: "lab",
     summary: "Write Raft yourself: a skeleton, and tests in stages.",
+    use: LEARN,
+    common: ["stage", "open", "replay"],
     load: async () => (await import("./lab/lab.ts")).labCommand,
+  },
+  {
+    name: "model",
+    summary: "Check the models of the spec.",
+    use: RULES,
+    common: ["new", "engine", "list"],
+    load: async () => (await import("./model/model.ts")).modelCommand,
+  },
+  {
+    name: "prove",
+    summary: "Prove the spec safe for any number of servers, terms and entries.",
+    use: RULES,
+    common: ["engine", "forget", "only"],
+    load: async () => (await import("./prove.ts")).proveCommand,
+  },
+  {
+    name: "replay",
+    summary: "Run behaviors of TLC, or traces, on the implementation.",
+    use: RULES,
+    load: async () => (await import("./replay.ts")).replayCommand,
+  },
+  {
+    name: "compile",
+    summary: "Compile the spec for the engine without Java.",
+    use: RULES,
+    load: async () => (await import("./compile.ts")).compileCommand,
   },
   {
     name: "serve",
     summary: "Run one server of a cluster.",
+    use: SERVER,
+    common: ["config", "id", "cluster", "server", "folder", "http"],
     load: async () => (await import("./serve/serve.ts")).serveCommand,
   },
   {
     name: "client",
     summary: "Read and change the store of a cluster.",
+    use: SERVER,
     load: async () => (await import("./client/client.ts")).clientCommand,
   },
   {
     name: "restore",
     summary: "Found a cluster from a backup.",
+    use: SERVER,
     load: async () => (await import("./serve/restore.ts")).restoreCommand,
   },
   {
     name: "recover",
     summary: "Bring a cluster back that has lost its majority for good.",
+    use: SERVER,
     load: async () => (await import("./recover/recover.ts")).recoverCommand,
-  },
-  {
-    name: "bench",
-    summary: "Measure speed.",
-    load: async () => (await import("./bench.ts")).benchCommand,
   },
   {
     name: "cluster",
     summary: "Run a cluster of processes under faults, and check it.",
+    use: SERVER,
     load: async () => (await import("./cluster/cluster.ts")).clusterCommand,
   },
   {
-    name: "compile",
-    summary: "Compile the spec for the engine without Java.",
-    load: async () => (await import("./compile.ts")).compileCommand,
+    name: "start",
+    summary: "Check everything once: the spec, the implementation, and one against the other.",
+    use: ITSELF,
+    load: async () => (await import("./start/start.ts")).startCommand,
   },
   {
     name: "doctor",
     summary: "Say what this machine lacks, and how to get it.",
+    use: ITSELF,
     load: async () => (await import("./doctor.ts")).doctorCommand,
   },
   {
     name: "completions",
     summary: "Print a script that completes commands and options in your shell.",
+    use: ITSELF,
     load: async () => (await import("./completions/completions.ts")).completionsCommand(COMMANDS),
+  },
+  {
+    name: "bench",
+    summary: "Measure speed.",
+    use: ITSELF,
+    load: async () => (await import("./bench.ts")).benchCommand,
   },
 ];

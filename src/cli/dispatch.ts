@@ -15,7 +15,8 @@ import {
   type ListedCommand,
   messageOf,
 } from "./command.ts";
-import { optionsIn } from "./option-table.ts";
+import { optionsHelp, optionsIn } from "./option-table.ts";
+import { respell } from "./spellings.ts";
 
 /** These read `spec/` itself, or no spec. Any other command needs the compiled spec up to date. */
 const WITHOUT_COMPILED_SPEC = [
@@ -68,10 +69,10 @@ export async function dispatch(
   if (!isIncluded(listed)) return reportError(first, rest, needsPackage(first), io);
   const command = await listed.load();
   if (asksForHelp(rest)) {
-    io.stdout(command.help);
+    io.stdout(addCommonOptions(command, listed.common));
     return EXIT.holds;
   }
-  return await runCommand(command, rest, io);
+  return await runCommand(command, respell(rest, command.options), io);
 }
 
 /** The version of the package. */
@@ -85,9 +86,13 @@ function isIncluded({ name }: ListedCommand): boolean {
 
 function overview(commands: readonly ListedCommand[]): string {
   const width = Math.max(...commands.map(({ name }) => name.length));
-  const lines = commands
-    .filter(isIncluded)
-    .map(({ name, summary }) => `  ${name.padEnd(width)}  ${summary}`);
+  const included = commands.filter(isIncluded);
+  const groups = [...new Set(included.map(({ use }) => use))].map((use) => {
+    const rows = included
+      .filter((each) => each.use === use)
+      .map(({ name, summary }) => `  ${name.padEnd(width)}  ${summary}`);
+    return [`${use ?? "Commands"}:`, ...rows].join("\n");
+  });
   const others = commands.filter((each) => !isIncluded(each)).map(({ name }) => name);
   const elsewhere =
     others.length === 0 ? "" : `\nOnly the npm package has these:\n  ${others.join(", ")}\n`;
@@ -96,17 +101,26 @@ and an implementation to run and to embed.
 
 Usage: lockstep COMMAND [OPTIONS]
 
-Commands:
-${lines.join("\n")}
+${groups.join("\n\n")}
 ${elsewhere}
   lockstep COMMAND --help   what a command does, its options, and examples
   lockstep --version
 
 With --json, standard output is one JSON document; progress goes to standard error. NO_COLOR turns
 colours off. Commands create the missing folders of the files that they write.
+Each duration may have units, as in 500ms, 90s or 1h30m.
 Exit codes: 0 yes, everything holds or is done; 1 no, something that was checked or expected does
 not hold; 2 bad usage or input; 3 the machine lacks something.
 `;
+}
+
+/** The help of a command with many options shows the common ones first, after its usage. */
+function addCommonOptions({ help, options }: Command, common?: readonly string[]): string {
+  if (common === undefined) return help;
+  return help.replace(
+    /^Usage: .*(\n .*)*/m,
+    (usage) => `${usage}\n\nCommon options:\n${optionsHelp(options, common)}`,
+  );
 }
 
 function asksForHelp(args: readonly string[]): boolean {

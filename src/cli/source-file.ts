@@ -1,10 +1,21 @@
 /** Shared by the commands that print a source file in the user's language. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { readPackageFile } from "../support/environment.ts";
+import { statsOf } from "../support/folders.ts";
 import { suggestion } from "../support/suggest.ts";
 import { badInput, type Command, EXIT } from "./command.ts";
 import { jsonText } from "./io.ts";
 import { JSON_OPTION, parseWords } from "./option-table.ts";
+import { requireNonEmpty } from "./options.ts";
+import { writeOut } from "./out-folder.ts";
 import { LOCKSTEP } from "./quoted.ts";
+
+/** Windows PowerShell writes UTF-16 after `>`, which compilers do not read. */
+export const SOURCE_OPTIONS = {
+  "out FILE": "write it to this new file, or into this folder",
+  ...JSON_OPTION,
+};
 
 /** One file for each language. */
 export interface SourceFiles {
@@ -19,7 +30,7 @@ export interface SourceFiles {
 /** The `run` of a command that takes a language, and prints its file. */
 export function printSourceFile({ folder, files, otherwise }: SourceFiles): Command["run"] {
   return async (args, io) => {
-    const { values, positionals } = parseWords(args, JSON_OPTION);
+    const { values, positionals } = parseWords(args, SOURCE_OPTIONS);
     const [language = "", ...others] = positionals;
     const languages = Object.keys(files);
     const name = language.toLowerCase();
@@ -41,9 +52,22 @@ export function printSourceFile({ folder, files, otherwise }: SourceFiles): Comm
       storedFile === file
         ? source
         : asTypeScript(source).replace(`node ${storedFile}`, `npx tsx ${file}`);
-    io.stdout(values.json ? jsonText({ language, file, text }) : text);
+    const { out = "-" } = values;
+    if (out !== "-") io.stderr(`Wrote ${saveSource(out, file, text)}.\n`);
+    if (values.json) io.stdout(jsonText({ language, file, text }));
+    else if (out === "-") io.stdout(text);
     return EXIT.holds;
   };
+}
+
+/** Returns the path. It replaces no other text, because users edit their copy. */
+function saveSource(out: string, name: string, text: string): string {
+  requireNonEmpty("--out", out);
+  const file = /[/\\]$/.test(out) || statsOf(out)?.isDirectory() ? join(out, name) : out;
+  if (statsOf(file)?.isFile() && readFileSync(file, "utf8") !== text)
+    throw badInput(`${file} exists, and differs. Remove it, or give --out another file.`);
+  writeOut(file, text, "give --out another file");
+  return file;
 }
 
 /** Moves the types of a JavaScript file out of its comments. */

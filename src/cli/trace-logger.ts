@@ -3,8 +3,7 @@
  * copy.
  */
 import type { Command } from "./command.ts";
-import { JSON_OPTION } from "./option-table.ts";
-import { printSourceFile } from "./source-file.ts";
+import { printSourceFile, SOURCE_OPTIONS } from "./source-file.ts";
 
 const FILES: Readonly<Record<string, string>> = {
   python: "raft_trace.py",
@@ -29,22 +28,22 @@ it logs, and makes faults. go-hashicorp adds hashicorp/raft to it. See loggers/g
 java-network and java-ratis do the same for Java and Apache Ratis. See loggers/java.md.
 To install a logger as a package, see loggers/README.md. For openraft, see loggers/rust.md.
 
-Usage: lockstep trace-logger LANGUAGE [--json]
+Usage: lockstep trace-logger LANGUAGE [--out FILE] [--json]
 
 Languages: ${NAMES.filter((name) => !name.includes("-")).join(", ")}
 Transports: ${NAMES.filter((name) => name.includes("-")).join(", ")}
 
 Examples:
-  lockstep trace-logger python > raft_trace.py
-  lockstep trace-logger go > rafttrace/rafttrace.go
-  lockstep trace-logger go-network > rafttrace/rafttrace_network.go
-  lockstep trace-logger go-hashicorp > rafttrace/rafttrace_hashicorp.go
-  lockstep trace-logger rust > src/raft_trace.rs
-  lockstep trace-logger java > RaftTrace.java
-  lockstep trace-logger java-network > FaultyNetwork.java
-  lockstep trace-logger java-ratis > RatisNetwork.java
-  lockstep trace-logger javascript > raft-trace.mjs
-  lockstep trace-logger typescript > raft-trace.ts
+  lockstep trace-logger python --out raft_trace.py
+  lockstep trace-logger go --out rafttrace/rafttrace.go
+  lockstep trace-logger go-network --out rafttrace/rafttrace_network.go
+  lockstep trace-logger go-hashicorp --out rafttrace/rafttrace_hashicorp.go
+  lockstep trace-logger rust --out src/raft_trace.rs
+  lockstep trace-logger java --out RaftTrace.java
+  lockstep trace-logger java-network --out FaultyNetwork.java
+  lockstep trace-logger java-ratis --out RatisNetwork.java
+  lockstep trace-logger javascript --out raft-trace.mjs
+  lockstep trace-logger typescript --out raft-trace.ts
 
 Exit codes: 0 printed; 2 there is no logger for that language.
 `;
@@ -52,7 +51,7 @@ Exit codes: 0 printed; 2 there is no logger for that language.
 export const traceLoggerCommand: Command = {
   name: "trace-logger",
   help: HELP,
-  options: JSON_OPTION,
+  options: SOURCE_OPTIONS,
   choices: () => ({ words: [{ choices: Object.keys(FILES) }] }),
   run: printSourceFile({
     folder: "loggers",

@@ -28,6 +28,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     "src/tla/engine",
   ],
   "src/prove/prover": ["src/tla/edits", "src/tla/setup", "src/tla/compiler", "src/tla/engine"],
+  "src/prove/tlaps": ["src/tla/edits", "src/tla/setup", "src/tla/engine"],
   "src/prove/code-proof": ["src/prove/prover", "src/tla/setup", "src/tla/engine"],
   "src/prove/code-replay": ["src/prove/code-proof", "src/prove/prover", "src/core"],
   "src/server/state-machine": ["src/core"],
@@ -162,7 +163,7 @@ describe("data flows one way", () => {
 
   test("the program loads a command when it is asked for, and nothing of the others", () => {
     const light =
-      /^src\/(support\/|tla\/setup\/|cli\/(command|commands|dispatch|io|option-table|program)\.ts)/;
+      /^src\/(support\/|tla\/setup\/|cli\/(command|commands|dispatch|io|option-table|program|spellings)\.ts)/;
     const faults = ["main", "program", "commands", "dispatch", "io"].flatMap((name) =>
       importedAtOnce(`src/cli/${name}.ts`).filter((target) => !light.test(target)),
     );

@@ -73,7 +73,7 @@ test("a failure survives a kill while it is shrunk", async () => {
 });
 
 test.each([
-  [["--for", "10"], "--for 10"],
+  [["--for", "10x"], "--for 10x"],
   [["--for", "0s"], "--for 0s"],
   [["--workers", "0"], "--workers 0"],
   [["--corpus", "/dev/null/corpus"], "--corpus /dev/null/corpus"],

@@ -136,7 +136,7 @@ describe("without Java", () => {
     for (const args of [["model"], ["check", examples, "--engine", "tlc"]]) {
       const { exitCode, stdout, stderr } = await lockstepAgain(args, { env: withoutJava() });
       expect({ args, exitCode, stdout }).toEqual({ args, exitCode: 3, stdout: "" });
-      expect(stderr).toMatch(/No Java was found\..*openjdk-17/);
+      expect(stderr).toMatch(/No Java was found\..*JAVA_HOME/);
       if (args[0] === "model") expect(stderr).toContain("lockstep model --engine compiled");
     }
   });
@@ -158,7 +158,7 @@ describe("without Java", () => {
     expect(stdout).toMatch(/✓ checked, compiled .*200 executions are steps/);
     expect(stdout).toMatch(/✓ the spec +all 34,970 states of the model Smoke keep every property/);
     expect(stdout).toContain("left out  a second opinion on the smoke model and on the steps: TLC");
-    expect(stdout).toMatch(/No Java was found\..*openjdk-17/);
+    expect(stdout).toMatch(/No Java was found\..*JAVA_HOME/);
     expect(exitCode).toBe(0);
   });
 

@@ -149,7 +149,7 @@ describe("the package, installed elsewhere", () => {
     const [, command = ""] =
       /^npx lockstep (check .*node_modules\S*)$/m.exec(readDocument("docs/install.md")) ?? [];
     const { exitCode, stdout } = await npx(...command.split(" "));
-    expect(stdout).toMatch(/^PASSED: 8 traces, .* by compiled$/m);
+    expect(stdout).toMatch(/^PASSED: 8 traces, .* \d+ events$/m);
     expect(exitCode).toBe(0);
   });
 

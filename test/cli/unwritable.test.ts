@@ -201,7 +201,12 @@ describe.skipIf(process.platform !== "linux")("other commands", () => {
   });
 
   test("so is a cache folder", async () => {
-    const env = { ...process.env, LOCKSTEP_CACHE: join(UNWRITABLE, "cache"), HOME: folder };
+    const env = {
+      ...process.env,
+      LOCKSTEP_CACHE: join(UNWRITABLE, "cache"),
+      HOME: folder,
+      TLA2TOOLS_JAR: undefined,
+    };
     const { exitCode, stderr } = await lockstepAgain(["model", "Smoke"], { env });
     expect(exitCode).toBe(3);
     expect(lines(stderr)).toEqual([

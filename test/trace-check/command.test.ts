@@ -187,7 +187,7 @@ describe("lockstep check, on input that is not a trace", () => {
     [["--lint", "--format", "junit", "x"], "--lint reports as"],
     [["--lint", "--minimise", "x"], "--lint checks no step, and --minimise needs it"],
     [["--lint", "--resume", "j", "x"], "--lint checks no step, and --resume needs it"],
-    [["--report", "junit", "x"], "--report junit is not FORMAT=FILE"],
+    [["--report", "junit.xml", "x"], "--report junit.xml is not FORMAT=FILE"],
     [["--report", "runes=x", "x"], "--report runes is not known"],
     [["--json", "--format", "html", "x"], "not both"],
     [["--out", "here", "x"], "add --minimise"],
@@ -207,8 +207,8 @@ describe("lockstep check, on input that is not a trace", () => {
   test("uses the compiled engine, with or without Java, unless TLC is named", async () => {
     const file = await write("java.ndjson", valid);
     const env = { ...process.env, PATH: "/nonexistent", JAVA_HOME: "" };
-    expect((await check([file])).stdout).toMatch(/PASSED: .* by compiled/);
-    expect((await check([file], env)).stdout).toMatch(/PASSED: .* by compiled/);
+    expect((await check([file])).stdout).toMatch(/PASSED: .* \d+ events$/m);
+    expect((await check([file], env)).stdout).toMatch(/PASSED: .* \d+ events$/m);
     await expect(check(["--engine", "tlc", file], env)).rejects.toThrow("No Java was found");
     expect((await check([join(folder, "nowhere")], env)).exitCode).toBe(2);
   });

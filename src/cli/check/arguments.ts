@@ -1,5 +1,6 @@
 /** The command line of `lockstep check`. */
 
+import { existsSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
 import { findFaultInEntry } from "../../../trace-check/index.ts";
@@ -107,7 +108,7 @@ export function parseCheckArguments(args: readonly string[]) {
   if (values.certificate !== undefined)
     requireCompatibleWithCertificate(values.certificate, values.resume, fileReports);
   return {
-    paths: positionals,
+    paths: positionals.map(resolveDash),
     engine: oneOf("--engine", values.engine ?? "compiled", ENGINES),
     strict: values.strict,
     allow: allowOption(values.allow),
@@ -185,4 +186,11 @@ function requireCompatibleWithResume(
       `--resume does not keep the events, which a report in the ${each} format needs: leave one out.`,
     );
   }
+}
+
+/** `-` is standard input, unless a file has that name. */
+function resolveDash(path: string): string {
+  if (path !== "-" || existsSync(path)) return path;
+  if (process.platform !== "win32") return "/dev/stdin";
+  throw badInput("On Windows, a trace cannot come from standard input. Name its file.");
 }

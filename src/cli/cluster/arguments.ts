@@ -7,7 +7,7 @@ import { ENGINES, integerOption, oneOf } from "../options.ts";
 
 export const RUN_OPTIONS = {
   "servers N": "number of servers (3)",
-  "seconds T": "duration of the run (10)",
+  "seconds SECONDS": "duration of the run (10)",
   chaos: "add faults",
   "clients N": "number of clients (8)",
   "pause MS": "mean pause of a client between two operations (20)",

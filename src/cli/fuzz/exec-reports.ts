@@ -141,14 +141,13 @@ function outlineOf(result: ExecResult): Outline {
   const [counterexample] = report.failures;
   const runs = counted(report.runs, "run");
   const passed = passedRuns(result);
-  const checkedRuns = `${runs}, checked by compiled`;
   const outcome =
     counterexample && saved
       ? {
-          verdict: `FAILED: ${counterexample.property}, in ${checkedRuns}`,
+          verdict: `FAILED: ${counterexample.property}, in ${runs}`,
           failures: [failureOf(counterexample, saved)],
         }
-      : passOutline(passed, checkedRuns);
+      : passOutline(passed, runs);
   const notes = [...coverageLines(report), ...(counterexample ? [] : certificateLines(passed))];
   return fuzzOutline(outcome, counterexample === undefined ? runs : null, notes, report.allowed);
 }

@@ -15,6 +15,7 @@ import { JSON_OPTION, parseFlags } from "../option-table.ts";
 import { ENGINES, given, integerOption, oneOf, requireNonEmpty } from "../options.ts";
 import { LOCKSTEP } from "../quoted.ts";
 import { reportChoices, reportOptions } from "../report-files.ts";
+import { parseMilliseconds } from "../spellings.ts";
 import {
   checkMaelstrom,
   LABRPC_OPTIONS,
@@ -42,7 +43,6 @@ const MAX_CHECKED_BY_TLC = 1000;
 const MAX_SEED = 2 ** 31 - 1;
 const MAX_RUNS = 100_000_000;
 const SEARCH_OPTIONS = ["for", "workers", "corpus"];
-const SECONDS_OF_UNIT: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600 };
 
 export const COMMON_OPTIONS = {
   "runs N": "number of runs (200; 500 with --forget; up to 1000 with --exec, by its offers)",
@@ -73,7 +73,7 @@ export const EXEC_OPTIONS = {
   "require-certificate": `exit with 1 if a run that was tried has no certificate; --exec tries as many as
     a tenth of the time allows`,
   "harm-moves N": "after a broken rule, search N moves for harm (100000; with --replay 0)",
-  "timeout T": "seconds that an answer may take (5; six times as many for the first)",
+  "timeout SECONDS": "seconds that an answer may take (5; six times as many for the first)",
   open: "play a failure in the browser",
   "format FORMAT": `the report on standard output: text (the default), json, junit, github
     (annotations for GitHub Actions), markdown, html`,
@@ -186,7 +186,9 @@ export function parseOptions(args: readonly string[]) {
       integerOption("--check-every", values["check-every"], 1, MAX_SEED) ?? defaultCheckEvery,
     listsRules: values["list-rules"],
     runsWholeServers: values["whole-servers"],
-    isJson: values.json,
+    isJson:
+      values.json ||
+      (values.format === "json" && given(values, ["exec", "maelstrom", "labrpc"]).length === 0),
   };
 }
 
@@ -197,11 +199,7 @@ export function answerSeconds(text: string | undefined): number {
 
 function parseDuration(text: string | undefined): number | null {
   if (text === undefined) return null;
-  // "1h30m" gives "1h" and "30m". Other text gives no parts, and is an error like "0s".
-  const parts = /^(\d+(\.\d+)?[smh])+$/.test(text) ? (text.match(/[\d.]+./g) ?? []) : [];
-  let seconds = 0;
-  for (const part of parts)
-    seconds += Number.parseFloat(part) * (SECONDS_OF_UNIT[part.slice(-1)] ?? 0);
+  const seconds = (parseMilliseconds(/^[\d.]+$/.test(text) ? `${text}s` : text) ?? 0) / 1000;
   if (seconds > 0) return seconds;
   throw badInput(`--for ${text}: expected a duration, such as 90s, 10m or 1h30m.`);
 }
@@ -216,7 +214,7 @@ function checkExec(values: Readonly<Record<string, unknown>>, engine: string): v
       "require-certificate",
       "harm-moves",
       "open",
-      "format",
+      ...(values.format === "json" ? [] : ["format"]),
       "report",
     ]);
     if (option !== undefined) throw badInput(`--${option} needs --exec.`);

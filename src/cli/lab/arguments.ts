@@ -22,7 +22,7 @@ export const OPTIONS = {
   strict: "a safe difference from the paper fails too",
   ...HINTS_OPTION,
   "exec COMMAND": "start the adapter with this command, in FOLDER",
-  "timeout T": "seconds that a handler may take (5)",
+  "timeout SECONDS": "seconds that a handler may take (5)",
   "junit FILE": "write the results as JUnit XML",
   ...JSON_OPTION,
 };

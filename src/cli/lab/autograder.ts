@@ -19,7 +19,7 @@ const SPARE_SECONDS = 30;
 
 /** The options that only `lab autograder` has. */
 export const AUTOGRADER_OPTIONS = {
-  "minutes M": `the time limit that you set on Gradescope (${DEFAULT_MINUTES})`,
+  "minutes MINUTES": `the time limit that you set on Gradescope (${DEFAULT_MINUTES})`,
 };
 
 const ALL_OPTIONS = { ...GRADING_OPTIONS, ...AUTOGRADER_OPTIONS, "out FILE": "the archive" };

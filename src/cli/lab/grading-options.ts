@@ -15,10 +15,11 @@ const EDITION_OF_RELEASED_SETTINGS = 2;
 
 export const GRADING_OPTIONS = {
   "settings FILE": "a lab.json with the stages, their points and hints",
-  "stage-timeout T": "seconds that one stage may take (300; in an autograder, a third of its time)",
+  "stage-timeout SECONDS":
+    "seconds that one stage may take (300; in an autograder, a third of its time)",
   "runs N": OPTIONS["runs N"],
   "seed S": OPTIONS["seed S"],
-  "timeout T": OPTIONS["timeout T"],
+  "timeout SECONDS": OPTIONS["timeout SECONDS"],
   strict: OPTIONS.strict,
   "no-hints": OPTIONS["no-hints"],
   ...JSON_OPTION,

@@ -102,8 +102,8 @@ export const SERVE_OPTIONS = {
     [tls: authority]`,
   "tls-certificate FILE": "this server's certificate [tls: certificate]",
   "tls-key FILE": "its private key [tls: key]",
-  "heartbeat-ms N": "the longest time between two messages of a leader (100) [heartbeatMs]",
-  "election-timeout-ms N":
+  "heartbeat-ms MS": "the longest time between two messages of a leader (100) [heartbeatMs]",
+  "election-timeout-ms MS":
     "how long a follower waits for its leader, at random from N to 2 N (500) [electionTimeoutMs]",
   "segment-bytes N":
     "the size of a file of the write-ahead log (16777216), 4096 to 1073741824 [segmentBytes]",

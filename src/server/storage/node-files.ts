@@ -36,7 +36,7 @@ function descriptorOf(path: string, mode: "existing" | "new", access?: "read"): 
 }
 
 async function syncFolder(path: string): Promise<void> {
-  // Windows cannot open a folder, and keeps its entries durable by itself.
+  // Node cannot flush a folder on Windows. So a loss of power can undo a rename there.
   if (process.platform === "win32") return;
   const folder = await open(path, "r");
   try {

@@ -121,6 +121,7 @@ export async function sha256Of(file: string): Promise<string> {
   return digestOf(await readFile(file));
 }
 
-function digestOf(bytes: Buffer): string {
+/** The SHA-256 of the bytes, in hexadecimal. */
+export function digestOf(bytes: Buffer): string {
   return createHash("sha256").update(bytes).digest("hex");
 }

@@ -24,24 +24,46 @@ export interface Java {
  */
 export async function locateJava(env: Environment = process.env): Promise<Java> {
   const java = findTool("java", env);
-  if (java === undefined) throw new EnvironmentError(`No Java was found. ${HOW_TO_GET_JAVA}`);
-  const version = await versionOf(java, env);
+  if (java === undefined) throw new EnvironmentError(`No Java was found. ${adviseOnJava(env)}`);
+  const version = await askVersion(java, env);
   if (version === undefined) {
-    throw new EnvironmentError(`${java} does not run. ${HOW_TO_GET_JAVA}`);
+    throw new EnvironmentError(`${java} does not run. ${adviseOnJava(env)}`);
   }
   const major = majorOf(version);
   if (major < OLDEST_JAVA) {
     throw new EnvironmentError(
-      `${java} is Java ${version}, and TLC needs ${OLDEST_JAVA} or newer. ${HOW_TO_GET_JAVA}`,
+      `${java} is Java ${version}, and TLC needs ${OLDEST_JAVA} or newer. ${adviseOnJava(env)}`,
     );
   }
   return { java, javac: findTool("javac", env), version, major };
 }
 
-const HOW_TO_GET_JAVA =
-  "TLC needs Java 11 or newer (17 is what we test with): install a JDK (Debian and Ubuntu: " +
-  "apt-get install openjdk-17-jdk-headless; macOS: brew install openjdk@17; Windows: winget " +
-  "install EclipseAdoptium.Temurin.17.JDK), or set JAVA_HOME to one.";
+/** The command that installs Java, by the package manager. Homebrew's formula would not be on the PATH. */
+const INSTALLERS: Readonly<Record<string, string>> = {
+  "apt-get": "sudo apt-get install default-jdk-headless",
+  dnf: "sudo dnf install java-devel",
+  pacman: "sudo pacman -S jdk-openjdk",
+  apk: "sudo apk add openjdk17",
+  darwin: "brew install --cask temurin",
+  win32: "winget install EclipseAdoptium.Temurin.17.JDK",
+};
+
+/** How to get Java on this system. */
+export function adviseOnJava(env: Environment, platform: string = process.platform): string {
+  const manager = Object.keys(INSTALLERS).find((name) => findProgram(name, env) !== undefined);
+  const command = INSTALLERS[platform] ?? INSTALLERS[manager ?? ""];
+  const install =
+    command === undefined ? "Get a JDK from https://adoptium.net" : `Run \`${command}\``;
+  return `TLC needs Java ${OLDEST_JAVA} or newer. ${install}, or set JAVA_HOME to a JDK.`;
+}
+
+/**
+ * The environment for java and javac. On Linux they read paths in the locale, and so find no file
+ * with a letter outside ASCII unless that is UTF-8. A named locale need not be installed.
+ */
+export function makeJavaEnvironment(): NodeJS.ProcessEnv {
+  return process.platform === "linux" ? { ...process.env, LC_ALL: "C.UTF-8" } : process.env;
+}
 
 function findTool(name: "java" | "javac", env: Environment): string | undefined {
   if (env.JAVA_HOME) {
@@ -51,7 +73,7 @@ function findTool(name: "java" | "javac", env: Environment): string | undefined 
   return findProgram(name, env);
 }
 
-async function versionOf(java: string, env: Environment): Promise<string | undefined> {
+async function askVersion(java: string, env: Environment): Promise<string | undefined> {
   try {
     const { stderr, stdout } = await runChild(java, ["-version"], {
       env: { ...env },

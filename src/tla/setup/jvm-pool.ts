@@ -3,6 +3,7 @@ import type { ChildProcess } from "node:child_process";
 import { delimiter } from "node:path";
 import { killChild, startChild } from "../../support/processes/children.ts";
 import { makeScratchFolder } from "../../support/scratch.ts";
+import { makeJavaEnvironment } from "./java.ts";
 import { prepareJvmFolder } from "./tlc-build.ts";
 
 export interface JvmOptions {
@@ -97,7 +98,11 @@ class WarmJvm {
     const { folder } = this.#scratch;
     const classes = ["-cp", classPath.join(delimiter)];
     const args = [...flags, ...prepareJvmFolder(folder), ...classes, program];
-    const child = startChild(java, args, { cwd: folder, stdio: "pipe" });
+    const child = startChild(java, args, {
+      cwd: folder,
+      stdio: "pipe",
+      env: makeJavaEnvironment(),
+    });
     this.#child = child;
     this.#timeoutMilliseconds = timeoutMilliseconds;
     this.#closed = new Promise((resolve) => child.once("close", () => resolve(null)));

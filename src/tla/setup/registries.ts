@@ -39,11 +39,25 @@ export function addressIn(registry: string, path: string, variable: string): Add
 }
 
 /** Node's fetch and curl, in the order in which to try them. */
-export function httpClients(env: Environment): readonly HttpClient[] {
+export function httpClients(given: Environment): readonly HttpClient[] {
+  const env = addProxyOfNpm(given);
   const byCurl: HttpClient = (wanted) => fetchByCurl(wanted, env);
   // Node's fetch ignores a proxy, and takes minutes to find that there is no direct way.
-  const hasProxy = Object.keys(env).some((name) => /^(https?|all)_proxy$/i.test(name) && env[name]);
-  return hasProxy ? [byCurl, download] : [download, byCurl];
+  return hasProxy(env) ? [byCurl, download] : [download, byCurl];
+}
+
+function hasProxy(env: Environment): boolean {
+  return Object.keys(env).some((name) => /^(https?|all)_proxy$/i.test(name) && env[name]);
+}
+
+/** npm and npx pass the proxy of `.npmrc` on under their own names. The usual variables come first. */
+export function addProxyOfNpm(env: Environment): Environment {
+  const proxy = [env.npm_config_https_proxy, env.npm_config_proxy].find((each) =>
+    each?.includes(":"),
+  );
+  if (proxy === undefined || hasProxy(env)) return env;
+  const exceptions = env.npm_config_noproxy?.replace(/\s+/g, ",") || env.no_proxy;
+  return { ...env, http_proxy: proxy, https_proxy: proxy, no_proxy: exceptions };
 }
 
 function fetchByCurl(wanted: Download, env: Environment): Promise<Buffer> {
@@ -106,7 +120,7 @@ export async function fetchBy(
   try {
     const file = join(scratch.folder, fileName);
     const { command, args, shell } = invocationOf(program, argumentsFor(file));
-    const options = { env: { ...env }, shell, timeout: FALLBACK_MILLISECONDS };
+    const options = { env: { ...addProxyOfNpm(env) }, shell, timeout: FALLBACK_MILLISECONDS };
     await runChild(command, args, { ...options, input });
     return await readFile(file);
   } catch (error) {

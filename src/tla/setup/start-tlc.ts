@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { delimiter, join } from "node:path";
 import { killChild, startChild } from "../../support/processes/children.ts";
 import { withScratchFolder } from "../../support/scratch.ts";
+import { makeJavaEnvironment } from "./java.ts";
 import type { Listener } from "./jvm-pool.ts";
 import { prepareJvmFolder, readTlcBuild } from "./tlc-build.ts";
 import type { TlcInvocation, TlcPool } from "./tlc-pool.ts";
@@ -68,6 +69,7 @@ export async function startTlc<Result>(
     const reader = newReader();
     const child = startChild(job.java, args, {
       cwd: job.folder,
+      env: makeJavaEnvironment(),
       stdio: ["ignore", "pipe", "pipe"],
     });
     const kill = () => killChild(child);

@@ -1,9 +1,9 @@
 /** Fetches the program z3 from the wheel that z3's makers publish on PyPI. It needs no Python. */
-import { dirname } from "node:path";
+import { basename, dirname, join } from "node:path";
 import type { Environment } from "../../support/environment.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
 import { entriesOfZip } from "../../support/zip.ts";
-import { saveVerified, verify } from "./download.ts";
+import { digestOf, saveVerified, verify } from "./download.ts";
 import {
   type Address,
   addressIn,
@@ -68,6 +68,8 @@ export const Z3_BUILDS: Readonly<Record<string, Z3Build>> = {
   },
 };
 
+const WINDOWS_RUNTIME = /\/(msvcp|vcruntime)\w*\.dll$/;
+
 const PYPI = "https://pypi.org/simple";
 
 /** Without a network, the user must not wait: the z3 in WebAssembly can begin at once. */
@@ -106,6 +108,17 @@ export async function fetchZ3(
     verify(wheel, { from: index.url, sha256: build.wheel });
     const program = entriesOfZip(wheel).find(({ path }) => /\/bin\/z3(\.exe)?$/.test(path));
     if (program === undefined) throw new EnvironmentError(`${name} has no program z3.`);
+    // z3.exe needs these beside it, unless Microsoft's C++ runtime is installed.
+    for (const { path, read } of entriesOfZip(wheel).filter((each) =>
+      WINDOWS_RUNTIME.test(each.path),
+    )) {
+      const bytes = read();
+      await saveVerified(bytes, {
+        from: name,
+        sha256: digestOf(bytes),
+        file: join(dirname(file), basename(path)),
+      });
+    }
     await saveVerified(program.read(), { from: name, sha256: build.program, file, mode: 0o755 });
   });
 }

@@ -53,10 +53,13 @@ export async function findNativeZ3({ env, builds = Z3_BUILDS }: Z3Options): Prom
   }
   const program = cachedProgram(env);
   if (!statsOf(program)?.isFile() || (await sha256Of(program).catch(String)) !== build.program) {
+    const needed = Number(/^manylinux_2_(\d+)/.exec(build.tag)?.[1] ?? 0);
+    if (needed > 0 && readGlibcMinor() < needed)
+      return { why: `The native z3 needs glibc 2.${needed}.`, canBeFetched: false };
     return { why: `The native z3 ${Z3_VERSION} is not fetched yet.`, canBeFetched: true };
   }
   if ((await versionOfZ3(program)) !== undefined) return { program, from: "cache" };
-  // It needs a recent glibc on Linux. The file stays, so that it is not fetched again.
+  // The file stays, so that it is not fetched again.
   return { why: `${program} does not run on this machine.`, canBeFetched: false };
 }
 
@@ -101,6 +104,12 @@ export async function versionOfZ3(program: string): Promise<string | undefined> 
   } catch {
     return undefined;
   }
+}
+
+/** 36 for glibc 2.36, and 0 for another C library. */
+function readGlibcMinor(): number {
+  const { header } = process.report.getReport() as { header: { glibcVersionRuntime?: string } };
+  return Number(header.glibcVersionRuntime?.split(".")[1] ?? 0);
 }
 
 function cachedProgram(env: Environment): string {

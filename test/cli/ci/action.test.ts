@@ -68,7 +68,7 @@ describe.skipIf(process.platform === "win32")("in a repository", () => {
   test("valid traces pass", async () => {
     const result = await runAction(checks);
     expect(result).toMatchObject({ exitCode: 0, annotations: [], outputs: { "exit-code": "0" } });
-    expect(result.summary).toMatch(/PASSED: .* by compiled/);
+    expect(result.summary).toMatch(/PASSED: .* \d+ events/);
     expect(result.artifact).toBe("");
     const { permissions } = parse(blockWith("upload-sarif"));
     expect(permissions).toMatchObject({ actions: "read", "security-events": "write" });

@@ -10,6 +10,12 @@ This page is made from the help of the commands. \`lockstep COMMAND --help\` pri
 
 With \`--json\`, standard output is one JSON document, and progress goes to standard error. Commands create the missing folders of the files that they write.
 
+These spellings mean the same in each command that has such an option:
+
+- A duration may have units, as in \`500ms\`, \`90s\` or \`1h30m\`. \`--for\` and \`--seconds\` are one option.
+- \`--format json\` prints JSON, and \`--report junit=FILE\` writes JUnit XML.
+- \`-\` is standard output in \`--report FORMAT=-\`, and standard input as the trace of \`check\`.
+
 | exit code | meaning |
 |---|---|
 | 0 | Everything holds, or is done. |

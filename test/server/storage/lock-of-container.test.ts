@@ -13,7 +13,9 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const hasFlock = process.platform === "linux" && spawnSync("flock", ["-h"]).error === undefined;
-const UNSHARE = ["--pid", "--fork", "--mount-proc"];
+// An ordinary user may make a PID namespace only inside a user namespace.
+const AS_ROOT = process.getuid?.() === 0 ? [] : ["--map-root-user"];
+const UNSHARE = [...AS_ROOT, "--pid", "--fork", "--mount-proc"];
 const canUnshare = spawnSync("unshare", [...UNSHARE, "true"]).status === 0;
 
 /** Makes the lock file name a process of another namespace. It stays the same file. */

@@ -57,7 +57,7 @@ describe("Java", () => {
   test("that is missing is reported, with how to get it", async () => {
     const error = await locateJava(bareMachine()).catch((thrown: unknown) => thrown);
     expect(error).toBeInstanceOf(EnvironmentError);
-    expect(String(error)).toMatch(/No Java was found.*openjdk-17.*JAVA_HOME/s);
+    expect(String(error)).toMatch(/No Java was found.*JAVA_HOME/s);
   });
 
   test("that is too old is reported with its version", async () => {

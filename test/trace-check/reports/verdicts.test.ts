@@ -46,7 +46,7 @@ describe("PASSED", () => {
     const { exitCode, stdout, stderr } = await check(good, "--require-certificate");
     expect([exitCode, stderr]).toEqual([0, ""]);
     expect(linesOf(stdout).slice(0, 5)).toEqual([
-      expect.stringMatching(/^PASSED: 1 trace, certified; \d+ events by compiled$/),
+      expect.stringMatching(/^PASSED: 1 trace, certified; \d+ events$/),
       expect.stringMatching(/^means: .* proved safe, explains every line/),
       expect.stringMatching(/^seen: .* 1 leader, 3 committed entries/),
       "did not see: applied commands, members",

@@ -26,7 +26,9 @@ export function verdictLine(result: CheckResult, style: Style = PLAIN): string {
   const parts = [
     ...otherFailures.map(({ message }) => message),
     ...countsOf(result),
-    ...(traces === 0 ? [] : [`${counted(events, "event")} by ${engine}`]),
+    ...(traces === 0
+      ? []
+      : [counted(events, "event") + (engine === "compiled" ? "" : ` by ${engine}`)]),
   ];
   return `${style[STYLE_OF[word]](word)}: ${parts.join("; ")}`;
 }
