@@ -49,6 +49,20 @@ describe.skipIf(CHROMIUM === null)(`the book in Chromium${WITHOUT_CHROMIUM}`, ()
     await page.getByRole("group", { name: "Exercise 12" }).getByText("mystery").waitFor();
   });
 
+  test("the manual has a sidebar, and a search that leads to a section", async () => {
+    const page = await chromium.open("#manual");
+    await page
+      .getByRole("navigation", { name: "Pages" })
+      .getByRole("link", { name: "The theorems" })
+      .click();
+    await page.getByRole("heading", { name: "Other proofs" }).waitFor();
+    await page.getByRole("searchbox").fill("z3 xyzzy");
+    await page.getByText("No section has all these words.").waitFor();
+    await page.getByRole("searchbox").fill("Z3 wheel");
+    await page.locator("search").getByRole("link").first().click();
+    await page.getByRole("heading", { name: "Which z3 runs" }).waitFor();
+  });
+
   nightly.each([
     ["06b-append-entries.md&at=after-a-refusal", "After a rejection"],
     ["07-restarts.md&at=a-vote-on-disk", "A persistent vote"],

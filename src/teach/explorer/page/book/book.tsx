@@ -7,6 +7,7 @@ import { Blocks } from "./blocks.tsx";
 import { Code, languageOf } from "./code.tsx";
 import { Download } from "./download.tsx";
 import { isOfManual } from "./links.ts";
+import { ManualPages, ManualSearch } from "./manual.tsx";
 import { blocksOf } from "./markdown.ts";
 import { LinkedWork } from "./work/linked-work.tsx";
 import { taskOfFile } from "./work/tasks.ts";
@@ -44,7 +45,8 @@ export function Book({ file, heading, work }: BookPlace) {
       document.title = title;
     };
   }, [key, files]);
-  const hasChapters = !isOfManual(file) && files !== null && !(files instanceof Error);
+  const isLoaded = files !== null && !(files instanceof Error);
+  const Sidebar = isOfManual(file) ? ManualPages : Chapters;
   const content = () => {
     if (files === null) return <p class="quiet">Loading …</p>;
     if (files instanceof Error)
@@ -58,8 +60,9 @@ export function Book({ file, heading, work }: BookPlace) {
   return (
     <>
       <SiteHeader />
-      {hasChapters && <Chapters current={file} files={files} />}
+      {isLoaded && <Sidebar current={file} files={files} />}
       <main class="book" key={key}>
+        {isLoaded && isOfManual(file) && <ManualSearch files={files} />}
         <Download file={file} />
         {content()}
       </main>
