@@ -308,11 +308,12 @@ pub struct WireMessage<'a> {
     id: Option<String>,
     is_pre_vote: bool,
     configurations: HashMap<usize, String>,
+    snapshot_configuration: Option<String>,
 }
 
 impl<'a> From<&'a Message> for WireMessage<'a> {
     fn from(message: &'a Message) -> WireMessage<'a> {
-        WireMessage { message, id: None, is_pre_vote: false, configurations: HashMap::new() }
+        WireMessage { message, id: None, is_pre_vote: false, configurations: HashMap::new(), snapshot_configuration: None }
     }
 }
 
@@ -339,15 +340,20 @@ impl WireMessage<'_> {
 
     /// The same for any number of voter sets, the oldest first. A quorum has a majority of each.
     pub fn with_voter_sets<'n>(mut self, position: usize, sets: &[impl AsRef<[&'n str]>]) -> Self {
-        let sets: Vec<String> = sets.iter().map(|set| names_json(set.as_ref())).collect();
-        self.configurations.insert(position, format!("{{\"voterSets\":[{}]}}", sets.join(",")));
+        self.configurations.insert(position, voter_sets_json(sets));
         self
+    }
+
+    /// Gives a snapshot its voters: one set, or several in a joint phase. They are compared with the log.
+    pub fn with_snapshot_voters<'n>(self, sets: &[impl AsRef<[&'n str]>]) -> Self {
+        WireMessage { snapshot_configuration: Some(voter_sets_json(sets)), ..self }
     }
 
     fn json(&self) -> String {
         let id = self.id.as_deref().map_or(String::new(), |id| format!(",\"id\":{}", text(id)));
         let pre_vote = if self.is_pre_vote { ",\"preVote\":true" } else { "" };
-        format!("{{{}{id}{pre_vote}}}", message_fields(self.message, &self.configurations))
+        let voters = self.snapshot_configuration.as_ref().map_or(String::new(), |it| format!(",\"configuration\":{it}"));
+        format!("{{{}{id}{pre_vote}{voters}}}", message_fields(self.message, &self.configurations))
     }
 }
 
@@ -547,6 +553,10 @@ fn message_fields(message: &Message, configurations: &HashMap<usize, String>) ->
     };
     let Message { from, to, term, .. } = message;
     format!("\"type\":\"{kind}\",\"from\":{},\"to\":{},\"term\":{term},{fields}", text(from), text(to))
+}
+
+fn voter_sets_json<'n>(sets: &[impl AsRef<[&'n str]>]) -> String {
+    format!("{{\"voterSets\":{}}}", list(sets.iter().map(|set| names_json(set.as_ref()))))
 }
 
 /// The list that it belongs to, and its JSON.

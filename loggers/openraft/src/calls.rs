@@ -104,8 +104,10 @@ impl<C: Supported> Node<C> {
                 message = message.pre_vote();
             }
             for (position, sets) in &body.changes {
-                let sets: Vec<Vec<&str>> = sets.iter().map(|set| set.iter().map(String::as_str).collect()).collect();
-                message = message.with_voter_sets(*position, &sets);
+                message = message.with_voter_sets(*position, &borrow_names(sets));
+            }
+            if let Some(sets) = &body.snapshot_voters {
+                message = message.with_snapshot_voters(&borrow_names(sets));
             }
             if letter.from == self.server {
                 trace.sent(name, message)
@@ -130,4 +132,8 @@ impl<C: Supported> Node<C> {
     fn ask_faults<T: Default>(&self, ask: impl FnOnce(&mut Faults, Duration) -> T) -> T {
         self.shared.lock().faults.as_mut().map(|(faults, start)| ask(faults, start.elapsed())).unwrap_or_default()
     }
+}
+
+fn borrow_names(sets: &[Vec<String>]) -> Vec<Vec<&str>> {
+    sets.iter().map(|set| set.iter().map(String::as_str).collect()).collect()
 }

@@ -44,6 +44,8 @@ pub(crate) struct Body {
     pub is_pre_vote: bool,
     /// The position of each entry that changes the members, and its voter sets.
     pub changes: Vec<(usize, Vec<Vec<String>>)>,
+    /// The voter sets of a snapshot.
+    pub snapshot_voters: Option<Vec<Vec<String>>>,
 }
 
 /// What the test has said about its cluster.
@@ -76,8 +78,7 @@ impl<C: Supported> Cluster<C> {
                 if index == 0 {
                     continue;
                 }
-                let names = sets.iter().map(|set| set.iter().map(ToString::to_string).collect());
-                changes.push((entries.len(), names.collect()));
+                changes.push((entries.len(), name_sets(sets)));
             }
             entries.push(Entry { term: self.locate(Some(&entry.log_id)).1, command: self.translate_command(entry) });
         }
@@ -102,9 +103,10 @@ impl<C: Supported> Cluster<C> {
         self.make_body(&reply.vote, Content::RequestVoteResponse { vote_granted: reply.vote_granted })
     }
 
-    pub fn translate_snapshot(&self, vote: &C::Vote, last: Option<&LogIdOf<C>>) -> Body {
+    pub fn translate_snapshot(&self, vote: &C::Vote, last: Option<&LogIdOf<C>>, members: &Members<C>) -> Body {
         let (last_included_index, last_included_term) = self.locate(last);
-        self.make_body(vote, Content::InstallSnapshotRequest { last_included_index, last_included_term })
+        let content = Content::InstallSnapshotRequest { last_included_index, last_included_term };
+        Body { snapshot_voters: Some(name_sets(members.get_joint_config())), ..self.make_body(vote, content) }
     }
 
     /// A reply with the leader's own vote acknowledges the whole snapshot.
@@ -134,7 +136,7 @@ impl<C: Supported> Cluster<C> {
 
     fn make_body(&self, vote: &C::Vote, content: Content) -> Body {
         let term = C::LeaderId::to_term(&vote.leader_id().to_committed(), &self.servers);
-        Body { term, content, is_pre_vote: false, changes: vec![] }
+        Body { term, content, is_pre_vote: false, changes: vec![], snapshot_voters: None }
     }
 
     /// The index and the term of an entry.
@@ -143,4 +145,8 @@ impl<C: Supported> Cluster<C> {
             .filter(|id| id.index > 0)
             .map_or((0, 0), |id| (id.index, C::LeaderId::to_term(&id.leader_id, &self.servers)))
     }
+}
+
+fn name_sets(sets: &[BTreeSet<impl ToString>]) -> Vec<Vec<String>> {
+    sets.iter().map(|set| set.iter().map(ToString::to_string).collect()).collect()
 }

@@ -154,7 +154,8 @@ impl<C: Supported, F: RaftNetworkFactory<C>> openraft::network::RaftNetworkV2<C>
         option: RPCOption,
     ) -> Result<SnapshotResponse<C>, StreamingError<C>> {
         let (link, last) = (self.link.clone(), snapshot.meta.last_log_id.clone());
-        let body = link.node.shared.cluster.translate_snapshot(&vote, last.as_ref());
+        let members = snapshot.meta.last_membership.membership();
+        let body = link.node.shared.cluster.translate_snapshot(&vote, last.as_ref(), members);
         let delivery = async move {
             let reply = link.connect().await.full_snapshot(vote.clone(), snapshot, pending(), option).await?;
             let body = link.node.shared.cluster.translate_snapshot_reply(&vote, last.as_ref(), &reply.vote);

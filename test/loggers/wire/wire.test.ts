@@ -63,6 +63,10 @@ describe.for(LANGUAGES)("the wire trace of %s", ([name, isHere, ...commands]) =>
     expect(linesOf(join(folder, "sets.ndjson")).at(-1).sent.entries).toMatchObject([
       { configuration: { voterSets: [["n1"], ["n2"], ["n3"]] } },
     ]);
+    expect(await checkTraces(join(folder, "snapshot-n1.ndjson"))).toMatchObject({
+      certified: true,
+    });
+    expect((await checkTraces(join(folder, "snapshot-n2.ndjson"))).divergences).toHaveLength(1);
   });
 });
 

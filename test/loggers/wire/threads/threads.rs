@@ -60,6 +60,12 @@ fn write_members() {
     trace.sent("n1", change.with_id(2).with_voters(0, &["n1"], Some(&["n1", "n2"]))).unwrap();
     let trace = WireTrace::open_with_voters("sets.ndjson", &SERVERS, None, &["n1"]).unwrap();
     trace.sent("n1", change.with_id(1).with_voter_sets(0, &[["n1"], ["n2"], ["n3"]])).unwrap();
+    for voter in ["n1", "n2"] {
+        let trace = WireTrace::open_with_voters(&format!("snapshot-{voter}.ndjson"), &SERVERS, None, &["n1"]).unwrap();
+        trace.sent("n1", change.with_id(1)).unwrap();
+        let snapshot = message("n1", "n3", Content::InstallSnapshotRequest { last_included_index: 1, last_included_term: 1 });
+        trace.sent("n1", snapshot.with_id(2).with_snapshot_voters(&[[voter]])).unwrap();
+    }
 }
 
 fn main() {
