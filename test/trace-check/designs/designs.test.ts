@@ -42,6 +42,14 @@ test.each(TWINS)("%s; its twin fails by %s", async (_, rule, write) => {
   }
 });
 
+test.each(TWINS.filter(([, rule]) => /MayFollow|IsOneVoterApart/.test(rule)))(
+  "%s; the report of %s has the rule that was checked",
+  async (_, _rule, write) => {
+    const { divergences } = await checkTraces({ lines: write(false).lines });
+    expect(JSON.stringify(divergences)).toContain("every old quorum meets every new one");
+  },
+);
+
 test.each(Object.entries(SAFE))("%s passes; with --strict: %s", async (name, note) => {
   const lines = sample(name);
   expect(verdictOf(await checkTraces({ lines }))).toBe("passes");

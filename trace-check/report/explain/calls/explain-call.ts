@@ -9,12 +9,30 @@ import { type ExplainedConjunct, locateConjunct } from "../diagnose.ts";
 import { describeEvent } from "../event-text.ts";
 import { baseExplanation, type Explanation } from "../explain.ts";
 import { nameKnownFinding } from "../known-findings.ts";
-import type { Words } from "../meanings.ts";
+import type { Meaning, Words } from "../meanings.ts";
 import { EXPLAINED_RULES } from "../rules/index.ts";
 import { allowAdvice } from "./allow-advice.ts";
 import { messageData } from "./call-json.ts";
 import { diagnosisOf } from "./diagnosis.ts";
 import { adviceFor } from "./logging.ts";
+
+/** SafeRaft allows more under these names than the paper does. */
+const SAFE_MEANINGS = new Map<string, Meaning>([
+  [
+    "IsOneVoterApart",
+    {
+      section: "6",
+      sentence: "In a change without a joint phase, every old quorum meets every new one.",
+    },
+  ],
+  [
+    "MayFollow",
+    {
+      section: "6",
+      sentence: "In a change to or from a joint phase, every old quorum meets every new one.",
+    },
+  ],
+]);
 
 /**
  * Puts the diagnosis of a failed call together with its causes and advice.
@@ -32,7 +50,8 @@ export function explainCall(
   const position = loaded.trace.events.length - 1;
   const event = loaded.trace.events[position] as TraceEvent;
   const [rule, facts, instead] = diagnosisOf(checker, failure);
-  const meaning = words.get(rule);
+  // `--strict` asks for the paper's rule.
+  const meaning = (fault.kind === "note" ? undefined : SAFE_MEANINGS.get(rule)) ?? words.get(rule);
   const { expected = null, actual = null } = comparedValues(fault) ?? {};
   const name = fault.kind === "notSent" ? "received" : rule;
   const findings = [{ name, expected, actual, meaning }];
