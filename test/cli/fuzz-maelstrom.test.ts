@@ -43,6 +43,8 @@ test.each([
   [["--maelstrom=x", "--servers=1"], "give 3 or more"],
   [["--maelstrom=x", "--faults=fire"], "--faults"],
   [["--maelstrom=x", "--read=trem=t"], "names no field and no kind"],
+  [["--maelstrom=x", "--read=state.log=l"], "state.log=l has no use in a run"],
+  [["--maelstrom=x", "--mapping=missing"], "--mapping missing cannot be read"],
 ])("%j is invalid", async (args, message) => {
   const { exitCode, stderr } = await lockstepAgain(["fuzz", ...args], { cwd: folder });
   expect([exitCode, stderr]).toEqual([2, expect.stringContaining(message)]);
@@ -111,6 +113,17 @@ describe.skipIf(process.platform === "win32")("a node in sh", () => {
     expect(stdout).toMatch(/^(NeverExits|The messages of)/);
   });
 
+  test("fails by its messages only when --mapping confirms their names", async () => {
+    const lead = send({ type: "append_entries", epoch: "PID" }).replaceAll('"PID"', () => "'$$'");
+    const script = `${INIT_OK}; ${send({ type: "request_vote", epoch: 1 })}; ${lead}`;
+    const check = async (...args: string[]) =>
+      JSON.parse((await fuzzScript(script, "--json", ...args)).stdout).runs[0].messages;
+    const file = join(folder, "node.mapping");
+    writeFileSync(file, "\uFEFF# names\r\nterm = epoch\r\n");
+    expect(await check()).toMatchObject({ verdict: "undecided", isUnread: true });
+    expect(await check("--mapping", file)).toMatchObject({ rule: "IsMajority" });
+  });
+
   test("gets a command with its unknown names, and the report names what it has never served", async () => {
     const request = send({
       type: "append_entries",
@@ -122,7 +135,7 @@ describe.skipIf(process.platform === "win32")("a node in sh", () => {
     });
     const { stdout } = await fuzzScript(`${INIT_OK}; read request; ${request}`);
     expect(stdout).toContain(
-      "fuzz --maelstrom 'sh node.sh' '--runs=1' --read 'leaderCommit=decided'",
+      "fuzz --maelstrom 'sh node.sh' '--runs=1' --read 'append_entries:leaderCommit=decided'",
     );
     expect(stdout).toContain("No read was ever served");
   });

@@ -285,7 +285,7 @@ function hasCondition({ text, tags, keys, after }: Selector, name: string): bool
 }
 
 /** The texts of the selectors whose conditions a message meets. */
-function filterMet(selectors: readonly Selector[], message: Fields, request?: string) {
+export function filterMet(selectors: readonly Selector[], message: Fields, request?: string) {
   const ownKeys = writeKeys(message);
   const isMet = ({ tags, keys = ownKeys, after = request }: Selector) =>
     keys === ownKeys && after === request && tags.every((tag) => hasTag(message, tag));

@@ -1,8 +1,13 @@
 /** The options of `lockstep fuzz --maelstrom` and `--labrpc`. */
-import { findUnmetNeed, SCENARIO_NAMES } from "../../fuzz/maelstrom/fault-scenarios.ts";
+
+import { findFaultInEntry, parseRule } from "../../../trace-check/index.ts";
+import {
+  findUnmetNeed,
+  MAX_SNAPSHOT_INTERVAL,
+  SCENARIO_NAMES,
+} from "../../fuzz/maelstrom/fault-scenarios.ts";
 import { FAULTS, type Fault } from "../../fuzz/maelstrom/network.ts";
 import { CAN_PAUSE } from "../../fuzz/maelstrom/node-process.ts";
-import { parseCorrections } from "../../fuzz/maelstrom/reading/names/corrections.ts";
 import { readMappingFile } from "../check/mapping.ts";
 import { badInput } from "../command.ts";
 import type { OptionValues } from "../option-table.ts";
@@ -23,7 +28,8 @@ export const LABRPC_OPTIONS = {
   "labrpc DIR": `build the Raft in or below this folder with Go, and run it like a node of Maelstrom,
     but with snapshots and restarts, and ${LABRPC_WORKERS} clusters at a time. --faults also takes restart. All
     files are kept, in ${LABRPC_FOLDER} or in --out. Without --runs and --for, it also ends at a failure, or after ${LABRPC_RUNS} runs`,
-  "snapshot-every N": `call Snapshot after every N commands, up to 10; 0 for never (${SNAPSHOT_INTERVALS.join(", ")} in turn)`,
+  "snapshot-every N": `call Snapshot after every N commands, up to 10; 0 for never (${SNAPSHOT_INTERVALS.join(", ")} in turn).
+    With --maelstrom: your node takes a snapshot within N commands, up to ${MAX_SNAPSHOT_INTERVAL} (seen in its messages)`,
   "real-time": "do not simulate time with Go's testing/synctest",
 };
 
@@ -57,7 +63,7 @@ const NOT_WITH_MAELSTROM = [
 /** How the user gives a scenario what it needs. */
 const NEEDS: Readonly<Record<string, string>> = {
   "four servers": "4 or more --servers",
-  snapshots: "--labrpc, and a --snapshot-every above 0",
+  snapshots: "a --snapshot-every above 0",
   restart: "--restarts",
 };
 
@@ -79,15 +85,15 @@ export type MaelstromOptions = NonNullable<ReturnType<typeof maelstromOptions>>;
 /** @throws CommandError if the options do not go together */
 export function checkMaelstrom(values: Values): void {
   const [mode, otherMode] = given(values, ["maelstrom", "labrpc"]);
-  const [ofLab] = given(values, ["snapshot-every", "real-time"]);
-  if (ofLab !== undefined && values.labrpc === undefined)
-    throw badInput(`--${ofLab} needs --labrpc.`);
+  if (values["real-time"] && values.labrpc === undefined)
+    throw badInput("--real-time needs --labrpc.");
   if (mode === undefined) {
     const [option] = given(values, [
       "election-timeout",
       "restarts",
       "faults",
       "scenarios",
+      "snapshot-every",
       "read",
       "mapping",
     ]);
@@ -112,15 +118,12 @@ export function maelstromOptions(values: Values, shared: Shared) {
   if (command === "" && labrpc === null) return null;
   const isLab = labrpc !== null;
   // The host shows the command of each entry under this name.
-  const corrections = parseCorrections([
+  const mapping = [
     ...(isLab ? ["entry.command=Command"] : []),
     ...(values.mapping === undefined ? [] : readMappingFile(values.mapping)),
     ...(values.read ?? []),
-  ]);
-  if (typeof corrections === "string")
-    throw badInput(
-      `${values.mapping === undefined ? "--read" : "In a run, the entry"} ${corrections}.`,
-    );
+  ];
+  for (const entry of mapping) requireEntryForRun(entry);
   if (shared.sizes?.some((size) => size < 3))
     throw badInput(
       `--servers: with --${isLab ? "labrpc" : "maelstrom"}, give 3 or more. Fewer cannot replace a leader.`,
@@ -135,7 +138,7 @@ export function maelstromOptions(values: Values, shared: Shared) {
     command,
     /** The folder of a solution of the lab, which takes the place of `command`; or null. */
     labrpc,
-    corrections,
+    mapping,
     faults,
     electionTimeout:
       integerOption("--election-timeout", values["election-timeout"], 10, 600_000) ?? null,
@@ -151,14 +154,31 @@ export function maelstromOptions(values: Values, shared: Shared) {
   };
 }
 
+/** A run writes the lines itself, and never changes the members. @throws CommandError */
+function requireEntryForRun(entry: string): void {
+  const { place, field } = parseRule(entry) ?? {};
+  if (place === undefined) throw badInput(`--read ${findFaultInEntry(entry)}.`);
+  if ((place !== "message" && place !== "entry") || field === "configuration")
+    throw badInput(
+      `the entry ${entry} has no use in a run, which reads only messages among fixed members: leave it out.`,
+    );
+}
+
 /** The given scenarios, with the sizes and the intervals of snapshots that they can be played with. */
 function chooseScenarios(values: Values, faults: ReadonlySet<Fault>, sizes: readonly number[]) {
-  const every = integerOption("--snapshot-every", values["snapshot-every"], 0, 10) ?? null;
+  const isLab = values.labrpc !== undefined;
+  const every =
+    integerOption(
+      "--snapshot-every",
+      values["snapshot-every"],
+      0,
+      isLab ? 10 : MAX_SNAPSHOT_INTERVAL,
+    ) ?? null;
   const intervals = every === null ? SNAPSHOT_INTERVALS : [every];
   const names = values.scenarios === "none" ? [] : values.scenarios?.split(",");
   const scenarios = names?.map((name) => oneOf("--scenarios", name, SCENARIO_NAMES)) ?? null;
   const findProblem = (servers: number, interval: number) => {
-    const takesSnapshots = values.labrpc !== undefined && interval > 0;
+    const takesSnapshots = (isLab || every !== null) && interval > 0;
     for (const name of scenarios ?? []) {
       const need = findUnmetNeed(name, { faults, servers, takesSnapshots });
       if (need !== undefined)
@@ -171,6 +191,7 @@ function chooseScenarios(values: Values, faults: ReadonlySet<Fault>, sizes: read
   if (problem !== null) throw badInput(problem);
   return {
     scenarios,
+    snapshotEvery: every,
     sizes: sizes.filter((servers) => findProblem(servers, longest) === null),
     snapshotIntervals: intervals.filter((interval) => findProblem(mostServers, interval) === null),
   };

@@ -19,7 +19,7 @@ export function readingLines(readings: readonly Reading[]): readonly string[] {
     // If runs disagree on a meaning or on the path of a field, the last run wins.
     const meaning = same.at(-1)?.as ?? "";
     if (meaning === "unknown") return [`${name}: not understood`];
-    if (meaning === "ignore") return [`${name}: not checked, as --read says`];
+    if (meaning === "ignore") return [`${name}: ignored, not checked`];
     // A meaning such as "pre-vote" or "client traffic" names no message of the spec.
     if (!/Request|Response/.test(meaning)) return [`${name}: ${meaning}, not checked`];
     const fields = Object.entries(Object.assign({}, ...same.map((each) => each.fields)));

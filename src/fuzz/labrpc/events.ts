@@ -1,5 +1,5 @@
 /** The lines between Lockstep and host.go. Bytes are in base64. */
-import type { Body } from "../maelstrom/reading/names/fields.ts";
+import type { Body } from "../maelstrom/reading/body.ts";
 
 /** The start of a line of the host. Any other text is what the Raft has printed. */
 export const MARK = "\x1e";

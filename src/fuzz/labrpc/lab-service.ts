@@ -2,7 +2,7 @@
 
 import type { Fault, Packet } from "../maelstrom/network.ts";
 import type { Envelope, NodeEvents, RunningNode } from "../maelstrom/nodes.ts";
-import type { Body } from "../maelstrom/reading/names/fields.ts";
+import type { Body } from "../maelstrom/reading/body.ts";
 import type { ProgressWatch, Service, ServiceTools } from "../maelstrom/service.ts";
 import { Contract, FIRST_COMMAND } from "./contract.ts";
 import { type HostEvent, TICK_MILLISECONDS } from "./events.ts";

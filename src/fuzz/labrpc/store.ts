@@ -1,5 +1,5 @@
 /** The state machine above a server's Raft: the store that Maelstrom's clients expect. */
-import type { Body } from "../maelstrom/reading/names/fields.ts";
+import type { Body } from "../maelstrom/reading/body.ts";
 
 const KEY_DOES_NOT_EXIST = { type: "error", code: 20 };
 const PRECONDITION_FAILED = { type: "error", code: 22 };

@@ -2,7 +2,7 @@
 
 import { counted } from "../../support/counted.ts";
 import type { HistoryOperation, Impossible } from "../history/linearizability.ts";
-import type { Body } from "./reading/names/fields.ts";
+import type { Body } from "./reading/body.ts";
 
 export const OPERATIONS = ["read", "write", "cas"] as const;
 export type OperationType = (typeof OPERATIONS)[number];

@@ -8,9 +8,8 @@ import type { Fault } from "./network.ts";
 import { startProcess } from "./node-process.ts";
 import type { NodeFault, StartNode } from "./nodes.ts";
 import type { AnswerVerdict } from "./progress.ts";
-import { type ReadRun, readRun } from "./read-run.ts";
+import { type ReadRun, readRun, withholdVerdict } from "./read-run.ts";
 import { Dialect } from "./reading/dialect.ts";
-import { addGuesses, type Corrections } from "./reading/names/corrections.ts";
 import { type RunOptions, type RunOutcome, runNodes } from "./run.ts";
 import {
   LinesFile,
@@ -21,7 +20,7 @@ import {
 } from "./run-folder.ts";
 import { REAL_CLOCK } from "./timers.ts";
 
-export interface CampaignOptions {
+export interface CampaignOptions extends Pick<RunOptions, "snapshotEvery"> {
   /** For the system's shell. */
   readonly command: string;
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -40,7 +39,8 @@ export interface CampaignOptions {
   /** In milliseconds; null to measure it in each run. */
   readonly electionTimeout: number | null;
   readonly initSeconds: number;
-  readonly corrections: Corrections;
+  /** The entries of `--mapping` and `--read`. */
+  readonly mapping: readonly string[];
   readonly allow: readonly string[];
   readonly signal: AbortSignal;
   /** What differs from run to run. It is called before each one. */
@@ -155,9 +155,8 @@ export async function runCampaign(options: CampaignOptions): Promise<readonly Ch
         return;
       }
       if (options.isLast?.(run)) ending.abort();
-      // With them, later runs can aim their faults. A service may fail a run by what a candidate
-      // claims, so it must not see a guess about that.
-      for (const guess of run.guesses) if (!/(^|:)lastLog/.test(guess)) guesses.add(guess);
+      // With them, later runs can aim their faults.
+      for (const guess of run.guesses) guesses.add(guess);
       electionTimeout ??= run.electionTimeout;
       isOver ||= isBadInput(run) || run.messages.isUnread || run.nodeFault?.kind === "NeverFloods";
       runs.push(run);
@@ -215,7 +214,7 @@ async function runAndCheck(
     const cwd = sharesFolder ? "." : own;
     return startProcess({ command, cwd, env, onStderr: stderr.write }, events);
   };
-  const dialect = new Dialect(addGuesses(options.corrections, plan.guesses));
+  const dialect = new Dialect([...plan.guesses, ...options.mapping]);
   const seed = randomInt(2 ** 31);
   const settings = { ...options, ...plan, start, clock: REAL_CLOCK, seed, dialect, log: log.write };
   const outcome = await runNodes(settings).finally(() => {
@@ -230,11 +229,18 @@ async function runAndCheck(
   // Only now, because `readRun` reads the log.
   await packIfLarge(log.path);
 
-  const { electionTimeout, served, faults, hardCases, progress, nodeFault } = outcome;
+  const { electionTimeout, served, faults, hardCases, progress } = outcome;
+  // This fault is read from what a candidate claims.
+  const isGuessed =
+    outcome.nodeFault?.kind === "SnapshotMatchesLog" &&
+    plan.guesses.some((it) => /:(lastLog|term=)/.test(it));
+  const nodeFault = isGuessed ? null : outcome.nodeFault;
   const stderr = stderrs.get(nodeFault?.server ?? "");
   return {
     folder,
-    ...read,
+    ...(isGuessed && !read.messages.isUnread
+      ? withholdVerdict(read, "the run would break SnapshotMatchesLog")
+      : read),
     historyFile: history.path,
     servers: plan.servers,
     electionTimeout,

@@ -17,7 +17,6 @@ import {
 } from "../history/linearizability.ts";
 import { explainAnswer } from "./answers.ts";
 import type { AnswerVerdict } from "./progress.ts";
-import { sourceOf } from "./reading/names/corrections.ts";
 import type { Reading } from "./reading/wire-trace.ts";
 
 /** The verdict on a wire trace. */
@@ -75,7 +74,7 @@ export async function checkMessages(
 function fieldNamesOf({ types }: Reading): Record<string, string> {
   const all = types.flatMap(({ fields }) => Object.entries(fields));
   return Object.fromEntries(
-    all.filter(([field, text]) => text !== field && sourceOf(text).path === text),
+    all.filter(([field, text]) => text !== field && !/^(true|false)$|[!=|@]|[+-]\d+$/.test(text)),
   );
 }
 

@@ -5,7 +5,7 @@ import { excerpt } from "../adapter/protocol.ts";
 import type { HistoryOperation } from "../history/linearizability.ts";
 import { answerOf, extraFields, malformation, type OperationType } from "./answers.ts";
 import type { Envelope } from "./nodes.ts";
-import type { Body } from "./reading/names/fields.ts";
+import type { Body } from "./reading/body.ts";
 
 /** The check of a key costs twice as much with each write whose outcome is unknown. */
 const MAX_OPEN_WRITES = 5;

@@ -176,6 +176,9 @@ export const SCENARIOS = {
 export type ScenarioName = keyof typeof SCENARIOS;
 export const SCENARIO_NAMES = Object.keys(SCENARIOS) as readonly ScenarioName[];
 
+/** A scenario makes at most about so many writes to cause a snapshot. */
+export const MAX_SNAPSHOT_INTERVAL = 200;
+
 /** What a cluster offers to a scenario. */
 export interface Conditions {
   readonly faults: ReadonlySet<Fault>;
@@ -194,6 +197,8 @@ export function findUnmetNeed(name: ScenarioName, conditions: Conditions): strin
 
 /** Deals the scenario that was played least. The runs of a search share one, so few runs meet all. */
 export class ScenarioDeck {
+  /** The last index of the earliest snapshot in any run. A node takes one within so many commands. */
+  leastSnapshotIndex = Number.POSITIVE_INFINITY;
   readonly #played = new Map<ScenarioName, number>();
 
   deal(possible: readonly ScenarioName[], { random }: Stage): ScenarioName {

@@ -2,7 +2,7 @@
 
 import { isObject } from "../../support/unknown.ts";
 import { excerpt } from "../adapter/protocol.ts";
-import type { Body } from "./reading/names/fields.ts";
+import type { Body } from "./reading/body.ts";
 import type { Timers } from "./timers.ts";
 
 /** A process, or a mock of one. */

@@ -48,6 +48,8 @@ export class Observer {
   /** The last other server that led before it; null if there is none. */
   formerLeader: string | null = null;
   largestTerm = 0;
+  /** The last index of the earliest snapshot that was sent. */
+  leastSnapshotIndex = Number.POSITIVE_INFINITY;
   /** When a leader last went further back in its log, to bring a follower up to date. */
   lastCatchUp = Number.NEGATIVE_INFINITY;
   /** How many replies came soon after their request, and how many did not. */
@@ -121,6 +123,8 @@ export class Observer {
       this.replies[this.#timers.now - askedAt > this.slowAfter ? "slow" : "quick"]++;
       this.#askedAt.delete(from);
     }
+    if (kind === "InstallSnapshotRequest" && index > 0)
+      this.leastSnapshotIndex = Math.min(this.leastSnapshotIndex, index);
     if (kind !== "AppendEntriesRequest") return;
     if (this.leader === null || term > this.leader.term) {
       if (this.leader?.server !== from) this.formerLeader = this.leader?.server ?? null;

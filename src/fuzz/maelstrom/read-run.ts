@@ -5,7 +5,6 @@ import { certifyRun } from "../adapter/certified-runs.ts";
 import { checkMessages, type WireVerdict } from "./checkers.ts";
 import type { WayCounts } from "./paper-rules.ts";
 import { Dialect } from "./reading/dialect.ts";
-import { addGuesses, type Corrections } from "./reading/names/corrections.ts";
 import { type LoggedLine, type Reading, writeWireTrace } from "./reading/wire-trace.ts";
 import { RuleCounter } from "./rule-counter.ts";
 import { LinesFile, packIfLarge } from "./run-folder.ts";
@@ -15,8 +14,8 @@ export interface LoggedRun {
   /** Its `messages.log`. The trace is written beside it. */
   readonly log: LinesFile;
   readonly servers: readonly string[];
-  /** The user's. */
-  readonly corrections: Corrections;
+  /** The user's entries. */
+  readonly mapping: readonly string[];
   readonly allow: readonly string[];
 }
 
@@ -39,12 +38,12 @@ export async function readRun(
 ): Promise<ReadRun> {
   const first = await writeAndCheck(run, dialect, earlier);
   const { proposals } = first.reading;
-  const guesses = [...earlier, ...proposals];
+  const guesses = [...new Set([...earlier, ...proposals])];
   if (guesses.length === 0) return first;
   let read = first;
   if (proposals.length > 0) {
     rmSync(first.traceFile);
-    const guessing = new Dialect(addGuesses(run.corrections, guesses));
+    const guessing = new Dialect([...guesses, ...run.mapping]);
     for await (const line of run.log.read<LoggedLine>())
       if (line.event === "sent") guessing.learn(line.server, line.peer, line.body);
     read = await writeAndCheck(run, guessing, guesses);
@@ -55,20 +54,28 @@ export async function readRun(
     proposals.length === 0
       ? rule === null && !isUnread
       : verdict === "holds" &&
+        !dialect.guesses.some(({ mayHideFault }) => mayHideFault) &&
         (await certifyRun({ file: read.traceFile }, run.allow)).certified > 0;
   if (isConfirmed) return read;
-  const explanation = [
-    ...(first.messages.isUnread ? [first.messages.explanation] : []),
-    ...(failure === null
-      ? []
-      : [`With guessed names, line ${failure.line} of the trace would break ${rule}.`]),
-  ].join("\n");
+  const finding =
+    failure !== null
+      ? `line ${failure.line} of the trace would break ${rule}`
+      : isUnread
+        ? "the messages still cannot be read"
+        : "no rule is broken. But that does not confirm them";
+  return withholdVerdict({ ...read, reading: first.reading, messages: first.messages }, finding);
+}
+
+/** Turns the guesses of a run into proposals. @param finding what they would show, as a clause */
+export function withholdVerdict(read: ReadRun, finding: string): ReadRun {
+  const { reading, messages, guesses } = read;
+  const explanation = `${messages.isUnread ? `${messages.explanation}\n` : ""}With guessed names, ${finding}.`;
   const unread = { verdict: "undecided", isUnread: true, rule: null, failure: null } as const;
   return {
     ...read,
-    reading: { ...first.reading, proposals: guesses },
+    reading: { ...reading, proposals: guesses },
     guesses: [],
-    messages: { ...first.messages, ...unread, explanation },
+    messages: { ...messages, ...unread, explanation },
     ruleBrokenAt: null,
   };
 }

@@ -6,6 +6,7 @@ import { Clients } from "./clients.ts";
 import { MEASURING_SECONDS, TimeoutMeter } from "./election-timeout.ts";
 import {
   findUnmetNeed,
+  MAX_SNAPSHOT_INTERVAL,
   playScenario,
   SCENARIO_NAMES,
   ScenarioDeck,
@@ -32,6 +33,8 @@ export interface RunOptions {
   /** The scenarios to play, in this order. Without them, `deck` deals some. */
   readonly scenarios?: readonly ScenarioName[] | null;
   readonly deck?: ScenarioDeck;
+  /** A node takes a snapshot within so many commands; 0 for never. Without it, its messages show that. */
+  readonly snapshotEvery?: number | null;
   readonly seed: number;
   readonly faults: ReadonlySet<Fault>;
   readonly dialect: Dialect;
@@ -130,6 +133,7 @@ class Run {
       service,
       write,
       isQuiet: false,
+      snapshotEvery: 0,
     };
     this.#meter = options.electionTimeout === null ? new TimeoutMeter(timers) : null;
     network.timeout = options.electionTimeout ?? 0;
@@ -204,20 +208,31 @@ class Run {
 
   async #playScenarios(): Promise<void> {
     const stage = this.#stage;
-    const { faults, network, service, timers } = stage;
+    const { faults, network, timers } = stage;
     const { clock, deadline, servers, scenarios, deck = new ScenarioDeck() } = this.#options;
-    const conditions = { faults, servers, takesSnapshots: service?.takesSnapshots === true };
-    const possible = (scenarios ?? SCENARIO_NAMES).filter(
-      (name) => !findUnmetNeed(name, conditions),
-    );
-    for (let count = 0; count < (scenarios ? possible.length : SCENARIOS_A_RUN); count++) {
-      const scenario = (scenarios && possible[count]) ?? deck.deal(possible, stage);
+    for (let count = 0; count < (scenarios?.length ?? SCENARIOS_A_RUN); count++) {
+      stage.snapshotEvery = this.#findSnapshotInterval(deck);
+      const conditions = { faults, servers, takesSnapshots: stage.snapshotEvery > 0 };
+      const possible = SCENARIO_NAMES.filter((name) => !findUnmetNeed(name, conditions));
+      const scenario = scenarios?.[count] ?? deck.deal(possible, stage);
+      if (!possible.includes(scenario)) continue;
       this.#schedule.push({ scenario, t: Math.round(timers.now) });
       await playScenario(scenario, stage);
       // A run without any fault would pass too easily. So would a part of a given schedule.
       const hadFault = Object.values(network.counts).some((faults) => faults > 0);
       if ((hadFault && !scenarios && clock.now() >= deadline) || this.#fullness > 0.5) break;
     }
+  }
+
+  #findSnapshotInterval(deck: ScenarioDeck): number {
+    const { service, observer } = this.#stage;
+    if (service !== null) return service.takesSnapshots ? 10 : 0;
+    const seen = Math.min(deck.leastSnapshotIndex, observer.leastSnapshotIndex);
+    deck.leastSnapshotIndex = seen;
+    return (
+      this.#options.snapshotEvery ??
+      (Number.isFinite(seen) ? Math.min(seen, MAX_SNAPSHOT_INTERVAL) : 0)
+    );
   }
 
   async #measure(meter: TimeoutMeter): Promise<void> {

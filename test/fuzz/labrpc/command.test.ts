@@ -84,7 +84,7 @@ test.each([
   [["--labrpc=x", "--scenarios=rival"], "rivals"],
   [["--labrpc=x", "--scenarios=lead-again", "--servers=3"], "lead-again needs 4 or more --servers"],
   [["--labrpc=x", "--scenarios=rivals", "--faults=split"], "rivals needs delay in --faults"],
-  [["--maelstrom=x", "--scenarios=snapshot"], "snapshot needs --labrpc"],
+  [["--maelstrom=x", "--scenarios=snapshot"], "snapshot needs a --snapshot-every"],
   [["--maelstrom=x", "--real-time"], "--real-time needs --labrpc"],
   [["--labrpc=missing"], "missing is not a folder"],
   [["--labrpc", join(LAB, "labrpc")], "has the lab's func Make"],

@@ -3,12 +3,14 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { checkMessages } from "../../../src/fuzz/maelstrom/checkers.ts";
+import { checkAnswers, checkMessages } from "../../../src/fuzz/maelstrom/checkers.ts";
 import { readRun } from "../../../src/fuzz/maelstrom/read-run.ts";
+import { Dialect } from "../../../src/fuzz/maelstrom/reading/dialect.ts";
+import type { RunOptions } from "../../../src/fuzz/maelstrom/run.ts";
 import { LinesFile, packIfLarge } from "../../../src/fuzz/maelstrom/run-folder.ts";
 import { forgetRule } from "../../../src/fuzz/sim/forgotten-rules.ts";
 import { isLong, nightly } from "../../nightly.ts";
-import { dialectOf, type Json, type MockOptions, virtualRun } from "./virtual.ts";
+import { type Json, type MockOptions, virtualRun } from "./virtual.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "lockstep-maelstrom-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -42,27 +44,56 @@ test("messages that show no commit do not pass, also in a packed file", async ()
   expect(readdirSync(folder)).toEqual(["wire.ndjson.gz"]);
 });
 
-async function readWithUnknownNames(mock: MockOptions) {
+function readWithUnknownNames(mock: MockOptions, more: Json = {}) {
   const respell = ({ success, prevLogIndex, ...body }: Json) => ({
     ...body,
     indexBeforeEntries: prevLogIndex,
-    ...(success !== undefined && { outcome: success ? 1 : 2 }),
+    ...(success !== undefined && { outcome: success ? 1 : 2, ...more }),
   });
-  const dialect = dialectOf();
-  const { logged, servers } = await virtualRun(
-    1,
-    { ...mock, respell },
-    { dialect, scenarios: ["rivals", "rivals"] },
-  );
+  return runAndRead({ ...mock, respell }, { scenarios: ["rivals", "rivals"] });
+}
+
+async function runAndRead(mock: MockOptions, options: Partial<RunOptions>) {
+  const dialect = new Dialect([]);
+  const { logged, servers, schedule, history } = await virtualRun(1, mock, { ...options, dialect });
   const log = new LinesFile(join(mkdtempSync(join(folder, "run-")), "messages.log"));
   for (const line of logged) log.write(line);
   log.close();
-  const corrections = { kinds: new Map(), fields: new Map() };
-  return await readRun({ log, servers, corrections, allow: [] }, dialect, []);
+  const read = await readRun({ log, servers, mapping: [], allow: [] }, dialect, []);
+  return { ...read, schedule, answers: checkAnswers(history) };
 }
 
+test("a node gets the scenarios for snapshots once it has sent one", async () => {
+  const { schedule, messages } = await runAndRead(
+    { snapshotEvery: 5 },
+    { faults: new Set(["split"]) },
+  );
+  expect(schedule.map(({ scenario }) => scenario).join()).toContain("snapshot");
+  expect(messages.verdict).toBe("holds");
+});
+
+test("the scenarios write enough for a node that takes few snapshots", async () => {
+  const scenarios = ["snapshot-over-conflict", "snapshot-again"] as const;
+  const { tested, messages, answers } = await runAndRead(
+    { snapshotEvery: 60 },
+    { snapshotEvery: 60, scenarios },
+  );
+  expect([messages.verdict, answers.verdict]).toEqual(["holds", "holds"]);
+  expect(tested.snapshotOverConflict).toBeGreaterThan(0);
+  expect(tested.snapshotBeyondLog).toBeGreaterThan(0);
+});
+
+test("no run passes by a guessed verdict of a reply, if another field may be it", async () => {
+  const { messages, reading } = await readWithUnknownNames({}, { status: 7 });
+  expect(messages).toMatchObject({ verdict: "undecided", isUnread: true });
+  expect(reading.proposals.join()).toContain(":success=");
+});
+
 test("guessed names let a correct node pass, and let a wrong one neither pass nor fail", async () => {
-  const guesses = ["prevLogIndex=indexBeforeEntries", "success=outcome=1"];
+  const guesses = [
+    "AppendEntriesRequest:prevLogIndex=indexBeforeEntries",
+    "AppendEntriesResponse:success=outcome=1",
+  ];
   expect(await readWithUnknownNames({})).toMatchObject({ guesses, messages: { verdict: "holds" } });
   const rules = forgetRule("VoteIsFree") ?? expect.fail("VoteIsFree is not a rule");
   expect(await readWithUnknownNames({ rules })).toMatchObject({

@@ -5,17 +5,17 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { readingLines } from "../../../src/cli/fuzz/maelstrom-reading.ts";
 import { checkMessages } from "../../../src/fuzz/maelstrom/checkers.ts";
-import { parseCorrections } from "../../../src/fuzz/maelstrom/reading/names/corrections.ts";
+import { Dialect } from "../../../src/fuzz/maelstrom/reading/dialect.ts";
 import { type LoggedLine, writeWireTrace } from "../../../src/fuzz/maelstrom/reading/wire-trace.ts";
 import { LinesFile } from "../../../src/fuzz/maelstrom/run-folder.ts";
-import { dialectOf, type Json } from "./virtual.ts";
+import type { Json } from "./virtual.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "lockstep-maelstrom-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 /** Each message goes from a to b, or back if it is in a list. It arrives at once. */
 async function read(messages: readonly Json[], ...corrections: readonly string[]) {
-  const dialect = dialectOf(...corrections);
+  const dialect = new Dialect(corrections);
   const logged = messages.flatMap((message, index): LoggedLine[] => {
     const [from, to, body] = Array.isArray(message) ? ["b", "a", message[0]] : ["a", "b", message];
     const line = { t: 0, id: index + 1, body, type: dialect.learn(from, to, body).type };
@@ -372,19 +372,71 @@ test("all missing fields get a proposal, which reads them", async () => {
   ];
   const { proposals } = await read(messages);
   expect(proposals).toEqual([
-    "voteGranted=agreed",
-    "prevLogIndex=before",
-    "prevLogTerm=before_epoch",
-    "leaderCommit=decided",
-    "success=outcome=fits",
+    "vote/reply:voteGranted=agreed",
+    "append_entries:leaderCommit=decided",
+    "append_entries:prevLogTerm=before_epoch",
+    "append_entries:prevLogIndex=before",
+    "append_entries_res:success=outcome=fits",
   ]);
   expect(await read(messages, ...proposals)).toMatchObject({ problems: [], sent: EXPECTED });
 });
 
 test("a correction that fits nothing is an error", async () => {
-  expect(parseCorrections(["prevLogIndx=a"])).toContain("prevLogIndex");
-  expect(parseCorrections(["term"])).toContain("is not FIELD=PATH");
   expect((await read(SNAKE, "leaderCommit=nowhere")).problems.join()).toContain(
     "no message has nowhere",
   );
+});
+
+test.each<[string, Json[], string[]]>([
+  ["the path of the type", wrapped((op, fields) => ({ type: "m", op, ...fields })), ["type=op"]],
+  [
+    "selectors by keys and by request",
+    [
+      { ...ASK, msg_id: 1 },
+      [{ type: "r", in_reply_to: 1, y: true }],
+      APPEND,
+      [{ type: "r", y: true }],
+    ],
+    [
+      "r after RequestVoteRequest=RequestVoteResponse",
+      "r {type,y}=AppendEntriesResponse",
+      "r:success=y",
+      "voteGranted=y",
+      "r:term=@request",
+    ],
+  ],
+  [
+    "ignored fields and places of a list",
+    [{ type: ASK.type, term: 2, last: [1, 3], urgent: true }, ...SNAKE.slice(1)],
+    ["lastLogTerm=last.0", "lastLogIndex=last.1", "request_vote:ignore=urgent"],
+  ],
+  [
+    "the names of a library",
+    [
+      { type: "MsgVote", term: 2, index: 3, logTerm: 1 },
+      [{ type: "MsgVoteResp", term: 2, reject: false }],
+      { type: "MsgApp", term: 2, index: 3, logTerm: 1, commit: 0, entries: APPEND.entries },
+      [{ type: "MsgAppResp", term: 2, index: 4, reject: false }],
+    ],
+    [],
+  ],
+])("a run takes what a trace takes: %s", async (_name, messages, mapping) => {
+  expect(await read(messages, ...mapping)).toMatchObject({ problems: [], sent: EXPECTED });
+});
+
+test("a usual name does not step in for a stated flag that Go leaves out", async () => {
+  const { sent } = await read([APPEND, [{ ...ACK, fits: true }], APPEND, [ACK]], "success=fits");
+  expect([sent[1].success, sent[3].success]).toEqual([true, false]);
+});
+
+test("a snapshot may have its place in its metadata", async () => {
+  const request = {
+    type: "InstallSnapshot",
+    Term: 3,
+    Snapshot: { Metadata: { Index: 9, Term: 2 } },
+  };
+  expect(await read([request])).toMatchObject({
+    problems: [],
+    sent: [{ term: 3, lastIncludedIndex: 9, lastIncludedTerm: 2 }],
+  });
 });

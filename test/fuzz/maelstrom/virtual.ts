@@ -4,7 +4,6 @@ import * as raft from "../../../src/core/index.ts";
 import { FAULTS } from "../../../src/fuzz/maelstrom/network.ts";
 import type { StartNode } from "../../../src/fuzz/maelstrom/nodes.ts";
 import { Dialect } from "../../../src/fuzz/maelstrom/reading/dialect.ts";
-import { parseCorrections } from "../../../src/fuzz/maelstrom/reading/names/corrections.ts";
 import { type LoggedLine, writeWireTrace } from "../../../src/fuzz/maelstrom/reading/wire-trace.ts";
 import { type RunOptions, runNodes } from "../../../src/fuzz/maelstrom/run.ts";
 import type { Clock } from "../../../src/fuzz/maelstrom/timers.ts";
@@ -52,6 +51,8 @@ export interface MockOptions {
   readonly misread?: (request: Json, client: string) => Json;
   /** Changes a whole message to a client. */
   readonly misanswer?: (message: Json) => Json;
+  /** It takes a snapshot after so many commands. */
+  readonly snapshotEvery?: number;
   /** Whether it answers reads from its own state, without the log. */
   readonly readsLocally?: boolean;
   /** Whether it handles no message of Raft once it has seen this term. */
@@ -71,11 +72,12 @@ export function mockNodes(clock: Clock, seed: number, options: MockOptions): Sta
   const disks = new Map<string, raft.PersistentState>();
   const originals = new Map<string, Json>();
   return (id, events) => {
-    const store = new Map<number, number>();
+    let store = new Map<number, number>();
     let server: raft.Server;
     let state: "running" | "paused" | "killed" = "running";
     let electionAt = 0;
     let lastId = 0;
+    let applied = 0;
     let isIdle = false;
     const send = (dest: string, body: Json, src = id) => {
       const garbles = server.currentTerm >= (options.garblesFromTerm ?? Number.POSITIVE_INFINITY);
@@ -96,7 +98,21 @@ export function mockNodes(clock: Clock, seed: number, options: MockOptions): Sta
     const flush = (request?: Json) => {
       const output = raft.takeOutput(server);
       const { currentTerm, votedFor, log } = server;
-      disks.set(id, { currentTerm, votedFor, log: log.slice(1, log.lastIndex) });
+      const snapshot =
+        server.snapshotIndex === 0
+          ? null
+          : {
+              lastIncludedIndex: server.snapshotIndex,
+              lastIncludedTerm: log.termAt(server.snapshotIndex),
+              data: `${server.snapshotData}`,
+            };
+      disks.set(id, {
+        currentTerm,
+        votedFor,
+        snapshot,
+        log: log.slice(server.snapshotIndex + 1, log.lastIndex),
+      });
+      if (snapshot && server.snapshotIndex > applied) store = new Map(JSON.parse(snapshot.data));
       if (output.electionTimerReset) resetTimer();
       for (const message of output.messages) {
         const reply = message.type.endsWith("Response") ? { in_reply_to: request.msg_id } : {};
@@ -110,6 +126,9 @@ export function mockNodes(clock: Clock, seed: number, options: MockOptions): Sta
         const answer = { ...apply(operation), in_reply_to: operation.msg_id };
         if (operation.via === id) send(operation.client, answer);
       }
+      applied = server.lastApplied;
+      if (options.snapshotEvery && applied - server.snapshotIndex >= options.snapshotEvery)
+        raft.compactLog(server, applied, JSON.stringify([...store]));
     };
     const tick = () => {
       if (state === "killed") return;
@@ -166,12 +185,6 @@ export function mockNodes(clock: Clock, seed: number, options: MockOptions): Sta
   };
 }
 
-export function dialectOf(...read: readonly string[]): Dialect {
-  const corrections = parseCorrections(read);
-  if (typeof corrections === "string") throw new Error(corrections);
-  return new Dialect(corrections);
-}
-
 /** One whole run, with its logged lines and its wire trace. */
 export async function virtualRun(
   seed: number,
@@ -186,7 +199,7 @@ export async function virtualRun(
     clock,
     seed,
     faults: new Set([...FAULTS, "restart"]),
-    dialect: dialectOf(),
+    dialect: new Dialect([]),
     electionTimeout: null,
     initSeconds: 30,
     deadline: Number.POSITIVE_INFINITY,

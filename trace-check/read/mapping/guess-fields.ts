@@ -22,7 +22,12 @@ import {
   type Survey,
 } from "./survey.ts";
 
-const FLAG = [/\b(grant\w*|suc+e\w*)$/, POSITIVE, NEGATIVE, /\b(vote|reply|status|code|outcome)$/];
+const FLAG = [
+  /\b(grant\w*|suc+e\w*)$/,
+  POSITIVE,
+  NEGATIVE,
+  /\b(vote|reply|status|state|code|outcome)$/,
+];
 const DIGEST = /^(state|machine|state machine|fsm|sm|kv|store) (hash|digest|checksum|crc)$/;
 const POSITION = "(?!.*\\b(term|commit|applied|time|leader id|node id|count)\\b)";
 const namePosition = (...patterns: string[]) =>
@@ -41,7 +46,7 @@ const NAMES: Readonly<Record<string, Readonly<Record<string, readonly RegExp[]>>
     success: FLAG,
     entries: [/\bentries$/, /\b(log|entry)$/],
     leaderCommit: [/^(?!.*\b(term|time|global|all)\b).*\bcommit\b/],
-    prevLogTerm: [/\bprev\b.*\bterm\b/, /^(?!.*commit).*\b(last|log)\b.*\bterm\b/],
+    prevLogTerm: [/\bprev\b.*\bterm\b|\bterm prev\b/, /^(?!.*commit).*\b(last|log)\b.*\bterm\b/],
     prevLogIndex: namePosition(".*\\bprev\\b.*\\b(index|id)$", ".*\\bprev\\b\\D*$", ".*\\b(last|log)\\b.*\\b(index|id)\\b", "((next|start|first) )?index$"),
     lastLogTerm: [/\b(last|log|prev)\b.*\bterm\b/],
     lastLogIndex: namePosition(".*\\b(last|log|prev)\\b.*\\bindex$", ".*\\b(last|log|index)\\b\\D*$"),
@@ -74,6 +79,9 @@ const NEEDED =
 /** Parts of a path that only wrap the fields. */
 const WRAPPER =
   /^$|\b(append|request|reply|install|body|payload|params|header|campaign|heartbeat|data|content|event)\b/;
+
+/** So many replies show which code is the usual one. */
+const ENOUGH_REPLIES = 10;
 
 /** An unknown path, and its values in the objects that lack a field. */
 interface Candidate {
@@ -302,6 +310,15 @@ function writeSource(
   if (rejection !== undefined && !isNegative && /(status|reply|outcome)$/.test(words))
     return `!${path}=${rejection}`;
   if (!isNamed) return undefined;
+  // Most requests of a leader succeed. Most requests for votes need not.
+  const isCode =
+    /(outcome|reply|status|state|code|err|error|success)$/.test(words) && values.every(isNumber);
+  if (field === "success" && isCode && all.length >= ENOUGH_REPLIES) {
+    const [code] =
+      [...groupBy(all, ([it]) => `${it}`)].find(([, its]) => its.length > all.length / 2) ?? [];
+    if (code !== undefined && code !== "0") return `${path}=${code}`;
+    if (code === "0" && !words.endsWith("success")) return `!${path}`;
+  }
   if (isNegative || (/(code|status)$/.test(words) && values.includes(0)))
     return accept((it) => typeof it !== "string" || isNegative, `!${path}`);
   if (values.every(isObject)) return POSITIVE.test(words) ? `!${path}=null` : undefined;

@@ -170,7 +170,9 @@ function guessKind(sighting: Sighting, label: string, mayBePreVote: boolean): st
   const asked =
     request?.endsWith("Request") && !hasPlace ? request.replace(/Request$/, "") : undefined;
   const isNamedReply =
-    /\b(reply|aer|rvr)\b/.test(words) || POSITIVE.test(words) || NEGATIVE.test(words);
+    /\b(reply|aer|rvr)\b/.test(words) ||
+    (POSITIVE.test(words) && !hasPlace) ||
+    NEGATIVE.test(words);
   const topic = findTopic(words);
   if (request === "PreVote" && !hasPlace && typeNamed(name) === undefined) return "PreVote";
   if (topic !== undefined) {

@@ -1,5 +1,5 @@
 /** Finds the requests that a reply may answer. */
-import type { Body } from "./names/fields.ts";
+import type { Body } from "./body.ts";
 
 /** A request that a node has received. */
 export interface Asked {

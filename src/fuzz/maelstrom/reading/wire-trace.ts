@@ -1,8 +1,8 @@
 /** Turns the messages of a run into a wire trace. */
 
+import type { Body } from "./body.ts";
 import type { Dialect } from "./dialect.ts";
-import type { Body } from "./names/fields.ts";
-import type { LearnedType } from "./names/message-type.ts";
+import type { LearnedType } from "./message-type.ts";
 import { type Asked, Pairing } from "./pairing.ts";
 
 /** A line of `messages.log`: a message between two nodes as its author wrote it, or a restart. */
@@ -68,7 +68,7 @@ export async function writeWireTrace(
   }
   const types = [...dialect.types.values()].map(({ name, meaning, sources }) => {
     const paired = translation.paired.get(name);
-    const fields = Object.fromEntries([...sources].map(([field, { text }]) => [field, text]));
+    const fields = Object.fromEntries([...sources].map(([field, { right }]) => [field, right]));
     return { type: name, as: meaning, fields, ...(paired && { paired }) };
   });
   const problems = [...dialect.problems, ...translation.problems];
@@ -77,7 +77,7 @@ export async function writeWireTrace(
     types,
     entries: dialect.entries.reading,
     problems,
-    proposals: dialect.proposals,
+    proposals: [...new Set(dialect.guesses.map(({ entry }) => entry))],
     unreadPromise,
   };
 }
@@ -198,7 +198,7 @@ class Translation {
 
   /** Its request is not in the trace. So it counts only if it says how far the logs match. */
   #takeReplyToHeartbeat(type: LearnedType, id: number): void {
-    const path = type.possibleMatchIndex;
+    const path = type.listPaths("number").find((it) => /(match|ack|index|idx|len)[^.]*$/i.test(it));
     if (type.sources.has("matchIndex")) this.#replies.set(id, {});
     else if (path !== undefined)
       this.unreadPromise = `A commit lacks acknowledgements, unless ${type.name} acknowledges entries in its reply to a heartbeat. Say up to which index, as in --read matchIndex=${path}.`;

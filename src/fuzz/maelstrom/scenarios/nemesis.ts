@@ -20,6 +20,8 @@ export interface Stage {
   write(server: string): void;
   /** Whether clients hold their requests back. */
   isQuiet: boolean;
+  /** A server takes a snapshot within so many commands; 0 if none is known to. */
+  snapshotEvery: number;
 }
 
 /** All times are in election timeouts. */

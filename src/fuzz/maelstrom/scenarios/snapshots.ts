@@ -4,8 +4,10 @@ import type { Moment } from "../observer.ts";
 import { across, isAcknowledgement, ofKind } from "./choices.ts";
 import type { Nemesis } from "./nemesis.ts";
 
-/** A server takes a snapshot within so many commands. */
-const ENOUGH_WRITES = 11;
+/** So many writes make a server take a snapshot. */
+function countWrites({ stage }: Nemesis): number {
+  return Math.max(stage.snapshotEvery, 10) + 1;
+}
 
 function isSnapshot({ event, kind }: Moment): boolean {
   return event === "received" && kind === "InstallSnapshotRequest";
@@ -16,7 +18,7 @@ async function leaveBehind(nemesis: Nemesis): Promise<string> {
   const { leader } = nemesis;
   const [behind = leader] = nemesis.followers(1);
   nemesis.block(across([behind]));
-  nemesis.write(leader, ENOUGH_WRITES);
+  nemesis.write(leader, countWrites(nemesis));
   for (let count = 0; count < 3; count++) await nemesis.entriesAcknowledged(leader);
   nemesis.stage.isQuiet = true;
   await nemesis.sleep(0.1, 0.3);
@@ -34,7 +36,7 @@ export async function stopAfterSnapshot(nemesis: Nemesis): Promise<void> {
 
 /** A replaced leader gets a snapshot that ends in the middle of its wrong entries. */
 export async function installOverConflict(nemesis: Nemesis): Promise<void> {
-  const old = await nemesis.diverge({ lost: ENOUGH_WRITES + 4, kept: ENOUGH_WRITES });
+  const old = await nemesis.diverge({ lost: countWrites(nemesis) + 4, kept: countWrites(nemesis) });
   if (old === null) return;
   // An entry would remove the conflict before the snapshot does.
   nemesis.block(({ to, gist }) => to === old && (gist?.entries ?? 0) > 0);
@@ -54,7 +56,7 @@ export async function installOverPrefix(nemesis: Nemesis): Promise<void> {
   const leader = await nemesis.settle();
   const [ahead = leader] = nemesis.followers(1);
   network.hold(ofKind("AppendEntriesResponse"));
-  nemesis.write(leader, ENOUGH_WRITES);
+  nemesis.write(leader, countWrites(nemesis));
   await nemesis.sleep(0.3, 0.4);
   nemesis.block(across([leader, ahead]));
   await nemesis.entriesAcknowledged(leader);
@@ -73,7 +75,7 @@ export async function repeatSnapshot(nemesis: Nemesis): Promise<void> {
   const snapshots = await observer.collect(isSnapshot, () =>
     nemesis.next((it) => isAcknowledgement(it) && it.from === behind, { withinTimeouts: 4 }),
   );
-  nemesis.write(nemesis.leader, random.pick([0, ENOUGH_WRITES]));
+  nemesis.write(nemesis.leader, random.pick([0, countWrites(nemesis)]));
   await nemesis.settle();
   for (const { packet } of snapshots) network.repeat(packet);
   await nemesis.reveal(behind);
