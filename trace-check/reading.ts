@@ -3,6 +3,7 @@
  * fails a trace, and never turns a failure into a pass. docs/mapping.md has the table.
  */
 
+import { closestName } from "../src/support/suggest.ts";
 import { FormatError, TraceFormatError } from "../src/trace/error.ts";
 import { type Attempt, type AttemptOptions, attemptCheck } from "./attempt.ts";
 import type { Section } from "./read/files/sections.ts";
@@ -12,9 +13,10 @@ import type { Guess } from "./read/mapping/guess.ts";
 import { findIdleEntries } from "./read/mapping/propose.ts";
 import { convertReplyNames, namesReply } from "./read/mapping/released.ts";
 import type { SpellingOptions } from "./read/mapping/spellings.ts";
-import { type Sample, type Survey, survey, takeSample } from "./read/mapping/survey.ts";
+import { type Sample, survey, takeSample } from "./read/mapping/survey.ts";
+import { findSuspectEntry } from "./suspect-entries.ts";
 import { findProposal, type Trial, type TriedProposal, tryMapping } from "./trials.ts";
-import { MAX_LISTED, NEEDED, quote, requireAllRead } from "./unread-names.ts";
+import { MAX_LISTED, NEEDED, quote, requireAllRead, requireWithinLimits } from "./unread-names.ts";
 
 export interface MappingOptions {
   /** Single entries of a mapping, such as `leaderCommit=decided`. */
@@ -55,15 +57,27 @@ export async function checkExecution(
     ...given,
     mode: isStrict ? "strict" : undefined,
   });
+  if (base.verdict === "failed" || base.verdict === "invalid")
+    await requireWithinLimits(sections, base);
   const isClear = base.verdict !== "invalid" && base.mapping.speller.unknown.size === 0;
-  const mayBeMisread = base.verdict !== "certified" && base.mapping.speller.isUnsure;
+  const mayBeMisread =
+    base.verdict !== "certified" && (base.mapping.speller.isUnsure || stated.length > 0);
   // In a whole mapping, a misspelled path leaves a name unknown. But these entries fail in silence.
   const mayBeIdle = stated.some((it) => !mapping?.includes(it) || /entry\.|=.*[!=|]/.test(it));
   if (isClear && !mayBeMisread && !mayBeIdle && !onProposal && !onCanonical) return finish(base);
 
   sample ??= await takeSample(sections);
-  const idle =
-    stated.length === 0 ? [] : requireNoMisspelling(sections, survey(sample, stated, options));
+  const seen = survey(sample, stated, options);
+  const idle = findIdleEntries(seen).filter(({ entry }) => !namesReply(entry));
+  const describe = (entry: string) => `the entry ${entry} fits nothing in the trace`;
+  const misspelled = idle.find(({ meant }) => meant !== null);
+  const rejectMisspelled = () => {
+    const place = { file: `${sections[0]?.file}`, line: WHOLE_FILE };
+    if (misspelled)
+      invalid(place, "", describe(misspelled.entry), `Did you mean ${misspelled.meant}?`);
+  };
+  // With single entries, a trace that breaks no rule is only UNCERTIFIED, as released.
+  if (mapping !== undefined) rejectMisspelled();
   const check = async (guesses: readonly Guess[]) =>
     guesses.length === 0
       ? base
@@ -76,16 +90,32 @@ export async function checkExecution(
   const { trial = base } = proposal ?? {};
   await onCanonical?.(await mapSections(sections, trial.mapping), trial !== base);
   const attempt = proposal
-    ? await decide(sections, base, proposal, check, options)
-    : base.verdict === "failed"
-      ? requireAllRead(finish(base), survey(sample, stated, options))
-      : finish(base);
-  const describe = (entry: string) => `the entry ${entry} fits nothing in the trace`;
+    ? await decide(sections, base, proposal, check, options).catch((error: unknown) => {
+        rejectMisspelled();
+        throw error;
+      })
+    : requireAllRead(finish(base), seen);
+  if (attempt.broken) rejectMisspelled();
+  const tryOther = (entries: readonly string[]) =>
+    tryMapping(sections, entries, { ...options, mode: "lenient" });
+  if (misspelled) {
+    const [entry, meant] = [misspelled.entry, `${misspelled.meant}`];
+    const corrected = entry.replace(
+      `${closestName(meant, entry.split(/[=,!:|]|[+-]\d+$/))}`,
+      meant,
+    );
+    const { verdict } = await tryOther(
+      trial.mapping.statedTexts.map((it) => (it === entry ? corrected : it)),
+    );
+    if (verdict === "failed") rejectMisspelled();
+    return withhold(sections, attempt, `${describe(entry)}. Did you mean ${meant}?`);
+  }
+  const doubt = attempt.broken && (await findSuspectEntry(seen, tryOther));
   // One file serves many runs, and each run needs only some of its entries.
   const unused = idle
     .filter(({ entry }) => !mapping?.includes(entry))
     .map(({ entry }) => describe(entry));
-  const noted = { ...attempt, notes: [...unused, ...attempt.notes] };
+  const noted = { ...attempt, notes: [...(doubt ? [doubt] : []), ...unused, ...attempt.notes] };
   const suspect = idle.find(({ hasEffect }) => hasEffect);
   if (suspect === undefined) return noted;
   const reason = `${describe(suspect.entry)}, and yet it changes how the trace is read`;
@@ -111,20 +141,6 @@ async function tryKnown(sections: readonly Section[], stated: readonly string[],
   return other.verdict === "certified" ? ([other, plain] as const) : ([trial, options] as const);
 }
 
-/** Returns the stated entries that fit nothing. @throws TraceFormatError */
-function requireNoMisspelling([first]: readonly Section[], seen: Survey) {
-  const idle = findIdleEntries(seen).filter(({ entry }) => !namesReply(entry));
-  const { entry, meant } = idle.find((it) => it.meant !== null) ?? {};
-  if (entry === undefined) return idle;
-  const place = { file: `${first?.file}`, line: WHOLE_FILE };
-  return invalid(
-    place,
-    "",
-    `the entry ${entry} fits nothing in the trace`,
-    `Did you mean ${meant}?`,
-  );
-}
-
 async function decide(
   sections: readonly Section[],
   base: Trial,
@@ -147,7 +163,7 @@ async function decide(
       return base.verdict === "failed" ? requireAllRead(finish(base), seen) : finish(base);
     // In a wire trace, a field that is not read counts as 0. That alone breaks rules.
     const onlyFills =
-      named.length === guesses.length &&
+      guesses.every((it) => named.includes(it) || /:matchIndex=|=@request/.test(it.entry)) &&
       (base.verdict === "invalid" || !entries.some((it) => /preVote=|=PreVote/.test(it)));
     if (isPass(trial) && seen.isWire && onlyFills) return leaveOpen(trial);
     if (

@@ -95,6 +95,13 @@ export async function findProposal(
           best.survey.groups.every(({ kind }) => !entry.endsWith(`=${kind}`)))));
   while (tried.size < MAX_TRIALS) {
     const weak = [
+      // `ack` may also be the next index that the follower expects.
+      ...best.guesses
+        .filter(
+          ({ entry }) =>
+            /:matchIndex=\D*ack\D*$/i.test(entry) && trial.finding.endsWith("AcknowledgedIndex"),
+        )
+        .map((it): Guess => ({ ...it, entry: `${it.entry}-1`, evidence: "none" })),
       ...best.possible,
       ...best.guesses.filter(
         ({ evidence, entry }) => evidence === "values" && !YES_OR_NO.test(entry),

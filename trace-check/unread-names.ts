@@ -2,11 +2,14 @@
 
 import type { Attempt } from "./attempt.ts";
 import { isObject } from "./kernel/json.ts";
+import { fieldsOf } from "./read/files/fields.ts";
+import type { Section } from "./read/files/sections.ts";
 import { invalid } from "./read/files/traces.ts";
 import { LIBRARIES } from "./read/mapping/libraries.ts";
 import { listUnknown } from "./read/mapping/propose.ts";
 import { HOW_TO_NAME_MESSAGES } from "./read/mapping/spellings.ts";
 import type { Survey } from "./read/mapping/survey.ts";
+import type { Trial } from "./trials.ts";
 
 /** By kind of message: what it needs, so that a quorum or a log can be checked. */
 export const NEEDED = Object.entries({
@@ -69,6 +72,34 @@ export function requireAllRead(attempt: Attempt, seen: Survey): Attempt {
     );
   }
   return attempt;
+}
+
+/** A library may do something safe that its names cannot say. @throws TraceFormatError */
+export async function requireWithinLimits(
+  sections: readonly Section[],
+  failed: Trial,
+): Promise<void> {
+  const { name, findLimit } =
+    LIBRARIES.find((it) => it.findLimit && failed.mapping.speller.libraries.has(it.name)) ?? {};
+  for (const { file, read } of findLimit ? sections : []) {
+    const latest = new Map<unknown, unknown>();
+    for await (const batch of read(() => {}))
+      for (const { value, line } of batch) {
+        if (sections.length === 1 && line > failed.line) return;
+        const { server, sent } = fieldsOf(value);
+        for (const message of [sent].flat().filter(isObject)) {
+          const limit = findLimit?.(message, latest.get(server));
+          if (limit)
+            invalid(
+              { file, line },
+              "",
+              `the names of ${name} cannot say that ${limit}`,
+              "Use its wrapper: see loggers/README.md",
+            );
+          if ("vote" in message) latest.set(server, message);
+        }
+      }
+  }
 }
 
 /** A library's changes of members are bytes to us. Those of term 1 only set the first voters. */

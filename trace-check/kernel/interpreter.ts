@@ -20,6 +20,9 @@ type End = "from" | "to";
 /** At least so many recent requests can be found by the ids of their replies. */
 const KEPT_REQUESTS = 100_000;
 
+/** How protobuf writes the index -1 of a uint64. */
+const UNSIGNED_MINUS_ONE = "18446744073709551615";
+
 export class Interpreter {
   /** What the last line has lost. */
   ignored: Ignored[] | undefined;
@@ -160,6 +163,13 @@ export class Interpreter {
         "entries",
         this.#readEntries(isObject(entries) ? [entries] : entries, name),
       );
+    // A log may begin with a placeholder at index 0. No request can append it behind that index.
+    const [first, ...others] =
+      message.prevLogIndex === 0 && Array.isArray(message.entries) ? message.entries : [];
+    if (first?.index === 0 && first.term === 0) {
+      this.ignored = append(this.ignored ?? [], [["message", ["entries", "0"], first]]);
+      message = { ...message, entries: others };
+    }
     return convertEach(message, "configuration", this.#readMembers);
   }
 
@@ -212,6 +222,7 @@ export class Interpreter {
       if (right === REST && kept.length > 0) value = Object.fromEntries(kept.splice(0));
       else if (right === REQUEST_TERM) value = this.request?.term;
       if (value === undefined) continue;
+      if (value === UNSIGNED_MINUS_ONE && findValueType(place, field) === "number") value = -1;
       if (this.mapping.stated.has(rule) && !claimsNothing(kind)) requireFit(rule, value);
       if (inner !== undefined) setInner(object, field, inner, value);
       else if ((object[field] ?? null) === null) object[field] = value;

@@ -81,8 +81,9 @@ export function parseRule(text: string): Rule | undefined {
     return { text, selector: parseSelector(left), place, field, right: value, source };
   };
   if (right === "ignore") return forName("message", "kind", "Other" satisfies MessageKind);
-  // A program's field may be called PreVote or Leader.
-  if (isKind(right) && !(isField && right === "PreVote")) return forName("message", "kind", right);
+  // A program's field may be called PreVote, Leader or, in a wrapper, as a kind.
+  if (isKind(right) && !(isField && (right === "PreVote" || names[0] === "ignore")))
+    return forName("message", "kind", right);
   if (!isField) return ROLES.includes(right) ? forName("state", "word", right) : undefined;
   const [field = "", inner] = names;
   const selector = colon < 0 ? undefined : parseSelector(left.slice(0, colon));

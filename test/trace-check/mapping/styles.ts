@@ -114,7 +114,13 @@ export const LIBRARIES: Readonly<Record<string, Style>> = {
     (m) => ({ ...toVote(m), prev_log_id: toId(m.prevLogIndex, m.prevLogTerm), entries: m.entries, leader_commit: toId(m.leaderCommit, 1) }),
     (m) => ({ ...toVote(m), success: m.success, conflict: false }),
     (m) => ({ ...toVote(m), meta: { last_log_id: toId(m.lastIncludedIndex, m.lastIncludedTerm) }, offset: 0, done: true })] },
-  "MIT's lab": { entry: (e) => ({ Term: e.term, Command: e.command }), state: (s) => ({ ...s, snapshotIndex: _, snapshotTerm: _, lastIncludedIndex: s.snapshotIndex, lastIncludedTerm: s.snapshotTerm }), messages: [
+  "openraft, with one leader in a term": { entry: (e) => ({ log_id: { leader_id: e.term, index: e.index }, payload: e.command === null ? "Blank" : { Normal: e.command } }), messages: [
+    (m) => ({ ...toVote(m), type: "VoteRequest", last_log_id: { leader_id: m.lastLogTerm, index: m.lastLogIndex } }),
+    (m) => ({ ...toVote(m), type: "VoteResponse", vote_granted: m.voteGranted }),
+    (m) => ({ ...toVote(m), prev_log_id: m.prevLogIndex ? { leader_id: m.prevLogTerm, index: m.prevLogIndex } : null, entries: m.prevLogIndex ? m.entries : [{ log_id: { leader_id: 0, index: 0 }, payload: "Blank" }, ...m.entries], leader_commit: { leader_id: 1, index: m.leaderCommit } }),
+    (m) => ({ success: m.success }),
+    (m) => ({ ...toVote(m), meta: { last_log_id: { leader_id: m.lastIncludedTerm, index: m.lastIncludedIndex } }, offset: 0, done: true })] },
+  "MIT's lab": { line: (it) => it.applied?.index ? { ...it, applied: { CommandValid: true, Command: it.applied.command, CommandIndex: it.applied.index, SnapshotValid: false, Snapshot: null, SnapshotTerm: 0, SnapshotIndex: 0 } } : it, entry: (e) => ({ Term: e.term, Command: e.command }), state: (s) => ({ ...s, snapshotIndex: _, snapshotTerm: _, lastIncludedIndex: s.snapshotIndex, lastIncludedTerm: s.snapshotTerm }), messages: [
     (m) => ({ ...m, type: "RequestVoteArgs", CandidateId: m.from }),
     (m) => ({ ...m, type: "RequestVoteReply" }),
     (m) => ({ ...m, type: "AppendEntriesArgs", LeaderId: m.from }),

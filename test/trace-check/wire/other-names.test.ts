@@ -176,9 +176,9 @@ test("a pass names a field that may be there under another name, and a correctio
   const script = new Script().elect(1, "2", 1).copy(1, "2", 1, EMPTY, [entry(1)]);
   const lines = rewritten(script.lines, renamed({ leaderCommit: "decided" }));
   expect((await checkTraces({ lines })).notes[0]).toContain("leaderCommit=decided");
-  expect(verdictOf(await checkTraces({ lines }, { read: ["leaderCommit=decidd"] }))).toContain(
-    "leaderCommit=decidd fits nothing in the trace. Did you mean decided?",
-  );
+  expect(
+    (await checkTraces({ lines }, { read: ["leaderCommit=decidd"] })).uncertified[0]?.reason,
+  ).toContain("leaderCommit=decidd fits nothing in the trace. Did you mean decided?");
   await expect(checkTraces({ lines }, { read: ["leaderComit=x"] })).rejects.toThrow("leaderCommit");
 });
 

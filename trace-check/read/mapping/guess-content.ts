@@ -53,6 +53,24 @@ export function guessContent({ groups, mapping }: Survey): readonly Guess[] {
   return guesses;
 }
 
+/** Servers that never agree at so many indexes have not diverged: they hash something of their own. */
+const ENOUGH_INDEXES = 3;
+
+/** Whether a hash seems to cover more than the state machine, such as the server's name. */
+export function isOwnHash(path: string, sightings: readonly Sighting[]): boolean {
+  const findHash = parseSource(path).read;
+  const hashed = sightings.filter(({ logged }) => !isMissing(findHash(logged)));
+  const findIndex = ({ read }: Sighting) => `${read.index ?? read.lastApplied}`;
+  const countShared = (findKey: (it: Sighting) => string) =>
+    [...groupBy(hashed, findKey).values()].filter((all) =>
+      all.some((it) => it.server !== all[0]?.server),
+    ).length;
+  return (
+    countShared(findIndex) >= ENOUGH_INDEXES &&
+    countShared((it) => `${findIndex(it)} ${nameOf(findHash(it.logged))}`) === 0
+  );
+}
+
 /** A role with an unknown word or a number shows in what its server sends. */
 export function guessRoles({ groups, mapping }: Survey): readonly Guess[] {
   const kinds = new Map<unknown, unknown>(

@@ -11,8 +11,10 @@ import {
   makeGuess,
   NEGATIVE,
   POSITIVE,
+  STATE_DIGEST,
   splitName,
 } from "./guess.ts";
+import { isOwnHash } from "./guess-content.ts";
 import {
   type Group,
   groupBy,
@@ -28,7 +30,6 @@ const FLAG = [
   NEGATIVE,
   /\b(vote|reply|status|state|code|outcome)$/,
 ];
-const DIGEST = /^(state|machine|state machine|fsm|sm|kv|store) (hash|digest|checksum|crc)$/;
 const POSITION = "(?!.*\\b(term|commit|applied|time|leader id|node id|count)\\b)";
 const namePosition = (...patterns: string[]) =>
   patterns.map((it) => new RegExp(`^${POSITION}${it}`));
@@ -65,12 +66,12 @@ const NAMES: Readonly<Record<string, Readonly<Record<string, readonly RegExp[]>>
     lastApplied: [/^((\w+ )?state |volatile |log |last )*(applied|apply|executed)( log)?( index| id| to)?$/, /^(?!.*\b(term|time|at|config\w*)\b).*\b(last applied|applied index)\b/],
     snapshotTerm: [/^(?!.*pending).*\bsnapshot\b.*\bterm$/],
     snapshotIndex: [/^(?!.*pending).*\bsnapshot\b.*\bindex$/],
-    stateDigest: [DIGEST],
+    stateDigest: [STATE_DIGEST, /^(hash|digest)$/],
     lastLogTerm: [/^(log )?last (log |entry )*(id )?term$/],
     lastLogIndex: [/^(log )?last (log |entry )*(id )?(index|id)$/],
   },
   entry: { term: [/^(entry |log )?term$/, /\bterm\b/] },
-  applied: { stateDigest: [DIGEST], index: [/^(command |log |entry )?index$/, /\b(index|id)$/], command: [/\b(command|cmd|data|value|op\w*|payload|entry)$/] },
+  applied: { stateDigest: [STATE_DIGEST, /^(hash|digest|checksum)$/], index: [/^(command |log |entry )?index$/, /\b(index|id)$/], command: [/\b(command|cmd|data|value|op\w*|payload|entry)$/] },
 };
 
 /** If these are missing, the check takes them as 0, false or empty, or cannot read the object. */
@@ -78,7 +79,7 @@ const NEEDED =
   /^(term|voteGranted|success|entries|leaderCommit|(prevLog|lastLog|lastIncluded)(Index|Term))$/;
 /** Parts of a path that only wrap the fields. */
 const WRAPPER =
-  /^$|\b(append|request|reply|install|body|payload|params|header|campaign|heartbeat|data|content|event)\b/;
+  /^$|\b(append|sync|replicate|request|reply|install|body|payload|params|header|campaign|heartbeat|data|content|event)\b/;
 
 /** So many replies show which code is the usual one. */
 const ENOUGH_REPLIES = 10;
@@ -152,11 +153,18 @@ export function guessFields(
         /\b(ok|success)$/.test(named.words) &&
         found.find(
           (it) =>
-            it !== named && it.values.some(([value]) => typeof value === "string" || it.rank === 1),
+            it !== named &&
+            !/(kind|type|method)$/.test(it.words) &&
+            it.values.some(
+              ([value]) =>
+                typeof value === "string" || (it.rank === 1 && typeof value === "boolean"),
+            ),
         );
       const { entry, sample } = verdict || named;
-      // A hash may also cover what differs between servers, and its values cannot show that.
-      const isWeak = verdict || /=.*=/.test(entry) || field === "stateDigest";
+      const isWeak =
+        verdict ||
+        /=.*=/.test(entry) ||
+        (field === "stateDigest" && isOwnHash(named.path, sightings));
       guesses.push(makeGuess(entry, sample, field === "id" ? "none" : isWeak ? "values" : "name"));
       continue;
     }
@@ -328,7 +336,7 @@ function writeSource(
 }
 
 /** Whether most values agree with the fields that are read already. A faulty Raft has exceptions. */
-function isPlausible(field: string, { values }: Candidate): boolean {
+export function isPlausible(field: string, { values }: Pick<Candidate, "values">): boolean {
   const fits = ([value, read]: readonly [unknown, Fields]) => {
     const number = Number(value);
     if (field === "log")

@@ -4,7 +4,7 @@ import { isObject, nameOf } from "../../kernel/json.ts";
 import { NO_TYPE, writeKeys } from "../../kernel/notation.ts";
 import { typeNamed } from "../lenient/messages.ts";
 import { normalizeName } from "../lenient/spelling.ts";
-import { type Guess, makeGuess, NEGATIVE, POSITIVE, splitName } from "./guess.ts";
+import { type Guess, makeGuess, NEGATIVE, POSITIVE, STATE_DIGEST, splitName } from "./guess.ts";
 import { writeType } from "./spellings.ts";
 import { groupBy, listFieldsIn, listLeaves, type Sighting, type Survey } from "./survey.ts";
 
@@ -54,6 +54,10 @@ export function guessLines(
       (part === "restarted" ? typeof value === "boolean" : isObject(value) || isWhole)
     )
       guesses.push(makeGuess(`line.${part}=${path}`, value));
+    const isBesideApplied = ({ unknown, read }: Sighting) =>
+      !unknown.has(path) || isObject(read.applied);
+    if (STATE_DIGEST.test(splitName(path)) && lines.every(isBesideApplied))
+      guesses.push(makeGuess(`line.applied.stateDigest=${path}`, value));
     const parts = new Set(
       values.map((it) => typeof it === "string" && it.length < 20 && findPart(it)),
     );
@@ -95,7 +99,9 @@ export function guessState({ groups, isWire }: Survey): readonly Guess[] {
   const unknown = new Map(lines.flatMap((it) => [...it.unknown]));
   if (states.length > 0)
     return [...unknown].flatMap(([key, value]) => {
-      const field = listFields("state").find((it) => normalizeName(it) === normalizeName(key));
+      const field = STATE_DIGEST.test(splitName(key))
+        ? "stateDigest"
+        : listFields("state").find((it) => normalizeName(it) === normalizeName(key));
       const isOpen = field && states.every(({ read }) => read[field] === undefined);
       return isOpen && (typeof value !== "string" || field !== "log")
         ? makeGuess(`line.state.${field}=${key}`, value)
@@ -128,15 +134,20 @@ function findTopic(words: string): "RequestVote" | "AppendEntries" | "InstallSna
 /** The words inside a wrapper that say what a message is, as in {"Vote":{}} or {"kind":"vote"}. */
 function listTags({ logged, name }: Sighting): readonly string[] {
   if (findTopic(splitName(name)) !== undefined) return [];
-  const tags = [...listLeaves(listFieldsIn(logged))].flatMap(([path, value]) => {
+  const leaves = [...listLeaves(listFieldsIn(logged))];
+  const hasTerm = leaves.some(([path]) => /\..*term/i.test(path));
+  const isTelling = (tag: string) => /^[A-Z][a-z]/.test(tag) || findTopic(splitName(tag));
+  const tags = leaves.flatMap(([path, value]) => {
     const key = path.slice(path.lastIndexOf(".") + 1);
-    if (typeof value === "string") return TAG.test(splitName(key)) && value !== name ? value : [];
-    const isVariant = /^[A-Z]|request|reply|append|heart/.test(key[0] + splitName(key));
-    return isObject(value) && isVariant && !/\b(last|prev|id)\b/.test(splitName(key)) ? key : [];
+    const words = splitName(key);
+    if (typeof value === "string") {
+      const isInner = hasTerm && /^[^.]*\.(kind|method)$/.test(path);
+      return TAG.test(words) && value !== name && (isInner || isTelling(value)) ? value : [];
+    }
+    const isVariant = /^[A-Z]|request|reply|append|heart/.test(key[0] + words) && isTelling(key);
+    return isObject(value) && isVariant && !/\b(last|prev|id)\b/.test(words) ? key : [];
   });
-  return [
-    ...new Set(tags.filter((tag) => /^[A-Z][a-z]/.test(tag) || findTopic(splitName(tag)))),
-  ].slice(0, 2);
+  return [...new Set(tags)].slice(0, 2);
 }
 
 /** What a message is. Its name decides if it can, and otherwise its fields or its request. */

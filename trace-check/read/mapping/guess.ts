@@ -64,6 +64,9 @@ export const POSITIVE =
 export const NEGATIVE =
   /\b(not|nack|fail\w*|reject\w*|refus\w*|den[iy]\w*|declin\w*|stale|conflict\w*|mismatch\w*|inconsist\w*|unsuc\w*|err|error|already|higher)\b/;
 
+export const STATE_DIGEST =
+  /\b(state|machine|fsm|r?sm|kv|store|db|app|application|applied) ?(hash|digest|checksum|crc|sha|md|fingerprint)( \d+)?$/;
+
 export const isNumber = (value: unknown) =>
   Number.isInteger(value) || (typeof value === "string" && /^\d+$/.test(value));
 export const isMissing = (value: unknown) => value === undefined || value === null;

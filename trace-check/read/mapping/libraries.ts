@@ -3,12 +3,18 @@
  * count, because each encoder has its own. A row can fail a trace, so it asks for exact evidence.
  */
 import type { MessageKind } from "../../kernel/canonical.ts";
+import { readPath } from "../../kernel/notation.ts";
 
 /**
  * The library's names for a type, or "" for any name of this kind. Then its kind and its entries.
- * An entry that ends in "?" is not needed to recognise the row.
+ * An entry that ends in "?" is not needed to recognise the row. One that begins with "a/" is only
+ * for messages that have the field a.
  */
-type Row = readonly [types: string, kind: MessageKind | "entry" | "state", entries?: string];
+type Row = readonly [
+  types: string,
+  kind: MessageKind | "entry" | "state" | "applied",
+  entries?: string,
+];
 
 export interface Library {
   readonly name: string;
@@ -23,7 +29,11 @@ export interface Library {
   /** The fields of its entries besides term and index, and the entries of a mapping for them. */
   readonly entries?: readonly [fields: string, entries: string];
   readonly rows: readonly Row[];
+  /** What a message does that no mapping can say. `earlier` is its sender's last one with a `vote`. */
+  findLimit?(message: unknown, earlier: unknown): string | false;
 }
+
+const read = (object: unknown, path: string) => readPath(object, path.split("."));
 
 // biome-ignore format: one row a line
 export const LIBRARIES: readonly Library[] = [
@@ -44,7 +54,7 @@ export const LIBRARIES: readonly Library[] = [
       ["MsgHeartbeat 8", "AppendEntriesRequest", "leaderCommit=commit|0"],
       ["MsgHeartbeatResp MsgHeartbeatResponse 9", "AppendEntriesResponse", "success=!reject matchIndex=index|0"],
       ["17 18", "PreVote"],
-      ["MsgProp MsgPropose MsgTransferLeader MsgReadIndex MsgReadIndexResp 2 13 14 15 16", "Other"],
+      ["MsgProp MsgPropose MsgTransferLeader MsgReadIndex MsgReadIndexResp MsgForgetLeader 2 13 14 15 16 23", "Other"],
     ],
   },
   {
@@ -85,9 +95,9 @@ export const LIBRARIES: readonly Library[] = [
   {
     // req_msg.hxx, resp_msg.hxx
     name: "NuRaft",
-    entries: ["value_type buf timestamp crc32", "payload=buf empty=!buf"],
+    entries: ["value_type val_type buf timestamp timestamp_us has_crc32 crc32", "payload=buf empty=!buf"],
     changes: ["2", "conf"],
-    ignored: "commit_idx log_entries next_idx next_batch_size_hint_in_bytes ctx result_code",
+    ignored: "commit_idx log_entries next_idx next_batch_size_hint_in_bytes ctx result_code extra_flags",
     rows: [
       ["request_vote_request", "RequestVoteRequest", "lastLogIndex=last_log_idx"],
       ["request_vote_response", "RequestVoteResponse", "voteGranted=accepted ignore=next_idx"],
@@ -99,33 +109,64 @@ export const LIBRARIES: readonly Library[] = [
   {
     // raft.proto, and rpc.proto
     name: "braft or SOFAJRaft",
-    entries: ["type data data_len checksum", "payload=data empty=type=ENTRY_TYPE_NO_OP"],
+    entries: ["type data data_len checksum peers old_peers learners old_learners", "payload=data empty=type=ENTRY_TYPE_NO_OP"],
     changes: ["3", "ENTRY_TYPE_CONFIGURATION"],
-    ignored: "group_id server_id peer_id data meta uri",
+    ignored: "group_id server_id peer_id data meta uri disrupted_leader disrupted previous_term rejected_by_lease",
     rows: [
       ["", "RequestVoteRequest", "ignore=group_id ignore=server_id"],
+      ["", "RequestVoteResponse", "ignore=disrupted"],
+      ["", "RequestVoteResponse", "ignore=rejected_by_lease"],
+      ["", "AppendEntriesResponse", "ignore=readonly"],
       ["", "AppendEntriesRequest", "leaderCommit=committed_index ignore=group_id"],
       ["", "InstallSnapshotRequest", "lastIncludedIndex=meta.last_included_index lastIncludedTerm=meta.last_included_term"],
     ],
   },
   {
-    // raft/message/
+    // raft/message/. With one leader in a term, the leader_id of an entry is only a number.
     name: "openraft",
-    ignored: "vote last_log_id prev_log_id leader_commit log_id committed meta offset data",
+    ignored: "vote last_log_id prev_log_id leader_commit log_id committed meta offset data leadership_transfer_from",
+    findLimit(message, earlier) {
+      const rise = (it: string) => Number(read(message, `vote.leader_id.${it}`)) - Number(read(earlier, `vote.leader_id.${it}`));
+      return rise("term") === 0 && rise("node_id") > 0 && "a server follows a second candidate of one term, which has a larger id";
+    },
     rows: [
-      ["", "RequestVoteRequest", "term=vote.leader_id.term lastLogIndex=last_log_id.index|0 lastLogTerm=last_log_id.leader_id.term|0"],
-      ["", "AppendEntriesRequest", "term=vote.leader_id.term prevLogIndex=prev_log_id.index|0 prevLogTerm=prev_log_id.leader_id.term|0 leaderCommit=leader_commit.index|0"],
-      ["", "InstallSnapshotRequest", "term=vote.leader_id.term lastIncludedIndex=meta.last_log_id.index lastIncludedTerm=meta.last_log_id.leader_id.term"],
+      ["", "RequestVoteRequest", "term=vote.leader_id.term lastLogIndex=last_log_id.index|0 lastLogTerm=last_log_id.leader_id.term|0? lastLogTerm=last_log_id.leader_id"],
+      ["", "AppendEntriesRequest", "term=vote.leader_id.term prevLogIndex=prev_log_id.index|0 prevLogTerm=prev_log_id.leader_id.term|0? prevLogTerm=prev_log_id.leader_id leaderCommit=leader_commit.index|0"],
+      ["", "InstallSnapshotRequest", "term=vote.leader_id.term lastIncludedIndex=meta.last_log_id.index lastIncludedTerm=meta.last_log_id.leader_id.term? lastIncludedTerm=meta.last_log_id.leader_id"],
       ["", "RequestVoteResponse", "term=vote.leader_id.term"],
       ["", "AppendEntriesResponse", "term=vote.leader_id.term"],
+      ["SnapshotResponse", "InstallSnapshotResponse", "term=vote.leader_id.term"],
       ["", "InstallSnapshotResponse", "term=vote.leader_id.term"],
-      ["", "entry", "term=log_id.leader_id.term index=log_id.index command=payload.Normal? empty=payload=Blank? configuration.voterSets=payload.Membership.configs?"],
+      ["", "entry", "term=log_id.leader_id.term? term=log_id.leader_id index=log_id.index command=payload.Normal? empty=payload=Blank? configuration.voterSets=payload.Membership.configs?"],
       ["", "state", "votedFor=vote.leader_id.voted_for commitIndex=committed.index|0"],
     ],
   },
   {
+    // Raft.proto. The first entry has index 0, and JsonFormat may leave out a 0.
+    name: "Apache Ratis",
+    ignored: "serverRequest serverReply shouldShutdown lastEntry initializing commitInfos nextIndex result followerCommit isHearbeat snapshotChunk lastRaftConfigurationLogEntryProto requestIndex snapshotIndex",
+    entries: ["stateMachineLogEntry configurationEntry metadataEntry", "payload=stateMachineLogEntry empty=!stateMachineLogEntry"],
+    findLimit(message) {
+      const entries = [read(message, "entries")].flat();
+      if (entries.some((it) => read(it, "configurationEntry.oldPeers.0"))) return "an entry changes the members";
+      return !read(message, "previousLog") && Number(read(entries, "0.index")) > 1 && "entries without previousLog follow a snapshot";
+    },
+    rows: [
+      ["", "RequestVoteRequest", "ignore=serverRequest term=candidateTerm|0? candidateLastEntry/lastLogIndex=candidateLastEntry.index|0? lastLogIndex=candidateLastEntry.index|-1? lastLogTerm=candidateLastEntry.term|0?"],
+      ["", "RequestVoteResponse", "ignore=serverReply term=term|0? voteGranted=serverReply.success=true?"],
+      ["", "AppendEntriesRequest", "ignore=serverRequest term=leaderTerm previousLog/prevLogIndex=previousLog.index|0? prevLogIndex=previousLog.index|-1? prevLogTerm=previousLog.term|0? leaderCommit=leaderCommit|0?"],
+      ["", "AppendEntriesResponse", "ignore=serverReply success=serverReply.success=true?"],
+      ["", "InstallSnapshotRequest", "ignore=serverRequest term=leaderTerm lastIncludedIndex=snapshotChunk.termIndex.index lastIncludedTerm=snapshotChunk.termIndex.term done=snapshotChunk.done=true?"],
+      ["", "InstallSnapshotResponse", "ignore=serverReply success=serverReply.success=true?"],
+    ],
+  },
+  {
+    // The lab fixes only ApplyMsg. Solutions take their other names from the paper.
     name: "MIT's lab",
     ignored: "",
-    rows: [["", "state", "snapshotIndex=lastIncludedIndex snapshotTerm=lastIncludedTerm?"]],
+    rows: [
+      ["", "state", "snapshotIndex=lastIncludedIndex snapshotTerm=lastIncludedTerm?"],
+      ["", "applied", "index=CommandIndex ignore=CommandValid ignore=CommandTerm? ignore=SnapshotValid? ignore=Snapshot? ignore=SnapshotTerm? ignore=SnapshotIndex?"],
+    ],
   },
 ];

@@ -3,7 +3,7 @@
 import { withArticle } from "../../../src/support/counted.ts";
 import { closestName } from "../../../src/support/suggest.ts";
 import { FormatError } from "../../../src/trace/error.ts";
-import { listFields, type MessageKind, type Place, ROLES } from "../../kernel/canonical.ts";
+import { isKind, listFields, type MessageKind, type Place, ROLES } from "../../kernel/canonical.ts";
 import { type Fields, nameOf } from "../../kernel/json.ts";
 import { MAX_NAMES, type Plan, type Speller } from "../../kernel/mapping.ts";
 import {
@@ -18,6 +18,7 @@ import {
 import { PAYLOADS } from "../handlers/read-entry.ts";
 import { messageType, typeNamed } from "../lenient/messages.ts";
 import { fieldNamed, normalizeName } from "../lenient/spelling.ts";
+import { STATE_DIGEST, splitName } from "./guess.ts";
 import { LIBRARIES, type Library } from "./libraries.ts";
 import { spellMark } from "./marks.ts";
 
@@ -45,7 +46,7 @@ const ALIASES: Partial<Record<Place, Readonly<Record<string, string>>>> = {
 /** In a request, these name its sender. In a reply, they are hints. */
 const CALLER = /^(candidate|leader)(id)?$/;
 /** It only makes a timer elapse, and an election may begin at any time. */
-const TIMEOUT_NOW = /timeoutnow(request|req|args)?$/;
+const TIMEOUT_NOW = /(timeoutnow|startleaderelection)(request|req|args)?(proto)?$/;
 /** The reply to a snapshot in Figure 13 of the paper has no other field. */
 const TERM_ALONE = /^(term|from|to|id)$/;
 /** Fields that are too short or too rare to take a similar name for a misspelling. */
@@ -177,7 +178,11 @@ export class KnownSpellings implements Speller {
     const [key = ""] = path;
     const row = this.#findRow(object, kind ?? place, scope ?? "");
     if (row?.keys.has(key) && !(keepsRest && plan.root.inner.has(key)))
-      return row.entries.map((it) => prefix + it);
+      return row.entries.map((it) =>
+        it.replace(/^(?:(\w+)\/)?/, (_, tag) =>
+          tag ? prefix.replace(/ \{| after |:$/, `/${tag}$&`) : prefix,
+        ),
+      );
     const field = path.length === 1 ? this.#findField(plan, key, object) : undefined;
     const name = [kind ?? (place === "line" ? [] : place), path].flat().join(".");
     const entry = `${prefix}${field ?? "ignore"}=${writePath(path)}`;
@@ -233,7 +238,8 @@ export class KnownSpellings implements Speller {
       const isSender = this.#servers.includes(nameOf(object[key])) || !(has("from") || has("to"));
       return kind.endsWith("Request") && isSender ? "from" : "ignore";
     }
-    if (place === "applied" && has("index") && Object.keys(object).length === 2) return "command";
+    if (place === "applied" && has("index") && Object.keys(object).length === 2)
+      return STATE_DIGEST.test(splitName(key)) ? undefined : "command";
     const [field] =
       Object.entries(ALIASES[place] ?? {}).find(([, all]) => all.split(" ").includes(letters)) ??
       [];
@@ -289,8 +295,7 @@ export class KnownSpellings implements Speller {
         if (!this.#isOfLibrary(library, type, read, object)) continue;
         this.libraries.add(library.name);
         this.readsStateOfLibrary ||= kind === "state";
-        const own =
-          kind === "state" || kind === "entry" ? listFields(kind) : listFields("message", kind);
+        const own = isKind(kind) ? listFields("message", kind) : listFields(kind);
         const ignored = splitWords(texts && library.ignored)
           .filter((name) => !own.includes(name))
           .map((name) => respell(`ignore=${name}`, object))
@@ -356,7 +361,7 @@ type Respelled = ReturnType<typeof respell>;
 /** An entry of a library, with its path as the object spells it. */
 function respell(entry: string, object: Fields) {
   const [, field = "", not, names = "", ending, optional] =
-    /^([\w.]+)=(!?)([\w.]+)(.*?)(\?)?$/.exec(entry) ?? [];
+    /^([\w./]+)=(!?)([\w.]+)(.*?)(\?)?$/.exec(entry) ?? [];
   const path: string[] = [];
   for (const name of parsePath(names)) {
     const keys = Object.keys(readPath(object, path) ?? {});

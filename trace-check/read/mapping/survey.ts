@@ -28,6 +28,8 @@ export interface Sighting {
   readonly plan: Plan;
   /** The type of a message or a line, as it is logged. */
   readonly name: string;
+  /** The server of its line. Without that field, a value that stands for its file. */
+  readonly server: unknown;
   readonly logged: Fields;
   readonly read: Fields;
   /** The fields that no entry names. */
@@ -112,6 +114,7 @@ export function listFieldsIn(object: object): readonly (readonly [string, unknow
 
 class Surveyor extends Interpreter {
   readonly sightings: Sighting[] = [];
+  #lineServer: unknown;
 
   protected override apply(plan: Plan, logged: Fields, name?: string): Fields | undefined {
     const before = this.ignored?.length ?? 0;
@@ -121,9 +124,15 @@ class Surveyor extends Interpreter {
     const { speller } = this.mapping as OpenMapping;
     const unknown = (this.ignored?.slice(before) ?? [])
       .map(([, path, value]) => [writePath(path), value] as const)
-      .filter(([path]) => speller.unknown.has(`${writePrefix(place, scope)}ignore=${path}`));
+      .filter(([path]) =>
+        [scope, writeType(`${name}`)].some((it) =>
+          speller.unknown.has(`${writePrefix(place, it)}ignore=${path}`),
+        ),
+      );
     const request = this.request?.type as string | undefined;
+    if (place === "line") this.#lineServer = read.server ?? this;
     this.sightings.push({
+      server: this.#lineServer,
       plan,
       name: name ?? "",
       logged,
