@@ -12,9 +12,15 @@ type Members<C> = Membership<NodeIdOf<C>, NodeOf<C>>;
 type DefaultEntry<C> = openraft::Entry<CommittedLeaderIdOf<C>, EntryPayload<<C as RaftTypeConfig>::D, Members<C>>>;
 
 /// A type configuration with openraft's own entries, memberships and leader ids, whose commands can be cloned.
-pub trait Supported: RaftTypeConfig<D: Clone, LeaderId: NumberedLeader, Entry = DefaultEntry<Self>> {}
+pub trait Supported:
+    RaftTypeConfig<D: Clone, LeaderId: NumberedLeader, Entry = DefaultEntry<Self>, Membership = Members<Self>>
+{
+}
 
-impl<C: RaftTypeConfig<D: Clone, LeaderId: NumberedLeader, Entry = DefaultEntry<C>>> Supported for C {}
+impl<C: RaftTypeConfig<D: Clone, LeaderId: NumberedLeader, Entry = DefaultEntry<C>, Membership = Members<C>>> Supported
+    for C
+{
+}
 
 /// A leader id that can be written as a term with at most one leader.
 pub trait NumberedLeader: RaftLeaderId {

@@ -57,6 +57,7 @@ nightly.each(["", "one-leader-per-term"])(
         traces.some((trace) => trace.includes(word)),
         word,
       ).toBe(true);
+    expect(traces.join()).toMatch(/InstallSnapshotRequest.*"configuration"/);
     // Some requests are lost, and some arrive twice.
     expect(new Set(traces.flatMap(countArrivals))).toEqual(new Set([0, 1, 2]));
   },
