@@ -12,6 +12,7 @@ import { GRAMMAR_PACKAGE } from "./parser-files.mjs";
 /** The bundled commands, and their modules in src/cli. */
 const COMMANDS = {
   check: "check/check.ts",
+  verify: "verify.ts",
   fuzz: "fuzz/fuzz.ts",
   lab: "lab/lab.ts",
   explore: "explore/explore.ts",

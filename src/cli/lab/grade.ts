@@ -87,7 +87,7 @@ export async function gradeLab(args: readonly string[], io: CommandIo): Promise<
         const notes = [...(leftOut === null ? [] : [leftOut]), ...more];
         const grade = { ...gradeOf(name, language, results, settings), notes };
         const file = join(out, one ? "" : `students/${name}`, "results.json");
-        writeWhole(file, jsonText(gradescopeResults(grade)));
+        writeWhole(file, jsonText(gradescopeResults(grade, settings.visibility)));
         return grade;
       };
       const grade = record(await grader.resultsOf(submission, (it) => record(it, UNFINISHED)));

@@ -8,6 +8,7 @@ import { jsonText } from "../io.ts";
 
 export const SETTINGS_FILE = "lab.json";
 const NAMES = STAGES.map(({ name }) => name);
+const VISIBILITIES = ["visible", "after_due_date", "after_published", "hidden"];
 
 export interface Settings {
   readonly stages: readonly Stage[];
@@ -19,6 +20,8 @@ export interface Settings {
   readonly newerScenarios: number;
   /** By the name of a stage: what `lab grade` gives for it. */
   readonly points: Readonly<Record<string, number>>;
+  /** When Gradescope shows the results to a student; undefined for its default. */
+  readonly visibility: string | undefined;
 }
 
 /** The text of the file for a new folder. */
@@ -52,6 +55,7 @@ export function readSettingsFile(
     hints = true,
     points = {},
     edition = defaultEdition,
+    visibility: givenVisibility,
     ...others
   } = value;
   const [other] = Object.keys(others);
@@ -63,6 +67,9 @@ export function readSettingsFile(
     throw wrong('"points" must give stages a number from 0, as in {"elections":20}');
   if (typeof edition !== "number" || !Number.isInteger(edition) || edition < 1 || edition > EDITION)
     throw wrong(`"edition" must be a number from 1 to ${EDITION}`);
+  const visibility = VISIBILITIES.find((name) => name === givenVisibility);
+  if (visibility !== givenVisibility)
+    throw wrong(`"visibility" must be one of ${VISIBILITIES.join(", ")}`);
   // The stages run in the lab's order, whatever their order in the file. Scenarios of a later
   // edition are left out, so that an update of Lockstep changes no grade.
   const named = STAGES.filter(({ name }) => stages.includes(name));
@@ -75,7 +82,15 @@ export function readSettingsFile(
     scenarios: stage.scenarios.filter((scenario) => !newer.includes(scenario)),
   }));
   const namesEdition = "edition" in value;
-  return { stages: ofEdition, hints, points, edition, namesEdition, newerScenarios: newer.length };
+  return {
+    stages: ofEdition,
+    hints,
+    points,
+    visibility,
+    edition,
+    namesEdition,
+    newerScenarios: newer.length,
+  };
 }
 
 function arePoints(value: unknown): value is Record<string, number> {

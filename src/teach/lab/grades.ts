@@ -99,7 +99,7 @@ export function oneLine(text: string): string {
 }
 
 /** The content of `results.json`. All formats are "text", so that no student's output becomes HTML. */
-export function gradescopeResults({ points, stages, notes }: Grade): object {
+export function gradescopeResults({ points, stages, notes }: Grade, visibility?: string): object {
   const testOf = ({ stage, points: score, maxPoints, isHalved, tests }: StageGrade) => ({
     name: stage,
     name_format: "text",
@@ -113,5 +113,5 @@ export function gradescopeResults({ points, stages, notes }: Grade): object {
     output_format: "text",
   });
   const output = notes.length > 0 && { output: notes.join("\n"), output_format: "text" };
-  return { score: points, ...output, tests: stages.map(testOf) };
+  return { score: points, ...(visibility && { visibility }), ...output, tests: stages.map(testOf) };
 }

@@ -77,6 +77,12 @@ test("writes a lab, whose failure names this file and a lesson that is there", a
   expect(readFileSync(join(folder, "page.html"), "utf8")).toContain(title);
 });
 
+test("verifies its own certificate", async () => {
+  const trace = join(packageFolder(), "docs", "examples", "one-write.ndjson");
+  expect((await lockstep(["check", trace, "--certificate", "run.certificate"])).exitCode).toBe(0);
+  expect((await lockstep(["verify", trace, "run.certificate"])).stdout).toMatch(/^CERTIFIED/);
+});
+
 test("checks a model of one's own without Java", async () => {
   const model = join(packageFolder(), "docs", "book", "specs", "Votes.cfg");
   const { exitCode, stdout } = await lockstep(["model", model, "--engine", "compiled"]);

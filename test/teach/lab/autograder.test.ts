@@ -126,3 +126,20 @@ describe.runIf(CAN_RUN)("run_autograder", LONG, () => {
     expect(await graded("", "no-such-user")).toMatchObject({ exitCode: 2, results: null });
   });
 });
+
+test("the setting visibility reaches results.json through the archive", async () => {
+  const visibility = "after_due_date";
+  const run = (...args: string[]) => lab(...args, "--settings", "hide.json");
+  writeFileSync(join(cwd, "hide.json"), '{"visibility":"later"}');
+  expect((await run("autograder", "--out", "hide.zip")).stderr).toContain(visibility);
+  writeFileSync(join(cwd, "hide.json"), JSON.stringify({ visibility }));
+  await run("autograder", "--out", "hide.zip");
+  const entries = entriesOfZip(readFileSync(join(cwd, "hide.zip")));
+  writeFileSync(
+    join(cwd, "hide.json"),
+    `${entries.find(({ path }) => path === "lab.json")?.read()}`,
+  );
+  mkdirSync(join(cwd, "nothing"));
+  await run("grade", "nothing", "--one", "--out", "hidden");
+  expect(readFileSync(join(cwd, "hidden/results.json"), "utf8")).toContain(visibility);
+});
