@@ -173,6 +173,10 @@ class Run {
     // Why a change of the members did not finish. Null if all did, or if nobody waited for them.
     const unfinished = serves ? ((await changes?.finish(RECOVERY_MILLISECONDS)) ?? null) : null;
     if (unfinished !== null) this.#failures.push(unfinished);
+    // On a busy machine, a majority serves long before the last server has started again.
+    const startsUntil = performance.now() + RECOVERY_MILLISECONDS;
+    const isStarting = () => cluster.servers.some(({ isUp, isReady }) => isUp && !isReady);
+    while (serves && isStarting() && performance.now() < startsUntil) await wait(50);
     await workload.stop();
     await this.#readAll(cluster, workload.keys);
     // The disks are read as a starting server reads them, so no server may still run.

@@ -1,4 +1,6 @@
 /** What all clients together can make a server remember has a limit. */
+import { once } from "node:events";
+import { get } from "node:http";
 import { afterEach, expect, test, vi } from "vitest";
 import { ClusterClient, StoreClient } from "../../../src/index.ts";
 import { writeRequest } from "../../../src/server/codec/index.ts";
@@ -70,7 +72,10 @@ test("over HTTP, answers count until they are read", async () => {
   dialRaw(address, "GET /kv/long HTTP/1.1\r\nhost: localhost\r\n\r\n".repeat(60)).socket.pause();
   await until(() => logged.length > 0);
   expect(logged[0]).toContain("buffers for clients are full");
-  expect((await ask(`${address}/kv/long`)).status).toBe(200);
+  // A new connection: the server may be closing the idle one of `ask` at this very moment.
+  const [response] = await once(get(`http://${address}/kv/long`, { agent: false }), "response");
+  await once(response.resume(), "end");
+  expect(response.statusCode).toBe(200);
 });
 
 test("over HTTP, a client too many gets 503, and a probe gets its answer", async () => {

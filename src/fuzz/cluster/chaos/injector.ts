@@ -256,11 +256,12 @@ export class Injector {
     return [...new Set(targets.map((target) => this.#serverOf(target)))];
   }
 
-  /** Resolves a target. "leader" is the running leader of the highest term, or else any server. */
+  /** Resolves a target. "leader" is the running leader of the highest term, or else any that runs. */
   #serverOf(target: Target): ServerProcess {
     const servers = this.#options.cluster.servers;
     const named = typeof target === "number" ? servers[target] : leaderOf(servers);
-    return named ?? this.#random.pick(servers);
+    const running = servers.filter((server) => !this.#down.has(server));
+    return named ?? this.#random.pick(running.length > 0 ? running : servers);
   }
 
   /** The number of faults that were injected. */
