@@ -81,6 +81,7 @@ export const COSTLY = [
     stays: "server/snapshots",
     moved: [
       "server/advice",
+      "server/backlog",
       "server/backup",
       "server/broken-machine",
       "server/busy-machine",
@@ -103,6 +104,7 @@ export const COSTLY = [
       "server/read-only",
       "server/recovered",
       "server/remembered-answers",
+      "server/slips",
       "server/stalled-disk",
       "server/trace/answered",
       "server/trace/line-length",
@@ -160,7 +162,11 @@ export const COSTLY = [
   {
     kind: "long simulations",
     stays: "fuzz/whole-servers/planted",
-    moved: ["fuzz/replay/behaviours", "fuzz/whole-servers/command"],
+    moved: [
+      "fuzz/replay/behaviours",
+      "fuzz/whole-servers/command",
+      "fuzz/whole-servers/operations",
+    ],
   },
   {
     kind: "loggers in other languages",

@@ -56,8 +56,16 @@ export const PARTS = [
   { name: "findings", paths: ["peers/findings"] },
   { name: "adapters", paths: ["peers/adapters"] },
   { name: "peers", paths: ["peers/"] },
-  ...cut("planted", "fuzz/whole-servers/planted", [/is found: a /]),
-  ...cut("whole-servers", "fuzz/whole-servers/command", [/seeds (1|501) to/]),
+  ...cut("planted", "fuzz/whole-servers/planted", [
+    /is found: a s/,
+    /is found: a /,
+    /is found: operations/,
+  ]),
+  ...cut("whole-servers", "fuzz/whole-servers/command", [
+    /seeds 1 to/,
+    /seeds 501 to/,
+    /seeds 1001 to/,
+  ]),
   ...cut("labrpc", "fuzz/labrpc/command", [/finds a removed rule/]),
   { name: "fuzz", paths: ["fuzz/", "mutants/"] },
   { name: "designs", paths: ["docs/book/designs"] },

@@ -25,6 +25,16 @@ groups:
         for: 5m
         annotations:
           summary: "{{ $labels.peer }} lags behind {{ $labels.instance }}."
+      - alert: LockstepStateMachineLags
+        expr: lockstep_backlog_seconds > 5
+        for: 1m
+        annotations:
+          summary: "The state machine of {{ $labels.instance }} is slow or hangs: it is {{ $value }} s behind."
+      - alert: LockstepNotReady
+        expr: lockstep_not_ready == 1
+        for: 5m
+        annotations:
+          summary: "{{ $labels.instance }} cannot serve. The body of /ready says why."
       - alert: LockstepMemberLostData
         expr: lockstep_members_without_data > 0
         annotations:

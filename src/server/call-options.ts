@@ -2,7 +2,7 @@
 import { type Abort, unlessAborted } from "./client/abort.ts";
 import { READ_SETTINGS } from "./client/client-options.ts";
 import type { Outcome } from "./running-server.ts";
-import { checkSettings, faultOf } from "./settings/settings.ts";
+import { checkSettings, faultOf, type Settings } from "./settings/settings.ts";
 
 /** How long to wait for a call of a server. */
 export interface CallOptions {
@@ -43,8 +43,9 @@ export function outcomeOf(
 export async function resultOf<Result>(
   begin: () => Promise<Result>,
   options: CallOptions,
+  settings: Settings = READ_SETTINGS,
 ): Promise<Result> {
-  checkSettings(READ_SETTINGS, options);
+  checkSettings(settings, options);
   const { signal } = options;
   const aborted = () => Object.assign(new Error(ABORTED), { name: "AbortError" });
   if (signal?.aborted === true) throw aborted();

@@ -1,6 +1,7 @@
 import type { Command, Index, ServerId } from "../core/index.ts";
 import { type AnswerTo, type Data, outcomeFor, textOf } from "./bytes.ts";
 import { type CallOptions, outcomeOf, resultOf } from "./call-options.ts";
+import { READ_SETTINGS } from "./client/client-options.ts";
 import type { ClientEndpoints } from "./endpoints/client-endpoints.ts";
 import type { Backup } from "./host/backup.ts";
 import type { Host } from "./host/host.ts";
@@ -16,7 +17,7 @@ import { serverMetrics } from "./monitoring/server-metrics.ts";
 import type { Outcome, RunningServer, ServerEvent, ServerStatus } from "./running-server.ts";
 import { isSessionCommand, RESERVED_FOR_SESSIONS } from "./session-commands.ts";
 import type { TlsOptions } from "./settings/options.ts";
-import { SettingError } from "./settings/settings.ts";
+import { BOOLEAN, SettingError } from "./settings/settings.ts";
 import { codeOf } from "./storage/files.ts";
 import type { FolderLock } from "./storage/folder-lock.ts";
 import type { FolderWatch } from "./storage/folder-watch.ts";
@@ -119,12 +120,12 @@ export class NodeServer implements RunningServer {
 
   /**
    * Replaces the log with a snapshot of all that this server has applied. It need not lead. Rejects
-   * if the snapshot cannot be written, or the server stops.
+   * if the snapshot cannot be written, or the server stops. A leader first lets followers catch up.
    *
    * @returns the last index in the snapshot, once that is durable; 0 if nothing was applied yet
    */
   takeSnapshot(options: CallOptions = {}): Promise<Index> {
-    return resultOf(() => this.#parts.host.takeSnapshot(), options);
+    return resultOf(() => this.#parts.host.takeSnapshot(options.signal), options);
   }
 
   propose(command: Command, done: (outcome: Outcome) => void): void {
@@ -160,8 +161,8 @@ export class NodeServer implements RunningServer {
    *
    * @returns the new leader
    */
-  async transferLeadership(to?: ServerId): Promise<ServerId> {
-    const answer = await this.#parts.host.handOver(to ?? null);
+  async transferLeadership(to?: ServerId, options: CallOptions = {}): Promise<ServerId> {
+    const answer = await resultOf(() => this.#parts.host.handOver(to ?? null), options);
     if (answer.refusal === null) return answer.leader;
     throw new NoSuccessor(answer.refusal);
   }
@@ -172,14 +173,15 @@ export class NodeServer implements RunningServer {
    */
   async backup(options: CallOptions & { readonly latest?: boolean } = {}): Promise<Backup> {
     const { host } = this.#parts;
-    const { latest, signal } = options;
     const take = async (): Promise<Backup> => {
-      if (latest === true && (await host.confirmLatest()).status !== "executed") {
+      if (options.latest !== true) return await host.backup(options.signal);
+      if ((await host.confirmLatest()).status !== "executed") {
         throw new Error(`server ${this.status().id} cannot confirm that it leads: ask the leader`);
       }
-      return await host.backup();
+      const { copyOf: _, ...whole } = await host.backup(options.signal);
+      return whole;
     };
-    return await resultOf(take, signal === undefined ? {} : { signal });
+    return await resultOf(take, options, { ...READ_SETTINGS, latest: BOOLEAN });
   }
 
   /** The address that it listens on for servers and clients; null if it does not use TCP. */

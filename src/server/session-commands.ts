@@ -47,6 +47,11 @@ export function decodeSessionCommand(text: string): SessionCommand | null {
   }
 }
 
+/** A cheap test that every session command passes. */
+export function beginsLikeSession(text: string): boolean {
+  return text.startsWith(MARK);
+}
+
 /** Whether a SessionMachine would take what a program sends for a command of a SessionClient. */
 export function isSessionCommand(sent: unknown): boolean {
   return typeof sent === "string" && decodeSessionCommand(sent) !== null;

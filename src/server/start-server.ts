@@ -6,6 +6,7 @@ import { ClientEndpoints } from "./endpoints/client-endpoints.ts";
 import { calls } from "./host/core-calls.ts";
 import { Host } from "./host/host.ts";
 import type { HostOptions } from "./host/host-options.ts";
+import { LogWrappers } from "./host/log-wrappers.ts";
 import { restoreTo } from "./host/machine-calls.ts";
 import { PackedEntries } from "./host/packed-entries.ts";
 import { replaceAdvice } from "./members/advice.ts";
@@ -32,6 +33,7 @@ import { FolderLock } from "./storage/folder-lock.ts";
 import { FolderWatch } from "./storage/folder-watch.ts";
 import { openHistory } from "./storage/history-file.ts";
 import { assertMarkMatches, isClaimed, ownerOf, restoredBackupOf } from "./storage/identity.ts";
+import { readIdentity } from "./storage/identity-file.ts";
 import { lockedFiles } from "./storage/locked-files.ts";
 import { nodeFiles } from "./storage/node-files.ts";
 import { checkStamps, checkUnknownFiles, updateStamp } from "./storage/own-files.ts";
@@ -52,8 +54,8 @@ const MAX_CHARACTERS_PER_REQUEST = 128 * 1024;
  * Starts a server: from its folder if it has run before, otherwise as a new one.
  *
  * @throws SettingError for invalid options, FolderInUse, LogDamage, TraceNotResumable,
- * StateMachineFault if it cannot restore its snapshot, or an error of the file system; nothing runs
- * then
+ * StateMachineFault if it cannot restore its snapshot or has other wrappers than its log, or an
+ * error of the file system; nothing runs then
  */
 export async function startServer(given: NodeServerOptions): Promise<NodeServer> {
   checkOptions(given);
@@ -88,7 +90,10 @@ export async function startServer(given: NodeServerOptions): Promise<NodeServer>
     // Keeps the given order of the servers if possible, because a trace's header has it.
     const areFoundersGiven = sameServers(founders, named);
     const isOwnStorage = options.openStorage === undefined;
-    const claim = hasRunBefore ? null : await beginClaim(files, folder, own, isOwnStorage);
+    const wrappers = options.machine.snapshotWrappers ?? [];
+    const claim = hasRunBefore
+      ? null
+      : await beginClaim(files, folder, { ...own, wrappers }, isOwnStorage);
     return await startFromFolder(locked, areFoundersGiven ? named : founders, lock, claim);
   } catch (error) {
     await lock.release();
@@ -161,6 +166,11 @@ async function startFromFolder(
       const text = snapshots.textOf(baseOf(snapshot)) ?? textOf(snapshot.data);
       await restoreTo(options.machine, text, snapshot.lastIncludedIndex);
     }
+    await new LogWrappers(options.machine).verifyLog(
+      opened.state.entries,
+      snapshot?.lastIncludedIndex ?? 0,
+      (await readIdentity(options.files, folder))?.wrappers,
+    );
     const core = createCore(options, servers, opened, traceLog);
     const traceable = trace && { servers: traced.servers, hasChanges: trace.hasChanges };
     const history = await openHistory(options.files, folder, storage);
@@ -329,6 +339,7 @@ async function openTransport(
     isOutsider: (server) => host.isOutsider(server),
     wouldVote: (server, logEnd) => host.wouldVote(server, logEnd),
     whyUnfitToLead: () => host.whyUnfitToLead,
+    isBacklogFull: () => host.isBacklogFull,
     onVoteAnswer: (server, wouldVote) => host.noteVoteAnswer(server, wouldVote),
     ...(through === undefined ? {} : { through }),
     receiveSnapshot: snapshots.receive?.bind(snapshots),

@@ -201,7 +201,10 @@ describe("a restore", () => {
     await expect(restoreBackup({ ...own("s2"), backup: file, files })).rejects.toThrow(Unfinished);
     await expect(start("s2")).rejects.toThrow("only a part of a backup");
     const restored = await restoreBackup({ ...own("s2"), backup: file });
-    expect(await restoreBackup({ ...own("s3"), backup: await old.backup() })).toEqual(restored);
+    expect(await restoreBackup({ ...own("s3"), backup: await old.backup() })).toEqual({
+      ...restored,
+      copyOf: "s1",
+    });
     await here.stop("s1");
     const [server] = await Promise.all([start("s2"), start("s3")]);
     const leader = here.running.get(await server.waitForLeader());

@@ -205,19 +205,15 @@ describe("a follower that replays its log, with no slow call", () => {
   });
 });
 
-test("of two transfers at once, the one whose server does not lead is rejected", async () => {
+test("of two transfers at once, the second is rejected", async () => {
   const here = new LocalCluster(3);
   cluster = here;
   await here.startAll();
   await here.execute("first");
   const leader = await here.leader();
   const others = here.names.filter((id) => id !== leader.status().id);
-  const [loser = "", winner = ""] = others;
-  here.passes = (_, to) => to !== loser;
+  const [first = ""] = others;
   expect(await Promise.allSettled(others.map((id) => leader.transferLeadership(id)))).toMatchObject(
-    [
-      { reason: { message: `${winner} has become the leader instead of ${loser}` } },
-      { value: winner },
-    ],
+    [{ value: first }, { reason: { message: `a transfer to ${first} is under way` } }],
   );
 });

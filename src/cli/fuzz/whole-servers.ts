@@ -35,6 +35,7 @@ interface Summary {
   tracedRuns: number;
   checkedEvents: number;
   readonly tasks: Record<string, number>;
+  readonly operations: Record<string, number>;
   readonly faults: Record<string, number>;
   readonly outcomes: Record<string, number>;
   /** The hard cases of the host's contract, and those outside of it. */
@@ -55,6 +56,7 @@ export async function fuzzWholeServers(options: Options, io: CommandIo): Promise
   const summary: Summary = {
     ...counts,
     tasks: {},
+    operations: {},
     faults: {},
     outcomes: {},
     hardCases: {},
@@ -90,6 +92,7 @@ async function runNext(simulator: Simulator, options: Options, traces: string, s
   const result = await simulator.run({ seed, sizes, traces });
   summary.answered += result.answered;
   for (const task of result.tasks) summary.tasks[task] = (summary.tasks[task] ?? 0) + 1;
+  addCounts(summary.operations, result.operations);
   addCounts(summary.faults, result.faults);
   addCounts(summary.outcomes, result.outcomes);
   addCounts(summary.hardCases, result.hardCases);
@@ -154,6 +157,7 @@ function textOf(summary: Summary): string {
     ...undecided.map((run) => `The history of ${run} is too large to check for linearizability.`),
     `Clients got ${counted(answered, "answer")}. The spec allows all ${counted(checkedEvents, "step")} of the ${counted(tracedRuns, "traced run")}.`,
     `The operator's tasks:\n${countsTable(tasks)}`,
+    `The operations that were drawn:\n${countsTable(summary.operations)}`,
     `The faults that occurred:\n${countsTable(summary.faults)}`,
     `What the servers did about bad disks:\n${countsTable(summary.outcomes)}`,
     `The servers kept the contract of a host, also in these cases:\n${countsTable(summary.hardCases)}`,

@@ -1,4 +1,5 @@
 import type { NodeServer } from "../../server/node-server.ts";
+import { SessionMachine } from "../../server/session-machine.ts";
 import type { NodeServerOptions } from "../../server/settings/options.ts";
 import { startServer } from "../../server/start-server.ts";
 import { encodeQuery } from "../../server/state-machine/index.ts";
@@ -38,6 +39,10 @@ export class Computer {
   readonly disk: Disk;
   /** Whether each of its processes has a PID namespace of its own. */
   isInContainer = false;
+  /** Limits of its next server, beside a random `snapshotBytes`. */
+  limits: NodeServerOptions["limits"] = {};
+  /** The snapshots that its servers have installed, by the term of the leader. */
+  readonly installed = new Map<number, number>();
   /** The limit of open files of its next process. */
   descriptorLimit = 1024;
   /** Null before the first start, and after a kill, a stop or a loss of power. */
@@ -129,11 +134,14 @@ export class Computer {
       folder,
       files,
       listen,
-      machine: this.#machineOf(this.store, incarnation),
+      machine: this.#machineOf(new SessionMachine(this.store), incarnation),
       segmentBytes: SEGMENT_BYTES,
-      limits: { snapshotBytes: world.random.pick([1000, 1000, 4000, 100_000]) },
+      limits: { snapshotBytes: world.random.pick([1000, 1000, 4000, 100_000]), ...this.limits },
       onEvent: (event) => {
         if (event.type === "leader" && event.leader === id) this.electedAt = world.clock.now;
+        if (event.type !== "snapshot" || !event.isInstalled) return;
+        const term = this.server?.status().currentTerm ?? 0;
+        this.installed.set(term, (this.installed.get(term) ?? 0) + 1);
       },
       log: (level, message, { pid: _, ...fields } = {}) => {
         if (typeof fields.remedy === "string") this.remedy = fields.remedy;
@@ -142,6 +150,7 @@ export class Computer {
         world.note(`  ${id} ${level}: ${message} ${JSON.stringify(fields)}`);
       },
     };
+    world.countOperation("startServer");
     try {
       this.server = await world.clock.call(this.process, () => startServer(options));
     } catch (error) {
@@ -215,7 +224,7 @@ export class Computer {
    * The store as a state machine that reports to the monitor. A call is asynchronous only if
    * `holdCall` holds it, or `machineMilliseconds` is above 0. A query never is.
    */
-  #machineOf(store: KeyValueMachine, incarnation: Incarnation): AnyStateMachine {
+  #machineOf(store: SessionMachine, incarnation: Incarnation): AnyStateMachine {
     const later = <Value>(method: "apply" | "snapshot" | "restore", act: () => Value) =>
       this.holdCall(method)?.then(act) ??
       (this.machineMilliseconds === 0
@@ -223,10 +232,11 @@ export class Computer {
         : this.#world.pause(0, this.machineMilliseconds).then(act));
     return {
       snapshotIsCopy: true,
-      apply: (command, index, isAwaited) =>
+      snapshotWrappers: store.snapshotWrappers,
+      apply: (command, index, isAwaited, context) =>
         later("apply", () => {
           incarnation.noteApply(command, index);
-          return store.apply(command, index, isAwaited);
+          return store.apply(command, index, isAwaited, context) as string;
         }),
       query: (query) => store.query(query),
       snapshot: () => later("snapshot", () => this.#snapshotOf(store, incarnation)),
@@ -234,8 +244,8 @@ export class Computer {
     };
   }
 
-  #snapshotOf(store: KeyValueMachine, incarnation: Incarnation): readonly string[] {
-    const pieces = [...store.snapshot()];
+  #snapshotOf(store: SessionMachine, incarnation: Incarnation): readonly string[] {
+    const pieces = [...(store.snapshot() as Iterable<string>)];
     const text = pieces.join("");
     this.#world.snapshots.add(text);
     incarnation.executions.noteGiven(text);
@@ -243,7 +253,7 @@ export class Computer {
   }
 
   /** This finds a changed snapshot also where no client happens to read the changed part. */
-  #restore(store: KeyValueMachine, incarnation: Incarnation, text: string): void {
+  #restore(store: SessionMachine, incarnation: Incarnation, text: string): void {
     if (!this.#world.snapshots.has(text)) {
       this.#world.fail("SnapshotsStayIntact", `${this.id} restores a state that no server has had`);
     }
@@ -255,6 +265,13 @@ export class Computer {
 /** Whether a store has the write to a key that is written once. Such a key is its own value. */
 export function holds(store: KeyValueMachine, key: string): boolean {
   return JSON.parse(store.query(encodeQuery({ type: "get", key }))).value === key;
+}
+
+/** The store in the text of a backup. */
+export function restoreStore(text: string): KeyValueMachine {
+  const store = new KeyValueMachine();
+  new SessionMachine(store).restore(text);
+  return store;
 }
 
 /** The addresses of computers, by the ids of their servers. */

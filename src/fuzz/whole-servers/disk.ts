@@ -36,6 +36,8 @@ export class Disk {
   stored = new MemoryFiles();
   /** The longest time of a flush, in milliseconds. */
   flushMilliseconds = 2;
+  /** How much longer the flush of a snapshot takes, as for a large state. */
+  snapshotMilliseconds = 0;
   /** The calls that currently hang. */
   stalls: "flushes" | "flushes and writes" | null = null;
   /** Since when a call has been stalled; null if none is. */
@@ -108,7 +110,11 @@ export class Disk {
         this.#noteWriter(file.path);
         return file.truncate(size);
       },
-      sync: () => this.#flush().then(file.sync),
+      sync: async () => {
+        const isSlow = this.snapshotMilliseconds > 0 && file.path.includes(".snapshot");
+        if (isSlow) await this.#world.clock.sleep(this.snapshotMilliseconds);
+        await this.#flush().then(file.sync);
+      },
     };
   }
 

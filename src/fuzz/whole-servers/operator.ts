@@ -1,8 +1,7 @@
 import { ClientError, StoreClient } from "../../server/client/index.ts";
 import { type MemberChange, MembersError } from "../../server/members/types.ts";
-import { KeyValueMachine } from "../../server/state-machine.ts";
 import { Clients } from "./clients.ts";
-import { addressesOf, Computer, type Flags, holds } from "./computer.ts";
+import { addressesOf, Computer, type Flags, holds, restoreStore } from "./computer.ts";
 import { Cluster } from "./contract/cluster.ts";
 import { disturb } from "./faults.ts";
 import type { World } from "./world.ts";
@@ -123,8 +122,8 @@ export class Operator {
   }
 
   /** Starts a new server, and replaces an unusable one with it. */
-  async replace(old: Computer): Promise<void> {
-    const fresh = this.newComputer();
+  async replace(old: Computer, settings: Partial<Computer> = {}): Promise<void> {
+    const fresh = Object.assign(this.newComputer(), settings);
     await fresh.start();
     this.members = [...this.members.filter((member) => member !== old), fresh];
     await this.change({ type: "replace", old: old.id, id: fresh.id, address: fresh.address });
@@ -142,8 +141,7 @@ export class Operator {
       const { index, term, texts } = await client.backup(copyOf);
       let text = "";
       for await (const part of texts) text += part;
-      const store = new KeyValueMachine();
-      store.restore(text);
+      const store = restoreStore(text);
       this.clients.expectIn(store, "the backup", promised);
       return {
         index,

@@ -3,10 +3,12 @@
  * run unchanged, and need no hooks that would slow them down. This cannot be undone: use a thread
  * that does nothing else.
  */
+
 import crypto from "node:crypto";
 import fs, { mkdirSync, readdirSync } from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import net from "node:net";
+import path from "node:path";
 import hooks from "node:perf_hooks";
 import timers from "node:timers/promises";
 import { nodeFiles, system } from "../../server/storage/node-files.ts";
@@ -15,6 +17,9 @@ import type { Random } from "../../support/random.ts";
 import type { Clock, ScheduledEvent } from "./clock.ts";
 import type { Kernel } from "./kernel.ts";
 import { Listener, type Network } from "./network.ts";
+
+/** Taken before a simulation replaces it. */
+const realJoin = path.join;
 
 /** Makes this thread use the simulated network, clock and kernel from now on. */
 export function enter(network: Network, kernel: Kernel): void {
@@ -72,6 +77,11 @@ function replaceRandomness(random: Random): void {
 
 /** Traces do not go through the option `files`. They stay real files, written at once. */
 function replaceFiles(clock: Clock): void {
+  // The simulated computers run Linux, so their paths have slashes on Windows too.
+  if (realJoin("a", "b") !== "a/b") {
+    path.join = (...parts) =>
+      parts[0]?.startsWith("/") ? realJoin(...parts).replaceAll("\\", "/") : realJoin(...parts);
+  }
   Object.assign(nodeFiles, {
     list: async (folder: string) => readdirSync(folder),
     makeFolder: async (folder: string) => mkdirSync(folder, { recursive: true }),

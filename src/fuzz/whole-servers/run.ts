@@ -1,5 +1,7 @@
 /** One run: a cluster is founded under faults, and its operator does a few tasks. */
+
 import { tap } from "./contract/monitor.ts";
+import { ALL_OPERATIONS } from "./operations/rounds.ts";
 import { Operator } from "./operator.ts";
 import { enter } from "./platform.ts";
 import { BAD_DISKS } from "./tasks/bad-disks.ts";
@@ -34,6 +36,7 @@ export interface RunResult {
   /** How often each fault occurred, and what the servers did about those of their disks. */
   readonly faults: Readonly<Record<string, number>>;
   readonly outcomes: Readonly<Record<string, number>>;
+  readonly operations: Readonly<Record<string, number>>;
   /** How often the hard cases of the host's contract occurred, and those outside of it. */
   readonly hardCases: Readonly<Record<string, number>>;
   readonly outside: Readonly<Record<string, number>>;
@@ -51,7 +54,7 @@ const TASKS = [
   ...HUNG_MACHINES,
   ...CONNECTIONS,
 ];
-/** Damage has by far the most variants. At least one task of each run is one of these. */
+/** Damage has by far the most variants. */
 const DISK_TASKS = [
   ...BAD_DISKS,
   SMALL_FILES,
@@ -59,6 +62,8 @@ const DISK_TASKS = [
   ...Array.from({ length: 6 }, () => DAMAGED_FILES),
 ];
 const TASKS_PER_RUN = 4;
+/** A run whose seed is a multiple of this has only the task ALL_OPERATIONS. */
+const OPERATIONS_EVERY = 3;
 const MAX_RUN_MILLISECONDS = 600_000;
 
 /** Takes over the thread: see `platform.ts`. */
@@ -78,25 +83,39 @@ export async function run({ seed, sizes, traces }: RunRequest): Promise<RunResul
   };
   process.on("uncaughtException", crash);
   let isDone = false;
-  operate(operator, isTraced, tasks).then(() => {
-    isDone = true;
-  }, crash);
+  operate(operator, { isTraced, isAboutOperations: seed % OPERATIONS_EVERY === 0 }, tasks).then(
+    () => {
+      isDone = true;
+    },
+    crash,
+  );
   clock.after(MAX_RUN_MILLISECONDS, () => world.fail("ServesAgain", "the last command never ends"));
   await clock.run(() => isDone || world.violation !== null);
   process.off("uncaughtException", crash);
   const { answered, isUndecided } = operator.clients;
-  const { violation } = world;
+  const { violation, operations } = world;
   const { hardCases, outside } = world.monitor;
-  const counts = { faults, outcomes, hardCases, outside, answered };
+  const counts = { faults, outcomes, operations, hardCases, outside, answered };
   return { violation, isUndecided, isTraced, tasks, ...counts, timeline, log };
 }
 
 /** @param names gets the name of each task before it runs, so a failed task is the last one */
-async function operate(operator: Operator, isTraced: boolean, names: string[]): Promise<void> {
+async function operate(
+  operator: Operator,
+  { isTraced, isAboutOperations }: { isTraced: boolean; isAboutOperations: boolean },
+  names: string[],
+): Promise<void> {
   const { world, clients } = operator;
-  const upgrade = world.random.happens(120) ? beginWithEarlierRelease(operator) : null;
+  const upgrade =
+    !isAboutOperations && world.random.happens(120) ? beginWithEarlierRelease(operator) : null;
   const isPossible = ({ members = 1, endsTraces }: Task): boolean =>
     operator.members.length >= members && !(isTraced && endsTraces);
+  const perform = async (task: Task): Promise<void> => {
+    names.push(task.name);
+    world.narrate(`TASK: ${task.name}`);
+    await task.run(operator);
+    await operator.expectService();
+  };
   world.narrate(`the first servers start: ${operator.members.map(({ id }) => id).join(", ")}`);
   await Promise.all(operator.members.map((computer) => computer.start()));
   clients.start();
@@ -105,15 +124,12 @@ async function operate(operator: Operator, isTraced: boolean, names: string[]): 
   await operator.expectService();
   // Such a run has only tasks about disks. Most of them need three members, and end the traces.
   const isAboutDisks = !isTraced && operator.members.length >= 3 && world.random.happens(500);
-  // Every run has at least one task about disks. An upgrade takes the first place.
+  // At least one task is about disks. An upgrade takes the first place.
   const diskTaskAt = world.random.between(upgrade === null ? 0 : 1, TASKS_PER_RUN - 1);
-  for (let done = 0; done < TASKS_PER_RUN; done++) {
+  if (isAboutOperations) await perform(ALL_OPERATIONS);
+  for (let done = 0; !isAboutOperations && done < TASKS_PER_RUN; done++) {
     const tasks = isAboutDisks || done === diskTaskAt ? DISK_TASKS : TASKS;
-    const task = (done === 0 && upgrade) || world.random.pick(tasks.filter(isPossible));
-    names.push(task.name);
-    world.narrate(`TASK: ${task.name}`);
-    await task.run(operator);
-    await operator.expectService();
+    await perform((done === 0 && upgrade) || world.random.pick(tasks.filter(isPossible)));
   }
   await clients.stop();
   await operator.expectService();

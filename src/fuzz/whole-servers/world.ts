@@ -16,6 +16,10 @@ export type Property =
   | "ServersSayWhatToDo"
   | "DiskFaultsAreNoticed"
   | "NoNeedlessElections"
+  | "CallsEnd"
+  | "BacklogIsBounded"
+  | "SlowMachinesAreNoticed"
+  | "NothingStarves"
   | "OneProcessWrites"
   | "CommandsKeepTheirRules"
   | "HostKeepsContract"
@@ -41,6 +45,8 @@ export class World {
   readonly faults: Record<string, number> = {};
   /** How often the servers dealt with a fault of a disk in each way. */
   readonly outcomes: Record<string, number> = {};
+  /** How often each public operation was called. */
+  readonly operations: Record<string, number> = {};
   /** The text of every snapshot that a state machine has given. */
   readonly snapshots = new Set<string>();
   /** What the operator did, and the faults. */
@@ -71,6 +77,10 @@ export class World {
 
   countFault(fault: string): void {
     this.faults[fault] = (this.faults[fault] ?? 0) + 1;
+  }
+
+  countOperation(name: string): void {
+    this.operations[name] = (this.operations[name] ?? 0) + 1;
   }
 
   countOutcome(outcome: string): void {

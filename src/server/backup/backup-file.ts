@@ -101,7 +101,12 @@ async function* checkedTexts({ texts }: AnyBackup): AsyncGenerator<string> {
 function headOf({ clusterId, index, term, copyOf }: AnyBackup, version: number, hash: Hash) {
   const sha256 = hash.digest("hex");
   const head = { format: FORMAT, version, clusterId, index, term, copyOf, sha256 };
-  return Buffer.from(`${JSON.stringify(head)}\n`);
+  return Buffer.from(`${JSON.stringify({ ...head, headSha256: hashHead(head) })}\n`);
+}
+
+/** The checksum of the header's other fields. Earlier releases ignore it, and write none. */
+function hashHead(fields: object): string {
+  return createHash("sha256").update(JSON.stringify(fields)).digest("hex");
 }
 
 /**
@@ -149,7 +154,8 @@ export async function readBackup(path: string): Promise<Restorable> {
 
 async function verifyBackup(path: string): Promise<Restorable> {
   const line = await firstLine(path);
-  const { format, version, index, term, copyOf, sha256 } = parseHead(line);
+  const { headSha256, ...head } = parseHead(line);
+  const { format, version, index, term, copyOf, sha256 } = head;
   if (format !== FORMAT) throw new SettingError(`${path} is not a backup of lockstep.`);
   if (version !== VERSION && version !== VERSION_WITH_SURROGATES) {
     throw new SettingError(
@@ -161,9 +167,11 @@ async function verifyBackup(path: string): Promise<Restorable> {
   for await (const bytes of createReadStream(path, { start })) hash.update(bytes);
   const digest = hash.digest("hex");
   if (digest !== sha256) throw new SettingError(`${path} is damaged: its checksum is wrong.`);
-  // The checksum covers only the state, so the header is checked here.
   if (!isPosition(index, term)) {
     throw new SettingError(`${path} is damaged: its first line has no valid index and term.`);
+  }
+  if (headSha256 !== undefined && headSha256 !== hashHead(head)) {
+    throw new SettingError(`${path} is damaged: the checksum of its first line is wrong.`);
   }
   const snapshot = { lastIncludedIndex: Number(index), lastIncludedTerm: Number(term) };
   return {

@@ -27,3 +27,19 @@ export async function unlessAborted<Result>(
     signal.removeEventListener("abort", onAbort);
   }
 }
+
+/** A timer with a longer time would fire at once. */
+const MAX_TIMER_MILLISECONDS = 2 ** 31 - 1;
+
+/** Returns the result of `work`. If the time is up first, rejects with `late()`. */
+export function unlessLate<Result>(
+  milliseconds: number,
+  work: Promise<Result>,
+  late: () => Error,
+): Promise<Result> {
+  if (milliseconds > MAX_TIMER_MILLISECONDS) return work;
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(() => reject(late()), Math.max(1, milliseconds));
+    work.then(resolve, reject).finally(() => clearTimeout(timer));
+  });
+}

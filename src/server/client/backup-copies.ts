@@ -4,7 +4,7 @@ import { notExecuted } from "./client-error.ts";
 import type { ClusterBackup } from "./client-options.ts";
 
 /** Sends one request of a backup to a server. Rejects with a ClientError. */
-type AskForPart = (server: string, text: string) => Promise<string>;
+type AskForPart = (server: string, text: string, deadline?: number) => Promise<string>;
 
 /** The backups that one client reads. */
 export class BackupCopies {
@@ -17,7 +17,7 @@ export class BackupCopies {
   }
 
   /** Begins a backup at one server. Its parts are requested as the caller reads them. */
-  async begin(server: string): Promise<ClusterBackup> {
+  async begin(server: string, deadline: number): Promise<ClusterBackup> {
     // A connection carries one backup: the earlier one would get the parts of the later one.
     const number = (this.#begun.get(server) ?? 0) + 1;
     this.#begun.set(server, number);
@@ -31,6 +31,6 @@ export class BackupCopies {
       for (let text = await ask("next"); text !== ""; text = await ask("next")) yield text;
     }
     const texts = { [Symbol.asyncIterator]: readOnce(parts) };
-    return { ...JSON.parse(await ask(BEGIN_BACKUP)), texts };
+    return { ...JSON.parse(await this.#ask(server, BEGIN_BACKUP, deadline)), texts };
   }
 }

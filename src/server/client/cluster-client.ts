@@ -1,11 +1,5 @@
 import { type AnswerTo, answerTo, type Data, textOf } from "../bytes.ts";
-import {
-  isFinal,
-  LATEST,
-  NO_BACKUP_BEGUN,
-  type RequestKind,
-  WITH_ADDRESSES,
-} from "../codec/index.ts";
+import { isFinal, LATEST, NO_BACKUP_BEGUN, type RequestKind } from "../codec/index.ts";
 import { type ChangeOptions, carryOut } from "../members/carry-out.ts";
 import type { ClusterMembers, MemberChange } from "../members/types.ts";
 import type { ServerStatus } from "../running-server.ts";
@@ -27,21 +21,23 @@ import {
   SEND_SETTINGS,
   type SendOptions,
 } from "./client-options.ts";
+import { Connections } from "./connections.ts";
 import { KnownServers } from "./known-servers.ts";
 import { pauseBeforeRetry } from "./retry-pause.ts";
-import {
-  type Answer,
-  Faults,
-  HandshakeError,
-  type NoConnection,
-  ServerConnection,
-} from "./server-connection.ts";
+import { Faults } from "./server-connection.ts";
 
 /** The text of a request that needs only its kind. */
 const NO_TEXT = "";
 
+/** What ends a call early. */
+interface Limits extends ReadOptions {
+  /** A time of `performance.now()`, for a call that has begun earlier. */
+  readonly deadline?: number;
+}
+
 /** The state of a request, which its retries share with the caller and with its abort. */
 interface Progress {
+  readonly deadline: number;
   /** It was sent, and its outcome is unknown, or not known yet. */
   mayHaveRun: boolean;
   isAborted: boolean;
@@ -51,9 +47,6 @@ interface Progress {
 
 /** No attempt begins with less time left: it would probably end with an unknown outcome. */
 const MIN_ATTEMPT_MILLISECONDS = 100;
-
-/** How often an active client asks for the addresses of the members. */
-const REFRESH_MILLISECONDS = 5000;
 
 /** Redirects that are followed without a pause: two servers may each believe the other to lead. */
 const QUICK_REDIRECTS = 2;
@@ -70,10 +63,10 @@ export class ClusterClient {
   readonly #timeoutMilliseconds: number;
   readonly #attemptMilliseconds: number;
   readonly #servers: KnownServers;
-  readonly #connections = new Map<string, Promise<ServerConnection>>();
-  readonly #backups = new BackupCopies((server, text) => this.#askForPart(server, text));
-  #refreshedAt = performance.now();
-  #isClosed = false;
+  readonly #connections: Connections;
+  readonly #backups = new BackupCopies((server, text, deadline = this.computeDeadline()) =>
+    this.#askOne(server, "backup", text, deadline - performance.now()),
+  );
 
   /** Does not connect yet. Throws a SettingError for invalid options. */
   constructor(options: ClusterClientOptions) {
@@ -91,6 +84,7 @@ export class ClusterClient {
     this.#servers = new KnownServers(addresses, first);
     this.#timeoutMilliseconds = options.timeoutMilliseconds ?? 10_000;
     this.#attemptMilliseconds = options.attemptMilliseconds ?? 2000;
+    this.#connections = new Connections(options, this.#servers, this.#attemptMilliseconds);
   }
 
   /**
@@ -113,7 +107,7 @@ export class ClusterClient {
    *
    * @internal
    */
-  proposeInSession(command: string, options: ReadOptions = {}): Promise<Executed> {
+  proposeInSession(command: string, options: Limits = {}): Promise<Executed> {
     return this.#send("propose", command, { ...options, mayRepeat: true });
   }
 
@@ -128,8 +122,9 @@ export class ClusterClient {
    * The members, as the leader knows them. Rejects with a ClientError, also if the servers run a
    * release that does not know changes of members.
    */
-  async members(): Promise<ClusterMembers> {
-    const { answer } = await this.#send("members", NO_TEXT, { mayRepeat: true });
+  async members(options: ReadOptions = {}): Promise<ClusterMembers> {
+    checkSettings(READ_SETTINGS, options);
+    const { answer } = await this.#send("members", NO_TEXT, { ...options, mayRepeat: true });
     return JSON.parse(answer);
   }
 
@@ -142,14 +137,19 @@ export class ClusterClient {
     const members = await carryOut(
       change,
       {
-        members: () => this.members(),
-        step: async (step) => {
-          const { answer } = await this.#send("members", JSON.stringify(step), { mayRepeat: true });
+        members: (signal) => this.members({ signal }),
+        step: async (step, signal) => {
+          const { answer } = await this.#send("members", JSON.stringify(step), {
+            signal,
+            mayRepeat: true,
+          });
           return JSON.parse(answer);
         },
       },
       options,
-    );
+    ).catch((error) => {
+      throw error?.name === "AbortError" ? maybeExecuted("aborted", error.message) : error;
+    });
     this.#servers.learn(members.members);
     return members;
   }
@@ -160,9 +160,13 @@ export class ClusterClient {
    *
    * @returns the new leader
    */
-  async transferLeadership(to?: string): Promise<string> {
+  async transferLeadership(to?: string, options: ReadOptions = {}): Promise<string> {
+    checkSettings(READ_SETTINGS, options);
     // Without a name, a repetition would make the new leader hand over too.
-    const { answer } = await this.#send("handover", to ?? "", { mayRepeat: to !== undefined });
+    const { answer } = await this.#send("handover", to ?? "", {
+      ...options,
+      mayRepeat: to !== undefined,
+    });
     const { refusal, leader } = JSON.parse(answer);
     if (refusal !== null) throw notExecuted("refused", refusal);
     return leader;
@@ -170,10 +174,8 @@ export class ClusterClient {
 
   /** The status of one server. Rejects with a ClientError. */
   async status(server: string): Promise<ServerStatus> {
-    const answer = await this.#ask(server, "status", NO_TEXT, this.#attemptMilliseconds);
-    if (answer.status === "executed") return JSON.parse(answer.answer);
-    const reason = "reason" in answer ? answer.reason : answer.status;
-    throw notExecuted("timeout", `${this.#nameOf(server)}: ${reason}`);
+    const limit = Math.min(this.#attemptMilliseconds, this.#timeoutMilliseconds);
+    return JSON.parse(await this.#askOne(server, "status", NO_TEXT, limit));
   }
 
   /**
@@ -181,9 +183,16 @@ export class ClusterClient {
    * it is a copy of what that one has applied: it needs no leader, and may lack acknowledged writes.
    * Rejects with a ClientError.
    */
-  async backup(server?: string): Promise<ClusterBackup> {
-    if (server !== undefined) return { ...(await this.#backups.begin(server)), copyOf: server };
-    const progress: Progress = { mayHaveRun: false, isAborted: false };
+  async backup(server?: string, options: ReadOptions = {}): Promise<ClusterBackup> {
+    checkSettings(READ_SETTINGS, options);
+    return await this.#call(options, async (progress) =>
+      server === undefined
+        ? await this.#beginLatestBackup(progress)
+        : { ...(await this.#backups.begin(server, progress.deadline)), copyOf: server },
+    );
+  }
+
+  async #beginLatestBackup(progress: Progress): Promise<ClusterBackup> {
     const confirmed = await this.#sendWithRetries(
       "backup",
       LATEST,
@@ -199,41 +208,44 @@ export class ClusterClient {
         ? confirmed
         : await this.#sendWithRetries("read", NO_TEXT, { mayRepeat: true }, progress);
     const { server: leader = "" } = progress;
-    const backup = await this.#backups.begin(leader);
+    const backup = await this.#backups.begin(leader, progress.deadline);
     // A server that has restarted since the confirmation may have applied less again.
     if (backup.index >= index) return backup;
     throw notExecuted("timeout", `${this.#nameOf(leader)} has restarted: try again`);
   }
 
-  async #askForPart(server: string, text: string): Promise<string> {
-    const answer = await this.#ask(server, "backup", text, this.#timeoutMilliseconds);
-    if (answer.status === "executed") return answer.answer;
-    const reason = "reason" in answer ? answer.reason : answer.status;
-    throw notExecuted("timeout", `${this.#nameOf(server)}: ${reason}`);
-  }
-
   /** Closes all connections. Pending requests are rejected. */
   close(): void {
-    this.#isClosed = true;
-    for (const connection of this.#connections.values()) {
-      connection.then(
-        (open) => open.end("the client was closed"),
-        () => {},
-      );
-    }
-    this.#connections.clear();
+    this.#connections.close();
   }
 
-  #send(kind: RequestKind, text: string, options: SendOptions): Promise<Executed> {
-    const { signal, mayRepeat = false } = options;
-    const progress: Progress = { mayHaveRun: false, isAborted: false };
-    if (signal === undefined) return this.#sendWithRetries(kind, text, { mayRepeat }, progress);
+  /**
+   * When a call that begins now must end, as a time of `performance.now()`.
+   *
+   * @internal
+   */
+  computeDeadline(): number {
+    return performance.now() + this.#timeoutMilliseconds;
+  }
+
+  #send(kind: RequestKind, text: string, options: SendOptions & Limits): Promise<Executed> {
+    const { mayRepeat = false } = options;
+    return this.#call(options, (progress) =>
+      this.#sendWithRetries(kind, text, { mayRepeat }, progress),
+    );
+  }
+
+  /** All requests of one call share its deadline and its signal. */
+  #call<Result>(limits: Limits, run: (progress: Progress) => Promise<Result>): Promise<Result> {
+    const { signal, deadline = this.computeDeadline() } = limits;
+    const progress: Progress = { deadline, mayHaveRun: false, isAborted: false };
+    if (signal === undefined) return run(progress);
     const abort = (): ClientError => {
       progress.isAborted = true;
       return failure("aborted", "the request was aborted", progress.mayHaveRun);
     };
     if (signal.aborted) return Promise.reject(abort());
-    return unlessAborted(signal, this.#sendWithRetries(kind, text, { mayRepeat }, progress), abort);
+    return unlessAborted(signal, run(progress), abort);
   }
 
   /** Tries one server after another, until the request has an outcome or times out. */
@@ -244,21 +256,26 @@ export class ClusterClient {
     progress: Progress,
   ): Promise<Executed> {
     this.#requireSendable(text);
-    const deadline = performance.now() + this.#timeoutMilliseconds;
     const faults = new Faults();
     // Whether an earlier attempt had an unknown outcome. `progress.mayHaveRun` also counts the
     // attempt in flight, because an abort does not wait for its answer.
     let mayHaveRun = false;
     for (let pauses = 0, redirects = 0; ; ) {
-      const left = deadline - performance.now();
+      const left = progress.deadline - performance.now();
       if (progress.isAborted) throw failure("aborted", "the request was aborted", mayHaveRun);
-      if (this.#isClosed) throw new ClientError("closed", "the client was closed", mayHaveRun);
+      if (this.#connections.isClosed)
+        throw new ClientError("closed", "the client was closed", mayHaveRun);
       if (left < Math.min(MIN_ATTEMPT_MILLISECONDS, this.#timeoutMilliseconds / 4))
         throw timeout(this.#timeoutMilliseconds, faults, mayHaveRun);
       const server = this.#servers.preferred;
       progress.server = server;
       progress.mayHaveRun = kind !== "read";
-      const answer = await this.#ask(server, kind, text, Math.min(left, this.#attemptMilliseconds));
+      const answer = await this.#connections.ask(
+        server,
+        kind,
+        text,
+        Math.min(left, this.#attemptMilliseconds),
+      );
       progress.mayHaveRun = mayHaveRun;
       if (answer.status === "executed") {
         return { index: answer.index, answer: answer.answer, wasRepeated: mayHaveRun };
@@ -277,14 +294,14 @@ export class ClusterClient {
         case "misdirected":
           if (faults.areAllMisdirected(this.#servers.ids))
             throw failure("misdirected", `${faults}`, mayHaveRun);
-          this.#avoid(server);
+          this.#connections.avoid(server);
           break;
         case "unreachable":
-          this.#avoid(server);
+          this.#connections.avoid(server);
           break;
         case "unknown":
         case "lost":
-          if (answer.status === "lost") this.#avoid(server);
+          if (answer.status === "lost") this.#connections.avoid(server);
           else this.#servers.preferOther(server);
           if (isFinal(answer.reason)) throw maybeExecuted("refused", answer.reason);
           // These change nothing, so they may always be sent again.
@@ -293,7 +310,7 @@ export class ClusterClient {
           progress.mayHaveRun = true;
           if (!mayRepeat) throw failure("unknown", fault, mayHaveRun);
       }
-      await pauseBeforeRetry(pauses++, left);
+      await pauseBeforeRetry(pauses++, progress.deadline - performance.now());
     }
   }
 
@@ -308,75 +325,17 @@ export class ClusterClient {
     throw notExecuted("refused", fault);
   }
 
-  /** Asks one server, and connects to it first if necessary. */
-  async #ask(
-    server: string,
-    kind: RequestKind,
-    text: string,
-    milliseconds: number,
-  ): Promise<Answer | NoConnection> {
-    let connection: ServerConnection;
-    try {
-      connection = await this.#connectionTo(server, milliseconds);
-    } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
-      return { status: error instanceof HandshakeError ? "misdirected" : "unreachable", reason };
+  /** Sends a request to one server, and only once. Rejects with a ClientError. */
+  async #askOne(server: string, kind: RequestKind, text: string, limit: number): Promise<string> {
+    const { ids } = this.#servers;
+    if (!ids.includes(server)) {
+      const reason = `this client knows no server with the name ${quoteValue(server)}, only ${ids.join(", ")}`;
+      throw notExecuted("refused", reason);
     }
-    this.#refreshAddresses(connection);
-    return await connection.request(kind, text, milliseconds);
-  }
-
-  /**
-   * Refreshes the members' addresses periodically: all the initial servers may leave the cluster.
-   */
-  #refreshAddresses(connection: ServerConnection): void {
-    const now = performance.now();
-    if (now - this.#refreshedAt < REFRESH_MILLISECONDS) return;
-    this.#refreshedAt = now;
-    connection.request("status", WITH_ADDRESSES, this.#attemptMilliseconds).then((answer) => {
-      if (answer.status !== "executed") return;
-      const { addresses = {} } = JSON.parse(answer.answer);
-      this.#servers.learn(
-        Object.entries(addresses).map(([id, address]) => ({ id, address: `${address}` })),
-      );
-    });
-  }
-
-  async #connectionTo(server: string, milliseconds: number): Promise<ServerConnection> {
-    const known = this.#connections.get(server);
-    if (known !== undefined) {
-      const connection = await known;
-      if (!connection.isEnded) return connection;
-      // Another call may have replaced the ended connection during the `await`.
-      if (this.#connections.get(server) !== known) return this.#connectionTo(server, milliseconds);
-    }
-    if (this.#isClosed) throw new Error("the client was closed");
-    const opening = ServerConnection.open({
-      id: server,
-      address: this.#servers.addressOf(server),
-      clusterId: this.#options.clusterId ?? null,
-      name: this.#options.name ?? "client",
-      tls: this.#options.tls ?? null,
-      connectMilliseconds: milliseconds,
-      probeMilliseconds: this.#attemptMilliseconds,
-    });
-    // The promise is stored before any `await`, so that concurrent calls share one connection. A
-    // failed one is removed, unless another has replaced it, so that the next call tries again.
-    this.#connections.set(server, opening);
-    opening.catch(() => {
-      if (this.#connections.get(server) === opening) this.#connections.delete(server);
-    });
-    return await opening;
-  }
-
-  /** Prefers the other servers, and reconnects if this one may have moved. */
-  #avoid(server: string): void {
-    if (!this.#servers.avoid(server)) return;
-    this.#connections.get(server)?.then(
-      (open) => open.end("the server has moved"),
-      () => {},
-    );
-    this.#connections.delete(server);
+    const answer = await this.#connections.ask(server, kind, text, Math.max(1, limit));
+    if (answer.status === "executed") return answer.answer;
+    const reason = "reason" in answer ? answer.reason : answer.status;
+    throw notExecuted("timeout", `${this.#nameOf(server)}: ${reason}`);
   }
 
   #nameOf(server: string): string {
@@ -385,7 +344,8 @@ export class ClusterClient {
 }
 
 function timeout(milliseconds: number, faults: Faults, mayHaveRun: boolean): ClientError {
-  const text = `no answer within ${milliseconds} ms: ${faults}`;
+  const cause = `${faults}` || "it waited for earlier requests of this client";
+  const text = `no answer within ${milliseconds} ms: ${cause}`;
   return failure("timeout", text, mayHaveRun);
 }
 

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import type { Numbered } from "../session-commands.ts";
 import { MAX_UNDER_WAY } from "../state-machine/index.ts";
-import { unlessAborted } from "./abort.ts";
+import { unlessAborted, unlessLate } from "./abort.ts";
 import { ClientError, maybeExecuted, notExecuted } from "./client-error.ts";
 import type { Executed, ReadOptions } from "./client-options.ts";
 import type { ClusterClient } from "./cluster-client.ts";
@@ -33,6 +33,11 @@ interface Session {
   waiting: (() => void)[];
 }
 
+type Limits = ReadOptions & { readonly deadline: number };
+
+/** At the deadline, the error of the awaited request comes first. It names the servers' faults. */
+const GRACE_MILLISECONDS = 50;
+
 /** A session's secret is long enough that nobody can guess it. */
 const SECRET_BYTES = 16;
 
@@ -42,6 +47,8 @@ export class CommandSessions<Answer extends AnyAnswer> {
   readonly #maxUnderWay: number;
   readonly #protocol: SessionProtocol<Answer>;
   #session: Promise<Session> | null = null;
+  /** The result of `#session`, once it is there. */
+  #open: Session | null = null;
   #inFlight = 0;
   readonly #slotWaiters: (() => void)[] = [];
 
@@ -58,18 +65,17 @@ export class CommandSessions<Answer extends AnyAnswer> {
     options: ReadOptions = {},
   ): Promise<Executed<Answer>> {
     const { signal } = options;
+    const limits = { ...options, deadline: this.#cluster.computeDeadline() };
+    // Slots are given in the order of the calls. So those that this call waits for end before it must.
     const slot = this.#acquireSlot();
     try {
       await (signal === undefined ? slot : unlessAborted(signal, slot, aborted));
       for (;;) {
-        const opening = this.#openSession();
-        const session = await (signal === undefined
-          ? opening
-          : unlessAborted(signal, opening, aborted));
-        const executed = await this.#runIn(session, encode, options);
+        const session = this.#open ?? (await waitWithin(limits, () => this.#openSession()));
+        const executed = await this.#runIn(session, encode, limits);
         if (executed.answer.status !== "noSession") return executed;
         // Another command may have opened a new session already.
-        if (this.#session === opening) this.#session = null;
+        if (this.#open === session) [this.#session, this.#open] = [null, null];
         // A command that was sent only once has not run, so the loop sends it in a new session. An
         // earlier attempt may have run while the old session still existed.
         if (executed.wasRepeated) {
@@ -80,17 +86,16 @@ export class CommandSessions<Answer extends AnyAnswer> {
     } finally {
       // An aborted command still gets its slot, so the slot is released only after that.
       slot.then(() => {
-        this.#inFlight--;
-        this.#slotWaiters.shift()?.();
+        const next = this.#slotWaiters.shift();
+        if (next === undefined) this.#inFlight--;
+        else next();
       });
     }
   }
 
   async #acquireSlot(): Promise<void> {
-    while (this.#inFlight >= this.#maxUnderWay) {
-      await new Promise<void>((resolve) => this.#slotWaiters.push(resolve));
-    }
-    this.#inFlight++;
+    if (this.#inFlight < this.#maxUnderWay) this.#inFlight++;
+    else await new Promise<void>((resolve) => this.#slotWaiters.push(resolve));
   }
 
   /** The session that is open or being opened. Opens a new one if there is none. */
@@ -112,7 +117,8 @@ export class CommandSessions<Answer extends AnyAnswer> {
       const answer = answerOf(text, { wasCommand: false });
       const { session: number } = answer;
       if (answer.status !== "registered" || number === undefined) throw errorOf(answer);
-      return { number, secret, lastSequence: 0, unanswered: new Set(), waiting: [] };
+      this.#open = { number, secret, lastSequence: 0, unanswered: new Set(), waiting: [] };
+      return this.#open;
     } catch (error) {
       // The command has not been sent, and an unused session does no harm. So we report only the
       // reason: the full message might say that the command may have been executed.
@@ -125,14 +131,12 @@ export class CommandSessions<Answer extends AnyAnswer> {
   async #runIn(
     session: Session,
     encode: (numbered: Numbered) => string,
-    options: ReadOptions,
+    limits: Limits,
   ): Promise<Executed<Answer>> {
-    const { signal } = options;
     // The store rejects a number that is too far ahead. No `await` may come between the end of this
     // loop and the next line.
     while (session.lastSequence + 1 >= lowestUnansweredOf(session) + MAX_UNDER_WAY) {
-      const room = new Promise<void>((resolve) => session.waiting.push(resolve));
-      await (signal === undefined ? room : unlessAborted(signal, room, aborted));
+      await waitWithin(limits, () => new Promise<void>((resolve) => session.waiting.push(resolve)));
     }
     const sequence = ++session.lastSequence;
     session.unanswered.add(sequence);
@@ -144,7 +148,7 @@ export class CommandSessions<Answer extends AnyAnswer> {
       ...(lowestUnanswered === sequence ? {} : { lowestUnanswered }),
     });
     try {
-      const executed = await this.#cluster.proposeInSession(command, options);
+      const executed = await this.#cluster.proposeInSession(command, limits);
       return {
         ...executed,
         answer: this.#protocol.answerOf(executed.answer, { wasCommand: true }),
@@ -154,6 +158,19 @@ export class CommandSessions<Answer extends AnyAnswer> {
       for (const resume of session.waiting.splice(0)) resume();
     }
   }
+}
+
+/** Waits for something that a command needs before it is sent. */
+async function waitWithin<Value>(
+  { signal, deadline }: Limits,
+  begin: () => Promise<Value>,
+): Promise<Value> {
+  const late = () =>
+    notExecuted("timeout", "no answer in time: it waited for earlier requests of this client");
+  const left = deadline - performance.now();
+  if (left <= 0) throw late();
+  const work = unlessLate(left + GRACE_MILLISECONDS, begin(), late);
+  return await (signal === undefined ? work : unlessAborted(signal, work, aborted));
 }
 
 /** The error for a command that was aborted before it was sent. */

@@ -5,5 +5,7 @@ const PAUSES = [10, 200] as const;
 export function pauseBeforeRetry(earlierPauses: number, mostMilliseconds: number): Promise<void> {
   const [first, max] = PAUSES;
   const milliseconds = Math.min(max, first * 2 ** earlierPauses) * (0.5 + Math.random() / 2);
-  return new Promise((resolve) => setTimeout(resolve, Math.min(mostMilliseconds, milliseconds)));
+  return new Promise((resolve) =>
+    setTimeout(resolve, Math.min(Math.max(0, mostMilliseconds), milliseconds)),
+  );
 }

@@ -21,6 +21,7 @@ import {
   CLUSTER_SETTINGS,
   type ClusterBackup,
   type ClusterClientOptions,
+  type ReadOptions,
 } from "./client-options.ts";
 import { ClusterClient } from "./cluster-client.ts";
 import { CommandSessions } from "./command-sessions.ts";
@@ -115,13 +116,13 @@ export class StoreClient {
   }
 
   /** The members, as the leader knows them. */
-  members(): Promise<ClusterMembers> {
-    return this.#cluster.members();
+  members(options: ReadOptions = {}): Promise<ClusterMembers> {
+    return this.#cluster.members(options);
   }
 
   /** Transfers leadership: see `ClusterClient.transferLeadership`. */
-  transferLeadership(to?: string): Promise<string> {
-    return this.#cluster.transferLeadership(to);
+  transferLeadership(to?: string, options: ReadOptions = {}): Promise<string> {
+    return this.#cluster.transferLeadership(to, options);
   }
 
   /** Changes the members: see `ClusterClient.changeMembers`. */
@@ -130,8 +131,8 @@ export class StoreClient {
   }
 
   /** The store's state and sessions, as `ClusterClient.backup` gives them. */
-  backup(server?: string): Promise<ClusterBackup> {
-    return this.#cluster.backup(server);
+  backup(server?: string, options: ReadOptions = {}): Promise<ClusterBackup> {
+    return this.#cluster.backup(server, options);
   }
 
   close(): void {

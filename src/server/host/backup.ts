@@ -1,5 +1,6 @@
 import type { Index, Server, Term } from "../../core/index.ts";
 import { readOnce } from "../backup/read-once.ts";
+import type { Abort } from "../client/abort.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
 import { snapshotOf } from "./machine-calls.ts";
 import type { MachineTurns } from "./machine-turns.ts";
@@ -8,6 +9,8 @@ import type { MachineTurns } from "./machine-turns.ts";
 export interface Backup {
   readonly index: Index;
   readonly term: Term;
+  /** Present in a copy of what this one server had applied, which may lack acknowledged writes. */
+  readonly copyOf?: string;
   /** The state, in the parts that the state machine gives. They can be read once. */
   readonly texts: Iterable<string>;
 }
@@ -19,6 +22,7 @@ interface BackupsOptions {
 }
 
 interface BackupRequest {
+  readonly signal: Abort | undefined;
   resolve(backup: Backup): void;
   reject(error: Error): void;
 }
@@ -26,35 +30,44 @@ interface BackupRequest {
 /** Captures the state for each requested backup, while the server keeps running. */
 export class Backups {
   readonly #options: BackupsOptions;
-  readonly #waiting: BackupRequest[] = [];
+  /** A request stays here during its call of the state machine, which may throw or hang. */
+  readonly #waiting = new Set<BackupRequest>();
 
   constructor(options: BackupsOptions) {
     this.#options = options;
   }
 
-  /** The state as it is at the server's next turn. */
-  request(): Promise<Backup> {
-    return new Promise((resolve, reject) => this.#waiting.push({ resolve, reject }));
+  /** A copy of the state as it is at the server's next turn. */
+  request(signal?: Abort): Promise<Backup> {
+    this.#dropAborted();
+    return new Promise((resolve, reject) => this.#waiting.add({ signal, resolve, reject }));
+  }
+
+  /** While the state machine hangs, callers that have given up would pile up. */
+  #dropAborted(): void {
+    for (const request of this.#waiting) if (request.signal?.aborted) this.#waiting.delete(request);
   }
 
   /** Captures the state for all waiting requests; one at a time if the state machine is async. */
   take(index: Index): void {
     const { core, machine, turns } = this.#options;
-    while (!turns.isBusy) {
-      const request = this.#waiting.shift();
-      if (request === undefined) return;
+    this.#dropAborted();
+    for (const request of this.#waiting) {
+      if (turns.isBusy) return;
       const term = core.log.termAt(index);
       const snapshot = () => snapshotOf(machine, index);
       turns.run("snapshot", index, snapshot, (pieces) => {
         const texts = Array.isArray(pieces)
           ? pieces
           : { [Symbol.iterator]: readOnce(() => pieces[Symbol.iterator]()) };
-        request.resolve({ index, term, texts });
+        this.#waiting.delete(request);
+        request.resolve({ index, term, texts, copyOf: core.id });
       });
     }
   }
 
   abandon(reason: string): void {
-    for (const { reject } of this.#waiting.splice(0)) reject(new Error(reason));
+    for (const { reject } of this.#waiting) reject(new Error(reason));
+    this.#waiting.clear();
   }
 }

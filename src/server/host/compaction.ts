@@ -1,4 +1,11 @@
-import { canCompactLog, type Entry, type Index, type Server } from "../../core/index.ts";
+import {
+  canCompactLog,
+  type Entry,
+  type Index,
+  type Server,
+  type ServerId,
+} from "../../core/index.ts";
+import type { Abort } from "../client/abort.ts";
 import type { Log } from "../monitoring/log.ts";
 import { Pace } from "../pace.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
@@ -32,6 +39,8 @@ export interface CompactionOptions {
   readonly snapshotBytes: number;
   /** The delay before a retry when the disk had no room for a snapshot; by default ten seconds. */
   readonly retryMilliseconds?: number;
+  /** Whether a follower has asked for no more entries. */
+  isPaused?(peer: ServerId): boolean;
   /** A snapshot has become durable, or saving it has failed. */
   onProgress(): void;
   /** The snapshot is damaged and no new one could be written: as a leader, this server cannot send it. */
@@ -58,6 +67,18 @@ class Abandoned extends Error {}
 /** The approximate size of an entry without its command. With a trace, its size there is used. */
 const ENTRY_BYTES = 64;
 
+/** About how much an entry takes of the memory and the disk. */
+export function estimateBytes({ command }: Entry): number {
+  return ENTRY_BYTES + (command?.length ?? 0);
+}
+
+/**
+ * How long `takeSnapshot` on a leader waits for a follower that catches up. It waits as long again
+ * for each MiB of the last snapshot.
+ * @limit storage
+ */
+const CATCH_UP_MILLISECONDS = 10_000;
+
 /**
  * Decides when to compact the log (§7). A snapshot is taken when the log has grown to a bound, and
  * is written while the server keeps running. It replaces the entries only after the log has grown
@@ -82,6 +103,8 @@ export class Compaction {
   #phase: "idle" | "saving" | "saved" = "idle";
   /** The last index of a saved snapshot that has not replaced its entries yet; 0 for none. */
   #saved: Index = 0;
+  /** Since when a request has waited for followers; null if none has since the last compaction. */
+  #yieldsSince: number | null = null;
   #saving: Promise<void> | null = null;
   #cleaning: Promise<void> | null = null;
   /** When the next snapshot may be taken. */
@@ -109,14 +132,13 @@ export class Compaction {
 
   /** Records that the state machine has executed the entry at `index`. */
   noteExecuted(index: Index, entry: Entry): void {
-    this.#bytesSince +=
-      this.#options.trace?.bytesOf(index, entry) ?? ENTRY_BYTES + (entry.command?.length ?? 0);
+    this.#bytesSince += this.#options.trace?.bytesOf(index, entry) ?? estimateBytes(entry);
   }
 
-  /** Asks for a snapshot of the entries up to `executed`, which then replaces them at once. */
-  request(executed: Index): Promise<Index> {
+  /** Asks for a snapshot of the entries up to `executed`, which then replaces them. */
+  request(executed: Index, signal?: Abort): Promise<Index> {
     this.#notBefore = 0;
-    return this.requests.add(executed);
+    return this.requests.add(executed, signal);
   }
 
   /** Whether a snapshot is needed whatever the size of the log. */
@@ -126,7 +148,7 @@ export class Compaction {
 
   /** Takes a snapshot if one is due. The state machine has all entries up to `executed`. */
   begin(executed: number): void {
-    if (this.#phase !== "idle" || (this.#bytesSince < this.#bound && !this.#isWanted)) return;
+    if (this.#phase !== "idle" || (this.#bytesSince < this.bound && !this.#isWanted)) return;
     const { core, machine, turns } = this.#options;
     // The state machine takes one call at a time, and `#notBefore` delays the retry of a failed
     // save.
@@ -154,10 +176,12 @@ export class Compaction {
   compact(): void {
     const { core } = this.#options;
     const index = this.#saved;
-    const wanted = this.#isNeededByFollower(index) ? this.#bound : this.#bound / 4;
+    if (index === 0) return;
+    const wanted = this.#isNeededByFollower(index) ? this.bound : this.bound / 4;
     // A stopping server keeps the snapshot that it has verified.
     const isDue = this.#bytesSince >= wanted && !this.#isUrgent;
-    if (index === 0 || (!isDue && !this.#isWanted)) return;
+    if (!isDue && (!this.#isWanted || this.#yieldsToFollower(index))) return;
+    this.#yieldsSince = null;
     if (this.needsRepair) this.#options.log("info", "replaced the damaged snapshot", { index });
     this.#damaged = 0;
     this.#saved = 0;
@@ -228,6 +252,21 @@ export class Compaction {
     });
   }
 
+  /**
+   * Whether a requested snapshot still leaves the entries up to `index` to a follower. Otherwise
+   * frequent requests would make that follower install one snapshot after another.
+   */
+  #yieldsToFollower(index: Index): boolean {
+    const { core, heard, isPaused } = this.#options;
+    if (core.role !== "Leader" || this.needsRepair) return false;
+    this.#yieldsSince ??= performance.now();
+    const limit = CATCH_UP_MILLISECONDS * (1 + this.#lastSize / 2 ** 20);
+    if (performance.now() - this.#yieldsSince > limit) return false;
+    return core.peers.some(
+      (peer) => heard.hears(peer) && !isPaused?.(peer) && (core.matchIndex.get(peer) ?? 0) < index,
+    );
+  }
+
   /** The length of the snapshot that the log begins after. */
   get #size(): number {
     const { core, snapshots } = this.#options;
@@ -259,7 +298,7 @@ export class Compaction {
   }
 
   /** How much the log grows between two snapshots. */
-  get #bound(): number {
+  get bound(): number {
     const { snapshotBytes, trace } = this.#options;
     const bound = Math.max(this.#growingBound, this.#lastSize);
     // With a trace the log has to fit into a line.

@@ -10,7 +10,10 @@ import { textOf } from "../codec/index.ts";
 import { Pace } from "../pace.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
 import { baseOf, type Snapshots } from "../storage/snapshots.ts";
+import { mapResult } from "../thenable.ts";
+import type { Backlog } from "./backlog.ts";
 import type { Compaction } from "./compaction.ts";
+import { LogWrappers } from "./log-wrappers.ts";
 import { applyTo, restoreTo, type TurnBudget } from "./machine-calls.ts";
 import type { MachineTurns } from "./machine-turns.ts";
 import type { Proposals } from "./proposals.ts";
@@ -23,13 +26,15 @@ export interface ExecutionOptions {
   readonly turns: MachineTurns;
   /** Has the clients that wait for the answers. */
   readonly proposals: Proposals;
-  /** Is notified of each executed entry. */
+  /** These two are notified of each executed entry. */
+  readonly backlog: Backlog;
   readonly compaction: Compaction;
 }
 
 /** Applies committed entries to the state machine (§5.3), and answers the clients. */
 export class Execution {
   readonly #options: ExecutionOptions;
+  readonly #wrappers: LogWrappers;
   #executed: Index;
   /** Entries up to here were in the log at the start: they may have been applied before. */
   readonly #recovered: Index;
@@ -40,6 +45,7 @@ export class Execution {
 
   constructor(options: ExecutionOptions) {
     this.#options = options;
+    this.#wrappers = new LogWrappers(options.machine);
     this.#executed = options.core.snapshotIndex;
     this.#recovered = options.core.log.lastIndex;
   }
@@ -47,6 +53,11 @@ export class Execution {
   /** The last index that the state machine has. */
   get executed(): Index {
     return this.#executed;
+  }
+
+  /** Whether the state machine lacks a snapshot of the leader, or has only a part of it. */
+  get isRestoring(): boolean {
+    return this.#installed !== null;
   }
 
   /** Whether the state machine is idle after an async `apply`. The next one would occupy it again. */
@@ -78,6 +89,7 @@ export class Execution {
     // The host calls this after each step, for as long as the snapshot is in the core's output.
     if (snapshot.lastIncludedIndex === last) return false;
     this.#installed = snapshot;
+    this.#options.backlog.noteReplaced();
     this.#restore();
     return true;
   }
@@ -113,19 +125,30 @@ export class Execution {
    * Executes the next entry. An empty entry or a configuration does not reach the state machine.
    */
   #executeNext(budget: TurnBudget): void {
-    const { core, machine, turns, proposals, compaction } = this.#options;
+    const { core, machine, turns, proposals } = this.#options;
     const index = this.#executed + 1;
     const entry = core.log.entryAt(index);
     const { command } = entry;
     if (command === null || isOfMembers(command)) {
-      this.#executed = index;
-      compaction.noteExecuted(index, entry);
+      this.#noteExecuted(index, entry);
+      return;
+    }
+    const wrappers = this.#wrappers;
+    if (wrappers.isUnverified(command)) {
+      turns.run(
+        "snapshot",
+        index,
+        () => wrappers.verify(command, index),
+        () => {},
+      );
       return;
     }
     const [sent, time] = timeOf(command);
     const context = { time, isReplayed: index <= this.#recovered };
     const begin = performance.now();
-    const result = applyTo(machine, sent, index, proposals.isAwaited(index), context);
+    const isChecked = context.isReplayed && wrappers.isUnrecorded(command, sent);
+    let result = applyTo(machine, sent, index, isChecked || proposals.isAwaited(index), context);
+    if (isChecked) result = mapResult(result, (answer) => wrappers.verifyAnswer(answer, index));
     turns.called("apply", index, begin);
     if (typeof result === "string") {
       this.#answer(index, entry, result, budget);
@@ -139,10 +162,14 @@ export class Execution {
 
   /** The state machine has executed the entry at `index`. */
   #answer(index: Index, entry: Entry, answer: string, budget: TurnBudget): void {
-    const { proposals, compaction } = this.#options;
-    this.#executed = index;
-    compaction.noteExecuted(index, entry);
+    this.#noteExecuted(index, entry);
     budget.spend((entry.command?.length ?? 0) + answer.length);
-    proposals.answer(index, entry, answer);
+    this.#options.proposals.answer(index, entry, answer);
+  }
+
+  #noteExecuted(index: Index, entry: Entry): void {
+    this.#executed = index;
+    this.#options.compaction.noteExecuted(index, entry);
+    this.#options.backlog.noteExecuted(index, entry);
   }
 }

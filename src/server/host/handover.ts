@@ -1,5 +1,6 @@
 import type { Server, ServerId } from "../../core/index.ts";
 import { counted } from "../../support/counted.ts";
+import type { MembersStep, MembersStepAnswer } from "../members/types.ts";
 import type { HandoverAnswer } from "../running-server.ts";
 import type { Transport } from "../transport/transport.ts";
 import { calls } from "./core-calls.ts";
@@ -22,6 +23,8 @@ export class Handover {
   readonly #options: HandoverOptions;
   #transport: Transport | null = null;
   #successor: ServerId | null = null;
+  /** Whether the core has begun the transfer. Until then the leader serves as usual. */
+  #isAsked = false;
   /**
    * The voters that were asked and did not take over, the latest one last. `follow` empties the
    * list when a transfer finds that this server no longer leads.
@@ -32,7 +35,7 @@ export class Handover {
   /** The last reason that the successor has given during this transfer; null for none. */
   #lastUnfit: string | null = null;
   /** What this server last announced to its peers. */
-  #wasFit = true;
+  #announced = { isFit: true, isFull: false };
   #timer: NodeJS.Timeout | null = null;
 
   constructor(options: HandoverOptions) {
@@ -43,20 +46,49 @@ export class Handover {
     this.#transport = transport;
   }
 
-  /** True from the start of a transfer until the leader is known. New commands wait meanwhile. */
+  /** True from the start of a transfer until the leader is known. */
   get isInProgress(): boolean {
     return this.#successor !== null;
   }
 
-  /** Announces when this server becomes fit or unfit to take over, so that a leader can choose. */
-  noteFitness(isFit: boolean): void {
-    if (isFit !== this.#wasFit) this.#transport?.tellFitness?.();
-    this.#wasFit = isFit;
+  /**
+   * Whether new commands must stay out of the log. A successor must catch up with it. A leader that
+   * gives up its vote steps down at that entry, and would never learn the outcome of a later one.
+   */
+  get holdsLog(): boolean {
+    const { id, role, configuration } = this.#options.core;
+    const hasVote = configuration.voters.includes(id) || configuration.newVoters.includes(id);
+    return this.#isAsked || (role === "Leader" && !hasVote);
+  }
+
+  /** Announces a change of whether this server can take over, or take more entries. */
+  noteFitness(isFit: boolean, isFull: boolean): void {
+    if (isFit === this.#announced.isFit && isFull === this.#announced.isFull) return;
+    this.#announced = { isFit, isFull };
+    this.#transport?.tellFitness?.();
   }
 
   /**
-   * A successor that is unfit now is still asked, because that may pass before the transfer times
-   * out: it ignores the request until then.
+   * Takes a step of a change, unless that would leave the cluster without a useful leader. The
+   * caller then tries again.
+   *
+   * @param isFit whether this server is fit to lead
+   */
+  changeMembers(step: MembersStep, isFit: boolean): MembersStepAnswer {
+    const { core, members } = this.#options;
+    if (this.#isAsked) return { refusal: `the leader hands over to ${this.#successor}` };
+    if (step.voters.includes(core.id)) return members.change(step);
+    // Of the voters that have the whole log, the core asks the first to take over.
+    const voters = this.#rank(step.voters);
+    const [best = ""] = voters;
+    const whyUnfit = isFit ? this.#whyUnfit(best) : null;
+    if (whyUnfit !== null)
+      return { refusal: `no voter can take over: ${best} says that ${whyUnfit}` };
+    return members.change({ ...step, voters });
+  }
+
+  /**
+   * If the successor is unfit now, the transfer waits for that to pass, until it times out.
    *
    * @param to null for the best voter: see `#bestSuccessor`
    */
@@ -69,27 +101,48 @@ export class Handover {
     if (this.#waiting.length >= MAX_HANDOVER_REQUESTS) {
       return Promise.resolve({ refusal: "too many requests wait for a transfer" });
     }
-    // Any voter will do, so a transfer to a named one is left alone.
-    const successor = to ?? (this.#isNamed ? this.#successor : this.#bestSuccessor());
+    // Two servers that are asked at the same time would split the votes.
+    const current = this.#isAsked ? this.#successor : null;
+    const successor = to ?? current ?? this.#bestSuccessor();
     const refusal = successor === null ? "no other voter answers" : this.#rejectionOf(successor);
     if (successor === null || refusal !== null) {
       // `refusal` is never null here. The `??` is for the compiler.
       return Promise.resolve({ refusal: refusal ?? "" });
     }
-    // A leader that loses its majority meanwhile may never learn who leads.
-    const timeoutMs = 2 * this.#options.electionTimeoutMs;
-    this.#timer ??= setTimeout(
-      () => this.abandon(`no other server has taken over in time: ${this.#cause}`),
-      timeoutMs,
-    );
-    this.#ask(successor);
+    if (current !== null && successor !== current) {
+      return Promise.resolve({ refusal: `a transfer to ${current} is under way` });
+    }
+    if (this.#timer === null) this.#startTimer();
+    if (!this.#isAsked) this.#choose(successor);
     return new Promise((resolve) => this.#waiting.push({ to, resolve }));
   }
 
-  #ask(successor: ServerId): void {
+  /** Asks the successor only if it can follow. Otherwise repeated calls would stop all commands. */
+  #choose(successor: ServerId): void {
     this.#successor = successor;
     this.#lastUnfit = this.#whyUnfit(successor);
+    if (!this.#canFollow(successor)) return;
+    if (!this.#isAsked) this.#startTimer();
+    this.#isAsked = true;
     calls.transferLeadership(this.#options.core, successor);
+  }
+
+  #canFollow(voter: ServerId): boolean {
+    const staysSilent = this.#failed.includes(voter) && !this.#options.members.gate.answers(voter);
+    return this.#rejectionOf(voter) === null && this.#whyUnfit(voter) === null && !staysSilent;
+  }
+
+  /** A leader that loses its majority meanwhile may never learn who leads. */
+  #startTimer(): void {
+    if (this.#timer !== null) clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => this.#timeOut(), 2 * this.#options.electionTimeoutMs);
+  }
+
+  #timeOut(): void {
+    const reason = `no other server has taken over in time: ${this.#cause}`;
+    // A successor that was asked late would keep the core from taking commands.
+    this.#options.core.successor = null;
+    this.abandon(reason);
   }
 
   /** Whether a caller waits for one particular successor. */
@@ -107,6 +160,14 @@ export class Handover {
       if (core.knownLeader !== null) this.#end({ refusal: null, leader: core.knownLeader });
       return;
     }
+    if (!this.#isAsked) {
+      const wanted = this.#waiting.flatMap(({ to }) => to ?? this.#bestSuccessor() ?? []);
+      const next = wanted.find((voter) => this.#canFollow(voter)) ?? successor;
+      const refusal = this.#rejectionOf(next);
+      if (refusal === null) this.#choose(next);
+      else this.abandon(refusal);
+      return;
+    }
     const whyUnfit = this.#whyUnfit(successor);
     this.#lastUnfit = whyUnfit ?? this.#lastUnfit;
     // The core would wait a whole election timeout for a successor that is no longer connected.
@@ -119,7 +180,7 @@ export class Handover {
     } else if (whyUnfit !== null && !this.#isNamed) {
       // The successor may have said so only when it was asked.
       const better = this.#bestSuccessor();
-      if (better !== null && this.#whyUnfit(better) === null) this.#ask(better);
+      if (better !== null && this.#canFollow(better)) this.#choose(better);
     }
   }
 
@@ -159,6 +220,7 @@ export class Handover {
     if (this.#timer !== null) clearTimeout(this.#timer);
     this.#timer = null;
     this.#successor = null;
+    this.#isAsked = false;
     this.#waiting = [];
     for (const { to, resolve } of waiting) {
       const isOther = answer.refusal === null && to !== null && to !== answer.leader;
@@ -168,28 +230,29 @@ export class Handover {
     }
   }
 
-  /**
-   * The voter to try next. Those that answer, are fit and have not failed come first, and among them
-   * the one with the most entries.
-   */
+  /** The voter to try next. */
   #bestSuccessor(): ServerId | null {
+    const { voters } = this.#options.core.configuration;
+    return this.#rank(voters.filter((voter) => this.#rejectionOf(voter) === null))[0] ?? null;
+  }
+
+  /** Those that answer, are fit and have not failed come first, and then those with most entries. */
+  #rank(voters: readonly ServerId[]): readonly ServerId[] {
     const { core, members } = this.#options;
     // The connection to a frozen server stays open for seconds.
     const progressOf = (voter: ServerId): number =>
       members.gate.answers(voter) ? (core.matchIndex.get(voter) ?? 0) : -1;
-    const ready = core.configuration.voters.filter((voter) => this.#rejectionOf(voter) === null);
     // A voter whose state machine hangs has all entries, and still does not take over.
     // The rank is -1 without a failure, and then the oldest failure comes first.
     const failureOf = (voter: ServerId): number => this.#failed.indexOf(voter);
     const unfitnessOf = (voter: ServerId): number =>
       members.gate.answers(voter) ? Number(this.#whyUnfit(voter) !== null) : 2;
-    ready.sort(
+    return voters.toSorted(
       (one, other) =>
         unfitnessOf(one) - unfitnessOf(other) ||
         failureOf(one) - failureOf(other) ||
         progressOf(other) - progressOf(one),
     );
-    return ready[0] ?? null;
   }
 
   /** Why `successor` cannot take over; null if it can. */

@@ -1,6 +1,7 @@
 import type { Server } from "../../core/index.ts";
 import type { Log } from "../monitoring/log.ts";
 import type { Timing } from "../settings/options.ts";
+import type { Backlog } from "./backlog.ts";
 import { stallMilliseconds } from "./disk-stall.ts";
 import type { Handover } from "./handover.ts";
 import { CALL_MILLISECONDS } from "./last-call.ts";
@@ -14,6 +15,7 @@ const SKIPPED_TIMEOUTS = 4;
 interface HungMachineOptions {
   readonly core: Server;
   readonly turns: MachineTurns;
+  readonly backlog: Backlog;
   readonly handover: Handover;
   readonly proposals: Proposals;
   readonly reads: Reads;
@@ -23,8 +25,8 @@ interface HungMachineOptions {
 }
 
 /**
- * Keeps the leadership away from a server whose state machine hangs. A call hangs if it takes as
- * long as a write on a stalled disk.
+ * Keeps the leadership away from a server whose state machine hangs, or is far behind. For both, the
+ * limit is the time of a write on a stalled disk.
  *
  * Such a leader transfers its leadership, and never just steps down. Such a follower ignores the
  * request to take over. So if all state machines hang, or the server is alone, the term stays.
@@ -48,7 +50,11 @@ export class HungMachine {
    * because a follower begins the same call later than its leader.
    */
   get whyUnfitToLead(): string | null {
-    return this.#options.turns.overdue(this.#limit / 2);
+    return this.#describeDelay(this.#limit / 2);
+  }
+
+  #describeDelay(limit: number): string | null {
+    return this.#options.turns.overdue(limit) ?? this.#options.backlog.describeLag(limit);
   }
 
   /**
@@ -65,7 +71,7 @@ export class HungMachine {
   /** Called once in each heartbeat interval. */
   check(): void {
     const { core, turns, handover, proposals, reads, step } = this.#options;
-    const reason = turns.overdue(this.#limit);
+    const reason = this.#describeDelay(this.#limit);
     if (reason === null) {
       if (this.#isHandingOver) step(() => handover.cancel("the state machine has returned"));
     } else if (core.role === "Leader") {
@@ -85,7 +91,7 @@ export class HungMachine {
 
   #handOver(reason: string): void {
     const { handover, timing, log } = this.#options;
-    if (handover.isInProgress || performance.now() < this.#notBefore) return;
+    if (this.#isHandingOver || handover.holdsLog || performance.now() < this.#notBefore) return;
     const ended = handover.begin(null);
     this.#isHandingOver = handover.isInProgress;
     void ended.then((answer) => {

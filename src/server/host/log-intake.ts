@@ -4,6 +4,7 @@ import type { AnyStateMachine } from "../state-machine.ts";
 import type { BatchPace } from "./batch-pace.ts";
 import { calls } from "./core-calls.ts";
 import type { Handover } from "./handover.ts";
+import { listNeededWrappers } from "./log-wrappers.ts";
 import type { Proposals } from "./proposals.ts";
 import { beginsLikeTime, withTime } from "./timestamps.ts";
 
@@ -29,14 +30,16 @@ export class LogIntake {
   appendQueued(): void {
     const { core, machine, proposals, batchPace, handover, counters } = this.#options;
     // During a handover the commands stay queued, so that the successor can catch up with the log.
-    if (proposals.queued === 0 || handover.isInProgress) return;
+    if (proposals.queued === 0 || handover.holdsLog) return;
     if (!batchPace.allows(proposals.batchesAfter(core.commitIndex))) return;
     const queued = proposals.queuedCommands();
     const time = Date.now();
     const hasTimes = machine.timestamps === true;
-    const stamped = (command: Command): Command =>
-      hasTimes || beginsLikeTime(command) ? withTime(command, time) : command;
-    const commands = hasTimes || queued.some(beginsLikeTime) ? queued.map(stamped) : queued;
+    const commands = queued.map((command): Command => {
+      const wrappers = listNeededWrappers(machine, command);
+      const isStamped = hasTimes || wrappers !== null || beginsLikeTime(command);
+      return isStamped ? withTime(command, time, wrappers) : command;
+    });
     const first = calls.propose(core, commands);
     // This server does not lead any more. Nothing was appended, so the clients can safely retry.
     if (first === null) {

@@ -83,9 +83,10 @@ export class Loop {
 
   /** Serves reads, snapshots and backups. Returns whether reads remain for another turn. */
   #readState(executed: number): boolean {
-    const { turns, reads, compaction, backups } = this.#parts;
+    const { turns, reads, compaction, backups, persistence } = this.#parts;
     const isMoreToAnswer =
       !turns.isBusy && reads.answer(executed, this.#options.machine, new TurnBudget());
+    if (executed < persistence.executable && turns.putsCommandsFirst) return isMoreToAnswer;
     compaction.begin(executed);
     backups.take(executed);
     return isMoreToAnswer;

@@ -1,4 +1,5 @@
 /** Calls the user's state machine, and checks that it keeps to its interface. */
+import { performance } from "node:perf_hooks";
 import type { Command, Index } from "../../core/index.ts";
 import { type SnapshotText, stringsOf, wholeText } from "../codec/index.ts";
 import { MissingWrapper, restoreInParts, restoreWhole } from "../machine/checked-restore.ts";
@@ -146,7 +147,8 @@ function withFaults<Value>(
   }
 }
 
-function faultOf(method: string, where: string, error: unknown): StateMachineFault {
+/** The fatal error for a failed call of the state machine. */
+export function faultOf(method: string, where: string, error: unknown): StateMachineFault {
   const advice = "Nothing is lost: mend it, and start the server again";
   return new StateMachineFault(`${faultText(method, where, error)}. ${advice}`, causeOf(error));
 }
@@ -170,6 +172,9 @@ function causeOf(error: unknown): unknown {
 const MAX_ITEMS = 128;
 const MAX_CHARACTERS = 1024 * 1024;
 
+/** Many calls that each block the thread briefly must not add up to an election timeout. */
+const MAX_MILLISECONDS = 20;
+
 /**
  * Limits the commands and reads that the state machine handles before messages, timers and other
  * clients get their turn. The characters of requests and answers count too: a few thousand reads of
@@ -178,15 +183,20 @@ const MAX_CHARACTERS = 1024 * 1024;
 export class TurnBudget {
   #items = 0;
   #characters = 0;
+  /** Counted from the end of the first item. */
+  #endsAt = 0;
+  #isLate = false;
 
   /** Whether the rest has to wait. One item is always allowed, however long it is. */
   get isSpent(): boolean {
-    return this.#items >= MAX_ITEMS || this.#characters >= MAX_CHARACTERS;
+    return this.#isLate || this.#items >= MAX_ITEMS || this.#characters >= MAX_CHARACTERS;
   }
 
   /** Counts one item, with the total length of its request and its answer. */
   spend(characters: number): void {
-    this.#items++;
+    const now = performance.now();
+    if (this.#items++ === 0) this.#endsAt = now + MAX_MILLISECONDS;
+    this.#isLate = now > this.#endsAt;
     this.#characters += characters;
   }
 }

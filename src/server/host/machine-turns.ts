@@ -25,6 +25,7 @@ export class MachineTurns {
   /** Resolves when the last async call has returned or thrown. */
   #ended: Promise<void> = Promise.resolve();
   #isClosed = false;
+  #commandsFirstUntil = 0;
 
   constructor(options: MachineTurnsOptions) {
     this.#options = options;
@@ -34,6 +35,14 @@ export class MachineTurns {
   /** Whether an async call is in progress. The state machine must not be called meanwhile. */
   get isBusy(): boolean {
     return this.#call !== null;
+  }
+
+  /**
+   * After an async snapshot, waiting commands come first for as long as it took. Otherwise a row of
+   * backups would leave them one call each.
+   */
+  get putsCommandsFirst(): boolean {
+    return performance.now() < this.#commandsFirstUntil;
   }
 
   /** Whether a stopping server waits for the last call. */
@@ -94,6 +103,7 @@ export class MachineTurns {
       .then((value) => {
         this.#call = null;
         const took = performance.now() - begin;
+        if (method === "snapshot") this.#commandsFirstUntil = performance.now() + took;
         if (took > this.#options.slowMilliseconds) {
           this.#logSlow(method, index, took, "later commands and reads waited");
         }

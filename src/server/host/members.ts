@@ -304,6 +304,11 @@ export class Members {
     };
   }
 
+  /** Whether a server has asked for no more entries, because its backlog is full. */
+  isPaused(server: ServerId): boolean {
+    return this.#transport?.peer?.(server)?.isBacklogFull === true;
+  }
+
   /** While a server receives a snapshot, only its connection shows that it is alive. */
   isUp(server: ServerId): boolean {
     const { core, heard } = this.#options;

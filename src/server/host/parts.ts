@@ -2,6 +2,7 @@ import { HistoryKeeper } from "../history/keeper.ts";
 import { HostCounters } from "../monitoring/metrics.ts";
 import { tracedSize } from "../trace/entry-text.ts";
 import { PeerTraces } from "../trace/peer-traces.ts";
+import { Backlog } from "./backlog.ts";
 import { Backups } from "./backup.ts";
 import { BatchPace } from "./batch-pace.ts";
 import { Compaction } from "./compaction.ts";
@@ -83,9 +84,14 @@ export function createParts(options: HostOptions, host: HostCalls) {
     onIdle: () => host.schedule(),
     onFailure,
   });
+  // While a large snapshot is restored, a follower must be able to keep as much as its leader does.
+  const backlog = new Backlog(core, (): number =>
+    Math.max(limits.maxCharacters, trace === null ? compaction.bound : 0),
+  );
   const hungMachine = new HungMachine({
     core,
     turns,
+    backlog,
     handover,
     proposals,
     reads,
@@ -104,6 +110,7 @@ export function createParts(options: HostOptions, host: HostCalls) {
     trace,
     onFailure,
     snapshotBytes: limits.snapshotBytes,
+    isPaused: (peer) => members.isPaused(peer),
     onRepairFailed: () => host.step(() => handover.begin(null)),
     onProgress: () => host.schedule(),
   });
@@ -158,7 +165,15 @@ export function createParts(options: HostOptions, host: HostCalls) {
     onAccepted: () => host.schedule(),
   });
   const batchPace = new BatchPace(() => host.schedule());
-  const execution = new Execution({ core, machine, snapshots, turns, proposals, compaction });
+  const execution = new Execution({
+    core,
+    machine,
+    snapshots,
+    turns,
+    proposals,
+    compaction,
+    backlog,
+  });
   return {
     counters,
     proposals,
@@ -175,6 +190,7 @@ export function createParts(options: HostOptions, host: HostCalls) {
     requests,
     history,
     hungMachine,
+    backlog,
     batchPace,
     intake: new LogIntake({ core, machine, proposals, batchPace, handover, counters }),
     peerTraces: new PeerTraces(trace !== null, log),

@@ -77,6 +77,11 @@ export class Requests {
     } else this.#end(done, { status: "refused", reason: TOO_MANY_READS });
   }
 
+  /** The leadership is lost, so the barriers end as reads do. Their commands may wait much longer. */
+  releaseBarriers(): void {
+    for (const { done } of this.#barriers.splice(0)) this.confirmLatest(done);
+  }
+
   #noteCommandEnded(): void {
     const ended = ++this.#commands.ended;
     while (this.#barriers.length > 0 && this.#barriers[0]?.after === ended) {

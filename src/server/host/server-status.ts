@@ -49,9 +49,10 @@ const HUNG_TIMEOUTS = 4;
 /** Why a server cannot serve, whether there is a leader or not; null if it can. */
 export function whyNotReady(options: HostOptions, parts: HostParts, state: HostState) {
   if (state === "stopped") return "it has stopped";
-  return (
-    troubleOf(options, parts) ?? (state === "stopping" ? "it is stopping" : parts.replay.obstacle())
-  );
+  const trouble = troubleOf(options, parts);
+  if (trouble !== null) return trouble;
+  if (state === "stopping") return "it is stopping";
+  return parts.replay.obstacle() ?? (parts.execution.isRestoring ? "it restores a snapshot" : null);
 }
 
 /** When the oldest unfinished operation on the disk began; null if there is none. */
@@ -62,7 +63,7 @@ export function waitsForDiskSince({ diskWaits }: HostOptions, { history, persist
 /** The reasons for not being ready that an operator must look into. A replay or a stop is none. */
 export function troubleOf(options: HostOptions, parts: HostParts): string | null {
   const { timing } = options;
-  const { history, members, turns } = parts;
+  const { backlog, history, members, replay, turns } = parts;
   if (history?.hasLostData === true) return "it has lost data and must be replaced";
   const limit = stallMilliseconds(timing);
   const since = waitsForDiskSince(options, parts);
@@ -72,7 +73,8 @@ export function troubleOf(options: HostOptions, parts: HostParts): string | null
   const obstacle = history?.obstacle ?? null;
   if (obstacle !== null) return obstacle;
   if (members.status().standing === "removed") return "it is not a member of the cluster";
-  return turns.overdue(HUNG_TIMEOUTS * timing.electionTimeoutMs);
+  const lag = replay.obstacle() === null ? backlog.describeLag(limit) : null;
+  return turns.overdue(HUNG_TIMEOUTS * timing.electionTimeoutMs) ?? lag;
 }
 
 /** On a leader: for each follower, the number of entries that it has not acknowledged. */

@@ -1,7 +1,9 @@
 import type { Index } from "../../core/index.ts";
+import type { Abort } from "../client/abort.ts";
 
 interface SnapshotRequest {
   readonly index: Index;
+  readonly signal: Abort | undefined;
   resolve(index: Index): void;
   reject(error: Error): void;
 }
@@ -18,9 +20,11 @@ export class SnapshotRequests {
   }
 
   /** Resolves to the index of a durable snapshot that has the entries up to `index`. */
-  add(index: Index): Promise<Index> {
+  add(index: Index, signal?: Abort): Promise<Index> {
     if (index <= this.#durable) return Promise.resolve(this.#durable);
-    return new Promise((resolve, reject) => this.#waiting.push({ index, resolve, reject }));
+    // While the state machine hangs, callers that have given up would pile up here.
+    this.#waiting = this.#waiting.filter((request) => !request.signal?.aborted);
+    return new Promise((resolve, reject) => this.#waiting.push({ index, signal, resolve, reject }));
   }
 
   /** Whether a caller waits for a later snapshot than the one up to `index`. */

@@ -1,12 +1,30 @@
 import type { Command } from "../../core/index.ts";
+import { WRAPPERS, type Wrapper } from "../machine/snapshot-marks.ts";
 
 /** A command with a timestamp is this mark, the time, a space and the command. */
 const MARK = "§time ";
 const FIRST_CODE_OF_MARK = 0xa7;
 
-/** The command as the log stores it, with the time at which the leader accepted it. */
-export function withTime(command: Command, time: number): Command {
-  return `${MARK}${time} ${command}`;
+/**
+ * The command as the log stores it, with the time at which the leader accepted it.
+ *
+ * @param wrappers those that the command needs. They are written as zeros before the time, which
+ * all releases skip: one zero, and as many more as the bits of the wrappers say.
+ */
+export function withTime(
+  command: Command,
+  time: number,
+  wrappers: readonly Wrapper[] | null,
+): Command {
+  const zeros = wrappers?.reduce((sum, wrapper) => sum + 2 ** WRAPPERS.indexOf(wrapper), 1) ?? 0;
+  return `${MARK}${"0".repeat(zeros)}${time} ${command}`;
+}
+
+/** The wrappers that a stored command needs; null if its leader has not recorded them. */
+export function readWrappers(command: Command): readonly Wrapper[] | null {
+  if (!beginsLikeTime(command)) return null;
+  const zeros = /^§time (0{1,4})[1-9]\d* /.exec(command)?.[1]?.length;
+  return zeros === undefined ? null : WRAPPERS.filter((_, bit) => ((zeros - 1) >> bit) & 1);
 }
 
 /**

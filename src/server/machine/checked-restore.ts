@@ -20,7 +20,7 @@ export class MissingWrapper extends Error {
 
   constructor(verb: string, finding: string, wrapper: Wrapper) {
     super(
-      `${finding}. Wrap the state machine in a ${wrapper}, as on the server that wrote the snapshot. If your own object hides that wrapper, name it in the object's snapshotWrappers`,
+      `${finding}. Wrap the state machine in a ${wrapper}, as on the server that wrote it. If your own object hides that wrapper, name it in the object's snapshotWrappers`,
     );
     this.verb = verb;
   }
@@ -58,19 +58,28 @@ async function* joined(first: string, rest: AsyncIterable<string>): AsyncGenerat
   yield* rest;
 }
 
-async function restoreChecked(
+/** Rejects with a MissingWrapper unless the state machine declares or shows each of these. */
+export async function assertWrappers(
   machine: AnyStateMachine,
-  { text, sealed, marked }: Beginning,
-  restore: (text: string) => unknown,
+  wrappers: readonly Wrapper[],
 ): Promise<void> {
-  const isUndeclared = (wrapper: Wrapper) => !machine.snapshotWrappers?.includes(wrapper);
-  for (const wrapper of sealed.filter(isUndeclared)) {
+  for (const wrapper of wrappers) {
+    if (machine.snapshotWrappers?.includes(wrapper)) continue;
     // A hidden wrapper shows in every snapshot. That of bytes may follow the line of the sessions.
     const at = await findMark(machine, wrapper);
     if (typeof at === "number" && (at === 0 || wrapper === "BytesMachine")) continue;
     const finding = `it was written by a ${wrapper}, and this server shows none`;
     throw new MissingWrapper("was not called", finding, wrapper);
   }
+}
+
+async function restoreChecked(
+  machine: AnyStateMachine,
+  { text, sealed, marked }: Beginning,
+  restore: (text: string) => unknown,
+): Promise<void> {
+  const isUndeclared = (wrapper: Wrapper) => !machine.snapshotWrappers?.includes(wrapper);
+  await assertWrappers(machine, sealed);
   await restore(text);
   if (sealed.length > 0 || marked === undefined || !isUndeclared(marked)) return;
   // A hidden wrapper wrote the mark, or it is a user's data. Either way the writer would keep it.

@@ -1,6 +1,10 @@
 import { setTimeout as wait } from "node:timers/promises";
 import type { Index } from "../../core/index.ts";
+import { type CallOptions, resultOf } from "../call-options.ts";
+import { type Abort, unlessLate } from "../client/abort.ts";
+import { READ_SETTINGS } from "../client/client-options.ts";
 import type { RunningServer } from "../running-server.ts";
+import { kind, orNull, type SettingsOf } from "../settings/settings.ts";
 import { faultOfChange } from "./change-form.ts";
 import { nextStep } from "./plan.ts";
 import {
@@ -14,8 +18,8 @@ import {
 
 /** The calls to the leader that a membership change needs, whether it is local or remote. */
 export interface LeaderAccess {
-  members(): Promise<ClusterMembers>;
-  step(step: MembersStep): Promise<MembersStepAnswer>;
+  members(signal: Abort): Promise<ClusterMembers>;
+  step(step: MembersStep, signal: Abort): Promise<MembersStepAnswer>;
 }
 
 /** Asks a server in this process. */
@@ -29,7 +33,7 @@ export function leaderAccess(
 }
 
 /** How to wait for a change of the members. */
-export interface ChangeOptions {
+export interface ChangeOptions extends CallOptions {
   /** Called with every progress of the change. */
   readonly onProgress?: (progress: MembersProgress) => void;
   /** The change is given up after this time without progress; by default half a minute. */
@@ -37,6 +41,19 @@ export interface ChangeOptions {
   /** The change is given up after this time, even if it makes progress; by default never. */
   readonly timeoutMilliseconds?: number;
 }
+
+const DURATION = orNull(
+  kind(
+    "a number of milliseconds is expected",
+    (given) => typeof given === "number" && !Number.isNaN(given),
+  ),
+);
+const SETTINGS: SettingsOf<ChangeOptions> = {
+  ...READ_SETTINGS,
+  onProgress: orNull(kind("a function is expected", (given) => typeof given === "function")),
+  patienceMilliseconds: DURATION,
+  timeoutMilliseconds: DURATION,
+};
 
 /** The change is possible, but a server that it waits for does not answer or catch up. */
 export class NoProgress extends MembersError {}
@@ -57,6 +74,9 @@ const POLL_MILLISECONDS = 100;
  */
 const SNAPSHOT_TIMEOUT_FACTOR = 20;
 
+/** The last poll may end this long after the timeout. Its own error names the cause better. */
+const GRACE_MILLISECONDS = 3 * POLL_MILLISECONDS;
+
 /** How often the progress of a new server is reported. */
 const REPORT_MILLISECONDS = 1000;
 
@@ -76,7 +96,34 @@ export async function carryOut(
 ): Promise<ClusterMembers> {
   const fault = faultOfChange(change);
   if (fault !== null) throw new MembersError(fault);
-  const { patienceMilliseconds = NO_PROGRESS_MILLISECONDS, onProgress } = options;
+  // Once the caller has its result, no further step is sent, and no request is repeated.
+  const ended = new AbortController();
+  const begin = () => {
+    const limit = (options.timeoutMilliseconds ?? Number.POSITIVE_INFINITY) + GRACE_MILLISECONDS;
+    const steps = takeSteps(
+      change,
+      leader,
+      { ...options, signal: ended.signal },
+      rejectedMilliseconds,
+    );
+    return unlessLate(limit, steps, () => describeTimeout("a server does not answer"));
+  };
+  return await resultOf(begin, options, SETTINGS).finally(() => ended.abort());
+}
+
+function describeTimeout(cause: string): NoProgress {
+  return new NoProgress(
+    `the change is not done in time: ${cause}. Ask for the same change again to continue it`,
+  );
+}
+
+async function takeSteps(
+  change: MemberChange,
+  leader: LeaderAccess,
+  options: ChangeOptions & { readonly signal: AbortSignal },
+  rejectedMilliseconds: number,
+): Promise<ClusterMembers> {
+  const { patienceMilliseconds = NO_PROGRESS_MILLISECONDS, onProgress, signal } = options;
   let reported = { kind: "", text: "", at: 0 };
   // The last index of the server that catches up, as of the previous poll; 0 if none does.
   let reached: Index = 0;
@@ -90,7 +137,8 @@ export async function carryOut(
   // `hasBegun` says that a step was sent, and `hasChanged` that the leader has accepted one.
   let hasChanged = false;
   for (let hasBegun = false; ; await wait(POLL_MILLISECONDS)) {
-    const members = await leader.members();
+    const members = await leader.members(signal);
+    signal.throwIfAborted();
     const now = performance.now();
     if (members.leader !== members.id) {
       // The change itself may have ended the leadership, as when a leader removes itself.
@@ -108,7 +156,7 @@ export async function carryOut(
     if (next.type === "done") return members;
     let refusal: string | null = null;
     if (next.type === "step") {
-      const answer = await leader.step(next.step);
+      const answer = await leader.step(next.step, signal);
       ({ refusal } = answer);
       // Even after a rejection: the step may have been sent twice, and accepted the first time.
       hasBegun = true;
@@ -131,11 +179,7 @@ export async function carryOut(
     // poll.
     const isLastPoll = now + POLL_MILLISECONDS > deadline;
     const hasHadOnePoll = now > begunAt + POLL_MILLISECONDS;
-    if (isLastPoll && hasHadOnePoll) {
-      throw new NoProgress(
-        `the change is not done in time: ${text}. Ask for the same change again to continue it`,
-      );
-    }
+    if (isLastPoll && hasHadOnePoll) throw describeTimeout(text);
     // A server that answers may be receiving a snapshot. Its index stands still meanwhile, so it
     // gets more time.
     const isAlive = next.type === "wait" && next.isAlive;

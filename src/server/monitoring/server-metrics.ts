@@ -123,6 +123,16 @@ function raftMetrics(host: Host): readonly Metric[] {
     gauge("last_index", "The last index of the log.", status.lastIndex),
     gauge("commit_index", "The last index that is known to be committed.", status.commitIndex),
     gauge("last_applied", "The last index that the state machine has.", status.lastApplied),
+    gauge(
+      "backlog_seconds",
+      "How long the oldest committed entry has waited for the state machine.",
+      host.backlogMilliseconds / 1000,
+    ),
+    gauge(
+      "not_ready",
+      "1 where the server cannot serve, even with a leader.",
+      status.notReady === undefined ? 0 : 1,
+    ),
     gauge("snapshot_index", "The last index that the snapshot includes.", status.snapshotIndex),
   ];
 }

@@ -31,6 +31,7 @@ export interface IncomingPeerOptions {
   /** Whether this server would vote for the peer. */
   wouldVote(logEnd: LogEnd): boolean;
   whyUnfitToLead(): string | null;
+  isBacklogFull(): boolean;
   /** The connection has ended. `reason` is set if the peer is at fault. */
   onEnd(reason: string | null): void;
 }
@@ -118,7 +119,7 @@ export class IncomingPeer {
   }
 
   #sendPong(isAdmitted: boolean): void {
-    const { admission, whyUnfitToLead } = this.#options;
+    const { admission, whyUnfitToLead, isBacklogFull } = this.#options;
     const writer = this.#beginAnswer();
     writer.byte(FRAME.pong);
     writer.byte(FOLLOWS_CHANGES);
@@ -126,6 +127,7 @@ export class IncomingPeer {
       writer.text(JSON.stringify(admission.introduction()));
       writer.boolean(isAdmitted);
       writer.text(whyUnfitToLead() ?? "");
+      writer.boolean(isBacklogFull());
     }
     this.#sender.end();
   }

@@ -80,6 +80,7 @@ export class PeerLink implements PeerState {
   /** Whether the last server that answered had another history. */
   hasOtherHistory = false;
   whyUnfitToLead: string | null = null;
+  isBacklogFull = false;
   readonly #options: PeerLinkOptions;
   #connection: Connection | null = null;
   /** The failures in a row. They decide the delay, and which address is dialled next. */
@@ -346,6 +347,7 @@ export class PeerLink implements PeerState {
     // An earlier release sends neither an introduction nor a verdict on this server.
     const isAdmitted = introduction === null || reader.boolean();
     this.whyUnfitToLead = (reader.remaining > 0 && shorten(reader.text())) || null;
+    this.isBacklogFull = reader.remaining > 0 && reader.boolean();
     // A hello without an address has the digest of the founders, and the peer has accepted it.
     const hasSameFounders = announcedIn({ servers: servers() }) === null;
     const admits = admission.admits(peer, introduction, hasSameFounders);

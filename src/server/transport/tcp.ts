@@ -47,6 +47,7 @@ export interface TcpTransportOptions {
   wouldVote?(server: ServerId, logEnd: LogEnd): boolean;
   /** Why this server would not take over the leadership now; null if it would. */
   whyUnfitToLead?(): string | null;
+  isBacklogFull?(): boolean;
   /** A server has said whether it would vote for this one. */
   onVoteAnswer?(server: ServerId, wouldVote: boolean): void;
   /** The first servers of the cluster; by default `servers`. Empty if this server joined later. */
@@ -364,6 +365,7 @@ class Connections {
       },
       wouldVote: (logEnd) => this.#options.wouldVote?.(from, logEnd) ?? true,
       whyUnfitToLead: () => this.#options.whyUnfitToLead?.() ?? null,
+      isBacklogFull: () => this.#options.isBacklogFull?.() === true,
       onEnd: (reason) => {
         this.#unadmitted.delete(peer);
         // Another connection of the same name may be the admitted one.

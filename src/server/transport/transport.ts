@@ -58,6 +58,8 @@ export interface PeerState {
   readonly getsSnapshot?: boolean;
   /** Why it would not take over the leadership now, in its own words. May be absent. */
   readonly whyUnfitToLead?: string | null;
+  /** Whether it asks for no more entries, because its state machine is behind. May be absent. */
+  readonly isBacklogFull?: boolean;
 }
 
 /** The servers to connect to. */

@@ -114,8 +114,8 @@ export const BROKEN_HOSTS: Readonly<Record<string, readonly [rule: number, ...Re
     8,
     at(
       "host/host",
-      "(peer) => transport.peer?.(peer)",
-      "(peer) => this.#core.round++ < 0 || transport.peer?.(peer)",
+      "transport.peer?.(peer)",
+      "this.#core.round++ < 0 || transport.peer?.(peer)",
     ),
   ],
   "the log is in a container that is not proved": [

@@ -19,7 +19,7 @@ async function expectPassed(seed: number, runs: number): Promise<void> {
 
 test("a few runs of whole servers pass, and their traces are checked", () => expectPassed(6, 3));
 
-/** A part takes about six minutes on one core. Its runs have consecutive seeds. */
+/** A part takes about ten minutes on one core. Its runs have consecutive seeds. */
 const RUNS_PER_PART = 500;
 const PARTS = [0, 1, 2, 3].map((part) => [part * RUNS_PER_PART + 1, (part + 1) * RUNS_PER_PART]);
 

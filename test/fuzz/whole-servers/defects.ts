@@ -10,7 +10,63 @@ export const at = (file: string, find: string, by: string): Replacement => ({
 
 const NO_HISTORY_IN_GATE = at("members/gate", "if (isOther)", "if (false)");
 
+/** Faults beside a slow state machine, and of operations that overlap. */
+const OF_OPERATIONS: Readonly<Record<string, readonly Replacement[]>> = {
+  "operations: a server with a backlog takes over": [
+    at(
+      "host/host",
+      "return notReady ?? this.#parts.hungMachine.whyUnfitToLead;",
+      'return (notReady?.includes("behind") ? null : notReady) ?? this.#parts.turns.overdue(1000);',
+    ),
+  ],
+  "operations: a leader with a backlog keeps leading": [
+    at("host/hung-machine", "this.#describeDelay(this.#limit);", "turns.overdue(this.#limit);"),
+  ],
+  "operations: a server with a backlog is ready": [
+    at("host/server-status", "backlog.describeLag(limit)", "null"),
+  ],
+  "operations: a server is ready during a restore": [
+    at("host/server-status", "parts.execution.isRestoring", "false"),
+  ],
+  "operations: no metric shows a backlog": [
+    at("monitoring/server-metrics", "host.backlogMilliseconds", "0"),
+  ],
+  "operations: a backlog has no bound": [at("host/backlog", "this.#samples.length < 2", "true")],
+  "operations: a leader ignores a full backlog": [
+    at("host/host", "this.#parts.members.isPaused(peer)", "false"),
+  ],
+  "operations: takeSnapshot starves a follower": [
+    at("host/compaction", "this.#yieldsToFollower(index)", "false"),
+  ],
+  "operations: backups starve commands": [at("host/loop", "turns.putsCommandsFirst", "false")],
+  "operations: transfers starve commands": [
+    at("host/handover", "if (!this.#canFollow(successor)) return;", ""),
+  ],
+  "operations: a timeout leaves out the queue": [
+    at(
+      "client/command-sessions",
+      "encode, limits);",
+      "encode, { ...limits, deadline: this.#cluster.computeDeadline() });",
+    ),
+  ],
+  "operations: a demoted leader drops commands": [at("host/handover", "!hasVote", "false")],
+  "operations: a demoted leader picks any successor": [
+    at("host/handover", "{ ...step, voters }", "step"),
+  ],
+  "operations: a change does not look at a transfer": [
+    at("host/handover", "if (this.#isAsked) return {", "if (false) return {"),
+  ],
+  "operations: a change ignores its signal": [
+    at("members/carry-out", "resultOf(begin, options, SETTINGS)", "begin()"),
+  ],
+  "operations: a barrier outlives the leadership": [
+    at("host/host", "this.#parts.requests.releaseBarriers();", "{}"),
+  ],
+  "operations: a copy is not marked": [at("host/backup", ", copyOf: core.id", "")],
+};
+
 export const DEFECTS: Readonly<Record<string, readonly Replacement[]>> = {
+  ...OF_OPERATIONS,
   "a snapshot is sent unverified": [
     at(
       "storage/verified-blocks",
@@ -159,7 +215,10 @@ export const DEFECTS: Readonly<Record<string, readonly Replacement[]>> = {
   "the progress of a removed server is kept": [
     at("host/members", "if (returning !== undefined)", "if (false)"),
   ],
-  "a change ignores its timeout": [at("members/carry-out", "options.timeoutMilliseconds ?? ", "")],
+  "a change ignores its timeout": [
+    at("members/carry-out", "begunAt + (options.timeoutMilliseconds ?? ", "begunAt + ("),
+    at("members/carry-out", "unlessLate(limit,", "unlessLate(Infinity,"),
+  ],
   "a snapshot has the wrong index": [
     at("host/loop", "compaction.begin(executed)", "compaction.begin(this.#core.lastApplied)"),
   ],

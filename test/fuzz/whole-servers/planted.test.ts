@@ -14,8 +14,8 @@ import { DEFECTS } from "./defects.ts";
 
 const FOLDERS = ["core", "fuzz", "server", "support", "trace", "prove/code-proof"];
 
-/** More than a third of the runs are only about disks, and cannot find a defect of another part. */
-const RUNS = 320;
+/** Half of the runs are only about disks or operations, and cannot find a defect of another part. */
+const RUNS = 480;
 
 function sourcesWith(name: string): ReadonlyMap<string, string> {
   const [, ...ofHost] = BROKEN_HOSTS[name] ?? [0];

@@ -1,4 +1,5 @@
 /** Rules 6 and 7: what the state machine of one server executes, and which queries are answered. */
+
 import {
   type Command,
   type Index,
@@ -8,6 +9,7 @@ import {
   type Step,
   type Term,
 } from "../../../core/index.ts";
+import { timeOf } from "../../../server/host/timestamps.ts";
 import type { Cluster } from "./cluster.ts";
 import type { Report } from "./report.ts";
 import { RULE } from "./report.ts";
@@ -171,7 +173,11 @@ export class Executions {
       if (command === null || isOfMembers(command)) continue;
       while ((this.#commits[0]?.upTo ?? index) < index) this.#commits.shift();
       const [first] = this.#commits;
-      this.#due.push({ index, command, commit: first && first.from <= index ? first : undefined });
+      this.#due.push({
+        index,
+        command: timeOf(command)[0],
+        commit: first && first.from <= index ? first : undefined,
+      });
     }
   }
 

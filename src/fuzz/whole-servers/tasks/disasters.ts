@@ -1,8 +1,7 @@
 /** A majority is gone, and a new history begins. Then servers of the old one return. */
-import { createHash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
+import { restoreBackup } from "../../../server/backup/restore.ts";
 import { SettingError } from "../../../server/settings/settings.ts";
-import { foundFolder } from "../../../server/storage/found-folder.ts";
 import { recoverFolder } from "../../../server/storage/recover-folder.ts";
 import { CLUSTER, type Computer, holds, SEGMENT_BYTES } from "../computer.ts";
 import { Cluster } from "../contract/cluster.ts";
@@ -24,17 +23,18 @@ async function restore(
   backup: TakenBackup,
 ): Promise<boolean> {
   const { id, files, folder, flags } = computer;
-  const restoredFrom = createHash("sha256").update(backup.text).digest("hex");
+  operator.world.countOperation("restoreBackup");
   operator.world.narrate(`restore --id ${id}`);
   operator.world.monitor.noteNewHistory(computer.disk.stored);
   try {
-    await foundFolder({
+    await restoreBackup({
       files,
       folder,
       segmentBytes: SEGMENT_BYTES,
-      pieces: [backup.text],
-      own: { clusterId: CLUSTER, id, servers: Object.keys(flags.servers), restoredFrom },
-      snapshot: { lastIncludedIndex: backup.index, lastIncludedTerm: backup.term },
+      id,
+      clusterId: CLUSTER,
+      servers: flags.servers,
+      backup: { ...backup, texts: [backup.text] },
     });
     return true;
   } catch (error) {
@@ -165,6 +165,8 @@ async function recover(operator: Operator): Promise<void> {
     for (let tries = random.pick([0, 1, 3]); tries > 0; tries--) {
       await recoverOnFullDisk(world, computer, members);
     }
+    // This is `recoverCluster`, with small files.
+    world.countOperation("recoverCluster");
     const { lastTerm, lastIndex } = await recoverFolder(files, folder, members, SEGMENT_BYTES);
     world.narrate(
       `recover --folder ${id} --members ${members} --yes: term ${lastTerm}, index ${lastIndex}`,
