@@ -1,4 +1,4 @@
-import { setFlagsFromString } from "node:v8";
+import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
 /**
@@ -18,9 +18,17 @@ export function tuneV8(): void {
     setFlagsFromString("--max-inlined-bytecode-size-cumulative=50");
 }
 
+const LARGE_HEAP_BYTES = 300 * 1024 * 1024;
+
 /** By default the heap may grow to four times its live size, which is a gigabyte in a long trace. */
 export function tuneForLongTrace(): void {
   setFlagsFromString("--heap-growing-percent=70");
+  // In a large heap, more collections cost less than that much more memory.
+  const timer = setInterval(() => {
+    if (getHeapStatistics().used_heap_size < LARGE_HEAP_BYTES) return;
+    setFlagsFromString("--heap-growing-percent=20");
+    clearInterval(timer);
+  }, 200).unref();
 }
 
 /** Tunes V8 for a search of the compiled engine. Call it before a module of TLA+ is parsed. */

@@ -5,10 +5,12 @@
 
 import type { ReadAnswer } from "./certificate.ts";
 import { type Context, commandOf } from "./entries.ts";
+import type { Host } from "./host.ts";
 import { canonical, isSame, NONE } from "./json.ts";
 import type { Entry } from "./read-entry.ts";
-import type { Answered, Asked } from "./read-line.ts";
+import type { Answered, Asked, Line } from "./read-line.ts";
 import type { Reads } from "./reads.ts";
+import { Recent } from "./recent.ts";
 import { itemsOf, setOf, type Value } from "./spec.ts";
 import { need, reject } from "./verdict.ts";
 
@@ -32,6 +34,8 @@ interface Request {
   /** For a command: the entries that may hold it, and their records in the spec. */
   copies: readonly Copy[];
   carriers: readonly Value[];
+  /** Where its last attempt waits for an entry: see `#nameQueue`. Undefined once it has had its turn. */
+  queue: string | undefined;
 }
 
 /** The requests that have the same command. */
@@ -53,10 +57,17 @@ const MAX_EQUAL_REQUESTS = 100;
 /** The same answer may be right for many such requests, so their ids are not compared. */
 const UNREAD_IDS = "the ids of reads and rejections";
 
+/** Clients retry after many messages. So requests are kept this many times as long as messages. */
+const PERIODS_OF_REQUESTS = 12;
+
 export class Clients {
   hasAnswers = false;
-  readonly #requests = new Map<string, Request>();
-  readonly #byCommand = new Map<string, EqualRequests>();
+  readonly #requests = new Recent<string, Request>();
+  readonly #byCommand = new Recent<string, EqualRequests>();
+  /** The entries that were tied to a request before any line had logged them. */
+  readonly #presumed: (readonly [entry: Value, index: number, command: unknown, Copy])[] = [];
+  #periods = 0;
+  #hasCommands = false;
   #lastNumber = 0;
   #hasRejectedCommand = false;
   /** Whether an entry is neither empty nor requested. It may be a rejected command, re-encoded. */
@@ -72,12 +83,16 @@ export class Clients {
     this.#context = context;
   }
 
-  /** A server receives a client's request. An id that comes again is a retry. */
-  ask(server: number, { id, command }: Asked): void {
+  /** A server receives a client's request. An id that comes again with the same request is a retry. */
+  ask(host: Host, { id, command }: Asked): void {
+    const { server } = host;
     let request = this.#requests.get(id);
-    if (request !== undefined) {
-      const isSameKind = (request.command === undefined) === (command === undefined);
-      need(isSameKind && isSame(request.command, command), "one id names two different requests");
+    const isSameKind = (request?.command === undefined) === (command === undefined);
+    if (request !== undefined && !(isSameKind && isSame(request.command, command))) {
+      // Only one file shows that the earlier request had all its answers.
+      need(this.#isOneFile && !isOpen(request), "one id names two different requests");
+      this.#drop(request, id);
+      request = undefined;
     }
     // A command with a serial number is the same request under any id.
     if (this.#context.reader.mapping.hasMark("serial", command))
@@ -94,6 +109,7 @@ export class Clients {
         askedAt,
         copies: NONE,
         carriers: NONE,
+        queue: undefined,
       };
     }
     this.#requests.set(id, request);
@@ -110,39 +126,72 @@ export class Clients {
     };
     this.#byCommand.set(canonical(command), equals);
     equals.newest = request;
+    this.#hasCommands = true;
+    request.queue = this.#nameQueue(host);
     equals.unanswered = (equals.unanswered ?? new Set()).add(request);
   }
 
-  /**
-   * A leader has appended an entry, and its line has logged what the entry holds.
-   *
-   * @param asked the requests of that line
-   */
-  append(server: number, index: number, entry: Value, asked: readonly Asked[]): void {
+  /** A line ends. Each entry that its server has appended is tied to the requests for its command. */
+  append(host: Host, { asked, answered }: Line): void {
     const { spec, entries } = this.#context;
+    const { server } = host;
+    const appended = host.appended.splice(0);
     // In separate files, a certificate could put an entry before the request that led to it.
-    if (this.#requests.size === 0 && this.#isOneFile) return;
-    const { firstLogged } = entries.contentOf(entry);
-    const isInLog =
-      index <= spec.lastIndex(server) && commandOf(spec.entry(server, index)) === commandOf(entry);
-    const commands = firstLogged !== undefined && isInLog ? this.#commandsIn(firstLogged) : [];
-    if (commands.length === 0 && !entries.isEmpty(entry)) this.#hasUnexplainedEntry = true;
-    if (commands.length > 0) {
-      entries.use(entry, index, "isRequested");
-      entries.contentOf(entry).isConfirmed = true;
-    }
+    if (appended.length === 0 || (this.#lastNumber === 0 && this.#isOneFile)) return;
     const own = asked.map(({ id }) => this.#requests.get(id) as Request);
-    for (const equals of commands) {
-      const copy = { command: commandOf(entry), owner: undefined };
-      const candidates = candidatesFor(equals, own);
-      equals.hasSurplus ||= candidates.every(({ copies, attempts }) => copies.length >= attempts);
-      for (const request of candidates) {
-        const refused = setOf(isRejected(request) ? [request.number] : []);
-        const after = spec.takeForClients("Carry", server, [request.number, index], { refused });
-        request.carriers = request.carriers.concat([itemsOf(after.carriers)[0] as Value]);
-        request.copies = request.copies.concat(copy);
+    const rejected = new Set(answered.map(({ id, index }) => index ?? this.#requests.get(id)));
+    const accepted = own.filter((it) => it.command !== undefined && !rejected.has(it));
+    for (const [position, [index, entry]] of appended.entries()) {
+      const { firstLogged } = entries.contentOf(entry);
+      // A line with only the end of its log may have one entry for each command. `finish` checks it.
+      const presumed =
+        !firstLogged && accepted.length === appended.length ? accepted[position] : undefined;
+      const held = firstLogged
+        ? this.#commandsIn(firstLogged)
+        : this.#findRequested(presumed ? [presumed.command] : []);
+      const commands = this.#holds(server, entry, index, spec.lastIndex(server)) ? held : [];
+      if (commands.length === 0 && !entries.isEmpty(entry)) this.#hasUnexplainedEntry = true;
+      for (const equals of commands) {
+        entries.use(entry, index, "isRequested");
+        entries.contentOf(entry).isConfirmed = true;
+        const copy = { command: commandOf(entry), owner: undefined };
+        if (presumed) this.#presumed.push([entry, index, presumed.command, copy]);
+        this.#carry(host, index, copy, equals, candidatesFor(equals, own));
       }
     }
+  }
+
+  /** Any candidate may be acknowledged with this copy. Those that carry it must not be rejected. */
+  #carry(
+    host: Host,
+    index: number,
+    copy: Copy,
+    equals: EqualRequests,
+    candidates: readonly Request[],
+  ): void {
+    const { spec } = this.#context;
+    // The requests that wait at this leader come before equal ones elsewhere.
+    const queue = this.#nameQueue(host);
+    const waiting = candidates.filter((it) => it.queue === queue && isOpen(it));
+    if (waiting[0]) waiting[0].queue = undefined;
+    else
+      equals.hasSurplus ||= candidates.every(({ copies, attempts }) => copies.length >= attempts);
+    for (const request of candidates) request.copies = request.copies.concat(copy);
+    for (const request of this.#isOneFile && waiting[0] ? waiting : candidates) {
+      const refused = setOf(isRejected(request) ? [request.number] : []);
+      const after = spec.takeForClients("Carry", host.server, [request.number, index], { refused });
+      request.carriers = request.carriers.concat([itemsOf(after.carriers)[0] as Value]);
+    }
+  }
+
+  /** A request waits at one server, until that server restarts or leaves its term. */
+  #nameQueue({ server, incarnation }: Host): string {
+    return `${server} ${incarnation} ${this.#context.spec.of("currentTerm", server)}`;
+  }
+
+  /** Whether a server has this entry among the first `end` of its log. */
+  #holds(server: number, entry: Value, index: number, end: number): boolean {
+    return index <= end && commandOf(this.#context.spec.entry(server, index)) === commandOf(entry);
   }
 
   /**
@@ -162,6 +211,7 @@ export class Clients {
       this.#requests.get(id) ?? reject("no earlier line has the request that this line answers");
     this.hasAnswers = true;
     request.answers++;
+    this.#requests.set(id, request);
     if (index === undefined) request.rejections++;
     if (index === undefined || request.command === undefined) reader.leaveUnread(UNREAD_IDS, id);
     if (request.askedAt !== undefined) {
@@ -170,6 +220,7 @@ export class Clients {
       return;
     }
     const equals = this.#byCommand.get(canonical(request.command)) as EqualRequests;
+    this.#byCommand.set(canonical(request.command), equals);
     if (!isOpen(request)) equals.unanswered?.delete(request);
     if (equals.unanswered?.size === 0) equals.unanswered = undefined;
     equals.last = request;
@@ -187,32 +238,62 @@ export class Clients {
       equals.lastRejected = request;
       this.#hasRejectedCommand = true;
     }
+    need(
+      !isRejected(request) || request.copies.every(({ owner }) => owner !== request),
+      "a command is both acknowledged and rejected",
+    );
+  }
+
+  /** Forgets old requests that are answered. An entry or an answer for one is then unexplained. */
+  forget(): void {
+    if (++this.#periods % PERIODS_OF_REQUESTS !== 0) return;
+    this.#reads.forget();
+    this.#requests.forget((request, id) => isOpen(request) || this.#drop(request, id));
+    this.#byCommand.forget((it) => Boolean(it.unanswered || it.lastRejected || it.hasSurplus));
   }
 
   finish(): void {
+    const { spec, entries, reader } = this.#context;
+    for (const [entry, index, command, { owner }] of this.#presumed) {
+      const { firstLogged, applied } = entries.contentOf(entry);
+      const logged = firstLogged ? listForms(firstLogged) : applied ? [applied.value] : [];
+      if (logged.some((it) => isSame(it, command))) continue;
+      need(owner === undefined, `no line shows the acknowledged command in entry ${index}`);
+      const commits = (server: number) =>
+        this.#holds(server, entry, index, spec.of("commitIndex", server));
+      this.#hasUnexplainedEntry ||= logged.length > 0 || [...reader.servers.values()].some(commits);
+    }
     const mayHaveRun = this.#hasRejectedCommand && this.#hasUnexplainedEntry;
     need(!mayHaveRun, "a command is rejected, and an entry that no request explains may hold it");
-    for (const { hasSurplus, lastRejected } of this.#byCommand.values())
+    for (const [, { hasSurplus, lastRejected }] of this.#byCommand)
       need(
         !(hasSurplus && lastRejected),
         "a command is rejected, and has more entries than attempts",
       );
-    for (const [id, request] of this.#requests)
-      if (request.answers === request.rejections && request.command !== undefined) {
-        const command = request.copies.length === 0 ? request.command : undefined;
-        this.#context.reader.leaveUnread("requests without a result", [id, command]);
-      }
+    for (const [id, request] of this.#requests) this.#drop(request, id);
   }
 
-  /** The requested commands in an entry: its command, its fields besides the term, or a batch. */
-  #commandsIn({ command, commandName = "command", others, raw }: Entry): readonly EqualRequests[] {
-    if (this.#byCommand.size === 0) return [];
-    const { term, index, ...flat } = raw;
-    const requested = (values: readonly unknown[]) =>
-      values.flatMap((it) => this.#byCommand.get(canonical(it)) ?? []);
-    const isBare = others === undefined && commandName === "command";
-    const whole = requested(isBare ? [command] : [flat, command]);
-    return whole.length === 0 && Array.isArray(command) ? requested(command) : whole;
+  /** Counts what was never compared of a request that is not kept. */
+  #drop({ answers, rejections, command, copies }: Request, id: string): false {
+    if (answers === rejections && command !== undefined)
+      this.#context.reader.leaveUnread("requests without a result", [
+        id,
+        copies.length === 0 ? command : undefined,
+      ]);
+    return false;
+  }
+
+  /** The requested commands in an entry: its whole command, or else those of its batch. */
+  #commandsIn(entry: Entry): readonly EqualRequests[] {
+    if (!this.#hasCommands) return [];
+    const whole = this.#findRequested(listForms(entry));
+    return whole.length === 0 && Array.isArray(entry.command)
+      ? this.#findRequested(entry.command)
+      : whole;
+  }
+
+  #findRequested(commands: readonly unknown[]): readonly EqualRequests[] {
+    return commands.flatMap((it) => this.#byCommand.get(canonical(it)) ?? []);
   }
 }
 
@@ -230,4 +311,10 @@ function candidatesFor(
   if (own.length > 0) return own;
   need(unanswered.size <= MAX_EQUAL_REQUESTS, "too many unanswered requests have the same command");
   return unanswered.size > 0 ? [...unanswered] : [lastRejected ?? last];
+}
+
+/** What a client may have requested: an entry's command, or its fields besides the term. */
+function listForms({ command, commandName = "command", others, raw }: Entry): readonly unknown[] {
+  const { term, index, ...flat } = raw;
+  return others === undefined && commandName === "command" ? [command] : [flat, command];
 }

@@ -1,4 +1,4 @@
-/** Keeps the lines of a wire trace as integers. As objects, they need five times the memory. */
+/** Keeps the lines of a wire trace as integers. As objects, they need ten times the memory. */
 import { isSame, NONE } from "./json.ts";
 import type { Entry } from "./read-entry.ts";
 import { type Applied, type Line, NO_STATE } from "./read-line.ts";
@@ -6,7 +6,7 @@ import { KINDS, type Kind, type Message } from "./read-message.ts";
 
 export class PackedLines {
   /** A natural number stands for itself. Any other number is the complement of a place in `#others`. */
-  #numbers = new Int32Array(4096);
+  #numbers = new Uint8Array(4096);
   readonly #others: unknown[] = [undefined, false, true];
   /** By the position of a line: where its numbers begin. */
   readonly #starts: number[] = [];
@@ -47,7 +47,7 @@ export class PackedLines {
   }
 
   read(position: number): Line {
-    this.#next = (this.#starts[position] as number) + 2;
+    this.locate(position);
     return {
       server: this.#get(),
       seq: this.#get(),
@@ -119,19 +119,26 @@ export class PackedLines {
     return this;
   }
 
+  /** Most numbers are small. So each takes bytes of 7 bits, the lowest first, and bit 0 is its sign. */
   #putNumber(number: number): void {
-    if (this.#end === this.#numbers.length) this.#grow();
-    this.#numbers[this.#end++] = number;
+    if (this.#end + 5 > this.#numbers.length) this.#grow();
+    let rest = ((number << 1) ^ (number >> 31)) >>> 0;
+    for (; rest >= 128; rest >>>= 7) this.#numbers[this.#end++] = rest | 128;
+    this.#numbers[this.#end++] = rest;
   }
 
   #grow(): void {
     const full = this.#numbers;
-    this.#numbers = new Int32Array(2 * full.length);
+    this.#numbers = new Uint8Array(2 * full.length);
     this.#numbers.set(full);
   }
 
   #get<Value>(): Value {
-    const number = this.#numbers[this.#next++] as number;
-    return (number >= 0 ? number : this.#others[~number]) as Value;
+    let bits = 0;
+    for (let shift = 0, byte = 128; byte >= 128; shift += 7) {
+      byte = this.#numbers[this.#next++] as number;
+      bits |= (byte & 127) << shift;
+    }
+    return (bits & 1 ? this.#others[bits >>> 1] : bits >>> 1) as Value;
   }
 }

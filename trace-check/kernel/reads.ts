@@ -3,6 +3,7 @@
 import type { ReadAnswer, StatusName } from "./certificate.ts";
 import type { Context } from "./entries.ts";
 import { natural } from "./json.ts";
+import { Recent } from "./recent.ts";
 import { fieldOf, itemsOf, record, setOf, type Value } from "./spec.ts";
 import { leaveUnreadIfLower } from "./state.ts";
 import { need, reject } from "./verdict.ts";
@@ -11,12 +12,18 @@ const timeOf = fieldOf("time");
 
 export class Reads {
   /** By server and time. */
-  readonly #statuses = new Map<string, Value>();
-  readonly #reads = new Map<string, Value>();
+  readonly #statuses = new Recent<string, Value>();
+  readonly #reads = new Recent<string, Value>();
   readonly #context: Context;
+  #hasStatus = false;
 
   constructor(context: Context) {
     this.#context = context;
+  }
+
+  forget(): void {
+    this.#statuses.forget(() => false);
+    this.#reads.forget(() => false);
   }
 
   /** How many statuses a server has taken. */
@@ -32,13 +39,14 @@ export class Reads {
     const status = itemsOf(after.statuses)[0] as Value;
     const name = `${server},${timeOf(status)}`;
     this.#statuses.set(name, status);
+    this.#hasStatus = true;
     if (action === "BeginRead") this.#reads.set(name, itemsOf(after.reads)[0] as Value);
   }
 
   /** A server receives a message, which carries the clock that its sender had. */
   hear(server: number, clock: Value): void {
     const { spec } = this.#context;
-    if (this.#statuses.size === 0) return;
+    if (!this.#hasStatus) return;
     const own = itemsOf<number>(spec.clock(server));
     if (itemsOf<number>(clock).every((time, peer) => time <= (own[peer] as number))) return;
     const stamp = record({ clock });
@@ -64,7 +72,7 @@ export class Reads {
       action === "AnswerRead" || action === "AnswerReadByEntry",
       "no such action answers a read",
     );
-    const find = (all: ReadonlyMap<string, Value>, [at, time]: StatusName) =>
+    const find = (all: Recent<string, Value>, [at, time]: StatusName) =>
       all.get(`${at},${time}`) ?? reject("the certificate names a status that no step has taken");
     const args = [
       find(this.#reads, read),

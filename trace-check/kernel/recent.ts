@@ -17,11 +17,15 @@ export class Recent<Key, Item> {
     this.#young.set(key, item);
   }
 
+  [Symbol.iterator](): Iterator<[Key, Item]> {
+    return new Map([...this.#old, ...this.#young]).entries();
+  }
+
   /** @param keeps is called for each item that would be forgotten */
-  forget(keeps: (item: Item) => boolean): void {
+  forget(keeps: (item: Item, key: Key) => boolean): void {
     const young = this.#young;
     this.#old.forEach((item, key) => {
-      if (!young.has(key) && keeps(item)) young.set(key, item);
+      if (!young.has(key) && keeps(item, key)) young.set(key, item);
     });
     this.#old = young;
     this.#young = new Map();

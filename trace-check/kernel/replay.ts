@@ -15,6 +15,7 @@ import { type Copies, Network } from "./network.ts";
 import type { Line } from "./read-line.ts";
 import { claimsNothing, type Message } from "./read-message.ts";
 import { Reads } from "./reads.ts";
+import type { IsNeeded } from "./recent.ts";
 import { type Observer, Spec, setOf, type Value } from "./spec.ts";
 import { compareInitial, entriesIn, finishStart, startOf } from "./start.ts";
 import { compareState, noteSnapshot } from "./state.ts";
@@ -26,7 +27,7 @@ export class Replay {
   readonly #header: Header;
   readonly #context: Context;
   readonly #servers: readonly Host[];
-  readonly network: Network;
+  readonly #network: Network;
   readonly #reads: Reads;
   readonly #clients: Clients;
   readonly #etcd: EtcdLines | undefined;
@@ -51,7 +52,7 @@ export class Replay {
     this.#servers = [...reader.servers.values()].map(
       (server) => new Host(server, header.witnesses.includes(server), this.#context),
     );
-    this.network = new Network(header, this.#context);
+    this.#network = new Network(header, this.#context);
     this.#reads = new Reads(this.#context);
     this.#clients = new Clients(this.#reads, this.#context, lines.isOneFile);
     this.#etcd = header.format === "etcd" ? new EtcdLines(this.#context) : undefined;
@@ -76,13 +77,18 @@ export class Replay {
     else this.#step(name, this.#server(first), move);
   }
 
+  forget(isNeeded: IsNeeded): void {
+    this.#network.forget(isNeeded);
+    this.#clients.forget();
+  }
+
   /** The only way to a certified verdict. */
   finish(): Certified {
     const { reader, entries } = this.#context;
     need(this.#open === undefined, "the certificate ends inside a line");
     this.#lines.finish();
     need(
-      this.#hasComparedState || this.network.hasCompared,
+      this.#hasComparedState || this.#network.hasCompared,
       "the trace logs no state and no message of Raft",
     );
     // In one file, the order of the lines determines what a client could know at its request.
@@ -102,12 +108,12 @@ export class Replay {
       for (const { machine } of this.#servers) machine.requireListed();
     reader.finish();
     entries.finish();
-    this.network.finish();
+    this.#network.finish();
     this.#clients.finish();
     this.#etcd?.finish();
     return {
       isCertified: true,
-      steps: this.network.steps,
+      steps: this.#network.steps,
       values: this.#lines.values,
       unread: [...reader.unread].map(([kind, count]) => ({ kind, count })),
       readAs: reader.mapping.readAs,
@@ -140,9 +146,9 @@ export class Replay {
     const lacksSets = count === move.length + 1 && sorts.at(-1) === "sets";
     if (count !== move.length && !lacksSets) reject(`${name} has too many arguments`);
 
-    if (name === "InstallSnapshot") noteSnapshot(this.network.sentBy(move[2]), host, spec);
+    if (name === "InstallSnapshot") noteSnapshot(this.#network.sentBy(move[2]), host, spec);
     const sent = spec.take(name, server, ...args);
-    this.network.addStep(host, sends && sent);
+    this.#network.addStep(host, sends && sent);
     if (name === "Drop" && host.unchangedUpTo < Number.POSITIVE_INFINITY)
       host.unchangedUpTo = Math.min(host.unchangedUpTo, spec.lastIndex(server));
     if (sorts[0] !== "command") return;
@@ -167,7 +173,7 @@ export class Replay {
       return setOf(
         list(given, "an argument").map((it) => this.#argument("servers", it, server, own)),
       );
-    const message = this.network.sentBy(given);
+    const message = this.#network.sentBy(given);
     // A process can be killed after it has handled a message, and before it has logged the call.
     const mayBeUnlogged =
       own?.isRestart === true && this.#header.format !== "wire" && message.isLogged;
@@ -238,10 +244,10 @@ export class Replay {
       host.incarnation++;
       host.isRecovering = true;
       host.machine.restart();
-      this.network.restart(host);
+      this.#network.restart(host);
     }
     for (const logged of line.received) {
-      const copies = this.network.findCopies(logged, host);
+      const copies = this.#network.findCopies(logged, host);
       if (copies !== null) this.#receive(logged, copies, line.server);
       else if (
         this.#header.format === "handlers" &&
@@ -251,12 +257,12 @@ export class Replay {
         this.#unmatched = logged;
       else reject("no earlier line sends this message");
     }
-    for (const asked of line.asked) this.#clients.ask(line.server, asked);
+    for (const asked of line.asked) this.#clients.ask(host, asked);
   }
 
   #receive(logged: Message, copies: Copies | undefined, server: number): void {
     const host = this.#server(server);
-    this.network.receive(logged, copies, host);
+    this.#network.receive(logged, copies, host);
     if (copies === undefined) return;
     this.#reads.hear(server, copies.clock);
     const { message } = copies;
@@ -268,10 +274,10 @@ export class Replay {
     const logged = this.#unmatched;
     if (logged === undefined) return;
     this.#unmatched = undefined;
-    const message = this.network.sentBy(step);
+    const message = this.#network.sentBy(step);
     this.#receive(
       logged,
-      this.network.matchStep(logged, message, this.#server(message.from)),
+      this.#network.matchStep(logged, message, this.#server(message.from)),
       logged.to,
     );
   }
@@ -280,14 +286,14 @@ export class Replay {
   #end({ sent = NONE, commits = NONE, applied = NONE, reads = NONE }: Matches): void {
     const line = this.#open ?? reject("no line has begun");
     const host = this.#server(line.server);
-    const { machine, appended } = host;
+    const { machine } = host;
     const { state } = line;
     this.#open = undefined;
     need(this.#unmatched === undefined, "no earlier line sends this message");
     let claims = 0;
     for (const logged of line.sent) {
       const step = claimsNothing(logged.kind) ? 0 : sent[claims++];
-      this.network.send(logged, step, commits, host, line.received);
+      this.#network.send(logged, step, commits, host, line.received);
     }
     if (this.#header.format === "wire") {
       host.isRecovering = false;
@@ -301,8 +307,7 @@ export class Replay {
     const hasTermAndVote = state.currentTerm !== undefined && state.votedFor !== undefined;
     if (hasTermAndVote) host.isRecovering = false;
 
-    for (const [index, entry] of appended.splice(0))
-      this.#clients.append(line.server, index, entry, line.asked);
+    this.#clients.append(host, line);
     compareApplied(line, applied, host, this.#context);
     let served = 0;
     const nextRead = () =>

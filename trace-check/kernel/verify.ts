@@ -58,9 +58,9 @@ export class Kernel {
     });
   }
 
-  /** Forgets old messages. A later move that needs one is rejected, so this certifies nothing more. */
+  /** Forgets old messages and requests. A later move that needs one is rejected. */
   forget(isNeeded: IsNeeded): void {
-    this.#run(() => this.#replay.network.forget(isNeeded));
+    this.#run(() => this.#replay.forget(isNeeded));
   }
 
   /** Call it when all lines of the trace are added. */

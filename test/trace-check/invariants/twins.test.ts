@@ -67,7 +67,7 @@ const TWINS: readonly Twins[] = [
   ["a batch with an operation", "uncertified 1+0", (isExact) => commits("x", { command: ["x"], ...(isExact ? {} : { op: "del" }) })],
   ["a no-op with a command", "unread: commands that are logged once", (isExact) => commits("x", { command: "x" }, isExact ? {} : { type: "noop", command: "y" })],
   ["a null that is asked once", "uncertified 1+0", (isExact) => commits(null, ...Array(isExact ? 1 : 2).fill({ command: null }))],
-  ["a read with a command", "uncertified 1+0", (isExact) => [asks({ read: true, command: isExact ? null : "x=2" })]],
+  ["a read with a command", "unread: the command of a read", (isExact) => [asks({ read: true, command: isExact ? undefined : "x=2" })]],
   ["types that a request lacks", "unread: $types", (isExact) => commits([1], isExact ? { command: [1] } : typed("command"))],
   ["types that the log lacks", "unread: $types", (isExact) => applies({ command: [1] }, isExact ? [1] : typed("command"))],
   ["a null that is applied for another", "uncertified 0+1", (isExact) => [leader([{ command: null }], {}, { asked: [] }), leader([{ command: null }, { command: "x" }, { command: null }], { lastApplied: 3 }, { asked: [{ id: "a", command: "x" }, { id: "b", command: null }], applied: isExact ? [null, "x", null] : [null, "x"] })]],

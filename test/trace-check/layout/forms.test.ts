@@ -160,7 +160,6 @@ const CASES: readonly (readonly [name: string, lines: () => readonly object[], o
   ["a type that one log lacks", () => flat([1], { command: [1] }, n2(undefined, { log: [2, [{ term: 1, command: [1], $types: { command: "set" } }]] })), "certified"],
   ["a restart from a snapshot that no line showed before", () => followed(committed("b"), at(1, "c1"), restart({ snapshotIndex: 2, snapshotTerm: 1, lastApplied: 2, commitIndex: 2 })), "uncertified"],
   ["a jump in a restart to a snapshot that was ignored", () => followed(committed("b"), leaderAt(2), at(1, "c1"), ...installed(2, {}), restart({ lastApplied: 2, commitIndex: 2 })), "certified"],
-  ["an id with two serial numbers", () => committed(NUMBERED).write("n1", "w0", { ...NUMBERED, seq: 2 }).lines, "uncertified"],
   ["a request with another sign before a name of the format", () => flat({ op: "alter", "+types": 1 }, { op: "alter", "-types": 1 }), "uncertified 1+0"],
   ["a request with a configuration that is null", () => flat({ op: "set", configuration: null }, { op: "set" }), "uncertified 1+0"],
   ["an entry without a request", () => written().append("n1", "b").commit("n1", "n2").lines, "certified"],

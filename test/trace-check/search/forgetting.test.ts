@@ -83,6 +83,24 @@ test("a fault behind a very late message fails at its own line", async () => {
   expect(verdict).toBe(LAST_LINE + 1);
 });
 
+test("the kernel forgets an answered request, and its very late retry costs only passes", async () => {
+  const command = { client: 1, seq: 1 };
+  const entries = [{ term: 1, command }];
+  const [request, reply] = [append("n2", 3, entries), acknowledge("n2", 4)];
+  const [asked, answered] = [[{ id: 1, command }], [{ id: 1, index: 4 }]];
+  const lines = [
+    HEADER,
+    ...committed,
+    { server: "n1", asked, sent: [request] },
+    { server: "n2", received: request, sent: [reply] },
+    { server: "n1", received: reply, answered },
+    ...new Array(300).fill({ server: "n2" }),
+  ];
+  expect(await check(inOneFile(lines), 8)).toEqual({ verdict: "certified", readings: 1 });
+  const retried = inOneFile([...lines, { server: "n1", asked, answered }]);
+  expect(await check(retried, 8)).toEqual({ verdict: "certified", readings: 4 });
+});
+
 test("a server may join after the kernel has begun", async () => {
   const { verdict } = await checkEnding({ server: "n1", sent: [append("n4", 0, LOG)] });
   expect(verdict).toBe("certified");

@@ -38,20 +38,6 @@ export function isEmptyEntry({ command, fields }: LoggedEntry): boolean {
   return [...fields.values()].some(isEmptyCommand) && !hasAnyContent(fields);
 }
 
-/**
- * Whether it is a guess that an entry may be skipped. It is not a guess for
- * `"command":null`, for no content, or for a bare change of members.
- */
-export function looksEmpty(entry: LoggedEntry): boolean {
-  const { command = "null", fields, names, types, configuration } = entry;
-  if (!maySkip(entry)) return false;
-  // A renamed key, a type, or a field besides `index` may be a part of a client's command.
-  const hasOtherParts = names !== undefined || types !== undefined || !hasNoContent({ fields });
-  if (hasOtherParts) return true;
-  // A client may also send "", {} or "noop". A missing command counts as null.
-  return configuration === undefined ? command !== "null" : !isBareChange(command);
-}
-
 /** Whether an entry that `maySkip` accepts may be a command all the same. */
 export function mayHideCommand({ command, fields, configuration }: LoggedEntry): boolean {
   const hasCommand = command !== undefined && !isEmptyCommand(command);
@@ -101,8 +87,9 @@ export function hasMore({ command, fields }: LoggedEntry, other: LoggedEntry): b
  * Whether an applied value is this entry, or its command. An entry without content matches any
  * value.
  */
-export function carries(entry: LoggedEntry, { json, entry: whole }: AppliedValue): boolean {
-  if (json === entry.command || hasNoContent(entry)) return true;
+export function carries(entry: LoggedEntry, applied: AppliedValue): boolean {
+  if (applied.json === entry.command || hasNoContent(entry)) return true;
+  const { json, entry: whole } = applied;
   // `whole` is undefined if the value cannot be read as an entry. It then had to equal the command.
   if (entry.command !== undefined && whole === undefined) return false;
   // A program may apply one field of an entry. An empty field counts only if the entry is empty.

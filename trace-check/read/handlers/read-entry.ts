@@ -154,3 +154,16 @@ export function commandAsValue(json: string): AppliedValue {
   if (!json.startsWith("{")) return { json, entry: undefined };
   return { json, entry: readApplied(parseJson(json)).entry };
 }
+
+/** An applied value that stays in memory. Its entry is ten times as large, and is rarely needed. */
+export class KeptValue implements AppliedValue {
+  readonly json: string;
+
+  constructor({ json }: AppliedValue) {
+    this.json = json;
+  }
+
+  get entry(): LoggedEntry | undefined {
+    return commandAsValue(this.json).entry;
+  }
+}

@@ -286,13 +286,14 @@ export class Clients {
       return;
     }
     const deliveries = this.#trackMessages();
-    const answeredAt = tryAnswer(this.spec, server, reads, index);
+    // A certificate has one step for each answer. That of the last attempt serves the earlier ones.
+    const last = request.laterReads?.get(server.id);
+    const byLast = last && tryAnswer(this.spec, server, [last], index);
+    const answeredAt = byLast ?? tryAnswer(this.spec, server, reads, index);
     if (answeredAt !== null) {
       if (answeredAt > index && lacksDoubtfulEntry(server, index, this.#writes.askedAndEmpty))
         this.#undecided.add(id);
-      const last = request.laterReads?.get(server.id);
-      if (last !== undefined && tryAnswer(this.spec, server, [last], index) === null)
-        this.#undecided.add(id);
+      if (byLast === null) this.#undecided.add(id);
       // The evidence may rest on a guess which message the server has received.
       if (deliveries.hasGuessedSince(server, (reads[0] as Read).call)) this.#undecided.add(id);
     } else if (

@@ -103,8 +103,9 @@ export class ClientSpec {
     const { spec } = this.#cluster;
     this.#clock = after.clock as FunctionValue;
     this.#answeredUpTo = after.answeredUpTo as Value;
-    const { evidence } = step;
-    spec.steps?.push({ ...recorded(step), waived, sent: null, time: spec.now.time, evidence });
+    const { action, server, operands, args = operands, evidence } = step;
+    const { time } = spec.now;
+    spec.steps?.push({ action, server, message: null, args, waived, sent: null, time, evidence });
     return after;
   }
 

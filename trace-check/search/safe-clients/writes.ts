@@ -2,11 +2,17 @@
  * The commands of clients: which entries hold them, and their acknowledgements and rejections. If
  * the lines are not in the order of time, a verdict rests only on the order that messages show.
  */
+
 import { setOf } from "../../../src/tla/engine/runtime.ts";
 import type { SetValue, Value } from "../../../src/tla/engine/values.ts";
 import type { Call } from "../../read/handlers/call.ts";
 import { hasMoreThanCommand } from "../../read/handlers/empty-entries.ts";
-import { isEmptyEntry, mayHideCommand, maySkip } from "../../read/handlers/entries.ts";
+import {
+  hasNoContent,
+  isEmptyEntry,
+  mayHideCommand,
+  maySkip,
+} from "../../read/handlers/entries.ts";
 import { RelayedRejections } from "../../read/handlers/relayed-rejections.ts";
 import type { Undecided } from "../../read/handlers/undecided.ts";
 import type { Server } from "../safe-raft/cluster.ts";
@@ -143,6 +149,8 @@ export class Writes {
     const entry = server.cluster.commands.logged(server.entryAt(index));
     const number = numberAt(server, index);
     if (moment !== null) this.#appended[number] = moment;
+    // The kernel compares such an entry with the line's request, once a later line logs it.
+    if (hasNoContent(entry) && line.call.asked?.some((it) => it.command !== null)) return;
     const { command } = entry;
     const flat = this.#requests.flatCommand(entry);
     // `isAsked`: a request has the entry's field `command`. `isFlat`: another command that was
@@ -239,12 +247,9 @@ export class Writes {
    */
   #rejectLast(line: ClientLine, request: Request, command: string): void {
     const { server, call, moment } = line;
-    const { id } = request;
     const equals = this.#requests.withCommand(command);
     // Under another id, a command with a serial number is one more attempt of the same request.
     if (request.serial && [...equals].some(({ attempts }) => attempts.some(isOpen))) return;
-    // In separate files, `reject` has counted this doubt already.
-    if (request.mayBeCarried && moment === null) this.#undecided.add(id);
     this.#unmatched.reject(request, moment === null);
     if (mayChangeMembers(command, server.cluster))
       this.#unmatchedChanges.reject(request, moment === null);
@@ -300,14 +305,14 @@ export class Writes {
   }
 
   /**
-   * An entry may be that of any request with this command. So a rejection of one of them is
-   * undecided.
+   * An entry may be that of any request with this command. In one file, the kernel decides that. In
+   * separate files, a rejection of one of them is undecided.
    */
   #leaveUnassigned({ moment }: ClientLine, command: string): void {
+    if (moment === null) return;
     for (const each of this.#requests.takeFresh(command)) {
       each.mayBeCarried = true;
-      if (each.wasRejected && (moment !== null || each.rejection !== null))
-        this.#undecided.add(each.id);
+      if (each.wasRejected) this.#undecided.add(each.id);
     }
   }
 

@@ -110,7 +110,7 @@ export class Answers {
     this.#ranAfterRejection = new PendingViolations(undecided, onViolation);
     this.#behind = new PendingViolations(undecided, onViolation);
     this.#doubled = new PendingViolations(undecided, onViolation);
-    this.#rejections = new Rejections(committed, undecided, this.#ranAfterRejection);
+    this.#rejections = new Rejections(committed, this.#ranAfterRejection);
   }
 
   /** How many requests, commands and indexes it remembers. */
@@ -178,7 +178,7 @@ export class Answers {
     const isRetry = known !== undefined && (known.command?.json ?? null) === json;
     const request = isRetry ? known : this.#newRequest(asked, before, call);
     if (isRetry) request.beforeRetry = before;
-    else if (known !== undefined) this.#undecided.add(id);
+    else if (known !== undefined && !this.#hasTime) this.#undecided.add(id);
     this.#countAttempt(request, id, before, call);
     // `close` stores an item among those that may be forgotten. `open` keeps it until it is closed.
     if (numbered !== null) this.#numbered.close(numbered, request);

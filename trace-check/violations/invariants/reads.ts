@@ -145,8 +145,6 @@ export class Reads {
    * @throws Violation
    */
   takeLine(call: Call, machine: StateMachine | null): void {
-    for (const { id, hasIgnoredCommand } of call.asked ?? [])
-      if (hasIgnoredCommand) this.#undecided.add(id);
     this.#showsApplying ||= call.applied !== undefined || (call.state.lastApplied ?? 0) > 0;
     if (this.#showsApplying && this.#readAtZero !== null)
       throw this.#notApplied(this.#readAtZero, "Its lastApplied there is 0.", call);

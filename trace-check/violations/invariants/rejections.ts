@@ -2,7 +2,6 @@
 import type { Call, LoggedEntry } from "../../read/handlers/call.ts";
 import { batchOf } from "../../read/handlers/entries.ts";
 import { commandAsValue } from "../../read/handlers/read-entry.ts";
-import type { Undecided } from "../../read/handlers/undecided.ts";
 import type { Committed } from "./committed.ts";
 import type { PendingViolations } from "./pending-violations.ts";
 import { Recent } from "./recent.ts";
@@ -22,13 +21,11 @@ export interface Command {
 export class Rejections {
   readonly #commands = new Recent<string, Command>();
   readonly #committed: Committed;
-  readonly #undecided: Undecided;
   /** By command: it was rejected and it ran. */
   readonly #ranAfterRejection: PendingViolations;
 
-  constructor(committed: Committed, undecided: Undecided, ranAfterRejection: PendingViolations) {
+  constructor(committed: Committed, ranAfterRejection: PendingViolations) {
     this.#committed = committed;
-    this.#undecided = undecided;
     this.#ranAfterRejection = ranAfterRejection;
   }
 
@@ -124,10 +121,9 @@ export class Rejections {
   #requireNotRejected(command: Command, call: Call): void {
     const { rejection, index, json } = command;
     if (rejection === null || index === null) return;
-    // Where equal commands are committed, nothing shows which request an entry came from.
+    // Where equal commands are committed, only the kernel can tie an entry to its request.
     if (!command.isAcknowledged && this.#committed.isExplained(commandAsValue(json), index)) {
       this.#commands.delete(json);
-      this.#undecided.add(rejection.id);
       return;
     }
     const facts = `${rejection.server} told the client of ${rejection.id} that ${valueText(json)} will never run (${lineText(rejection, call)}). That command is committed at index ${index}.`;

@@ -2,6 +2,7 @@
 
 import type { AppliedValue, Call } from "../../read/handlers/call.ts";
 import { hasNoContent } from "../../read/handlers/entries.ts";
+import { KeptValue } from "../../read/handlers/read-entry.ts";
 import {
   distinct,
   endOfLog,
@@ -70,7 +71,8 @@ export class SharedLists {
   advance(fits: readonly Match[], reached: number | undefined): readonly Position[] {
     const first = fits[0] as Match;
     const isCertain = fits.every(({ start }) => isSamePoint(start, first.start));
-    if (isCertain) for (const value of first.added) first.start.point?.sequence.push(value);
+    if (isCertain)
+      for (const value of first.added) first.start.point?.sequence.push(new KeptValue(value));
     // The commands of an uncertain list are in no sequence, so the point after them is unknown.
     const pointOf = ({ start: { point }, confirmed, added }: Match) =>
       point && (isCertain || added.length === 0)

@@ -3,7 +3,7 @@
  * such an entry is not certified. The count may be too high, but not too low.
  */
 import type { AppliedValue, LoggedEntry } from "../../read/handlers/call.ts";
-import { carries, hasNoContent, looksEmpty, maySkip } from "../../read/handlers/entries.ts";
+import { carries, hasNoContent, maySkip } from "../../read/handlers/entries.ts";
 import { type KnownLog, LOOKAHEAD } from "./applied-list.ts";
 import type { Committed } from "./committed.ts";
 
@@ -98,11 +98,12 @@ export class UndecidedEntries {
     );
   }
 
-  /** The entries that a list passed unseen, and that matter according to a later line. */
+  /** The entries that a list passed unseen, and that a later line shows to be doubtful. */
   get #loggedLate(): readonly number[] {
     const committed = this.#committed;
-    const matters = (index: number) =>
-      committed.hasCommand(index) || committed.isDoubtful(index) || looksEmpty(committed.at(index));
-    return [...this.#unlogged].filter((index) => committed.isLogged(index) && matters(index));
+    return [...this.#unlogged].filter(
+      (index) =>
+        committed.isLogged(index) && maySkip(committed.at(index)) && committed.isDoubtful(index),
+    );
   }
 }

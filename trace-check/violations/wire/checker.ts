@@ -14,10 +14,12 @@
  *
  * A server's *tenure* is what it did in one term, in any role.
  */
+
 import { noActions, type TraceAction } from "../../../src/trace/format.ts";
 import type { Basis } from "../../read/basis.ts";
 import type { LoggedMessage, OtherMessage } from "../../read/handlers/call.ts";
 import { maySkip } from "../../read/handlers/entries.ts";
+import { KeptValue } from "../../read/handlers/read-entry.ts";
 import type { AppliedEvent, OtherEvent, WireEvent, WireHeader } from "../../read/wire/format.ts";
 import { NO_INDEX } from "../../read/wire/format.ts";
 import { ApplyOrder } from "./applying.ts";
@@ -131,7 +133,7 @@ export class WireChecker {
     if (!isWitness) checkDigest(this.facts, event);
     this.coverage.Apply++;
     const command = isWitness ? undefined : logged;
-    const all = obtain(this.facts.applied, index, () => []);
+    const all = this.facts.applied.get(index) ?? [];
     const own = all.filter((it) => it.server === name);
     const hasSameCommand = (it: Applied) => it.command?.json === command?.json;
     if (own.length >= MAX_APPLIED_PER_INDEX || own.some(hasSameCommand)) return;
@@ -140,11 +142,12 @@ export class WireChecker {
       index,
       at,
       // Equal commands share one object, to save memory.
-      command: all.find(hasSameCommand)?.command ?? command,
+      command: all.find(hasSameCommand)?.command ?? (command && new KeptValue(command)),
       isEarly: index > server.announcedCommit,
       term,
     };
-    all.push(applied);
+    // A list that has grown has room for 17 items.
+    this.facts.applied.set(index, all.concat(applied));
     if (applied.isEarly && index <= server.acknowledged && lastLed !== undefined)
       server.tenure(lastLed).counted.push(applied);
   }

@@ -83,6 +83,15 @@ function appendsUnseen(isLogged: boolean): Run {
   return run.shows(1, { log: [A, { term: 1, command: null }] }, ["Propose", 1]);
 }
 
+/** n1 appends an entry for a command without logging it, and commits it by this message. */
+const appendsFor = (command: string, sent: Fields) =>
+  handlers()
+    .elected()
+    .call(1, { asked: [{ id: "w", command }] }, ["Propose", 1])
+    .call(1, { sent }, ["SendEntries", 1, 2, 0, 1, 0])
+    .stores()
+    .commits();
+
 // biome-ignore format: one case a line
 export const CLIENTS: readonly Case[] = [
   ["a request without a command", "neither a command nor a read", (ok) => asks(handlers().elected(), ok ? WRITE : { id: "w" })],
@@ -98,6 +107,9 @@ export const CLIENTS: readonly Case[] = [
   ["a rejection beside an entry that no line shows", "an entry that no request explains", (ok) => answers(appendsUnseen(ok), REJECTED)],
   ["a rejected command that runs as a second entry of an equal request", "more entries than attempts", (ok) => asks(rejected(), { id: "v", command: "a" }).shows(1, { log: ok ? [A] : [A, A] }, ...proposals(ok ? 1 : 2))],
   ["an entry before its rejected request, in separate files", "an entry that no request explains", (ok) => answers(asks(handlers({ execution: "e" }).committed(), WRITE), REJECTED).call(3, {}).storedAs(ok ? inOneFile : withLastLineApart)],
+  ["an answer with an entry that a later line shows to be another", "no line shows the acknowledged command", (ok) => answers(appendsFor(ok ? "a" : "b", APPEND), { id: "w", index: 1 })],
+  ["a rejection beside a committed entry that no line shows", "an entry that no request explains", (ok) => answers(asks(appendsFor("a", ok ? APPEND : { ...APPEND, entries: undefined }), { id: "v", command: "b" }), { id: "v", refused: true })],
+  ["both answers to a request that waits elsewhere", "both acknowledged and rejected", (ok) => answers(asks(handlers().elected().call(2, { asked: [WRITE] }), { id: "v", command: "a" }).sends().stores().commits(), { id: ok ? "v" : "w", index: 1 }, REJECTED)],
   ["too many equal requests", "too many unanswered requests", (ok) => appended(...equalRequests(ok ? 100 : 101))],
   ["another order than the clients have seen", "reorders a trace with clients", (ok) => (ok ? handlers().elected() : rejected()).call(2, {}).call(3, {}).swapped()],
 
