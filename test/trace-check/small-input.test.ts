@@ -9,9 +9,9 @@ import { afterAll, expect, test } from "vitest";
 import { equal, record, recordShape, tuple } from "../../src/tla/engine/runtime.ts";
 import type { State } from "../../src/tla/engine/spec.ts";
 import type { Value } from "../../src/tla/engine/values.ts";
+import { compile } from "../../trace-check/kernel/spec.ts";
 import { MAX_UNLOGGED_ENTRIES, readHandlerHeader } from "../../trace-check/read/handlers/call.ts";
 import { Cluster } from "../../trace-check/search/safe-raft/cluster.ts";
-import { specFor } from "../../trace-check/search/safe-raft/spec.ts";
 import { MAX_INITIAL_INDEX } from "../../trace-check/search/safe-raft/start.ts";
 import { MAIN, runProgram } from "../cli/program.ts";
 import { nightly } from "../nightly.ts";
@@ -111,7 +111,7 @@ test("IsStart and Init give the same result for a compressed start as for the or
       ];
       const whole = record(startShape, fields);
       const isValid = spec.begin(whole, [false, false, false], false);
-      const compiled = specFor(3);
+      const compiled = compile("SafeSteps", 3);
       const { IsStart, StepsInit } = compiled.operators as Record<
         string,
         (...all: unknown[]) => unknown

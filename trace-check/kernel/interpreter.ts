@@ -5,10 +5,11 @@
  */
 
 import { findValueType, type Place } from "./canonical.ts";
-import { isPartOfLog } from "./decode.ts";
+import { isOutsideRaft, isPartOfLog } from "./decode.ts";
 import { convertItems, type Fields, hasOnly, isObject, nameOf, replace } from "./json.ts";
 import { MAX_NAMES, type Mapping, type Node, openNode, type Plan } from "./mapping.ts";
 import { NO_TYPE, type Path, REQUEST_TERM, REST, type Rule } from "./notation.ts";
+import { Recent } from "./recent.ts";
 import { reject } from "./verdict.ts";
 
 /** A value that is not in the canonical line. */
@@ -31,8 +32,7 @@ export class Interpreter {
   protected request: Fields | undefined;
   readonly #isWire: boolean;
   #server: unknown;
-  #requests = new Map<string, Fields>();
-  #olderRequests = new Map<string, Fields>();
+  readonly #requests = new Recent<string, Fields>(KEPT_REQUESTS);
 
   constructor(mapping: Mapping, isWire: boolean) {
     this.mapping = mapping;
@@ -146,9 +146,7 @@ export class Interpreter {
     const other = end === "to" ? "from" : "to";
     const key = mapping.needsRequests ? this.#identifyExchange(logged, other) : undefined;
     const asked = key && `${other} ${key}`;
-    this.request = asked
-      ? (this.#requests.get(asked) ?? this.#olderRequests.get(asked))
-      : undefined;
+    this.request = asked ? this.#requests.get(asked) : undefined;
     let message: Fields | undefined;
     while (message === undefined) {
       const plan = mapping.findMessagePlan(name, logged, this.request?.type as string | undefined);
@@ -201,9 +199,6 @@ export class Interpreter {
   #remember(key: string, { type, term, preVote }: Fields): void {
     if (String(type).endsWith("Response")) return;
     this.#requests.set(key, { type: preVote === true ? "PreVote" : type, term });
-    if (this.#requests.size < KEPT_REQUESTS) return;
-    this.#olderRequests = this.#requests;
-    this.#requests = new Map();
   }
 
   /** Renames the fields of one object. Undefined if the mapping has grown, so the plan is old. */
@@ -223,7 +218,7 @@ export class Interpreter {
       else if (right === REQUEST_TERM) value = this.request?.term;
       if (value === undefined) continue;
       if (value === UNSIGNED_MINUS_ONE && findValueType(place, field) === "number") value = -1;
-      if (this.mapping.stated.has(rule) && !claimsNothing(kind)) requireFit(rule, value);
+      if (this.mapping.stated.has(rule) && !isOutsideRaft({ type: kind })) requireFit(rule, value);
       if (inner !== undefined) setInner(object, field, inner, value);
       else if ((object[field] ?? null) === null) object[field] = value;
       else if (isReadElsewhere(rule, plan) || value === null) continue;
@@ -271,8 +266,6 @@ export class Interpreter {
     return true;
   }
 }
-
-const claimsNothing = (kind: string | undefined) => kind === "Other" || kind === "PreVote";
 
 function requireFit({ text, place, field, inner }: Rule, value: unknown): void {
   if (value === null) return;

@@ -1,7 +1,7 @@
 /** A mapping says what each name of a trace means. This file finds its entries for an object. */
 
 import { isKind, KINDS, listFields, type MessageKind, type Place, ROLES } from "./canonical.ts";
-import { type Fields, isObject } from "./json.ts";
+import { type Fields, isObject, NONE } from "./json.ts";
 import {
   MARKS,
   type Mark,
@@ -150,7 +150,9 @@ export class Mapping {
   /** @param request the kind of the request that has this message's id */
   findMessagePlan(name: string, message: Fields, request?: string): Plan {
     const shelf = isKind(name) ? this.#openShelf(name) : this.#byType.get(name);
-    const met = shelf?.conditions.length ? filterMet(shelf.conditions, message, request) : NONE;
+    const met: readonly string[] = shelf?.conditions.length
+      ? filterMet(shelf.conditions, message, request)
+      : NONE;
     const key = met.join("\n");
     const cached = shelf?.plans.get(key);
     if (cached !== undefined) return cached;
@@ -259,8 +261,6 @@ export class Mapping {
     return { place, kind, scope, rules, root, plainKeys, keepsRest };
   }
 }
-
-const NONE: readonly string[] = [];
 
 export function openNode({ inner }: Node, name: string): Node {
   if (!inner.has(name)) inner.set(name, { inner: new Map() });

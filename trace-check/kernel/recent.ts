@@ -9,12 +9,19 @@ export class Recent<Key, Item> {
   #young = new Map<Key, Item>();
   #old = new Map<Key, Item>();
 
+  readonly #capacity: number;
+
+  /** @param capacity a period also ends once it has set this many keys */
+  constructor(capacity = Number.POSITIVE_INFINITY) {
+    this.#capacity = capacity;
+  }
+
   get(key: Key): Item | undefined {
     return this.#young.get(key) ?? this.#old.get(key);
   }
 
   set(key: Key, item: Item): void {
-    this.#young.set(key, item);
+    if (this.#young.set(key, item).size >= this.#capacity) this.forget(() => false);
   }
 
   [Symbol.iterator](): Iterator<[Key, Item]> {

@@ -38,7 +38,8 @@ const entriesOf = fieldOf<Value>("entries");
 const leaderCommitOf = fieldOf("leaderCommit");
 const none = () => 0;
 
-const POSITIONS = {
+/** For each type, how to read the index that a message names, and the term there. */
+export const POSITIONS = {
   Ask: { index: fieldOf("lastLogIndex"), term: fieldOf("lastLogTerm") },
   Entries: { index: fieldOf("prevLogIndex"), term: fieldOf("prevLogTerm") },
   Commit: { index: fieldOf("commit"), term: fieldOf("commitTerm") },

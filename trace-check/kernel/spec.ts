@@ -43,27 +43,38 @@ export function itemsOf<Item = Value>(value: Value | undefined): readonly Item[]
 export const lengthOf = (sequence: Value): number => (sequence as R.FunctionValue).domain.size;
 export const termOf = fieldOf("term");
 
-/** The constants of the current execution. All executions share the compiled code. */
-let constants: { readonly dialect: Value; readonly start: Value };
+/** What DialectOf and StartOf give. Each user of the compiled code sets them before each call. */
+export const constants: { dialect: Value; start: Value } = { dialect: false, start: false };
+
+/** Executions of one size share the compiled code, so that V8 optimises it once. */
 const compiled = new Map<string, Compiled>();
 
-function compile(build: typeof buildSteps, size: number): Compiled {
-  const key = `${build === buildSteps} ${size}`;
+/** Larger clusters are rare, so their compiled code is not kept. */
+const MAX_SHARED_SIZE = 16;
+
+/** A module for the servers 1 to `size`. */
+export function compile(module: "SafeSteps" | "SafeClients", size: number): Compiled {
+  const key = `${module} ${size}`;
+  const build = module === "SafeSteps" ? buildSteps : buildClients;
   const Server = setOf(Array.from({ length: size }, (_, position) => position + 1));
   // The actions read DialectOf and StartOf. They do not read Command, Dialect or Start.
   const values = { Server, Nil: 0, Command: R.EMPTY_SET, Dialect: false, Start: false };
   const supplied = { DialectOf: () => constants.dialect, StartOf: () => constants.start };
-  if (!compiled.has(key)) compiled.set(key, build(new Map(Object.entries(values)), supplied));
-  return compiled.get(key) as Compiled;
+  const spec = compiled.get(key) ?? build(new Map(Object.entries(values)), supplied);
+  if (size <= MAX_SHARED_SIZE) compiled.set(key, spec);
+  return spec;
 }
 
 /** These sets of SafeClients grow without limit. So a step gets only the members that it needs. */
-const NO_MEMBERS = Object.fromEntries(
-  ["stamps", "statuses", "reads", "carriers", "refused", "acknowledged", "served"].map((name) => [
-    name,
-    R.EMPTY_SET,
-  ]),
-);
+export const NO_MEMBERS = {
+  stamps: R.EMPTY_SET,
+  statuses: R.EMPTY_SET,
+  reads: R.EMPTY_SET,
+  carriers: R.EMPTY_SET,
+  refused: R.EMPTY_SET,
+  acknowledged: R.EMPTY_SET,
+  served: R.EMPTY_SET,
+};
 
 export class Spec {
   /** The variables of SafeRaft. `messages` has only what the last step sent: see SafeSteps.tla. */
@@ -72,6 +83,7 @@ export class Spec {
   #clients: State;
   readonly #constants: typeof constants;
   readonly #steps: Compiled;
+  #clientSteps: Compiled | undefined;
   readonly #size: number;
   readonly #observer: Observer | undefined;
 
@@ -80,9 +92,9 @@ export class Spec {
     const dialect = dialectOf(header);
     this.#constants = { dialect, start };
     this.#size = header.size;
-    this.#steps = compile(buildSteps, header.size);
+    this.#steps = compile("SafeSteps", header.size);
     this.#observer = observer;
-    constants = this.#constants;
+    Object.assign(constants, this.#constants);
     const { IsDialect, IsStart, StepsInit } = this.#steps.operators as Record<string, Operator>;
     need(IsDialect?.(dialect) === true, "the quorums of the header do not intersect (IsDialect)");
     need(IsStart?.(dialect, start) === true, "no behavior of Raft leads to this start (IsStart)");
@@ -121,7 +133,8 @@ export class Spec {
     args: readonly Value[],
     members: State = {},
   ): State {
-    const spec = compile(buildClients, this.#size);
+    this.#clientSteps ??= compile("SafeClients", this.#size);
+    const spec = this.#clientSteps;
     const now = Object.assign(spec.copy(this.state), NO_MEMBERS, members, this.#clients);
     const after = this.#require(spec, now, action, server, args);
     this.#clients = { clock: after.clock, answeredUpTo: after.answeredUpTo };
@@ -185,7 +198,8 @@ export class Spec {
   }
 
   #evaluate(spec: Compiled, now: State, action: string, server: number, args: readonly Value[]) {
-    constants = this.#constants;
+    constants.dialect = this.#constants.dialect;
+    constants.start = this.#constants.start;
     const next = spec.blank();
     let after: State | undefined;
     // A compiled action fills `next`, calls the callback if it is enabled, and then clears `next`.

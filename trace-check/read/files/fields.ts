@@ -1,7 +1,7 @@
 /** Looks into parsed JSON before a decoder has checked its form. */
+import type { Fields } from "../../kernel/json.ts";
 
-/** A JSON object. Its values are not checked yet. */
-export type Fields = Readonly<Record<string, unknown>>;
+export type { Fields };
 
 const NO_FIELDS: Fields = {};
 

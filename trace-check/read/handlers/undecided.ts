@@ -1,7 +1,8 @@
 /**
  * Counts the requests of clients that break no rule only because the trace shows too little. A
- * trace with such a request is not certified. The count may be too high, but not too low.
+ * trace with such a request is not certified. The kernel may reject further requests.
  */
+import { Recent } from "../../kernel/recent.ts";
 import type { FileLocation } from "../files/traces.ts";
 
 /** A request is counted once, unless this many others are counted between its two doubts. */
@@ -13,16 +14,13 @@ export class Undecided {
   line: FileLocation | null = null;
   /** The line that raised the first doubt. Null if there is none, or if the end raised it. */
   first: FileLocation | null = null;
-  #ids = new Set<string>();
-  #olderIds = new Set<string>();
+  readonly #ids = new Recent<string, true>(RECENT_IDS);
 
-  /** Counts a request once. The ids are in two generations, to bound the memory. */
+  /** Counts a request once. */
   add(id: string): void {
-    if (this.#ids.has(id) || this.#olderIds.has(id)) return;
+    if (this.#ids.get(id)) return;
     this.addMore(1);
-    if (this.#ids.add(id).size < RECENT_IDS) return;
-    this.#olderIds = this.#ids;
-    this.#ids = new Set();
+    this.#ids.set(id, true);
   }
 
   /** Counts requests whose ids were not kept. */

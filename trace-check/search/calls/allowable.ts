@@ -2,10 +2,9 @@
 
 import { suggestion } from "../../../src/support/suggest.ts";
 import { RULES } from "../../../src/trace/protocol/index.ts";
+import { compile } from "../../kernel/spec.ts";
 import { OUTCOME_PROPERTIES } from "../../violations/invariants/violation.ts";
-import { specFor as clientSpecFor } from "../safe-clients/spec.ts";
 import { rulesOf } from "../safe-raft/allowed.ts";
-import { specFor } from "../safe-raft/spec.ts";
 
 /**
  * A report names a step that is not enabled by a rule of the paper's spec, if one fits. Otherwise
@@ -28,7 +27,7 @@ let names: readonly string[] | undefined;
 export function allowableRules(): readonly string[] {
   // The rules are the same in a cluster of any size.
   const size = 1;
-  const guards = () => [specFor(size), clientSpecFor(size)].flatMap(rulesOf);
+  const guards = () => [compile("SafeSteps", size), compile("SafeClients", size)].flatMap(rulesOf);
   names ??= [...new Set([...guards(), ...RULES, ...PROPERTIES])].sort();
   return names;
 }

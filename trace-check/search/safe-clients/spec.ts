@@ -1,27 +1,16 @@
 /**
  * SafeClients, compiled. Its steps read the state of SafeRaft, and change only their own variables.
  */
-import { build } from "../../../src/tla/engine/generated/safe-clients.ts";
-import { EMPTY_SET, tuple } from "../../../src/tla/engine/runtime.ts";
+
+import { tuple } from "../../../src/tla/engine/runtime.ts";
 import type { CompiledSpec, State } from "../../../src/tla/engine/spec.ts";
 import type { FunctionValue, Value } from "../../../src/tla/engine/values.ts";
+import { compile, constants, NO_MEMBERS } from "../../kernel/spec.ts";
 import type { Cluster } from "../safe-raft/cluster.ts";
 import type { OperatorsByName } from "../safe-raft/spec.ts";
-import { buildForSize, constants, MAX_SHARED_SIZE } from "../safe-raft/spec.ts";
 
 /** A vector clock: for each server, how many of its statuses are known. A missing number is 0. */
 export type Clock = readonly number[];
-
-/** The sets of SafeClients grow without limit. So a step gets only the members that it needs. */
-const NO_MEMBERS = {
-  stamps: EMPTY_SET,
-  statuses: EMPTY_SET,
-  reads: EMPTY_SET,
-  carriers: EMPTY_SET,
-  refused: EMPTY_SET,
-  acknowledged: EMPTY_SET,
-  served: EMPTY_SET,
-};
 
 export interface ClientStep {
   readonly action: string;
@@ -35,16 +24,6 @@ export interface ClientStep {
   /** For a certificate: the statuses that the answer to a read rests on. */
   readonly evidence?: readonly (readonly [server: number, time: number])[];
   readonly members?: Partial<Record<keyof typeof NO_MEMBERS, Value>>;
-}
-
-/** Executions of one size share the compiled code, so that V8 optimises it once. */
-const built = new Map<number, CompiledSpec>();
-
-/** The compiled spec for a cluster of this size. */
-export function specFor(size: number): CompiledSpec {
-  const spec = built.get(size) ?? buildForSize(build, size);
-  if (size <= MAX_SHARED_SIZE) built.set(size, spec);
-  return spec;
 }
 
 export class ClientSpec {
@@ -127,7 +106,7 @@ export class ClientSpec {
   #now({ members }: ClientStep): State {
     const { servers, spec } = this.#cluster;
     if (this.#clock.values.length < servers.length) {
-      this.#spec = specFor(servers.length);
+      this.#spec = compile("SafeClients", servers.length);
       this.#clock = tuple(
         servers.map(({ id }) => this.clockValue(this.clockOf(id))),
       ) as FunctionValue;

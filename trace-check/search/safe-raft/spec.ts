@@ -1,9 +1,9 @@
 /** SafeRaft, compiled. Only its actions change the state, and only they make messages. */
-import { build } from "../../../src/tla/engine/generated/safe-steps.ts";
-import { EMPTY_SET, replaced, setOf, tuple } from "../../../src/tla/engine/runtime.ts";
+
+import { replaced, tuple } from "../../../src/tla/engine/runtime.ts";
 import type { CompiledSpec, State } from "../../../src/tla/engine/spec.ts";
 import type { FunctionValue, SetValue, Value } from "../../../src/tla/engine/values.ts";
-import { nameOperator } from "../../kernel/spec.ts";
+import { compile, constants, nameOperator } from "../../kernel/spec.ts";
 import type { Allowed } from "./allowed.ts";
 import { compressStart } from "./compressed-start.ts";
 import type { SpecStep } from "./faults.ts";
@@ -73,40 +73,13 @@ const TRUNCATING_ACTIONS = new Set(["Drop", "Release", "ReleaseBySnapshot", "Ins
 /** An acknowledgement may be logged up to this many conflicts or truncations after its term. */
 const MAX_TRUNCATIONS = 64;
 
-/** Larger clusters are rare, so their compiled code is not kept. */
-export const MAX_SHARED_SIZE = 16;
-
-/** Executions of one size share the compiled code, so that V8 optimises it once. */
-const built = new Map<number, CompiledSpec>();
-
-/** A placeholder for a constant of the spec that no step reads, or that is set later. */
-const UNSET: Value = false;
-
-/** What DialectOf and StartOf give. Each execution sets its own before it evaluates anything. */
-export const constants: { dialect: Value; start: Value } = { dialect: UNSET, start: UNSET };
-
-/** Builds a compiled module, SafeSteps or SafeClients, for the servers 1 to `size`. */
-export function buildForSize(buildModule: typeof build, size: number): CompiledSpec {
-  const Server = setOf(Array.from({ length: size }, (_, position) => position + 1));
-  // The steps read DialectOf and StartOf, and not the constants Dialect and Start.
-  const values = { Server, Nil: NOBODY, Command: EMPTY_SET, Dialect: UNSET, Start: UNSET };
-  const supplied = { DialectOf: () => constants.dialect, StartOf: () => constants.start };
-  return buildModule(new Map(Object.entries(values)), supplied);
-}
-
-/** The compiled spec for a cluster of this size. */
-export function specFor(size: number): CompiledSpec {
-  const spec = built.get(size) ?? buildForSize(build, size);
-  if (size <= MAX_SHARED_SIZE) built.set(size, spec);
-  return spec;
-}
-
 /** The spec of one execution. */
 export class SafeSpec {
   state: State = {};
   readonly dialect: Value;
   readonly allowed: Allowed;
-  start: Value = UNSET;
+  /** `begin` sets it. */
+  start: Value = false;
   /** The steps taken, if TLC or the kernel is to take them too. */
   readonly steps: (RecordedStep | CallMark)[] | null;
   /** The call whose steps are taken now. Null if steps are not recorded. */
@@ -139,7 +112,7 @@ export class SafeSpec {
    */
   begin(start: Value, hasBegun: readonly boolean[], hasLeader: boolean): boolean {
     this.start = start;
-    this.#spec = specFor(hasBegun.length);
+    this.#spec = compile("SafeSteps", hasBegun.length);
     this.#next = this.#spec.blank();
     const { IsDialect, IsStart, StepsInit } = this.#operators();
     const { forIsStart, forInit, expanded } = compressStart(start);

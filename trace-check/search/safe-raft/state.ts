@@ -1,44 +1,27 @@
 /** Reads the states and messages of SafeRaft. Servers are numbers from 1, and 0 is nobody. */
 
-import { field, fieldName } from "../../../src/tla/engine/runtime.ts";
 import type { State } from "../../../src/tla/engine/spec.ts";
 import type { FunctionValue, SetValue, Value } from "../../../src/tla/engine/values.ts";
 import type { Role } from "../../../src/trace/protocol/index.ts";
-import { votersOf } from "../../kernel/entries.ts";
+import { commandOf, configurationOf, indexOf, votersOf } from "../../kernel/entries.ts";
+import { fieldOf, termOf } from "../../kernel/spec.ts";
+import { POSITIONS } from "../../kernel/spec-message.ts";
 import { listSets } from "../../violations/wire/quorums.ts";
 
 export const NOBODY = 0;
 
-function reader<Result = number>(name: string): (record: Value) => Result {
-  const known = fieldName(name);
-  return (record) => field(record, known) as Result;
-}
-
-export const termOf = reader("term");
-export const commandOf = reader("command");
-export const configurationOf = reader<Value>("configuration");
-export const committedIn = reader<FunctionValue>("committed");
-export const entryIn = reader<Value>("entry");
-export const indexOf = reader("index");
-export const voteOf = reader("vote");
-const typeOf = reader<keyof typeof POSITION_READERS>("type");
-const entriesOf = reader<FunctionValue>("entries");
-const leaderCommitOf = reader("leaderCommit");
-
-/** For each type of message, how to read the log index that it names and the term at that index. */
-const POSITION_READERS = {
-  Ask: { index: reader("lastLogIndex"), term: reader("lastLogTerm") },
-  Vote: { index: () => 0, term: () => 0 },
-  Entries: { index: reader("prevLogIndex"), term: reader("prevLogTerm") },
-  Ack: { index: reader("matchIndex"), term: () => 0 },
-  Commit: { index: reader("commit"), term: reader("commitTerm") },
-  Log: { index: () => 0, term: () => 0 },
-};
+export { commandOf, configurationOf, indexOf, termOf };
+export const committedIn = fieldOf<FunctionValue>("committed");
+export const entryIn = fieldOf<Value>("entry");
+export const voteOf = fieldOf("vote");
+const typeOf = fieldOf<keyof typeof POSITIONS>("type");
+const entriesOf = fieldOf<FunctionValue>("entries");
+const leaderCommitOf = fieldOf("leaderCommit");
 
 /** A message that a step of the spec has sent. */
 export class Message {
   readonly value: Value;
-  readonly type: keyof typeof POSITION_READERS;
+  readonly type: keyof typeof POSITIONS;
   /** Its lastLogIndex, prevLogIndex, matchIndex or committed index. */
   readonly index: number;
   /** The highest index that it is about. */
@@ -49,7 +32,7 @@ export class Message {
   constructor(value: Value) {
     this.value = value;
     this.type = typeOf(value);
-    this.index = POSITION_READERS[this.type].index(value);
+    this.index = POSITIONS[this.type].index(value);
     this.last = this.type === "Entries" ? this.index + this.count : this.index;
   }
 
@@ -58,7 +41,7 @@ export class Message {
   }
   /** The term of the entry at `index`. */
   get indexTerm(): number {
-    return POSITION_READERS[this.type].term(this.value);
+    return POSITIONS[this.type].term(this.value);
   }
   /** How many entries it carries. Only for the types Entries and Commit. */
   get count(): number {

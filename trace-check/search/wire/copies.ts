@@ -1,10 +1,9 @@
 /** Finds the logged messages that look the same, by the kernel's standard in `looksSame`. */
 
+import { NONE } from "../../kernel/json.ts";
 import type { Voters } from "../../kernel/read-entry.ts";
 import type { Kind, Message } from "../../kernel/read-message.ts";
 import { hashMessage, toKey } from "../../kernel/same-message.ts";
-
-export const NONE: readonly never[] = [];
 
 export type Id = ReturnType<typeof toKey>;
 

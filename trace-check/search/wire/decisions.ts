@@ -2,9 +2,10 @@
  * The messages of a server that need a step in a certain term. A thread may log a send late, so the
  * order of the lines is not that of the decisions. They are taken in the order of their terms.
  */
+import { NONE } from "../../kernel/json.ts";
 import { MAX_REQUESTS_OF_ONE_ID } from "../../kernel/requests.ts";
 import type { Send } from "./copies.ts";
-import { type Copies, endOf, type Id, NONE } from "./copies.ts";
+import { type Copies, endOf, type Id } from "./copies.ts";
 import type { History } from "./history.ts";
 import type { Entry } from "./log-tree.ts";
 import { Stuck } from "./stuck.ts";

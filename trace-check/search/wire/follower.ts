@@ -3,9 +3,9 @@
  * not. That does no harm, because it may drop again what it has not acknowledged. Only a truncation
  * is a real choice.
  */
+import { NONE } from "../../kernel/json.ts";
 import { firstPosition } from "../../violations/wire/collections.ts";
 import type { News, Request } from "./agenda.ts";
-import { NONE } from "./copies.ts";
 import type { Decision } from "./decisions.ts";
 import type { Entry } from "./log-tree.ts";
 import type { Server } from "./server.ts";

@@ -1,8 +1,8 @@
 /** One server during the search: its variables of SafeRaft, and the steps that it has taken. */
+import { NONE } from "../../kernel/json.ts";
 import { type Agenda, Inbox, type Request } from "./agenda.ts";
 import type { Choices } from "./choices.ts";
 import type { Send } from "./copies.ts";
-import { NONE } from "./copies.ts";
 import type { History } from "./history.ts";
 import type { Entry, Leadership } from "./log-tree.ts";
 import type { Counting } from "./quorums.ts";

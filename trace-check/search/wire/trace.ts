@@ -1,11 +1,11 @@
 /** Keeps what the search needs of the lines that the kernel has read. */
 
 import type { Move } from "../../kernel/certificate.ts";
-import { type Few, toList } from "../../kernel/json.ts";
+import { type Few, NONE, toList } from "../../kernel/json.ts";
 import type { PackedLines } from "../../kernel/packed-lines.ts";
 import type { Line as LoggedLine } from "../../kernel/read-line.ts";
 import { claimsNothing, type Message } from "../../kernel/read-message.ts";
-import { type Copies, CopiesTable, NONE, type Send } from "./copies.ts";
+import { type Copies, CopiesTable, type Send } from "./copies.ts";
 
 /** Most lists of a line have one item. It is kept without its list, which needs more memory. */
 const toFew = <Item>(items: readonly Item[]) => (items.length > 1 ? items : (items[0] ?? NONE));
