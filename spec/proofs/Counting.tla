@@ -2,10 +2,9 @@
 (***************************************************************************)
 (* All that z3 is told about Cardinality.  Each axiom is true of the       *)
 (* subsets of any finite set.  `lockstep prove --recheck` has cvc5 prove   *)
-(* them, with its theory of finite sets.                                   *)
+(* them, with its theory of finite sets.  CountingProof has TLAPS proofs.  *)
 (***************************************************************************)
-LOCAL INSTANCE Naturals
-LOCAL INSTANCE FiniteSets
+EXTENDS Naturals, FiniteSets
 
 CONSTANT Server
 

@@ -12,6 +12,7 @@ export const TLAPS_FOLDER = join(packageFolder(), "spec", "tlaps");
 /** The top module of each proof of the package. */
 export const TLAPS_PROOFS: ReadonlyMap<string, string> = new Map([
   ["Raft", join(TLAPS_FOLDER, "raft", "RaftSafety.tla")],
+  ["SafeRaft", join(TLAPS_FOLDER, "safe-raft", "SafeRaftSafety.tla")],
 ]);
 
 /** A theorem without its proof, or an assumption. */

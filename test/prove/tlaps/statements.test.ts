@@ -8,11 +8,23 @@ import { outlineModule } from "../../../src/tla/edits/outline.ts";
 
 const ASSUMED: Readonly<Record<string, readonly string[]>> = {
   Raft: ["ServersAreFinite", "NilIsNoServer", "NoOpIsNoCommand"],
+  SafeRaft: ["ServersAreFinite", "NilIsNoServer", "DialectIsValid", "StartIsValid"],
 };
 
 describe.each([...TLAPS_PROOFS])("the proof %s", (name, file) => {
   const modules = readTlapsProof(file);
   const own = modules.filter((each) => dirname(each.file) === dirname(file));
+  // A DEFINE inside a proof does not begin its line, and is not in scope elsewhere.
+  const units = modules.flatMap(({ name, text }) => {
+    const lines = text.split("\n");
+    return outlineModule(name, text).units.filter(({ line }) => /^\w/.test(lines[line - 1] ?? ""));
+  });
+  const readWords = (word: string) => units.find((unit) => unit.name === word)?.words ?? [];
+  const expand = (start: string) => {
+    const words = new Set([start]);
+    for (const word of words) for (const used of readWords(word)) words.add(used);
+    return [...words];
+  };
 
   test("states each theorem of our prover, word for word", () => {
     const squeeze = (text: string) => text.replace(/\s+/g, "").replace("/\\History", "");
@@ -35,18 +47,27 @@ describe.each([...TLAPS_PROOFS])("the proof %s", (name, file) => {
     );
   });
 
+  test.runIf(name === "SafeRaft")("has each lemma and proves each axiom of our prover", () => {
+    const ours = outlineModule(name, readFileSync(proofFile(name), "utf8")).units;
+    const lemmas = (ours.find((unit) => unit.name === "Lemmas")?.words ?? [])
+      .flatMap((word) => (word === "ClientLemmas" ? readWords(word) : word))
+      .filter((word) => /^\w/.test(word));
+    const invariant = ["Inv", "ClientInv"].flatMap(expand);
+    expect(lemmas).toContain("ReadsAreFresh");
+    expect(lemmas.filter((lemma) => !invariant.includes(lemma))).toEqual([]);
+
+    const axioms = readWords("Axioms").filter((word) => /^\w/.test(word));
+    const theorems = own.find((each) => each.name === "CountingProof")?.theorems ?? [];
+    const proved = theorems.flatMap(({ text }) => text.split("=> ")[1]?.split(" /\\ ") ?? []);
+    expect(axioms).toContain("LargeSetsMeet");
+    expect(proved.sort()).toEqual(axioms.sort());
+  });
+
   // Otherwise GhostsCanFollow would not show that next values exist.
   test("gives the next values of the ghosts without reading them", () => {
-    const units = modules.flatMap((each) => outlineModule(each.name, each.text).units);
-    const readWords = (word: string) => units.find((unit) => unit.name === word)?.words ?? [];
-    const expand = (start: string) => {
-      const words = new Set([start]);
-      for (const word of words) for (const used of readWords(word)) words.add(used);
-      return [...words];
-    };
-    const ghosts = expand("ghosts").filter((word) => /^\w/.test(word));
+    const ghosts = [...expand("ghosts"), "nextTermThen"].filter((word) => /^\w/.test(word));
     const readsGhost = (word: string) => expand(word).some((each) => ghosts.includes(each));
-    const text = expand("MayNote").flatMap(readWords).join(" ");
+    const text = ["MayNote", "MayNoteRead"].flatMap(expand).flatMap(readWords).join(" ");
     const primed = [...text.matchAll(/(\w+) '|UNCHANGED (< <[^>]*|\w+)/g)];
     expect(primed.length).toBeGreaterThan(0);
     expect(text).not.toMatch(/[)\]>] '/);
