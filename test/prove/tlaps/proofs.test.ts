@@ -41,6 +41,25 @@ const LOST = [
   ["RecoveredCurrentTerm", "RaftActions", "RestartEffect", "<1>6."],
 ] as const;
 
+/** The same for a sample of the rules of SafeRaft and SafeClients. */
+const LOST_IN_SAFE_RAFT = [
+  ["VoteIsFree", "SafeServerActions", "RecordVoteEffect", "<1> VoteEffect"],
+  ["MayApply", "SafeServerActions", "BookEffect", "<1>7."],
+  ["KeepsPromise", "SafeFollowerActions", "DropEffect", "<1> PromiseLaw"],
+  ["SnapshotMatchesLog", "SafeFollowerActions", "SnapshotEffect", "<2> HasCommitted"],
+  ["LogIsUpToDate", "SafePromiseInduction", "KeepsAcknowledged", "<3> LastTerm"],
+  ["AllServersHold", "SafeDecisionFacts", "SafeCounts", "<2> ~"],
+  ["TermOfElection", "SafeDecisionFacts", "NoOwnEntry", "<1> QED"],
+  ["NewVotersAgree", "SafeChangeFacts", "QuorumDecides", "IsQuorum"],
+  ["PreviousElects", "SafeChangeFacts", "WinnersDecide", "<1> QED"],
+  ["QuorumsMeet", "SafeLeaderActions", "ChangeIsTested", "<1> QED"],
+  ["OwnTermIsCommitted", "SafeLeaderActions", "ChangeEffect", "<1> OwnTerm"],
+  ["MayGoBack", "SafeLeaderActions", "ChangeEffect", "<1> FollowsRules"],
+  ["LatestChangeIsCommitted", "SafeLeaderActions", "ChangeEffect", "<1> IsNextChange"],
+  ["LeaderIsConfirmed", "SafeClientInduction", "Serving", "<2> PICK c"],
+  ["RefusedStaysOut", "SafeClientInduction", "Carrying", "PROVE"],
+] as const;
+
 test("each safety rule of Raft.tla has a step that needs it", () => {
   const rules: { name: string; kind: string; module?: string }[] = JSON.parse(
     readFileSync("spec/rules.json", "utf8"),
@@ -97,10 +116,13 @@ describe.skipIf(lacksTlapm)("tlapm", { timeout: 3_600_000 }, () => {
     },
   );
 
-  nightly.each(LOST)("loses a step without %s", async (rule, name, lemma, step) => {
-    const modules = readTlapsProof(TLAPS_PROOFS.get("Raft") ?? "");
+  const cases = [...LOST, ...LOST_IN_SAFE_RAFT];
+  nightly.each(cases)("without %s, loses a step of %s", async (rule, name, lemma, step) => {
+    const modules = readTlapsProof(
+      TLAPS_PROOFS.get(/^Safe/.test(name) ? "SafeRaft" : "Raft") ?? "",
+    );
     const text = modules.find((each) => each.name === name)?.text ?? "";
-    const by = text.indexOf(" BY ", text.indexOf(step, text.indexOf(`LEMMA ${lemma} `)));
+    const by = text.indexOf(" BY ", text.indexOf(step, text.indexOf(` ${lemma} ==`)));
     const line = text.slice(0, by).split("\n").length;
     const library = execFileSync("tlapm", ["--where"], { encoding: "utf8" }).trim();
     const PATH = join(library, "..", "backends", "bin") + delimiter + process.env.PATH;
