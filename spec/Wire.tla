@@ -225,10 +225,16 @@ Count(servers, voters)      == Cardinality(servers \cap voters)
 HasMajority(servers, voters) == 2 * Count(servers, voters) > Cardinality(voters)
 IsQuorum(servers, c) == c = Unknown \/ \A voters \in SetsOf(c) : HasMajority(servers, voters)
 
+\* A leader that shows no entry of its term was elected with the log that it sends, if it has claimed just that log.
+ElectedWith(t) ==
+  LET asks == By(Leader(t), InTerm(t, Logged("sent", {"Ask"})))
+  IN  {p \in Last(Log[t]) : {Point(E[n].index, E[n].indexTerm) : n \in asks} = {p}}
+
 Elect(servers, t) ==
   IF Trace.commitQuorum > 0
   THEN HasMajority(servers, Trace.voters) /\ Count(servers, Trace.voters) + Trace.commitQuorum > Cardinality(Trace.voters)
-  ELSE IF Stretch(t) = {} THEN IsQuorum(servers, IF MayChange THEN Unknown ELSE First)
+  ELSE IF Stretch(t) = {} THEN /\ IsQuorum(servers, IF MayChange THEN Unknown ELSE First)
+                               /\ \A p \in ElectedWith(t) : \E c \in Counting(Below[p], p.index) : IsQuorum(servers, c)
   ELSE LET i == Min(IndexesOf(t)) IN \E c \in Counting(Below[Point(i, t)], i - 1) : IsQuorum(servers, c)
 
 \* When a leader commits i, it may have appended one more change, which counts at once.

@@ -5,6 +5,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test, vi } from "vitest";
+import { maelstromOptions } from "../../src/cli/fuzz/maelstrom-options.ts";
+import { runCampaign } from "../../src/fuzz/maelstrom/campaign.ts";
 import { nightly, sampled } from "../nightly.ts";
 import { lockstepAgain, MAIN, ROOT } from "./program.ts";
 
@@ -88,6 +90,27 @@ describe.skipIf(process.platform === "win32")("a node in sh", () => {
   ])("gets a clear report: %s", async (script, code, report) => {
     const { exitCode, stdout, stderr } = await fuzzScript(script);
     expect([exitCode, stdout + stderr]).toEqual([code, expect.stringMatching(report)]);
+  });
+
+  test("gets six runs with the lab's defaults, even if the time is up", async () => {
+    const shared = {
+      runs: null,
+      duration: null,
+      workers: 1,
+      sizes: null,
+      out: withScript(""),
+      initSeconds: 60,
+    };
+    const runs = await runCampaign({
+      ...(maelstromOptions({ labrpc: "lab" }, shared) ?? expect.fail("no options")),
+      command: `${INIT_OK}; ${send({ type: "request_vote", term: 1 })}`,
+      duration: 0,
+      env: process.env,
+      allow: [],
+      signal: new AbortController().signal,
+      onRun() {},
+    });
+    expect(runs).toHaveLength(6);
   });
 
   test("gets no second run after a flood", async () => {

@@ -15,6 +15,7 @@ import {
   verdictOf,
   vote,
 } from "../trace-check/handlers/lines.ts";
+import { EMPTY, entry, Script } from "../trace-check/wire/script.ts";
 import { isKnownFault } from "./hashicorp-faults.ts";
 
 const ENTRY = { term: 2, command: "set y 1" };
@@ -86,3 +87,17 @@ test("a change that starts from the members of a late snapshot is a known fault"
   const withoutSnapshots = lines.map((line) => ({ ...line, received: undefined }));
   expect(isKnownFault(failure, withoutSnapshots)).toBe(false);
 });
+
+test.each([true, false])(
+  "a wrong commit index is the known fault only after a later term: %s",
+  async (isReplaced) => {
+    const script = new Script().elect(1, "2", 1).copy(1, "2", 1, EMPTY, [entry(1)]);
+    if (isReplaced) script.elect(2, "1", 2, [1, 1]).copy(2, "1", 2, [1, 1], [entry(2)]);
+    script.append(1, 3, 1, EMPTY, [entry(1)], 2);
+    const [failure] = (await checkTraces({ lines: script.lines })).divergences;
+    expect([failure?.property, /old term/.test(`${failure?.known}`)]).toEqual([
+      "IsCommitted",
+      isReplaced,
+    ]);
+  },
+);

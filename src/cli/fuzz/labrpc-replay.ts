@@ -43,6 +43,7 @@ export async function findReplay(
       electionTimeout,
       sizes: [servers],
       runs: count,
+      leastRuns: 0,
       duration: SECONDS,
       prepare: () => lab.prepare({ snapshotEvery, findsRaces: failure === "NeverRaces" }),
       isLast: () => false,

@@ -3,6 +3,7 @@ import { allowedLines, type Outline, type ReportedFailure } from "../../../trace
 import type { RunCertificates } from "../../fuzz/adapter/certified-runs.ts";
 import { OPERATIONS } from "../../fuzz/maelstrom/answers.ts";
 import type { CheckedRun } from "../../fuzz/maelstrom/campaign.ts";
+import { SCENARIO_NAMES } from "../../fuzz/maelstrom/fault-scenarios.ts";
 import { allowText } from "../check/allow.ts";
 import type { CommandIo, RunVerdict } from "../command.ts";
 import { jsonText, verdictWord } from "../io.ts";
@@ -27,6 +28,8 @@ export interface MaelstromResult {
   /** Null unless the nodes are a solution of MIT's lab. */
   readonly lab: Pick<BuiltSolution, "findsRaces" | "whyRealTime"> | null;
   readonly replays: readonly Replay[];
+  /** Whether the user has chosen the scenarios. */
+  readonly hasOwnSchedule: boolean;
   readonly allow: readonly string[];
   /** The arguments of the command, without its name. */
   readonly args: readonly string[];
@@ -245,9 +248,19 @@ function coverageLines(result: MaelstromResult): readonly string[] {
   ];
   const faults = Object.entries(totals(runs.map(({ faults }) => faults)));
   const guesses = [...new Set(runs.flatMap((run) => run.guesses))];
+  const played = sum(({ schedule }) => schedule.length);
+  const isShort =
+    verdictOf(result) === "holds" && !result.hasOwnSchedule && played < SCENARIO_NAMES.length;
   const notes = [
+    ...(isShort
+      ? [
+          `This search was short: it played ${counted(played, "fault scenario")}, and there are ${SCENARIO_NAMES.length}. Try --runs 6.`,
+        ]
+      : []),
     ...clientNotes(runs),
-    ...(sum(({ faults }) => faults.restart) > 0 || verdictOf(result) === "violated"
+    ...(sum(({ faults }) => faults.restart) > 0 ||
+    result.hasOwnSchedule ||
+    verdictOf(result) === "violated"
       ? []
       : [result.lab === null ? NO_RESTARTS.maelstrom : NO_RESTARTS.labrpc]),
     ...(result.lab?.findsRaces === false ? [NO_RACE_DETECTOR] : []),

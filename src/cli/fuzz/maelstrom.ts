@@ -76,6 +76,8 @@ async function runAll(
   };
   const time = lab?.whyRealTime === null ? "simulated" : "real";
   io.stderr(`Running the nodes in ${time} time. The files of each run go to ${settings.out}.\n`);
+  if (time === "simulated" && lab?.findsRaces)
+    io.stderr("The first run looks for data races, in real time.\n");
   const isLast = (run: CheckedRun) =>
     settings.endsAtFailure && listFailures(run).some((each) => !LESSER_FAILURES.includes(each));
   const campaign = { ...settings, env: io.env, ...lab?.campaign, allow, signal, isLast, onRun };
@@ -102,6 +104,7 @@ async function runAll(
     runs,
     lab,
     replays,
+    hasOwnSchedule: settings.scenarios !== null,
     allow,
     args,
     isInterrupted,

@@ -31,6 +31,8 @@ export interface CampaignOptions extends Pick<RunOptions, "snapshotEvery"> {
   readonly runs: number;
   /** After so many seconds no new fault begins; null for no limit. */
   readonly duration: number | null;
+  /** So many runs play all their scenarios, even after `duration`. */
+  readonly leastRuns?: number;
   /** How many clusters run at once. */
   readonly workers: number;
   readonly faults: ReadonlySet<Fault>;
@@ -109,7 +111,7 @@ export function listFailures({ messages, nodeFault, answers, progress }: Checked
  * can be counted. A flood does, because each one costs much time and disk.
  */
 export async function runCampaign(options: CampaignOptions): Promise<readonly CheckedRun[]> {
-  const { duration, sizes } = options;
+  const { duration, sizes, leastRuns = 0 } = options;
   const ending = new AbortController();
   const signal = AbortSignal.any([options.signal, ending.signal]);
   const deck = new ScenarioDeck();
@@ -129,7 +131,7 @@ export async function runCampaign(options: CampaignOptions): Promise<readonly Ch
       // The plan keeps the values of this moment. Other workers may change them during the run.
       const plan = {
         servers,
-        deadline,
+        deadline: started <= leastRuns ? Number.POSITIVE_INFINITY : deadline,
         electionTimeout,
         sharesFolder,
         deck,
@@ -161,7 +163,7 @@ export async function runCampaign(options: CampaignOptions): Promise<readonly Ch
       isOver ||= isBadInput(run) || run.messages.isUnread || run.nodeFault?.kind === "NeverFloods";
       runs.push(run);
       options.onRun(run);
-    } while (!isOver && !signal.aborted && hasTime());
+    } while (!isOver && !signal.aborted && (started < leastRuns || hasTime()));
   };
   const workers = Array.from({ length: options.workers }, (_, worker) =>
     work(worker).catch((error: unknown) => {

@@ -34,6 +34,14 @@ export const CHANGES_OF_SETS = [
         .copy(2, "1", 2, [2, 1], [entry(2)]),
   ],
   [
+    "IsMajority",
+    "a leader without an entry of its term needs the middle set too",
+    (isSafe: boolean) =>
+      follow("123 123+4+12")
+        .elect(2, isSafe ? "14" : "13", 2, [2, 1])
+        .copy(2, "1", 2, [2, 1], []),
+  ],
+  [
     "LatestChangeIsCommitted",
     "a second swap waits for the first",
     (isSafe: boolean) =>

@@ -28,6 +28,7 @@ const FINDINGS: readonly KnownFinding[] = [
     cause: "a replaced leader sends its new log under its old term",
     shapes: {
       IsLeader: /a request of term \d+ has entry/,
+      IsCommitted: /has led or followed in term \d+ since/,
       FollowersIssueNoRequests: /While it led, its log/,
     },
   },
@@ -49,7 +50,7 @@ const FINDINGS: readonly KnownFinding[] = [
     cause: "VerifyLeader counts a server that does not vote",
     shapes: {
       LeaderIsConfirmed: countsNonVoter(
-        /show only (.+) to be still .* The voters are ((?:(?!new voters).)+?)\.(?: |$)/,
+        /show only (.+) to be still .* The voters are ((?:(?!new voters|\[).)+?)\.(?: |$)/,
       ),
     },
   },
@@ -97,6 +98,6 @@ export function nameKnownFinding(rule: string, text: string): { known?: string }
   if (found === undefined) return {};
   const { library, cause } = found;
   return {
-    known: `A known fault of ${library} fails in this way: ${cause}. See docs/findings.md.`,
+    known: `A known fault of ${library} fails in this way: ${cause}. See Lockstep's docs/findings.md.`,
   };
 }

@@ -268,7 +268,12 @@ export class Leadership {
       .filter((it) => it.index < index)
       .map((it) => `${it.from} up to index ${it.index}`);
     const others = behind.length === 0 ? "" : ` (${behind.join(", ")})`;
-    const text = `${claim}, but ${who} acknowledged it${others}${why}${voters}`;
+    const [later] =
+      (isFirst ? [...this.#server.tenures] : []).findLast(
+        ([its, { led, heard }]) => its > term && (led ?? heard ?? at) < at,
+      ) ?? [];
+    const moved = later === undefined ? "" : `; it has led or followed in term ${later} since`;
+    const text = `${claim}, but ${who} acknowledged it${others}${why}${moved}${voters}`;
     this.#accuse({
       rule: "IsCommitted",
       at,

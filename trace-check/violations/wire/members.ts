@@ -131,7 +131,20 @@ export class Members {
 
   /** The phase in which the leader of a term was elected; undefined if it is not known. */
   atElection(term: number): Phase | undefined {
-    return this.mayChange ? this.#phases.get(term)?.before : this.#first;
+    if (!this.mayChange) return this.#first;
+    return this.#phases.get(term)?.before ?? this.at(this.#findElectedEnd(term));
+  }
+
+  /** `ElectedWith` of spec/Wire.tla. */
+  #findElectedEnd(term: number): LogPoint | undefined {
+    const end = this.#logs.endOf(term);
+    const leader = this.#facts.leaders.get(term)?.server;
+    const own =
+      leader?.tenures.get(term)?.ballots.filter((it) => it.candidate === leader.name) ?? [];
+    const isClaimed = own.every(
+      ({ request }) => request.index === end?.index && request.indexTerm === end.term,
+    );
+    return own.length > 0 && isClaimed ? end : undefined;
   }
 
   /** How much of the log up to `end` one server may have committed without a message. */

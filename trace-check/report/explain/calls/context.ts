@@ -51,6 +51,7 @@ export function namesOf({ cluster }: CallContext, ids: readonly number[]): strin
 
 /** The voter sets of a configuration in words. */
 export function describeSets(context: CallContext, sets: readonly (readonly number[])[]): string {
+  if (sets.length > 2) return joined(sets.map((set) => `[${namesOf(context, set)}]`));
   return sets.map((set) => namesOf(context, set)).join(", and the new voters ");
 }
 
@@ -66,7 +67,12 @@ export function votersOf(
   const sets = voterSets(server.configuration());
   const [voters = []] = sets;
   const text = `The voters are ${describeSets(context, sets)}`;
-  if (sets.length > 1) return { rule: "VoterSets", text: `${text}.` };
+  const lacking = sets.find(
+    (set) => 2 * set.filter((id) => counted.includes(id)).length <= set.length,
+  );
+  const which =
+    lacking && counted.length > 0 ? ` A majority of ${namesOf(context, lacking)} is missing.` : "";
+  if (sets.length > 1) return { rule: "VoterSets", text: `${text}.${which}` };
   // If enough servers were counted, the mistake is that one of them is not a voter.
   const isEnough = 2 * counted.length > voters.length;
   const outsider = isEnough ? counted.find((id) => !voters.includes(id)) : undefined;
