@@ -102,7 +102,8 @@ describe.skipIf(process.platform === "win32")("a node in sh", () => {
       initSeconds: 60,
     };
     const runs = await runCampaign({
-      ...(maelstromOptions({ labrpc: "lab" }, shared) ?? expect.fail("no options")),
+      ...(maelstromOptions({ labrpc: "lab" } as Parameters<typeof maelstromOptions>[0], shared) ??
+        expect.fail("no options")),
       command: `${INIT_OK}; ${send({ type: "request_vote", term: 1 })}`,
       duration: 0,
       env: process.env,
@@ -144,6 +145,9 @@ describe.skipIf(process.platform === "win32")("a node in sh", () => {
     const file = join(folder, "node.mapping");
     writeFileSync(file, "\uFEFF# names\r\nterm = epoch\r\n");
     expect(await check()).toMatchObject({ verdict: "undecided", isUnread: true });
+    expect((await fuzzScript(script)).stdout).toMatch(
+      /would break IsMajority.*see that failure now.* check /s,
+    );
     expect(await check("--mapping", file)).toMatchObject({ rule: "IsMajority" });
   });
 

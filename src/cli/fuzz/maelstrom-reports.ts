@@ -210,10 +210,19 @@ function failuresOf({
 }
 
 /** The command with a `--read` for each field that was not found. Empty if nothing fits. */
-function retryLines({ reading: { proposals } }: CheckedRun, args: readonly string[]): string[] {
+function retryLines(
+  { reading: { proposals }, messages, traceFile }: CheckedRun,
+  args: readonly string[],
+): string[] {
   if (proposals.length === 0) return [];
   const words = [...args, ...proposals.flatMap((text) => ["--read", text])];
-  return [`If these guesses are right, run: ${LOCKSTEP} fuzz ${quotedAll(words)}`];
+  return [
+    `If these guesses are right, run: ${LOCKSTEP} fuzz ${quotedAll(words)}`,
+    // A new search may not meet the failure again. The kept trace was written with the guesses.
+    ...(messages.explanation.includes("of the trace would break")
+      ? [`To see that failure now, run: ${LOCKSTEP} check ${quoted(traceFile)}`]
+      : []),
+  ];
 }
 
 /** How a correct node can look as if it broke a rule. */
@@ -324,6 +333,8 @@ function conclusion(result: MaelstromResult): string {
   const count = runs.filter((run) => verdictOfRun(run) === verdict).length;
   if (verdict === "violated") return `${count} of ${all} went wrong`;
   if (result.isInterrupted) return "nothing wrong was found, but the runs were interrupted";
+  if (runs.some(({ messages, reading }) => messages.isUnread && reading.proposals.length > 0))
+    return "the verdict depends on guessed names, which you must confirm";
   return runs.some(({ messages }) => messages.isUnread)
     ? "the messages cannot be read, so they were not checked"
     : `nothing wrong was found, but ${count} of ${all} had no full verdict`;
