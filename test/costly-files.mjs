@@ -205,6 +205,8 @@ export const COSTLY = [
       "tla/engine/unsupported",
       "tla/engine/verdicts",
       "tla/engine/watch",
+      "tla/liveness/cases",
+      "tla/liveness/random",
       "tla/compiler/constructs",
       "tla/compiler/random-models",
     ],

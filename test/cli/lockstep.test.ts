@@ -221,10 +221,6 @@ describe("lockstep model", () => {
     [["model", "--engine", "tlx"], /--engine tlx is not known: use tlc or compiled/],
     [["model", "Smoke", "--engine", "compiled", "--distributed"], /--distributed needs TLC/],
     [["model", "Smoke", "--memory", "100"], /--memory needs --engine compiled/],
-    [
-      ["model", "LivenessWithoutMajority", "--engine", "compiled"],
-      /LivenessWithoutMajority is not run: a liveness property .*Use TLC: lockstep model LivenessWithoutMajority/,
-    ],
     [["model", "--checkpoints=", "Smoke"], /--checkpoints is empty/],
     [["model", "--resume", "/dev/null/x", "Smoke"], /\/dev\/null\/x holds no checkpoint/],
     [["model", "Reads", "--size", "smoke"], /Reads has the size full: leave --size smoke out/],

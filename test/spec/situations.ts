@@ -44,7 +44,7 @@ export function unreached(
       "TLC",
       ...situations.map((each) => moduleOf(each).name),
     ]);
-    // Only TLC knows which behaviors its seed gives, and only TLC has ENABLED.
+    // Only TLC knows which behaviors its seed gives.
     const needsTlc = model.simulate !== undefined || model.kind === "liveness";
     // A register of TLC for each situation. The last one to be reached ends the run.
     const noted = situations.map((each, i) => `(${each} => TLCSet(${i}, TRUE))`);

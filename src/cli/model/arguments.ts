@@ -35,8 +35,8 @@ export const COMMON_OPTIONS = {
   "accept FOLDER": `after an edit of spec/, prove that it is safe, and record that the copies of
     its definitions are up to date`,
   "engine tlc|compiled|both": `what explores the states: TLC (the default), or the spec compiled to
-    JavaScript, which does not support all of TLA+ (liveness, for example), and needs Java only to
-    read rare syntax, such as proofs; or, for a model of your own, both, which must agree`,
+    JavaScript, which does not support all of TLA+, and needs Java only to
+    read rare syntax, such as labels; or, for a model of your own, both, which must agree`,
   "size smoke|full|deep": "the models of this size: seconds, minutes, hours (smoke)",
   "workers N": `how many threads work (one a core; TLC has one for a model of your own, and for a
     model whose figures hold only at one worker)`,

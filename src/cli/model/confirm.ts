@@ -76,15 +76,32 @@ export async function confirmPass(
     const used = formulas.reach(formulas.listRoots());
     warnOfAll = () => warnOfFaults(build, formulas, used);
     if (custom.model.simulate !== undefined) return giveUp("TLC's behaviors are random.");
+    if (!build.isPinned && used.some((each) => formulas.nameOperator(each) === "TLCGet"))
+      return giveUp("TLCGet differs between versions of TLC, and it follows the pinned one.");
 
-    const liveness = formulas.listLiveness();
-    const properties = custom.configuration.properties.filter((name) => !liveness.includes(name));
-    const compiled = compileModel({ spec, configuration: { ...custom.configuration, properties } });
     const { workers } = passed;
     const timeoutSeconds = Math.max(LEAST_SECONDS, TIMES_AS_LONG * passed.seconds);
-    const report = await endingAtSignal(() =>
-      exploreCompiled(compiled, { workers, timeoutSeconds }),
+    const search = (properties: readonly string[]) => {
+      const compiled = compileModel({
+        spec,
+        configuration: { ...custom.configuration, properties },
+      });
+      return endingAtSignal(() => exploreCompiled(compiled, { workers, timeoutSeconds }));
+    };
+    const liveness = formulas.listLiveness();
+    const safety = custom.configuration.properties.filter((name) => !liveness.includes(name));
+    const { report, whyNotLive } = await searchAllOrSafety(
+      search,
+      custom.configuration.properties,
+      safety,
     );
+    const isSame =
+      report.result === "pass" && report.distinctStates === passed.report.distinctStates;
+    if (report.hasOwnChoices && report.result === "fail")
+      return doubt(
+        `The compiled engine finds that ${report.violated} is violated. ${report.warnings?.[0]}`,
+      );
+    if (report.hasOwnChoices && !isSame) return giveUp(report.warnings?.[0] ?? "");
     if (report.result === "error")
       return doubt(`The compiled engine has stopped (${report.problem}).`);
     if (report.result === "fail") {
@@ -100,23 +117,39 @@ export async function confirmPass(
       return { engine: "compiled", workers, seconds, report: { ...report, warnings } };
     }
     // With a VIEW, the count can depend on the order of the search.
-    if (
-      custom.configuration.view === null &&
-      report.distinctStates !== passed.report.distinctStates
-    )
+    if (custom.configuration.view === null && !isSame)
       return doubt(
         `The compiled engine finds no violation, but ${report.distinctStates} distinct states.`,
       );
-    if (liveness.length === 0)
-      return conclude("all", "The compiled engine confirms this pass.", []);
-    const text = `The compiled engine confirms this pass, except for liveness: ${liveness.join(", ")}.`;
-    const unchecked = listUnchecked(formulas, properties, liveness);
+    if (whyNotLive === null)
+      return conclude("all", "The compiled engine confirms this pass.", report.warnings ?? []);
+    const text = `The compiled engine confirms this pass, except for liveness: ${liveness.join(", ")}. ${whyNotLive}`;
+    const unchecked = listUnchecked(formulas, safety, liveness);
     return conclude("safety", text, warnOfFaults(build, formulas, unchecked));
   } catch (error) {
     if (error instanceof RefusedError || error instanceof ParseError) return giveUp(error.message);
     if (error instanceof EnvironmentError) return giveUp("its memory ran out.");
     // Even a bug of the compiled engine must not lose TLC's result, which may have taken hours.
     return doubt(`The compiled engine has stopped (${messageOf(error)}).`);
+  }
+}
+
+/** If the engine cannot check the liveness of a model, it still checks the rest. */
+async function searchAllOrSafety<Report>(
+  search: (properties: readonly string[]) => Promise<Report>,
+  all: readonly string[],
+  safety: readonly string[],
+): Promise<{ readonly report: Report; readonly whyNotLive: string | null }> {
+  try {
+    return { report: await search(all), whyNotLive: null };
+  } catch (error) {
+    const isRefused = error instanceof RefusedError;
+    if (safety.length === all.length || !(isRefused || error instanceof EnvironmentError))
+      throw error;
+    return {
+      report: await search(safety),
+      whyNotLive: isRefused ? error.message : "Its memory ran out.",
+    };
   }
 }
 
@@ -136,8 +169,12 @@ function listUnchecked(
 }
 
 /** Whether the model uses a module from a jar, or one with a class. Its Java may differ from its text. */
-function mayRunJava({ folder, libraries }: CustomModel, used: readonly Argument[]): boolean {
-  const has = (file: string) => Boolean(findFile(file, [folder, ...libraries]));
+function mayRunJava(
+  { folder, libraries, unpacked }: CustomModel,
+  used: readonly Argument[],
+): boolean {
+  const own = [folder, ...libraries].filter((each) => !unpacked.includes(each));
+  const has = (file: string) => Boolean(findFile(file, own));
   const modules = new Set(used.map(({ place }) => place.module));
   return [...modules].some((module) => !has(`${module}.tla`) || has(`${module}.class`));
 }

@@ -170,6 +170,8 @@ async function verdictOf(
 function disagreementOf([one, other]: readonly CustomVerdict[]): string | null {
   if (one === undefined || other === undefined) return null;
   const outcomeOf = ({ result, violated }: CustomVerdict): string => violated ?? result;
+  // TLC does not say which of several temporal properties is violated.
+  if (one.result === "fail" && one.violated === null && other.result === "fail") return null;
   if (outcomeOf(one) !== outcomeOf(other))
     return `TLC says ${outcomeOf(one)}, the compiled engine ${outcomeOf(other)}.`;
   const isComparable = one.result === "pass" && other.countsAsTlc;

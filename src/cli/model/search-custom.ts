@@ -1,14 +1,18 @@
 /** Runs one engine on a custom model. */
 
 import { readFile, writeFile } from "node:fs/promises";
-import { basename, delimiter, join, resolve } from "node:path";
+import { basename, delimiter, dirname, join, resolve } from "node:path";
 import { endingAtSignal } from "../../support/exit-on-signals.ts";
 import { withScratchFolder } from "../../support/scratch.ts";
 import { ParseError } from "../../tla/compiler/sany.ts";
 import type { SpecTree } from "../../tla/compiler/tree.ts";
-import { EvaluationError, RefusedError, UndefinedNameError } from "../../tla/engine/errors.ts";
+import {
+  EvaluationError,
+  RefusedError,
+  SymmetryError,
+  UndefinedNameError,
+} from "../../tla/engine/errors.ts";
 import { parseState } from "../../tla/engine/printed-value.ts";
-import type { ModelChecker } from "../../tla/model-check/check-model.ts";
 import { exploreCompiled } from "../../tla/model-check/compiled/explore-model.ts";
 import { ModelCompiler } from "../../tla/model-check/compiled/spec-of-model.ts";
 import { adviceOn } from "../../tla/model-check/custom/advice.ts";
@@ -58,14 +62,14 @@ export async function searchCustomModel(
     return { engine, workers, report, seconds: (performance.now() - begin) / 1000 };
   };
   if (engine === "tlc") {
-    const checker = await checkerOf(custom, io);
+    const checker = await locateChecker(io);
     const compiler = compilerOf(custom, io);
     const readSpec = () => compiler.treeOf(custom.model.module);
     const model = workers > 1 ? await withExactKind(custom, readSpec) : custom.model;
     const allowed = limitWorkers(workers, model, checker.jar);
     if (allowed < workers) io.stderr(`${model.name}: ${ONE_WORKER}\n`);
     const run = { ...checker, ...custom, ...options, model };
-    const searched = { ...(await timed(() => runCountingActions(run))), workers: allowed };
+    const searched = { ...(await timed(() => runWithJars(run, custom))), workers: allowed };
     if (searched.report.result !== "pass" || options.isCompared) return searched;
     if (searched.seconds > LONG_SECONDS)
       io.stderr(
@@ -79,13 +83,17 @@ export async function searchCustomModel(
       custom.configuration.alias === null
         ? []
         : ["The compiled engine prints states without the ALIAS."];
-    const search = () => ({ ...exploreCompiled(spec, options), warnings });
+    const search = () => addWarnings(exploreCompiled(spec, options), ...warnings);
     return await timed(() => endingAtSignal(search));
   } catch (error) {
     if (error instanceof MistakeError) throw badInput(mistakeReport(error, foldersOf(custom)));
     if (error instanceof ParseError) throw badInput(parserErrorText(error.message));
     // TLC would fail on these too, so it is not suggested.
-    if (error instanceof EvaluationError || error instanceof UndefinedNameError) {
+    if (
+      error instanceof EvaluationError ||
+      error instanceof UndefinedNameError ||
+      error instanceof SymmetryError
+    ) {
       throw badInput(`${error.message} ${adviceOn(error.message, custom) ?? ""}`.trim());
     }
     if (!(error instanceof RefusedError)) throw error;
@@ -129,8 +137,45 @@ async function runCountingActions(run: Omit<TlcRun, "coverage">): Promise<TlcRep
   const report = await runWithoutByteOrderMark({ ...run, coverage: false });
   const warning =
     "TLC cannot count the actions of this model, so an action that is never taken is not reported.";
-  return { ...report, warnings: [...(report.warnings ?? []), warning] };
+  return addWarnings(report, warning);
 }
+
+function addWarnings(report: TlcReport, ...warnings: readonly string[]): TlcReport {
+  return { ...report, warnings: [...(report.warnings ?? []), ...warnings] };
+}
+
+/** A jar's Java may need a later TLC. The search is then repeated with only the jar's modules. */
+async function runWithJars(run: Omit<TlcRun, "coverage">, custom: CustomModel): Promise<TlcReport> {
+  const report = await runCountingActions({
+    ...run,
+    jar: [run.jar, ...custom.jars].join(delimiter),
+  });
+  const missing = /\b(?:tlc2|tla2sany|util)(?:\/[\w$]+)+\s*$/m.exec(report.problem ?? "")?.[0];
+  if (missing === undefined || custom.jars.length === 0) return report;
+  const why = `The Java in ${custom.jars.map((jar) => basename(jar)).join(" or ")} needs a later TLC`;
+  const modules = [...readModules(custom.model.module, foldersOf(custom))];
+  const used = modules
+    .filter(([, { file }]) => custom.unpacked.includes(dirname(file)))
+    .map(([name]) => name);
+  const onlyJava = used.filter((name) => ONLY_JAVA.has(name));
+  if (onlyJava.length > 0) {
+    const problem = `${why}, and the module ${onlyJava[0]} does not work without it. Set TLA2TOOLS_JAR to the path of a later tla2tools.jar.`;
+    return { ...report, problem };
+  }
+  const warnings =
+    used.length === 0 ? [] : [`${why}. So TLC has evaluated the TLA+ text of ${used.join(", ")}.`];
+  return addWarnings(await runCountingActions(run), ...warnings);
+}
+
+/** The Community Modules whose text is only a placeholder. */
+const ONLY_JAVA: ReadonlySet<string> = new Set([
+  "CSV",
+  "IOUtils",
+  "Json",
+  "TLCExt",
+  "Statistics",
+  "GraphViz",
+]);
 
 /**
  * TLC ignores a configuration that starts with a byte order mark, so it gets a copy without one.
@@ -145,18 +190,8 @@ async function runWithoutByteOrderMark(run: TlcRun): Promise<TlcReport> {
   });
 }
 
-/** TLC and SANY find the modules of a jar on the class path. */
-async function checkerOf(
-  { jars }: CustomModel,
-  io: CommandIo,
-  why?: string,
-): Promise<ModelChecker> {
-  const checker = await locateChecker(io, why);
-  return { ...checker, jar: [checker.jar, ...jars].join(delimiter) };
-}
-
 function compilerOf(custom: CustomModel, io: CommandIo): ModelCompiler {
-  return new ModelCompiler((why) => checkerOf(custom, io, whySany(why)), foldersOf(custom));
+  return new ModelCompiler((why) => locateChecker(io, whySany(why)), foldersOf(custom));
 }
 
 function foldersOf({ folder, libraries }: CustomModel): readonly string[] {

@@ -27,6 +27,7 @@ export const CHECKSUMS: Readonly<Record<string, number>> = {
   "Reads.tla": 1381612619,
   "Restarts.tla": 2623437681,
   "Retries.tla": 1822502712,
+  "Rounds.tla": 902792,
   "Snapshots.tla": 4095431475,
   "Takeover.tla": 1586744045,
   "Terms.tla": 2271193912,

@@ -48,21 +48,26 @@ export const ACCEPTED: ReadonlyMap<string, readonly Level[]> = new Map<string, r
   ...ACTION_OPERATORS.map((name) => [name, ["action"]] as const),
 ]);
 
+/** These have a meaning only in a search. The tests in test/tla/liveness compare whole models with TLC. */
+const OF_A_SEARCH: ReadonlySet<string> = new Set(["ENABLED", ...ofModule("TLC", "TLCGet TLCSet")]);
+
 /** Throws for the first construct of these formulas that is not accepted at its level. */
 export function requireAccepted(
   analysis: Analysis,
   formulas: readonly Argument[],
   foreign: ReadonlySet<string>,
+  { hasLiveness = false } = {},
 ): void {
   const uses = new Uses(
     analysis,
     (construct, level, place) => {
       const levels = ACCEPTED.get(construct);
-      if (levels?.includes(level)) return;
+      if (levels?.includes(level) || OF_A_SEARCH.has(construct)) return;
       const name = construct.replace(/^\$/, "");
       unsupported(levels === undefined ? name : `${name} at the ${level} level`, place);
     },
     foreign,
   );
+  uses.hasLiveness = hasLiveness;
   for (const formula of formulas) uses.visit(formula);
 }

@@ -6,7 +6,14 @@ import type { Conjuncts, Then } from "./conjuncts.ts";
 import { formOf } from "./operators.ts";
 import { indent } from "./output.ts";
 import { mayAssign } from "./rigidity.ts";
-import { type Context, type Formula, substitutionOf, targetState, usedIn } from "./scope.ts";
+import {
+  type Context,
+  type Formula,
+  findFreedField,
+  substitutionOf,
+  targetState,
+  usedIn,
+} from "./scope.ts";
 import { type Application, type Argument, applied, operandAt, unsupported } from "./tree.ts";
 import { fits, partOf, showType, type Type } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
@@ -173,18 +180,21 @@ export class Assignments {
    */
   unchanged(operand: Argument, context: Context, then: Then): string {
     // An initial predicate has no next state, and nothing is assigned under a prime.
-    const variables =
-      context.isInitial || context.isPrimed ? null : this.#variables(operand, context);
-    if (variables === null) return this.#conjuncts.guard(unchangedFormula(operand), context, then);
+    const found = context.isInitial || context.isPrimed ? null : this.#variables(operand, context);
+    if (found === null) return this.#conjuncts.guard(unchangedFormula(operand), context, then);
+    const variables = found.map(({ variable }) => variable);
     for (const variable of variables) this.#conjuncts.register(operand, variable, "variable");
     if (variables.length === 0 || this.#setsDirectly(variables, context)) return then();
     if (this.#cached !== null) return this.#cached.unchanged(variables, then);
-    const all = variables.map((variable) => {
+    const all = found.map(({ variable, expression, context: scope }) => {
+      // For a freed variable, that is the value of its substitution.
+      const old =
+        scope.freed.length === 0 ? `now.${variable}` : this.#writer.value(expression, scope).js;
       const before = this.#writer.output.fresh(`${variable}Before`);
-      return { variable, before, agrees: `R.agree(${before}, now.${variable})` };
+      return { variable, before, old, agrees: `R.agree(${before}, ${old})` };
     });
     const step = [
-      ...all.map(({ variable }) => `after.${variable} = now.${variable};`),
+      ...all.map(({ variable, old }) => `after.${variable} = ${old};`),
       then(),
       ...all.map(({ variable, before }) => `after.${variable} = ${before};`),
     ];
@@ -204,9 +214,13 @@ export class Assignments {
    */
   #assignedVariable(argument: Argument, context: Context): string | null {
     if (argument.kind !== "apply") return null;
+    const { operator } = argument;
+    const { declarations } = this.#writer.analysis.spec;
+    const declaration = operator.kind === "declaration" ? declarations.get(operator.id) : undefined;
+    const freed = declaration && findFreedField(declaration, context);
+    if (freed) return freed;
     const named = substitutionOf(argument, context);
     if (named !== null) return this.#assignedVariable(named.expression, named.context);
-    const { operator } = argument;
     switch (operator.kind) {
       case "builtin":
         if (formOf(argument) !== "prime" || context.isInitial || context.isPrimed) return null;
@@ -215,7 +229,6 @@ export class Assignments {
       case "parameter":
         return null;
       case "declaration": {
-        const declaration = this.#writer.analysis.spec.declarations.get(operator.id);
         if (declaration?.kind !== "variable") return null;
         // An initial predicate assigns x, and an action assigns x'.
         const isTarget = context.isInitial ? !context.isPrimed : context.isPrimed;
@@ -249,10 +262,13 @@ export class Assignments {
   }
 
   /** The variables in a tuple, through definitions. Null if it has anything but variables. */
-  #variables(argument: Argument, context: Context): readonly string[] | null {
+  #variables(
+    argument: Argument,
+    context: Context,
+  ): readonly (Formula & { variable: string })[] | null {
     // UNCHANGED x assigns x', so the operand is read as if it had a prime.
     const variable = this.#assignedVariable(argument, { ...context, isPrimed: true });
-    if (variable !== null) return [variable];
+    if (variable !== null) return [{ variable, expression: argument, context }];
     const named = substitutionOf(argument, context);
     if (named !== null) return this.#variables(named.expression, named.context);
     if (argument.kind !== "apply") return null;

@@ -1,8 +1,10 @@
 /**
  * Compiles the built-in operators of TLA+, by their template in operators.ts or by a function here.
  */
+
 import { showLocation } from "../engine/errors.ts";
 import { atom, type Code, code, truthOf } from "./code.ts";
+import { writeEnabled } from "./enabled.ts";
 import { hoisted, shouldHoist } from "./hoisting.ts";
 import { builtinOperator, type Form } from "./operators.ts";
 import {
@@ -50,6 +52,7 @@ const WRITERS: Partial<Record<Form, Write>> = {
   },
   unchanged: (writer, expression, context) =>
     code(unchanged(writer, operandAt(expression, 0), context), "boolean"),
+  enabled: (writer, expression, context) => writeEnabled(writer, operandAt(expression, 0), context),
   square: (...application) => step(" || ", ...application),
   angle: (...application) => step(" && !", ...application),
 };

@@ -25,10 +25,10 @@ export interface Configuration {
   readonly postcondition: string | null;
   /** How TLC is to print states. */
   readonly alias: string | null;
-  /** The entries that only TLC supports, each with its location: `F(1) = 2`, `N = [Module] 3`. */
+  /** The entries that only TLC supports, each with its location: `F(1) = 2`. */
   readonly onlyForTlc: readonly string[];
   readonly checkDeadlock: boolean;
-  /** `name = value`, in the order of the file. */
+  /** `name = value`, in the order of the file. `name = [M] value` has the key `[M]name`. */
   readonly constants: ReadonlyMap<string, WrittenValue>;
   /** `name <- target`, and `name <- [module]target`. */
   readonly overrides: readonly Override[];
@@ -140,9 +140,10 @@ class Parser {
     if ((this.#assignments.get(key) ?? text) !== text)
       this.#fail(`${name} has two values, and one would be ignored. Keep one.`);
     this.#assignments.set(key, text);
-    // The compiled engine gives a value only to a plain name. `F(1) = 2` and `N = [M] 3` need TLC.
+    // The compiled engine gives a value only to a plain name. `F(1) = 2` needs TLC.
     if (sign === "<-") this.#overrides.push({ name, module, target: String(value) });
-    else if (module === null && operands === null) this.#constants.set(name, value);
+    else if (operands === null)
+      this.#constants.set(module === null ? name : `[${module}]${name}`, value);
     else this.#onlyForTlc.push(`${text} (${location})`);
   }
 

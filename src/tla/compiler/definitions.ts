@@ -79,25 +79,55 @@ export class Definitions {
     return standardOperator(definition) !== null;
   }
 
-  /** Whether an expression uses a matching built-in operator, directly or through definitions. */
+  /**
+   * Whether an expression uses a matching built-in operator, directly or through definitions. It does
+   * not look at the operand of ENABLED, whose primes are not about the step.
+   */
   usesBuiltin(
     expression: Argument,
     matches: (operator: BuiltinOperator) => boolean,
     seen = new Set<Id>(),
   ): boolean {
-    for (const each of subexpressions(expression)) {
-      if (each.kind !== "apply" && each.kind !== "operator") continue;
-      const { operator } = each;
-      if (operator.kind === "builtin" && matches(builtinOperator(operator.name))) return true;
-      if (operator.kind !== "definition" || seen.has(operator.id)) continue;
-      // It stays in `seen` after its visit. A definition with a match would have ended the search.
+    const isIn = (each: Argument) => this.usesBuiltin(each, matches, seen);
+    const operator = "operator" in expression ? expression.operator : null;
+    if (this.findTlcKey(expression) === "level") return matches(builtinOperator("$Level"));
+    if (operator?.kind === "builtin") {
+      const builtin = builtinOperator(operator.name);
+      if (matches(builtin)) return true;
+      if (builtin.form === "enabled") return false;
+    }
+    // It stays in `seen` after its visit. A definition with a match would have ended the search.
+    if (operator?.kind === "definition" && !seen.has(operator.id)) {
       seen.add(operator.id);
       const definition = this.definition(operator.id);
-      // The runtime implements a standard operator, so its body says nothing.
-      if (!this.isStandard(definition) && this.usesBuiltin(definition.body, matches, seen))
-        return true;
+      // The runtime or the configuration gives the meaning of these, so the body says nothing.
+      const hasBody = !this.isStandard(definition) && !this.isConstant(operator.id);
+      if (hasBody && isIn(definition.body)) return true;
     }
-    return false;
+    if (
+      expression.kind === "instantiated" &&
+      expression.substitutions.some(({ argument }) => isIn(argument))
+    )
+      return true;
+    return parts(expression).some(isIn);
+  }
+
+  /** The key of `TLCGet("key")`. Null for any other expression. */
+  findTlcKey(expression: Argument): string | null {
+    if (expression.kind !== "apply" || expression.operator.kind !== "definition") return null;
+    const key = expression.operands[0];
+    if (key?.kind !== "string") return null;
+    return standardOperator(this.definition(expression.operator.id))?.runtime === "TLCGet"
+      ? key.value
+      : null;
+  }
+
+  /** Whether an expression has a prime, or an operator such as UNCHANGED, outside ENABLED. */
+  hasPrime(expression: Argument): boolean {
+    return this.usesBuiltin(
+      expression,
+      ({ spansStates, form }) => spansStates && form !== "enabled",
+    );
   }
 
   /** The parameters that an expression uses, directly or through a LET or a LAMBDA. */
@@ -123,7 +153,11 @@ export class Definitions {
         if (each.operator.kind === "definition") definitions.push(each.operator.id);
         if (each.operator.kind === "declaration") declarations.push(each.operator.id);
       }
-      if (each.kind === "let") definitions.push(...each.definitions);
+      // The definitions of an INSTANCE are compiled only where they are used: see lets.ts.
+      if (each.kind === "let")
+        definitions.push(
+          ...each.definitions.filter((id) => this.definition(id).body.kind !== "instantiated"),
+        );
       if (each.kind === "instantiated") {
         for (const { argument } of each.substitutions) visit(argument);
         // The body's definitions mean something else outside the instance, so they are not listed.

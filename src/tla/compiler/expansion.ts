@@ -11,7 +11,7 @@
 import type { Analysis, Reach } from "./analysis.ts";
 import { once } from "./once.ts";
 import { instanceOf, isAtomic, isRigid, readsNext } from "./rigidity.ts";
-import { type Binding, bind, type Context, usedIn } from "./scope.ts";
+import { type Binding, bind, type Context, type InstanceScope, localOf, usedIn } from "./scope.ts";
 import {
   type Application,
   type Argument,
@@ -21,6 +21,7 @@ import {
   type Id,
   type Operator,
   operandAt,
+  subexpressions,
   unsupported,
 } from "./tree.ts";
 import type { ExpressionWriter, Purpose } from "./writer.ts";
@@ -39,7 +40,14 @@ export function mustExpand(
   context: Context,
 ): boolean {
   // A shared function cannot see the local names, or the prime, around such an INSTANCE.
-  if (instanceOf(analysis, definition, context)?.isGlobal === false) return true;
+  const instance = instanceOf(analysis, definition, context);
+  if (instance?.isGlobal === false && !(definition.isRecursive && isClosed(analysis, instance)))
+    return true;
+  // Nor does it know which primed variables an ENABLED has bound.
+  if (instance !== null && context.freed.length > 0) {
+    const { state, next } = analysis.reads.of(definition.id, instance);
+    if (next || (state && context.isPrimed)) return true;
+  }
   const strict = analysis.evaluation.strictParameters(definition.id);
   // Whether the function would be wrong if it got this operand as a value.
   const isByName = (parameter: Id, i: number): boolean => {
@@ -62,6 +70,20 @@ export function mustExpand(
   if (expanding && definition.isRecursive)
     return unsupported(`a state passed to the recursive ${definition.name}`, definition.place);
   return expanding;
+}
+
+/** Whether the substitutions use none of the local names around them, and stand under no prime. */
+function isClosed(analysis: Analysis, { substitutions }: InstanceScope): boolean {
+  return [...substitutions.values()].every(({ argument, context }) => {
+    if (context.isPrimed || (context.instance && !isClosed(analysis, context.instance)))
+      return false;
+    return [...subexpressions(argument)].every((each) => {
+      if (!("operator" in each)) return each.kind === "number" || each.kind === "string";
+      const { operator } = each;
+      if (operator.kind !== "definition") return operator.kind !== "parameter";
+      return localOf(analysis.definition(operator.id), operator.id, context) === undefined;
+    });
+  });
 }
 
 /**
@@ -183,7 +205,8 @@ export function expand<T>(
   write: WriteBody<T>,
 ): T {
   const instance = instanceOf(writer.analysis, definition, context);
-  const scope: Context = { ...context, bindings: new Map(), instance };
+  const around = context.instance === null ? context.around : [...context.around, context.instance];
+  const scope: Context = { ...context, bindings: new Map(), instance, around };
   return expandLocal(writer, { definition, scope }, application, context, write);
 }
 

@@ -2,6 +2,7 @@
  * Compiles expressions, by passing each kind to its own file. An operator becomes a function of the
  * states that it reads and of its parameters (calls.ts), or is inlined (expansion.ts).
  */
+
 import type { Analysis } from "./analysis.ts";
 import { builtinValue } from "./builtins.ts";
 import { callValue } from "./calls.ts";
@@ -12,9 +13,10 @@ import type { Output } from "./output.ts";
 import { boundValue, declarationValue } from "./references.ts";
 import { type Context, instantiate } from "./scope.ts";
 import { Sites } from "./sites.ts";
+import { writeTlcGet } from "./tlc-get.ts";
 import { type Application, type Argument, type Definition, type Id, unsupported } from "./tree.ts";
 import type { Type } from "./types.ts";
-import type { ExpressionWriter } from "./writer.ts";
+import type { ExpressionWriter, WriteAction } from "./writer.ts";
 
 /** TLC's integers have 32 bits. */
 const MAX_TLC_INTEGER = 2 ** 31 - 1;
@@ -30,6 +32,7 @@ export class Expressions implements ExpressionWriter {
   readonly declared = new Map<string, Type>();
   readonly startsFromCopy: boolean;
   readonly sites: Sites | null;
+  writeAction: WriteAction | null = null;
   #freshId = 0;
   /** The definitions that are being inlined, the outermost first. */
   readonly #expanding: Definition[] = [];
@@ -74,7 +77,7 @@ export class Expressions implements ExpressionWriter {
       case "operator":
         return unsupported("an operator as a value", expression.place);
       case "apply":
-        return this.#application(expression, context);
+        return writeTlcGet(this, expression, context) ?? this.#application(expression, context);
     }
   }
 

@@ -1,110 +1,117 @@
-/** Splits a specification or a property into Init, [][Next]_v and [](state predicate). */
-import type { Analysis } from "./analysis.ts";
+/** Splits a specification or a property into Init, [][Next]_v, [](state predicate), and the rest. */
+import { expand, expandLocal } from "./expansion.ts";
 import { formOf } from "./operators.ts";
-import { instanceOf } from "./rigidity.ts";
-import { type Context, type Formula, instantiate } from "./scope.ts";
-import { type Argument, operandAt, unsupported } from "./tree.ts";
+import { carryOperands } from "./references.ts";
+import { bind, type Context, type Formula, localOf, substitutionOf, usedIn } from "./scope.ts";
+import { type Argument, unsupported } from "./tree.ts";
+import type { ExpressionWriter } from "./writer.ts";
 
-/** The parts of a temporal formula. */
+/** The conjuncts of a temporal formula. */
 export interface Behavior {
   /** The predicates of the first state. */
-  readonly initial: readonly Formula[];
+  readonly initial: Formula[];
   /** A of [][A]_v, and v. */
-  readonly steps: readonly { readonly action: Formula; readonly subscript: Formula }[];
+  readonly steps: { readonly action: Formula; readonly subscript: Formula }[];
   /** P of []P. */
-  readonly always: readonly Formula[];
+  readonly always: Formula[];
+  /** All others, such as fairness. temporal.ts compiles them. */
+  readonly temporal: Formula[];
+}
+
+/** Sorts the conjuncts of a temporal formula by their forms. */
+export function splitBehavior(writer: ExpressionWriter, whole: Formula): Behavior {
+  const behavior: Behavior = { initial: [], steps: [], always: [], temporal: [] };
+  const visit = (given: Formula): void => {
+    // Only a temporal definition is opened. Any other one is an initial predicate as a whole.
+    const isOpened = isTemporal(writer, given);
+    const formula = isOpened ? openFormula(writer, given) : given;
+    const form = formOf(formula.expression);
+    const operands = listOperands(formula);
+    if (form === "and") operands.forEach(visit);
+    else if (!isOpened || !isTemporal(writer, formula)) behavior.initial.push(formula);
+    else if (form !== "always" || operands.some((each) => isTemporal(writer, each)))
+      behavior.temporal.push(formula);
+    else visitAlways(operands[0] as Formula);
+  };
+  const visitAlways = (operand: Formula): void => {
+    const opened = openFormula(writer, operand);
+    const [action, subscript] = listOperands(opened) as [Formula, Formula];
+    if (formOf(opened.expression) === "square") behavior.steps.push({ action, subscript });
+    else behavior.always.push(operand);
+  };
+  visit(whole);
+  return behavior;
 }
 
 /**
- * Splits a temporal formula. Fairness is ignored in a specification, and unsupported in a property.
+ * Throws for a conjunct of a specification that has `[]P` or `[][A]_v` inside. A search would ignore
+ * that, and could report a behavior that the specification does not allow.
  */
-export function behaviorOf(
-  { expression, context }: Formula,
-  analysis: Analysis,
-  { isSpecification }: { isSpecification: boolean },
-): Behavior {
-  const initial: Formula[] = [];
-  const steps: { action: Formula; subscript: Formula }[] = [];
-  const always: Formula[] = [];
-
-  const visit = (each: Argument, scope: Context): void => {
-    if (each.kind === "instantiated") {
-      visit(each.body, instantiate(each, scope));
-      return;
-    }
-    if (each.kind !== "apply") {
-      initial.push({ expression: each, context: scope });
-      return;
-    }
-    const { operator, operands, place } = each;
-    switch (formOf(each)) {
-      case "and":
-        for (const operand of operands) visit(operand, scope);
-        return;
-      case "always":
-        visitAlways(operandAt(each, 0), scope);
-        return;
-      case "fairness":
-        if (!isSpecification) unsupported("a fairness property", place);
-        return;
-      case "liveness":
-        unsupported("a liveness property", place);
-        break;
-      default:
-        break;
-    }
-    // Only a temporal definition is opened. Any other one is an initial predicate as a whole.
-    if (operator.kind === "definition" && operands.length === 0 && isTemporal(each, analysis)) {
-      const definition = analysis.definition(operator.id);
-      const instance = instanceOf(analysis, definition, scope);
-      // The body sees none of the names around its use, only the substitutions of its INSTANCE.
-      visit(definition.body, { ...scope, bindings: new Map(), instance });
-      return;
-    }
-    // Fairness that the switch does not see, such as `\A s \in Server : WF_vars(Step(s))`.
-    if (isSpecification && isFairness(each, analysis)) return;
-    // As an initial predicate, it would be checked only in the first state.
-    if (isTemporal(each, analysis)) unsupported("a temporal formula of this form", place);
-    initial.push({ expression: each, context: scope });
-  };
-
-  // The operand of `[]` is `[A]_v`, or a predicate of one state.
-  const visitAlways = (each: Argument, scope: Context): void => {
-    if (each.kind === "apply" && formOf(each) === "square") {
-      const action = { expression: operandAt(each, 0), context: scope };
-      steps.push({ action, subscript: { expression: operandAt(each, 1), context: scope } });
-      return;
-    }
-    if (isTemporal(each, analysis)) {
-      const isLiveness = each.kind === "apply" && formOf(each) === "liveness";
-      unsupported(isLiveness ? "a liveness property" : "a temporal formula under []", each.place);
-    }
-    always.push({ expression: each, context: scope });
-  };
-
-  visit(expression, context);
-  return { initial, steps, always };
+export function requireNoSafety(writer: ExpressionWriter, given: Formula): void {
+  const formula = openFormula(writer, given);
+  const form = formOf(formula.expression);
+  if (form === "liveness" || form === "fairness") return;
+  const temporal = listOperands(formula).filter((each) => isTemporal(writer, each));
+  // A negation has no form. It would turn `<>` into `[]`.
+  if (temporal.length === 0 || form === null)
+    unsupported("a specification with a temporal formula of this form", formula.expression.place);
+  for (const each of temporal) requireNoSafety(writer, each);
 }
 
-/** Whether a formula has only WF and SF, which no safety property depends on. */
-function isFairness(expression: Argument, analysis: Analysis): boolean {
-  // True makes the caller drop the formula. So in doubt it is false, and the formula is
-  // unsupported.
-  if (expression.kind === "let" || expression.kind === "instantiated")
-    return isFairness(expression.body, analysis);
-  if (expression.kind !== "apply") return false;
-  const { operator, operands } = expression;
-  if (operator.kind === "definition") {
-    const { body, isRecursive } = analysis.definition(operator.id);
-    // Following a recursive definition would not end.
-    return !isRecursive && isFairness(body, analysis);
+export function listOperands({ expression, context }: Formula): readonly Formula[] {
+  if (expression.kind !== "apply") return [];
+  return expression.operands.map((operand) => ({ expression: operand, context }));
+}
+
+/** Follows definitions, parameters, instances and LETs, up to the operator that a formula applies. */
+export function openFormula(writer: ExpressionWriter, formula: Formula): Formula {
+  const { analysis } = writer;
+  const { expression, context } = formula;
+  const open = (inner: Argument, scope: Context) =>
+    openFormula(writer, { expression: inner, context: scope });
+  const named = substitutionOf(expression, context);
+  if (named !== null) return openFormula(writer, named);
+  if (expression.kind === "let") {
+    if (expression.definitions.some((id) => analysis.definition(id).isRecursive)) return formula;
+    const inner = expression.definitions.reduce(
+      (scope, id) => bind(scope, [[id, { kind: "local", context: scope }]]),
+      context,
+    );
+    return open(expression.body, inner);
   }
-  const form = formOf(expression);
-  if (form !== "and" && form !== "forAll") return form === "fairness";
-  return operands.every((each) => isFairness(each, analysis));
+  if (expression.kind !== "apply" || expression.operator.kind === "builtin") return formula;
+  const { id, kind } = expression.operator;
+  const binding = context.bindings.get(id);
+  if (binding?.kind === "operator") {
+    const inner = usedIn(binding.context, context);
+    const carried = carryOperands(writer, expression.operands, { outer: context, inner });
+    return open(
+      { ...expression, operator: binding.operator, operands: carried.operands },
+      carried.context,
+    );
+  }
+  if (kind !== "definition" || analysis.isConstant(id)) return formula;
+  const definition = analysis.definition(id);
+  if (definition.isRecursive || analysis.isStandard(definition)) return formula;
+  const local = localOf(definition, id, context);
+  if (local === undefined) return expand(writer, definition, expression, context, open);
+  if (local.kind !== "local") return formula;
+  return expandLocal(writer, { definition, scope: local.context }, expression, context, open);
 }
 
-/** Whether an expression uses a temporal operator anywhere. */
-function isTemporal(expression: Argument, analysis: Analysis): boolean {
-  return analysis.usesBuiltin(expression, (operator) => operator.isTemporal);
+/** Whether a formula uses a temporal operator anywhere, also through its parameters. */
+export function isTemporal(writer: ExpressionWriter, { expression, context }: Formula): boolean {
+  const { analysis } = writer;
+  if (analysis.usesBuiltin(expression, (operator) => operator.isTemporal)) return true;
+  return analysis.parametersIn(expression).some((id) => {
+    const binding = context.bindings.get(id);
+    if (binding?.kind !== "operator")
+      return binding?.kind === "expression" && isTemporal(writer, binding);
+    const passed = {
+      kind: "operator",
+      place: expression.place,
+      operator: binding.operator,
+    } as const;
+    return isTemporal(writer, { expression: passed, context: binding.context });
+  });
 }

@@ -16,6 +16,7 @@
  * The generated code calls src/tla/engine/runtime.ts, and output.ts chooses its names. targets.ts
  * lists what is compiled into this package: `lockstep compile --check` shows whether that changed.
  */
+
 import { RefusedError, showLocation, UndefinedNameError } from "../engine/errors.ts";
 import { requireAccepted } from "./accepted.ts";
 import type { ActionCalls } from "./action-calls.ts";
@@ -23,11 +24,12 @@ import { Actions } from "./actions.ts";
 import { Analysis } from "./analysis.ts";
 import type { Configuration } from "./configuration.ts";
 import type { TextAt } from "./conjuncts.ts";
+import { replaceConstantOperators } from "./constant-operators.ts";
 import { exported } from "./exports.ts";
 import { Expressions } from "./expressions.ts";
 import { ModelFields } from "./model-fields.ts";
 import { indent, Output } from "./output.ts";
-import { overriddenBy, requireConstantLevels } from "./overrides.ts";
+import { overridden, overriddenBy, requireConstantLevels } from "./overrides.ts";
 import { TOP } from "./scope.ts";
 import { readShapes } from "./shapes.ts";
 import {
@@ -75,7 +77,32 @@ export interface GenerateOptions {
  * `H`, returning a CompiledSpec.
  */
 export function generate(options: GenerateOptions): string {
-  return new Generator(options).generate();
+  const { spec, configuration } = options;
+  const byName = definitionsByName(spec);
+  const find = (name: string) => findDefinition(byName, name, spec);
+  try {
+    return new Generator({
+      ...options,
+      spec: replaceConstantOperators(spec, configuration.overrides, find),
+    }).generate();
+  } catch (error) {
+    if (!(error instanceof RangeError && error.message.includes("call stack"))) throw error;
+    throw new RefusedError(
+      `The definitions of module ${spec.rootModule} are nested too deeply, or a replacement in the configuration uses what it replaces. That is not covered by the compiled engine.`,
+    );
+  }
+}
+
+function findDefinition(
+  byName: ReadonlyMap<string, Definition>,
+  name: string,
+  spec: SpecTree,
+): Definition {
+  const definition = byName.get(name);
+  if (definition !== undefined) return definition;
+  throw new UndefinedNameError(
+    `The configuration names ${name}, which module ${spec.rootModule} does not define.`,
+  );
 }
 
 /** A constant's name in the spec, and in JavaScript. */
@@ -112,10 +139,11 @@ class Generator {
     // `Name = value` in a configuration may also replace a definition.
     const replaced = new Set<Id>();
     for (const name of configuration.constants.keys()) {
-      const definition = this.#byName.get(name);
-      if (definition === undefined) continue;
-      replaced.add(definition.id);
-      names.set(definition.id, this.#constant(name));
+      const [, module = null, own = name] = /^\[(\w+)\](.*)/.exec(name) ?? [];
+      for (const { id } of overridden(spec, { name: own, module })) {
+        replaced.add(id);
+        names.set(id, this.#constant(name));
+      }
     }
     const analysis = new Analysis(spec, overrides, replaced, this.#alternatives());
     requireConstantLevels(analysis, this.#overriddenConstants);
@@ -137,6 +165,9 @@ class Generator {
     // Without a next-state relation there is no search, so no count of states must match TLC's.
     const isExploring = configuration.specification !== null || configuration.next !== null;
     this.#actions = new Actions(this.#expressions, isExploring, options.textAt);
+    if (isExploring && !hasShapes)
+      this.#expressions.writeAction = (action, context, then) =>
+        this.#actions.write(action, context, "part", then);
     this.#actions.calls.hasWholeRules = options.hasWholeRules === true;
     this.#model = new ModelFields(configuration, this.#expressions, this.#actions, (name) =>
       this.#definition(name),
@@ -185,7 +216,8 @@ class Generator {
         if (/^(\d|__proto__$)/.test(name)) unsupported(`a variable named ${name}`, place);
         continue;
       }
-      if (arity > 0) unsupported(`the constant operator ${name}`, place);
+      // `replaceConstantOperators` has removed each use of it.
+      if (arity > 0) continue;
       const override = configuration.overrides.find(
         (each) => each.module === null && each.name === name,
       );
@@ -219,13 +251,7 @@ class Generator {
   }
 
   #definition(name: string): Definition {
-    const definition = this.#byName.get(name);
-    if (definition === undefined) {
-      throw new UndefinedNameError(
-        `The configuration names ${name}, which module ${this.#options.spec.rootModule} does not define.`,
-      );
-    }
-    return definition;
+    return findDefinition(this.#byName, name, this.#options.spec);
   }
 
   /**
@@ -241,7 +267,9 @@ class Generator {
     );
     const replaced = this.#overriddenConstants.map(({ js }) => js);
     const parts = { ...this.#model.write(replaced), operators: this.#exports() };
-    requireAccepted(analysis, this.#compiledFormulas(), foreign);
+    requireAccepted(analysis, this.#compiledFormulas(), foreign, {
+      hasLiveness: "liveness" in parts,
+    });
     const overridden = this.#overriddenConstants.map(({ js, target }) =>
       this.#output.memoizedFunction(js, () => this.#expressions.value(target.body, TOP)),
     );

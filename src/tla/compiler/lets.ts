@@ -123,6 +123,8 @@ function mustInline(
   primed: ReadonlySet<Id>,
 ): boolean {
   const { body, parameters } = definition;
+  // An INSTANCE brings all definitions of its module, also temporal ones that cannot be compiled.
+  if (body.kind === "instantiated") return true;
   const primedParameters = analysis.primes.parametersOf(definition.id);
   const isPrimed =
     // It primes a parameter: `LET Clear(v) == v' = 0`.

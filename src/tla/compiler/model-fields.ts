@@ -1,12 +1,15 @@
 /** Compiles what a configuration names: the specification, invariants, properties and constraints. */
-import { RefusedError, showLocation, UndefinedNameError } from "../engine/errors.ts";
+
+import { RefusedError, SymmetryError, showLocation, UndefinedNameError } from "../engine/errors.ts";
 import type { Actions } from "./actions.ts";
 import { unchanged } from "./builtins.ts";
 import type { Configuration } from "./configuration.ts";
-import { type Behavior, behaviorOf } from "./formulas.ts";
+import { type Behavior, requireNoSafety, splitBehavior } from "./formulas.ts";
 import { indent, type Output } from "./output.ts";
 import { type Formula, TOP } from "./scope.ts";
+import { writeConjunction } from "./temporal.ts";
 import { applied, type Definition, unsupported } from "./tree.ts";
+import { Uses } from "./uses.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
 /** Writes the fields of a `CompiledSpec` that come from the configuration. */
@@ -43,7 +46,7 @@ export class ModelFields {
     const specified = this.#specification();
     const properties = configuration.properties.map((name) => {
       const formula = this.formula(name);
-      return { name, behavior: behaviorOf(formula, analysis, { isSpecification: false }) };
+      return { name, behavior: splitBehavior(this.#expressions, formula) };
     });
     const ofProperties = (write: (behavior: Behavior) => readonly string[]) =>
       properties.flatMap(({ name, behavior }) => write(behavior).map((js) => named(name, js)));
@@ -55,6 +58,7 @@ export class ModelFields {
       named(name, this.#predicate(["now", "after"], this.formula(name)));
     const assumed = analysis.spec.assumptions.map((expression) => ({ expression, context: TOP }));
     const isCached = this.#expressions.sites !== null;
+    const live = properties.filter(({ behavior }) => behavior.temporal.length > 0);
     return {
       init: specified === null || isCached ? "null" : this.#init(specified),
       next: specified === null ? "null" : this.#next(specified),
@@ -63,6 +67,7 @@ export class ModelFields {
       stepProperties: list(
         ofProperties(({ steps }) => steps.map((step) => this.#stepPredicate(step))),
       ),
+      ...(live.length > 0 && { liveness: this.#liveness(specified, live) }),
       constraints: list(configuration.constraints.map(ofStateByName)),
       actionConstraints: list(configuration.actionConstraints.map(ofStepByName)),
       symmetry: symmetry === null ? "null" : this.#output.arrow([], () => this.#symmetry(symmetry)),
@@ -75,16 +80,41 @@ export class ModelFields {
     };
   }
 
+  /** The function that builds the fairness, and the properties that are about whole behaviors. */
+  #liveness(
+    specified: Behavior | null,
+    properties: readonly { name: string; behavior: Behavior }[],
+  ): string {
+    if (this.#configuration.symmetry !== null) {
+      throw new SymmetryError(
+        `Liveness with SYMMETRY is unsupported: remove SYMMETRY to check ${properties.map(({ name }) => name).join(", ")}. ` +
+          "Symmetry merges states that differ only in names. A loop of merged states may be no loop of the spec, and does not show who takes each step. TLC's verdict can be wrong there too.",
+      );
+    }
+    const write = (behavior: Behavior | null) =>
+      writeConjunction(this.#expressions, behavior?.temporal ?? []);
+    return this.#output.arrow([], () => {
+      const all = properties.map(
+        ({ name, behavior }) => `{ name: ${JSON.stringify(name)}, formula: ${write(behavior)} }`,
+      );
+      return `{ fairness: ${write(specified)}, properties: ${list(all)} }`;
+    });
+  }
+
   #predicate(states: readonly string[], { expression, context }: Formula): string {
     return this.#output.arrow(states, () => this.#expressions.truth(expression, context));
   }
 
   /** A function that says whether a formula is true in a state. */
   #statePredicate({ expression, context }: Formula): string {
-    const js = this.#predicate(["now"], { expression, context });
-    if (this.#expressions.analysis.reads.in(expression, context.instance).next)
+    const { analysis } = this.#expressions;
+    if (!analysis.reads.in(expression, context.instance).next)
+      return this.#predicate(["now"], { expression, context });
+    // An operand that ends up under ENABLED only seems to read the next state.
+    const hasEnabled = analysis.usesBuiltin(expression, ({ form }) => form === "enabled");
+    if (!hasEnabled || new Uses(analysis, () => undefined).visit(expression) === "action")
       unsupported("a prime in a state predicate", expression.place);
-    return js;
+    return this.#predicate(["now", "after = now"], { expression, context });
   }
 
   /** A function that says whether a step satisfies [A]_v. */
@@ -120,14 +150,24 @@ export class ModelFields {
   /** The specification, from SPECIFICATION or from INIT and NEXT. Null if there is none. */
   #specification(): Behavior | null {
     const { specification, init, next } = this.#configuration;
-    if (specification !== null)
-      return behaviorOf(this.formula(specification), this.#expressions.analysis, {
-        isSpecification: true,
-      });
-    if (init === null || next === null) return null;
+    if (specification !== null) {
+      const behavior = splitBehavior(this.#expressions, this.formula(specification));
+      for (const each of behavior.temporal) requireNoSafety(this.#expressions, each);
+      return behavior;
+    }
+    if (init === null && next === null) return null;
+    if (init === null || next === null)
+      throw new RefusedError(
+        "A configuration with only one of INIT and NEXT is not covered by the compiled engine.",
+      );
     const action = this.formula(next);
     // NEXT has no subscript, and `#next` reads none. The action only fills its place.
-    return { initial: [this.formula(init)], steps: [{ action, subscript: action }], always: [] };
+    return {
+      initial: [this.formula(init)],
+      steps: [{ action, subscript: action }],
+      always: [],
+      temporal: [],
+    };
   }
 
   /** The function that calls `emit` with each initial state. */

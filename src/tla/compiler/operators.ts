@@ -17,6 +17,7 @@ export type Form =
   | "case"
   | "choose"
   | "definedFunction"
+  | "enabled"
   | "equation"
   | "except"
   | "exists"
@@ -26,6 +27,7 @@ export type Form =
   | "function"
   | "if"
   | "implication"
+  | "level"
   | "liveness"
   | "map"
   | "member"
@@ -165,8 +167,10 @@ const BUILTINS: ReadonlyMap<string, BuiltinOperator> = new Map([
   ["UNCHANGED", formula(1, { form: "unchanged", evaluates: "none", spansStates: true })],
   ["$SquareAct", formula(2, { form: "square", branches: "always", spansStates: true })],
   ["$AngleAct", formula(2, { form: "angle", branches: [0, 1], spansStates: true })],
-  ["ENABLED", builtin(1, { spansStates: true })],
+  ["ENABLED", formula(1, { form: "enabled", evaluates: "none", spansStates: true })],
   ["\\cdot", builtin(2, { spansStates: true })],
+  // SANY has no such operator. It stands for TLCGet("level"), which reads the state.
+  ["$Level", builtin(0, { form: "level" })],
   // Behaviors.
   ["[]", temporal(1, "always")],
   ["<>", temporal(1, "liveness")],
@@ -268,6 +272,8 @@ const MODULES: ReadonlyMap<string, ReadonlyMap<string, StandardOperator>> = new 
       SortSeq: standard("SortSeq"),
       ToString: standard("ToString"),
       TLCEval: standard("TLCEval"),
+      TLCGet: standard("TLCGet"),
+      TLCSet: standard("TLCSet", "boolean"),
       Print: standard("Print"),
       PrintT: standard("PrintT", "boolean"),
     },

@@ -74,7 +74,10 @@ export function requireConstantLevels(
  * The definitions that an override replaces. With a module, this includes their copies in instances
  * of that module, as in TLC. Without one, it is only the root module's definition.
  */
-function overridden(spec: SpecTree, { name, module }: Override): readonly Definition[] {
+export function overridden(
+  spec: SpecTree,
+  { name, module }: Omit<Override, "target">,
+): readonly Definition[] {
   if (module === null) {
     return spec.rootDefinitions
       .flatMap((id) => spec.definitions.get(id) ?? [])

@@ -12,6 +12,7 @@ export interface Reads {
 }
 
 const NOTHING: Reads = { state: false, next: false };
+const STATE: Reads = { state: true, next: false };
 
 function both(a: Reads, b: Reads): Reads {
   return { state: a.state || b.state, next: a.next || b.next };
@@ -53,6 +54,8 @@ export class StateReads {
 
   /** Which states an expression reads. Its parameters are not counted. */
   in(expression: Argument, instance: InstanceScope | null, open = new Set<string>()): Reads {
+    if (formOf(expression) === "enabled" || this.#definitions.findTlcKey(expression) === "level")
+      return STATE;
     let reads = NOTHING;
     if (expression.kind === "apply" || expression.kind === "operator") {
       const { operator } = expression;
@@ -90,8 +93,12 @@ export class StateReads {
     for (const { declaration, argument } of expression.substitutions) {
       if (named.has(declaration)) reads = both(reads, this.in(argument, instance, open));
     }
-    const spansStates = this.#definitions.usesBuiltin(expression.body, (each) => each.spansStates);
-    return spansStates ? { state: true, next: true } : reads;
+    if (this.#definitions.hasPrime(expression.body)) return { state: true, next: true };
+    const readsAnyway = this.#definitions.usesBuiltin(
+      expression.body,
+      ({ form }) => form === "enabled" || form === "level",
+    );
+    return readsAnyway ? both(reads, STATE) : reads;
   }
 
   #declarationReads(id: Id, instance: InstanceScope | null, open: Set<string>): Reads {
@@ -104,6 +111,6 @@ export class StateReads {
         : reads;
     }
     const isVariable = this.#definitions.spec.declarations.get(id)?.kind === "variable";
-    return isVariable ? { state: true, next: false } : NOTHING;
+    return isVariable ? STATE : NOTHING;
   }
 }

@@ -3,7 +3,7 @@ import { atom, type Code, code } from "./code.ts";
 import { builtinOperator } from "./operators.ts";
 import { readOf } from "./paths.ts";
 import { isAtomic } from "./rigidity.ts";
-import { type Binding, bind, type Context, usedIn } from "./scope.ts";
+import { type Binding, bind, type Context, findFreedField, usedIn } from "./scope.ts";
 import {
   type Application,
   type Argument,
@@ -23,13 +23,15 @@ export function declarationValue(
   expression: Application,
   context: Context,
 ): Code {
+  const declaration = writer.analysis.spec.declarations.get(id);
+  if (declaration === undefined) return unsupported(`declaration ${id}`, expression.place);
+  const freed = findFreedField(declaration, context);
+  if (freed !== null) return code(`R.primed(after.${freed}, "${declaration.name}'")`);
   const substitution = context.instance?.substitutions.get(id);
   if (substitution !== undefined) {
     const inner = usedIn(substitution.context, context);
     return applyArgument(writer, substitution.argument, expression, { outer: context, inner });
   }
-  const declaration = writer.analysis.spec.declarations.get(id);
-  if (declaration === undefined) return unsupported(`declaration ${id}`, expression.place);
   if (declaration.kind === "variable") return variable(writer, declaration.name, context);
   const name = writer.constantNames.get(id);
   if (name === undefined)

@@ -72,11 +72,7 @@ export function isRigid(analysis: Analysis, operand: Argument, context: Context)
 export function readsNext(analysis: Analysis, operand: Argument, context: Context): boolean {
   if (analysis.reads.in(operand, context.instance).next) return true;
   // A primed parameter reads the next state if it is bound to a state expression.
-  if (
-    analysis.usesBuiltin(operand, ({ spansStates }) => spansStates) &&
-    !isRigid(analysis, operand, context)
-  )
-    return true;
+  if (analysis.hasPrime(operand) && !isRigid(analysis, operand, context)) return true;
   // The argument itself may have the prime: `A` in `Do(A)`, called as `Do(x' = 0)`.
   return analysis.parametersIn(operand).some((id) => {
     const binding = context.bindings.get(id);

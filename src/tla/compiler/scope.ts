@@ -1,6 +1,14 @@
 /** What each name is bound to, at the point of the spec for which code is being generated. */
 import type { Code } from "./code.ts";
-import type { Argument, Definition, Expression, Id, Instantiated, Operator } from "./tree.ts";
+import type {
+  Argument,
+  Declaration,
+  Definition,
+  Expression,
+  Id,
+  Instantiated,
+  Operator,
+} from "./tree.ts";
 
 /** The substitutions for the declarations of an instantiated module. */
 export interface InstanceScope {
@@ -58,6 +66,10 @@ export interface Context {
    * initial predicate, and in a function that is called under a prime.
    */
   readonly isInitial: boolean;
+  /** All instances that were entered on the way here, also those that `instance` leaves out. */
+  readonly around: readonly InstanceScope[];
+  /** The instances whose primed variables an ENABLED has bound: see enabled.ts. */
+  readonly freed: readonly InstanceScope[];
 }
 
 export const TOP: Context = {
@@ -66,6 +78,8 @@ export const TOP: Context = {
   isPrimed: false,
   at: null,
   isInitial: false,
+  around: [],
+  freed: [],
 };
 
 type TargetState = "now" | "after";
@@ -104,6 +118,7 @@ export function usedIn(context: Context, user: Context): Context {
     ...context,
     isPrimed: context.isPrimed || user.isPrimed,
     isInitial: context.isInitial || user.isInitial,
+    freed: user.freed,
   };
 }
 
@@ -122,7 +137,14 @@ export function instantiate({ substitutions }: Instantiated, context: Context): 
       substitutions.map(({ declaration, argument }) => [declaration, { argument, context }]),
     ),
   };
-  return { ...context, instance };
+  return { ...context, instance, around: [...context.around, instance] };
+}
+
+/** The field of the next state for a primed variable that an ENABLED has bound. Null for anything else. */
+export function findFreedField({ id, kind, name }: Declaration, context: Context): string | null {
+  const { instance, freed, isPrimed } = context;
+  if (!isPrimed || kind !== "variable" || !instance?.substitutions.has(id)) return null;
+  return freed.includes(instance) ? `$${freed.indexOf(instance)}_${name}` : null;
 }
 
 /** A formula with the context in which its names have their meaning. */

@@ -57,6 +57,8 @@ export class Uses {
   readonly #analysis: Analysis;
   readonly #onUse: OnUse;
   readonly #foreign: ReadonlySet<string>;
+  /** Whether fairness and liveness are visited. No safety property depends on them. */
+  hasLiveness = false;
   readonly #top = new Scope(null);
 
   /** @param foreign the definitions whose text is not compiled */
@@ -67,8 +69,8 @@ export class Uses {
   }
 
   /** Reports the uses of a formula of the root module. Parameters without a value are constants. */
-  visit(formula: Argument): void {
-    this.#rank(formula, this.#top);
+  visit(formula: Argument): Level {
+    return LEVELS[this.#rank(formula, this.#top)] as Level;
   }
 
   #note(construct: string, rank: Rank, place: SourceLocation): Rank {
@@ -109,9 +111,8 @@ export class Uses {
   #application(expression: Application, scope: Scope): Rank {
     const { operator, bounds, place } = expression;
     if (operator.kind === "builtin") {
-      // No safety property depends on fairness, and formulas.ts rejects liveness.
       const { form, isTemporal } = builtinOperator(operator.name);
-      if (isTemporal && form !== "always") return ACTION;
+      if (isTemporal && form !== "always" && !this.hasLiveness) return ACTION;
     }
     const operands = parts(expression).map((part) => this.#meaning(part, scope));
     const rank = this.#applied({ operator, scope }, operands, place);
@@ -129,8 +130,9 @@ export class Uses {
     // A passed operator has no level of its own. It counts where it is applied.
     const highest = Math.max(CONSTANT, ...operands.filter((each) => typeof each === "number"));
     if (operator.kind === "builtin") {
-      const { spansStates, isTemporal } = builtinOperator(operator.name);
-      // These are not reported. Of the temporal operators, `#application` lets only `[]` get here.
+      const { form, spansStates, isTemporal } = builtinOperator(operator.name);
+      if (form === "enabled") return this.#note("ENABLED", STATE, place);
+      // These are not reported. temporal.ts rejects the temporal operators that it does not know.
       if (isTemporal || SYNTAX.has(operator.name)) return highest;
       return this.#note(operator.name, spansStates ? ACTION : highest, place);
     }

@@ -10,6 +10,9 @@ import type { Type } from "./types.ts";
 /** What the code of an expression does: it gives a value, or generates states (actions.ts). */
 export type Purpose = "value" | "states";
 
+/** Writes statements that run those of `then` for each step of an action. */
+export type WriteAction = (action: Argument, context: Context, then: () => string) => string;
+
 export interface ExpressionWriter {
   readonly analysis: Analysis;
   readonly output: Output;
@@ -25,6 +28,8 @@ export interface ExpressionWriter {
   readonly startsFromCopy: boolean;
   /** Null unless the code is to have caches. */
   readonly sites: Sites | null;
+  /** For ENABLED. Null unless the code is that of a search. */
+  readonly writeAction: WriteAction | null;
   /** The value of an expression. */
   value(expression: Argument, context: Context): Code;
   /** The value as a JavaScript boolean. */

@@ -1,5 +1,6 @@
 /** How another thread helps a search: it visits a batch of states, and reports what may be new. */
 
+import { ownChoices } from "./logic.ts";
 import type { Model } from "./model.ts";
 import { Fingerprints } from "./numbered/fingerprints.ts";
 import { type PackedStates, pack, unpack } from "./numbered/packing.ts";
@@ -12,6 +13,10 @@ export interface VisitedBatch {
   readonly states: PackedStates;
   /** For each: its parent's place in the batch, its choice (see `Queue`), and its two lanes. */
   readonly found: Int32Array;
+  /** The same for all successors, if the model has liveness. */
+  readonly edges: Int32Array;
+  /** The helper's `ownChoices`. */
+  readonly choices: readonly string[];
   /** How many states each action has generated. */
   readonly actions: ReadonlyMap<string, number>;
 }
@@ -36,11 +41,13 @@ export class BatchVisitor {
   #reported = new Fingerprints();
   #parent = 0;
   #found: number[] = [];
+  #edges: number[] = [];
   #vectors: number[] = [];
 
   constructor(model: Model, tuning: Partial<Tuning> = {}) {
     const own = { ...TUNING, plainStates: 0, ...tuning };
     this.#visitor = new Visitor(model, own, (lane1, lane2, choice) => {
+      if (model.liveness) this.#edges.push(this.#parent, choice, lane1, lane2);
       if (this.#seen.has(lane1, lane2) || !this.#reported.add(lane1, lane2)) return false;
       this.#found.push(this.#parent, choice, lane1, lane2);
       const { after } = this.#visitor.step;
@@ -61,6 +68,7 @@ export class BatchVisitor {
     this.#seen = new Fingerprints(seen);
     if (this.#reported.count > MAX_REPORTED) this.#reported = new Fingerprints();
     this.#found = [];
+    this.#edges = [];
     this.#vectors = [];
     const vectors = unpack(visitor.numbering, batch);
     try {
@@ -73,7 +81,13 @@ export class BatchVisitor {
     }
     const states = pack(visitor.numbering, new Int32Array(this.#vectors));
     if (states.lazyValues.length > 0) return null;
-    return { states, found: new Int32Array(this.#found), actions: visitor.actions };
+    return {
+      states,
+      found: new Int32Array(this.#found),
+      edges: new Int32Array(this.#edges),
+      choices: [...(ownChoices.places ?? [])],
+      actions: visitor.actions,
+    };
   }
 
   #tidy(batch: Int32Array): void {

@@ -50,3 +50,6 @@ export function showLocation(location: SourceLocation): string {
 
 /** The configuration names something that the spec does not define. */
 export class UndefinedNameError extends RefusedError {}
+
+/** The model has both liveness and SYMMETRY, which no engine checks soundly. */
+export class SymmetryError extends RefusedError {}

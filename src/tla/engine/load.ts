@@ -43,12 +43,13 @@ export function loadModel(code: ModelCode, loaded: LoadedSpecs = new Map()): Loa
   loaded.get(code.plain)?.configure(constants);
   const spec = loaded.get(code.plain) ?? loadSpec(code.plain, constants);
   loaded.set(code.plain, spec);
+  const usesTlcGet = /\bR\.(readLevel|TLCGet)\(/.test(code.plain);
   const cached: Model["cached"] = () => {
-    if (code.cached === null) return null;
+    if (usesTlcGet || code.cached === null) return null;
     const build = new Function("R", "C", "T", `"use strict";\n${code.cached}`);
     return (cache) => build({ ...R }, constants, cache);
   };
-  return { ...spec, code, cached, modelValues: models.all };
+  return { ...spec, code, cached, usesTlcGet, modelValues: models.all };
 }
 
 /** A value of a .cfg: a number, a string, TRUE or FALSE, a name (a model value), or a set of them. */

@@ -48,8 +48,14 @@ export function flatMap(set: Value, make: (element: Value) => readonly Value[]):
 }
 
 /**
+ * While `places` is set, a CHOOSE for which TLC's witness is not known takes the first in our order,
+ * and adds its location. TLA+ allows any witness, if it is the same each time.
+ */
+export const ownChoices: { places: Set<string> | null } = { places: null };
+
+/**
  * CHOOSE x \in set : holds(x). TLC takes the first in its own order of values. Several
- * witnesses are unsupported where that order is not certain.
+ * witnesses are unsupported where that order is not certain, except with `ownChoices`.
  */
 export function choose(set: Value, holds: (x: Value) => boolean, where: string): Value {
   let chosen: Value | undefined;
@@ -60,10 +66,12 @@ export function choose(set: Value, holds: (x: Value) => boolean, where: string):
     const isWitness = chosen === undefined ? holds(x) : speculate(() => holds(x));
     if (!isWitness) continue;
     if (chosen !== undefined) {
+      if (ownChoices.places?.add(where)) return chosen;
       throw new RefusedError(
         `The CHOOSE at ${where} has more than one witness, ${show(chosen)} and ${show(x)}, and it is not known which one TLC takes.`,
       );
     }
+    if (ownChoices.places?.has(where)) return x;
     chosen = x;
   }
   if (chosen !== undefined) return chosen;
@@ -112,9 +120,14 @@ export function withoutAssigning(compute: () => Value): Value {
   try {
     return compute();
   } catch (error) {
-    if (error instanceof UnassignedError) rethrowAsUncertain(error);
-    throw error;
+    return rethrowFromGuard(error);
   }
+}
+
+/** Rethrows an error. One about a variable without a value becomes uncertain. */
+export function rethrowFromGuard(error: unknown): never {
+  if (error instanceof UnassignedError) rethrowAsUncertain(error);
+  throw error;
 }
 
 /**

@@ -7,6 +7,8 @@ import type { ModelValue } from "./values.ts";
 export interface Model extends CompiledSpec {
   /** Compiles it again, with caches. Null if that is not possible. Without it, a search is slower. */
   readonly cached?: () => BuildCached | null;
+  /** Whether it reads the level of a state, or a register: see tlc-get.ts. */
+  readonly usesTlcGet?: boolean;
   /** All model values, by their index. */
   readonly modelValues?: readonly ModelValue[];
 }

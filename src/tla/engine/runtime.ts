@@ -7,6 +7,7 @@
  */
 export * from "./bags.ts";
 export { compare, equal } from "./compare.ts";
+export { isEnabled } from "./enabled.ts";
 export { EvaluationError, RefusedError } from "./errors.ts";
 export { agree, candidates, currentStep, failedConjuncts } from "./failed-conjuncts.ts";
 export * from "./functions.ts";
@@ -20,5 +21,6 @@ export * from "./set-operators.ts";
 export * from "./sets.ts";
 export { show } from "./show.ts";
 export { constant, foreign, isReplaced } from "./spec.ts";
+export { readLevel, TLCGet, TLCSet } from "./tlc-get.ts";
 export * from "./tlc-module.ts";
 export { type FunctionValue, forced as listed, UNASSIGNED, type Value } from "./values.ts";

@@ -3,28 +3,35 @@
  *
  * A state is a vector of numbered values (numbered/numbering.ts), and is kept only until it is
  * explored. Afterwards it is a fingerprint and a link to its parent. A counterexample is generated
- * again from those.
+ * again from those. For liveness, all vectors and all steps are kept (liveness/checker.ts).
  *
  * Other threads may visit batches of states in advance (batch.ts). This thread still adds every
  * state itself, in the order of a search without them. So no result depends on their number.
  */
+
 import type { Helpers, VisitedBatch } from "./batch.ts";
 import { EvaluationError, RefusedError } from "./errors.ts";
 import { currentStep } from "./failed-conjuncts.ts";
+import { LivenessChecker, type LivenessFault, type Loop } from "./liveness/checker.ts";
+import { StateGraph } from "./liveness/graph.ts";
+import { ownChoices } from "./logic.ts";
 import type { Model } from "./model.ts";
 import { Fingerprints } from "./numbered/fingerprints.ts";
 import { pack, unpack } from "./numbered/packing.ts";
 import { BATCH, NO_STATE, Queue } from "./numbered/queue.ts";
-import type { State, StepPredicate } from "./spec.ts";
+import type { State, StepPredicate, TakenStep } from "./spec.ts";
+import { Stop, untilStopped } from "./stop.ts";
+import { explored, withNewRegisters } from "./tlc-get.ts";
 import { type Fault, TUNING, type Tuning, Visitor } from "./visitor.ts";
 
-/** Ends the generation of states. Compiled code has no other way to stop early. */
-class Stop extends Error {}
+export type { Loop, TakenStep };
 
 export interface ExploreOptions {
   /** It may throw, to end the search. */
   readonly onProgress?: (progress: Progress) => void;
   readonly helpers?: Helpers | undefined;
+  /** Allows a CHOOSE for which TLC's witness is not known, and gets the location of each. */
+  readonly ownChoices?: Set<string>;
   readonly tuning?: Partial<Tuning>;
 }
 
@@ -36,17 +43,13 @@ export interface Progress {
   readonly queue: number;
 }
 
-/** A step of a counterexample; the first has no action. */
-export interface TakenStep {
-  readonly action: string | null;
-  readonly state: State;
-}
-
 export interface Violation {
   readonly kind: "assumption" | "invariant" | "property" | "deadlock" | "error";
   /** The name of the invariant or property. For an error or an assumption, the message. */
   readonly name: string;
   readonly trace: readonly TakenStep[];
+  /** Only a violation of liveness has one. */
+  readonly loop?: Loop;
 }
 
 export interface Exploration extends Progress {
@@ -69,9 +72,18 @@ interface Found extends Omit<Violation, "trace"> {
 /** Progress is reported after exploring this many states, or sooner after generating this many. */
 const PROGRESS_EVERY = { explored: 256, generated: 4096 };
 
+/** Liveness is also checked before the end, so that a model too large to finish can be violated. */
+const EARLY_CHECKS = { first: 64 * BATCH, factor: 8 };
+
 /** Visits every state of the spec, or stops at the first that violates a property. */
 export function explore(model: Model, options: ExploreOptions = {}): Exploration {
-  return new Search(model, options).run();
+  ownChoices.places = options.ownChoices ?? null;
+  try {
+    return new Search(model, options).run();
+  } finally {
+    ownChoices.places = null;
+    explored.level = null;
+  }
 }
 
 class Search {
@@ -80,6 +92,9 @@ class Search {
   readonly #visitor: Visitor;
   readonly #seen = new Fingerprints();
   readonly #queue: Queue;
+  /** Both are null without liveness. */
+  readonly #graph: StateGraph | null;
+  #liveness: LivenessChecker | null = null;
   /** The number of the state that is being explored. */
   #current = NO_STATE;
   /** Its level. The initial states are level 1, and it is 0 before them. */
@@ -95,7 +110,9 @@ class Search {
     this.#model = model;
     this.#options = options;
     this.#queue = new Queue(model.variables.length);
+    this.#graph = model.liveness ? new StateGraph({ hasView: model.view !== null }) : null;
     this.#visitor = new Visitor(model, { ...TUNING, ...options.tuning }, (lane1, lane2, choice) => {
+      this.#graph?.add(lane1, lane2, choice);
       if (!this.#seen.add(lane1, lane2)) return false;
       this.#queue.add(this.#visitor.step.after, 0, this.#current, choice);
       return true;
@@ -104,7 +121,8 @@ class Search {
 
   run(): Exploration {
     currentStep.action = "";
-    let found: Found | null;
+    explored.level = 0;
+    let found: Found | LivenessFault | null;
     try {
       found = this.#falseAssumption() ?? this.#initialStates() ?? this.#explore();
     } catch (error) {
@@ -112,9 +130,14 @@ class Search {
     }
     // The search stopped inside a level. States that it found in the next one count for the depth.
     if (this.#depth > 0 && this.#queue.count > this.#levelEnd) this.#depth++;
-    const violation = found && { kind: found.kind, name: found.name, trace: this.#trace(found) };
+    const violation = found && this.#describe(found);
     const countsAsTlc = this.#model.symmetry === null || this.#model.view === null;
     return { ...this.#progress(), violation, countsAsTlc, actions: this.#visitor.actions };
+  }
+
+  #describe(found: Found | LivenessFault): Violation {
+    if ("trace" in found) return { kind: "property", ...found };
+    return { kind: found.kind, name: found.name, trace: this.#trace(found) };
   }
 
   #progress(): Progress {
@@ -127,7 +150,13 @@ class Search {
   }
 
   #falseAssumption(): Found | null {
-    const broken = this.#model.assumptions.findIndex((holds) => !holds());
+    const broken = withNewRegisters(() =>
+      this.#model.assumptions.findIndex((holds, i) => {
+        this.#visitor.evaluating = `ASSUME ${i + 1}`;
+        return !holds();
+      }),
+    );
+    this.#visitor.evaluating = "";
     if (broken < 0) return null;
     const location = this.#model.places[`ASSUME ${broken + 1}`] ?? `number ${broken + 1}`;
     const name = `An ASSUME or AXIOM is false (${location}): change it, or the constants in the configuration.`;
@@ -136,10 +165,8 @@ class Search {
 
   #initialStates(): Found | null {
     const { init, next, blank } = this.#model;
-    if (init === null || next === null)
-      throw new RefusedError(
-        "A configuration without SPECIFICATION, or INIT and NEXT, is not covered by the compiled engine.",
-      );
+    // Such a model has only its assumptions.
+    if (init === null || next === null) return null;
     let fault: Fault | null = null;
     let choice = 0;
     untilStopped(() =>
@@ -152,19 +179,34 @@ class Search {
     return fault;
   }
 
-  #explore(): Found | null {
+  #explore(): Found | LivenessFault | null {
+    let nextCheck = EARLY_CHECKS.first;
     const queue = this.#queue;
     for (let batch = 0; batch * BATCH < queue.count; batch++) {
       const visited = this.#visitedByHelper(batch);
       const fault = visited === null ? this.#visit(batch) : this.#merge(visited);
       if (fault !== null) return fault;
-      queue.batches[batch] = null;
+      if (this.#graph === null) queue.batches[batch] = null;
+      if (this.#current + 1 < nextCheck) continue;
+      nextCheck *= EARLY_CHECKS.factor;
+      const early = this.#checkLiveness();
+      if (early !== null) return early;
     }
-    return null;
+    return this.#checkLiveness();
+  }
+
+  #checkLiveness(): LivenessFault | null {
+    const { liveness } = this.#model;
+    if (liveness === undefined || this.#graph === null) return null;
+    this.#visitor.evaluating = "";
+    explored.level = null;
+    this.#liveness ??= new LivenessChecker(liveness(), this.#graph, this.#queue, this.#visitor);
+    return this.#liveness.check(() => this.#options.onProgress?.(this.#progress()));
   }
 
   /** Goes on to the next state of the queue. */
   #advance(): void {
+    this.#graph?.startState();
     if (++this.#current === this.#levelEnd) {
       this.#depth++;
       this.#levelEnd = this.#queue.count;
@@ -195,6 +237,7 @@ class Search {
     for (let i = 0; i < BATCH && this.#current + 1 < this.#queue.count; i++) {
       this.#advance();
       this.#betweenStates(i % PROGRESS_EVERY.explored === 0);
+      explored.level = this.#depth;
       const fault = this.#visitor.visit(vectors, i * width);
       if (fault !== null) return fault;
     }
@@ -204,22 +247,26 @@ class Search {
   /** Offers later batches to the helpers, and returns their result for this one, if there is any. */
   #visitedByHelper(batch: number): VisitedBatch | null {
     const { helpers } = this.#options;
-    if (helpers === undefined) return null;
+    if (helpers === undefined || this.#model.usesTlcGet) return null;
     const full = Math.floor(this.#queue.count / BATCH);
     this.#offered = Math.max(this.#offered, batch + 1);
     for (; this.#offered < Math.min(full, batch + helpers.reach); this.#offered++) {
       const vectors = this.#queue.vectorsOf(this.#offered);
       helpers.offer(this.#offered, this.#seen, () => pack(this.#visitor.numbering, vectors));
     }
-    return helpers.take(batch);
+    const visited = helpers.take(batch);
+    return visited?.choices.length && ownChoices.places === null ? null : visited;
   }
 
   /** Adds the states that a helper has found, as if this thread had visited the batch. */
-  #merge({ states, found, actions }: VisitedBatch): null {
+  #merge({ states, found, edges, actions, choices }: VisitedBatch): null {
+    for (const place of choices) ownChoices.places?.add(place);
     const vectors = unpack(this.#visitor.numbering, states);
     const width = this.#model.variables.length;
-    for (let parent = 0, i = 0; parent < BATCH; parent++) {
+    for (let parent = 0, i = 0, at = 0; parent < BATCH; parent++) {
       this.#advance();
+      for (; at < edges.length && edges[at] === parent; at += 4)
+        this.#graph?.add(edges[at + 2] as number, edges[at + 3] as number, edges[at + 1] as number);
       for (; 4 * i < found.length && found[4 * i] === parent; i++) {
         if (this.#seen.add(found[4 * i + 2] as number, found[4 * i + 3] as number))
           this.#queue.add(vectors, i * width, this.#current, found[4 * i + 1] as number);
@@ -253,10 +300,14 @@ class Search {
 
   /** The states from an initial one to the violation. The plain code generates them again. */
   #trace({ name, choice }: Found): readonly TakenStep[] {
-    const choices = this.#queue.choicesTo(this.#current);
+    // An error in a temporal formula is met in a state that was explored earlier.
+    const labelled = this.#liveness?.labels.state ?? NO_STATE;
+    const choices = this.#queue.choicesTo(labelled === NO_STATE ? this.#current : labelled);
     const steps: TakenStep[] = [];
-    for (const each of choice === null ? choices : [...choices, choice])
+    for (const each of choice === null ? choices : [...choices, choice]) {
+      explored.level = steps.length;
       steps.push(this.#stepAfter(steps.at(-1)?.state ?? null, each));
+    }
     if (choice !== null && !this.#isViolated(name, steps))
       throw new Error(`The counterexample that was generated again does not violate ${name}.`);
     return steps;
@@ -276,25 +327,8 @@ class Search {
 
   /** The successor at a position. If `before` is null, it is the initial state at that position. */
   #stepAfter(before: State | null, choice: number): TakenStep {
-    const { init, next, blank } = this.#model;
-    let step: TakenStep | null = null;
-    let position = 0;
-    const offer = (generated: State): void => {
-      if (position++ < choice) return;
-      const action = before === null ? null : currentStep.action;
-      step = { action, state: this.#visitor.complete(generated) };
-      throw new Stop();
-    };
-    untilStopped(() => (before === null ? init?.(blank(), offer) : next?.(before, blank(), offer)));
+    const step = this.#visitor.findStep(before, (_, position) => position === choice);
     if (step === null) throw new Error("A state of a counterexample was not found again.");
     return step;
-  }
-}
-
-function untilStopped(generate: () => void): void {
-  try {
-    generate();
-  } catch (error) {
-    if (!(error instanceof Stop)) throw error;
   }
 }

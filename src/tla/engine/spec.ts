@@ -20,6 +20,29 @@ export interface StepPredicate {
   holds(state: State, next: State): boolean;
 }
 
+/** A step of a behavior; the first has no action. */
+export interface TakenStep {
+  readonly action: string | null;
+  readonly state: State;
+}
+
+/**
+ * A temporal formula. A "change" is a predicate of a step that is false of stuttering. The parts of
+ * "weak" and "strong" fairness are `ENABLED <<A>>_v` and `<<A>>_v`.
+ */
+export type Temporal =
+  | { readonly kind: "state" | "step" | "change"; readonly holds: StepPredicate["holds"] }
+  | {
+      readonly kind: "not" | "and" | "or" | "always" | "eventually" | "weak" | "strong";
+      readonly parts: readonly Temporal[];
+    };
+
+/** The parts of the specification and of the properties that are about whole behaviors. */
+export interface Liveness {
+  readonly fairness: Temporal;
+  readonly properties: readonly { readonly name: string; readonly formula: Temporal }[];
+}
+
 interface Functions {
   copy(state: State): State;
   init(state: State, emit: (state: State) => void): void;
@@ -67,6 +90,8 @@ export interface CompiledSpec {
   readonly invariants: readonly StatePredicate[];
   readonly initialProperties: readonly StatePredicate[];
   readonly stepProperties: readonly StepPredicate[];
+  /** Absent if all properties are about states and steps. */
+  readonly liveness?: () => Liveness;
   readonly constraints: readonly StatePredicate[];
   readonly actionConstraints: readonly StepPredicate[];
   readonly symmetry: (() => Value) | null;

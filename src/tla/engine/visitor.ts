@@ -4,16 +4,19 @@
  *
  * It asks the cached code first (cache/cached-spec.ts), and the plain code where that has no answer.
  */
+
 import { CachedSpec, CONSTRAINTS, INVARIANTS, STEP_PROPERTIES } from "./cache/cached-spec.ts";
 import type { Capacity } from "./cache/replay.ts";
 import { EvaluationError } from "./errors.ts";
 import { currentStep } from "./failed-conjuncts.ts";
+import type { Atom } from "./liveness/formula.ts";
 import type { Model } from "./model.ts";
 import { Numbering } from "./numbered/numbering.ts";
 import { StateIdentity } from "./numbered/state-identity.ts";
 import { Step } from "./numbered/step.ts";
 import { stored } from "./rule-sets.ts";
-import type { State, StepPredicate } from "./spec.ts";
+import type { State, StepPredicate, TakenStep } from "./spec.ts";
+import { Stop, untilStopped } from "./stop.ts";
 
 /** Sizes that change how fast a search is and how much memory it takes, but never its result. */
 export interface Tuning extends Capacity {
@@ -131,7 +134,7 @@ export class Visitor {
   visitInitial(generated: State, choice: number): Fault | null {
     const model = this.#model;
     this.generated++;
-    const state = this.complete(generated);
+    const state = this.#complete(generated);
     this.#number(state);
     // A state outside the constraints is not remembered, so it is checked each time.
     const inModel = this.#firstFalse(model.constraints, state, state) === null;
@@ -196,7 +199,7 @@ export class Visitor {
     currentStep.action = "";
     try {
       this.#model.next?.(this.#stateOf(step.now), this.#model.blank(), (generated) => {
-        this.#number(this.complete(generated));
+        this.#number(this.#complete(generated));
         step.addSuccessor(step.numberOfAction(currentStep.action));
       });
       return null;
@@ -230,12 +233,73 @@ export class Visitor {
   }
 
   #isInModel(): boolean {
+    return this.isWithinConstraints(this.#stateOf(this.step.now), this.#stateOf(this.step.after));
+  }
+
+  isWithinConstraints(now: State, after: State): boolean {
     const { constraints, actionConstraints } = this.#model;
-    const after = this.#stateOf(this.step.after);
     return (
       this.#firstFalse(constraints, after, after) === null &&
-      this.#firstFalse(actionConstraints, this.#stateOf(this.step.now), after) === null
+      this.#firstFalse(actionConstraints, now, after) === null
     );
+  }
+
+  /** The fingerprint of a complete state, by the plain code. */
+  identify(state: State): [lane1: number, lane2: number] {
+    const identity = this.#identity;
+    this.#number(state);
+    if (this.#model.view === null) identity.ofState(this.step.after);
+    else identity.ofView(this.#model.view(state), true);
+    return [identity.lane1, identity.lane2];
+  }
+
+  /** The first wanted successor, by the plain code. If `before` is null, it is an initial state. */
+  findStep(
+    before: State | null,
+    isWanted: (state: State, choice: number) => boolean,
+  ): TakenStep | null {
+    const { init, next, blank } = this.#model;
+    let step: TakenStep | null = null;
+    let choice = 0;
+    const offer = (generated: State): void => {
+      const state = this.#complete(generated);
+      if (!isWanted(state, choice++)) return;
+      step = { action: before === null ? null : currentStep.action, state };
+      throw new Stop();
+    };
+    untilStopped(() => (before === null ? init?.(blank(), offer) : next?.(before, blank(), offer)));
+    return step;
+  }
+
+  /** Sets the current state for `evaluateAtom`. */
+  setNow(vectors: Int32Array, at: number): void {
+    const { step } = this;
+    for (let i = 0; i < step.width; i++) step.now[i] = vectors[at + i] as number;
+    step.end = 0;
+    this.#cached?.nowChanged();
+  }
+
+  /** Sets the next state for `evaluateAtom`. */
+  setAfter(vectors: Int32Array, at: number): void {
+    const { width, after } = this.step;
+    for (let i = 0; i < width; i++)
+      after[i] = this.numbering.numberOfStored(vectors[at + i] as number);
+    this.#cached?.afterChanged();
+  }
+
+  /** Like `setAfter`, for a successor of the current state. That state must have been visited. */
+  setSuccessor(choice: number): void {
+    const failure = this.step.end > 0 || this.#generateCached() ? null : this.#generatePlain();
+    if (failure !== null) throw failure.error;
+    this.setAfter(this.step.successors, choice * (this.step.width + 1));
+  }
+
+  /** @param position that of the atom in `listAtoms` */
+  evaluateAtom({ kind, holds }: Atom, position: number): boolean {
+    const cached = this.#cached?.holdsAtom(position) ?? null;
+    if (cached !== null) return cached;
+    const now = this.#stateOf(this.step.now);
+    return holds(now, kind === "state" ? now : this.#stateOf(this.step.after));
   }
 
   #isNew(choice: number): boolean {
@@ -271,7 +335,7 @@ export class Visitor {
   }
 
   /** A copy of a generated state. Every variable must have a value. */
-  complete(generated: State): State {
+  #complete(generated: State): State {
     const state = this.#model.copy(generated);
     for (const name of this.#model.variables) {
       const value = generated[name];

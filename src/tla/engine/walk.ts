@@ -1,9 +1,8 @@
 /** A random behavior of a spec, the same from the same seed. */
 
-import { EvaluationError } from "./errors.ts";
+import { EvaluationError, RefusedError } from "./errors.ts";
 import { currentStep } from "./failed-conjuncts.ts";
-import type { TakenStep } from "./search.ts";
-import type { CompiledSpec, State } from "./spec.ts";
+import type { CompiledSpec, State, TakenStep } from "./spec.ts";
 
 export interface WalkOptions {
   readonly seed: number;
@@ -30,6 +29,8 @@ export function walk(spec: CompiledSpec, options: WalkOptions): Walk {
   if (init === null || next === null) {
     throw new EvaluationError("The configuration names no specification to walk through.");
   }
+  if (spec.liveness !== undefined)
+    throw new RefusedError("Liveness on random behaviors is not covered by the compiled engine.");
   // The compiled code goes on changing the state that it emits, so each one is copied.
   const first = chooseOne(random, (emit) =>
     init(spec.blank(), (state) => emit(null, { ...state })),

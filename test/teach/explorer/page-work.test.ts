@@ -118,11 +118,6 @@ describe.skipIf(CHROMIUM === null)(`a new reader without a network${WITHOUT_CHRO
         .locator(".runnable")
         .filter({ hasText: `${command}\n` })
         .first();
-      if (command.includes("Liveness")) {
-        expect(await check(bench), command).toBe("error");
-        expect(await bench.innerText()).toContain("The page cannot check this, but TLC may");
-        continue;
-      }
       const printed = output.find((line) => /^[✓✗]/.test(line)) ?? "";
       const holds = printed.includes("every property holds");
       expect(await check(bench), command).toBe(holds ? "holds" : "violated");
@@ -132,6 +127,31 @@ describe.skipIf(CHROMIUM === null)(`a new reader without a network${WITHOUT_CHRO
       expect(await bench.locator(".state").count()).toBe(holds ? 0 : 1);
     }
   });
+
+  nightly.each(["laptop", "phone"] as const)(
+    "removes fairness on a %s, and sees the loop of split votes",
+    async (screen) => {
+      const page = await visit(`${PAGE_URL}#book=03-terms.md`, SCREENS[screen]);
+      const bench = benchOf(page, "Rounds.tla with Rounds.cfg");
+      const given = FILES["specs/Rounds.tla"] ?? "";
+      const readDrawing = () => bench.getByRole("img").getAttribute("aria-label");
+      expect(await check(bench)).toBe("holds");
+      await press(bench, "Edit");
+      await write(bench, given.replace("/\\ WF_vars(Next)", ""));
+      expect(await check(bench)).toBe("violated");
+      expect(await bench.innerText()).toContain("It stays in state 1 for ever");
+      await write(bench, given.replace("/\\ RandomTimeouts", ""));
+      expect(await check(bench)).toBe("violated");
+      expect(await bench.innerText()).toContain("NextTerm leads back to state 1");
+      expect((await readDrawing())?.match(/candidate/g)).toHaveLength(3);
+      expect(await accessibilityFaults(page)).toEqual([]);
+      await press(bench, "Next state");
+      expect(await bench.locator(".step-title").innerText()).toMatch(/State 1 of 4\s+NextTerm/);
+      expect((await readDrawing())?.match(/follower/g)).toHaveLength(3);
+      await press(bench, "Show all");
+      expect(await bench.locator(".in-loop").count()).toBe(4);
+    },
+  );
 
   nightly("edits an excerpt in place, and finds the work again", async () => {
     const page = await visit(`${PAGE_URL}#book=01-copies.md`);

@@ -1,6 +1,5 @@
 import { readFile } from "node:fs/promises";
 import { expect } from "vitest";
-import { RefusedError } from "../../../src/tla/engine/errors.ts";
 import { explore } from "../../../src/tla/engine/search.ts";
 import { specFile, specFolders } from "../../../src/tla/setup/spec-folders.ts";
 import { sampled } from "../../nightly.ts";
@@ -29,7 +28,7 @@ const MAX_STATES_EACH_WAY = 20_000;
 const entries: readonly Entry[] = JSON.parse(
   await readFile(specFile("manifest.json"), "utf8"),
 ).models;
-/** A simulation has no counts and no end. Liveness is rejected before any state is generated. */
+/** A simulation has no counts and no end. */
 const chosen = entries.filter(
   ({ kind, distinctStates }) =>
     kind === "liveness" || (distinctStates !== undefined && distinctStates <= MAX_STATES),
@@ -45,8 +44,8 @@ function modelOf(entry: Entry) {
 
 sampled(
   chosen,
-  ({ name, kind, distinctStates = 0 }) =>
-    kind === "liveness" || distinctStates <= MAX_DAILY_STATES || DAILY.includes(name),
+  ({ name, distinctStates = Infinity }) =>
+    distinctStates <= MAX_DAILY_STATES || DAILY.includes(name),
 )(
   "$name: the engine finds what the manifest says TLC finds",
   {
@@ -54,16 +53,6 @@ sampled(
   },
   async (entry) => {
     const { kind, expected, depth, distinctStates, generatedStates } = entry;
-    // Liveness is unsupported.
-    if (kind === "liveness") {
-      await expect(exploredByEngine(modelOf(entry))).rejects.toThrow(RefusedError);
-      return;
-    }
-    // So is ENABLED, with which RaftIsSafeRaft says that SafeRaft can follow.
-    if (entry.name.startsWith("RefinesSafe")) {
-      await expect(exploredByEngine(modelOf(entry))).rejects.toThrow(/^ENABLED is not covered/);
-      return;
-    }
     const explored =
       (distinctStates ?? 0) <= MAX_STATES_EACH_WAY
         ? await exploredByEngine(modelOf(entry))
@@ -73,6 +62,7 @@ sampled(
       return;
     }
     expect(explored.result.replace(/^(invariant|property) /, "")).toBe(expected);
-    expect(explored.depth).toBe(depth);
+    // Each engine looks for loops at its own times.
+    if (kind !== "liveness") expect(explored.depth).toBe(depth);
   },
 );

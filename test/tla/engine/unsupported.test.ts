@@ -37,7 +37,7 @@ const STEP = "Next == x < 2 /\\ x' = x + 1\n";
 
 /** Constructs that this engine does not support. Each is reported with its name and location. */
 const UNCOVERED: readonly (readonly [string, string, RegExp])[] = [
-  ["ENABLED", `${STEP}Inv == ENABLED Next`, /ENABLED.*module Unsupported, line 7, column 8/],
+  ["JavaTime", `${STEP}Inv == JavaTime > 0`, /JavaTime.*module Unsupported, line 7, column 8/],
   [
     "unbounded quantifier",
     `${STEP}Inv == \\A y : y = y`,
@@ -48,7 +48,7 @@ const UNCOVERED: readonly (readonly [string, string, RegExp])[] = [
     `${STEP}Inv == x # CHOOSE y : y \\notin Int`,
     /CHOOSE without a set.*line 7/,
   ],
-  ["TLCGet", `${STEP}Inv == TLCGet(1) = 0`, /TLC's TLCGet.*line 7, column 8/],
+  ["TLCGet", `${STEP}Inv == TLCGet("queue") = 0`, /TLCGet.*line 7, column 8/],
   ["a prime in an invariant", `${STEP}Inv == x' > x`, /prime in a state predicate.*line 7/],
   ["a number of more than 32 bits", `${STEP}Inv == x # 2147483648`, /number 2147483648.*line 7/],
   ["RandomElement", `${STEP}Inv == RandomElement({1, 2}) > 0`, /RandomElement.*line 7/],
@@ -89,12 +89,6 @@ test("an assumption without a value is reported as an error", async () => {
     kind: "error",
     name: expect.stringContaining("out of bounds"),
   });
-});
-
-test("a liveness property is unsupported", async () => {
-  const text = `${STEP}Inv == TRUE\nSpec == Init /\\ [][Next]_vars /\\ WF_vars(Next)\nLive == <>(x = 2)`;
-  const configuration = "SPECIFICATION Spec\nPROPERTY Live";
-  await expect(outcomeOf(text, configuration)).rejects.toThrow(/liveness property.*line 9/);
 });
 
 test("a variable that an action leaves without a value is an error, as in TLC", async () => {

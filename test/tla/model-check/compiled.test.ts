@@ -3,7 +3,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { packageFolder } from "../../../src/support/environment.ts";
-import { RefusedError } from "../../../src/tla/engine/errors.ts";
 import { checkModel, locateModelChecker } from "../../../src/tla/model-check/check-model.ts";
 import { exploreModel } from "../../../src/tla/model-check/compiled/explore-model.ts";
 import { ModelCompiler } from "../../../src/tla/model-check/compiled/spec-of-model.ts";
@@ -121,12 +120,11 @@ describe("the compiled engine on a model", () => {
     expect(verdict.counterexample).toHaveLength(model.depth ?? 0);
   });
 
-  test("reports liveness as unsupported, with its name and location", async () => {
-    const compiling = withoutParser().compile(modelNamed("LivenessWithoutMajority"));
-    await expect(compiling).rejects.toThrow(RefusedError);
-    await expect(withoutParser().compile(modelNamed("Liveness"))).rejects.toThrow(
-      /a liveness property.*module \w+, line \d+/,
-    );
+  test("finds a violation of liveness", async () => {
+    const model = modelNamed("LivenessWithoutMajority");
+    const verdict = exploreModel(model, await withoutParser().compile(model));
+    expect(verdict).toMatchObject({ ok: true, violated: "LeaderIsElected" });
+    expect(verdict.counterexample.at(-1)?.action).toBe("(nothing more happens)");
   });
 
   nightly(

@@ -140,15 +140,15 @@ describe("a spec of another protocol", () => {
     expect(states[6]).toMatchObject({ "#meta": { index: 6 }, big: { "#bigint": "4" } });
   });
 
-  test("reports a lasso as states that repeat for ever", async () => {
-    const { code, stdout } = await model("Jugs.tla", "Rests.cfg");
-    expect(code).toBe(1);
-    expect(stdout).toContain("Rests is violated");
-    expect(stdout).toMatch(/repeat for ever:\n {6}big = \d, then/);
-    await expect(model("Jugs.tla", "Rests.cfg", "--engine", "compiled")).rejects.toThrow(
-      /liveness property is not covered.*module Jugs, line 19/,
-    );
-  });
+  test.each(["tlc", "compiled"])(
+    "%s reports a lasso as states that repeat for ever",
+    async (engine) => {
+      const { code, stdout } = await model("Jugs.tla", "Rests.cfg", "--engine", engine);
+      expect(code).toBe(1);
+      expect(stdout).toContain("Rests is violated");
+      expect(stdout).toMatch(/repeat for ever:\n {6}big = \d, then/);
+    },
+  );
 
   test("reports a deadlock, and how to allow it", async () => {
     const { code, stdout } = await model("Jugs.tla", "Deadlock.cfg", "--engine", "compiled");

@@ -47,7 +47,8 @@ test.each([
   ["FairForAll", HOLDS],
   ["Deep", /^2 .*recursion of the model does not end.*Inv, module Deep/s],
   ["NoInitial", NO_STATE],
-  ["ValueInInstance", /^2 .*Limit = .*line 3, column 10.* is not covered/s],
+  ["ValueInInstance", VIOLATED],
+  ["SymmetryLiveness", /^2 .*SYMMETRY is unsupported/s],
 ])("the compiled engine on %s", async (name, expected) => {
   expect(await model(probe(`${name}.cfg`), "--engine", "compiled")).toMatch(expected);
 });

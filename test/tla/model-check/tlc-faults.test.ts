@@ -26,7 +26,7 @@ function writeModel(property: string): string {
   const write = (name: string, text: string) =>
     writeFileSync(
       join(folder, `${name}.tla`),
-      `---- MODULE ${name} ----\nEXTENDS Naturals, Sequences\nVARIABLE x\n${text}\n====\n`,
+      `---- MODULE ${name} ----\nEXTENDS Naturals, Sequences, TLC\nVARIABLE x\n${text}\n====\n`,
     );
   write("Inner", "Can == ENABLED (x' = 1 /\\ SelectSeq(<<1>>, LAMBDA e : e = x') # <<>>)");
   write(
@@ -77,7 +77,7 @@ sampled(
 
 sampled(
   [
-    ["[]<>(x = 1)", 1, "safety"],
+    ["[]<>(x = 1)", 1, "all"],
     ["[][x' # x]_x", 2, "all"],
   ] as const,
   (_, position) => position === 0,
@@ -90,15 +90,16 @@ sampled(
 
 test.for([
   ["[](Log[3] = 2)", "all", []],
-  ["\\A i \\in 0..1 : <>(x = i)", "safety", []],
-  ["[](ENABLED Next)", "nothing", []],
-  ["<>(<<x>> \\in [{1} -> {1}])", "safety", []],
-  ["<>(Log[1] = 1)", "safety", ["#1302"]],
-  ["<>(Tail(Log)[2] = x)", "safety", ["#1145", "#1302"]],
-  ["<>([1..x -> {1}] # [1..x -> {2}])", "safety", ["#1407"]],
-  ["<>(x = 0) /\\ \\E i \\in 2..33 : <>[](x = i) /\\ []<>(x > i)", "safety", ["#742"]],
-  ["(\\A i \\in 1..32 : SF_x(x' = i)) => <>(x = 40)", "safety", ["#742"]],
-  ["[]I!Can", "nothing", ["#725"]],
+  ["\\A i \\in 0..1 : <>(x = i)", "all", []],
+  ["[](ENABLED Next)", "all", []],
+  ["[]I!Can", "all", []],
+  // The compiled engine does not support JavaTime.
+  ["<>(<<JavaTime>> \\in [{1} -> {1}])", "safety", []],
+  ["<>(Log[1] = JavaTime)", "safety", ["#1302"]],
+  ["<>(Tail(Log)[2] = JavaTime)", "safety", ["#1145", "#1302"]],
+  ["<>([1..x -> {1}] # [1..x -> {JavaTime}])", "safety", ["#1407"]],
+  ["(\\A i \\in 1..32 : SF_x(x' = i)) => <>(x = JavaTime)", "safety", ["#742"]],
+  ["[](I!Can /\\ JavaTime > 0)", "nothing", ["#725"]],
 ] as const)(
   "of %s, %s is confirmed, with the warnings %j",
   async ([property, confirmed, issues]) => {
@@ -107,6 +108,25 @@ test.for([
     expect(report.warnings).toEqual(issues.map((issue) => expect.stringContaining(issue)));
   },
 );
+
+test.for([
+  ["<>(x = 0) /\\ \\E i \\in 2..33 : <>[](x = i) /\\ []<>(x > i)", "#742"],
+  ["(\\A i \\in 1..32 : SF_x(x' = i % 2)) => <>(x = 40)", "#742"],
+  ["<>~I!Can", "#725"],
+] as const)("a wrong pass of %s becomes a violation", async ([property, issue]) => {
+  expect((await confirm(writeModel(property))).report).toMatchObject({
+    violated: "P",
+    warnings: expect.arrayContaining([expect.stringContaining(issue)]),
+  });
+});
+
+test("a violation that may come from another witness of a CHOOSE is only a warning", async () => {
+  const { report } = await confirm(writeModel('[]((CHOOSE s \\in {"b", "a"} : TRUE) = "b")'));
+  expect(report).toMatchObject({
+    result: "pass",
+    warnings: [expect.stringContaining("witnesses")],
+  });
+});
 
 test("a different count, or an error, confirms nothing", async () => {
   for (const { confirmation, report } of [

@@ -5,7 +5,9 @@
  * A site is cached only if each operand has a number. A function, or a lazy set, may read the state
  * when it is used. With such an operand the site runs as a part of its caller, which made it.
  */
+
 import { equal } from "../compare.ts";
+import { type ActionCode, isEnabled } from "../enabled.ts";
 import { apply, tuple } from "../functions.ts";
 import { NONE, type Numbering, TRUE } from "../numbered/numbering.ts";
 import type { Step } from "../numbered/step.ts";
@@ -28,6 +30,7 @@ import {
   START,
   UNASSIGN,
 } from "./trees.ts";
+import { KEPT, Trial } from "./trial.ts";
 
 // The operands of a site that are not values.
 const NOW = -READS_NOW;
@@ -47,11 +50,15 @@ export class Cache {
   /** The variables that running code has assigned, in order. */
   readonly #assigned: number[] = [];
   readonly #row: number[] = [];
+  /** The innermost ENABLED that is running. It takes all assignments. */
+  #trial: Trial | null = null;
+  readonly #outermostTrial: Trial;
 
   constructor(step: Step, numbering: Numbering, capacity: Capacity) {
     this.#coarseMisses = capacity.coarseMisses;
     this.#step = step;
     this.#now = step.now;
+    this.#outermostTrial = new Trial(step.now);
     this.#after = step.after;
     this.#numbering = numbering;
     this.replay = new Replay(step, numbering, capacity, (word) => this.#operandOf(word));
@@ -87,6 +94,7 @@ export class Cache {
   #wordOf(operand: unknown): number {
     if (operand === this.#now) return NOW;
     if (operand === this.#after) return AFTER;
+    if (this.#trial !== null && operand === this.#trial.after) return NONE;
     if (typeof operand === "function") return operand === this.emit ? THEN : NONE;
     return operand === undefined ? NOTHING : this.#numbering.numberOf(operand as Value);
   }
@@ -118,11 +126,33 @@ export class Cache {
     return this.#numbering.valueOf(number);
   }
 
+  /** `ENABLED action`, in the state `now`. */
+  isEnabled(action: ActionCode<Int32Array>, now: Int32Array, ...operands: unknown[]): boolean {
+    const outer = this.#trial;
+    if (outer !== null) outer.inner ??= new Trial(now);
+    const trial = outer?.inner ?? this.#outermostTrial;
+    trial.now = now;
+    this.#trial = trial;
+    try {
+      return isEnabled(action, trial.after, now, ...operands);
+    } finally {
+      trial.undo(0);
+      this.#trial = outer;
+    }
+  }
+
+  /** In place of an expression that only the plain code evaluates. */
+  giveUp(): never {
+    throw new NotCached();
+  }
+
   /** The value of a variable. */
   read(state: Int32Array, variable: number): Value {
     const number = state[variable] as number;
     if (number === NONE) throw new NotCached();
-    if (this.#recording.isOn) this.#recording.test(this.#variableQuery(state, variable), number);
+    if (number === KEPT) return this.read((this.#trial as Trial).now, variable);
+    if (this.#recording.isOn && state !== this.#trial?.after)
+      this.#recording.test(this.#variableQuery(state, variable), number);
     return this.#numbering.valueOf(number);
   }
 
@@ -134,7 +164,8 @@ export class Cache {
 
   /** `variable[key]...[key]`. The rest of the variable does not count as read. */
   readPath(state: Int32Array, variable: number, keys: readonly Value[]): Value {
-    const isFine = this.#recording.isOn && !this.#recording.isCoarse;
+    const isFine =
+      this.#recording.isOn && !this.#recording.isCoarse && state !== this.#trial?.after;
     const query = isFine ? this.#pathQuery(state, variable, keys) : NONE;
     const number = query === NONE ? NONE : this.replay.valueOf(query);
     if (number !== NONE) {
@@ -148,6 +179,7 @@ export class Cache {
 
   /** Whether a variable certainly has the same value in both states. False says nothing. */
   isSame(variable: number): boolean {
+    if (this.#trial !== null) return this.#trial.after[variable] === KEPT;
     const query = 4 * variable + IS_SAME;
     const number = this.replay.valueOf(query);
     this.#recording.test(query, number);
@@ -218,7 +250,7 @@ export class Cache {
 
   /** Whether every variable has its next value. */
   isComplete(): boolean {
-    return this.#assigned.length === this.#after.length;
+    return this.mark() === this.#after.length;
   }
 
   readonly emit = (): void => {
@@ -229,13 +261,18 @@ export class Cache {
 
   /** The next value of a variable, if it has one. */
   assigned(variable: number): Value | undefined {
-    return this.#after[variable] === NONE ? undefined : this.read(this.#after, variable);
+    const after = this.#trial?.after ?? this.#after;
+    return after[variable] === NONE ? undefined : this.read(after, variable);
   }
 
   /** `variable' = value`: assigns the variable, or tests it if it has its next value. */
   assign(variable: number, value: Value): boolean {
     const before = this.assigned(variable);
     const number = this.#numbering.numberOfAssigned(value);
+    if (this.#trial !== null) {
+      if (before !== undefined) return equal(before, value);
+      return number === NONE ? this.giveUp() : this.#trial.set(variable, number);
+    }
     if (before !== undefined)
       return number === this.#after[variable] || agreeInOtherForm(before, value);
     this.#set(variable, number);
@@ -246,7 +283,7 @@ export class Cache {
   /** Like `assign`, for the value of a site. The caller's tree then does not branch on that value. */
   assignBySite(variable: number, site: Site, operands: never[]): boolean {
     if (this.skips(site)) return this.assign(variable, site.code(...operands) as Value);
-    const query = this.#after[variable] === NONE ? this.queryOf(site, operands) : NONE;
+    const query = this.#canRecord(variable) ? this.queryOf(site, operands) : NONE;
     const number = query === NONE ? NONE : this.replay.valueOf(query);
     if (number === NONE) return this.assign(variable, this.value(site, operands));
     this.#set(variable, number);
@@ -256,9 +293,12 @@ export class Cache {
 
   /** Like `assign`, for the variable's current value with a change: see changes.ts. */
   change(variable: number, change: Value): boolean {
-    const number = this.#after[variable] === NONE ? this.#numbering.numberOf(change) : NONE;
+    const number = this.#canRecord(variable) ? this.#numbering.numberOf(change) : NONE;
     if (number === NONE)
-      return this.assign(variable, changed(this.read(this.#now, variable), change));
+      return this.assign(
+        variable,
+        changed(this.read(this.#trial?.now ?? this.#now, variable), change),
+      );
     this.#set(variable, this.replay.changes.applied(this.#now[variable] as number, number));
     this.#recording.add(operation(CHANGE, variable), number);
     return true;
@@ -267,7 +307,7 @@ export class Cache {
   /** Like `change`, for the value of a site. */
   changeBySite(variable: number, site: Site, operands: never[]): boolean {
     if (this.skips(site)) return this.change(variable, site.code(...operands) as Value);
-    const query = this.#after[variable] === NONE ? this.queryOf(site, operands) : NONE;
+    const query = this.#canRecord(variable) ? this.queryOf(site, operands) : NONE;
     const change = query === NONE ? NONE : this.replay.valueOf(query);
     if (change === NONE) return this.change(variable, this.value(site, operands));
     this.#set(variable, this.replay.changes.applied(this.#now[variable] as number, change));
@@ -275,8 +315,18 @@ export class Cache {
     return true;
   }
 
+  /** Whether an equation assigns a variable of the step, so that a tree can repeat that. */
+  #canRecord(variable: number): boolean {
+    return this.#trial === null && this.#after[variable] === NONE;
+  }
+
   /** `UNCHANGED variable`. */
   keep(variable: number): boolean {
+    const trial = this.#trial;
+    if (trial !== null) {
+      if (trial.after[variable] === NONE) return trial.set(variable, KEPT);
+      return this.isSame(variable) || this.assign(variable, this.read(trial.now, variable));
+    }
     if (this.#after[variable] !== NONE) return this.#isKept(variable);
     this.#set(variable, this.#now[variable] as number);
     this.#recording.keep(variable);
@@ -297,13 +347,14 @@ export class Cache {
 
   /** What `undo` needs to come back to this point. */
   mark(): number {
-    return this.#assigned.length;
+    return (this.#trial?.assigned ?? this.#assigned).length;
   }
 
   /** Takes back the assignments since `mark`. */
   undo(mark: number): void {
     const assigned = this.#assigned;
-    if (assigned.length === mark) return;
+    this.#trial?.undo(mark);
+    if (this.#trial !== null || assigned.length === mark) return;
     while (assigned.length > mark) {
       const variable = assigned.pop() as number;
       this.#after[variable] = NONE;

@@ -3,7 +3,9 @@
  * or for anything else that it does not handle, the search asks the plain code. So every error and
  * every violation that is reported comes from that code.
  */
+
 import { EvaluationError, RefusedError } from "../errors.ts";
+import { listAtoms } from "../liveness/formula.ts";
 import { FALSE, NONE, type Numbering, TRUE } from "../numbered/numbering.ts";
 import type { Step } from "../numbered/step.ts";
 import type { CompiledSpec, StepPredicate } from "../spec.ts";
@@ -30,6 +32,9 @@ export class CachedSpec {
   /** By the constants above. */
   readonly #sites: readonly Site[];
   #queries: readonly number[] = [];
+  /** The sites of the atoms of liveness, and their queries. Null for one that has had no answer. */
+  #atoms: (Site | null)[] | null = null;
+  #atomQueries: number[] = [];
 
   constructor(build: BuildCached, step: Step, numbering: Numbering, capacity: Capacity) {
     this.#step = step;
@@ -56,20 +61,26 @@ export class CachedSpec {
   restart(): void {
     const { now, after } = this.#step;
     this.#replay.restart();
+    this.#atomQueries = [];
     this.#queries = this.#sites.map((site) => this.#cache.queryOf(site, [now, after]));
   }
 
   /** Sets the successors of the step's current state. Returns false if it has no answer. */
   generate(): boolean {
-    if (this.#replay.needsRestart) this.restart();
     this.#step.after.fill(NONE);
-    this.#replay.nowChanged();
+    this.nowChanged();
     try {
       this.#replay.generate(this.#queries[NEXT] as number);
     } catch (error) {
       this.#fail(error);
     }
     return this.#hasSucceeded();
+  }
+
+  /** Call it when the step has another current state. */
+  nowChanged(): void {
+    if (this.#replay.needsRestart) this.restart();
+    this.#replay.nowChanged();
   }
 
   /** Call it when the step has another next state. */
@@ -79,9 +90,38 @@ export class CachedSpec {
 
   /** Whether all predicates of a group hold of the step. Null if it has no answer. */
   holds(group: number): boolean | null {
+    return this.#ask(this.#queries[group] as number);
+  }
+
+  /** The same for an atom of liveness, by its position in `listAtoms`. */
+  holdsAtom(position: number): boolean | null {
+    this.#atoms ??= this.#makeAtoms();
+    const site = this.#atoms[position];
+    if (!site) return null;
+    this.#atomQueries[position] ||= this.#cache.queryOf(site, [this.#step.now, this.#step.after]);
+    const query = this.#atomQueries[position];
+    // There is no query if the cache is full.
+    if (query === NONE) return null;
+    const answer = this.#ask(query);
+    if (answer === null) this.#atoms[position] = null;
+    return answer;
+  }
+
+  #makeAtoms(): Site[] {
+    let sites: Site[] = [];
+    try {
+      const liveness = this.#spec.liveness?.();
+      if (liveness) sites = listAtoms(liveness).map(({ holds }) => this.#cache.site(holds));
+    } catch (error) {
+      this.#fail(error);
+    }
+    return this.#hasSucceeded() ? sites : [];
+  }
+
+  #ask(query: number): boolean | null {
     let value = NONE;
     try {
-      value = this.#replay.valueOf(this.#queries[group] as number);
+      value = this.#replay.valueOf(query);
     } catch (error) {
       this.#fail(error);
     }

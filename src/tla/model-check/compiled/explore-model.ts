@@ -1,4 +1,5 @@
 /** Checks one model of the manifest with the compiled engine, and reports as TLC does. */
+
 import type { LoadedModel } from "../../engine/load.ts";
 import { explore, type Progress, type Violation } from "../../engine/search.ts";
 import { show } from "../../engine/show.ts";
@@ -6,6 +7,7 @@ import type { CompiledSpec, State } from "../../engine/spec.ts";
 import type { Value } from "../../engine/values.ts";
 import { walk } from "../../engine/walk.ts";
 import { folderOf, type Model, type Simulation } from "../manifest.ts";
+import { listWarnings } from "../texts/warnings.ts";
 import type { Observer, PrintedState, TlcProgress, TlcReport } from "../tlc-report.ts";
 import { type ModelVerdict, verdictOnModel } from "../verdict.ts";
 import { HelperThreads } from "./helper-threads.ts";
@@ -24,7 +26,7 @@ export function exploreModel(
   options: Pick<SearchOptions, "onProgress" | "workers" | "megabytes"> = {},
 ): CompiledVerdict {
   const begin = performance.now();
-  const { countsAsTlc, ...report } = exploreCompiled(spec, {
+  const { countsAsTlc, hasOwnChoices, ...report } = exploreCompiled(spec, {
     ...options,
     simulate: model.simulate,
   });
@@ -90,10 +92,10 @@ interface SearchOptions extends Pick<Observer, "onProgress"> {
 export function exploreCompiled(
   spec: LoadedModel,
   { simulate, onProgress, timeoutSeconds = Infinity, workers = 1, megabytes }: SearchOptions = {},
-): TlcReport & { readonly countsAsTlc?: boolean } {
+): TlcReport & { readonly countsAsTlc?: boolean; readonly hasOwnChoices?: boolean } {
   if (simulate !== undefined) return simulateBehaviours(spec, simulate);
   const end = performance.now() + timeoutSeconds * 1000;
-  const memory = new MemoryWatch(megabytes);
+  const memory = new MemoryWatch(megabytes, { hasLiveness: spec.liveness !== undefined });
   const helpers = workers > 1 ? new HelperThreads(spec.code, workers) : undefined;
   // The search never yields, so no timer could stop it. The time is checked when it reports
   // progress.
@@ -103,15 +105,18 @@ export function exploreCompiled(
     onProgress?.(progress);
   };
   try {
-    const found = explore(spec, { onProgress: checkTime, helpers });
+    const ownChoices = new Set<string>();
+    const found = explore(spec, { onProgress: checkTime, helpers, ownChoices });
     const { violation, distinctStates, generatedStates, depth, countsAsTlc } = found;
     return {
       ...resultOf(violation),
-      counterexample: printedStates(violation?.trace ?? []),
+      counterexample: printedStates(violation),
       distinctStates,
       generatedStates,
       depth,
       countsAsTlc,
+      hasOwnChoices: ownChoices.size > 0,
+      warnings: listWarnings(spec, violation, ownChoices),
       // A search that has stopped early has counted only a part of the steps.
       actions: violation === null ? found.actions : new Map(),
     };
@@ -138,13 +143,19 @@ function resultOf(violation: Violation | null): Pick<TlcReport, "result" | "viol
   }
 }
 
-function printedStates(trace: Violation["trace"]): readonly PrintedState[] {
-  return trace.map(({ action, state }, index) => ({
+function printedStates(violation: Violation | null): readonly PrintedState[] {
+  const { trace = [], loop } = violation ?? {};
+  const states = trace.map(({ action, state }, index) => ({
     number: index + 1,
     action,
     text: stateText(state),
     ending: null,
   }));
+  if (loop === undefined) return states;
+  const { start, action } = loop;
+  if (action === null)
+    return [...states, { number: trace.length + 1, action, text: "", ending: "stuttering" }];
+  return [...states, { number: start + 1, action, text: "", ending: "loop" }];
 }
 
 /** A state as TLC prints it. */
@@ -168,7 +179,7 @@ function simulateBehaviours(
   }
   return {
     ...resultOf(violation),
-    counterexample: printedStates(violation?.trace ?? []),
+    counterexample: printedStates(violation),
     distinctStates: null,
     generatedStates,
     depth: null,

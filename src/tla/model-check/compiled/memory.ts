@@ -18,10 +18,12 @@ const YOUNG_BYTES = 48 * MEGABYTE;
 /** Watches the memory of one search. */
 export class MemoryWatch {
   readonly #limit: number;
+  readonly #hasLiveness: boolean;
   #last: Progress = { distinctStates: 0, generatedStates: 0, depth: 0, queue: 0 };
 
   /** @param megabytes the most that the process may take. By default, most of the machine's. */
-  constructor(megabytes?: number) {
+  constructor(megabytes?: number, { hasLiveness = false } = {}) {
+    this.#hasLiveness = hasLiveness;
     const ofMachine = Math.min(totalmem(), process.constrainedMemory() || Infinity);
     this.#limit = megabytes === undefined ? SHARE * ofMachine : megabytes * MEGABYTE;
   }
@@ -49,6 +51,9 @@ export class MemoryWatch {
     return new EnvironmentError(
       `The search has no verdict, because its memory ran out. ${cause} It had reached depth ${depth} ` +
         `with ${found} distinct states, of which ${open} were not explored yet. ` +
+        (this.#hasLiveness
+          ? "Liveness keeps all states and steps, and was not checked to the end. "
+          : "") +
         "Nothing was violated so far. Make the model smaller, or use --engine tlc, which keeps states on disk.",
     );
   }

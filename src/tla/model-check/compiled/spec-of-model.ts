@@ -48,7 +48,7 @@ export class ModelCompiler {
     try {
       return await readTree(module, this.#folders);
     } catch (error) {
-      // A missing module may be in a jar, where only SANY finds it.
+      // A missing module may be in TLC's jar, where only SANY finds it.
       if (error instanceof UnreadError || error instanceof MissingModuleError)
         return await this.#readWithSany(module, error);
       if (!(error instanceof MistakeError)) throw error;

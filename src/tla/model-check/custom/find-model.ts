@@ -1,9 +1,12 @@
 /** Finds a custom model: a module and a configuration that the manifest does not list. */
+
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
+import { EnvironmentError } from "../../../support/environment-error.ts";
 import { type Configuration, parseConfiguration } from "../../compiler/configuration.ts";
 import { foldersAround, specFolders } from "../../setup/spec-folders.ts";
 import { ignoredText } from "./ignored-text.ts";
+import { unpackModules } from "./jar-modules.ts";
 import type { CustomModel } from "./types.ts";
 
 /** The files are not a model. The message says what to do. */
@@ -44,6 +47,7 @@ export function findCustomModel(
     throw new NoModelError(`--library ${path} is neither a folder nor a jar. Check the path.`);
   }
   const given = paths.map((path) => resolve(path));
+  const unpacked = given.filter(isJar).map(readJar);
   const custom: CustomModel = {
     files,
     folder,
@@ -53,9 +57,11 @@ export function findCustomModel(
         ...given.filter((path) => !isJar(path)),
         ...copyAround(folder),
         ...specFolders(),
+        ...unpacked,
       ]),
     ],
     jars: given.filter(isJar),
+    unpacked,
     flags: paths.flatMap((path) => ["--library", path]),
     configuration,
     // The engines take an entry of the manifest, so one is made up. A user's model is expected to
@@ -80,6 +86,15 @@ export function findCustomModel(
 function copyAround(folder: string): readonly string[] {
   const around = foldersAround(folder);
   return around.length >= specFolders().length ? around : [];
+}
+
+function readJar(jar: string): string {
+  try {
+    return unpackModules(jar);
+  } catch (error) {
+    if (error instanceof EnvironmentError || !(error instanceof Error)) throw error;
+    throw new NoModelError(`--library ${jar} cannot be read as a jar: ${error.message}`);
+  }
 }
 
 function isJar(path: string): boolean {

@@ -12,6 +12,8 @@ export interface CustomModel {
   readonly libraries: readonly string[];
   /** Jars with more modules. */
   readonly jars: readonly string[];
+  /** The folders with the modules of those jars. They are the last of `libraries`. */
+  readonly unpacked: readonly string[];
   /** The flags that name the libraries, for commands that are suggested. */
   readonly flags: readonly string[];
   readonly configuration: Configuration;

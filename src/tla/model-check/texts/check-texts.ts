@@ -1,10 +1,16 @@
 /** Checks a model that is given as texts. It uses no API of Node, so it runs in a browser's worker. */
+
 import { type Configuration, parseConfiguration } from "../../compiler/configuration.ts";
 import { compileModel } from "../../compiler/model.ts";
-import { EvaluationError, RefusedError, UndefinedNameError } from "../../engine/errors.ts";
+import {
+  EvaluationError,
+  RefusedError,
+  SymmetryError,
+  UndefinedNameError,
+} from "../../engine/errors.ts";
 import type { LoadedSpecs } from "../../engine/load.ts";
 import { type PrintedValue, parseValue } from "../../engine/printed-value.ts";
-import { explore, type Progress, type TakenStep } from "../../engine/search.ts";
+import { explore, type Loop, type Progress, type TakenStep } from "../../engine/search.ts";
 import { show } from "../../engine/show.ts";
 import type { Value } from "../../engine/values.ts";
 import { lineOf, MistakeError } from "../../parser/mistake.ts";
@@ -13,6 +19,7 @@ import { primedPartIn } from "../../parser/primed-part.ts";
 import type { ModuleParser } from "../../parser/syntax.ts";
 import { explainedEvaluation } from "./evaluation-advice.ts";
 import { ignoredConstant, ignoredSection } from "./ignored-parts.ts";
+import { listWarnings } from "./warnings.ts";
 
 export { loadParser, type ModuleParser, type ParserFiles } from "../../parser/syntax.ts";
 
@@ -53,17 +60,20 @@ export type TextResult =
       /** The invariants and properties that the configuration names. There may be none. */
       readonly checked: readonly string[];
       readonly neverTaken: readonly string[];
+      readonly warnings: readonly string[];
     })
   | (Progress & {
       readonly result: "violated";
       /** The name of the invariant or property, or "Deadlock". */
       readonly violated: string;
       readonly trace: readonly ShownStep[];
+      /** How the behavior goes on for ever, if it violates liveness. */
+      readonly loop?: Loop;
       /** The value of the definition that `ModelTexts.shown` names. */
       readonly shown?: PrintedValue;
     });
 
-export type { LoadedSpecs };
+export type { LoadedSpecs, Loop };
 
 /**
  * Visits all states of the model. It returns only at the end: to stop it, end its worker or throw
@@ -98,7 +108,8 @@ export function checkTexts(
 /** The result for an error of the parser, the compiler or the engine. It throws any other again. */
 export function textErrorOf(error: unknown, texts: ModelTexts): TextError {
   if (error instanceof MistakeError) return mistakeResult(error, texts);
-  if (error instanceof UndefinedNameError) return failure("configuration", error.message, texts);
+  if (error instanceof UndefinedNameError || error instanceof SymmetryError)
+    return failure("configuration", error.message, texts);
   if (error instanceof RefusedError) return failure("refused", error.message, texts);
   if (error instanceof EvaluationError) return failure("evaluation", error.message, texts);
   throw error;
@@ -127,7 +138,7 @@ function search(
       return failure("evaluation", "There is no initial state. See Init and the constants.", texts);
     const neverTaken = [...actions].flatMap(([name, taken]) => (taken === 0 ? [name] : []));
     const checked = [...configuration.invariants, ...configuration.properties];
-    return { result: "holds", ...counts, checked, neverTaken };
+    return { result: "holds", ...counts, checked, neverTaken, warnings: listWarnings(spec, null) };
   }
   const { kind, name } = violation;
   const trace = violation.trace.map(shownStep);
@@ -140,6 +151,7 @@ function search(
       violated: kind === "deadlock" ? "Deadlock" : name,
       ...counts,
       trace,
+      ...(violation.loop && { loop: violation.loop }),
       ...(shown.length > 0 && { shown: parseValue(show(shown[0] as Value)) }),
     };
   }

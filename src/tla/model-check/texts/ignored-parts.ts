@@ -1,5 +1,7 @@
 /** Finds the parts of a valid configuration that a check would silently ignore. */
+
 import type { Configuration } from "../../compiler/configuration.ts";
+import type { WrittenValue } from "../../engine/load.ts";
 
 /** Which section would be ignored, and what to do; null if none would. */
 export function ignoredSection(configuration: Configuration): string | null {
@@ -21,9 +23,14 @@ export function ignoredConstant(
   texts: readonly string[],
 ): string | null {
   const words = new Set(texts.flatMap((text) => text.match(/\w+/g) ?? []));
-  for (const [name, value] of constants) {
-    // `a = a` only says that there is such a model value.
-    if (typeof value === "object" && "modelValue" in value && value.modelValue === name) continue;
+  const listModelValues = (value: WrittenValue): string[] => {
+    if (typeof value !== "object") return [];
+    return "set" in value ? value.set.flatMap(listModelValues) : [value.modelValue];
+  };
+  const modelValues = new Set([...constants.values()].flatMap(listModelValues));
+  for (const name of constants.keys()) {
+    // `a = a` only says that there is such a model value. Some write `a = 1` for that.
+    if (modelValues.has(name)) continue;
     // A name that is not one word cannot be found in `words`, so it is accepted.
     if (!/^\w+$/.test(name) || words.has(name)) continue;
     return `No module has ${name}, so its value would be ignored. Correct the name, or remove it.`;

@@ -1,6 +1,6 @@
 /** Shows a counterexample one state at a time. It opens on the last state, which shows the failure. */
 import { useEffect, useState } from "preact/hooks";
-import type { ShownStep } from "../../../../../tla/model-check/texts/check-texts.ts";
+import type { Loop, ShownStep } from "../../../../../tla/model-check/texts/check-texts.ts";
 import { StateDrawing } from "./state-drawing.tsx";
 
 const STEP_MS = 1400;
@@ -9,32 +9,55 @@ interface Props {
   readonly steps: readonly ShownStep[];
   /** What is wrong in the last state. */
   readonly verdict?: string;
+  /** How the behavior goes on after the last state, if it is infinite. */
+  readonly loop?: Loop | undefined;
 }
 
-export function Player({ steps, verdict }: Props) {
+export function Player({ steps, verdict, loop }: Props) {
   const last = steps.length - 1;
   const [position, setPosition] = useState(last);
   const [isPlaying, setPlaying] = useState(false);
   const [showsAll, setShowsAll] = useState(false);
-  const isRunning = isPlaying && position < last;
+  /** Whether the shown state was reached from the last one. */
+  const [hasReturned, setReturned] = useState(false);
+  const back = loop === undefined || loop.action === null ? null : loop;
+  const hasNext = position < last || back !== null;
+  const isRunning = isPlaying && hasNext;
   useEffect(() => {
     if (!isRunning) return undefined;
-    const timer = window.setTimeout(() => setPosition(position + 1), STEP_MS);
+    const timer = window.setTimeout(() => advance(true), STEP_MS);
     return () => window.clearTimeout(timer);
   }, [isRunning, position]);
   const show = (next: number, plays = false): void => {
     setPosition(next);
     setPlaying(plays);
     setShowsAll(false);
+    setReturned(false);
   };
+  const advance = (plays = false): void => {
+    setPosition(position < last ? position + 1 : (back?.start ?? last));
+    setPlaying(plays);
+    setReturned(position === last);
+    if (!plays) setShowsAll(false);
+  };
+  const showsReturn = hasReturned && !showsAll;
+  const isInLoop = (index: number) => back !== null && index >= back.start;
   const panel = ({ action, state }: ShownStep, index: number) => (
-    <div class="panel" key={showsAll ? index : "one"}>
+    <div class={isInLoop(index) ? "panel in-loop" : "panel"} key={showsAll ? index : "one"}>
       <p class="step-title" aria-live={showsAll ? undefined : "polite"}>
         <span class="quiet">{`State ${index + 1} of ${steps.length}`}</span>
-        {last > 0 && <b>{action ?? "Init"}</b>}
+        {last > 0 && <b>{(showsReturn ? back?.action : action) ?? "Init"}</b>}
+        {isInLoop(index) && <span class="quiet">in the loop</span>}
         {index === last && verdict !== undefined && <b class="bad">{verdict}</b>}
       </p>
-      <StateDrawing state={state} before={steps[index - 1]?.state} />
+      <StateDrawing state={state} before={steps[showsReturn ? last : index - 1]?.state} />
+      {index === last && loop !== undefined && (
+        <p class="loop-end">
+          {back === null
+            ? "Nothing more happens."
+            : `↺ ${back.action} leads back to state ${back.start + 1}.`}
+        </p>
+      )}
     </div>
   );
   return (
@@ -44,7 +67,7 @@ export function Player({ steps, verdict }: Props) {
           <button
             type="button"
             class="primary"
-            onClick={() => show(position === last ? 0 : position, !isRunning)}
+            onClick={() => show(position === last && !isRunning ? 0 : position, !isRunning)}
           >
             {isRunning ? "Pause" : "Play"}
           </button>
@@ -59,8 +82,8 @@ export function Player({ steps, verdict }: Props) {
           <button
             type="button"
             aria-label="Next state"
-            disabled={position === last}
-            onClick={() => show(position + 1)}
+            disabled={!hasNext}
+            onClick={() => advance()}
           >
             →
           </button>

@@ -1,6 +1,6 @@
 /** What a check has found, or how far it has come. */
 import { counted } from "../../../../../support/counted.ts";
-import type { TextError } from "../../../../../tla/model-check/texts/check-texts.ts";
+import type { Loop, TextError } from "../../../../../tla/model-check/texts/check-texts.ts";
 import { Code } from "../code.tsx";
 import { Player } from "../drawing/player.tsx";
 import type { JobOutcome } from "./job.ts";
@@ -16,6 +16,7 @@ export function Result({ check, isStale }: Props) {
   const ended = check !== null && "outcome" in check ? check : null;
   const outcome = ended?.outcome;
   const steps = outcome !== undefined && "trace" in outcome ? outcome.trace : [];
+  const loop = outcome?.result === "violated" ? outcome.loop : undefined;
   return (
     <div class="result" data-result={check === null ? "none" : (outcome?.result ?? "running")}>
       {check !== null && "progress" in check && (
@@ -32,7 +33,7 @@ export function Result({ check, isStale }: Props) {
         )}
         {ended !== null && <Verdict {...ended} />}
       </div>
-      {steps.length > 0 && <Player key={ended?.seconds} steps={steps} />}
+      {steps.length > 0 && <Player key={ended?.seconds} steps={steps} loop={loop} />}
     </div>
   );
 }
@@ -69,13 +70,19 @@ function wordsOf(outcome: JobOutcome, time: string): readonly (string | null)[] 
         "✓ Every property holds",
         `The search visited all ${states} It checked only what the .cfg file names, and no larger model.`,
         never && `Never taken: ${never}.`,
+        ...outcome.warnings,
       ];
     }
     case "violated": {
-      const { violated } = outcome;
+      const { violated, loop, trace } = outcome;
       const title =
         violated === "Deadlock" ? "Deadlock: no step is possible" : `${violated} is violated`;
-      return ["bad", `✗ ${title}`, `The search found this counterexample in ${time}.`];
+      return [
+        "bad",
+        `✗ ${title}`,
+        `The search found this counterexample in ${time}.`,
+        loop ? describeLoop(loop, trace.length) : null,
+      ];
     }
     case "right":
       return ["good", `✓ ${outcome.message}`, ...outcome.details];
@@ -86,6 +93,12 @@ function wordsOf(outcome: JobOutcome, time: string): readonly (string | null)[] 
     case "unfinished":
       return ["", "The check did not finish, so it has no verdict", outcome.message];
   }
+}
+
+function describeLoop({ start, action }: Loop, states: number): string {
+  if (action === null)
+    return `It stays in state ${states} for ever. No fairness condition demands another step.`;
+  return `It repeats states ${start + 1} to ${states} for ever. That loop meets each fairness condition.`;
 }
 
 function titleOf({ kind, place }: TextError): string {

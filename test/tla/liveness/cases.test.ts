@@ -1,0 +1,223 @@
+/** Liveness, ENABLED and TLCGet on models of a few lines. The long run also asks TLC. */
+import { describe, expect, test } from "vitest";
+import { holdsOnLasso } from "../../../src/tla/engine/liveness/evaluate.ts";
+import { explore } from "../../../src/tla/engine/search.ts";
+import { exploreCompiled } from "../../../src/tla/model-check/compiled/explore-model.ts";
+import { HelperThreads } from "../../../src/tla/model-check/compiled/helper-threads.ts";
+import { nightly } from "../../nightly.ts";
+import { exploreEachWay, outcomeOf } from "../engine/each-way.ts";
+import { askTlc, compileTexts, summarize, type Texts } from "./both-engines.ts";
+
+const tla = String.raw;
+
+/** x flips between 0 and 1, and may leave from 1 to 2 for good. `$` stands for a value of the case. */
+function makeModel(text: string, settings = "PROPERTY P", value = ""): Texts {
+  const root = tla`VARIABLE x
+    Flip == x < 2 /\ x' = 1 - x
+    Leave == x = 1 /\ x' = 2
+    Safe == x = 0 /\ [][Flip \/ Leave]_x
+    ${text.includes("Spec ==") ? "" : tla`Spec == Safe /\ WF_x(Flip)`}
+    ${text}`;
+  const inner = tla`VARIABLES a, b
+    None == CHOOSE n : n \notin Nat
+    Up == a = 0 /\ a' = 1 /\ UNCHANGED b
+    Can(A) == ENABLED A
+    CanGoUp == Can(Up)
+    Sum == a + b
+    Reaches(n) == ENABLED (a' \in 0 .. 1 /\ b' = 5 /\ Sum' = n)
+    Fair == SF_<<a, b>>(Up)`;
+  const fill = (each: string) => each.replaceAll("$", value).replaceAll(" ; ", "\n");
+  return { root: fill(root), inner, settings: fill(`SPECIFICATION Spec ${settings}`) };
+}
+
+/** A model, a value with which it holds, one with which it is violated, and its configuration. */
+type Twins = readonly [text: string, holds: string, violated: string, settings?: string];
+
+const INV = "INVARIANT P";
+const AS_IN_TLC: readonly Twins[] = [
+  [tla`Spec == Safe /\ WF_x(Flip) /\ $_x(Leave) ; P == <>(x = 2)`, "SF", "WF"],
+  ["P == $_x(Leave)", "WF", "SF"],
+  [tla`P == \A n \in {$} : [](x = n => [](x = n))`, "2", "1"],
+  ["P == (ENABLED Leave) = (x = $)", "1", "0", INV],
+  [tla`P == (ENABLED (Flip /\ ~ENABLED Leave)) = (x = $)`, "0", "1", INV],
+  [tla`Can(n) == ENABLED (Flip /\ x' = n) ; P == ~Can($)`, "x", "1 - x", INV],
+  [tla`P == [][LET S == x' = 7 IN ~S /\ ENABLED (S /\ x' = $)]_x`, "7", "1"],
+  [tla`P == ENABLED (UNCHANGED x /\ x' < $)`, "3", "2", INV],
+  ["I == INSTANCE Inner WITH a <- x % 2, b <- x + 1 ; P == I!Reaches($)", "6", "7", INV],
+  ["I == INSTANCE Inner WITH a <- x, b <- $ ; P == I!Fair", "x > 1", "x"],
+  [
+    "I == INSTANCE Inner WITH a <- x, b <- x ; P == I!None # x",
+    "3",
+    "2",
+    `${INV} CONSTANT None = [Inner] $`,
+  ],
+  ["CONSTANT F(_) ; G(n) == n < $ ; P == F(x)", "3", "2", `${INV} CONSTANT F <- G`],
+  ['P == TLCGet("level") = x + $', "0", "1", INV],
+  ['C == TLCGet("level") < $ ; P == x < 2', "1", "2", `${INV} CONSTRAINT C`],
+  [tla`Spec == x = 0 /\ [][x < 3 /\ x' = TLCGet("level")]_x ; P == x < $`, "4", "3", INV],
+  ["ASSUME TLCSet(1, $) ; P == x < TLCGet(1)", "3", "2", INV],
+  ["THEOREM T == x < $ ; P == T", "3", "2", INV],
+  [
+    tla`Up == x' = x + 1 ; Spec == x = 0 /\ [][Up]_x /\ WF_x(Up) ; V == x % 3 ; P == $(V = 0)`,
+    "[]<>",
+    "<>[]",
+    "PROPERTY P VIEW V",
+  ],
+];
+
+/** The pinned TLC rejects these, or would multiply out 2 ^ 40 cases. In `Can`, it substitutes inside ENABLED. */
+const BEYOND_TLC: readonly Twins[] = [
+  ["Leads(A, B) == A ~> B ; P == LET n == $ IN Leads(x = 0, x = n)", "1", "2"],
+  [
+    tla`Fair(A) == SF_x(A) ; Spec == Safe /\ Fair(Flip) /\ Fair($) ; P == <>[](x = 2)`,
+    "Leave",
+    "Flip",
+  ],
+  ["I == INSTANCE Inner WITH a <- x, b <- x ; P == I!CanGoUp = (x = $)", "0", "3", INV],
+  ["P == (<>(x = 2)) <=> <>[](x = $)", "2", "1"],
+  ["P == IF x = $ THEN <><<Flip>>_x ELSE <><<Leave>>_x", "0", "1"],
+  [tla`Each(F(_)) == \A n \in 0 .. $ : F(n) ; P == Each(LAMBDA n : <>(x = n))`, "1", "2"],
+  [tla`P == \E n \in $ .. 40 : []<>(x = n) /\ <>[](x <= n)`, "1", "2"],
+  [tla`P == (\A n \in 1 .. 40 : $_x(Leave /\ x' = n)) => <>(x = 2)`, "SF", "WF"],
+  ['P == TLCGet("config").mode = "$"', "bfs", "simulate", INV],
+];
+
+const makeTwins = ([text, holds, violated, settings]: Twins) =>
+  [holds, violated].map((value) => makeModel(text, settings, value));
+const check = (texts: Texts) => summarize(exploreEachWay(compileTexts(texts)));
+
+test.for([...AS_IN_TLC, ...BEYOND_TLC])("%s holds with %s, and not with %s", (twins) => {
+  expect(makeTwins(twins).map(check)).toEqual([expect.stringMatching(/^[1-9]/), "fail"]);
+});
+
+nightly("TLC has the same results", async () => {
+  const models = AS_IN_TLC.flatMap(makeTwins);
+  const label = (result: string, i: number) => `${result}: ${AS_IN_TLC[i >> 1]?.[0]}`;
+  expect((await askTlc(models)).map(label)).toEqual(models.map(check).map(label));
+});
+
+test.each([
+  [
+    "CONSTANT S ; Y == Permutations(S) ; P == <>(x = 1)",
+    "CONSTANT S = {s1, s2} SYMMETRY Y",
+    /SYMMETRY is unsupported.*merges states/,
+  ],
+  [tla`P == \EE y : <>(x = y)`, "", /\\EE .*line 8/],
+  [tla`P == \A n \in {x} : <>(x = n)`, "", /set is not constant.*line 8/],
+  ["P == [][(ENABLED Flip)']_x", "", /ENABLED under a prime/],
+  ['P == <>(TLCGet("level") = 2)', "", /in liveness/],
+  ['P == TLCGet("distinct") = 2', "", /TLCGet\("distinct"\).*line 8/],
+  ["P == TLCSet(1, x)", "", /TLCSet outside an ASSUME/],
+  ["I == INSTANCE Inner WITH a <- 0, b <- x ; P == I!Fair", "", /by a constant/],
+  [
+    tla`Spec == Safe /\ \A n \in {2} : [](x # n) ; P == [](x # 2)`,
+    "",
+    /specification with a temporal formula/,
+  ],
+])("%s is unsupported", (text, more, message) => {
+  expect(() => check(makeModel(text, `PROPERTY P ${more}`))).toThrow(message);
+});
+
+describe("a counterexample", () => {
+  const find = (text: string) => {
+    const { violation } = explore(compileTexts(makeModel(text)));
+    return { ...violation, trace: violation?.trace.map(({ state }) => state.x) };
+  };
+
+  test("is a short prefix, and a loop or stuttering", () => {
+    expect(find("P == <>(x = 2)")).toMatchObject({
+      name: "P",
+      trace: [0, 1],
+      loop: { start: 0, action: "Flip" },
+    });
+    expect(find("P == []<>(x = 0)")).toMatchObject({
+      trace: [0, 1, 2],
+      loop: { start: 2, action: null },
+    });
+  });
+
+  test("of an error leads to the state that has it", () => {
+    expect(find("P == <>(<<FALSE>>[x + 1])")).toMatchObject({ kind: "error", trace: [0, 1] });
+  });
+
+  test("is not reported if the plain code does not confirm it", () => {
+    const { cached } = compileTexts(makeModel("P == <>(x = 2)"));
+    const model = { ...compileTexts(makeModel("P == <>(x = 1)")), ...(cached && { cached }) };
+    expect(() => explore(model, { tuning: { plainStates: 0 } })).toThrow("does not violate P");
+  });
+
+  test.each([
+    ["WF", true],
+    ["SF", false],
+  ])("is checked for %s by its definition", (kind, isFair) => {
+    const liveness = compileTexts(
+      makeModel(tla`Spec == Safe /\ ${kind}_x(Leave) ; P == <>FALSE`),
+    ).liveness?.();
+    expect(liveness && holdsOnLasso(liveness.fairness, [{ x: 0 }, { x: 1 }, { x: 0 }], 0)).toBe(
+      isFair,
+    );
+  });
+
+  test("is found among infinitely many states", () => {
+    expect(find(tla`Spec == x = 0 /\ [][x' = x + 1]_x ; P == <>(x = 5)`).trace).toEqual([0]);
+  });
+});
+
+describe("a larger graph", () => {
+  const makeRing = (property: string) =>
+    compileTexts(
+      makeModel(
+        tla`Up == x' = (x + 1) % 20000 ; Spec == x \in 0 .. 9999 /\ [][Up]_x /\ WF_x(Up) ; P == ${property}`,
+      ),
+    );
+
+  test.each(["[]<>(x = 7)", "x = 3 ~> [](x > 0)"])(
+    "gives the same result with helpers: %s",
+    (property) => {
+      const model = makeRing(property);
+      const helpers = new HelperThreads(model.code, 2, { firstBatch: 0, patience: Infinity });
+      try {
+        expect(outcomeOf(model, { helpers })).toEqual(outcomeOf(model, {}));
+        expect(helpers.taken).toBeGreaterThan(0);
+      } finally {
+        helpers.close();
+      }
+    },
+  );
+
+  test("has no verdict if the memory runs out in the search for loops", () => {
+    const onProgress = ({ queue }: { queue: number }) => {
+      if (queue === 0 && ++atEnd > 1) throw new RangeError("Array buffer allocation failed");
+    };
+    let atEnd = 0;
+    const model = compileTexts(
+      makeModel(tla`Spec == x \in 1 .. 20000 /\ [][FALSE]_x ; P == []<>(x > 0)`),
+    );
+    expect(() => exploreCompiled(model, { onProgress })).toThrow(
+      /no verdict.*memory ran out.*liveness/i,
+    );
+  });
+});
+
+test.each([
+  ["C == x < 1 ; P == <>(x = 7)", "PROPERTY P CONSTRAINT C", /within the constraints/],
+  [
+    tla`P == (CHOOSE s \in {"b", "a"} : TRUE) = (CHOOSE s \in {"a", "b"} : TRUE)`,
+    INV,
+    /several witnesses/,
+  ],
+])("the pass of %s has a warning", (text, settings, warning) => {
+  const { result, warnings } = exploreCompiled(compileTexts(makeModel(text, settings)));
+  expect([result, warnings?.[0]]).toEqual(["pass", expect.stringMatching(warning)]);
+});
+
+test("a model with only assumptions has their verdict", () => {
+  const results = ["1", "2"].map((n) => check({ root: `ASSUME 1 = ${n}`, settings: "" }));
+  expect(results).toEqual(["0", "error"]);
+});
+
+test("a replacement reaches the original through an INSTANCE in a LET", () => {
+  const inner = "VARIABLE x\nTurn == x' = x + 1\nSpec == x = 0 /\\ [][Turn]_x";
+  const root = ", Inner\nShort == LET I == INSTANCE Inner IN x < 3 /\\ I!Turn";
+  expect(check({ root, inner, settings: "SPECIFICATION Spec CONSTANT Turn <- Short" })).toBe("4");
+});
