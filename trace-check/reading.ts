@@ -35,7 +35,7 @@ type Options = AttemptOptions & MappingOptions & SpellingOptions;
 
 /** A guess that only adds a value to compare. A rule that is broken without it stays broken. */
 const ONLY_ADDS =
-  /^(state\.(?!snapshot)|line\.applied|applied\.|entry\.payload)|:(matchIndex|configuration)=/;
+  /^(state\.(?!snapshot)|line\.(applied|asked|answered)|(applied|asked|answered)\.|entry\.payload)|:(matchIndex|configuration)=/;
 /** A guess that may supply a vote or an acknowledgement which a faulty Raft lacks. */
 const MAY_EXCUSE = /:(success|voteGranted)=|=\w+(Request|Response)$/;
 

@@ -1,7 +1,7 @@
 /** After a failure: looks for an entry of the user that may name the wrong number. */
 import { findValueType } from "./kernel/canonical.ts";
 import { type Rule, writePath } from "./kernel/notation.ts";
-import { isNumber } from "./read/mapping/guess.ts";
+import { isNumber, NEGATIVE, POSITIVE, splitName } from "./read/mapping/guess.ts";
 import { isPlausible } from "./read/mapping/guess-fields.ts";
 import { listFieldsIn, listLeaves, type Sighting, type Survey } from "./read/mapping/survey.ts";
 import type { Trial } from "./trials.ts";
@@ -43,6 +43,16 @@ export async function findSuspectEntry(
   const changes = (["unread", "swapped", "shifted"] as const).flatMap((how) =>
     numbers.flatMap((it) => it.changes[how]),
   );
+  // A flag whose name says the opposite, as in `success=!ok`.
+  for (const rule of mapping.stated) {
+    const { field, right, text } = rule;
+    const isNegated = right.startsWith("!");
+    if (
+      /^(success|voteGranted)$/.test(field) &&
+      (isNegated ? POSITIVE : NEGATIVE).test(splitName(right))
+    )
+      changes.unshift(new Map([[rule, text.replace(/=!?/, isNegated ? "=" : "=!")]]));
+  }
   let lines = 0;
   for (const change of changes.slice(0, MAX_TRIALS)) {
     const trial = await check([...mapping.stated].reverse().map((it) => change.get(it) ?? it.text));

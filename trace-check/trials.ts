@@ -116,7 +116,8 @@ export async function findProposal(
         ? { ...findings, accepted: [...findings.accepted, guess] }
         : { ...findings, refuted: new Set([...findings.refuted, guess.entry]) };
     const other = propose(sample, stated, next);
-    if (other.guesses.length < best.guesses.length) continue;
+    if (other.guesses.length < best.guesses.length && !guess.entry.startsWith("state.snapshot"))
+      continue;
     const otherTrial = await check(other.guesses);
     if (isBetter(otherTrial, trial)) [findings, best, trial] = [next, other, otherTrial];
     else if (otherTrial.verdict !== "certified") remarks.set(guess.entry, otherTrial.finding);

@@ -4,7 +4,7 @@ import { gunzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
 import type { Line } from "../damage/correct-runs.ts";
-import { standingOf } from "../handlers/lines.ts";
+import { committed, HEADER, standingOf } from "../handlers/lines.ts";
 import { type Rewrite, rewritten } from "../wire/rewrite.ts";
 import { EMPTY, entry, Script } from "../wire/script.ts";
 import { check } from "./outcome.ts";
@@ -19,6 +19,7 @@ function run(isSafe = true): readonly Line[] {
 
 describe.each<[string, (applied: Line, hash: string) => Line]>([
   ["state_hash", (it, state_hash) => ({ applied: { ...it, state_hash } })],
+  ["crc", (it, crc) => ({ applied: { ...it, crc } })],
   ["appHash without a command", ({ index }, appHash) => ({ applied: { index, appHash } })],
   ["kv_crc32 beside applied", (applied, kv_crc32) => ({ applied, kv_crc32 })],
 ])("%s", (name, spell) => {
@@ -77,6 +78,37 @@ test.each([
   );
   expect(report.divergences).toHaveLength(1);
   expect(report.notes?.join()).toMatch(note);
+});
+
+test("a failure names a flag that is negated against its name", async () => {
+  const lines = rewritten(run(), ({ success: ok, ...it }) => ({ ...it, ok }));
+  const { notes } = await checkTraces({ lines }, { read: ["success=!ok"] });
+  expect(notes?.join()).toContain("with success=ok, the trace would pass");
+});
+
+test("a proposal that fails does not ignore what may be a request", async () => {
+  const sent = { type: "Zap", to: "n2", term: 1, p: 3, q: 1 };
+  const propose = async (isSafe: boolean) =>
+    (await check([...run(isSafe), { server: "n1", sent }])).proposal;
+  expect([await propose(true), await propose(false)]).toEqual([["Zap=ignore"], []]);
+});
+
+test("the requests of clients and their answers get a proposal", async () => {
+  const clients = {
+    server: "n1",
+    requests: [{ rpc_id: 1, cmd: "x" }],
+    replies: [{ rpc_id: 1, idx: 1 }],
+  };
+  const { proposal } = await check([HEADER, ...committed, clients]);
+  expect(proposal).toEqual(
+    expect.arrayContaining([
+      "line.asked=requests",
+      "line.answered=replies",
+      "asked.command=cmd",
+      "asked.id=rpc_id",
+      "answered.index=idx",
+    ]),
+  );
 });
 
 test("a real fault blames no entry", async () => {

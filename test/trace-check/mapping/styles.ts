@@ -159,5 +159,6 @@ export const OWN_STYLES: Readonly<Record<string, Style>> = {
     (m) => ({ type: "RVR", term: _, t: m.term, g: m.voteGranted }),
     (m) => ({ type: "AE", term: _, t: m.term, pli: m.prevLogIndex, plt: m.prevLogTerm, es: m.entries, lc: m.leaderCommit }),
     (m) => ({ type: "AER", term: _, t: m.term, ok: m.success, mi: m.matchIndex }), same] },
+  "a base of the log, and an unknown word for a restart": { line: ({ restarted, ...it }) => ({ ...it, fresh: restarted }), state: ({ snapshotIndex, snapshotTerm, ...it }) => ({ ...it, BaseIndex: snapshotIndex, BaseTerm: snapshotTerm }) },
   "kinds of lines": { line: (it) => it.state ? { ...it, state: _, after: it.state } : { server: it.server, event: it.sent ? "send" : it.received ? "recv" : it.applied ? "apply" : "restart", msg: it.sent ?? it.received, ...it.applied } },
 };

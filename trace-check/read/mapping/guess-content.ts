@@ -4,7 +4,7 @@ import { listFields, ROLES } from "../../kernel/canonical.ts";
 import { nameOf } from "../../kernel/json.ts";
 import { parseSource } from "../../kernel/notation.ts";
 import { fieldsOf } from "../files/fields.ts";
-import { type Guess, isMissing, isNumber, makeGuess, splitName } from "./guess.ts";
+import { type Guess, isMissing, isNumber, makeGuess, STATE_DIGEST, splitName } from "./guess.ts";
 import { writeType } from "./spellings.ts";
 import { groupBy, type Sighting, type Survey } from "./survey.ts";
 
@@ -40,6 +40,9 @@ export function guessContent({ groups, mapping }: Survey): readonly Guess[] {
     const field = others.size === 1 && /^\d$/.test(payload) ? "command" : "payload";
     guesses.push(makeGuess(`entry.${field}=${payload}`, others.get(payload)));
   }
+  // The requests of clients are compared with the command.
+  if (!hasCommand && others.size === 1 && groups.some(({ place }) => place === "asked"))
+    guesses.push(makeGuess(`entry.command=${payload}`, others.get(payload), "none"));
   // A type such as "increment" makes a command that needs no data.
   const isOperation = ([key, it]: [string, unknown]) =>
     /(type|kind)$/i.test(key) && typeof it === "string" && !USUAL_TYPE.test(it);
@@ -65,6 +68,16 @@ export function isOwnHash(path: string, sightings: readonly Sighting[]): boolean
     [...groupBy(hashed, findKey).values()].filter((all) =>
       all.some((it) => it.server !== all[0]?.server),
     ).length;
+  // A bare `checksum` that changes while nothing is applied may be that of the log.
+  const isRestless = [...groupBy(hashed, findIndex).values()].some(([first, ...others]) =>
+    others.some(
+      (it) =>
+        it.server === first?.server &&
+        nameOf(findHash(it.logged)) !== nameOf(findHash(first?.logged)),
+    ),
+  );
+  if (isRestless && hashed[0]?.plan.place === "state" && !STATE_DIGEST.test(splitName(path)))
+    return true;
   return (
     countShared(findIndex) >= ENOUGH_INDEXES &&
     countShared((it) => `${findIndex(it)} ${nameOf(findHash(it.logged))}`) === 0

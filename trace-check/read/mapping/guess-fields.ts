@@ -30,6 +30,10 @@ const FLAG = [
   NEGATIVE,
   /\b(vote|reply|status|state|code|outcome)$/,
 ];
+const DIGEST = [STATE_DIGEST, /^(h|hash|digest|checksum|crc|fingerprint)( \d+)?$/];
+/** `msg` has no words. */
+const COMMAND = [/\b(command|cmd|data|value|op\w*|payload|entry)$/, /^$/];
+const CLIENT_ID = [/^((client )?request |call |op )?id$/];
 const POSITION = "(?!.*\\b(term|commit|applied|time|leader id|node id|count)\\b)";
 const namePosition = (...patterns: string[]) =>
   patterns.map((it) => new RegExp(`^${POSITION}${it}`));
@@ -59,19 +63,21 @@ const NAMES: Readonly<Record<string, Readonly<Record<string, readonly RegExp[]>>
   },
   state: {
     currentTerm: [/^(?!.*\b(last|log|snapshot|commit|voted?|prev|leader|applied|start|first)\b).*\bterm( id| index)?$/],
-    votedFor: [/\bvoted? (for|to|id|peer)\b/, /(^|state )voted?$/],
+    votedFor: [/\bvoted? (for|to|id|peer)\b/, /(^|(state|hard|persistent|durable) )voted?$/],
     role: [/(^|\b)(role|state|status|mode|type)$/],
     log: [/^(?!.*\b(pending|unstable|applied|commit)\b).*\b(log|entries|journal|wal)$/],
     commitIndex: [/^((\w+ )?state |volatile |log |last |quick |current |high )*commit( log| entry)?( index| id| to| up to)?$/, /^(?!.*\b(term|time|at|ms|leader|peers?|count|total|pending|global|target|next|config\w*|interval|timeout)\b).*\bcommit\b/],
-    lastApplied: [/^((\w+ )?state |volatile |log |last )*(applied|apply|executed)( log)?( index| id| to)?$/, /^(?!.*\b(term|time|at|config\w*)\b).*\b(last applied|applied index)\b/],
-    snapshotTerm: [/^(?!.*pending).*\bsnapshot\b.*\bterm$/],
-    snapshotIndex: [/^(?!.*pending).*\bsnapshot\b.*\bindex$/],
-    stateDigest: [STATE_DIGEST, /^(hash|digest)$/],
+    lastApplied: [/^((\w+ )?state |volatile |log |last |f?sm |machine )*(applied|apply|executed|delivered)( log)?( index| id| to)?$/, /^(?!.*\b(term|time|at|config\w*)\b).*\b(last applied|applied index)\b/],
+    snapshotTerm: [/^(?!.*pending).*\bsnapshot\b.*\bterm$/, /^(log )?prev term$/],
+    snapshotIndex: [/^(?!.*pending).*\bsnapshot\b.*\bindex$/, /^(log )?prev index$/],
+    stateDigest: DIGEST,
     lastLogTerm: [/^(log )?last (log |entry )*(id )?term$/],
     lastLogIndex: [/^(log )?last (log |entry )*(id )?(index|id)$/],
   },
   entry: { term: [/^(entry |log )?term$/, /\bterm\b/] },
-  applied: { stateDigest: [STATE_DIGEST, /^(hash|digest|checksum)$/], index: [/^(command |log |entry )?index$/, /\b(index|id)$/], command: [/\b(command|cmd|data|value|op\w*|payload|entry)$/] },
+  applied: { stateDigest: DIGEST, index: [/^(command |log |entry )?index$/, /\b(index|id)$/], command: COMMAND },
+  asked: { id: CLIENT_ID, command: COMMAND },
+  answered: { id: CLIENT_ID, index: [/\bindex$/] },
 };
 
 /** If these are missing, the check takes them as 0, false or empty, or cannot read the object. */
@@ -112,6 +118,12 @@ export function guessFields(
       isSettled(field, group, survey)
     )
       continue;
+    // Only the index of a digest shows whether its values fit.
+    if (
+      field === "stateDigest" &&
+      sightings.every(({ read }) => isMissing(read.index ?? read.lastApplied))
+    )
+      continue;
     const isNeeded =
       place !== "state" &&
       NEEDED.test(field) &&
@@ -121,7 +133,8 @@ export function guessFields(
     const hasDefault = survey.isWire && kind !== undefined && (isNeeded || field === "matchIndex");
     if (isLogged && !hasDefault) continue;
     const found = listCandidates(field, sightings, leaves).flatMap((candidate) => {
-      const rank = patterns.findIndex((it) => it.test(candidate.words));
+      const isPayload = field === "command" && survey.mapping.payloads.includes(candidate.path);
+      const rank = isPayload ? 0 : patterns.findIndex((it) => it.test(candidate.words));
       const source = taken.has(candidate.path)
         ? undefined
         : writeSource(field, candidate, rank >= 0, servers);
@@ -135,7 +148,10 @@ export function guessFields(
     const isUnsure = (it: Candidate) => /index$/i.test(field) && /(offset|size)$/i.test(it.path);
     const [named] = found
       .filter(
-        (it) => it.rank >= 0 && (place !== "state" || (isPlausible(field, it) && !isUnsure(it))),
+        (it) =>
+          it.rank >= 0 &&
+          (place !== "state" ||
+            (isPlausible(field, it) && (!isUnsure(it) || field === "snapshotIndex"))),
       )
       .sort(
         (a, b) =>
@@ -162,10 +178,13 @@ export function guessFields(
         );
       const { entry, sample } = verdict || named;
       const isWeak =
+        (field.startsWith("snapshot") && (named.rank > 0 || isUnsure(named))) ||
         verdict ||
         /=.*=/.test(entry) ||
         (field === "stateDigest" && isOwnHash(named.path, sightings));
-      guesses.push(makeGuess(entry, sample, field === "id" ? "none" : isWeak ? "values" : "name"));
+      guesses.push(
+        makeGuess(entry, sample, field === "id" && kind ? "none" : isWeak ? "values" : "name"),
+      );
       continue;
     }
     // Terms change less often than indexes do.

@@ -14,12 +14,24 @@ const PARTS = Object.entries({
   received: /^(receiv(ed?|ing)|recvd?|rcvd?|in|incoming|inbound|input|rx|got|deliver(ed)?)$/,
   applied:
     /^(appl(y|ied|ies)|exec(uted?)?|commit|fsm|sm|state machine)( appl\w+| entries| entry| commands?| cmds?)?$/,
-  restarted: /^(restart|reboot|recover|reopen|crash)(ed|y)?$/,
+  restarted: /^(restart|(re)?boot|recover|reopen|crash)(ed|y)?$/,
 });
 const SERVER = /^(node|server|replica|self|me|host|member|peer|process)?( ?(id|name))?$/;
 const TAG = /^(type|kind|tag|method|name|class|op|action|cmd|command|variant|t|)( type| name)?$/;
 
 const findPart = (name: string) => PARTS.find(([, names]) => names.test(splitName(name)))?.[0];
+
+/** The requests of clients and the answers to them have an id, but no term and no peer. */
+function findClientPart(name: string, values: readonly unknown[]): string | undefined {
+  const isOfClient = (it: unknown) =>
+    isObject(it) &&
+    Object.keys(it).length <= 3 &&
+    Object.keys(it).some((key) => /id$/i.test(key)) &&
+    !/"(to|term|type|kind)":/i.test(JSON.stringify(it));
+  if (values.length === 0 || !values.every(isOfClient)) return undefined;
+  if (/^(client.?)?(requests?|proposals?|proposed|submitted)$/i.test(name)) return "asked";
+  return /^(client.?)?(repl(y|ies)|responses?|answers?)$/i.test(name) ? "answered" : undefined;
+}
 
 export function guessLines(
   { groups, mapping }: Survey,
@@ -37,11 +49,12 @@ export function guessLines(
     const values = all.flatMap(([, value]) => value ?? []);
     const [value] = values;
     const part =
-      splitName(path) === "" && !lacks("sent")
+      findClientPart(path, values) ??
+      (splitName(path) === "" && !lacks("sent")
         ? "received"
         : /^deliver/i.test(path) && !lacks("received")
           ? "applied"
-          : findPart(path);
+          : findPart(path));
     const isServer = value !== undefined && values.every((it) => servers.includes(nameOf(it)));
     const isWhole = part === "applied" && all.some(([, it]) => Array.isArray(it) && it.length > 0);
     if (isServer && !hasServer && lacks("server") && all.length === lines.length)
@@ -54,6 +67,8 @@ export function guessLines(
       (part === "restarted" ? typeof value === "boolean" : isObject(value) || isWhole)
     )
       guesses.push(makeGuess(`line.${part}=${path}`, value));
+    if (!part && lacks("restarted") && values.includes(true))
+      guesses.push(makeGuess(`line.restarted=${path}`, true, "none"));
     const isBesideApplied = ({ unknown, read }: Sighting) =>
       !unknown.has(path) || isObject(read.applied);
     if (STATE_DIGEST.test(splitName(path)) && lines.every(isBesideApplied))

@@ -5,12 +5,19 @@ import { isObject, nameOf } from "../../kernel/json.ts";
 import { isIgnoring } from "../../kernel/mapping.ts";
 import { type Rule, readPath, writePath } from "../../kernel/notation.ts";
 import { fieldsOf } from "../files/fields.ts";
-import { type Guess, makeGuess, NEGATIVE, POSITIVE, splitName } from "./guess.ts";
+import { type Guess, isNumber, makeGuess, NEGATIVE, POSITIVE, splitName } from "./guess.ts";
 import { guessContent, guessRoles } from "./guess-content.ts";
 import { guessFields } from "./guess-fields.ts";
 import { guessLines, guessState, guessTypes } from "./guess-types.ts";
 import type { SpellingOptions } from "./spellings.ts";
-import { listFieldsIn, listLeaves, type Sample, type Survey, survey } from "./survey.ts";
+import {
+  listFieldsIn,
+  listLeaves,
+  type Sample,
+  type Sighting,
+  type Survey,
+  survey,
+} from "./survey.ts";
 
 /** Each round reads the sample with the guesses so far, and so sees one level deeper. */
 const MAX_ROUNDS = 20;
@@ -69,6 +76,33 @@ export function listUnknown({ groups, mapping }: Survey): readonly Guess[] {
     );
     return [...fields].map(([path, value]) => makeGuess(`${prefix}ignore=${path}`, value));
   });
+}
+
+/** An unknown number in a state that may say where its log begins. */
+export function findPossibleStart({ groups }: Survey): string | undefined {
+  const states = groups.find(({ place }) => place === "state")?.sightings ?? [];
+  const hasSnapshots = groups.some(({ kind }) => kind === "InstallSnapshotRequest");
+  if (!hasSnapshots || states.some(({ read }) => read.snapshotIndex !== undefined))
+    return undefined;
+  const unknown = states.flatMap(({ read, unknown }) => (read.log ? [...unknown] : []));
+  return unknown.find(
+    ([, value]) => typeof value !== "string" && /[1-9]/.test(JSON.stringify(value)),
+  )?.[0];
+}
+
+/** The entries of `listUnknown` that may ignore a request of Raft, or the start of a log. */
+export function listRiskyIgnores(seen: Survey): readonly string[] {
+  const mayBeRequest = ({ logged }: Sighting) => {
+    const numbers = [...listLeaves(listFieldsIn(logged))].flatMap(([path, it]) =>
+      isNumber(it) && !/^(id|from|to|type)$/.test(path) ? splitName(path) : [],
+    );
+    return numbers.length > 2 && numbers.includes("term");
+  };
+  const types = seen.groups.filter((it) => it.kind === "Other" && it.sightings.some(mayBeRequest));
+  return [
+    `state.ignore=${findPossibleStart(seen)}`,
+    ...types.map(({ prefix }) => `${prefix.slice(0, -1)}=ignore`),
+  ];
 }
 
 /** An entry of the user that fits nothing in the trace. */

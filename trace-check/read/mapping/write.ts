@@ -1,9 +1,11 @@
 /** Writes a mapping and a canonical trace as text. */
 import { EXACT_NUMBER } from "../../kernel/json.ts";
 import type { Section } from "../files/sections.ts";
-import { listUnknown, type Proposal } from "./propose.ts";
+import { listRiskyIgnores, listUnknown, type Proposal } from "./propose.ts";
 
 const HEADINGS = {
+  trial: "This proposal does not pass. The cause is a fault of your Raft, or a line below.",
+  open: "DECIDE. These may be Raft's, and explain the failure. Say what each is, or remove its #.",
   stated: "From --read and from the header.",
   guessed:
     "GUESSES. Compare each with your code. A wrong one can hide a fault, or fail a correct run.",
@@ -17,7 +19,15 @@ export class MappingFile {
   readonly #lines = new Map<string, readonly [part: keyof typeof HEADINGS, text: string]>();
 
   /** @param remarks by a possible entry: what a trial with it has shown */
-  add({ guesses, possible, survey }: Proposal, remarks: ReadonlyMap<string, string>): void {
+  add(
+    {
+      guesses,
+      possible,
+      survey,
+      trial,
+    }: Proposal & { trial?: { verdict: string; finding: string } },
+    remarks: ReadonlyMap<string, string>,
+  ): void {
     this.traces++;
     const { statedTexts, known, speller } = survey.mapping;
     const put = (part: keyof typeof HEADINGS, entry: string, text = entry) =>
@@ -25,8 +35,12 @@ export class MappingFile {
     for (const { entry, sample } of guesses)
       put("guessed", entry, `${entry}  # guess, as in ${sample}`);
     for (const text of statedTexts) put("stated", text);
+    const fails = trial?.verdict === "failed" || trial?.verdict === "invalid";
+    if (fails) put("trial", "# trial", `# With it, ${trial.finding.replace(/\s/g, " ")}.`);
+    const risky = fails ? listRiskyIgnores(survey) : [];
     for (const { entry, sample } of listUnknown(survey))
-      put("unknown", entry, `${entry}  # as in ${sample}`);
+      if (risky.includes(entry)) this.#lines.set(entry, ["open", `# ${entry}  # as in ${sample}`]);
+      else put("unknown", entry, `${entry}  # as in ${sample}`);
     for (const { entry } of possible)
       if (remarks.has(entry))
         put("unknown", `# ${entry}`, `# Not proposed: with ${entry}, ${remarks.get(entry)}`);
