@@ -94,7 +94,8 @@ function bytesOfSnapshot(snapshot: string): Uint8Array {
   );
 }
 
-function isBase64(text: string): boolean {
+/** Whether a client could have made this text of bytes. */
+export function isBase64(text: string): boolean {
   return textOf(bytesOf(text)) === text;
 }
 

@@ -2,7 +2,13 @@
 import { type Abort, unlessAborted } from "./client/abort.ts";
 import { READ_SETTINGS } from "./client/client-options.ts";
 import type { Outcome } from "./running-server.ts";
-import { checkSettings, faultOf, type Settings } from "./settings/settings.ts";
+import {
+  checkSettings,
+  faultOf,
+  isObject,
+  SettingError,
+  type Settings,
+} from "./settings/settings.ts";
 
 /** How long to wait for a call of a server. */
 export interface CallOptions {
@@ -50,4 +56,12 @@ export async function resultOf<Result>(
   const aborted = () => Object.assign(new Error(ABORTED), { name: "AbortError" });
   if (signal?.aborted === true) throw aborted();
   return await (signal === undefined ? begin() : unlessAborted(signal, begin(), aborted));
+}
+
+/** Throws a SettingError for options in the place of a server's name. */
+export function checkServerName(given: unknown): void {
+  if (!isObject(given)) return;
+  throw new SettingError(
+    "the first argument is a server's name, or undefined. Give options second.",
+  );
 }

@@ -1,6 +1,6 @@
 import type { Command, Index, ServerId } from "../core/index.ts";
 import { type AnswerTo, type Data, outcomeFor, textOf } from "./bytes.ts";
-import { type CallOptions, outcomeOf, resultOf } from "./call-options.ts";
+import { type CallOptions, checkServerName, outcomeOf, resultOf } from "./call-options.ts";
 import { READ_SETTINGS } from "./client/client-options.ts";
 import type { ClientEndpoints } from "./endpoints/client-endpoints.ts";
 import type { Backup } from "./host/backup.ts";
@@ -162,6 +162,7 @@ export class NodeServer implements RunningServer {
    * @returns the new leader
    */
   async transferLeadership(to?: ServerId, options: CallOptions = {}): Promise<ServerId> {
+    checkServerName(to);
     const answer = await resultOf(() => this.#parts.host.handOver(to ?? null), options);
     if (answer.refusal === null) return answer.leader;
     throw new NoSuccessor(answer.refusal);

@@ -6,7 +6,7 @@ import { ClientEndpoints } from "./endpoints/client-endpoints.ts";
 import { calls } from "./host/core-calls.ts";
 import { Host } from "./host/host.ts";
 import type { HostOptions } from "./host/host-options.ts";
-import { LogWrappers } from "./host/log-wrappers.ts";
+import { verifyWrappers } from "./host/log-wrappers.ts";
 import { restoreTo } from "./host/machine-calls.ts";
 import { PackedEntries } from "./host/packed-entries.ts";
 import { replaceAdvice } from "./members/advice.ts";
@@ -166,7 +166,8 @@ async function startFromFolder(
       const text = snapshots.textOf(baseOf(snapshot)) ?? textOf(snapshot.data);
       await restoreTo(options.machine, text, snapshot.lastIncludedIndex);
     }
-    await new LogWrappers(options.machine).verifyLog(
+    await verifyWrappers(
+      options.machine,
       opened.state.entries,
       snapshot?.lastIncludedIndex ?? 0,
       (await readIdentity(options.files, folder))?.wrappers,

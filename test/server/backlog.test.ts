@@ -1,7 +1,9 @@
-/** The cases of a slow state machine that the simulator of whole servers cannot make. */
-import { afterEach, expect, test, vi } from "vitest";
+/** Cases of a slow state machine, beside those of the simulator of whole servers. */
+
+import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { TurnBudget } from "../../src/server/host/machine-calls.ts";
-import { LocalCluster, type Register, until } from "./cluster.ts";
+import { ChangingCluster } from "./changing-cluster.ts";
+import { LocalCluster, Register, until } from "./cluster.ts";
 import { holdApply } from "./held-apply.ts";
 
 let cluster: LocalCluster | undefined;
@@ -50,4 +52,32 @@ test("calls that block the thread end a turn early", () => {
   now.mockReturnValue(30);
   budget.spend(1);
   expect(budget.isSpent).toBe(true);
+});
+
+test("a leader does not come to rely on a full follower, and says so if it must", async () => {
+  const here = await ChangingCluster.start(3, 3);
+  const machine = new Register();
+  const { release } = holdApply(machine);
+  onTestFinished(() => {
+    release();
+    return here.remove();
+  });
+  await here.stop("s3");
+  const hung = await here.start("s3", {
+    machine,
+    limits: { maxCharacters: 1000, snapshotBytes: 1000 },
+  });
+  await here.client.put("long", "x".repeat(1200));
+  await until(() => hung.status().notReady?.includes("not returned") || null);
+  const leader = await here.leader();
+  const id = leader.status().id === "s1" ? "s2" : "s1";
+  await expect(
+    leader.changeMembers({ type: "remove", id }, { timeoutMilliseconds: 1000 }),
+  ).rejects.toThrow("not done in time");
+  expect(leader.members().members).toHaveLength(3);
+  await here.stop(id);
+  expect((await leader.execute("x")).status).not.toBe("executed");
+  await until(() => leader.status().notReady?.includes("of s3 is far behind") || null);
+  release();
+  await until(async () => (await leader.execute("x")).status === "executed" || null);
 });

@@ -6,7 +6,7 @@ import * as current from "../../src/index.ts";
 import { readBackup } from "../../src/server/backup/backup-file.ts";
 import { encodeSessionCommand } from "../../src/server/session-commands.ts";
 import { ChangingCluster } from "./changing-cluster.ts";
-import { Register } from "./cluster.ts";
+import { Register, until } from "./cluster.ts";
 import { loadRelease } from "./released/releases.ts";
 
 const { BytesMachine, ClusterClient, SessionClient, SessionMachine } = current;
@@ -23,7 +23,7 @@ afterEach(() => cluster.remove());
 async function restart(machine: Machine, { startServer } = current) {
   await cluster.stop("s1");
   const own = { id: "s1", clusterId: "changing", servers, folder: cluster.folderOf("s1") };
-  const timing = { heartbeatMs: 20, electionTimeoutMs: 60 };
+  const timing = { heartbeatMs: 40, electionTimeoutMs: 300 };
   const server = await startServer({ ...own, machine, timing, segmentBytes: 4096 });
   cluster.running.set("s1", server);
   await server.waitForLeader().catch(() => {});
@@ -134,3 +134,36 @@ test("wrong options and names are rejected, and an aborted signal is obeyed", as
   expect(server.members().members).toHaveLength(1);
   await expect(cluster.client.backup("sl")).rejects.toThrow('no server with the name "sl"');
 });
+
+test.each([
+  ["hidden", () => hide(withSessions())],
+  ["doubled", () => new SessionMachine(withSessions())],
+])("a %s SessionMachine is recorded", async (_, make) => {
+  await restart(make());
+  await store42();
+  await expect(restart(new Register())).rejects.toThrow("in a SessionMachine");
+  await expect42(await restart(make()));
+});
+
+test.each([
+  ["42", true],
+  ["incr", false],
+])(
+  "a new server with a needless BytesMachine stops no other, after %s",
+  async (first, isNoticed) => {
+    const server = await restart(withSessions());
+    await server.execute(first);
+    const wrong = await cluster.start("s2", { machine: new SessionMachine(withBytes()) });
+    await server.changeMembers({
+      type: "add",
+      id: "s2",
+      address: cluster.addressOf("s2"),
+      learner: isNoticed,
+    });
+    if (isNoticed) expect((await wrong.stopped)?.message).toContain("without that wrapper");
+    else await until(() => cluster.client.transferLeadership("s2").catch(() => null));
+    const { index } = await store42();
+    await until(() => server.status().lastApplied >= index || null);
+    await restart(withSessions());
+  },
+);

@@ -1,4 +1,5 @@
 import { type AnswerTo, answerTo, type Data, textOf } from "../bytes.ts";
+import { checkServerName } from "../call-options.ts";
 import { isFinal, LATEST, NO_BACKUP_BEGUN, type RequestKind } from "../codec/index.ts";
 import { type ChangeOptions, carryOut } from "../members/carry-out.ts";
 import type { ClusterMembers, MemberChange } from "../members/types.ts";
@@ -162,6 +163,7 @@ export class ClusterClient {
    */
   async transferLeadership(to?: string, options: ReadOptions = {}): Promise<string> {
     checkSettings(READ_SETTINGS, options);
+    checkServerName(to);
     // Without a name, a repetition would make the new leader hand over too.
     const { answer } = await this.#send("handover", to ?? "", {
       ...options,
@@ -185,6 +187,7 @@ export class ClusterClient {
    */
   async backup(server?: string, options: ReadOptions = {}): Promise<ClusterBackup> {
     checkSettings(READ_SETTINGS, options);
+    checkServerName(server);
     return await this.#call(options, async (progress) =>
       server === undefined
         ? await this.#beginLatestBackup(progress)
@@ -269,7 +272,7 @@ export class ClusterClient {
         throw timeout(this.#timeoutMilliseconds, faults, mayHaveRun);
       const server = this.#servers.preferred;
       progress.server = server;
-      progress.mayHaveRun = kind !== "read";
+      progress.mayHaveRun = kind !== "read" && kind !== "backup";
       const answer = await this.#connections.ask(
         server,
         kind,

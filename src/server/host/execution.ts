@@ -13,7 +13,7 @@ import { baseOf, type Snapshots } from "../storage/snapshots.ts";
 import { mapResult } from "../thenable.ts";
 import type { Backlog } from "./backlog.ts";
 import type { Compaction } from "./compaction.ts";
-import { LogWrappers } from "./log-wrappers.ts";
+import type { LogWrappers } from "./log-wrappers.ts";
 import { applyTo, restoreTo, type TurnBudget } from "./machine-calls.ts";
 import type { MachineTurns } from "./machine-turns.ts";
 import type { Proposals } from "./proposals.ts";
@@ -24,6 +24,7 @@ export interface ExecutionOptions {
   readonly machine: AnyStateMachine;
   readonly snapshots: Pick<Snapshots, "textOf">;
   readonly turns: MachineTurns;
+  readonly wrappers: LogWrappers;
   /** Has the clients that wait for the answers. */
   readonly proposals: Proposals;
   /** These two are notified of each executed entry. */
@@ -34,7 +35,6 @@ export interface ExecutionOptions {
 /** Applies committed entries to the state machine (§5.3), and answers the clients. */
 export class Execution {
   readonly #options: ExecutionOptions;
-  readonly #wrappers: LogWrappers;
   #executed: Index;
   /** Entries up to here were in the log at the start: they may have been applied before. */
   readonly #recovered: Index;
@@ -45,7 +45,6 @@ export class Execution {
 
   constructor(options: ExecutionOptions) {
     this.#options = options;
-    this.#wrappers = new LogWrappers(options.machine);
     this.#executed = options.core.snapshotIndex;
     this.#recovered = options.core.log.lastIndex;
   }
@@ -118,6 +117,7 @@ export class Execution {
       this.#executed = index;
       proposals.abandonUpTo(index, "a snapshot of the leader took its place");
       compaction.replaced();
+      this.#options.wrappers.noteRestored();
     });
   }
 
@@ -125,7 +125,7 @@ export class Execution {
    * Executes the next entry. An empty entry or a configuration does not reach the state machine.
    */
   #executeNext(budget: TurnBudget): void {
-    const { core, machine, turns, proposals } = this.#options;
+    const { core, machine, turns, proposals, wrappers } = this.#options;
     const index = this.#executed + 1;
     const entry = core.log.entryAt(index);
     const { command } = entry;
@@ -133,14 +133,9 @@ export class Execution {
       this.#noteExecuted(index, entry);
       return;
     }
-    const wrappers = this.#wrappers;
-    if (wrappers.isUnverified(command)) {
-      turns.run(
-        "snapshot",
-        index,
-        () => wrappers.verify(command, index),
-        () => {},
-      );
+    const search = wrappers.verify(command, index);
+    if (search !== null) {
+      turns.waitFor("snapshot", index, performance.now(), search, () => {});
       return;
     }
     const [sent, time] = timeOf(command);
@@ -163,6 +158,7 @@ export class Execution {
   /** The state machine has executed the entry at `index`. */
   #answer(index: Index, entry: Entry, answer: string, budget: TurnBudget): void {
     this.#noteExecuted(index, entry);
+    this.#options.wrappers.noteAnswer(answer, index, entry.command ?? "");
     budget.spend((entry.command?.length ?? 0) + answer.length);
     this.#options.proposals.answer(index, entry, answer);
   }

@@ -1,4 +1,5 @@
 import type { Server } from "../../core/index.ts";
+import { hasMajority } from "../majority.ts";
 import type { Log } from "../monitoring/log.ts";
 import type { Timing } from "../settings/options.ts";
 import type { Backlog } from "./backlog.ts";
@@ -6,6 +7,7 @@ import { stallMilliseconds } from "./disk-stall.ts";
 import type { Handover } from "./handover.ts";
 import { CALL_MILLISECONDS } from "./last-call.ts";
 import type { MachineTurns } from "./machine-turns.ts";
+import type { Members } from "./members.ts";
 import type { Proposals } from "./proposals.ts";
 import type { Reads } from "./reads.ts";
 
@@ -16,6 +18,7 @@ interface HungMachineOptions {
   readonly core: Server;
   readonly turns: MachineTurns;
   readonly backlog: Backlog;
+  readonly members: Members;
   readonly handover: Handover;
   readonly proposals: Proposals;
   readonly reads: Reads;
@@ -32,6 +35,10 @@ interface HungMachineOptions {
  * request to take over. So if all state machines hang, or the server is alone, the term stays.
  */
 export class HungMachine {
+  /** Why this leader cannot commit, although it hears a majority; null if it can. */
+  whyBlocked: string | null = null;
+  /** When a majority last took entries, and the commit index then. */
+  #flowed = { at: 0, commitIndex: 0 };
   readonly #options: HungMachineOptions;
   readonly #limit: number;
   /** Whether the current transfer was begun here. */
@@ -70,6 +77,7 @@ export class HungMachine {
 
   /** Called once in each heartbeat interval. */
   check(): void {
+    this.#checkFollowers();
     const { core, turns, handover, proposals, reads, step } = this.#options;
     const reason = this.#describeDelay(this.#limit);
     if (reason === null) {
@@ -85,6 +93,30 @@ export class HungMachine {
       step(() => {
         if (isLost) proposals.abandonLog(forClients);
         reads.abandon(forClients);
+      });
+    }
+  }
+
+  /** Without a majority that takes entries, commands end as they do after the loss of a majority. */
+  #checkFollowers(): void {
+    const { core, members, proposals, reads, step } = this.#options;
+    const { commitIndex, role, peers } = core;
+    const paused = role === "Leader" ? peers.filter((peer) => members.isPaused(peer)) : [];
+    const takesEntries = (id: string) => members.gate.answers(id) && !paused.includes(id);
+    if (
+      paused.length === 0 ||
+      commitIndex > this.#flowed.commitIndex ||
+      hasMajority(core, takesEntries)
+    ) {
+      this.#flowed = { at: performance.now(), commitIndex };
+      this.whyBlocked = null;
+    } else if (performance.now() - this.#flowed.at > this.#limit) {
+      const reason = `no majority takes entries, because the state machine of ${paused.join(" and ")} is far behind`;
+      this.whyBlocked = reason;
+      step(() => {
+        proposals.abandonAfter(commitIndex, reason);
+        // A new leader's reads wait for its first commit.
+        if (!core.rules.ownTermIsCommitted(core)) reads.abandon(reason);
       });
     }
   }

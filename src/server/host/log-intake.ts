@@ -4,13 +4,14 @@ import type { AnyStateMachine } from "../state-machine.ts";
 import type { BatchPace } from "./batch-pace.ts";
 import { calls } from "./core-calls.ts";
 import type { Handover } from "./handover.ts";
-import { listNeededWrappers } from "./log-wrappers.ts";
+import type { LogWrappers } from "./log-wrappers.ts";
 import type { Proposals } from "./proposals.ts";
 import { beginsLikeTime, withTime } from "./timestamps.ts";
 
 interface LogIntakeOptions {
   readonly core: Server;
   readonly machine: AnyStateMachine;
+  readonly wrappers: LogWrappers;
   readonly proposals: Proposals;
   readonly batchPace: BatchPace;
   readonly handover: Handover;
@@ -36,7 +37,7 @@ export class LogIntake {
     const time = Date.now();
     const hasTimes = machine.timestamps === true;
     const commands = queued.map((command): Command => {
-      const wrappers = listNeededWrappers(machine, command);
+      const wrappers = this.#options.wrappers.listNeeded(command);
       const isStamped = hasTimes || wrappers !== null || beginsLikeTime(command);
       return isStamped ? withTime(command, time, wrappers) : command;
     });

@@ -2,79 +2,91 @@
  * The leader records with a command which wrappers it needs. The record travels with the entry, so
  * it protects a restarted server and a new one alike.
  */
+
 import { type Command, type Entry, type Index, isOfMembers } from "../../core/index.ts";
+import { isBase64 } from "../bytes.ts";
 import { assertWrappers, MissingWrapper } from "../machine/checked-restore.ts";
 import type { Wrapper } from "../machine/snapshot-marks.ts";
 import { beginsLikeSession, decodeSessionCommand } from "../session-commands.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
 import { faultOf, StateMachineFault } from "./machine-calls.ts";
-import { readWrappers } from "./timestamps.ts";
+import { readWrappers, timeOf } from "./timestamps.ts";
 
 const ANSWER_OF_SESSION =
   /^\{"status":"(done|noSession|superseded|answerForgotten|tooManyUnderWay)"/;
 
-/**
- * The wrappers to record with a new command; null for no record. Other commands do not need a
- * SessionMachine, so the servers can get one in a rolling restart. A session's command has a record
- * even without wrappers, so that no client can make a server demand one.
- */
-export function listNeededWrappers(
-  machine: AnyStateMachine,
-  command: Command,
-): readonly Wrapper[] | null {
-  if (beginsLikeSession(command)) return machine.snapshotWrappers ?? [];
-  return machine.snapshotWrappers?.includes("BytesMachine") ? ["BytesMachine"] : null;
-}
+const NEEDLESS_BYTES =
+  "the log was written without a BytesMachine, and this server has one. Nothing is lost: start it without that wrapper. " +
+  "If the cluster does run a BytesMachine, set the state machine's snapshotWrappers to [] until it has a snapshot";
 
-/** Keeps commands from a state machine that lacks their wrappers. */
+/** Keeps commands from a state machine that has other wrappers than they need. */
 export class LogWrappers {
   readonly #machine: AnyStateMachine;
   /** Those that the state machine declares, or has shown. */
   readonly #present: Set<Wrapper>;
+  /**
+   * Only a cluster's first command, or a snapshot, decides between bytes and text. Otherwise one
+   * leader with a needless BytesMachine would stop all other servers, for good.
+   */
+  #isDecided: boolean;
 
-  constructor(machine: AnyStateMachine) {
+  /** @param base the index of the snapshot that the state machine has; 0 for none */
+  constructor(machine: AnyStateMachine, base: Index) {
     this.#machine = machine;
     this.#present = new Set(machine.snapshotWrappers);
-  }
-
-  /** Whether a stored command needs `verify` before it is applied. */
-  isUnverified(command: Command): boolean {
-    return readWrappers(command)?.some((wrapper) => !this.#present.has(wrapper)) === true;
-  }
-
-  /** Rejects with a StateMachineFault. It may call `snapshot`, to look for a hidden wrapper. */
-  async verify(command: Command, index: Index): Promise<void> {
-    const needed = readWrappers(command) ?? [];
-    await assertWrappers(this.#machine, needed).catch((error) => {
-      throw describeFault(index, error);
-    });
-    for (const wrapper of needed) this.#present.add(wrapper);
+    this.#isDecided = base > 0;
   }
 
   /**
-   * Verifies a folder's log at a start.
-   *
-   * @param base the index before the first entry
-   * @param first the wrappers of the folder's first start; undefined if it does not say
+   * The wrappers to record with a new command; null for no record. Other commands do not need a
+   * SessionMachine, so the servers can get one in a rolling restart. A session's command has a
+   * record even without wrappers, so that no client can make a server demand one.
    */
-  async verifyLog(entries: readonly Entry[], base: Index, first: unknown): Promise<void> {
-    let [index, hasText, hasBytes] = [base, false, false];
-    for (const { command } of entries) {
-      index++;
-      if (command === null || isOfMembers(command)) continue;
-      if (this.isUnverified(command)) await this.verify(command, index);
-      if (readWrappers(command)?.includes("BytesMachine")) hasBytes = true;
-      else hasText = true;
-    }
-    // A command without a record may be one of an earlier release, so the first start decides.
-    const isAdded =
-      Array.isArray(first) && !first.includes("BytesMachine") && this.#present.has("BytesMachine");
-    // A BytesMachine itself rejects a snapshot of text.
-    if (!isAdded || base > 0 || hasBytes || !hasText) return;
-    throw new StateMachineFault(
-      "the log was written without a BytesMachine, and this server has one. Nothing is lost: start it without that wrapper. " +
-        "If your own object hid the wrapper until now, start the server as before, and call takeSnapshot first",
+  listNeeded(command: Command): readonly Wrapper[] | null {
+    if (beginsLikeSession(command)) return [...this.#present];
+    return !this.#isDecided && this.#present.has("BytesMachine") ? ["BytesMachine"] : null;
+  }
+
+  noteRestored(): void {
+    this.#isDecided = true;
+  }
+
+  /** A hidden SessionMachine shows when it opens a session. */
+  noteAnswer(answer: string, index: Index, command: Command): void {
+    if (this.#present.has("SessionMachine") || readWrappers(command) === null) return;
+    const isOpened = answer === JSON.stringify({ status: "registered", session: index });
+    if (isOpened && beginsLikeSession(timeOf(command)[0])) this.#present.add("SessionMachine");
+  }
+
+  /**
+   * Verifies a stored command before it is applied. Throws or rejects with a StateMachineFault.
+   *
+   * @param beganWithText whether the folder's first start had no BytesMachine
+   * @returns a promise if it calls `snapshot`, to look for a hidden wrapper; otherwise null
+   */
+  verify(command: Command, index: Index, beganWithText = false): Promise<void> | null {
+    const recorded = readWrappers(command);
+    if (recorded === null && this.#isDecided) return null;
+    const needed = (recorded ?? []).filter((one) => one !== "BytesMachine" || !this.#isDecided);
+    if (needed.includes("BytesMachine")) this.#isDecided = true;
+    else if (!this.#isDecided) this.#verifyFirst(timeOf(command)[0], beganWithText);
+    if (needed.every((wrapper) => this.#present.has(wrapper))) return null;
+    return assertWrappers(this.#machine, needed).then(
+      () => {
+        for (const wrapper of needed) this.#present.add(wrapper);
+      },
+      (error) => Promise.reject(describeFault(index, error)),
     );
+  }
+
+  /** Without a record, it may still be bytes: of an earlier release, or of a hidden wrapper. */
+  #verifyFirst(sent: Command, beganWithText: boolean): void {
+    const ofSession = decodeSessionCommand(sent);
+    if (ofSession?.type === "register") return;
+    this.#isDecided = true;
+    if (!this.#present.has("BytesMachine")) return;
+    if (beganWithText || !isBase64(ofSession?.command ?? sent))
+      throw new StateMachineFault(NEEDLESS_BYTES);
   }
 
   /**
@@ -91,6 +103,27 @@ export class LogWrappers {
     if (ANSWER_OF_SESSION.test(answer)) return answer;
     const finding = "a SessionClient sent it, and this server has no sessions";
     throw describeFault(index, new MissingWrapper("cannot be used", finding, "SessionMachine"));
+  }
+}
+
+/**
+ * Verifies a folder's log at a start.
+ *
+ * @param base the index before the first entry
+ * @param first the wrappers of the folder's first start; undefined if it does not say
+ */
+export async function verifyWrappers(
+  machine: AnyStateMachine,
+  entries: readonly Entry[],
+  base: Index,
+  first: unknown,
+): Promise<void> {
+  const wrappers = new LogWrappers(machine, base);
+  const beganWithText = Array.isArray(first) && !first.includes("BytesMachine");
+  for (const [offset, { command }] of entries.entries()) {
+    if (command === null || isOfMembers(command)) continue;
+    const search = wrappers.verify(command, base + offset + 1, beganWithText);
+    if (search !== null) await search;
   }
 }
 

@@ -35,6 +35,9 @@ export interface MembersOptions {
 /** An address to listen on that leaves the host or the port open. No peer can dial it. */
 const ANY_HOST_OR_PORT = /^(0\.0\.0\.0|\[::\]):|:0$/;
 
+/** From `MachineTurns.overdue`. A long `restore` is usual for a new server, and does not count. */
+const HANGS = /(apply|snapshot) has not returned/;
+
 /** The cluster's membership (§6). Follows the core's configuration, and changes it on a leader. */
 export class Members {
   readonly gate: Gate;
@@ -58,6 +61,8 @@ export class Members {
       answers: (id) =>
         id === core.id ||
         (this.isUp(id) && heard.hears(id, electionTimeoutMs) && !this.#lost.has(id)),
+      isPaused: (id) => this.isPaused(id),
+      hangs: (id) => HANGS.test(this.#transport?.peer?.(id)?.whyUnfitToLead ?? ""),
       isTooOld: (id) => this.#transport?.peer?.(id)?.followsChanges === false,
     };
   }

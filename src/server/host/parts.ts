@@ -16,6 +16,7 @@ import type { HostOptions } from "./host-options.ts";
 import { HungMachine } from "./hung-machine.ts";
 import { LeadershipWatch } from "./leadership.ts";
 import { LogIntake } from "./log-intake.ts";
+import { LogWrappers } from "./log-wrappers.ts";
 import { MachineTurns } from "./machine-turns.ts";
 import { Members } from "./members.ts";
 import { Persistence } from "./persistence.ts";
@@ -92,6 +93,7 @@ export function createParts(options: HostOptions, host: HostCalls) {
     core,
     turns,
     backlog,
+    members,
     handover,
     proposals,
     reads,
@@ -161,11 +163,14 @@ export function createParts(options: HostOptions, host: HostCalls) {
     isOpen: () => host.isOpen(),
     hasEnded: () => host.hasEnded(),
     isLogFull: () => host.isLogFull(),
+    whyBlocked: () => hungMachine.whyBlocked,
     isHandingOver: () => handover.isInProgress,
     onAccepted: () => host.schedule(),
   });
   const batchPace = new BatchPace(() => host.schedule());
+  const wrappers = new LogWrappers(machine, core.snapshotIndex);
   const execution = new Execution({
+    wrappers,
     core,
     machine,
     snapshots,
@@ -192,7 +197,7 @@ export function createParts(options: HostOptions, host: HostCalls) {
     hungMachine,
     backlog,
     batchPace,
-    intake: new LogIntake({ core, machine, proposals, batchPace, handover, counters }),
+    intake: new LogIntake({ core, machine, wrappers, proposals, batchPace, handover, counters }),
     peerTraces: new PeerTraces(trace !== null, log),
     backups: new Backups({ core, machine, turns }),
     execution,

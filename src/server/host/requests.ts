@@ -25,6 +25,8 @@ export interface RequestsOptions {
   hasEnded(): boolean;
   /** Whether the log can hold no more commands for now. */
   isLogFull(): boolean;
+  /** Why this leader can commit nothing for now; null if it can. */
+  whyBlocked(): string | null;
   /** Whether leadership is being transferred. Commands wait until that has ended. */
   isHandingOver(): boolean;
   /** A request was accepted, and waits for the server's next turn. */
@@ -45,7 +47,7 @@ export class Requests {
 
   propose(command: Command, done: Done): void {
     const { core, proposals, isLogFull, isHandingOver, onAccepted } = this.#options;
-    const refusal = this.#rejectionOf(command);
+    const refusal = this.#rejectionOf(command) ?? this.#options.whyBlocked();
     if (refusal !== null) {
       this.#end(done, { status: "refused", reason: refusal });
     } else if (isOfMembers(command)) {

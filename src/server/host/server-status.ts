@@ -74,7 +74,9 @@ export function troubleOf(options: HostOptions, parts: HostParts): string | null
   if (obstacle !== null) return obstacle;
   if (members.status().standing === "removed") return "it is not a member of the cluster";
   const lag = replay.obstacle() === null ? backlog.describeLag(limit) : null;
-  return turns.overdue(HUNG_TIMEOUTS * timing.electionTimeoutMs) ?? lag;
+  return (
+    turns.overdue(HUNG_TIMEOUTS * timing.electionTimeoutMs) ?? lag ?? parts.hungMachine.whyBlocked
+  );
 }
 
 /** On a leader: for each follower, the number of entries that it has not acknowledged. */

@@ -16,7 +16,10 @@ export function withTime(
   time: number,
   wrappers: readonly Wrapper[] | null,
 ): Command {
-  const zeros = wrappers?.reduce((sum, wrapper) => sum + 2 ** WRAPPERS.indexOf(wrapper), 1) ?? 0;
+  const zeros =
+    wrappers === null
+      ? 0
+      : 1 + wrappers.reduce((bits, one) => bits | (1 << WRAPPERS.indexOf(one)), 0);
   return `${MARK}${"0".repeat(zeros)}${time} ${command}`;
 }
 

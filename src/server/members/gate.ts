@@ -22,6 +22,10 @@ export interface Gate {
   addressOf(server: ServerId): string | null;
   /** Whether it has answered within an election timeout, and has its data. */
   answers(server: ServerId): boolean;
+  /** Whether it takes no entries, because its backlog is full. */
+  isPaused(server: ServerId): boolean;
+  /** Whether its state machine hangs, so that its backlog will become full. */
+  hangs(server: ServerId): boolean;
   /** Whether its release does not know changes of members. */
   isTooOld(server: ServerId): boolean;
 }
@@ -116,7 +120,10 @@ function traceFaultOf({ core, traceable }: Gate, { voters, learners }: MembersSt
  * Why the cluster cannot take the step now, as a server is too old or does not answer; null if it
  * can.
  */
-function obstacleOf({ core, answers, isTooOld }: Gate, step: MembersStep): string | null {
+function obstacleOf(
+  { core, answers, isTooOld, isPaused, hangs }: Gate,
+  step: MembersStep,
+): string | null {
   const before = core.configuration.voters;
   const old = [...before, ...step.voters].find(isTooOld);
   if (old !== undefined) {
@@ -127,8 +134,12 @@ function obstacleOf({ core, answers, isTooOld }: Gate, step: MembersStep): strin
   // The change is committed only by a majority of the old voters and one of the new voters.
   for (const voters of [before, step.voters]) {
     const ready = voters.filter(answers);
-    if (2 * ready.length > voters.length) continue;
-    return `of the voters ${voters.join(", ")} only ${ready.join(", ") || "nobody"} answers: more than half have to run`;
+    if (2 * ready.length <= voters.length) {
+      return `of the voters ${voters.join(", ")} only ${ready.join(", ") || "nobody"} answers: more than half have to run`;
+    }
+    const stuck = ready.filter((id) => isPaused(id) || (!isSameSet(voters, before) && hangs(id)));
+    if (2 * (ready.length - stuck.length) > voters.length) continue;
+    return `the voters ${voters.join(", ")} need ${stuck.join(" or ")} for a majority, whose state machine hangs or is far behind: restart that server first`;
   }
   return null;
 }

@@ -138,8 +138,7 @@ class Round {
     const { world, members } = this.#operator;
     const { random } = world;
     const leader = this.#leader;
-    // Of two voters, one with a full backlog would stop all writes.
-    if (members.length < (this.#state === "one state machine hangs" ? 4 : 3)) return;
+    if (members.length < 3) return;
     const { id } = random.pick([leader, leader, ...members.slice(-2)]);
     const change = { type: "demote", id } as const;
     const owner = random.pick(["NodeServer", "NodeServer", "ClusterClient", "StoreClient"]);
