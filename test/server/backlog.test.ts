@@ -81,3 +81,63 @@ test("a leader does not come to rely on a full follower, and says so if it must"
   release();
   await until(async () => (await leader.execute("x")).status === "executed" || null);
 });
+
+test("a follower takes entries during a long restore, which the metrics show", async () => {
+  const here = await ChangingCluster.start(1, 2);
+  let release = (): void => {};
+  const restored = new Promise<void>((resolve) => (release = resolve));
+  onTestFinished(() => {
+    release();
+    return here.remove();
+  });
+  await here.client.put("first", "x");
+  const leader = await here.leader();
+  await leader.takeSnapshot();
+  const machine = Object.assign(new Register(), { restore: () => restored });
+  const slow = await here.start("s2", {
+    machine,
+    limits: { maxCharacters: 100, snapshotBytes: 100 },
+  });
+  await leader.changeMembers({
+    type: "add",
+    id: "s2",
+    address: here.addressOf("s2"),
+    learner: true,
+  });
+  const readLag = () =>
+    slow.metrics().find(({ name }) => name === "lockstep_backlog_seconds")?.samples[0]?.value ?? 0;
+  for (const seconds of [0.2, 0.4, 0.6]) {
+    await until(() => readLag() > seconds || null);
+    await leader.execute("x".repeat(1000));
+    await until(() => slow.status().lastIndex === leader.status().lastIndex || null);
+  }
+});
+
+test("a leader that traces compacts long commands, also beside a full follower", async () => {
+  const here = await ChangingCluster.start(1, 2, true, { limits: {}, segmentBytes: 1 << 22 });
+  const machine = Object.assign(new Register(), { restore() {} });
+  const leader = await here.leader();
+  const hung = await here.start("s2", { machine, limits: {}, segmentBytes: 1 << 22 });
+  await leader.changeMembers({
+    type: "add",
+    id: "s2",
+    address: here.addressOf("s2"),
+    learner: true,
+  });
+  const write = async (count: number) => {
+    const isWritten = async () => (await leader.execute("x".repeat(1 << 19))).status === "executed";
+    for (let done = 0; done < count; done++) await until(async () => (await isWritten()) || null);
+  };
+  // After these, the log may grow to its whole size.
+  await write(8);
+  await leader.takeSnapshot();
+  const { release } = holdApply(machine);
+  onTestFinished(() => {
+    release();
+    return here.remove();
+  });
+  await write(1);
+  await until(() => hung.status().notReady ?? null);
+  await write(30);
+  expect(leader.status().snapshotIndex).toBeGreaterThan(20);
+});

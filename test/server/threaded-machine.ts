@@ -86,7 +86,9 @@ function inThread(isBlocking: boolean): Remote {
     call(...request) {
       own.postMessage(request);
       if (!isBlocking) return once(own, "message").then(([answer]) => resultOf(answer));
-      Atomics.wait(signal, 0, calls++, 60_000);
+      // The notification of the previous call may come late, and end the wait too early.
+      while (Atomics.wait(signal, 0, calls, 60_000) === "ok");
+      calls++;
       return resultOf(receiveMessageOnPort(own)?.message);
     },
     stop: async () => void (await worker.terminate()),

@@ -17,7 +17,7 @@ export type Property =
   | "DiskFaultsAreNoticed"
   | "NoNeedlessElections"
   | "CallsEnd"
-  | "BacklogIsBounded"
+  | "LogsStayBounded"
   | "SlowMachinesAreNoticed"
   | "NothingStarves"
   | "OneProcessWrites"

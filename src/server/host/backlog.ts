@@ -1,6 +1,13 @@
 import type { Entry, Index, Message, Server } from "../../core/index.ts";
 import { estimateBytes } from "./compaction.ts";
 
+/**
+ * During `restore`, a backlog may reach at least this size. A follower that takes no more entries
+ * soon needs the next snapshot.
+ * @limit storage
+ */
+export const RESTORE_BACKLOG_BYTES = 256 * 1024 * 1024;
+
 /** With more samples than this, every second one is dropped. */
 const MAX_SAMPLES = 1024;
 

@@ -132,7 +132,9 @@ export class Compaction {
 
   /** Records that the state machine has executed the entry at `index`. */
   noteExecuted(index: Index, entry: Entry): void {
-    this.#bytesSince += this.#options.trace?.bytesOf(index, entry) ?? estimateBytes(entry);
+    const bytes = this.#options.trace?.bytesOf(index, entry) ?? estimateBytes(entry);
+    // A trace has only the hash of a long command, but the log has all of it.
+    this.#bytesSince += Math.max(bytes, entry.command?.length ?? 0);
   }
 
   /** Asks for a snapshot of the entries up to `executed`, which then replaces them. */
@@ -242,9 +244,11 @@ export class Compaction {
 
   /** Whether a follower is about to get the entries up to `index`: without them it needs a snapshot again. */
   #isNeededByFollower(index: Index): boolean {
-    const { core, heard } = this.#options;
+    const { core, heard, trace, isPaused } = this.#options;
     if (core.role !== "Leader") return false;
     return core.peers.some((peer) => {
+      // A traced log would become full and take no commands, so the wait would never end.
+      if (trace !== null && isPaused?.(peer)) return false;
       const match = core.matchIndex.get(peer) ?? 0;
       // At 0 nothing is known of its log. Below `snapshotIndex` the entries that it needs are gone already.
       const catchesUp = match > 0 && match >= core.snapshotIndex && match < index;

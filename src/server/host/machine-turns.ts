@@ -45,6 +45,11 @@ export class MachineTurns {
     return performance.now() < this.#commandsFirstUntil;
   }
 
+  /** When the present call of `restore` began; null if none runs. */
+  get restoresSince(): number | null {
+    return this.#call?.method === "restore" ? this.#call.begin : null;
+  }
+
   /** Whether a stopping server waits for the last call. */
   get isClosed(): boolean {
     return this.#isClosed;

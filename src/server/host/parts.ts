@@ -2,7 +2,7 @@ import { HistoryKeeper } from "../history/keeper.ts";
 import { HostCounters } from "../monitoring/metrics.ts";
 import { tracedSize } from "../trace/entry-text.ts";
 import { PeerTraces } from "../trace/peer-traces.ts";
-import { Backlog } from "./backlog.ts";
+import { Backlog, RESTORE_BACKLOG_BYTES } from "./backlog.ts";
 import { Backups } from "./backup.ts";
 import { BatchPace } from "./batch-pace.ts";
 import { Compaction } from "./compaction.ts";
@@ -85,10 +85,12 @@ export function createParts(options: HostOptions, host: HostCalls) {
     onIdle: () => host.schedule(),
     onFailure,
   });
-  // While a large snapshot is restored, a follower must be able to keep as much as its leader does.
-  const backlog = new Backlog(core, (): number =>
-    Math.max(limits.maxCharacters, trace === null ? compaction.bound : 0),
-  );
+  const backlog = new Backlog(core, (): number => {
+    // With a trace the log has to fit into a line.
+    if (trace !== null) return limits.maxCharacters;
+    const least = turns.restoresSince === null ? 0 : RESTORE_BACKLOG_BYTES;
+    return Math.max(limits.maxCharacters, compaction.bound, least);
+  });
   const hungMachine = new HungMachine({
     core,
     turns,

@@ -103,9 +103,14 @@ export class Watch {
       if (now - since > BEHIND_MILLISECONDS.leads) fail(`still leads, ${behind}`);
     }
     const entries = this.#indexes.filter((index) => index > done && index <= commitIndex).length;
-    const { maxCharacters = Number.POSITIVE_INFINITY } = computer.limits ?? {};
+    const { maxCharacters = Infinity, snapshotBytes = Infinity } = computer.limits ?? {};
     if ((entries - LATE_ENTRIES) * this.#command.length > maxCharacters) {
-      world.fail("BacklogIsBounded", `${id} keeps ${entries} long commands for its state machine`);
+      world.fail("LogsStayBounded", `${id} keeps ${entries} long commands for its state machine`);
+    }
+    // The log is in memory too. A leader keeps twice the usual growth for a follower.
+    const applied = this.#indexes.filter((index) => index > snapshotIndex && index <= done).length;
+    if ((applied - LATE_ENTRIES) * this.#command.length > 2 * snapshotBytes) {
+      world.fail("LogsStayBounded", `${id} keeps ${applied} long, applied commands in its log`);
     }
     if (computer !== this.#victim && (computer.installed.get(currentTerm) ?? 0) > 2) {
       world.fail("NothingStarves", `${id} installs one snapshot after another`);
