@@ -71,6 +71,7 @@ LEMMA DecisionStays ==
          IsPrefixOf(x, y)
   PROVE  IsDecision(d, y, t)' /\ CountsBy(d)' = CountsBy(d)
 <1> USE DEF IsDecision, HasNumbers
+<1> d.length \in 0 .. Len(x)  OBVIOUS
 <1> ChangeOf(d)' = ChangeOf(d)  BY DEF ChangeOf, ChangesStay
 <1> QED BY DEF CountsBy, IsPrefixOf, SameUpTo, CommittedGrows, CommittedByStays, Holds, CommittedTerm,
                CommittedConfiguration
