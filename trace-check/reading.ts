@@ -15,7 +15,14 @@ import { convertReplyNames, namesReply } from "./read/mapping/released.ts";
 import type { SpellingOptions } from "./read/mapping/spellings.ts";
 import { type Sample, survey, takeSample } from "./read/mapping/survey.ts";
 import { findSuspectEntry } from "./suspect-entries.ts";
-import { findProposal, type Trial, type TriedProposal, tryMapping } from "./trials.ts";
+import {
+  findProposal,
+  isBetter,
+  MAY_EXPLAIN,
+  type Trial,
+  type TriedProposal,
+  tryMapping,
+} from "./trials.ts";
 import { MAX_LISTED, NEEDED, quote, requireAllRead, requireWithinLimits } from "./unread-names.ts";
 
 export interface MappingOptions {
@@ -110,6 +117,37 @@ export async function checkExecution(
     if (verdict === "failed") rejectMisspelled();
     return withhold(sections, attempt, `${describe(entry)}. Did you mean ${meant}?`);
   }
+  // A proposal ignores what it has not understood. So an `ignore` in a file supports no failure.
+  const binding = stated.filter(
+    (it) =>
+      read.includes(it) ||
+      !mapping?.includes(it) ||
+      !/\bignore(=|$)/.test(it) ||
+      /entry\./.test(it),
+  );
+  if (attempt.broken && binding.length < stated.length) {
+    const other = await findProposal(sample, binding, options, async (guesses) =>
+      guesses.some(({ entry }) => MAY_EXPLAIN.test(entry))
+        ? await tryOther([...guesses.map(({ entry }) => entry), ...binding])
+        : base,
+    );
+    const entries = other.guesses.map(({ entry }) => entry);
+    // `a=a` says that a field has no other name.
+    const denials = entries
+      .filter((it) => MAY_EXPLAIN.test(it))
+      .map((it) =>
+        it
+          .replace(/(restarted|snapshotIndex|preVote)=.*/, "$1=$1")
+          .replace(/=(\w+Request|PreVote)$/, "=Other"),
+      );
+    if (isBetter(other.trial, base))
+      invalid(
+        attempt.broken,
+        "",
+        `${attempt.broken.rule} may be broken only because the mapping ignores a name. With ${entries.join(" ")}, ${other.trial.finding}`,
+        `If that is right, write it in place of the ignore. If not, write ${denials.join(" and ")} in the mapping`,
+      );
+  }
   const doubt = attempt.broken && (await findSuspectEntry(seen, tryOther));
   // One file serves many runs, and each run needs only some of its entries.
   const unused = idle
@@ -163,7 +201,9 @@ async function decide(
       return base.verdict === "failed" ? requireAllRead(finish(base), seen) : finish(base);
     // In a wire trace, a field that is not read counts as 0. That alone breaks rules.
     const onlyFills =
-      guesses.every((it) => named.includes(it) || /:matchIndex=|=@request/.test(it.entry)) &&
+      guesses.every(
+        (it) => named.includes(it) || /:(matchIndex|id)=|\.stateDigest=|=@request/.test(it.entry),
+      ) &&
       (base.verdict === "invalid" || !entries.some((it) => /preVote=|=PreVote/.test(it)));
     if (isPass(trial) && seen.isWire && onlyFills) return leaveOpen(trial);
     if (
@@ -181,6 +221,7 @@ async function decide(
   if (trial.verdict === "failed") {
     const byNames = named.length === guesses.length ? trial : await check(named);
     if (byNames.verdict === "failed") return giveNoVerdict();
+    if (trial.finding.endsWith("OneStatePerIndex")) return leaveOpen(base);
   }
   if (guesses.length === 0)
     return doubts.length > 0 && base.verdict === "certified" ? leaveOpen(base) : finish(base);

@@ -13,7 +13,11 @@ import { locationText } from "./report/formats/certification.ts";
 const MAX_TRIALS = 12;
 
 /** With another path for such a field, a faulty Raft may pass. So a pass does not speak for it. */
-const YES_OR_NO = /:(success|voteGranted)=/;
+const YES_OR_NO = /:(success|voteGranted)=|\.stateDigest=/;
+
+/** A correct trace breaks rules if one of these is not read. They are tried first. */
+export const MAY_EXPLAIN =
+  /line\.restarted=|^state\.snapshotIndex=|:preVote=|=(\w+Request|PreVote)$/;
 
 const VERDICTS = ["invalid", "failed", "uncertified", "certified"] as const;
 
@@ -55,7 +59,7 @@ export async function tryMapping(
   }
 }
 
-function isBetter(one: Trial, other: Trial): boolean {
+export function isBetter(one: Trial, other: Trial): boolean {
   const gain = VERDICTS.indexOf(one.verdict) - VERDICTS.indexOf(other.verdict);
   // A guess without evidence must not turn an error into an accusation.
   return gain === 0 ? one.line > other.line : gain > 0 && one.verdict !== "failed";
@@ -95,6 +99,7 @@ export async function findProposal(
           best.survey.groups.every(({ kind }) => !entry.endsWith(`=${kind}`)))));
   while (tried.size < MAX_TRIALS) {
     const weak = [
+      ...best.possible.filter(({ entry }) => MAY_EXPLAIN.test(entry)),
       // `ack` may also be the next index that the follower expects.
       ...best.guesses
         .filter(

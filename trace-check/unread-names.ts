@@ -6,7 +6,7 @@ import { fieldsOf } from "./read/files/fields.ts";
 import type { Section } from "./read/files/sections.ts";
 import { invalid } from "./read/files/traces.ts";
 import { LIBRARIES } from "./read/mapping/libraries.ts";
-import { findPossibleStart, listUnknown } from "./read/mapping/propose.ts";
+import { listUnknown } from "./read/mapping/propose.ts";
 import { HOW_TO_NAME_MESSAGES } from "./read/mapping/spellings.ts";
 import type { Survey } from "./read/mapping/survey.ts";
 import type { Trial } from "./trials.ts";
@@ -130,6 +130,18 @@ function namesMembers({ groups }: Survey): boolean {
     !entries.some(({ read }) => hasVoters(read.configuration)) &&
     entries.some(({ read: { command, ...others } }) => lists.test(JSON.stringify(others)))
   );
+}
+
+/** An unknown number in a state that may say where its log begins. */
+function findPossibleStart({ groups }: Survey): string | undefined {
+  const states = groups.find(({ place }) => place === "state")?.sightings ?? [];
+  const hasSnapshots = groups.some(({ kind }) => kind === "InstallSnapshotRequest");
+  if (!hasSnapshots || states.some(({ read }) => read.snapshotIndex !== undefined))
+    return undefined;
+  const unknown = states.flatMap(({ read, unknown }) => (read.log ? [...unknown] : []));
+  return unknown.find(
+    ([, value]) => typeof value !== "string" && /[1-9]/.test(JSON.stringify(value)),
+  )?.[0];
 }
 
 export const MAX_LISTED = 10;

@@ -42,11 +42,17 @@ describe.each<[string, (applied: Line, hash: string) => Line]>([
   });
 
   test.runIf(name === "state_hash")(
-    "keeps its pass if each server hashes its own name",
+    "is UNCERTIFIED if only its name or only its values fit",
     async () => {
-      expect((await check(withHashes((server, index) => server + index))).verdict).toBe(
-        "certified",
-      );
+      const own = withHashes((server, index) => server + index);
+      expect((await check(own)).verdict).toBe("uncertified");
+      expect((await check(own, ["applied.ignore=state_hash"])).verdict).toBe("certified");
+      const lines = withHashes((server, index) => (index === 3 ? server : `h${index}`));
+      const unnamed = JSON.parse(JSON.stringify(lines).replaceAll("state_hash", "zork"));
+      expect(await check(unnamed)).toMatchObject({
+        verdict: "uncertified",
+        proposal: ["applied.stateDigest=zork"],
+      });
     },
   );
 });
@@ -84,13 +90,6 @@ test("a failure names a flag that is negated against its name", async () => {
   const lines = rewritten(run(), ({ success: ok, ...it }) => ({ ...it, ok }));
   const { notes } = await checkTraces({ lines }, { read: ["success=!ok"] });
   expect(notes?.join()).toContain("with success=ok, the trace would pass");
-});
-
-test("a proposal that fails does not ignore what may be a request", async () => {
-  const sent = { type: "Zap", to: "n2", term: 1, p: 3, q: 1 };
-  const propose = async (isSafe: boolean) =>
-    (await check([...run(isSafe), { server: "n1", sent }])).proposal;
-  expect([await propose(true), await propose(false)]).toEqual([["Zap=ignore"], []]);
 });
 
 test("the requests of clients and their answers get a proposal", async () => {

@@ -77,3 +77,36 @@ describe.each([true, false])("a wire trace: %s", (isWire) => {
     }
   });
 });
+
+test.each([
+  [
+    /"restarted":true/g,
+    '"zork":"up"',
+    "line.ignore=zork",
+    "line.restarted=zork=up",
+    "line.restarted=restarted",
+  ],
+  [
+    /"snapshotIndex"/g,
+    '"zork"',
+    "state.ignore=zork",
+    "state.snapshotIndex=zork",
+    "state.snapshotIndex=snapshotIndex",
+  ],
+])("no failure rests on an unread or ignored %s", async (name, other, ignore, entry, denial) => {
+  const run = recordRun(2, false);
+  // This restart shows, because the server forgets what it has applied.
+  const at = run.findLastIndex(({ state }) => state?.lastApplied > state?.snapshotIndex);
+  const { server, state } = run[at] as Line;
+  const restart = {
+    server,
+    restarted: true,
+    state: { role: "Follower", commitIndex: state.snapshotIndex, lastApplied: state.snapshotIndex },
+  };
+  const lines = JSON.parse(JSON.stringify([...run.slice(0, at + 1), restart]).replace(name, other));
+  const expected = { verdict: "no verdict", reason: expect.stringContaining(entry) };
+  expect(await check(lines)).toMatchObject(expected);
+  expect(await check(lines, [ignore])).toMatchObject(expected);
+  expect((await check(lines, [entry])).verdict).toBe("certified");
+  expect((await check(lines, [ignore, denial])).verdict).toContain(" in line ");
+});

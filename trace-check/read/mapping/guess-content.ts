@@ -4,7 +4,7 @@ import { listFields, ROLES } from "../../kernel/canonical.ts";
 import { nameOf } from "../../kernel/json.ts";
 import { parseSource } from "../../kernel/notation.ts";
 import { fieldsOf } from "../files/fields.ts";
-import { type Guess, isMissing, isNumber, makeGuess, STATE_DIGEST, splitName } from "./guess.ts";
+import { type Guess, isMissing, isNumber, makeGuess, splitName } from "./guess.ts";
 import { writeType } from "./spellings.ts";
 import { groupBy, type Sighting, type Survey } from "./survey.ts";
 
@@ -54,34 +54,6 @@ export function guessContent({ groups, mapping }: Survey): readonly Guess[] {
   if (bare.length > 0 && bare.every(isEmpty) && mapping.emptyRules.length === 0)
     guesses.push(makeGuess(`entry.empty=!${payload}`, bare[0]?.logged, "none"));
   return guesses;
-}
-
-/** Servers that never agree at so many indexes have not diverged: they hash something of their own. */
-const ENOUGH_INDEXES = 3;
-
-/** Whether a hash seems to cover more than the state machine, such as the server's name. */
-export function isOwnHash(path: string, sightings: readonly Sighting[]): boolean {
-  const findHash = parseSource(path).read;
-  const hashed = sightings.filter(({ logged }) => !isMissing(findHash(logged)));
-  const findIndex = ({ read }: Sighting) => `${read.index ?? read.lastApplied}`;
-  const countShared = (findKey: (it: Sighting) => string) =>
-    [...groupBy(hashed, findKey).values()].filter((all) =>
-      all.some((it) => it.server !== all[0]?.server),
-    ).length;
-  // A bare `checksum` that changes while nothing is applied may be that of the log.
-  const isRestless = [...groupBy(hashed, findIndex).values()].some(([first, ...others]) =>
-    others.some(
-      (it) =>
-        it.server === first?.server &&
-        nameOf(findHash(it.logged)) !== nameOf(findHash(first?.logged)),
-    ),
-  );
-  if (isRestless && hashed[0]?.plan.place === "state" && !STATE_DIGEST.test(splitName(path)))
-    return true;
-  return (
-    countShared(findIndex) >= ENOUGH_INDEXES &&
-    countShared((it) => `${findIndex(it)} ${nameOf(findHash(it.logged))}`) === 0
-  );
 }
 
 /** A role with an unknown word or a number shows in what its server sends. */

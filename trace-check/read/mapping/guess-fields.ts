@@ -11,10 +11,8 @@ import {
   makeGuess,
   NEGATIVE,
   POSITIVE,
-  STATE_DIGEST,
   splitName,
 } from "./guess.ts";
-import { isOwnHash } from "./guess-content.ts";
 import {
   type Group,
   groupBy,
@@ -30,7 +28,6 @@ const FLAG = [
   NEGATIVE,
   /\b(vote|reply|status|state|code|outcome)$/,
 ];
-const DIGEST = [STATE_DIGEST, /^(h|hash|digest|checksum|crc|fingerprint)( \d+)?$/];
 /** `msg` has no words. */
 const COMMAND = [/\b(command|cmd|data|value|op\w*|payload|entry)$/, /^$/];
 const CLIENT_ID = [/^((client )?request |call |op )?id$/];
@@ -70,12 +67,11 @@ const NAMES: Readonly<Record<string, Readonly<Record<string, readonly RegExp[]>>
     lastApplied: [/^((\w+ )?state |volatile |log |last |f?sm |machine )*(applied|apply|executed|delivered)( log)?( index| id| to)?$/, /^(?!.*\b(term|time|at|config\w*)\b).*\b(last applied|applied index)\b/],
     snapshotTerm: [/^(?!.*pending).*\bsnapshot\b.*\bterm$/, /^(log )?prev term$/],
     snapshotIndex: [/^(?!.*pending).*\bsnapshot\b.*\bindex$/, /^(log )?prev index$/],
-    stateDigest: DIGEST,
     lastLogTerm: [/^(log )?last (log |entry )*(id )?term$/],
     lastLogIndex: [/^(log )?last (log |entry )*(id )?(index|id)$/],
   },
   entry: { term: [/^(entry |log )?term$/, /\bterm\b/] },
-  applied: { stateDigest: DIGEST, index: [/^(command |log |entry )?index$/, /\b(index|id)$/], command: COMMAND },
+  applied: { index: [/^(command |log |entry )?index$/, /\b(index|id)$/], command: COMMAND },
   asked: { id: CLIENT_ID, command: COMMAND },
   answered: { id: CLIENT_ID, index: [/\bindex$/] },
 };
@@ -116,12 +112,6 @@ export function guessFields(
     if (
       !(kind ? KINDS[kind] : listFields(place)).includes(field) ||
       isSettled(field, group, survey)
-    )
-      continue;
-    // Only the index of a digest shows whether its values fit.
-    if (
-      field === "stateDigest" &&
-      sightings.every(({ read }) => isMissing(read.index ?? read.lastApplied))
     )
       continue;
     const isNeeded =
@@ -177,14 +167,14 @@ export function guessFields(
             ),
         );
       const { entry, sample } = verdict || named;
+      // A `msg_id` may count the messages of its sender. The id of a call is the same in its reply.
+      const mayBeCounter = field === "id" && kind && !/rpc|call|corr/i.test(named.path);
       const isWeak =
         (field.startsWith("snapshot") && (named.rank > 0 || isUnsure(named))) ||
         verdict ||
         /=.*=/.test(entry) ||
-        (field === "stateDigest" && isOwnHash(named.path, sightings));
-      guesses.push(
-        makeGuess(entry, sample, field === "id" && kind ? "none" : isWeak ? "values" : "name"),
-      );
+        (field === "id" && kind);
+      guesses.push(makeGuess(entry, sample, mayBeCounter ? "none" : isWeak ? "values" : "name"));
       continue;
     }
     // Terms change less often than indexes do.
@@ -311,7 +301,7 @@ function writeSource(
       : undefined;
   if (field === "configuration")
     return accept((it) => isObject(it) && Array.isArray(it.voters) && it.voters.every(isServer));
-  if (field === "id" || field === "command" || field === "stateDigest") return path;
+  if (field === "id" || field === "command") return path;
   if (field === "entries" || field === "log")
     return accept((it) =>
       Array.isArray(it)

@@ -19,6 +19,9 @@ const PARTS = Object.entries({
 const SERVER = /^(node|server|replica|self|me|host|member|peer|process)?( ?(id|name))?$/;
 const TAG = /^(type|kind|tag|method|name|class|op|action|cmd|command|variant|t|)( type| name)?$/;
 
+/** A field with more values than this is no kind of a line. */
+const MAX_MARKS = 8;
+
 const findPart = (name: string) => PARTS.find(([, names]) => names.test(splitName(name)))?.[0];
 
 /** The requests of clients and the answers to them have an id, but no term and no peer. */
@@ -67,8 +70,20 @@ export function guessLines(
       (part === "restarted" ? typeof value === "boolean" : isObject(value) || isWhole)
     )
       guesses.push(makeGuess(`line.${part}=${path}`, value));
-    if (!part && lacks("restarted") && values.includes(true))
-      guesses.push(makeGuess(`line.restarted=${path}`, true, "none"));
+    // Any flag, and any rare word or number, may mark a restart. A trial decides.
+    const marks = [...groupBy(values, nameOf)].filter(
+      ([word]) => /^\w{1,20}$/.test(word) && word !== "false",
+    );
+    const isOpen =
+      !part &&
+      !isServer &&
+      lacks("restarted") &&
+      !mapping.statedTexts.includes("line.restarted=restarted");
+    for (const [word, its] of isOpen && marks.length <= MAX_MARKS ? marks : [])
+      if (its[0] === true || its.length * MAX_MARKS < lines.length)
+        guesses.push(
+          makeGuess(`line.restarted=${path}${its[0] === true ? "" : `=${word}`}`, its[0], "none"),
+        );
     const isBesideApplied = ({ unknown, read }: Sighting) =>
       !unknown.has(path) || isObject(read.applied);
     if (STATE_DIGEST.test(splitName(path)) && lines.every(isBesideApplied))

@@ -7,6 +7,7 @@ import { type Rule, readPath, writePath } from "../../kernel/notation.ts";
 import { fieldsOf } from "../files/fields.ts";
 import { type Guess, isNumber, makeGuess, NEGATIVE, POSITIVE, splitName } from "./guess.ts";
 import { guessContent, guessRoles } from "./guess-content.ts";
+import { guessDigest } from "./guess-digest.ts";
 import { guessFields } from "./guess-fields.ts";
 import { guessLines, guessState, guessTypes } from "./guess-types.ts";
 import type { SpellingOptions } from "./spellings.ts";
@@ -49,6 +50,7 @@ export function propose(sample: Sample, stated: readonly string[], findings: Fin
       () => guessTypes(seen, entries),
       () => seen.groups.flatMap((group) => guessFields(group, seen, servers, findings.refuted)),
       () => [...guessContent(seen), ...guessRoles(seen)],
+      () => [...seen.groups.flatMap(guessDigest), ...guessSnapshots(seen)],
     ];
     const found: Guess[] = [];
     const isNew = ({ entry }: Guess) =>
@@ -78,31 +80,21 @@ export function listUnknown({ groups, mapping }: Survey): readonly Guess[] {
   });
 }
 
-/** An unknown number in a state that may say where its log begins. */
-export function findPossibleStart({ groups }: Survey): string | undefined {
-  const states = groups.find(({ place }) => place === "state")?.sightings ?? [];
-  const hasSnapshots = groups.some(({ kind }) => kind === "InstallSnapshotRequest");
-  if (!hasSnapshots || states.some(({ read }) => read.snapshotIndex !== undefined))
-    return undefined;
-  const unknown = states.flatMap(({ read, unknown }) => (read.log ? [...unknown] : []));
-  return unknown.find(
-    ([, value]) => typeof value !== "string" && /[1-9]/.test(JSON.stringify(value)),
-  )?.[0];
-}
-
-/** The entries of `listUnknown` that may ignore a request of Raft, or the start of a log. */
-export function listRiskyIgnores(seen: Survey): readonly string[] {
-  const mayBeRequest = ({ logged }: Sighting) => {
+/** In a trace without snapshots, any unknown type with a term and two more numbers may be one. */
+function guessSnapshots({ groups }: Survey): readonly Guess[] {
+  if (groups.some(({ kind }) => kind === "InstallSnapshotRequest")) return [];
+  const mayBeRequest = ({ logged, plan }: Sighting) => {
     const numbers = [...listLeaves(listFieldsIn(logged))].flatMap(([path, it]) =>
       isNumber(it) && !/^(id|from|to|type)$/.test(path) ? splitName(path) : [],
     );
-    return numbers.length > 2 && numbers.includes("term");
+    return plan.scope?.endsWith("}") && numbers.length > 2 && numbers.includes("term");
   };
-  const types = seen.groups.filter((it) => it.kind === "Other" && it.sightings.some(mayBeRequest));
-  return [
-    `state.ignore=${findPossibleStart(seen)}`,
-    ...types.map(({ prefix }) => `${prefix.slice(0, -1)}=ignore`),
-  ];
+  return groups.flatMap(({ kind, prefix, sightings }) => {
+    const found = kind === "Other" && sightings.find(mayBeRequest);
+    return found
+      ? makeGuess(`${prefix.slice(0, -1)}=InstallSnapshotRequest`, found.logged, "none")
+      : [];
+  });
 }
 
 /** An entry of the user that fits nothing in the trace. */

@@ -1,11 +1,10 @@
 /** Writes a mapping and a canonical trace as text. */
 import { EXACT_NUMBER } from "../../kernel/json.ts";
 import type { Section } from "../files/sections.ts";
-import { listRiskyIgnores, listUnknown, type Proposal } from "./propose.ts";
+import { listUnknown, type Proposal } from "./propose.ts";
 
 const HEADINGS = {
   trial: "This proposal does not pass. The cause is a fault of your Raft, or a line below.",
-  open: "DECIDE. These may be Raft's, and explain the failure. Say what each is, or remove its #.",
   stated: "From --read and from the header.",
   guessed:
     "GUESSES. Compare each with your code. A wrong one can hide a fault, or fail a correct run.",
@@ -37,10 +36,8 @@ export class MappingFile {
     for (const text of statedTexts) put("stated", text);
     const fails = trial?.verdict === "failed" || trial?.verdict === "invalid";
     if (fails) put("trial", "# trial", `# With it, ${trial.finding.replace(/\s/g, " ")}.`);
-    const risky = fails ? listRiskyIgnores(survey) : [];
     for (const { entry, sample } of listUnknown(survey))
-      if (risky.includes(entry)) this.#lines.set(entry, ["open", `# ${entry}  # as in ${sample}`]);
-      else put("unknown", entry, `${entry}  # as in ${sample}`);
+      put("unknown", entry, `${entry}  # as in ${sample}`);
     for (const { entry } of possible)
       if (remarks.has(entry))
         put("unknown", `# ${entry}`, `# Not proposed: with ${entry}, ${remarks.get(entry)}`);
