@@ -137,7 +137,7 @@ function obstacleOf(
     if (2 * ready.length <= voters.length) {
       return `of the voters ${voters.join(", ")} only ${ready.join(", ") || "nobody"} answers: more than half have to run`;
     }
-    const stuck = ready.filter((id) => isPaused(id) || (!isSameSet(voters, before) && hangs(id)));
+    const stuck = ready.filter((id) => isPaused(id) || (!before.includes(id) && hangs(id)));
     if (2 * (ready.length - stuck.length) > voters.length) continue;
     return `the voters ${voters.join(", ")} need ${stuck.join(" or ")} for a majority, whose state machine hangs or is far behind: restart that server first`;
   }

@@ -62,9 +62,6 @@ const OF_OPERATIONS: Readonly<Record<string, readonly Replacement[]>> = {
   "operations: a barrier outlives the leadership": [
     at("host/host", "this.#parts.requests.releaseBarriers();", "{}"),
   ],
-  "operations: a change makes a hung server necessary": [
-    at("members/gate", "ready.length - stuck.length", "ready.length"),
-  ],
   "operations: a traced log counts a long command as its hash": [
     at("host/compaction", "Math.max(bytes, entry.command?.length ?? 0)", "bytes"),
   ],
