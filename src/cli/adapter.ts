@@ -27,7 +27,7 @@ Examples:
   lockstep adapter javascript --out adapter.mjs
   lockstep adapter typescript --out adapter.ts
 
-Exit codes: 0 printed; 2 there is no starting point for that language.
+Exit codes: 0 printed; 2 there is no starting point for that language, or --out cannot be written.
 `;
 
 export const adapterCommand: Command = {

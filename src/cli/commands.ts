@@ -70,7 +70,6 @@ export const COMMANDS: readonly ListedCommand[] = [
     name: "prove",
     summary: "Prove the spec safe for any number of servers, terms and entries.",
     use: RULES,
-    common: ["engine", "forget", "only"],
     load: async () => (await import("./prove.ts")).proveCommand,
   },
   {

@@ -222,6 +222,8 @@ function usageMessage(command: Command, args: readonly string[], message: string
   }
   const name = /'(-[^' ]+)/.exec(message)?.[1] ?? "";
   const options = [...optionsIn(command.options).map(({ name }) => `--${name}`), "--help"];
+  if (["--format", "--report"].includes(name) && !options.includes(name))
+    return `${name}: this command has no such report. Use --json, or see lockstep ${command.name} --help.`;
   // If the option exists, the mistake is in its value, and no other option is suggested.
   const closest = options.includes(name) ? null : closestName(name, options);
   const suggestion =

@@ -53,8 +53,9 @@ export function printSourceFile({ folder, files, otherwise }: SourceFiles): Comm
         ? source
         : asTypeScript(source).replace(`node ${storedFile}`, `npx tsx ${file}`);
     const { out = "-" } = values;
-    if (out !== "-") io.stderr(`Wrote ${saveSource(out, file, text)}.\n`);
-    if (values.json) io.stdout(jsonText({ language, file, text }));
+    const saved = out === "-" ? undefined : saveSource(out, file, text);
+    if (saved !== undefined) io.stderr(`Wrote ${saved}.\n`);
+    if (values.json) io.stdout(jsonText({ language, file: saved ?? file, text }));
     else if (out === "-") io.stdout(text);
     return EXIT.holds;
   };

@@ -45,7 +45,7 @@ Examples:
   lockstep trace-logger javascript --out raft-trace.mjs
   lockstep trace-logger typescript --out raft-trace.ts
 
-Exit codes: 0 printed; 2 there is no logger for that language.
+Exit codes: 0 printed; 2 there is no logger for that language, or --out cannot be written.
 `;
 
 export const traceLoggerCommand: Command = {

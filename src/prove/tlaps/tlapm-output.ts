@@ -37,14 +37,24 @@ export class TlapmOutput {
       this.#text.push(line);
   }
 
-  #endBlock({ type, count, id = "", status, loc = "", reason }: Record<string, string>): void {
+  #endBlock({
+    type,
+    count,
+    id = "",
+    status,
+    loc = "",
+    reason,
+    meth = "",
+  }: Record<string, string>): void {
     this.#block = undefined;
     if (type === "obligationsnumber") this.obligations = Number(count);
     if (status === "proved" || status === "trivial") {
       this.#proved.add(id);
       this.#failed.delete(id);
     } else if (status === "failed" && !this.#failed.has(id) && !this.#proved.has(id)) {
-      const why = reason === undefined || reason === "false" ? "no proof found" : reason;
+      const limit = /time-limit: (\d+)/.exec(meth)?.[1];
+      let why = reason === undefined || reason === "false" ? "no proof found" : reason;
+      if (reason === "timeout" && limit !== undefined) why = `no proof found in ${limit} s`;
       this.#failed.set(id, { line: Number.parseInt(loc, 10), why });
     }
   }
