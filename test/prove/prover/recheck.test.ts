@@ -57,5 +57,5 @@ nightly("cvc5 proves every axiom, and no false one", { timeout: 600_000 }, async
     if (await confirmsAxiom(CVC5, scriptOfAxiom(syntax, name))) proved.push(name);
   }
   expect(proved).toEqual(axioms);
-  expect(axioms).toHaveLength(6);
+  expect(axioms).toHaveLength(8);
 });
