@@ -18,7 +18,8 @@ function withSwitches(file: string, text: string, checks: string[]): string {
   const visit = (node: ts.Node): void => {
     const name = ts.isCallExpression(node) ? node.expression.getText() : "";
     if (REJECTS.test(name) || (TAKES_STEP.test(name) && ts.isExpressionStatement(node.parent))) {
-      insertions.push([node.getStart(), `(${isOn(checks.length)} ? undefined : `], [node.end, ")"]);
+      const before = `(${isOn(checks.length)} ? undefined : globalThis.lockstepCheck(${checks.length}, () => `;
+      insertions.push([node.getStart(), before], [node.end, "))"]);
       checks.push(`${file}: ${node.getText().replace(/\s+/g, " ")}`);
     }
     node.forEachChild(visit);
@@ -35,6 +36,13 @@ const ONLY_EARLIER: Readonly<Record<string, string>> = {
   MAX_SERVERS: "It bounds time and memory.",
   MAX_CERTIFIED_START: "It bounds time and memory.",
   "is not a server": "Otherwise the reason would blame the certificate for an unknown server.",
+  "a server is listed twice": "The rules need it, and the error says what to do.",
+  "reader.servers.has(name)": "Otherwise the reason would name an unknown server.",
+  "not the name of a server": "The error says what to do.",
+  '"index", "the field is missing"': "The error says what to do.",
+  "raft writes no": "Otherwise the error would blame the mapping.",
+  "which is not a": "The error names the entry of the mapping.",
+  "packed.has(position)": "Otherwise the reason would be about a line that does not exist.",
   "the state machine goes back": "Otherwise the reason would be that a log has no entry 0.",
 };
 
@@ -47,6 +55,17 @@ nightly(
   { timeout: 1_200_000 },
   async () => {
     const checks: string[] = [];
+    const right: string[] = [];
+    // Each check with the runs that it rejects. Without it, these are the likeliest to change.
+    const rejected = new Set<string>();
+    Reflect.set(globalThis, "lockstepCheck", (number: number, check: () => unknown) => {
+      try {
+        return check();
+      } catch (error) {
+        rejected.add(`${number} ${right.length}`);
+        throw error;
+      }
+    });
     const kernel = await changedCopy<Kernel>(["trace-check/verify-files.ts"], (file, text) =>
       withSwitches(file, text, checks),
     );
@@ -55,11 +74,13 @@ nightly(
       .flat()
       .flatMap(([, , write]) => [write(false), write(true)])
       .sort((a, b) => a.moves.length - b.moves.length);
-    const right: string[] = [];
     for (const run of runs) right.push(await answerOf(kernel, run));
-    const effectOfChange = async () => {
+    const effectOfChange = async (number: number) => {
       let effect = "none";
-      for (const [position, run] of runs.entries()) {
+      const likely = [...runs.entries()].filter(([position]) =>
+        rejected.has(`${number} ${position}`),
+      );
+      for (const [position, run] of [...likely, ...runs.entries()]) {
         const answer = await answerOf(kernel, run).catch((error) => `it is damaged: ${error}`);
         if (answer === right[position]) continue;
         // A TypeError rejects a trace too, but only by luck.
@@ -72,7 +93,7 @@ nightly(
     const unnoticed: string[] = [];
     const onlyEarlier: string[] = [];
     for (const [number, check] of checks.entries()) {
-      const effect = await withChanges([number], effectOfChange);
+      const effect = await withChanges([number], () => effectOfChange(number));
       if (effect === "none") unnoticed.push(check);
       if (effect === "reason") onlyEarlier.push(check);
     }

@@ -1,6 +1,7 @@
 /** The commands and the reads of clients. */
 import type { Move, ReadAnswer } from "../../../../trace-check/kernel/certificate.ts";
 import type { Fields } from "../../../../trace-check/kernel/json.ts";
+import { Mapping } from "../../../../trace-check/kernel/mapping.ts";
 import { A, APPEND, type Case, fileOf, handlers, type Run } from "../run.ts";
 
 const WRITE = { id: "w", command: "a" };
@@ -95,7 +96,7 @@ const appendsFor = (command: string, sent: Fields) =>
 // biome-ignore format: one case a line
 export const CLIENTS: readonly Case[] = [
   ["a request without a command", "neither a command nor a read", (ok) => asks(handlers().elected(), ok ? WRITE : { id: "w" })],
-  ["an answer without an index", "index: the field is missing", (ok) => answers(asks(handlers().elected(), WRITE), { id: "w", refused: ok })],
+  ["an answer without an index", "index: the field is missing", (ok) => answers(asks(handlers().elected(), WRITE), { id: "w", index: null, refused: ok })],
   ["one id for two commands", "one id names two different requests", (ok) => asks(handlers().elected(), WRITE, { id: "w", command: ok ? "a" : "b" })],
   ["an answer without a request", "no earlier line has the request", (ok) => answers(written(WRITE), { id: ok ? "w" : "v", index: 1 })],
   ["an answer before the commit", "does not enable AnswerCommand", (ok) => answers((ok ? written : appended)(WRITE), { id: "w", index: 1 })],
@@ -121,6 +122,7 @@ export const CLIENTS: readonly Case[] = [
   ["a read with evidence from before its request", "a read begins before its request", (ok) => serves(ok ? confirms(reading()) : asks(confirms(handlers().committed().take(BEGIN_READ)), READ), 1)],
   ["a read of more than the spec serves", "from an earlier state than the trace", (ok) => serves(confirms(reading()), ok ? 1 : 2)],
   ["a stale read", "a read does not see entry 1", (ok) => serves(confirms(reading({ term: 1, command: ok ? "noop" : "a" })), 0)],
+  ["a read behind a no-op whose word the mapping lacks", "a read does not see entry 1", (ok) => serves(confirms(reading({ term: 1, command: "noop" })), 0).with({ mapping: new Mapping([], ["Ping=ignore", "Pong=ignore", ...(ok ? ["entry.noOp=command=noop"] : [])]) })],
   ["a stale read of a command beside a configuration", "a read does not see entry 1", (ok) => serves(confirms(asks(handlers().elected(), ...(ok ? [] : [WRITE])).sends({ entries: [WITH_VOTERS] }).stores().commits().call(1, { asked: [READ] }, BEGIN_READ)), 0)],
   ["a read of what a restart has taken from the state machine", "a read does not see entry 1", (ok) => serves(confirms(reading().call(1, { applied: ["a"] }).matching({ applied: [1] }).call(1, { restarted: true, applied: [], state: { lastApplied: ok ? 1 : 0 } })), 1)],
   ["a read that a later line shows to be too early", "a read was served before", (ok) => serves(confirms(reading()), 1).shows(1, { lastApplied: ok ? 1 : 0 })],
