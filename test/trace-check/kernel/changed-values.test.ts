@@ -49,12 +49,15 @@ test.each(Object.entries(BY_FORMAT))(CLAIM, async (_, [name = ""]) => {
 });
 
 nightly.each(Object.entries(BY_FORMAT))(`${CLAIM}, 1,000 times`, async (format, names) => {
-  const traces = await Promise.all(names.map((name) => recorded(name, 600)));
+  // Each trace listens to the kernel through a prototype, so they must not load together.
+  const traces: CertifiedTrace[] = [];
+  for (const name of names) traces.push(await recorded(name, 600));
   console.log(format, await expectNoneAccepted(traces, 1000));
 });
 
 nightly("a changed value of a run of our Raft is rejected or unread, 1,000 times", async () => {
   const seeds = await certifiedSeeds(10, fullRun);
-  const traces = await Promise.all(seeds.map((it) => CertifiedTrace.of(`seed ${it}`, fullRun(it))));
+  const traces: CertifiedTrace[] = [];
+  for (const seed of seeds) traces.push(await CertifiedTrace.of(`seed ${seed}`, fullRun(seed)));
   console.log(await expectNoneAccepted(traces, 1000));
 });

@@ -100,6 +100,18 @@ const HABITS: readonly Habit[] = [
     ],
   ],
   [
+    "an entry has its command in a field of another name",
+    "RefusedStaysOut",
+    (isSafe) => {
+      const lines = [
+        rejects("n1", "b", { command: "y" }),
+        ...written,
+        ...(isSafe ? [] : commits(1, "y")),
+      ];
+      return JSON.parse(JSON.stringify(lines).replaceAll('"term":1,"command"', '"term":1,"msg"'));
+    },
+  ],
+  [
     "a read has its query as a command",
     "ReadSeesCommitIndex",
     (isSafe) => [

@@ -1,6 +1,7 @@
 /** Ordinary habits of logging are certified. With the same habit, an unsafe twin fails. */
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
+import { checkPaths, createFileEngine, textReport } from "../../../trace-check/index.ts";
 import { type Line, randomFrom } from "../damage/correct-runs.ts";
 import {
   acknowledge,
@@ -8,12 +9,14 @@ import {
   committed,
   election,
   filesOf,
+  HEADER,
   LOG,
   leading,
   reportOn,
   standingOf,
   vote,
 } from "../handlers/lines.ts";
+import { fileOf, toSource } from "../kernel/run.ts";
 import { record } from "../record.ts";
 import { asWire, callsOfSteps } from "../wire/as-wire.ts";
 
@@ -200,4 +203,11 @@ test("a wire trace is certified if the file of any one server ends early", async
       "sends after the last line of their server",
     );
   }
+});
+
+test("a note that many files share is printed once", async () => {
+  const lines = [HEADER, ...leading, n1({ mood: 1, state: { commitIndex: 3 } })];
+  const sources = [..."abcd"].map((name) => toSource(fileOf(name, lines)));
+  const text = textReport(await checkPaths(sources, { engine: createFileEngine(1) }));
+  expect(text.match(/mood.*/g)).toEqual(["mood (also in 3 more files)"]);
 });

@@ -156,6 +156,13 @@ export function flatNameOf({ command = "", fields, names, configuration }: Logge
   return `${command} ${names} ${own.map((field) => field.join(":")).sort()} ${JSON.stringify(configuration)}`;
 }
 
+/** An entry with one field in place of `command`. That is its command, if a client has asked for it. */
+export function unwrapPayload(entry: LoggedEntry, isAsked: (json: string) => boolean): LoggedEntry {
+  if (entry.command !== undefined || entry.configuration !== undefined) return entry;
+  const [only, other] = [...(entry.fields ?? [])].filter(([name]) => name !== "index");
+  return only && !other && isAsked(only[1]) ? { term: entry.term, command: only[1] } : entry;
+}
+
 /** An entry as JSON. */
 export function entryJson({ term, command, fields, types, configuration }: LoggedEntry): string {
   const all = [

@@ -1,4 +1,5 @@
 /** The result of a check, and its verdict. */
+
 import { counted } from "../../../src/support/counted.ts";
 import { noActions, type TraceAction } from "../../../src/trace/format.ts";
 import { type Basis, CORE_VARIABLES, emptyBasis, joinBases } from "../../read/basis.ts";
@@ -6,6 +7,7 @@ import type { MalformedTrace } from "../../read/files/traces.ts";
 import type { AllowedRule } from "../../search/safe-raft/allowed.ts";
 import { type Difference, NOTES } from "../../search/safe-raft/notes.ts";
 import { type CoverageCounts, coverageGaps, type RuleCounts } from "../../search/steps/coverage.ts";
+import { obtain } from "../../violations/wire/collections.ts";
 import type { Explanation } from "../explain/explain.ts";
 import { joinAllowed } from "./allowed.ts";
 import { type CertificateCounts, CertificateTally } from "./certification.ts";
@@ -195,6 +197,16 @@ export function differenceText({ kind, file, line, server, count }: Difference):
 /** All notes, a line each. */
 export function notesOf({ notes, differences }: CheckResult): readonly string[] {
   return [...notes, ...differences.map(differenceText)].map(printable);
+}
+
+/** The notes for a terminal. One that many files share is printed once. */
+export function joinNotes(result: CheckResult): readonly string[] {
+  const byText = new Map<string, string[]>();
+  for (const note of notesOf(result))
+    obtain(byText, note.replace(/^.*?: /, ""), () => []).push(note);
+  return [...byText.values()].flatMap((all) =>
+    all.length <= 3 ? all : `${all[0]} (also in ${all.length - 1} more files)`,
+  );
 }
 
 /** The warning for a pass that shows little, because the traces lack an election or a commit. */

@@ -10,6 +10,7 @@ import {
   type CheckResult,
   hasPassed,
   isCertified,
+  joinNotes,
   littleSeen,
   notesOf,
   printable,
@@ -33,7 +34,7 @@ export function textReport(result: CheckResult, style: Style = PLAIN, isVerbose 
     ...(result.otherFailures ?? []).map(
       ({ kind, details }) => `${labelled(kind, details).join("\n")}\n`,
     ),
-    ...notesOf(result).map((note) => `note  ${note}\n`),
+    ...joinNotes(result).map((note) => `note  ${note}\n`),
     summary(result, { style, isVerbose }),
   ].join("\n");
 }

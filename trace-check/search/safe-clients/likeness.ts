@@ -2,10 +2,11 @@
  * An entry may have an acknowledged command and still be another command: a list that has it, or an
  * entry with more fields. Each acknowledgement that rests on such a likeness is counted.
  */
+
 import type { Value } from "../../../src/tla/engine/values.ts";
 import type { LoggedEntry } from "../../read/handlers/call.ts";
 import { hasMoreThanCommand } from "../../read/handlers/empty-entries.ts";
-import { batchOf, hasNoContent, isInBatch } from "../../read/handlers/entries.ts";
+import { batchOf, hasNoContent, isInBatch, unwrapPayload } from "../../read/handlers/entries.ts";
 import type { Undecided } from "../../read/handlers/undecided.ts";
 import type { Commands } from "../safe-raft/commands.ts";
 import { isExactly } from "./entries.ts";
@@ -58,7 +59,7 @@ export class Likeness {
    * Returns false if no line has logged the entry's content.
    */
   #compare({ request, index, entry }: Acknowledgement): boolean {
-    const logged = this.#commands.logged(entry);
+    const logged = unwrapPayload(this.#commands.logged(entry), (json) => json === request.command);
     if (hasNoContent(logged)) return false;
     // Another client may have asked for the entry's whole command.
     const isOthers = logged.command !== request.command && this.#isAsked(logged);

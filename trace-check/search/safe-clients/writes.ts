@@ -12,6 +12,7 @@ import {
   isEmptyEntry,
   mayHideCommand,
   maySkip,
+  unwrapPayload,
 } from "../../read/handlers/entries.ts";
 import { RelayedRejections } from "../../read/handlers/relayed-rejections.ts";
 import type { Undecided } from "../../read/handlers/undecided.ts";
@@ -146,13 +147,14 @@ export class Writes {
    */
   append(line: ClientLine, index: number): void {
     const { server, moment } = line;
-    const entry = server.cluster.commands.logged(server.entryAt(index));
+    const logged = server.cluster.commands.logged(server.entryAt(index));
+    const entry = unwrapPayload(logged, (json) => this.#isAsked(json));
     const number = numberAt(server, index);
     if (moment !== null) this.#appended[number] = moment;
     // The kernel compares such an entry with the line's request, once a later line logs it.
     if (hasNoContent(entry) && line.call.asked?.some((it) => it.command !== null)) return;
     const { command } = entry;
-    const flat = this.#requests.flatCommand(entry);
+    const flat = this.#requests.flatCommand(logged);
     // `isAsked`: a request has the entry's field `command`. `isFlat`: another command that was
     // requested consists of all fields of the entry. If both hold, neither request gets the entry.
     const isAsked = command !== undefined && this.#isAsked(command);

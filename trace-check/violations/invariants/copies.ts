@@ -1,4 +1,5 @@
 /** Counts the committed entries of each command against its requests. */
+
 import type { Asked, Call, LoggedEntry } from "../../read/handlers/call.ts";
 import {
   batchOf,
@@ -6,6 +7,7 @@ import {
   hasNoContent,
   mayHideCommand,
   maySkip,
+  unwrapPayload,
 } from "../../read/handlers/entries.ts";
 import type { Undecided } from "../../read/handlers/undecided.ts";
 import type { Committed } from "./committed.ts";
@@ -72,9 +74,9 @@ export class Copies {
    */
   commit(entry: LoggedEntry, flat: string | undefined): void {
     if (!this.#isCounting || hasNoContent(entry)) return;
-    const command = flat ?? entry.command ?? flatNameOf(entry);
     // `#count` also makes tallies, for commands that nobody has asked for. Those have no id.
     const isAsked = (json: string) => (this.#tallies.get(json)?.id ?? null) !== null;
+    const command = flat ?? unwrapPayload(entry, isAsked).command ?? flatNameOf(entry);
     // Leaders append empty entries and changes of members without a request.
     if (maySkip(entry) && !isAsked(command)) return;
     // A list that a client has asked for as a whole is one command, and no batch.
