@@ -113,7 +113,12 @@ export class CertifiedTrace {
     const isUnread =
       this.#formsOf(value).some((form) => growth(form) < 0) ||
       this.#formsOf(next).some((form) => growth(form) > 0);
-    if (isUnread) return { result: "unread", what };
+    // All of a rejection is unread. The kernel counts etcd's `reject` as its negation, `success`.
+    const isRejection =
+      path.at(-1) === "reject" &&
+      next === true &&
+      /Resp$/.test((changed.event ?? changed).msg.type);
+    if (isUnread || isRejection) return { result: "unread", what };
     const isTrue = isAlsoTrue(changed, path, this.#lines.toSpliced(line, 1));
     return { result: isTrue ? "also true" : "accepted", what };
   }
