@@ -221,7 +221,6 @@ async function decide(
   if (trial.verdict === "failed") {
     const byNames = named.length === guesses.length ? trial : await check(named);
     if (byNames.verdict === "failed") return giveNoVerdict();
-    if (trial.finding.endsWith("OneStatePerIndex")) return leaveOpen(base);
   }
   if (guesses.length === 0)
     return doubts.length > 0 && base.verdict === "certified" ? leaveOpen(base) : finish(base);

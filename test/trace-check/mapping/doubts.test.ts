@@ -42,15 +42,20 @@ describe.each<[string, (applied: Line, hash: string) => Line]>([
   });
 
   test.runIf(name === "state_hash")(
-    "is UNCERTIFIED if only its name or only its values fit",
+    "keeps its pass, with a note, if only its name or only its values fit",
     async () => {
       const own = withHashes((server, index) => server + index);
-      expect((await check(own)).verdict).toBe("uncertified");
+      expect((await check(own)).verdict).toBe("certified");
       expect((await check(own, ["applied.ignore=state_hash"])).verdict).toBe("certified");
       const lines = withHashes((server, index) => (index === 3 ? server : `h${index}`));
       const unnamed = JSON.parse(JSON.stringify(lines).replaceAll("state_hash", "zork"));
       expect(await check(unnamed)).toMatchObject({
-        verdict: "uncertified",
+        verdict: "certified",
+        result: {
+          notes: expect.arrayContaining([
+            expect.stringMatching(/OneStatePerIndex.*stateDigest=zork/),
+          ]),
+        },
         proposal: ["applied.stateDigest=zork"],
       });
     },
