@@ -39,7 +39,7 @@ export const PARTS = [
   ]),
   { name: "prover-rules", paths: ["prove/prover/safe-raft-rules", "prove/prover/forgotten-rules"] },
   { name: "prover", paths: ["prove/prover/"] },
-  { name: "tlaps", paths: ["prove/tlaps/"] },
+  ...cut("tlaps", "prove/tlaps/proofs", [/proves SafeRaft/, /proves Raft/]),
   { name: "code-proof", paths: ["prove/code-proof/"] },
   ...cut("random-models", "tla/compiler/random-models", [/from seed [5-9]\d{3}\b/]),
   { name: "model-check", paths: ["tla/model-check/", "spec/"] },
