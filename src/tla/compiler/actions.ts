@@ -319,7 +319,10 @@ export class Actions {
       write = () => {
         const written = this.#writer.output.block(within);
         const elements = this.#elements(domain, expression, context);
-        return `for (const ${name} of ${elements}) {\n${indent(written)}\n}`;
+        return (
+          this.#writer.sites?.writeLoop(name, elements, written) ??
+          `for (const ${name} of ${elements}) {\n${indent(written)}\n}`
+        );
       };
     }
     return start + this.#laterBounds(expression, context) + write();

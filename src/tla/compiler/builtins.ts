@@ -6,7 +6,7 @@ import { showLocation } from "../engine/errors.ts";
 import { atom, type Code, code, truthOf } from "./code.ts";
 import { writeEnabled } from "./enabled.ts";
 import { hoisted, shouldHoist } from "./hoisting.ts";
-import { builtinOperator, type Form } from "./operators.ts";
+import { builtinOperator, type Form, formOf } from "./operators.ts";
 import {
   choose,
   comprehension,
@@ -15,6 +15,7 @@ import {
   intervalEnds,
   lazyFunction,
   quantified,
+  setAndTest,
 } from "./quantifiers.ts";
 import { except, functionApplied, record, setOfRecords } from "./records.ts";
 import { type Context, TOP } from "./scope.ts";
@@ -120,6 +121,9 @@ function member(writer: ExpressionWriter, expression: Application, context: Cont
   const set = operandAt(expression, 1);
   const ends = intervalEnds(writer, set);
   const element = writer.value(operandAt(expression, 0), context);
+  const filter = findLargeFilter(writer, set, context);
+  if (filter !== null)
+    return `R.isInFiltered(${element.js}, ${setAndTest("a set of this form", writer, filter, context).js})`;
   if (ends === null) return membership(element, writer.value(set, context));
   // An interval has both ends. The defaults are only for the type checker.
   const [low = element, high = element] = ends.map((end) => writer.value(end, context));
@@ -127,6 +131,25 @@ function member(writer: ExpressionWriter, expression: Application, context: Cont
   if (element.isAtomic && high.isAtomic && areNumbers(element, low, high))
     return `(${element.js} >= ${low.js} && ${element.js} <= ${high.js})`;
   return `R.isInInterval(${element.js}, ${low.js}, ${high.js})`;
+}
+
+/** The set, if it is `{x \in SUBSET S : P}` or such a set of functions, and changes with the state. */
+function findLargeFilter(
+  { analysis, writeAction }: ExpressionWriter,
+  set: Argument,
+  context: Context,
+): Application | null {
+  if (writeAction === null || set.kind !== "apply") return null;
+  const { operator, operands } = set;
+  const isName =
+    operator.kind === "definition" && operands.length === 0 && !context.bindings.has(operator.id);
+  const definition = isName ? analysis.definition(operator.id) : null;
+  const body = definition?.body ?? set;
+  if (definition?.isRecursive || body.kind !== "apply" || formOf(body) !== "filter") return null;
+  const domain = body.bounds[0]?.domain;
+  if (domain?.kind !== "apply" || domain.operator.kind !== "builtin") return null;
+  const isLarge = ["SUBSET", "$SetOfFcns"].includes(domain.operator.name);
+  return isLarge && analysis.reads.in(set, context.instance).state ? body : null;
 }
 
 function conditional(writer: ExpressionWriter, expression: Application, context: Context): Code {

@@ -160,7 +160,7 @@ function loop(writer: ExpressionWriter, expression: Application, context: Contex
  *
  * @param what the name of the construct, for the error if it is unsupported
  */
-function setAndTest(
+export function setAndTest(
   what: string,
   writer: ExpressionWriter,
   expression: Application,

@@ -30,6 +30,8 @@ export class Sites {
   readonly #output: Output;
   /** The expressions that may become sites. Others are always a part of the one around them. */
   readonly #candidates = new WeakSet<Argument>();
+  /** The sets of bound variables. */
+  readonly #sets = new WeakSet<Argument>();
   /** The function that looks a site up, with the site's own name. */
   readonly #siteOf = new Map<string, string>();
   readonly #workOf = new Map<string, Work>();
@@ -59,7 +61,14 @@ export class Sites {
       for (const operand of expression.operands) this.#candidates.add(operand);
     if (expression.kind === "apply" && (form === "member" || form === "notMember"))
       this.#candidates.add(operandAt(expression, 1));
-    if (!isOutermost && !binds && !this.#candidates.has(expression)) return write();
+    if (!isOutermost && !binds && !this.#candidates.has(expression)) {
+      if (expression.kind !== "apply") return write();
+      // A constant set is made only once, and a defined function is listed only once for a state.
+      const isName = expression.operator.kind === "definition" && expression.operands.length === 0;
+      if (!isName && !this.#sets.has(expression)) return write();
+      return this.#valueSite(write, ({ js }) => /^R\.listed\(\w+\(now\)\)$/.test(js));
+    }
+    if (binds) for (const { domain } of expression.bounds) if (domain) this.#sets.add(domain);
     return this.#valueSite(write, (written) => {
       const { cost, reads, readsWhole } = this.#work(written.js);
       if (cost >= COST_OF_LOOKUP) return true;
@@ -101,6 +110,13 @@ export class Sites {
     const name = output.global("following");
     output.functions.push(output.declaration(name, draft.names, indent(draft.asBody(draft.text))));
     return `${name}(${draft.names.join(", ")});`;
+  }
+
+  /** A loop whose body is a part of an action with the element as its last operand. Null for any other. */
+  writeLoop(element: string, elements: string, body: string): string | null {
+    const call = this.callIn(code(body.slice(0, -1)));
+    if (!call?.endsWith(`, ${element}]`)) return null;
+    return `T.generateEach(${call.slice(0, -element.length - 1)}undefined], ${elements});`;
   }
 
   /** The site and the operands of a call, as `T` takes them. Null for any other code. */

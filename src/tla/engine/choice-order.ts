@@ -27,9 +27,14 @@ export function isOrderCertain(a: Value, b: Value): boolean {
   if (!(a instanceof FunctionValue && b instanceof FunctionValue)) return false;
   // `compare` orders different domains by their keys or kinds, which need not be TLC's order.
   if (a.domain !== b.domain) return false;
-  const [isFirstCertain = false, ...more] = certaintyAtDifferences(a.list(), b.list());
   // The first difference decides. Only in a sequence is it known which of several TLC meets first.
-  return isFirstCertain && (more.length === 0 || a.domain.kind === "tuple");
+  if (a.domain.kind === "tuple") {
+    let i = 0;
+    while (i < a.domain.size - 1 && equal(a.values[i] as Value, b.values[i] as Value)) i++;
+    return isOrderCertain(a.values[i] as Value, b.values[i] as Value);
+  }
+  const certainties = certaintyAtDifferences(a.list(), b.list());
+  return certainties.length === 1 && certainties[0] === true;
 }
 
 /** For each position at which two lists differ, whether the order there is certain. */

@@ -144,8 +144,8 @@ export function compare(a: Value, b: Value): number {
   if (typeof a === "number" && typeof b === "number") return a - b;
   if (typeof a === "string" && typeof b === "string") return a < b ? -1 : 1;
   if (typeof a === "boolean" && typeof b === "boolean") return a ? 1 : -1;
-  if (a instanceof ModelValue || b instanceof ModelValue) return compareModelValues(a, b);
   if (a instanceof FunctionValue && b instanceof FunctionValue) return compareFunctions(a, b);
+  if (a instanceof ModelValue || b instanceof ModelValue) return compareModelValues(a, b);
   if (a instanceof SetValue && b instanceof SetValue) return compareLists(a.list(), b.list());
   // A lazy function is evaluated, and compared again. If neither changes, they have no order.
   const [one, other] = [forced(a), forced(b)];
@@ -155,6 +155,8 @@ export function compare(a: Value, b: Value): number {
 
 /** The order of two values of which one is a model value. Model values come before all others. */
 function compareModelValues(a: Value, b: Value): number {
+  if (a instanceof ModelValue && b instanceof ModelValue && a.type === b.type)
+    return a.index - b.index;
   try {
     // It throws if they cannot be compared. In a sort, that error is never certain.
     differFromModelValue(a, b);
@@ -189,6 +191,7 @@ function compareLists(a: readonly Value[], b: readonly Value[]): number {
 function compareFirst(a: readonly Value[], b: readonly Value[], count: number): number {
   if (a === b) return 0;
   for (let i = 0; i < count; i++) {
+    if (a[i] === b[i]) continue;
     const order = compare(a[i] as Value, b[i] as Value);
     if (order !== 0) return order;
   }

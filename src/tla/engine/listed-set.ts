@@ -88,6 +88,13 @@ export function setOf(values: readonly Value[]): ListedSet {
     const order = compare(a, b);
     return new ListedSet(order < 0 ? values : order > 0 ? [b, a] : [a]);
   }
+  let ordered = 1;
+  while (
+    ordered < values.length &&
+    compare(values[ordered] as Value, values[ordered - 1] as Value) > 0
+  )
+    ordered++;
+  if (ordered === values.length) return new ListedSet(values.slice());
   const sorted = [...values].sort(compare);
   const distinct: Value[] = [];
   for (const value of sorted) {

@@ -27,11 +27,20 @@ export function members(set: Value): { readonly length: number; at(i: number): V
 export function filter(set: Value, holds: (x: Value) => boolean): SetValue {
   if (set instanceof ListedSet) return set.where(holds);
   if (set instanceof SetValue && !set.isFinite)
-    return RuleSet.unlisted(`{x \\in ${show(set)} : ...}`, (x) => set.has(x) && holds(x));
+    return RuleSet.unlisted(
+      () => `{x \\in ${show(set)} : ...}`,
+      (x) => set.has(x) && holds(x),
+    );
   // The result stays symbolic, as in TLC. `holds` may read the state, so it must not run again
   // later.
   if (set instanceof SetValue && set.isLazy) return RuleSet.filtered(set, holds, { isPure: false });
   return new ListedSet(elements(set)).where(holds);
+}
+
+/** element \in {x \in set : holds(x)}. Like TLC, it does not list a symbolic set for that. */
+export function isInFiltered(element: Value, set: Value, holds: (x: Value) => boolean): boolean {
+  if (set instanceof SetValue && set.isLazy) return set.has(element) && holds(element);
+  return filter(set, holds).has(element);
 }
 
 /** {make(x) : x \in set}, for one bound variable. */

@@ -79,8 +79,8 @@ export class RuleSet extends SetValue {
   }
 
   /** A set of which only membership is known. Its `isFinite` is false. */
-  static unlisted(name: string, contains: (candidate: Value) => boolean): RuleSet {
-    return new RuleSet({ contains, elements: null, name: () => name });
+  static unlisted(name: () => string, contains: (candidate: Value) => boolean): RuleSet {
+    return new RuleSet({ contains, elements: null, name });
   }
 
   override get isFinite(): boolean {
@@ -161,30 +161,41 @@ export const Nat = integers("Nat", (candidate) => candidate >= 0);
 export const Int = integers("Int", () => true);
 
 function integers(name: string, contains: (candidate: number) => boolean): SetValue {
-  return RuleSet.unlisted(name, (candidate) => {
-    if (typeof candidate === "number") return contains(candidate);
-    if (isUntypedModelValue(candidate)) return false;
-    throw uncertain(`Attempted to check if the value ${show(candidate)} is an element of ${name}.`);
-  });
+  return RuleSet.unlisted(
+    () => name,
+    (candidate) => {
+      if (typeof candidate === "number") return contains(candidate);
+      if (isUntypedModelValue(candidate)) return false;
+      throw uncertain(
+        `Attempted to check if the value ${show(candidate)} is an element of ${name}.`,
+      );
+    },
+  );
 }
 
-export const STRING: SetValue = RuleSet.unlisted("STRING", (candidate) => {
-  if (typeof candidate === "string") return true;
-  if (isUntypedModelValue(candidate)) return false;
-  throw uncertain(`Attempted to check if the value ${show(candidate)} is an element of STRING.`);
-});
+export const STRING: SetValue = RuleSet.unlisted(
+  () => "STRING",
+  (candidate) => {
+    if (typeof candidate === "string") return true;
+    if (isUntypedModelValue(candidate)) return false;
+    throw uncertain(`Attempted to check if the value ${show(candidate)} is an element of STRING.`);
+  },
+);
 
 /** Seq(elements). */
 export function sequencesOf(elements: Value): SetValue {
   const set = asSet(elements);
-  return RuleSet.unlisted(`Seq(${show(set)})`, (given) => {
-    const candidate = forced(given);
-    if (isUntypedModelValue(candidate)) return false;
-    if (!(candidate instanceof FunctionValue) || candidate.domain.kind !== "tuple") {
-      throw uncertain(`Attempted to check if non-sequence ${show(candidate)} is in Seq.`);
-    }
-    return candidate.list().every((value) => set.has(value));
-  });
+  return RuleSet.unlisted(
+    () => `Seq(${show(set)})`,
+    (given) => {
+      const candidate = forced(given);
+      if (isUntypedModelValue(candidate)) return false;
+      if (!(candidate instanceof FunctionValue) || candidate.domain.kind !== "tuple") {
+        throw uncertain(`Attempted to check if non-sequence ${show(candidate)} is in Seq.`);
+      }
+      return candidate.list().every((value) => set.has(value));
+    },
+  );
 }
 
 /** SUBSET set. */
@@ -215,11 +226,22 @@ function listSubsets(elements: readonly Value[]): Value[] {
 
 /** Every choice of one element of each set, as lists. */
 function choices(sets: readonly (readonly Value[])[]): Value[][] {
-  let chosen: Value[][] = [[]];
-  for (const set of sets) {
-    chosen = chosen.flatMap((prefix) => set.map((element) => [...prefix, element]));
+  if (sets.some((set) => set.length === 0)) return [];
+  const all: Value[][] = [];
+  const positions = sets.map(() => 0);
+  const chosen = sets.map((set) => set[0] as Value);
+  for (let at = 0; at >= 0; ) {
+    all.push(chosen.slice());
+    // The positions count up like digits, the last one fastest.
+    for (at = sets.length - 1; at >= 0; at--) {
+      const set = sets[at] as readonly Value[];
+      const position = ((positions[at] as number) + 1) % set.length;
+      positions[at] = position;
+      chosen[at] = set[position] as Value;
+      if (position > 0) break;
+    }
   }
-  return chosen;
+  return all;
 }
 
 /** Whether TLC's enumeration of one of these sets has repeats. */

@@ -17,7 +17,7 @@ export function union(a: Value, b: Value): SetValue {
   const right = asSet(b);
   if (!left.isFinite || !right.isFinite) {
     return RuleSet.unlisted(
-      `(${show(left)} \\cup ${show(right)})`,
+      () => `(${show(left)} \\cup ${show(right)})`,
       (element) => left.has(element) || right.has(element),
     );
   }
@@ -91,7 +91,7 @@ export function intersection(a: Value, b: Value): SetValue {
   if (!isSymbolic(left)) return new ListedSet(left.list().filter((element) => right.has(element)));
   if (right.isFinite) return new ListedSet(right.list().filter((element) => left.has(element)));
   return RuleSet.unlisted(
-    `(${show(left)} \\cap ${show(right)})`,
+    () => `(${show(left)} \\cap ${show(right)})`,
     (element) => left.has(element) && right.has(element),
   );
 }
@@ -121,7 +121,7 @@ export function difference(a: Value, b: Value): SetValue {
   }
   if (left.isFinite) return new ListedSet(left.list().filter((element) => !right.has(element)));
   return RuleSet.unlisted(
-    `(${show(left)} \\ ${show(right)})`,
+    () => `(${show(left)} \\ ${show(right)})`,
     (element) => left.has(element) && !right.has(element),
   );
 }
@@ -173,10 +173,17 @@ function concatenated(sets: readonly SetValue[]): SetValue {
   return new RuleSet({
     isFinite: sets.every((set) => set.isFinite),
     contains: (element) => sets.some((set) => set.has(element)),
-    elements: () => sets.flatMap((set) => set.enumerated()),
+    elements: () => enumerateAll(sets),
     name: () => `(${sets.map(show).join(" \\cup ")})`,
     hasRepeats: () => true,
   });
+}
+
+/** `flatMap` takes several times as long. */
+function enumerateAll(sets: readonly SetValue[]): Value[] {
+  const all: Value[] = [];
+  for (const set of sets) for (const element of set.enumerated()) all.push(element);
+  return all;
 }
 
 /** UNION sets. */
@@ -186,7 +193,7 @@ export function unionOf(sets: Value): SetValue {
   if (!(sets instanceof ListedSet) || !parts.every((part) => part instanceof ListedSet)) {
     return concatenated(parts);
   }
-  return setOf(parts.flatMap((part) => part.list()));
+  return setOf(enumerateAll(parts));
 }
 
 /** The elements of a set as TLC enumerates them to generate states. Some sets have repeats. */

@@ -27,10 +27,16 @@ export function elements(set: Value): readonly Value[] {
   return asSet(set).list();
 }
 
+/** Many functions are built on one symbolic set, such as `S \X T`. */
+let last: { set: Value | null; domain: Domain } = { set: null, domain: tupleDomain(0) };
+
 /** The domain of functions on a set. It does not list 1..n, which may be as long as a log. */
 export function domainOfSet(value: Value): Domain {
   if (value instanceof Interval && value.low === 1) return tupleDomain(value.size);
-  if (!(value instanceof ListedSet)) return domainOf(elements(value));
+  if (!(value instanceof ListedSet)) {
+    if (value !== last.set) last = { set: value, domain: domainOf(elements(value)) };
+    return last.domain;
+  }
   value.domain ??= domainOf(value.elements);
   return value.domain;
 }

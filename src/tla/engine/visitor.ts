@@ -136,11 +136,14 @@ export class Visitor {
     this.generated++;
     const state = this.#complete(generated);
     this.#number(state);
+    this.#startCache();
+    this.#cached?.nowChanged();
     // A state outside the constraints is not remembered, so it is checked each time.
     const inModel = this.#firstFalse(model.constraints, state, state) === null;
     const isNew = !inModel || this.#isNew(choice);
+    const invariants = isNew && this.#cached?.holds(INVARIANTS) ? [] : model.invariants;
     const fault = isNew
-      ? (this.#fault("invariant", model.invariants, state, state, choice) ??
+      ? (this.#fault("invariant", invariants, state, state, choice) ??
         this.#fault("property", model.initialProperties, state, state, choice))
       : null;
     this.evaluating = "";
@@ -179,12 +182,16 @@ export class Visitor {
     return { kind: "deadlock", name: "deadlock", choice: null };
   }
 
-  #generateCached(): boolean {
+  #startCache(): void {
     if (!this.#hasTriedCache && this.generated >= this.#tuning.plainStates) {
       this.#hasTriedCache = true;
       const build = this.#model.cached?.() ?? null;
       this.#cached = build && new CachedSpec(build, this.step, this.numbering, this.#tuning);
     }
+  }
+
+  #generateCached(): boolean {
+    this.#startCache();
     if (this.#cached === null) return false;
     this.step.end = 0;
     if (this.#cached.generate()) return true;

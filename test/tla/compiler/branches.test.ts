@@ -6,7 +6,7 @@ import { expect } from "vitest";
 import { withScratchFolder } from "../../../src/support/scratch.ts";
 import { nightly } from "../../nightly.ts";
 
-/** Compiles what constructs.test.ts and random-models.test.ts compare with TLC. */
+/** Compiles what the tests of constructs and of random models compare with TLC. */
 async function compileGenerated(folder: string): Promise<void> {
   // V8 counts blocks only in code that it loads after it was asked to.
   const { locateModelChecker } = await import("../../../src/tla/model-check/check-model.ts");
@@ -17,6 +17,9 @@ async function compileGenerated(folder: string): Promise<void> {
   const { Evaluators } = await import("./terms.ts");
   const { singleQuestions } = await import("./questions.ts");
   const { randomModel } = await import("./random-models.ts");
+  const { compileTexts } = await import("../liveness/both-engines.ts");
+  const { makeFairModel } = await import("../liveness/random-fair-models.ts");
+  for (let seed = 1; seed <= 100; seed++) compileTexts(makeFairModel(seed)).cached?.();
   const checker = await locateModelChecker(process.env);
   const evaluators = await Evaluators.in(folder, checker);
   evaluators.engine(singleQuestions(evaluators, 4));

@@ -56,6 +56,12 @@ const AS_IN_TLC: readonly Twins[] = [
   ['C == TLCGet("level") < $ ; P == x < 2', "1", "2", `${INV} CONSTRAINT C`],
   [tla`Spec == x = 0 /\ [][x < 3 /\ x' = TLCGet("level")]_x ; P == x < $`, "4", "3", INV],
   ["ASSUME TLCSet(1, $) ; P == x < TLCGet(1)", "3", "2", INV],
+  [
+    tla`Some == {s \in SUBSET (0 .. x + 30) : $ \notin s} ; P == {x} \in Some /\ {40} \notin Some`,
+    "3",
+    "2",
+    INV,
+  ],
   ["THEOREM T == x < $ ; P == T", "3", "2", INV],
   [
     tla`Up == x' = x + 1 ; Spec == x = 0 /\ [][Up]_x /\ WF_x(Up) ; V == x % 3 ; P == $(V = 0)`,

@@ -235,8 +235,27 @@ export class Cache {
       site.code(...operands);
       return;
     }
+    this.#generatePart(query);
+  }
+
+  /** `generate` with each element as the last operand. The others are numbered only once. */
+  generateEach(site: Site, operands: unknown[], elements: readonly Value[]): void {
+    const first =
+      this.#assigned.length === 0 && this.#trial === null ? this.queryOf(site, operands) : NONE;
+    for (let i = 0; i < elements.length; i++) {
+      const element = elements[i] as Value;
+      const number = first === NONE || this.skips(site) ? NONE : this.#numbering.numberOf(element);
+      const query = number === NONE ? NONE : this.replay.queries.withLastOperand(first, number);
+      operands[operands.length - 1] = element;
+      if (query === NONE) site.code(...(operands as never[]));
+      else this.#generatePart(query);
+    }
+  }
+
+  #generatePart(query: number): void {
+    if (this.replay.isNeverEnabled(query)) return;
     this.replay.generate(query);
-    this.#recording.add(PART, query);
+    if (!this.replay.isNeverEnabled(query)) this.#recording.add(PART, query);
   }
 
   numberOfAction(name: string): number {

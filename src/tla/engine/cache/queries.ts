@@ -39,12 +39,17 @@ export const LAST_POSITION = 5;
 /** The room of a record. That of an element begins two words later, which its kind needs. */
 const WORDS = 8;
 
+/** How many results of `withLastOperand` are remembered. */
+const REMEMBERED = 1 << 13;
+
 export class Queries {
   /** The memory of a page is taken only when it is first written. */
   readonly records: Int32Array;
   /** What each query is: a site's number or -1, and then the operands. */
   #rows = new Rows();
   readonly #row: number[] = [-1, 0, 0];
+  /** Triples of a query, a last operand and the result. A new one replaces that in its slot. */
+  readonly #variants = new Int32Array(3 * REMEMBERED);
 
   /** @param capacity the most queries */
   constructor(capacity: number) {
@@ -58,6 +63,7 @@ export class Queries {
   /** Forgets all queries. */
   restart(): void {
     this.#rows = new Rows();
+    this.#variants.fill(NONE);
   }
 
   /**
@@ -71,6 +77,22 @@ export class Queries {
     this.records[query + READS] = reads;
     this.records[query + SITE_NUMBER] = row[0] as number;
     return query;
+  }
+
+  /** The query of a site that differs from another in its last operand, which is a value. */
+  withLastOperand(query: number, operand: number): number {
+    const variants = this.#variants;
+    const hash = Math.imul(Math.imul(query, 0x2c1b3c6d) + operand, 0x297a2d39);
+    const slot = 3 * ((hash >>> 16) & (REMEMBERED - 1));
+    if (variants[slot] !== query || variants[slot + 1] !== operand) {
+      const row = [this.records[query + SITE_NUMBER] as number];
+      for (let i = 0; i < this.operandCount(query) - 1; i++) row.push(this.operand(query, i));
+      row.push(operand);
+      variants[slot] = query;
+      variants[slot + 1] = operand;
+      variants[slot + 2] = this.ofSite(row, row.length, this.records[query + READS] as number);
+    }
+    return variants[slot + 2] as number;
   }
 
   /** The query of an element, given the number of its key. It is `NONE` if there is no room. */

@@ -166,10 +166,20 @@ export class Replay {
   /** How a tree continues after the test at a position: see `branch`. */
   #test(position: number): number {
     const entries = this.#entries;
-    const value = this.valueOf(entries[position] as number);
+    const query = entries[position] as number;
+    // `valueOf` is recursive, so V8 does not inline its commonest case.
+    const value =
+      (query & 3) === VARIABLE ? (this.#both[query >> 2] as number) : this.valueOf(query);
     const own = entries[position + 1] as number;
     if (own < 0) return value === NONE ? UNKNOWN : branch(entries, -own, value);
     return value === own ? position + 2 : UNKNOWN;
+  }
+
+  /** Whether a part of an action has ended without reading the state, as for a message of another type. */
+  isNeverEnabled(query: number): boolean {
+    if (this.#entries[this.#records[query + ROOT] as number] !== END) return false;
+    (this.sites[this.#records[query + SITE_NUMBER] as number] as Site).hits++;
+    return true;
   }
 
   /** Adds the states that a part of an action generates. No variable may have a next value yet. */

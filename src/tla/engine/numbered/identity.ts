@@ -19,6 +19,7 @@ export class Identity {
   readonly #places: Int32Array;
   /** Its terms of the first lane, by position and permutation. */
   readonly #terms: Int32Array;
+  readonly #secondTerms: Int32Array;
   /** Its first lanes, by permutation. */
   readonly #sums: Int32Array;
 
@@ -28,12 +29,17 @@ export class Identity {
     this.#numbers = new Int32Array(width);
     this.#places = new Int32Array(width);
     this.#terms = new Int32Array(width * hashes.count);
+    this.#secondTerms = new Int32Array(width);
     this.#sums = new Int32Array(hashes.count);
   }
 
   /** Sets both lanes to the fingerprint of a vector of numbered values. */
   compute(vector: Int32Array): void {
     const numbers = this.#numbers;
+    if (this.#sums.length === 1) {
+      this.#computeWithoutSymmetry(vector);
+      return;
+    }
     for (let i = 0; i < numbers.length; i++)
       if (vector[i] !== numbers[i]) this.#replace(i, vector[i] as number);
     const sums = this.#sums;
@@ -45,6 +51,26 @@ export class Identity {
       if (sums[i] === lane1) lane2 = Math.min(lane2, this.#secondLane(i));
     this.lane1 = lane1;
     this.lane2 = lane2;
+  }
+
+  /** Here the second lane is kept up to date too. */
+  #computeWithoutSymmetry(vector: Int32Array): void {
+    const numbers = this.#numbers;
+    const terms = this.#terms;
+    const secondTerms = this.#secondTerms;
+    for (let i = 0; i < numbers.length; i++) {
+      const number = vector[i] as number;
+      if (number === numbers[i]) continue;
+      const place = this.#hashes.placeOf(number);
+      const { lanes } = this.#hashes;
+      const first = mix((lanes[place] as number) ^ saltOf(i));
+      const second = mix((lanes[place + 1] as number) ^ saltOf(i));
+      this.lane1 = (this.lane1 + first - (terms[i] as number)) | 0;
+      this.lane2 = (this.lane2 + second - (secondTerms[i] as number)) | 0;
+      terms[i] = first;
+      secondTerms[i] = second;
+      numbers[i] = number;
+    }
   }
 
   #replace(position: number, number: number): void {
