@@ -49,9 +49,11 @@ const CELL_COLOURS = ["#d9dce3", "#a9d3f0", "#f7c79a", "#a8e0c8", "#e9bcd9"];
 /** Every state, with the step that led to it. The values that the step changed are marked. */
 export function counterexampleSvg(printed: readonly PrintedState[], verdict: string): string {
   const states: State[] = [];
-  // Stuttering and a loop have no text. They repeat the state before.
-  for (const { text } of printed)
-    states.push(text === "" ? (states.at(-1) ?? new Map()) : parseState(text));
+  for (const { text, ending, number } of printed) {
+    // Stuttering and a loop have no text. They repeat an earlier state.
+    const repeated = states.at(ending === "loop" ? number - 1 : -1);
+    states.push(text === "" ? (repeated ?? new Map()) : parseState(text));
+  }
   const actions = explain(printed).map(({ action }) => action);
   const panels = states.map((state, index) => {
     const isLast = index === states.length - 1;

@@ -97,7 +97,7 @@ function whyLines({ definition, state, repeatsFrom, values }: Reason): readonly 
     repeatsFrom === null
       ? `In state ${state}:`
       : `States ${repeatsFrom} to ${state} repeat for ever:`;
-  return [...where, `  ${when}`, ...valueLines];
+  return valueLines.length === 0 ? where : [...where, `  ${when}`, ...valueLines];
 }
 
 function displayPath(file: string): string {

@@ -52,7 +52,7 @@ export async function checkCustomModel(options: ModelArguments, io: CommandIo): 
     if (isFirst) printed = searched.report.counterexample;
     verdicts.push(await verdictOf(custom, options, searched, isFirst, io));
   }
-  const disagreement = disagreementOf(verdicts);
+  const disagreement = disagreementOf(verdicts, custom.configuration.properties);
   const texts = verdicts.map((verdict, index) => {
     const text = customVerdictText(custom, verdict, io);
     // If the engines agree, the second would only repeat the details of the first.
@@ -167,11 +167,15 @@ async function verdictOf(
  * only one has run. Counts are compared only after a complete search, because the engines search in
  * different orders.
  */
-function disagreementOf([one, other]: readonly CustomVerdict[]): string | null {
+function disagreementOf(
+  [one, other]: readonly CustomVerdict[],
+  properties: readonly string[],
+): string | null {
   if (one === undefined || other === undefined) return null;
   const outcomeOf = ({ result, violated }: CustomVerdict): string => violated ?? result;
   // TLC does not say which of several temporal properties is violated.
-  if (one.result === "fail" && one.violated === null && other.result === "fail") return null;
+  const isProperty = properties.includes(other.violated ?? "");
+  if (one.result === "fail" && one.violated === null && isProperty) return null;
   if (outcomeOf(one) !== outcomeOf(other))
     return `TLC says ${outcomeOf(one)}, the compiled engine ${outcomeOf(other)}.`;
   const isComparable = one.result === "pass" && other.countsAsTlc;

@@ -1,19 +1,29 @@
 /** Splits a specification or a property into Init, [][Next]_v, [](state predicate), and the rest. */
+
 import { expand, expandLocal } from "./expansion.ts";
 import { formOf } from "./operators.ts";
+import { boundVariables } from "./quantifiers.ts";
 import { carryOperands } from "./references.ts";
+import { isRigid } from "./rigidity.ts";
 import { bind, type Context, type Formula, localOf, substitutionOf, usedIn } from "./scope.ts";
 import { type Argument, unsupported } from "./tree.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
+/** Puts the quantifiers and conditions that stand around a conjunct around its JavaScript. */
+export type Enclose = (write: () => string) => string;
+
+export interface Enclosed extends Formula {
+  readonly enclose?: Enclose;
+}
+
 /** The conjuncts of a temporal formula. */
 export interface Behavior {
   /** The predicates of the first state. */
-  readonly initial: Formula[];
+  readonly initial: Enclosed[];
   /** A of [][A]_v, and v. */
-  readonly steps: { readonly action: Formula; readonly subscript: Formula }[];
+  readonly steps: { readonly action: Enclosed; readonly subscript: Formula }[];
   /** P of []P. */
-  readonly always: Formula[];
+  readonly always: Enclosed[];
   /** All others, such as fairness. temporal.ts compiles them. */
   readonly temporal: Formula[];
 }
@@ -44,6 +54,56 @@ export function splitBehavior(writer: ExpressionWriter, whole: Formula): Behavio
 }
 
 /**
+ * Like `splitBehavior`, and also takes the safety out of `\A x \in S : …` and `constant => …`. As
+ * liveness, it would be checked only on the fair behaviors that stay within the constraints.
+ */
+export function splitProperty(writer: ExpressionWriter, whole: Formula): Behavior {
+  const { temporal, ...safety } = splitBehavior(writer, whole);
+  const rest = temporal.filter((formula) => {
+    const body = findEnclosed(writer, formula);
+    if (body === null) return true;
+    const inner = splitProperty(writer, { expression: body.expression, context: body.context });
+    const lift = (each: Enclosed): Enclosed => ({
+      ...each,
+      enclose: (write) => body.enclose(() => each.enclose?.(write) ?? write()),
+    });
+    safety.initial.push(...inner.initial.map(lift));
+    safety.always.push(...inner.always.map(lift));
+    safety.steps.push(...inner.steps.map((step) => ({ ...step, action: lift(step.action) })));
+    return inner.temporal.length > 0;
+  });
+  return { ...safety, temporal: rest };
+}
+
+function findEnclosed(
+  writer: ExpressionWriter,
+  { expression, context }: Formula,
+): Required<Enclosed> | null {
+  if (expression.kind !== "apply") return null;
+  const [first, second] = expression.operands as [Argument, Argument];
+  const isConstant = (each: Argument | null) =>
+    each !== null && isRigid(writer.analysis, each, context);
+  if (formOf(expression) === "implication" && isConstant(first)) {
+    const enclose: Enclose = (write) => `(!${writer.truth(first, context)} || ${write()})`;
+    return { expression: second, context, enclose };
+  }
+  if (
+    formOf(expression) !== "forAll" ||
+    !expression.bounds.every(({ domain }) => isConstant(domain))
+  )
+    return null;
+  const { loops, inner } = boundVariables(writer, expression, context);
+  const enclose = (write: () => string, depth = 0): string => {
+    const name = loops[depth]?.name;
+    if (name === undefined) return write();
+    // The set is written again, so that the function around it declares its temporaries.
+    const set = boundVariables(writer, expression, context).loops[depth]?.domain.js;
+    return `R.elements(${set}).every(${writer.output.arrow([name], () => enclose(write, depth + 1))})`;
+  };
+  return { expression: first, context: inner, enclose };
+}
+
+/**
  * Throws for a conjunct of a specification that has `[]P` or `[][A]_v` inside. A search would ignore
  * that, and could report a behavior that the specification does not allow.
  */
@@ -52,8 +112,11 @@ export function requireNoSafety(writer: ExpressionWriter, given: Formula): void 
   const form = formOf(formula.expression);
   if (form === "liveness" || form === "fairness") return;
   const temporal = listOperands(formula).filter((each) => isTemporal(writer, each));
+  const isAboutState = (each: Formula) =>
+    !isTemporal(writer, each) && !isRigid(writer.analysis, each.expression, each.context);
+  const hasInitial = form === "and" && listOperands(formula).some(isAboutState);
   // A negation has no form. It would turn `<>` into `[]`.
-  if (temporal.length === 0 || form === null)
+  if (temporal.length === 0 || form === null || hasInitial)
     unsupported("a specification with a temporal formula of this form", formula.expression.place);
   for (const each of temporal) requireNoSafety(writer, each);
 }

@@ -320,6 +320,7 @@ class Generator {
     };
     const names = [...invariants, ...properties, ...constraints, ...actionConstraints];
     for (const name of [...names, ...this.#actions.calls.actions]) add(name, name);
+    if (properties.length > 0) add("the fairness", configuration.specification ?? "");
     if (view !== null) add("VIEW", view);
     for (const [i, { place }] of spec.assumptions.entries()) {
       locations[`ASSUME ${i + 1}`] = showLocation(place);

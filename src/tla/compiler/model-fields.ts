@@ -4,7 +4,14 @@ import { RefusedError, SymmetryError, showLocation, UndefinedNameError } from ".
 import type { Actions } from "./actions.ts";
 import { unchanged } from "./builtins.ts";
 import type { Configuration } from "./configuration.ts";
-import { type Behavior, requireNoSafety, splitBehavior } from "./formulas.ts";
+import {
+  type Behavior,
+  type Enclosed,
+  isTemporal,
+  requireNoSafety,
+  splitBehavior,
+  splitProperty,
+} from "./formulas.ts";
 import { indent, type Output } from "./output.ts";
 import { type Formula, TOP } from "./scope.ts";
 import { writeConjunction } from "./temporal.ts";
@@ -46,7 +53,7 @@ export class ModelFields {
     const specified = this.#specification();
     const properties = configuration.properties.map((name) => {
       const formula = this.formula(name);
-      return { name, behavior: splitBehavior(this.#expressions, formula) };
+      return { name, behavior: splitProperty(this.#expressions, formula) };
     });
     const ofProperties = (write: (behavior: Behavior) => readonly string[]) =>
       properties.flatMap(({ name, behavior }) => write(behavior).map((js) => named(name, js)));
@@ -101,28 +108,36 @@ export class ModelFields {
     });
   }
 
-  #predicate(states: readonly string[], { expression, context }: Formula): string {
-    return this.#output.arrow(states, () => this.#expressions.truth(expression, context));
+  #predicate(states: readonly string[], { expression, context, enclose }: Enclosed): string {
+    const write = () => this.#expressions.truth(expression, context);
+    return this.#output.arrow(states, () => enclose?.(write) ?? write());
   }
 
   /** A function that says whether a formula is true in a state. */
-  #statePredicate({ expression, context }: Formula): string {
+  #statePredicate(formula: Enclosed): string {
+    const { expression, context } = formula;
+    if (isTemporal(this.#expressions, formula)) {
+      throw new UndefinedNameError(
+        `An INVARIANT or a CONSTRAINT cannot be a temporal formula (${showLocation(expression.place)}). Name it after PROPERTY.`,
+      );
+    }
     const { analysis } = this.#expressions;
     if (!analysis.reads.in(expression, context.instance).next)
-      return this.#predicate(["now"], { expression, context });
+      return this.#predicate(["now"], formula);
     // An operand that ends up under ENABLED only seems to read the next state.
     const hasEnabled = analysis.usesBuiltin(expression, ({ form }) => form === "enabled");
     if (!hasEnabled || new Uses(analysis, () => undefined).visit(expression) === "action")
       unsupported("a prime in a state predicate", expression.place);
-    return this.#predicate(["now", "after = now"], { expression, context });
+    return this.#predicate(["now", "after = now"], formula);
   }
 
   /** A function that says whether a step satisfies [A]_v. */
   #stepPredicate({ action, subscript }: Behavior["steps"][number]): string {
-    return this.#output.arrow(["now", "after"], () => {
+    const write = () => {
       const same = unchanged(this.#expressions, subscript.expression, subscript.context);
       return `${this.#expressions.truth(action.expression, action.context)} || ${same}`;
-    });
+    };
+    return this.#output.arrow(["now", "after"], () => action.enclose?.(write) ?? write());
   }
 
   /** A reference to a definition of the root module. */

@@ -54,6 +54,8 @@ export interface Violation {
 
 export interface Exploration extends Progress {
   readonly violation: Violation | null;
+  /** Present if liveness holds only because no behavior is fair. */
+  readonly isVacuous?: boolean | undefined;
   /**
    * Whether the counts must equal TLC's. With both a symmetry and a view they need not. TLC 2.18
    * takes the view of the least permuted state, and orders names by when its parser met them. So it
@@ -122,9 +124,12 @@ class Search {
   run(): Exploration {
     currentStep.action = "";
     explored.level = 0;
+    let isVacuous = false;
     let found: Found | LivenessFault | null;
     try {
       found = this.#falseAssumption() ?? this.#initialStates() ?? this.#explore();
+      const onProgress = () => this.#options.onProgress?.(this.#progress());
+      isVacuous = found === null && this.#liveness?.hasFairBehavior(onProgress) === false;
     } catch (error) {
       found = this.#errorFound(error);
     }
@@ -132,7 +137,13 @@ class Search {
     if (this.#depth > 0 && this.#queue.count > this.#levelEnd) this.#depth++;
     const violation = found && this.#describe(found);
     const countsAsTlc = this.#model.symmetry === null || this.#model.view === null;
-    return { ...this.#progress(), violation, countsAsTlc, actions: this.#visitor.actions };
+    return {
+      ...this.#progress(),
+      violation,
+      ...(isVacuous && { isVacuous }),
+      countsAsTlc,
+      actions: this.#visitor.actions,
+    };
   }
 
   #describe(found: Found | LivenessFault): Violation {
@@ -279,7 +290,7 @@ class Search {
 
   /** An evaluation error is a result, as in TLC. An uncertain one makes the model unsupported. */
   #errorFound(error: unknown): Found {
-    const name = this.#visitor.evaluating;
+    const name = this.#liveness?.isInFairness ? "the fairness" : this.#visitor.evaluating;
     const location = this.#model.places[name];
     const where = location === undefined ? `module ${this.#model.name}` : `${name}, ${location}`;
     const withLocation = (message: string) => new RefusedError(`${message} It is met in ${where}.`);

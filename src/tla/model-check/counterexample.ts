@@ -54,7 +54,8 @@ function actionOf(
 ): Pick<CounterexampleStep, "action" | "parameters"> {
   if (state.ending === "stuttering") return { action: "(nothing more happens)", parameters: {} };
   if (state.ending === "loop") {
-    return { action: `(back to state ${state.number}, for ever)`, parameters: {} };
+    const by = state.action === null ? "" : ` by ${state.action}`;
+    return { action: `(back to state ${state.number}${by}, for ever)`, parameters: {} };
   }
   if (state.action === null) return { action: "Init", parameters: {} };
   const step = variables.get("step");

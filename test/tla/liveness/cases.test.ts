@@ -73,6 +73,9 @@ const AS_IN_TLC: readonly Twins[] = [
 
 /** The pinned TLC rejects these, or would multiply out 2 ^ 40 cases. In `Can`, it substitutes inside ENABLED. */
 const BEYOND_TLC: readonly Twins[] = [
+  // No behavior of these two is fair, but safety does not depend on that.
+  [tla`Spec == Safe /\ <>FALSE ; P == \A m, n \in 0 .. $ : [][x = m => x' + n < 3]_x`, "0", "1"],
+  [tla`Spec == Safe /\ <>FALSE ; P == \A n \in 0 .. 4 : n > $ => [](x # n) /\ <>(x = n)`, "2", "1"],
   ["Leads(A, B) == A ~> B ; P == LET n == $ IN Leads(x = 0, x = n)", "1", "2"],
   [
     tla`Fair(A) == SF_x(A) ; Spec == Safe /\ Fair(Flip) /\ Fair($) ; P == <>[](x = 2)`,
@@ -113,6 +116,9 @@ test.each([
   ["P == [][(ENABLED Flip)']_x", "", /ENABLED under a prime/],
   ['P == <>(TLCGet("level") = 2)', "", /in liveness/],
   ['P == TLCGet("distinct") = 2', "", /TLCGet\("distinct"\).*line 8/],
+  ["P == <>(x = 1)", INV, /Name it after PROPERTY/],
+  [tla`Spec == Safe /\ WF_x(x = 0) ; P == <>(x = 1)`, "", /met in the fairness/],
+  [tla`Spec == Safe /\ \A n \in {1} : x = n /\ WF_x(Flip) ; P == x = 1`, "", /of this form/],
   ["P == TLCSet(1, x)", "", /TLCSet outside an ASSUME/],
   ["I == INSTANCE Inner WITH a <- 0, b <- x ; P == I!Fair", "", /by a constant/],
   [
@@ -206,7 +212,8 @@ describe("a larger graph", () => {
 });
 
 test.each([
-  ["C == x < 1 ; P == <>(x = 7)", "PROPERTY P CONSTRAINT C", /within the constraints/],
+  [tla`Spec == Safe /\ WF_x(x' = 7) ; P == <>(x = 9)`, "PROPERTY P", /No behavior .* is fair/],
+  ["C == x < 2 ; P == <>(x = 1)", "PROPERTY P CONSTRAINT C", /within the constraints/],
   [
     tla`P == (CHOOSE s \in {"b", "a"} : TRUE) = (CHOOSE s \in {"a", "b"} : TRUE)`,
     INV,
@@ -215,6 +222,11 @@ test.each([
 ])("the pass of %s has a warning", (text, settings, warning) => {
   const { result, warnings } = exploreCompiled(compileTexts(makeModel(text, settings)));
   expect([result, warnings?.[0]]).toEqual(["pass", expect.stringMatching(warning)]);
+});
+
+test("a violation without fairness comes with advice", () => {
+  const { warnings } = exploreCompiled(compileTexts(makeModel("Spec == Safe ; P == <>(x = 1)")));
+  expect(warnings).toEqual([expect.stringContaining("has no fairness")]);
 });
 
 test("a model with only assumptions has their verdict", () => {

@@ -27,6 +27,13 @@ export interface LivenessFault {
 /** `onProgress` is called after so many small pieces of work. */
 const TICKS = 1 << 14;
 
+function makeTicker(onProgress: () => void): () => void {
+  let ticks = 0;
+  return () => {
+    if (++ticks % TICKS === 0) onProgress();
+  };
+}
+
 export class LivenessChecker {
   readonly labels: Labels;
   readonly #liveness: Liveness;
@@ -47,10 +54,7 @@ export class LivenessChecker {
 
   /** The first property that is violated. A violation in a part of the graph is one in the whole. */
   check(onProgress: () => void): LivenessFault | null {
-    let ticks = 0;
-    const tick = (): void => {
-      if (++ticks % TICKS === 0) onProgress();
-    };
+    const tick = makeTicker(onProgress);
     const fairness = this.#normalizer.normalize(this.#liveness.fairness);
     for (const { name, formula } of this.#liveness.properties) {
       this.#visitor.evaluating = name;
@@ -64,6 +68,22 @@ export class LivenessChecker {
     // The search goes on, and changes the visitor's step.
     this.labels.state = -1;
     return null;
+  }
+
+  /** Without a fair behavior, every liveness property holds. */
+  hasFairBehavior(onProgress: () => void): boolean {
+    const fairness = this.#normalizer.normalize(this.#liveness.fairness);
+    const anything = this.#normalizer.normalize({ kind: "and", parts: [] });
+    return (
+      new LoopSearch(this.#graph, this.labels, fairness, anything, makeTicker(onProgress)).run() !==
+      null
+    );
+  }
+
+  /** Whether the atom that is being evaluated belongs to the specification. */
+  get isInFairness(): boolean {
+    const { atom } = this.labels;
+    return atom >= 0 && atom < listAtoms({ ...this.#liveness, properties: [] }).length;
   }
 
   /** The plain code takes the steps again, and evaluates the fairness and the property on them. */

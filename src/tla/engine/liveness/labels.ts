@@ -21,6 +21,8 @@ export class Labels {
   /** The state that the visitor's step has, and the edge whose next state it has. */
   state = -1;
   #edge = -1;
+  /** The position of the atom that is being evaluated, or -1. */
+  atom = -1;
 
   constructor(atoms: readonly Atom[], graph: StateGraph, queue: Queue, visitor: Visitor) {
     this.#atoms = atoms;
@@ -54,7 +56,9 @@ export class Labels {
     if (known & KNOWN) return (known & TRUE) !== 0;
     if (state !== this.state) this.#loadState(state);
     if (atom.kind !== "state" && edge !== this.#edge) this.#loadEdge(edge);
+    this.atom = position;
     const isTrue = this.#visitor.evaluateAtom(atom, position);
+    this.atom = -1;
     bits[word] = (bits[word] as number) | ((isTrue ? KNOWN | TRUE : KNOWN) << shift);
     return isTrue;
   }

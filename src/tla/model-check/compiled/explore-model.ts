@@ -116,7 +116,7 @@ export function exploreCompiled(
       depth,
       countsAsTlc,
       hasOwnChoices: ownChoices.size > 0,
-      warnings: listWarnings(spec, violation, ownChoices),
+      warnings: listWarnings(spec, found, ownChoices),
       // A search that has stopped early has counted only a part of the steps.
       actions: violation === null ? found.actions : new Map(),
     };

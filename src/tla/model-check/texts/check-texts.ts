@@ -131,14 +131,20 @@ function search(
   const values = texts.shown === undefined ? [] : [texts.shown];
   const tree = resolveSpec(parser, texts.root, textOf);
   const spec = compileModel({ spec: tree, configuration, values }, loaded);
-  const { violation, actions, countsAsTlc, ...counts } = explore(spec, { onProgress });
+  const { violation, actions, countsAsTlc, isVacuous, ...counts } = explore(spec, { onProgress });
   if (violation === null) {
     // Without a state, every property would hold.
     if (counts.distinctStates === 0)
       return failure("evaluation", "There is no initial state. See Init and the constants.", texts);
     const neverTaken = [...actions].flatMap(([name, taken]) => (taken === 0 ? [name] : []));
     const checked = [...configuration.invariants, ...configuration.properties];
-    return { result: "holds", ...counts, checked, neverTaken, warnings: listWarnings(spec, null) };
+    return {
+      result: "holds",
+      ...counts,
+      checked,
+      neverTaken,
+      warnings: listWarnings(spec, { violation, isVacuous }),
+    };
   }
   const { kind, name } = violation;
   const trace = violation.trace.map(shownStep);

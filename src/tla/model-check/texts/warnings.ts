@@ -1,11 +1,11 @@
 /** What limits a verdict of the compiled engine. */
-import type { Violation } from "../../engine/search.ts";
+import type { Exploration } from "../../engine/search.ts";
 import type { CompiledSpec } from "../../engine/spec.ts";
 
 /** @param ownChoices see `ExploreOptions` */
 export function listWarnings(
   spec: CompiledSpec,
-  violation: Violation | null,
+  { violation, isVacuous }: Pick<Exploration, "violation" | "isVacuous">,
   ownChoices: ReadonlySet<string> = new Set(),
 ): readonly string[] {
   const warnings = [...ownChoices]
@@ -15,9 +15,18 @@ export function listWarnings(
         `The CHOOSE at ${place} has several witnesses. TLC may take a different one than the compiled engine, and the result may depend on that.`,
     );
   if (spec.liveness === undefined) return warnings;
+  if (isVacuous)
+    warnings.push(
+      "No behavior of this model is fair, so every liveness property holds. Check that Next and the constraints allow the steps that the fairness demands.",
+    );
+  const fairness = violation?.loop && spec.liveness().fairness;
+  if (fairness && "parts" in fairness && fairness.parts.length === 0)
+    warnings.push(
+      "The model has no fairness, so a behavior may stop in any state. Use a SPECIFICATION with a condition such as WF_vars(Next).",
+    );
   if (violation === null && spec.constraints.length + spec.actionConstraints.length > 0)
     warnings.push(
-      "Liveness is checked only on fair behaviors that stay within the constraints for ever. There may be none. Put the bounds into the actions.",
+      "Liveness is checked only on fair behaviors that stay within the constraints for ever. Put the bounds into the actions.",
     );
   if (spec.view !== null && (violation === null || violation.loop))
     warnings.push(
