@@ -9,7 +9,7 @@ import { lockstep, lockstepAgain, MAIN, ROOT, runProgram } from "./program.ts";
 /** The commands, by what `lockstep --help` lists. */
 async function commands(): Promise<readonly string[]> {
   const { stdout } = await lockstepAgain(["--help"]);
-  const list = stdout.slice(stdout.indexOf("Commands:"), stdout.indexOf("lockstep COMMAND --help"));
+  const list = stdout.slice(stdout.indexOf("Usage:"), stdout.indexOf("lockstep COMMAND --help"));
   return [...list.matchAll(/^ {2}([a-z-]+) {2,}\S/gm)].map((match) => match[1] ?? "");
 }
 

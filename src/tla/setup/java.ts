@@ -53,7 +53,7 @@ export function adviseOnJava(env: Environment, platform: string = process.platfo
   const manager = Object.keys(INSTALLERS).find((name) => findProgram(name, env) !== undefined);
   const command = INSTALLERS[platform] ?? INSTALLERS[manager ?? ""];
   const install =
-    command === undefined ? "Get a JDK from https://adoptium.net" : `Run \`${command}\``;
+    command === undefined ? "Install a JDK from https://adoptium.net" : `Run \`${command}\``;
   return `TLC needs Java ${OLDEST_JAVA} or newer. ${install}, or set JAVA_HOME to a JDK.`;
 }
 
