@@ -112,11 +112,7 @@ export const BROKEN_HOSTS: Readonly<Record<string, readonly [rule: number, ...Re
   ],
   "a callback changes the server": [
     8,
-    at(
-      "host/host",
-      "transport.peer?.(peer)",
-      "this.#core.round++ < 0 || transport.peer?.(peer)",
-    ),
+    at("host/host", "transport.peer?.(peer)", "this.#core.round++ < 0 || transport.peer?.(peer)"),
   ],
   "the log is in a container that is not proved": [
     8,

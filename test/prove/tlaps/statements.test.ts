@@ -47,21 +47,22 @@ describe.each([...TLAPS_PROOFS])("the proof %s", (name, file) => {
     );
   });
 
-  test.runIf(name === "SafeRaft")("has each lemma and proves each axiom of our prover", () => {
-    const ours = outlineModule(name, readFileSync(proofFile(name), "utf8")).units;
-    const lemmas = (ours.find((unit) => unit.name === "Lemmas")?.words ?? [])
-      .flatMap((word) => (word === "ClientLemmas" ? readWords(word) : word))
-      .filter((word) => /^\w/.test(word));
-    const invariant = ["Inv", "ClientInv"].flatMap(expand);
-    expect(lemmas).toContain("ReadsAreFresh");
-    expect(lemmas.filter((lemma) => !invariant.includes(lemma))).toEqual([]);
+  if (name === "SafeRaft")
+    test("has each lemma and proves each axiom of our prover", () => {
+      const ours = outlineModule(name, readFileSync(proofFile(name), "utf8")).units;
+      const lemmas = (ours.find((unit) => unit.name === "Lemmas")?.words ?? [])
+        .flatMap((word) => (word === "ClientLemmas" ? readWords(word) : word))
+        .filter((word) => /^\w/.test(word));
+      const invariant = ["Inv", "ClientInv"].flatMap(expand);
+      expect(lemmas).toContain("ReadsAreFresh");
+      expect(lemmas.filter((lemma) => !invariant.includes(lemma))).toEqual([]);
 
-    const axioms = readWords("Axioms").filter((word) => /^\w/.test(word));
-    const theorems = own.find((each) => each.name === "CountingProof")?.theorems ?? [];
-    const proved = theorems.flatMap(({ text }) => text.split("=> ")[1]?.split(" /\\ ") ?? []);
-    expect(axioms).toContain("LargeSetsMeet");
-    expect(proved.sort()).toEqual(axioms.sort());
-  });
+      const axioms = readWords("Axioms").filter((word) => /^\w/.test(word));
+      const theorems = own.find((each) => each.name === "CountingProof")?.theorems ?? [];
+      const proved = theorems.flatMap(({ text }) => text.split("=> ")[1]?.split(" /\\ ") ?? []);
+      expect(axioms).toContain("LargeSetsMeet");
+      expect(proved.sort()).toEqual(axioms.sort());
+    });
 
   // Otherwise GhostsCanFollow would not show that next values exist.
   test("gives the next values of the ghosts without reading them", () => {

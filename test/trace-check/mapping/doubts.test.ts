@@ -41,9 +41,8 @@ describe.each<[string, (applied: Line, hash: string) => Line]>([
     expect((await check(lines, proposal)).verdict).toContain(`in line ${lines.length}`);
   });
 
-  test.runIf(name === "state_hash")(
-    "keeps its pass, with a note, if only its name or only its values fit",
-    async () => {
+  if (name === "state_hash")
+    test("keeps its pass, with a note, if only its name or only its values fit", async () => {
       const own = withHashes((server, index) => server + index);
       expect((await check(own)).verdict).toBe("certified");
       expect((await check(own, ["applied.ignore=state_hash"])).verdict).toBe("certified");
@@ -58,8 +57,7 @@ describe.each<[string, (applied: Line, hash: string) => Line]>([
         },
         proposal: ["applied.stateDigest=zork"],
       });
-    },
-  );
+    });
 });
 
 const rename = (lines: readonly Line[]) =>
