@@ -33,7 +33,6 @@ import { FolderLock } from "./storage/folder-lock.ts";
 import { FolderWatch } from "./storage/folder-watch.ts";
 import { openHistory } from "./storage/history-file.ts";
 import { assertMarkMatches, isClaimed, ownerOf, restoredBackupOf } from "./storage/identity.ts";
-import { readIdentity } from "./storage/identity-file.ts";
 import { lockedFiles } from "./storage/locked-files.ts";
 import { nodeFiles } from "./storage/node-files.ts";
 import { checkStamps, checkUnknownFiles, updateStamp } from "./storage/own-files.ts";
@@ -90,10 +89,7 @@ export async function startServer(given: NodeServerOptions): Promise<NodeServer>
     // Keeps the given order of the servers if possible, because a trace's header has it.
     const areFoundersGiven = sameServers(founders, named);
     const isOwnStorage = options.openStorage === undefined;
-    const wrappers = options.machine.snapshotWrappers ?? [];
-    const claim = hasRunBefore
-      ? null
-      : await beginClaim(files, folder, { ...own, wrappers }, isOwnStorage);
+    const claim = hasRunBefore ? null : await beginClaim(files, folder, own, isOwnStorage);
     return await startFromFolder(locked, areFoundersGiven ? named : founders, lock, claim);
   } catch (error) {
     await lock.release();
@@ -166,12 +162,7 @@ async function startFromFolder(
       const text = snapshots.textOf(baseOf(snapshot)) ?? textOf(snapshot.data);
       await restoreTo(options.machine, text, snapshot.lastIncludedIndex);
     }
-    await verifyWrappers(
-      options.machine,
-      opened.state.entries,
-      snapshot?.lastIncludedIndex ?? 0,
-      (await readIdentity(options.files, folder))?.wrappers,
-    );
+    await verifyWrappers(options.machine, opened.state.entries, snapshot?.lastIncludedIndex ?? 0);
     const core = createCore(options, servers, opened, traceLog);
     const traceable = trace && { servers: traced.servers, hasChanges: trace.hasChanges };
     const history = await openHistory(options.files, folder, storage);

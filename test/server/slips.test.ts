@@ -91,12 +91,27 @@ test("no client can make a plain server demand a wrapper", async () => {
 });
 
 test.each([
-  ["removed", withBytes, () => new Register(), "in a BytesMachine"],
-  ["added", () => new Register(), withBytes, "start it without that wrapper"],
-])("a BytesMachine cannot be %s", async (_, first, second, remedy) => {
-  await (await restart(first())).execute("1234");
+  ["removed", withBytes, () => new Register(), "in a BytesMachine", "1234"],
+  ["added", () => new Register(), withBytes, "without that wrapper", "42"],
+])("a BytesMachine cannot be %s", async (_, first, second, remedy, command) => {
+  await (await restart(first())).execute(command);
   await expect(restart(second())).rejects.toThrow(remedy);
   expect((await (await restart(first())).barrier()).status).toBe("executed");
+});
+
+test.each([
+  ["a hidden wrapper", () => hide(withBytes()), ["1234"]],
+  ["a start without the wrapper", () => new Register(), ["1234"]],
+  ["a string by mistake", () => hide(withBytes()), ["hello", "1234"]],
+])("a BytesMachine opens a log of bytes after %s", async (_, first, commands) => {
+  const server = await restart(first());
+  for (const command of commands) await server.execute(command);
+  expect((await (await restart(withBytes())).execute("5678")).status).toBe("executed");
+});
+
+test("text that a needless BytesMachine has written stops no correct server", async () => {
+  await (await restart(withBytes())).execute("42");
+  await expect42(await restart(new Register()));
 });
 
 test("a copy is marked, and no flipped bit in its first line changes what is restored", async () => {

@@ -133,7 +133,7 @@ export class Execution {
       this.#noteExecuted(index, entry);
       return;
     }
-    const search = wrappers.verify(command, index);
+    const search = wrappers.verify(command, index, index <= this.#recovered);
     if (search !== null) {
       turns.waitFor("snapshot", index, performance.now(), search, () => {});
       return;

@@ -16,8 +16,9 @@ const ANSWER_OF_SESSION =
   /^\{"status":"(done|noSession|superseded|answerForgotten|tooManyUnderWay)"/;
 
 const NEEDLESS_BYTES =
-  "the log was written without a BytesMachine, and this server has one. Nothing is lost: start it without that wrapper. " +
-  "If the cluster does run a BytesMachine, set the state machine's snapshotWrappers to [] until it has a snapshot";
+  "the log has text, so it was written without a BytesMachine, and this server has one. Nothing is lost. " +
+  "If the cluster runs no BytesMachine, start this server without that wrapper. " +
+  "If it does, set the state machine's snapshotWrappers to [] until it has a snapshot";
 
 /** Keeps commands from a state machine that has other wrappers than they need. */
 export class LogWrappers {
@@ -25,10 +26,12 @@ export class LogWrappers {
   /** Those that the state machine declares, or has shown. */
   readonly #present: Set<Wrapper>;
   /**
-   * Only a cluster's first command, or a snapshot, decides between bytes and text. Otherwise one
-   * leader with a needless BytesMachine would stop all other servers, for good.
+   * Whether this server keeps its choice between bytes and text, whatever later leaders record.
+   * Otherwise one leader with a needless BytesMachine would stop all others, for good. A server is
+   * only ever stopped by what the log has, and not by a missing record or by its own earlier start.
    */
   #isDecided: boolean;
+  #isFirst = true;
 
   /** @param base the index of the snapshot that the state machine has; 0 for none */
   constructor(machine: AnyStateMachine, base: Index) {
@@ -61,15 +64,14 @@ export class LogWrappers {
   /**
    * Verifies a stored command before it is applied. Throws or rejects with a StateMachineFault.
    *
-   * @param beganWithText whether the folder's first start had no BytesMachine
+   * @param isReplayed whether the start has seen it, together with all other commands of the folder
    * @returns a promise if it calls `snapshot`, to look for a hidden wrapper; otherwise null
    */
-  verify(command: Command, index: Index, beganWithText = false): Promise<void> | null {
+  verify(command: Command, index: Index, isReplayed: boolean): Promise<void> | null {
     const recorded = readWrappers(command);
     if (recorded === null && this.#isDecided) return null;
+    if (!this.#isDecided) this.#weigh(command, isReplayed);
     const needed = (recorded ?? []).filter((one) => one !== "BytesMachine" || !this.#isDecided);
-    if (needed.includes("BytesMachine")) this.#isDecided = true;
-    else if (!this.#isDecided) this.#verifyFirst(timeOf(command)[0], beganWithText);
     if (needed.every((wrapper) => this.#present.has(wrapper))) return null;
     return assertWrappers(this.#machine, needed).then(
       () => {
@@ -79,14 +81,14 @@ export class LogWrappers {
     );
   }
 
-  /** Without a record, it may still be bytes: of an earlier release, or of a hidden wrapper. */
-  #verifyFirst(sent: Command, beganWithText: boolean): void {
-    const ofSession = decodeSessionCommand(sent);
-    if (ofSession?.type === "register") return;
-    this.#isDecided = true;
-    if (!this.#present.has("BytesMachine")) return;
-    if (beganWithText || !isBase64(ofSession?.command ?? sent))
+  #weigh(command: Command, isReplayed: boolean): void {
+    const form = readForm(command);
+    if (!this.#present.has("BytesMachine"))
+      this.#isDecided = form === "text" || (form !== null && !recordsBytes(command));
+    else if (recordsBytes(command)) this.#isDecided = true;
+    else if (form === "text" && this.#isFirst && !isReplayed)
       throw new StateMachineFault(NEEDLESS_BYTES);
+    if (form !== null) this.#isFirst = false;
   }
 
   /**
@@ -110,21 +112,37 @@ export class LogWrappers {
  * Verifies a folder's log at a start.
  *
  * @param base the index before the first entry
- * @param first the wrappers of the folder's first start; undefined if it does not say
  */
 export async function verifyWrappers(
   machine: AnyStateMachine,
   entries: readonly Entry[],
   base: Index,
-  first: unknown,
 ): Promise<void> {
   const wrappers = new LogWrappers(machine, base);
-  const beganWithText = Array.isArray(first) && !first.includes("BytesMachine");
+  const counts = { text: 0, base64: 0 };
+  let mayBeText = base === 0 && machine.snapshotWrappers?.includes("BytesMachine");
   for (const [offset, { command }] of entries.entries()) {
     if (command === null || isOfMembers(command)) continue;
-    const search = wrappers.verify(command, base + offset + 1, beganWithText);
+    mayBeText &&= !recordsBytes(command);
+    const form = mayBeText ? readForm(command) : null;
+    if (form !== null) counts[form]++;
+    const search = wrappers.verify(command, base + offset + 1, true);
     if (search !== null) await search;
   }
+  // A client may have sent a string to a cluster of bytes by mistake, so one text is not enough.
+  if (mayBeText && counts.text > counts.base64) throw new StateMachineFault(NEEDLESS_BYTES);
+}
+
+function recordsBytes(command: Command): boolean {
+  return readWrappers(command)?.includes("BytesMachine") ?? false;
+}
+
+/** What the client's own command looks like. Null for the opening of a session, which has none. */
+function readForm(command: Command): "text" | "base64" | null {
+  const [sent] = timeOf(command);
+  const ofSession = decodeSessionCommand(sent);
+  if (ofSession?.type === "register") return null;
+  return isBase64(ofSession?.command ?? sent) ? "base64" : "text";
 }
 
 function describeFault(index: Index, error: unknown): StateMachineFault {

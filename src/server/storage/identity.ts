@@ -23,8 +23,6 @@ export interface Identity {
   readonly servers: readonly ServerId[];
   /** The digest of the backup that the cluster was restored from; absent if it began empty. */
   readonly restoredFrom?: string;
-  /** The wrappers that the state machine declared at the first start. Earlier releases ignore it. */
-  readonly wrappers?: readonly string[];
   /** Absent in a new folder, and in one of an earlier release. Earlier releases ignore it. */
   readonly history?: History;
   /** The folder has had a flush mark, so one that is missing was lost. Earlier releases ignore it. */
