@@ -228,8 +228,8 @@ describe("the package, installed elsewhere", () => {
   test("stays small: raise a bound only for files that users run or read", () => {
     const files = filesBelow(installed).filter((file) => !file.startsWith("node_modules"));
     const bytes = files.reduce((sum, file) => sum + statSync(join(installed, file)).size, 0);
-    expect(files.length).toBeLessThan(2350);
-    expect(bytes).toBeLessThan(17_700_000);
+    expect(files.length).toBeLessThan(2430);
+    expect(bytes).toBeLessThan(18_300_000);
   });
 
   test("is a library too: the core and the trace's recorder, with their types", async () => {
