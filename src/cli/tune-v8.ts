@@ -51,36 +51,16 @@ export function collectYoungGarbage(): void {
   collect?.({ type: "minor" });
 }
 
-/** Flags of a server's compiler, with their values for few clients, and V8's own for many. */
-const SERVER_FLAGS = {
-  "interrupt-budget": { few: 5000, many: 67_584 },
-  "max-inlined-bytecode-size": { few: 1000, many: 460 },
-  "max-inlined-bytecode-size-cumulative": { few: 3000, many: 920 },
-  "min-inlining-frequency": { few: 0.02, many: 0.15 },
-} as const;
-
-/** A server has many clients if it had this many uncommitted entries at one of its last looks. */
-const MANY_ENTRIES = 16;
-const LOOKS = 20;
-const LOOK_MILLISECONDS = 100;
-
 /**
  * For a server. V8 optimises a function after it has run for a while, and a server with few clients
- * runs each one rarely. So it optimises sooner and inlines more, which shortens each answer. That
- * costs seconds of CPU time, which many clients need for their commands.
+ * runs each one rarely. By default it would stay slow for its first tens of thousands of commands.
  */
-export function tuneForServer(countUncommitted: () => number): void {
+export function optimiseSooner(): void {
   if (!process.versions.node.startsWith("20.")) return;
-  const tuneFor = (clients: "few" | "many"): void => {
-    for (const [flag, values] of Object.entries(SERVER_FLAGS))
-      setFlagsFromString(`--${flag}=${values[clients]}`);
-  };
-  tuneFor("few");
-  let quietLooks = LOOKS;
-  setInterval(() => {
-    if (countUncommitted() >= MANY_ENTRIES) {
-      if (quietLooks >= LOOKS) tuneFor("many");
-      quietLooks = 0;
-    } else if (++quietLooks === LOOKS) tuneFor("few");
-  }, LOOK_MILLISECONDS).unref();
+  setFlagsFromString("--interrupt-budget=5000");
+  // A command passes through many small functions. With more of them inlined, one client gets its
+  // answers sooner.
+  setFlagsFromString("--max-inlined-bytecode-size=1000");
+  setFlagsFromString("--max-inlined-bytecode-size-cumulative=3000");
+  setFlagsFromString("--min-inlining-frequency=0.02");
 }

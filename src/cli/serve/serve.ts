@@ -14,7 +14,7 @@ import { type Command, CommandError, type CommandIo, EXIT, type ExitCode } from 
 import { jsonText } from "../io.ts";
 import { optionsHelp } from "../option-table.ts";
 import { stopSignal } from "../signals.ts";
-import { tuneForServer } from "../tune-v8.ts";
+import { optimiseSooner } from "../tune-v8.ts";
 import { parseServeArguments, readTls, SERVE_OPTIONS, type ServeSettings } from "./arguments.ts";
 import { boundHeap } from "./bound-heap.ts";
 import { watchCertificates } from "./certificate-files.ts";
@@ -53,14 +53,11 @@ export const serveCommand: Command = {
 async function serve(args: readonly string[], io: CommandIo): Promise<ExitCode> {
   const { settings, json } = parseServeArguments(args, io.env);
   boundHeap();
+  optimiseSooner();
   // Before the start, so that a signal during the start also stops the server in order.
   const signalled = stopSignal();
   const log = logTo(io, settings.id, settings.logLevel);
   const server = await start(settings, log);
-  tuneForServer(() => {
-    const { lastIndex, commitIndex } = server.status();
-    return lastIndex - commitIndex;
-  });
   const renewals = settings.tls === undefined ? null : watchCertificates(server, settings.tls, log);
   if (json) {
     const { address, httpAddress } = server;
