@@ -10,7 +10,7 @@ const TSC = "node_modules/typescript/bin/tsc --noEmit -p";
 
 /** The tests that write pages, or the outputs and pictures in them. */
 const WRITERS =
-  "docs/api docs/book/commands docs/claims docs/command-reference docs/readme docs/reference docs/sizes core/scripts divergence-picture";
+  "docs/api docs/claims docs/command-reference docs/readme docs/reference docs/sizes core/scripts divergence-picture";
 
 /** @type {readonly { does: string, after: RegExp, run: string, env?: Record<string, string> }[]} */
 const STEPS = [
@@ -50,6 +50,12 @@ const STEPS = [
     does: "copy the loggers into their packages",
     after: /^loggers\//,
     run: `${VITEST} loggers/packages/manifests -u`,
+  },
+  {
+    does: "write the book's outputs",
+    after: /^(docs\/book|src\/(tla|prove|cli\/(model|explore)))\//,
+    run: `${VITEST} docs/book/commands`,
+    env: { UPDATE_README: "1" },
   },
   {
     does: "write the manual's outputs",
