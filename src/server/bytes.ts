@@ -37,6 +37,8 @@ export interface BytesStateMachine {
 /**
  * Runs a state machine of bytes: `startServer({ machine: new BytesMachine(mine), ... })`. Send it
  * commands and queries as `Uint8Array`. The log and the traces have them as base64.
+ *
+ * Send it no strings: they are taken for base64.
  */
 export class BytesMachine implements AsyncStateMachine {
   readonly #machine: BytesStateMachine;

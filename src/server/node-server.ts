@@ -91,6 +91,9 @@ export class NodeServer implements RunningServer {
   /**
    * Executes a command if this server leads. It never rejects: the outcome says what happened. If the
    * signal aborts while the command waits, the outcome is `unknown`.
+   *
+   * Any text arrives unchanged, even half of a surrogate pair. But only a SessionClient may send
+   * one that begins with `§members `, or with `§session ` and that client's JSON.
    */
   execute<Sent extends Data>(
     command: Sent,
@@ -128,6 +131,7 @@ export class NodeServer implements RunningServer {
     return resultOf(() => this.#parts.host.takeSnapshot(options.signal), options);
   }
 
+  /** As `execute`, with a callback. If that throws, the server stops. The same holds for `read`. */
   propose(command: Command, done: (outcome: Outcome) => void): void {
     if (isSessionCommand(command)) done({ status: "refused", reason: RESERVED_FOR_SESSIONS });
     else this.#parts.host.propose(command, done);
@@ -158,6 +162,9 @@ export class NodeServer implements RunningServer {
   /**
    * Transfers the leadership of this server to a voter, or to any, and waits until that server
    * leads. Otherwise it rejects with a NoSuccessor, which names the cause.
+   *
+   * It waits two election timeouts for a successor to become ready, and serves commands meanwhile.
+   * While one successor is being asked, a transfer to another is rejected.
    *
    * @returns the new leader
    */
@@ -234,6 +241,8 @@ export class NodeServer implements RunningServer {
    * Transfers its leadership, accepts no more commands, answers the accepted ones, and stops. May be
    * called again. It verifies its files, writes a lost snapshot again, and waits up to ten seconds
    * for a call of the state machine, or for one write. If any of this fails, `stopped` has the error.
+   *
+   * The folder stays locked until that call or write ends.
    */
   async stop(): Promise<void> {
     await this.#end(null, STOP_TIMEOUT_MS);

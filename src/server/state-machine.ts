@@ -53,6 +53,9 @@ export interface ReplicatedStateMachine {
   /**
    * For an object of your own around a wrapper, also in another thread or process: the wrappers in it.
    * A server that lacks one of them then rejects this state machine's snapshots.
+   *
+   * Without this field, the server may call `snapshot` around `restore` or before a command, to
+   * find them.
    */
   readonly snapshotWrappers?: readonly ("SessionMachine" | "BytesMachine")[];
   /** Replaces the state by that of a snapshot. */
@@ -67,6 +70,22 @@ export interface ReplicatedStateMachine {
 /**
  * A state machine whose methods may take long: `apply`, `snapshot` and `restore` may return a promise. No
  * other method is called until it settles, so commands stay in order. Reads wait too; heartbeats do not.
+ *
+ * A call and a waiting entry have a time limit: four election timeouts, and at least two seconds.
+ *
+ * - After half of it, the server does not take over the leadership, and lets others campaign first.
+ * - After all of it, the server is not ready. A leader hands over if a server is healthy. Waiting
+ *   queries and barriers then end.
+ * - After a call of ten seconds, a server that no longer leads ends its commands with `unknown`.
+ *
+ * With a full backlog, a server still votes, but gets no entries. If no majority takes entries for
+ * the time limit, the leader is not ready. It ends waiting commands with `unknown`, and rejects new
+ * ones.
+ *
+ * A backlog is full at the largest of `limits.maxCharacters`, `limits.snapshotBytes` and the size
+ * of a snapshot. During `restore` that is at least 256 MiB: raise `snapshotBytes` if more is
+ * written meanwhile. With a trace it is at most 3 MiB. The entries of two more heartbeat intervals
+ * may arrive. The limit doubles with your own transport, or a leader of release 0.6.0 or earlier.
  */
 export interface AsyncStateMachine {
   apply(

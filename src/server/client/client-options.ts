@@ -23,7 +23,7 @@ export interface ClusterClientOptions {
   readonly clusterId?: string;
   /** Mutual TLS; required for addresses other than loopback. */
   readonly tls?: TlsOptions | null;
-  /** The time limit of a call, with all attempts and the wait for earlier commands. */
+  /** The time limit of a call, with all attempts and the wait for earlier commands: 10 s. */
   readonly timeoutMilliseconds?: number;
   /** The time limit of one attempt. After it, another server is tried. */
   readonly attemptMilliseconds?: number;

@@ -31,6 +31,9 @@ export interface OnceOptions extends ReadOptions {
   /**
    * A key of your own for the command, such as that of a web request. A command that is sent again
    * with the same key gets the first answer. The servers remember the last 10,000 keys.
+   *
+   * If they have dropped only the answer, the command does not run again, and `propose` rejects
+   * with the code `unknown`.
    */
   readonly key?: string;
 }

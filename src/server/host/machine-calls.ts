@@ -14,6 +14,21 @@ import { isThenable, type MaybePromise, mapResult } from "../thenable.ts";
 /**
  * A state machine broke the rules of its interface. The message names the method, the fault and the
  * index.
+ *
+ * It also reports wrappers that differ from those of the log. A server cannot notice these cases:
+ *
+ * - The log has no snapshot, and is from release 0.6.0 or earlier, or from a wrapper that
+ *   `snapshotWrappers` did not declare. Only commands of a SessionClient without a `key` then show
+ *   a missing wrapper. Declare the wrappers, and call `takeSnapshot`.
+ * - Before the first snapshot, the first leader has a missing or needless BytesMachine. Or any
+ *   server has a needless one, and the commands look like base64, such as `incr`. That server has
+ *   wrong data, and stops only at a snapshot of the leader.
+ * - The snapshot is from release 0.5.0 or earlier, or from an undeclared wrapper. A server without
+ *   the wrapper gives the whole text to `restore`. It continues if its state keeps the wrapper's
+ *   mark, as a list of lines does, or if its own snapshot is empty.
+ * - Your snapshot begins with the text of a wrapper's snapshot. If you add that wrapper, it takes
+ *   the text for its own. If the text is of the very same index, the server stops instead of
+ *   storing it. To rule out both, begin with a text of your own.
  */
 export class StateMachineFault extends Error {
   constructor(message: string, cause?: unknown) {

@@ -73,7 +73,12 @@ export interface NodeServerOptions {
   readonly files?: Files;
   /** What must survive a crash. */
   readonly openStorage?: (options: StorageOptions) => Promise<OpenedStorage>;
-  /** How messages reach the other servers. The default is TCP, which also serves clients. */
+  /**
+   * How messages reach the other servers. The default is TCP, which also serves clients.
+   *
+   * With your own, servers do not compare their histories. A leader also cannot know which voters
+   * are ready, so a transfer may need a second attempt.
+   */
   readonly openTransport?: (onMessage: (message: Message) => void) => Promise<Transport>;
   /** Maps the address of another server to the one to dial, such as that of a proxy. */
   readonly through?: (address: string) => string;
