@@ -1,4 +1,4 @@
-// Repeats the measurement of docs/blind-test.md: which old bugs of canonical/raft `fuzz --exec` finds.
+// Repeats the measurement of docs/real-bugs.md: which old bugs of canonical/raft `fuzz --exec` finds.
 // @ts-check
 import { runTypeScript } from "../run-typescript.mjs";
 
