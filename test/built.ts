@@ -25,7 +25,7 @@ export const built: Plugin = {
   },
 };
 
-/** Before the tests: builds what is out of date, and chooses z3, so that no test downloads one. */
+/** Before the tests: builds what is out of date, and gets z3 and TLC, so that no test downloads them. */
 export default async function setUp(project: TestProject): Promise<void> {
   prepare();
   project.onTestsRerun(prepare);
@@ -37,4 +37,19 @@ export default async function setUp(project: TestProject): Promise<void> {
   const native = await z3.locateNativeZ3({ env: process.env, onProgress: say });
   if (native.program === undefined) say(`${native.why}\nz3 runs as WebAssembly, which is slower.`);
   process.env.LOCKSTEP_Z3 = native.program ?? z3.WEBASSEMBLY;
+  await prepareTlc();
+}
+
+async function prepareTlc(): Promise<void> {
+  const tlc: typeof import("../src/tla/setup/tlc.ts") = await import(
+    pathToFileURL(join(ROOT, "dist", "src", "tla", "setup", "tlc.js")).href
+  );
+  try {
+    await tlc.locateJava();
+  } catch (error) {
+    say(`${(error as Error).message}\nThe quick tests that need Java are skipped.`);
+    process.env.LOCKSTEP_TESTS_LACK_JAVA = "1";
+    return;
+  }
+  await tlc.locateTlc({ onProgress: say });
 }

@@ -2,7 +2,7 @@
 // @ts-check
 
 import { posix } from "node:path";
-import { testFiles } from "./long-parts.mjs";
+import { listFiles } from "../src/support/derived.mjs";
 
 const LOCKSTEP = "dist/src/cli/main.js";
 const VITEST = "node_modules/vitest/vitest.mjs run";
@@ -72,12 +72,14 @@ const STEPS = [
 export function planRenewal(changed) {
   const due = STEPS.filter(({ after }) => changed.some((file) => after.test(file)));
   const steps = due.map(({ does, run, env }) => ({ does, command: run.split(" "), env }));
-  const all = testFiles();
+  const all = listFiles("test").flatMap(
+    (file) => /^test\/(.*(?<!\.long)\.test\.ts)$/.exec(file)?.[1] ?? [],
+  );
   const tests = [...new Set(changed.flatMap((file) => findTests(file, all)))];
   if (tests.length === 0) return steps;
   return [
     ...steps,
-    { does: `run ${tests.join(", ")}`, command: ["test/run.mjs", ...tests], env: {} },
+    { does: `run ${tests.join(", ")}`, command: [...VITEST.split(" "), ...tests], env: {} },
   ];
 }
 

@@ -1,4 +1,4 @@
-/** `lockstep replay` on traces. `trace-forms.test.ts` covers the forms that it reads. */
+/** `lockstep replay` on traces. `trace-forms.costly.test.ts` covers the forms that it reads. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { lockstepAgain, ROOT } from "./program.ts";

@@ -1,59 +1,9 @@
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
-import { CommandError } from "../../src/cli/command.ts";
-import { verifyCommand } from "../../src/cli/verify.ts";
-import { readCertificates } from "../../trace-check/search/certificate-file.ts";
-import { KernelRun } from "../../trace-check/search/tlc/kernel-run.ts";
-import {
-  type Execution,
-  findExecutions,
-  verify as runKernel,
-} from "../../trace-check/verify-files.ts";
-import { nightly } from "../nightly.ts";
+import { expect, test } from "vitest";
 import { committed, filesOf, HEADER } from "../trace-check/handlers/lines.ts";
 import { check } from "../trace-check/reports/run-check.ts";
-import { TLC_MILLISECONDS, tlcForTests } from "../trace-check/tlc.ts";
-
-const folder = mkdtempSync(join(tmpdir(), "lockstep-verify-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
-
-function write(name: string, lines: readonly unknown[]): string {
-  writeFileSync(join(folder, name), lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
-  return join(folder, name);
-}
-
-async function verify(...args: readonly string[]) {
-  let text = "";
-  const io = {
-    stdout: (more: string) => {
-      text += more;
-    },
-    stderr: () => {},
-    env: process.env,
-    color: false,
-  };
-  try {
-    return { exitCode: await verifyCommand.run(args, io), text };
-  } catch (error) {
-    if (!(error instanceof CommandError)) throw error;
-    return { exitCode: error.exitCode, text: error.message };
-  }
-}
-
-/** Checks traces, and returns the file with their certificates. */
-async function certificateOf(name: string, ...args: readonly string[]): Promise<string> {
-  const file = join(folder, `${name}.certificate`);
-  expect((await check(...args, "--certificate", file, "--require-certificate")).exitCode).toBe(0);
-  return file;
-}
-
-const trace = write("run.ndjson", [HEADER, ...committed]);
-let certificate = "";
-beforeAll(async () => {
-  certificate = await certificateOf("run", trace);
-});
+import { certificate, certificateOf, folder, trace, verify, write } from "./verify.setup.ts";
 
 test("the certificate that check writes is accepted, also after the trace has moved", async () => {
   const moved = join(folder, "moved.ndjson");
@@ -159,54 +109,6 @@ test.each([
 ])("%s is bad input", async (_, args, problem) => {
   expect(await verify(...args())).toEqual({ exitCode: 2, text: expect.stringContaining(problem) });
 });
-
-const tlc = tlcForTests();
-
-// `npm test` has TLC take the steps of handler traces in test/trace-check/handlers/samples.test.ts.
-nightly.each([
-  ["test/peers/recorded/hashicorp-clients.ndjson.gz"],
-  ["test/peers/recorded/openraft.ndjson.gz"],
-  ["test/peers/recorded/hashicorp-wire.ndjson.gz"],
-  ["test/trace-check/etcd-raft/unchanged/random-003.ndjson.gz", "--from", "etcd-raft"],
-])(
-  "TLC confirms the certificate of %s",
-  { timeout: TLC_MILLISECONDS },
-  async (file, ...options) => {
-    const { exitCode, text } = await verify(
-      "--engine",
-      "tlc",
-      file,
-      await certificateOf("peer", file, ...options),
-    );
-    expect({ exitCode, text }).toEqual({
-      exitCode: 0,
-      text: expect.stringContaining("confirmed by TLC"),
-    });
-  },
-);
-
-nightly(
-  "TLC notices each kind of value that the compiled spec gets wrong",
-  { timeout: TLC_MILLISECONDS },
-  async () => {
-    const [execution] = await findExecutions([{ file: trace }]);
-    const [own] = await readCertificates({ file: certificate }, 1_000_000);
-    const runWithWrong = async (wrong: string) => {
-      const run = new KernelRun();
-      const read = run.read.bind(run);
-      run.read = (name, server, index, value) =>
-        read(name, server, index, name === wrong ? Number(value) + 1 : value);
-      expect(
-        (await runKernel(execution as Execution, own as NonNullable<typeof own>, run)).isCertified,
-      ).toBe(true);
-      return run.run(wrong);
-    };
-    const kinds = ["nothing", "currentTerm", "votedFor", "commitIndex", "lastIndex", "committed"];
-    expect(await tlc().confirm?.(await Promise.all(kinds.map(runWithWrong)))).toEqual(
-      kinds.map((kind) => kind === "nothing"),
-    );
-  },
-);
 
 test("check says that it has not given a wire trace to TLC", async () => {
   const wire = "test/peers/recorded/hashicorp-wire.ndjson.gz";

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { filesUnder } from "../architecture/import-graph.ts";
 import { lockstep, lockstepAgain } from "../cli/program.ts";
-import { sampled } from "../nightly.ts";
+import { sampled } from "../sample.ts";
 import {
   consoleBlocks,
   ELLIPSIS,
@@ -84,7 +84,7 @@ describe.each(WITH_OUTPUT)("every command that %s shows prints what it says", (p
     expect(blocks).not.toEqual([]);
   });
 
-  // `npm start` takes a minute or more: `npm test` runs its loop in test/cli/start.test.ts.
+  // `npm start` takes a minute or more: `npm test` runs its loop in test/cli/start.costly.test.ts.
   const commands = blocks.map((block) => [block.command, block] as const);
   sampled(commands, ([command]) => command !== "npm start")(
     "%s",

@@ -1,13 +1,11 @@
 /** Static checks of this project's own workflows for GitHub Actions, which no test can run. */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { TLC } from "../../src/tla/setup/tlc.ts";
 import { Z3_VERSION } from "../../src/tla/setup/z3-wheel.ts";
-import { ROOT, runProgram } from "../cli/program.ts";
-import { PARTS } from "../long-parts.mjs";
+import { ROOT } from "../cli/program.ts";
 import { PAGES, readDocument } from "./documents.ts";
 
 interface Step {
@@ -98,7 +96,7 @@ describe(".github/workflows/ci.yml", () => {
   });
 
   test.each([
-    ["long", /^bash \.ci\/run (test:long) \S+ matrix\.part \S+$/],
+    ["long", /^bash \.ci\/run (test:long) \S+ matrix\.shard \S+$/],
     ["mutations", /^npm run (test:mutations) /],
   ])("runs the job %s every night, with what the others have", (name, command) => {
     const { on, jobs } = parse(text);
@@ -112,14 +110,9 @@ describe(".github/workflows/ci.yml", () => {
     expect(own.find(({ uses }) => uses?.includes("/cache@"))?.with).toEqual(stepOf("cache")?.with);
   });
 
-  test("has a job for each part of the long run", async () => {
-    const { jobs } = parse(text);
-    expect(jobs.long.strategy.matrix.part).toContain("fromJSON(needs.long-parts.outputs.names)");
-    const output = join(mkdtempSync(join(tmpdir(), "lockstep-parts-")), "output");
-    onTestFinished(() => rmSync(dirname(output), { recursive: true }));
-    const env = { ...process.env, GITHUB_OUTPUT: output };
-    await runProgram("bash", ["-c", jobs["long-parts"].steps.at(-1).run], { cwd: ROOT, env });
-    const names = JSON.stringify(PARTS.map(({ name }) => name));
-    expect(readFileSync(output, "utf8")).toBe(`names=${names}\n`);
+  test("has a job for each shard of the long run", () => {
+    const { strategy, steps } = parse(text).jobs.long;
+    const length = Number(/--shard=.*\/(\d+)$/.exec(steps.at(-1).run)?.[1]);
+    expect(strategy.matrix.shard).toEqual(Array.from({ length }, (_, position) => position + 1));
   });
 });

@@ -1,5 +1,5 @@
 /**
- * Three servers and the files of their program in one process, for `descriptors.test.ts`.
+ * Three servers and the files of their program in one process, for `descriptors.costly.test.ts`.
  *
  * Usage: node crowded-servers.mjs OPTIONS, as JSON: those of startServer for each server. It prints
  * the log. For each line of its input it writes much, and then prints "written".

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, test, vi } from "vitest";
-import { sampled } from "../nightly.ts";
+import { sampled } from "../sample.ts";
 import { expectValid, LocalCluster, propose, until } from "./cluster.ts";
 
 let cluster: LocalCluster;

@@ -18,7 +18,7 @@ import {
 import { rulesIn } from "../../trace-check/report/explain/meanings.ts";
 import { emptyRuleCounts } from "../../trace-check/search/steps/coverage.ts";
 import { checkLoadedTrace } from "../../trace-check/search/steps/watch.ts";
-import { isLong, sampled } from "../nightly.ts";
+import { isLong, sampled } from "../sample.ts";
 import { record, workloadOf } from "./record.ts";
 
 const words = readWords();

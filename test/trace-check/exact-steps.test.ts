@@ -12,7 +12,7 @@ import {
   sectionsOf,
   type TraceToCheck,
 } from "../../trace-check/index.ts";
-import { isLong } from "../nightly.ts";
+import { isLong } from "../sample.ts";
 import { mutate } from "../tla/engine/mutations.ts";
 import { record } from "./record.ts";
 

@@ -16,7 +16,7 @@ import {
   type TraceToCheck,
 } from "../../trace-check/index.ts";
 import type { Section } from "../../trace-check/read/files/sections.ts";
-import { isLong } from "../nightly.ts";
+import { isLong } from "../sample.ts";
 import { mutate } from "../tla/engine/mutations.ts";
 import { merge } from "./merge-in-memory.ts";
 import { record } from "./record.ts";

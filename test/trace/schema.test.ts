@@ -14,7 +14,7 @@ import {
   VARIABLES,
 } from "../../src/trace/index.ts";
 import { MESSAGES } from "../../src/trace/protocol/index.ts";
-import { isLong } from "../nightly.ts";
+import { isLong } from "../sample.ts";
 import { bytesOf, header, malformed } from "./malformed.ts";
 import { recordRandomExecution } from "./recorded-cluster.ts";
 

@@ -1,7 +1,7 @@
 /**
  * What the compiler accepts: each construct of TLA+ and each standard operator, with its levels. A
  * level is listed only if generated tests compare it with TLC there, also on ill-typed operands.
- * Everything else is reported as unsupported. test/tla/compiler/constructs.test.ts checks that
+ * Everything else is reported as unsupported. test/tla/compiler/constructs.costly.test.ts checks that
  * those tests reach this whole list.
  */
 import type { Analysis } from "./analysis.ts";

@@ -1,4 +1,4 @@
-/** What can be checked of the book by reading it. Its commands are run by commands.test.ts. */
+/** What can be checked of the book by reading it. Its commands are run by commands.mocked.costly.test.ts. */
 import { describe, expect, test } from "vitest";
 import { CHAPTERS, LESSONS } from "../../../src/teach/explorer/lessons/index.ts";
 import {

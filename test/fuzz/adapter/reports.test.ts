@@ -1,36 +1,9 @@
 /** A report hides no move silently, says nothing false, and explains a wrong answer. */
 import { expect, test } from "vitest";
-import { type AdapterAnswer, type FuzzReport, fuzzRaft } from "../../../src/check.ts";
-import type { Counterexample } from "../../../src/fuzz/adapter/counterexample.ts";
+import { type AdapterAnswer, fuzzRaft } from "../../../src/check.ts";
 import { counterexamplePage } from "../../../src/fuzz/adapter/counterexample-page.ts";
-import { nightly } from "../../nightly.ts";
-import { withNoise } from "./noise.ts";
+import { failureOf, play, type Raft } from "./reports.setup.ts";
 import { type Flaw, type Request, smallRaft } from "./small-raft.ts";
-
-type Raft = (request: Request) => AdapterAnswer;
-
-function play(raft: Raft, moves: readonly string[], heals = false, dials = {}) {
-  const file = {
-    format: "lockstep-schedule",
-    version: 1,
-    forgotten: null,
-    adapter: { seed: 1, heals, ...(heals && { staysDown: true }) },
-    dials: { crashEvery: 1, handoverEvery: 1, ...dials },
-    moves,
-  };
-  return fuzzRaft(raft, { replay: JSON.stringify(file) });
-}
-
-async function failureOf(...run: Parameters<typeof play>) {
-  const error = await play(...run).then(
-    () => expect.fail("It has passed."),
-    (thrown: Error) => thrown,
-  );
-  return {
-    text: error.message,
-    counterexample: (error.cause as FuzzReport).failures[0] as Counterexample,
-  };
-}
 
 /** The small Raft, with other answers. */
 function changed(change: (answer: AdapterAnswer, request: Request) => object, flaw?: Flaw): Raft {
@@ -49,20 +22,6 @@ test("a long counterexample has its first move, and its page says where it begin
   expect(text.match(/^ *\d+ {2}tick s1/gm)).toHaveLength(210);
   expect(counterexamplePage(counterexample)).toContain("This page begins at move 12.");
 });
-
-// The test of a late reply also has a phase whose first moves are left out.
-nightly(
-  "a counterexample shows the read that was dropped, and counts the moves that it leaves out",
-  async () => {
-    const raft = smallRaft("drops early reads");
-    const { text, counterexample } = await failureOf(raft, [], true, { servers: 7 });
-    expect(text).toContain("neither served nor rejected the read r1");
-    expect(text).toMatch(/\d {2}read r1 at s\d/);
-    expect(text).toContain(
-      `only the trace has ${counterexample.ending?.leftOut.leadIn} earlier moves`,
-    );
-  },
-);
 
 const ROUND = [
   "deliver s1 to s2 AppendEntriesRequest",
@@ -200,13 +159,4 @@ test.each([
   );
   expect(counterexample.property).toBe(property);
   expect(counterexample.explanation).toMatch(text);
-});
-
-// world.test.ts has both storms with smaller limits.
-nightly("a replay reports whether a storm has ended", { timeout: 900_000 }, async () => {
-  const dials = { handoverEvery: 0 };
-  const { notes } = await play(withNoise(smallRaft(), 74_487), [], true, dials);
-  expect(notes.join()).toMatch(/more than 40000 messages.*end of the storm/);
-  const { text } = await failureOf(withNoise(smallRaft(), Infinity), [], true, dials);
-  expect(text).toMatch(/^StormsEnd: after a storm of 40000 messages.*This loop then repeats/s);
 });

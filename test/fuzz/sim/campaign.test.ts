@@ -4,7 +4,7 @@ import { FAULT_KINDS } from "../../../src/fuzz/sim/faults.ts";
 import { forgetRule } from "../../../src/fuzz/sim/forgotten-rules.ts";
 import { faultFreeParameters } from "../../../src/fuzz/sim/parameters.ts";
 import { runExecution } from "../../../src/fuzz/sim/run.ts";
-import { isLong } from "../../nightly.ts";
+import { isLong } from "../../sample.ts";
 
 const RUNS = Number(process.env.LOCKSTEP_FUZZ_RUNS ?? (isLong ? 250 : 120));
 

@@ -13,7 +13,7 @@ import { formatSchedule, parseSchedule } from "../../../src/fuzz/sim/schedule-fi
 import { Random } from "../../../src/support/random.ts";
 import type { TraceEvent } from "../../../src/trace/format.ts";
 import { traceText } from "../../../src/trace/writer.ts";
-import { isLong } from "../../nightly.ts";
+import { isLong } from "../../sample.ts";
 
 /** Every fault at once. The values are fixed, so that only the simulator decides the trace. */
 const allFaults: SimulationParameters = {

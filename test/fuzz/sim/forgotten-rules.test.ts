@@ -6,7 +6,7 @@ import type { Failure } from "../../../src/fuzz/sim/driver/failure.ts";
 import { shortestFailure } from "../../../src/fuzz/sim/driver/shrink.ts";
 import { forgetRule, RULE_NAMES } from "../../../src/fuzz/sim/forgotten-rules.ts";
 import { replaySchedule } from "../../../src/fuzz/sim/schedule.ts";
-import { sampled } from "../../nightly.ts";
+import { sampled } from "../../sample.ts";
 
 const RUNS = 500;
 

@@ -8,7 +8,7 @@ import { formatMove, type Move, parseMove } from "../../../src/fuzz/sim/moves.ts
 import { faultFreeParameters } from "../../../src/fuzz/sim/parameters.ts";
 import { replaySchedule, type Schedule } from "../../../src/fuzz/sim/schedule.ts";
 import { parseSchedule, ScheduleFormatError } from "../../../src/fuzz/sim/schedule-file.ts";
-import { isLong } from "../../nightly.ts";
+import { isLong } from "../../sample.ts";
 
 const serverIndex = fc.nat(4);
 const held = fc.boolean();

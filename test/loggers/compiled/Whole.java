@@ -5,7 +5,7 @@ import java.util.*;
 import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 
-/** Writes pairs of commands, and runs in which an old entry changes. See whole-commands.test.ts. */
+/** Writes pairs of commands, and runs in which an old entry changes. See whole-commands.costly.test.ts. */
 public class Whole {
   record Entry(int term, Object command) {}
   record Put(Object key) {}

@@ -1,4 +1,4 @@
-//! Writes pairs of commands, and runs in which an old entry changes. See whole-commands.test.ts.
+//! Writes pairs of commands, and runs in which an old entry changes. See whole-commands.costly.test.ts.
 #![allow(dead_code)]
 mod raft_trace;
 use raft_trace::*;

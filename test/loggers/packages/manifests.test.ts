@@ -1,4 +1,4 @@
-/** What the loggers' packages repeat must agree with its source. install.test.ts installs them. */
+/** What the loggers' packages repeat must agree with its source. install.long.test.ts installs them. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { ROOT, readDocument } from "../../docs/documents.ts";

@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { checkTraces } from "../../../trace-check/index.ts";
-import { isLong, nightly } from "../../nightly.ts";
+import { isLong, sample } from "../../sample.ts";
 import { has, run, withLoggers } from "./folder.ts";
 
 const hasGo = has("go", "version");
@@ -25,8 +25,10 @@ function linesOf(file: string) {
   return texts.map((text) => JSON.parse(text));
 }
 
-describe.for(LANGUAGES)("the wire trace of %s", ([name, isHere, ...commands]) => {
-  const define = !isHere ? test.skip : name === "rust" ? nightly : test;
+const TRIED = sample(LANGUAGES, ([name]) => name !== "rust");
+
+describe.for(TRIED)("the wire trace of %s", ([name, isHere, ...commands]) => {
+  const define = test.runIf(isHere);
   define("has each line of many threads, and is checked", async () => {
     const folder = withLoggers("threads");
     for (const command of commands) expect(run(command, folder)).toEqual({ status: 0, output: "" });
@@ -68,11 +70,4 @@ describe.for(LANGUAGES)("the wire trace of %s", ([name, isHere, ...commands]) =>
     });
     expect((await checkTraces(join(folder, "snapshot-n2.ndjson"))).divergences).toHaveLength(1);
   });
-});
-
-// Linking a test takes seconds. `npm test` has the logger below the wrapper.
-nightly("the wrapper for Go makes each fault, and logs nothing of a stopped server", () => {
-  const folder = withLoggers("network", "module cases\n\ngo 1.25\n");
-  const { status, output } = run("go test -race -count=1 -trimpath ./...", folder);
-  expect(status, output).toBe(0);
 });

@@ -1,7 +1,7 @@
 import { gitHub, type TestedDefect } from "../defect.ts";
 
 const WAL = ["test/server/storage/wal/write-ahead-log.test.ts"];
-const DAMAGE = ["test/server/storage/wal/fuzz.test.ts"];
+const DAMAGE = ["test/server/storage/wal/fuzz.costly.test.ts"];
 
 /** A server's real disk: what a crash, a loss of power or a failing disk may do to it. */
 export const diskDefects: readonly TestedDefect[] = [

@@ -123,7 +123,11 @@ export class Checker {
   }
 
   #likeliestFirst({ file }: Mutation, files: readonly string[]): readonly string[] {
-    const likely = [ownTest(file), ...(this.#finders.get(file) ?? [])];
+    const likely = [
+      ownTest(file),
+      ownTest(file).replace(/test\.ts$/, "costly.$&"),
+      ...(this.#finders.get(file) ?? []),
+    ];
     return [...new Set([...likely.filter((each) => files.includes(each)), ...files])];
   }
 
@@ -137,7 +141,7 @@ export class Checker {
     const path = join(this.#clone.folder, folder);
     if (!existsSync(path)) return [];
     return readdirSync(path, { recursive: true, encoding: "utf8" })
-      .filter((name) => name.endsWith(".test.ts"))
+      .filter((name) => name.endsWith(".test.ts") && !name.endsWith(".long.test.ts"))
       .map((name) => join(folder, name))
       .sort();
   }

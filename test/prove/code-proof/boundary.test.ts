@@ -9,7 +9,7 @@ import { WRONG_DEFAULTS } from "../../mutants/proof/defaults.ts";
 import { WRONG_INSIDE } from "../../mutants/proof/inside.ts";
 import { WRONG_SHORTCUTS } from "../../mutants/proof/shortcuts.ts";
 import { WRONG_UNSEEN } from "../../mutants/proof/unseen.ts";
-import { sampled } from "../../nightly.ts";
+import { sampled } from "../../sample.ts";
 import { treeOf, Z3 } from "../prover/tools.ts";
 import { type Edit, edited } from "./translation/tools.ts";
 

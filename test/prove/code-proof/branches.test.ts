@@ -1,4 +1,4 @@
-/** Which branches count as dead. whole-proof.test.ts has a whole proof with one. */
+/** Which branches count as dead. whole-proof.costly.test.ts has a whole proof with one. */
 import { expect, test } from "vitest";
 import { branchesOf, deadBranches } from "../../../src/prove/code-proof/branches.ts";
 import { beginPlain, finish, runOnAnyArguments } from "../../../src/prove/code-proof/execution.ts";

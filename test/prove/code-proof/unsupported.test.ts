@@ -1,8 +1,8 @@
 /** Each of these cores is wrong. It is not proved only because its code is unsupported. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { type CommandIo, EXIT } from "../../../src/cli/command.ts";
-import { codeDocument, codeReport, exitCodeOfCode } from "../../../src/cli/prove-code.ts";
+import type { CommandIo } from "../../../src/cli/command.ts";
+import { codeDocument, codeReport } from "../../../src/cli/prove-code.ts";
 import {
   becomeLeader,
   createServer,
@@ -15,11 +15,8 @@ import { checkHostCalls } from "../../../src/prove/code-proof/host-calls.ts";
 import { HOST_CONTRACT } from "../../../src/prove/code-proof/host-contract.ts";
 import { checkPages } from "../../../src/prove/code-proof/page-memory.ts";
 import { load } from "../../../src/prove/code-proof/program.ts";
-import { proveCode } from "../../../src/prove/code-proof/prove-code.ts";
 import { readSources } from "../../../src/prove/code-proof/source.ts";
 import { packageFolder } from "../../../src/support/environment.ts";
-import { nightly } from "../../nightly.ts";
-import { treeOf, Z3 } from "../prover/tools.ts";
 
 const core = readSources(join(packageFolder(), "src", "core"));
 
@@ -137,60 +134,6 @@ test("a pages.ts that differs from the trusted one is rejected", () => {
   expect(() => checkPages()).not.toThrow();
   expect(() => checkPages("export function pack() {}")).toThrow(/pages.ts has changed/);
 });
-
-const OPTIONS = "    sentBefore: 0,\n";
-
-const WHERE_REACHED: [name: string, only: RegExp, reason: RegExp, edits: Edit[]][] = [
-  [
-    "a comparison with old",
-    /^leadIfElected$/,
-    /a comparison of objects/,
-    [
-      [
-        "step.ts",
-        " */\nfunction leadIfElected",
-        " * @ensures server !== old\n */\nfunction leadIfElected",
-      ],
-    ],
-  ],
-  [
-    "a getsSnapshot of the core",
-    /^createServer$/,
-    /getsSnapshot is not the host's/,
-    [
-      ["start.ts", "getsSnapshot: () => false,", "getsSnapshot: isFirst,"],
-      ["start.ts", null, "function isFirst(): boolean { return true; }"],
-    ],
-  ],
-  [
-    "a spread of an absent field",
-    /^createServer$/,
-    /may be absent/,
-    [
-      [
-        "start.ts",
-        OPTIONS,
-        "sentBefore: { maxEntriesPerApply: 1, ...options }.maxEntriesPerApply === options.maxEntriesPerApply ? 0 : 7,\n",
-      ],
-    ],
-  ],
-];
-
-// These need z3. `npm test` has the cases above, which need only the source.
-nightly.each(WHERE_REACHED)(
-  "%s is unsupported",
-  { timeout: 600_000 },
-  async (_, only, reason, edits) => {
-    const tree = await treeOf(join(packageFolder(), "spec", "proofs", "CodeLemmas.tla"));
-    const proof = await proveCode(edited(edits), tree, { ...Z3, only, attempts: 1 });
-    const unsupported = proof.functions
-      .flatMap(({ lost }) => lost)
-      .filter(({ isRefusal }) => isRefusal);
-    expect(proof.holds).toBe(false);
-    expect(exitCodeOfCode(proof)).toBe(EXIT.badInput);
-    expect(unsupported.map(({ name }) => name).join("\n")).toMatch(reason);
-  },
-);
 
 test("a vote that a handler gets for another server makes two leaders, so rule 3 forbids it", () => {
   const start = (id: string) => createServer({ id, servers: ["a", "b", "c"] });

@@ -1,32 +1,9 @@
 /** The proof of availability needs the rules of Raft and its hypotheses, and these can be met. */
-import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { prove } from "../../../src/prove/prover/prove.ts";
 import { specFile } from "../../../src/tla/setup/spec-folders.ts";
-import { isLong, nightly, sampled } from "../../nightly.ts";
-import { outputOfTlc, treeOf, writeModules, Z3 } from "./tools.ts";
-
-const TEN_MINUTES = { timeout: 600_000 };
-
-/** The obligations that are not proved, of those with this name. */
-async function lostOf(proof: string, obligation: string, forgotten?: string): Promise<string[]> {
-  const options = { ...Z3, only: new RegExp(`^${obligation}$`), attempts: 2, stopsEarly: true };
-  const { notProved, obligations } = await prove(await treeOf(proof), { ...options, forgotten });
-  expect(obligations).toBeGreaterThan(0);
-  return notProved.map(({ lemma, action }) => `${lemma}:${action}`);
-}
-
-/** A copy of the proof, beside a changed copy of one module. */
-function planted(module: string, right: string, wrong: string): string {
-  const folder = writeModules({});
-  for (const name of new Set(["AvailabilityProof", module])) {
-    const text = readFileSync(specFile(`${name}.tla`), "utf8");
-    if (name === module) expect(text).toContain(right);
-    writeFileSync(join(folder, `${name}.tla`), name === module ? text.replace(right, wrong) : text);
-  }
-  return join(folder, "AvailabilityProof.tla");
-}
+import { isLong, sampled } from "../../sample.ts";
+import { LOST, lostOf, planted, TEN_MINUTES } from "./availability.setup.ts";
 
 const BUGS = [
   {
@@ -85,12 +62,6 @@ sampled(BUGS, (_, position) => position === 0)(
   },
 );
 
-/** For each rule that liveness needs, an obligation that fails without it. */
-const LOST = {
-  TermIsLarger: "Informed:reached",
-  VoteInLargerTerm: "OtherVotesAreForRivals:HandleRequestVoteRequest",
-};
-
 test("every rule that costs liveness has its obligation here", () => {
   const { rules }: { rules: { name: string; kind: string }[] } = JSON.parse(
     readFileSync(specFile("rules.json"), "utf8"),
@@ -98,65 +69,3 @@ test("every rule that costs liveness has its obligation here", () => {
   const names = rules.filter(({ kind }) => kind === "liveness").map(({ name }) => name);
   expect(Object.keys(LOST)).toEqual(names);
 });
-
-nightly.each(Object.entries(LOST))("without %s, %s is lost", TEN_MINUTES, async (rule, lost) => {
-  expect(await lostOf("Availability", lost)).toEqual([]);
-  expect(await lostOf("Availability", lost, rule)).toEqual([lost]);
-});
-
-// If the stages contradicted each other, they would prove anything.
-nightly.each([
-  "FALSE",
-  "\\A s \\in Server : lastApplied[s] >= Index",
-  "\\A s \\in Working : currentTerm[s] <= Bound + 2",
-])("the false claim %s does not follow from all stages", TEN_MINUTES, async (claim) => {
-  const stages = /^Stages ==\n(.*?)>>\n/ms.exec(
-    readFileSync(specFile("AvailabilityProof.tla"), "utf8"),
-  );
-  const [whole = "", all = ""] = stages ?? [];
-  const more = `Wrong == ${claim}\nWrongBy == <<Kept, Lemmas, Consequences, ${all}>> >>\nStages ==\n${all}, Wrong>>\n`;
-  const proof = planted("AvailabilityProof", whole, more);
-  expect(await lostOf(proof, "Wrong:follows")).toEqual(["Wrong:follows"]);
-});
-
-nightly(
-  "TLC replays why each hypothesis is needed, and that all can be met with split votes",
-  TEN_MINUTES,
-  async () => {
-    const config = readFileSync(specFile("MCHypotheses.cfg"), "utf8");
-    const output = await outputOfTlc("EXTENDS MCHypotheses", config, { findsDeadlock: true });
-    expect(output).toContain("initial states: 11 distinct");
-  },
-);
-
-nightly("the hypotheses alone elect nobody if a rule is wrong", TEN_MINUTES, async () => {
-  const config = readFileSync(specFile("MCHypotheses.cfg"), "utf8").replace(
-    "CONSTANTS",
-    "CONSTANTS Stories <- OnlyWrongRule VoteInLargerTerm <- KeptVote",
-  );
-  const module = 'EXTENDS MCHypotheses\nOnlyWrongRule == {"WrongRule"}\nKeptVote(s) == votedFor[s]';
-  const output = await outputOfTlc(module, config, { findsDeadlock: true });
-  expect(output).toContain("initial states: 1 distinct");
-});
-
-nightly(
-  "with pre-votes, the sixth hypothesis is needed, and all six can be met",
-  TEN_MINUTES,
-  async () => {
-    const config = readFileSync(specFile("MCHypotheses.cfg"), "utf8")
-      .replace("CONSTANTS", "CONSTANTS Stories <- OnlyMet")
-      .replace("INVARIANT", "INVARIANTS OnlyTheSixthHelps")
-      .replace("PROPERTIES", "PROPERTIES MeetsTheSixth");
-    // After the opening, x leads the term of a. If nothing happened any more, no working server would
-    // ever lead, and only the sixth hypothesis would be broken.
-    const module = String.raw`EXTENDS MCHypotheses, RaftServerAvailability
-OnlyMet == {"Met"}
-OnlyTheSixthHelps ==
-  step = OpeningSteps =>
-    /\ ~HasLeader /\ TermsAreBounded /\ ENABLED OutsiderStepsDown(a) /\ ~ENABLED ElectionBeginsAfterPreVote
-    /\ \A action \in FairActions : action[1] = "ElectionBegins" \/ ~ENABLED Takes(action)
-MeetsTheSixth == <>[](\A p \in Working : ~ENABLED (OutsiderStepsDown(p) \/ ElectionBeginsAfterPreVote))`;
-    const output = await outputOfTlc(module, config, { findsDeadlock: true });
-    expect(output).toContain("initial states: 1 distinct");
-  },
-);

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterEach, expect } from "vitest";
 import { freePorts } from "../../../src/fuzz/cluster/network/network.ts";
 import * as current from "../../../src/index.ts";
-import { sampled } from "../../nightly.ts";
+import { sampled } from "../../sample.ts";
 import { until } from "../cluster.ts";
 import { loadRelease, RELEASES, type Release } from "./releases.ts";
 
@@ -19,7 +19,7 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-// `npm test` also upgrades the first release: grown.test.ts.
+// `npm test` also upgrades the first release: grown.costly.test.ts.
 sampled(RELEASES, (commit) => commit === RELEASES.at(-1))(
   "a cluster of %s is upgraded and rolled back under load, and loses nothing",
   async (commit) => {

@@ -1,13 +1,13 @@
 import { afterEach, expect, test } from "vitest";
 import { FRAME } from "../../../src/server/codec/frame.ts";
 import { ByteReader, type Hello, readMessage } from "../../../src/server/codec/index.ts";
-import { isLong } from "../../nightly.ts";
+import { isLong } from "../../sample.ts";
 import { FakeCluster, openListeners } from "../client/fake-cluster.ts";
 import { damage, framed, randomBelow, sampleBodies } from "../codec/fuzz.ts";
 import { closeNodes, startPair, until, vote } from "./pair.ts";
 import { closeRaw, dialRaw, hello } from "./raw.ts";
 
-/** A tenth of the frames of test/server/codec/fuzz.test.ts, each stream on a connection of its own. */
+/** A tenth of the frames of test/server/codec/fuzz.costly.test.ts, each stream on a connection of its own. */
 const CASES = Number(process.env.LOCKSTEP_FUZZ_FRAMES ?? (isLong ? 100_000 : 3000)) / 10;
 
 const BODIES = sampleBodies(200, 2);

@@ -1,14 +1,11 @@
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { ACKS, allSteps, READS } from "../../../src/teach/exercises/behaviors.ts";
 import { checkExercise } from "../../../src/teach/exercises/check.ts";
 import { EXERCISES, type Exercise, splitExercise } from "../../../src/teach/exercises/exercises.ts";
-import { alike, logs } from "../../../src/teach/exercises/question.ts";
-import { checksumOf, originalModules } from "../../../src/teach/exercises/unchanged.ts";
-import { checkTexts } from "../../../src/tla/model-check/texts/check-texts.ts";
+import { checksumOf } from "../../../src/teach/exercises/unchanged.ts";
 import { parserInNode } from "../../../src/tla/parser/in-node.ts";
 import { ANSWERS, CHAPTER_FILES, FILES } from "../../docs/book/book.ts";
-import { nightly, sampled } from "../../nightly.ts";
+import { sampled } from "../../sample.ts";
 import { OTHER_ANSWERS } from "./answers.ts";
 
 const SOURCE = join(import.meta.dirname, "../../../src/teach/exercises");
@@ -74,34 +71,6 @@ sampled(EXERCISES, ({ id }) => id === "8" || id === "12")(
     }
   },
 );
-
-nightly.each([
-  ["Acks", ACKS, "AcksNext", logs(3, 4, 2)],
-  ["Acks", ACKS, "AcksNext", logs(5, 3, 1)],
-  ["Reads", READS, "Writes", logs(4, 2, 2)],
-])("the checker's steps reach as many states as those of %s", (root, design, next, constants) => {
-  const statesWith = (definitions: string, steps: string) => {
-    const result = checkTexts(parser, {
-      root: "Checker",
-      modules: {
-        ...originalModules(files, root),
-        Checker: `---- MODULE Checker ----\nEXTENDS ${root}\n${definitions}\n====`,
-      },
-      configuration: `CONSTANTS ${constants} INIT ${design.init} NEXT ${steps} VIEW Alike_ CHECK_DEADLOCK FALSE`,
-    });
-    if (result.result !== "holds") throw new Error(JSON.stringify(result));
-    return result.distinctStates;
-  };
-  const view = alike(`term[s_], role[s_], log[s_], ${design.lastDigit}`, design.shared);
-  expect(statesWith(allSteps(design), "Steps_")).toBe(statesWith(view, next));
-});
-
-nightly("a log that is too long to draw is described in words", () => {
-  const answer =
-    "Refuses(v, c) == 1000 * LastTerm(v) + Len(log[v]) > 1000 * LastTerm(c) + Len(log[c])";
-  const message = expect.stringContaining("the last index 1003");
-  expect(check("5", answer)).toMatchObject({ result: "wrong", message, trace: [] });
-});
 
 test.each([
   ["1b", "\\A s \\in Server : copy[s] = None", 5, 'Begin with "MayAccept =="'],

@@ -13,7 +13,7 @@ import {
 import { viewOf } from "../../../src/teach/explorer/model/view.ts";
 import { moveWords } from "../../../src/teach/explorer/page/words.ts";
 import { MODULE, RULES, type RuleName } from "../../../src/trace/protocol/index.ts";
-import { isLong, sampled } from "../../nightly.ts";
+import { isLong, sampled } from "../../sample.ts";
 
 /**
  * In percent: how often these actions are kept. They are rare, because they undo a leader's work.

@@ -1,19 +1,9 @@
 /** What a student reads after a failure. */
 import { describe, expect, test } from "vitest";
-import { nightly } from "../../nightly.ts";
-import { replaced, solution } from "./first-failure.ts";
 import { IS_HERE, LONG, labFolders } from "./folders.ts";
-import { GLOBAL_DISK, MISTAKES } from "./mistakes.ts";
-import { UNSAFE } from "./unsafe.ts";
+import { GLOBAL_DISK } from "./mistakes.ts";
 
 const { lab, folderWith, replay } = labFolders();
-const raftWith = (part: string, replacement: string) => ({
-  "raft.py": replaced(solution("raft.py"), part, replacement),
-});
-const ERASES = raftWith(
-  "for entry in request.entries:",
-  "self.truncate_from(index + 1)\n        for entry in request.entries:",
-);
 
 describe.runIf(IS_HERE.python)("a failure", LONG, () => {
   test("names a global variable that a restart loses, and its command repeats it", async () => {
@@ -22,102 +12,4 @@ describe.runIf(IS_HERE.python)("a failure", LONG, () => {
     expect(stdout).toMatch(/^FAILED {2}Recovered.*\n.*global variable[\s\S]*^Instead:/m);
     expect((await replay(stdout)).stdout).toContain("FAILED  Recovered");
   });
-
-  nightly("of a snapshot's term has the skeleton's name for it", async () => {
-    const { files = {} } = UNSAFE.find(({ property }) => property === "snapshotTerm") ?? {};
-    const { stdout } = await lab("test", await folderWith("python", files), "--stage", "snapshots");
-    expect(stdout).toContain(
-      "FAILED  SnapshotHasItsTerm: snapshot_term must be the term of the last entry in the snapshot",
-    );
-    expect(stdout).not.toContain("This line");
-  });
-
-  nightly.each([
-    [
-      "replication",
-      "index <= self.last_index() and ",
-      /follower checks the entry before the request/,
-    ],
-    ["snapshots", "index <= self.snapshot_index or ", /begins inside the snapshot.* skips them/],
-  ])("by an exception in %s names the rule, also in a grade", async (stage, part, rule) => {
-    const settings = { "lab.json": JSON.stringify({ stages: [stage], edition: 3 }) };
-    const folder = await folderWith("python", { ...raftWith(part, ""), ...settings });
-    const { stdout } = await lab("test", folder);
-    expect(stdout).toContain("IndexError");
-    expect(stdout).toMatch(rule);
-    const options = ["--one", "--json", "--runs", "1", "--settings", `${folder}/lab.json`];
-    expect((await lab("grade", folder, ...options)).stdout).toMatch(rule);
-  });
-
-  // npm test folds moves in test/fuzz/adapter, and replays a failure above.
-  nightly("folds what repeats, and says what that is", async () => {
-    const files = raftWith("self.commit(min(request.leader_commit, index))", "");
-    const folder = await folderWith("python", files, "--no-hints");
-    const { stdout } = await lab("test", folder, "--stage", "replication");
-    expect(stdout).toContain("s2 accepts leaderCommit 1 again and again");
-    expect(stdout).toMatch(/Moves 6 to 8 repeat 14 more times/);
-    expect(stdout).not.toContain("Hint:");
-  });
-
-  nightly("reports that the same request is rejected again and again", async () => {
-    const files = raftWith("min(before - 1, response.match_index)", "before - 1");
-    const { stdout } = await lab(
-      "test",
-      await folderWith("python", files),
-      "--stage",
-      "replication",
-    );
-    expect(stdout).toContain("s3 rejects the same AppendEntriesRequest of s2 again and again");
-    expect(stdout).toMatch(/^ {3}1 {2}timeout s1/m);
-    expect(stdout).toMatch(/^Hint: +See on_heartbeat_timeout.*chapter 6b[\s\S]*^It takes/m);
-  });
-
-  nightly.each([
-    [
-      /^FAILED {2}Read\w+: s\d had committed \d+ entries when[\s\S]*apply up to the read's index/m,
-      {
-        "raft.py": replaced(
-          replaced(solution("raft.py"), "self.commit(index)", "self.commit_index = index"),
-          "def on_heartbeat_timeout(self):",
-          "def on_heartbeat_timeout(self):\n        self.commit(0)",
-        ),
-      },
-    ],
-    [
-      /answered a request of term 1 with term 2 and the old round/,
-      raftWith(
-        "if self.is_current(request) else 0",
-        "if self.is_current(request) else request.round",
-      ),
-    ],
-  ])("of a read says: %s", async (text, files) => {
-    const { stdout } = await lab("test", await folderWith("python", files), "--stage", "reads");
-    expect(stdout).toMatch(text);
-  });
-
-  nightly("names the late copy that has changed a session", async () => {
-    const { files = {} } = MISTAKES.find(({ name }) => /in the log already/.test(name)) ?? {};
-    const { stdout } = await lab("test", await folderWith("python", files), "--stage", "key-value");
-    expect(stdout).toMatch(/has repeated the earlier request[\s\S]*with a lower number/);
-  });
-
-  nightly("says which move sent a late message, and has no fix with --no-hints", async () => {
-    const folder = await folderWith("python", ERASES);
-    const { stdout } = await lab("test", folder, "--stage", "replication", "--no-hints");
-    expect(stdout).toMatch(/AppendEntriesRequest.*, sent in move [34]\n.*\n\nLast move/);
-    for (const text of [stdout, (await replay(stdout)).stdout]) {
-      expect(text).toContain("The rule:");
-      expect(text).not.toContain("Instead:");
-    }
-  });
-
-  nightly.each(MISTAKES.filter(({ name }) => /other number|earlier term/.test(name)))(
-    "of clients is repeated by its command: $name",
-    async ({ files, stage, property }) => {
-      const { stdout } = await lab("test", await folderWith("python", files), "--stage", stage);
-      const [verdict = "no verdict"] = /^FAILED .*/m.exec(stdout) ?? [];
-      expect(verdict).toContain(property);
-      expect((await replay(stdout)).stdout).toContain(verdict);
-    },
-  );
 });

@@ -10,7 +10,7 @@ import { record, recordShape, setOf, tuple, union } from "../../../src/tla/engin
 import { ALTERNATIVE, type State } from "../../../src/tla/engine/spec.ts";
 import { FunctionValue, type Value } from "../../../src/tla/engine/values.ts";
 import { Events, Names, NIL, plainRows, TraceWalk } from "../../../trace-check/browser.ts";
-import { isLong } from "../../nightly.ts";
+import { isLong } from "../../sample.ts";
 import { record as recordExecution } from "../../trace-check/record.ts";
 import { randomFrom } from "./mutations.ts";
 

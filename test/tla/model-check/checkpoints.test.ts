@@ -1,8 +1,3 @@
-/**
- * Long runs can be saved, stopped and resumed. TLC saves at most once a minute, so the full test
- * needs a model that takes minutes. It is nightly.
- */
-import { spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -17,8 +12,7 @@ import {
 import { folderOf, readManifest } from "../../../src/tla/model-check/manifest.ts";
 import type { TlcReport } from "../../../src/tla/model-check/tlc-report.ts";
 import { verdictOnModel } from "../../../src/tla/model-check/verdict.ts";
-import { lockstep, lockstepAgain, MAIN, ROOT } from "../../cli/program.ts";
-import { nightly } from "../../nightly.ts";
+import { lockstepAgain } from "../../cli/program.ts";
 
 let folder: string;
 
@@ -117,27 +111,3 @@ test("checkpoints need one model, and a number of minutes", async () => {
   expect(wrong).toMatchObject({ exitCode: 2 });
   expect(wrong.stderr).toContain("--every soon is not a number of minutes");
 });
-
-nightly(
-  "a run that is killed half way gives the counts of one that was not",
-  async () => {
-    const args = [MAIN, "model", "Reduced3x3"];
-    const first = spawn(
-      process.execPath,
-      [...args, "--checkpoints", folder, "--every", "1", "--json"],
-      { cwd: ROOT, stdio: "ignore" },
-    );
-    while (latestCheckpoint(folder) === null) {
-      expect(first.exitCode).toBeNull();
-      await new Promise((resolve) => setTimeout(resolve, 1000));
-    }
-    first.kill("SIGTERM");
-    await new Promise((resolve) => first.once("exit", resolve));
-    const second = await lockstep([...args.slice(1), "--resume", folder, "--json"]);
-    expect(second.exitCode).toBe(0);
-    expect(JSON.parse(second.stdout)).toMatchObject({
-      models: [{ result: "pass", distinctStates: 1_123_081, ok: true }],
-    });
-  },
-  1_200_000,
-);

@@ -1,16 +1,11 @@
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
 import { expect } from "vitest";
 import { packageFolder } from "../../../src/support/environment.ts";
-import { withScratchFolder } from "../../../src/support/scratch.ts";
 import { locateModelChecker } from "../../../src/tla/model-check/check-model.ts";
-import { ModelCompiler } from "../../../src/tla/model-check/compiled/spec-of-model.ts";
-import { MistakeError } from "../../../src/tla/parser/mistake.ts";
 import { specFolders } from "../../../src/tla/setup/spec-folders.ts";
-import { isLong, nightly, sampled } from "../../nightly.ts";
-import { type Comparison, compare, sanyOf, warmSanyOf } from "./against-sany.ts";
-import { type Case, formula, HARD_CASES, units } from "./hard-cases.ts";
-import { mutated, picker, randomFormula } from "./random-cases.ts";
+import { isLong, sampled } from "../../sample.ts";
+import { compare, sanyOf, warmSanyOf } from "./against-sany.ts";
 
 const FOLDERS = ["docs/book/specs", "test/tla/engine/specs"];
 
@@ -30,63 +25,3 @@ sampled(all, (file) => file === "docs/book/specs/Commits.tla")(
     expect(comparison).toEqual({ outcome: "same tree", detail: "" });
   },
 );
-
-function inFolder<Result>(modules: Case, work: (folder: string) => Promise<Result>) {
-  return withScratchFolder("lockstep-parser-", (folder) => {
-    for (const [name, text] of Object.entries(modules))
-      writeFileSync(join(folder, `${name}.tla`), text);
-    return work(folder);
-  });
-}
-
-type Compared = Comparison & { readonly modules: Case };
-
-/** The first module is the root. */
-function compareCase(modules: Case, libraries: readonly string[] = []): Promise<Compared> {
-  const [root] = Object.keys(modules);
-  return inFolder(modules, async (folder) => ({
-    ...(await compare(sany, join(folder, `${root}.tla`), libraries)),
-    modules,
-  }));
-}
-
-/** A module that only we reject cannot cause a wrong verdict, and SANY reads it if Java is there. */
-function expectAgreement(compared: readonly Compared[]): void {
-  const having = (...outcomes: readonly Comparison["outcome"][]) =>
-    compared.filter(({ outcome }) => outcomes.includes(outcome));
-  expect(having("only we accept", "different trees")).toEqual([]);
-  expect(having("same tree").length).toBeGreaterThan(compared.length / 10);
-  expect(having("only we reject").length).toBeLessThan(compared.length / 10);
-}
-
-// `npm test` has one case of each mended difference, in mistakes.test.ts.
-nightly.each(Object.keys(HARD_CASES))("hard cases agree with SANY: %s", async (kind) => {
-  const compared: Compared[] = [];
-  for (const modules of HARD_CASES[kind] ?? []) compared.push(await compareCase(modules));
-  expectAgreement(compared);
-});
-
-nightly("random formulas in random layouts agree with SANY", async () => {
-  const pick = picker(2);
-  const compared: Compared[] = [];
-  for (let i = 0; i < 1500; i++) compared.push(await compareCase(formula(randomFormula(pick))));
-  expectAgreement(compared);
-});
-
-nightly("modules with one changed token agree with SANY", async () => {
-  const pick = picker(1);
-  const compared: Compared[] = [];
-  for (let i = 0; i < 1000; i++) {
-    const file = join(packageFolder(), pick(all));
-    const modules = { [basename(file, ".tla")]: mutated(readFileSync(file, "utf8"), pick) };
-    compared.push(await compareCase(modules, [dirname(file), ...specFolders()]));
-  }
-  expectAgreement(compared);
-});
-
-nightly("SANY decides about a module that our parser rejects", async () => {
-  const treeOf = (body: string) =>
-    inFolder(units(body), (folder) => new ModelCompiler(async () => checker, [folder]).treeOf("M"));
-  expect((await treeOf("VARIABLE x")).rootDeclarations).toHaveLength(3);
-  await expect(treeOf("F == z")).rejects.toThrow(MistakeError);
-});

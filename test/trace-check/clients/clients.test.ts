@@ -2,7 +2,6 @@
 import { describe, expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
 import { fieldsOf } from "../../../trace-check/read/files/fields.ts";
-import { nightly } from "../../nightly.ts";
 import { committed, filesOf, HEADER, standingOf, verdictOf } from "../handlers/lines.ts";
 import { oldReply, SAFE, UNSAFE, written } from "./cases.ts";
 import { withoutIds } from "./scripted-run.ts";
@@ -70,17 +69,6 @@ test.each([
 ])("a wrong %s is invalid", async (field, fields) => {
   const { malformed } = await check(written().call("n1", fields).lines);
   expect(malformed).toMatchObject([{ field }]);
-});
-
-// `npm test` compares the two engines in test/trace-check/handlers/samples.test.ts.
-nightly("TLC takes the same steps, and fails at the same ones", { timeout: 600_000 }, async () => {
-  const runs = [...SAFE, ...UNSAFE.map(([, ...rest]) => rest)];
-  const traces = runs.map(([name, run]) => ({ name, lines: run().lines }));
-  expect(await checkTraces(traces, { engine: "tlc" })).toMatchObject({
-    traces: runs.length,
-    invalid: UNSAFE.length,
-    malformed: [],
-  });
 });
 
 test("under a lease, separate files cannot show a stale read, and the report counts it", async () => {

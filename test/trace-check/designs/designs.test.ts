@@ -1,35 +1,9 @@
-/** Safe designs that differ from the paper pass, and their unsafe twins fail. */
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
-import { nightly } from "../../nightly.ts";
 import { filesOf, verdictOf } from "../handlers/lines.ts";
+import { SAFE, sample } from "./designs.setup.ts";
 import { Script } from "./script.ts";
 import { TWINS } from "./twins.ts";
-
-function sample(name: string): Record<string, unknown>[] {
-  const text = readFileSync(join(import.meta.dirname, "samples", `${name}.ndjson`), "utf8");
-  return text
-    .trim()
-    .split("\n")
-    .map((line) => JSON.parse(line));
-}
-
-/** By sample, the note that says how it differs from the paper. */
-const SAFE = {
-  "term-lost-nothing-sent": "RecoveredCurrentTerm",
-  "sole-voter-commits-old-entry": "AllServersHold",
-  "old-entry-on-all-servers": "AllServersHold",
-  "commit-index-left-out": "RecoveredLog",
-  "leader-resumes": "LeaderResumes",
-  "joint-goes-back": "MayFollow",
-  "joint-to-joint": "MayFollow",
-  "grows-from-one": "HasOneVoter",
-  "starts-with-a-leader": "passes",
-  "starts-with-durable-machine": "passes",
-  "starts-behind-a-change": "passes",
-};
 
 test.each(TWINS)("%s; its twin fails by %s", async (_, rule, write) => {
   for (const isSafe of [true, false]) {
@@ -55,18 +29,6 @@ test.each(Object.entries(SAFE))("%s passes; with --strict: %s", async (name, not
   expect(verdictOf(await checkTraces({ lines }))).toBe("passes");
   expect(verdictOf(await checkTraces(filesOf(lines)))).toBe("passes");
   expect(verdictOf(await checkTraces({ lines }, { strict: true }))).toBe(note);
-});
-
-// `npm test` compares the two engines in test/trace-check/handlers/samples.test.ts.
-nightly("TLC agrees on all of them", { timeout: 600_000 }, async () => {
-  const twins = TWINS.flatMap(([, , write]) => [write(true).lines, write(false).lines]);
-  // TLC starts once for each number of servers.
-  const traces = [...twins, ...Object.keys(SAFE).map(sample)].map((lines) => ({ lines }));
-  expect(await checkTraces(traces, { engine: "tlc" })).toMatchObject({
-    valid: traces.length - TWINS.length,
-    invalid: TWINS.length,
-    malformed: [],
-  });
 });
 
 test("a candidate that asks before it stores its term fails", async () => {

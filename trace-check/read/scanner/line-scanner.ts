@@ -1,7 +1,7 @@
 /**
  * Decodes a usual line from its bytes, straight into the spec's record. It accepts a line only if
  * `checkEvent` would, and gives what `decodeEvent` would. It reports no error: the caller parses
- * any line that it leaves. test/trace-check/scanner.test.ts compares the two ways.
+ * any line that it leaves. test/trace-check/scanner.costly.test.ts compares the two ways.
  */
 import { EMPTY_TUPLE, record, tuple } from "../../../src/tla/engine/runtime.ts";
 import type { FunctionValue, Value } from "../../../src/tla/engine/values.ts";

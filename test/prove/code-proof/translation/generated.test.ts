@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { RealCore } from "../../../../src/prove/code-replay/real-core.ts";
 import { randomScene } from "../../../../src/prove/code-replay/scenes.ts";
 import { Random } from "../../../../src/support/random.ts";
-import { isLong } from "../../../nightly.ts";
+import { isLong } from "../../../sample.ts";
 import { Comparison } from "./comparison.ts";
 import { Generator } from "./generator.ts";
 import { CORE, executeProgram, PARAMETERS, subjectOf, TYPES } from "./tools.ts";

@@ -9,7 +9,7 @@ import { HOST_QUERIES } from "../../../../src/prove/code-proof/host-queries.ts";
 import { RealCore } from "../../../../src/prove/code-replay/real-core.ts";
 import { randomScene } from "../../../../src/prove/code-replay/scenes.ts";
 import { Random } from "../../../../src/support/random.ts";
-import { isLong } from "../../../nightly.ts";
+import { isLong } from "../../../sample.ts";
 import { Comparison } from "./comparison.ts";
 import { CORE, subjectOf } from "./tools.ts";
 

@@ -1,4 +1,4 @@
-/** Each kind of damage by its own message. fuzz.test.ts damages logs at random. */
+/** Each kind of damage by its own message. fuzz.costly.test.ts damages logs at random. */
 import { describe, expect, test } from "vitest";
 import { MemoryFiles } from "../../../../src/fuzz/whole-servers/memory-files.ts";
 import type { TraceLines } from "../../../../src/server/storage/storage.ts";

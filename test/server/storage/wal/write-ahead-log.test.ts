@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { MemoryFiles } from "../../../../src/fuzz/whole-servers/memory-files.ts";
 import { LogDamage } from "../../../../src/server/storage/storage.ts";
 import { Random } from "../../../../src/support/random.ts";
-import { isLong } from "../../../nightly.ts";
+import { isLong } from "../../../sample.ts";
 import {
   EMPTY,
   FOLDER,

@@ -1,0 +1,43 @@
+/** The program that puts a cluster under load. small.test.ts has the benchmarks that use it. */
+import { expect, test, vi } from "vitest";
+import { type Bench, figure, runBenchmark } from "../../../src/cli/bench/benchmark.ts";
+import { buildLoad } from "../../../src/cli/bench/cluster/drive.ts";
+import { lockstepPeer } from "../../../src/cli/bench/cluster/peers.ts";
+import { Cluster } from "../../../src/cli/bench/cluster/processes.ts";
+import { StoreClient } from "../../../src/server/client/index.ts";
+
+const PATIENCE_MILLISECONDS = 120_000;
+const SETTINGS = {
+  runs: 1,
+  commands: undefined,
+  seconds: undefined,
+  megabytes: undefined,
+  samplesFile: undefined,
+};
+
+/** Transfers the leadership during the warm-up, as soon as the load has begun. */
+async function measure(bench: Bench) {
+  const load = await buildLoad(bench);
+  const cluster = await Cluster.of(lockstepPeer(), bench);
+  cluster.stderr = "ignore";
+  cluster.startAll();
+  const { servers } = cluster;
+  const client = bench.closeAtEnd(
+    new StoreClient({ servers, timeoutMilliseconds: PATIENCE_MILLISECONDS }),
+  );
+  const transfer = async () => {
+    expect((await client.status("s1")).commitIndex).toBeGreaterThan(20);
+    await client.transferLeadership();
+  };
+  await client.get("any");
+  const [{ perSecond }] = await Promise.all([
+    load(cluster, { clients: 4, warmup: 5, seconds: 1 }),
+    vi.waitFor(transfer, PATIENCE_MILLISECONDS),
+  ]);
+  return [figure("commits", perSecond, "a second")];
+}
+
+test("the load follows a new leader", async () => {
+  const [commits] = await runBenchmark({ name: "load", summary: "", measure }, SETTINGS, () => {});
+  expect(commits?.value).toBeGreaterThan(0);
+});

@@ -1,0 +1,26 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { MAIN, runProgram } from "./program.ts";
+
+let folder = "";
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), "lockstep-fuzz-"));
+});
+afterAll(async () => {
+  await rm(folder, { recursive: true });
+});
+
+describe("lockstep fuzz", () => {
+  test("checks every trace with TLC on request", async () => {
+    const args = ["fuzz", "--engine", "both", "--runs", "3", "--servers", "3,5", "--json"];
+    const { exitCode, stdout } = await runProgram(process.execPath, [MAIN, ...args], {
+      cwd: folder,
+    });
+    expect(exitCode).toBe(0);
+    const { runs, events, checked } = JSON.parse(stdout);
+    expect(runs).toBe(3);
+    expect(checked).toEqual({ traces: 3, events });
+  });
+});

@@ -1,0 +1,42 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { lockstep, lockstepAgain } from "./program.ts";
+
+/** A machine without Java: a PATH with nothing on it, and an empty home. */
+let bare: string;
+
+beforeAll(() => {
+  bare = mkdtempSync(join(tmpdir(), "lockstep-bare-"));
+});
+
+afterAll(() => {
+  rmSync(bare, { recursive: true, force: true });
+});
+
+function withoutJava() {
+  return { HOME: bare, LOCKSTEP_CACHE: join(bare, "cache"), PATH: bare, NO_COLOR: "1" };
+}
+
+describe("without Java", () => {
+  test("lockstep start runs the whole loop, and reports what TLC would have added", async () => {
+    const { exitCode, stdout } = await lockstep(["start", "--runs", "200"], { env: withoutJava() });
+    expect(stdout).toMatch(/✓ the implementation .*200 executions/);
+    expect(stdout).toMatch(/✓ checked, compiled .*200 executions are steps/);
+    expect(stdout).toMatch(/✓ the spec +all 34,970 states of the model Smoke keep every property/);
+    expect(stdout).toContain("left out  a second opinion on the smoke model and on the steps: TLC");
+    expect(stdout).toMatch(/No Java was found\..*JAVA_HOME/);
+    expect(exitCode).toBe(0);
+  });
+});
+
+describe("lockstep model", () => {
+  test("explains a counterexample by actions, parameters and what changed", async () => {
+    const { stdout } = await lockstepAgain(["model", "ForgetVoteIsFree"], {
+      env: { ...process.env, NO_COLOR: "1" },
+    });
+    expect(stdout).toMatch(/✓ ForgetVoteIsFree: ElectionSafety is violated, as expected/);
+    expect(stdout).toMatch(/2 {2}Timeout\(server = s\d\)\n +role\[s\d\]: Follower → Candidate/);
+  });
+});

@@ -1,0 +1,48 @@
+/** What verify.test.ts and its long cases share. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect } from "vitest";
+import { CommandError } from "../../src/cli/command.ts";
+import { verifyCommand } from "../../src/cli/verify.ts";
+import { committed, HEADER } from "../trace-check/handlers/lines.ts";
+import { check } from "../trace-check/reports/run-check.ts";
+
+export const folder = mkdtempSync(join(tmpdir(), "lockstep-verify-"));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+export function write(name: string, lines: readonly unknown[]): string {
+  writeFileSync(join(folder, name), lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
+  return join(folder, name);
+}
+
+export async function verify(...args: readonly string[]) {
+  let text = "";
+  const io = {
+    stdout: (more: string) => {
+      text += more;
+    },
+    stderr: () => {},
+    env: process.env,
+    color: false,
+  };
+  try {
+    return { exitCode: await verifyCommand.run(args, io), text };
+  } catch (error) {
+    if (!(error instanceof CommandError)) throw error;
+    return { exitCode: error.exitCode, text: error.message };
+  }
+}
+
+/** Checks traces, and returns the file with their certificates. */
+export async function certificateOf(name: string, ...args: readonly string[]): Promise<string> {
+  const file = join(folder, `${name}.certificate`);
+  expect((await check(...args, "--certificate", file, "--require-certificate")).exitCode).toBe(0);
+  return file;
+}
+
+export const trace = write("run.ndjson", [HEADER, ...committed]);
+export let certificate = "";
+beforeAll(async () => {
+  certificate = await certificateOf("run", trace);
+});

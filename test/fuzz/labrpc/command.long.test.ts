@@ -1,0 +1,239 @@
+/** The long cases of command.test.ts. */
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import type { CheckedRun } from "../../../src/fuzz/maelstrom/campaign.ts";
+import { lockstepAgain, ROOT, runProgram } from "../../cli/program.ts";
+import { folder, labWith } from "./command.setup.ts";
+import { type Edit, REMOVED_RULES } from "./removed-rules.ts";
+
+const MINUTES = 60_000;
+
+function fuzz(src: string, ...args: readonly string[]) {
+  const single = join(ROOT, "dist", "lockstep.mjs");
+  const cwd = mkdtempSync(join(folder, "cwd-"));
+  return runProgram(process.execPath, [single, "fuzz", "--labrpc", src, ...args], { cwd });
+}
+
+/** Runs do not repeat, so a search goes on until it has its finding. */
+async function expectFinding(src: string, finding: RegExp, ...args: readonly string[]) {
+  let result = await fuzz(src, ...args);
+  for (let more = 5; more > 0 && !finding.test(result.stdout); more--)
+    result = await fuzz(src, ...args);
+  expect(result.stdout, result.stderr).toMatch(finding);
+  expect(result.exitCode).toBe(1);
+}
+
+/** The first run of a command has the race detector, and is in real time. Without C there is no detector. */
+async function fuzzSimulated(src: string, ...args: readonly string[]) {
+  const options = {
+    cwd: mkdtempSync(join(folder, "cwd-")),
+    env: { ...process.env, CGO_ENABLED: "0" },
+  };
+  const { stdout, stderr } = await lockstepAgain(
+    ["fuzz", "--labrpc", src, "--json", ...args],
+    options,
+  );
+  expect(stdout, stderr).not.toBe("");
+  return JSON.parse(stdout);
+}
+
+function filesOf(src: string) {
+  return readdirSync(src, { recursive: true, withFileTypes: true }).map((entry) => {
+    const path = join(entry.parentPath, entry.name);
+    return [path, entry.isFile() ? readFileSync(path, "utf8") : null];
+  });
+}
+
+describe.skipIf(spawnSync("go", ["version"]).status !== 0)(
+  "with Go",
+  { timeout: 10 * MINUTES },
+  () => {
+    test("a correct Raft passes with snapshots and restarts, and no file changes", async () => {
+      const src = labWith();
+      const before = filesOf(src);
+      const { stdout, stderr } = await fuzz(src, "--runs=3", "--json");
+      const { verdict, certificates, faults } = JSON.parse(stdout);
+      expect(verdict, stderr).toBe("holds");
+      expect(certificates.certified).toBe(3);
+      expect(faults.restart).toBeGreaterThan(0);
+      expect(stdout).toContain("InstallSnapshotRequest");
+      expect(filesOf(src)).toEqual(before);
+    });
+
+    test.each([
+      ["relative paths", "../"],
+      ["GOPATH", ""],
+      ["the path of a lost go.mod", "6.824/src/"],
+    ])("the lab of 2020 may import by %s", async (_, prefix) => {
+      const src = labWith([/"standin\//g, `"${prefix}`]);
+      rmSync(join(src, "go.mod"));
+      renameSync(join(src, "raft1"), join(src, "raft"));
+      const { stdout, stderr } = await fuzz(src, "--runs=1", "--for=1s");
+      expect(stdout, stderr).toMatch(/^progress +passed/m);
+    });
+
+    test("a Raft may call itself, and add an entry of its own", async () => {
+      const src = labWith(
+        [/if peer == rf.me \{\s+continue\s+\}/, ""],
+        ["votes := 1", "votes := 0"],
+        [
+          "rf.broadcast()\n}\n\nfunc (rf *Raft) broadcast",
+          "rf.Log = append(rf.Log, Entry{Term: rf.Term})\nrf.save()\n$&",
+        ],
+      );
+      const { stdout, stderr } = await fuzz(src, "--runs=2");
+      expect(stdout, stderr).toMatch(/^PASSED/m);
+    });
+
+    test("until 2021, Make may apply the placeholder of its log", async () => {
+      const src = labWith(["go rf.tick()", "applyCh <- raftapi.ApplyMsg{CommandValid: true}\n$&"]);
+      const { stdout, stderr } = await fuzz(src, "--runs=1", "--for=1s");
+      expect(stdout, stderr).toMatch(/^progress +passed/m);
+      expect(stdout).not.toContain("FAILED");
+    });
+
+    test("entries that cannot be read accuse nobody", async () => {
+      const src = labWith(
+        [/(Entries +)\[\]Entry/, "$1map[int][]Entry"],
+        ["range args.Entries", "range args.Entries[0]"],
+        ["rf.commit, entries}", "rf.commit, map[int][]Entry{0: entries}}"],
+      );
+      const { exitCode, stdout, stderr } = await fuzz(src, "--runs=1", "--for=1s");
+      expect([exitCode, stdout + stderr]).toEqual([
+        2,
+        expect.stringContaining("cannot be entries"),
+      ]);
+    });
+
+    test("a Raft that ends at its start is not tried in the user's folder", async () => {
+      const opensLog =
+        'func init() { if _, err := os.Create("raft1/raft.go"); err != nil { panic(err) } }';
+      const src = labWith(['"sync"', '"os"\n"sync"'], ["type Entry struct", `${opensLog}\n$&`]);
+      const before = filesOf(src);
+      const args = ["fuzz", "--labrpc=.", "--runs=1", "--out", join(folder, "runs")];
+      const { exitCode, stderr } = await lockstepAgain(args, { cwd: src });
+      expect([exitCode, stderr]).toEqual([2, expect.stringContaining("raft1/raft.go")]);
+      expect(filesOf(src)).toEqual(before);
+    });
+
+    test("a Raft that saves nothing is not restarted", async () => {
+      const src = labWith(["rf.persister.Save(state.Bytes(), rf.snapshot)", ""]);
+      const { stdout, exitCode } = await fuzz(src, "--runs=1");
+      expect([exitCode, stdout]).toEqual([0, expect.stringContaining("No server was restarted")]);
+    });
+
+    test("Start may take a type of the author's, but must exist", async () => {
+      const ownType: Edit = [") raftapi.Raft {", ") *Raft {"];
+      const start = "func (rf *Raft) Start(command interface{})";
+      const typed = labWith(ownType, [
+        start,
+        "type Any interface{}\nfunc (rf *Raft) Start(command Any)",
+      ]);
+      expect((await fuzz(typed, "--runs=1", "--for=1s")).stdout).toMatch(/^progress +passed/m);
+      const { exitCode, stderr } = await fuzz(
+        labWith(ownType, [") Start(", ") Begin("]),
+        "--runs=1",
+      );
+      expect([exitCode, stderr]).toEqual([2, expect.stringContaining("has no method Start")]);
+    });
+
+    test("a Raft that does not compile gets Go's message", async () => {
+      const { exitCode, stderr } = await fuzz(labWith(["votes := 1", "votes = 1"]));
+      expect([exitCode, stderr]).toEqual([
+        2,
+        expect.stringMatching(/raft.go:\d+.*undefined: votes/),
+      ]);
+    });
+
+    test("finds a wrong term after a snapshot", () => {
+      const src = labWith(["{{Term: args.LastIncludedTerm}}", "{{}}"]);
+      return expectFinding(src, /KeepsPromise|ClaimsOwnLog/, "--scenarios=snapshot,snapshot");
+    });
+
+    test.each(REMOVED_RULES)("finds a removed rule: %s, by %s", async (_, scenario, edits) => {
+      const scenarios = `--scenarios=${scenario},${scenario},${scenario}`;
+      const src = labWith(...edits);
+      // A snapshot also saves the log, and so can hide that an entry was not stored.
+      const snapshots = `--snapshot-every=${scenario.includes("snapshot") ? 3 : 0}`;
+      const isUnsafe = ({ messages, nodeFault }: CheckedRun) =>
+        messages.rule !== null || /KeepsInterface|SnapshotMatchesLog/.test(nodeFault?.kind ?? "");
+      let isFound = false;
+      for (let tries = 0; tries < 10 && !isFound; tries++)
+        isFound = (await fuzzSimulated(src, scenarios, snapshots, "--runs=2")).runs.some(isUnsafe);
+      expect(isFound).toBe(true);
+    });
+
+    test("a failure gets a schedule, and its command fails again", async () => {
+      const src = labWith([" && rf.termAt(index) == rf.Term", ""]);
+      const { replays } = await fuzzSimulated(src, "--servers", "3", "--workers=1");
+      const [{ failure, command, failed }] = replays;
+      expect([failure, failed > 0]).toEqual(["EntryIsOfThisTerm", true]);
+      const again = await fuzzSimulated(
+        src,
+        ...command.split(" --json ")[1].replaceAll("'", "").split(" "),
+      );
+      expect(again.judges.messages.violated).toBeGreaterThan(0);
+    });
+
+    const hasSynctest = spawnSync("go", ["list", "testing/synctest"]).status === 0;
+    test.each<[string, Edit, boolean]>([
+      [
+        "sleeps with its lock",
+        ["rf.save() // the entries", "time.Sleep(2 * time.Millisecond)\n$&"],
+        hasSynctest,
+      ],
+      [
+        "waits on a global channel",
+        [/(func Make.*\n)/, "var never = make(chan int)\n$1go func() { <-never }()\n"],
+        false,
+      ],
+      [
+        "later waits on one",
+        [/(func .* campaign.*\n)/, "var never = make(chan int)\n$1go func() { <-never }()\n"],
+        false,
+      ],
+      [
+        "spins",
+        ["votes := 1", "$&\nfor at := time.Now(); time.Since(at) < time.Millisecond; {}"],
+        false,
+      ],
+    ])("a Raft that %s passes, in the time that it allows", async (_, change, isSimulated) => {
+      const report = await fuzzSimulated(
+        labWith(change),
+        "--runs=1",
+        "--scenarios=bad-links,partition",
+      );
+      expect(report).toMatchObject({ verdict: "holds", runs: [{ isSimulated }] });
+    });
+
+    test.each<[string, Edit, RegExp]>([
+      [
+        "a panic",
+        ["rf.Log[index-rf.Base:], index, snapshot", "rf.Log[index+1000:], index, snapshot"],
+        /NeverExits: n\d panicked at raft.go:\d+ \(Snapshot\): runtime error: slice bounds/,
+      ],
+      [
+        "a data race",
+        [/(GetState\(\) \(int, bool\) \{)\s+rf.mu.Lock\(\)\s+defer rf.mu.Unlock\(\)/, "$1"],
+        /NeverRaces: n\d has a data race: .*a read at raft.go:\d+ \(GetState\)/,
+      ],
+      [
+        "a deadlock",
+        [
+          "applyCh <- *message",
+          "rf.mu.Lock()\ntime.Sleep(time.Millisecond)\napplyCh <- *message\nif message.CommandIndex == 2 { select {} }\nrf.mu.Unlock()",
+        ],
+        /GetState of n\d does not return[\s\S]*select \(no cases\) at raft.go:\d+ \(apply\)/,
+      ],
+      [
+        "a skipped index",
+        ["CommandIndex: rf.applied}", "CommandIndex: rf.applied + 1}"],
+        /KeepsInterface: n\d sent index 2 on applyCh, but index 1 was next/,
+      ],
+    ])("reports %s with its place", (_, bug, finding) =>
+      expectFinding(labWith(bug), finding, "--runs=2", "--scenarios=partition,bad-links"),
+    );
+  },
+);

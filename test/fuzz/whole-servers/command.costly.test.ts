@@ -1,0 +1,4 @@
+import { test } from "vitest";
+import { expectPassed } from "./command.setup.ts";
+
+test("a few runs of whole servers pass, and their traces are checked", () => expectPassed(6, 3));

@@ -1,0 +1,79 @@
+/** What planted.test.ts and its long cases share. */
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { transformSync } from "esbuild";
+import { expect } from "vitest";
+import { DEFAULT_SIZES } from "../../../src/cli/fuzz/options.ts";
+import type { Simulator } from "../../../src/fuzz/whole-servers/simulator.ts";
+import { ROOT } from "../../../src/support/prepare.mjs";
+import { plant } from "../../mutants/plant.ts";
+import { BROKEN_HOSTS } from "./broken-hosts.ts";
+import { DEFECTS } from "./defects.ts";
+
+const FOLDERS = ["core", "fuzz", "server", "support", "trace", "prove/code-proof"];
+
+/** Half of the runs are only about disks or operations, and cannot find a defect of another part. */
+const RUNS = 480;
+
+export function sourcesWith(name: string): ReadonlyMap<string, string> {
+  const [, ...ofHost] = BROKEN_HOSTS[name] ?? [0];
+  return plant({ name, planted: DEFECTS[name] ?? ofHost }, (file) =>
+    readFileSync(join(ROOT, file), "utf8"),
+  );
+}
+
+async function simulatorWith(name: string, folder: string): Promise<Simulator> {
+  for (const part of FOLDERS) {
+    const filter = (path: string) => !/\.(map|ts)$/.test(path);
+    cpSync(join(ROOT, "dist/src", part), join(folder, "src", part), { recursive: true, filter });
+  }
+  writeFileSync(join(folder, "package.json"), '{"type":"module"}');
+  for (const [file, text] of sourcesWith(name)) {
+    const { code } = transformSync(text.replaceAll('.ts";', '.js";'), { loader: "ts" });
+    writeFileSync(join(folder, file.replace(/ts$/, "js")), code);
+  }
+  const module = await import(
+    pathToFileURL(join(folder, "src/fuzz/whole-servers/simulator.js")).href
+  );
+  return new module.Simulator();
+}
+
+export async function expectFound(name: string): Promise<void> {
+  const folder = mkdtempSync(join(tmpdir(), "lockstep-planted-"));
+  const simulator = await simulatorWith(name, folder);
+  const run = (seed: number) => {
+    const traces = join(folder, "traces");
+    rmSync(traces, { recursive: true, force: true });
+    return simulator.run({ seed, sizes: DEFAULT_SIZES, traces });
+  };
+  const cpuBefore = process.cpuUsage();
+  try {
+    for (let seed = 1; seed <= RUNS; seed++) {
+      const result = await run(seed);
+      if (result.violation === null) continue;
+      const { user, system } = process.cpuUsage(cpuBefore);
+      // A defect that is planted badly would fail for the wrong reason.
+      expect(result.violation.what).not.toContain("throws");
+      const [rule] = BROKEN_HOSTS[name] ?? [];
+      if (rule !== undefined) expect(result.violation.what).toMatch(`rule ${rule}: `);
+      await simulator.close();
+      expect(await run(seed)).toEqual(result);
+      if (process.env.LOCKSTEP_MEASURE) {
+        const seconds = ((user + system) / 1e6).toFixed(1);
+        console.log(`${name}: seed ${seed}, ${seconds} s of CPU, ${result.violation.what}`);
+      }
+      return;
+    }
+    expect.unreachable(`${RUNS} runs hold`);
+  } finally {
+    await simulator.close();
+    rmSync(folder, { recursive: true });
+  }
+}
+
+export const NAMES = Object.keys({ ...DEFECTS, ...BROKEN_HOSTS });
+
+/** Any seed finds these, so a change of the simulator does not make them slow. */
+export const QUICK = ["the log is not flushed", "a restart forgets the vote"];

@@ -1,0 +1,59 @@
+/** The long cases of manual.test.ts. */
+import { cpSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { checkTraces } from "../../../src/check.ts";
+import { readDocument } from "../../docs/documents.ts";
+import { buildPatchedDriver, hashicorpWithLoggers, PLANTED } from "../../peers/go-driver.ts";
+import { HASHICORP_WIRE_CORRECTIONS } from "../../peers/plants.ts";
+import { HASHICORP_WIRE_PLANTS } from "../../peers/wire-plants.ts";
+import { newFolder, run, withLoggers } from "./folder.ts";
+import { applyDiff, diffOf } from "./manual.ts";
+
+const HASHICORP = diffOf("hashicorp/raft");
+const LAB = diffOf("A Raft on blocking calls");
+const STATED = 'rafttrace.Header{"read": []string{"matchIndex=matchIndex"}}';
+
+// They compile Go, and run clusters in real time.
+describe("the page's test", { timeout: 900_000 }, () => {
+  test("passes a Raft on blocking calls, and fails it with a bug", async () => {
+    const folder = withLoggers("lab", "module 6.5840\n\ngo 1.15\n");
+    // The stand-in's replies have the number TryNext, so the page asks for this header.
+    expect(readDocument("loggers/go.md")).toContain(STATED);
+    applyDiff(LAB.replace("Numbered(n))", `Numbered(n), ${STATED})`), folder);
+    const traces = () => readdirSync(join(folder, "raft", "traces"));
+    // As the workflow of docs/ci.md does it.
+    const env = { LOCKSTEP_TRACES: join(folder, "traces") };
+    expect(readDocument("docs/ci.md")).toMatch(/LOCKSTEP_TRACES: .*workspace.*\/traces\n/);
+    const correct = run("go test -v -race -count=1 ./raft", folder, env);
+    expect(correct.status, correct.output).toBe(0);
+    expect(correct.output).toContain("lockstep check: PASSED");
+    expect((await checkTraces(env.LOCKSTEP_TRACES)).certified).toBe(true);
+    const wrong = run("go test -count=1 -run UnderFaults ./raft", folder, { BUG: "1" });
+    expect(wrong).toEqual({ status: 1, output: expect.stringMatching(/MayApply/) });
+    expect(traces()).toHaveLength(1);
+  });
+
+  test("passes hashicorp/raft once it is corrected, and fails it with a bug", async () => {
+    const [peer, library] = [hashicorpWithLoggers(newFolder()), newFolder()];
+    await buildPatchedDriver(
+      library,
+      [...HASHICORP_WIRE_CORRECTIONS, ...HASHICORP_WIRE_PLANTS],
+      peer,
+    );
+    const example = join(peer.source, "example");
+    cpSync(join(import.meta.dirname, "hashicorp"), example, { recursive: true });
+    applyDiff(
+      HASHICORP.replace("lockstep-raft.test/hashicorp", "lockstep-raft.test/peers/hashicorp-raft"),
+      example,
+    );
+    const env = { GOFLAGS: `-modfile=${join(library, "go.mod")}` };
+    const correct = run("go test -race -count=1 .", example, env);
+    expect(correct.status, correct.output).toBe(0);
+    const wrong = run("go test -count=1 .", example, {
+      ...env,
+      [PLANTED]: "commits without a majority",
+    });
+    expect(wrong).toEqual({ status: 1, output: expect.stringMatching(/IsCommitted|MayApply/) });
+  });
+});

@@ -1,0 +1,312 @@
+/** No model, proof or trace spec passes while it ignores an edit of spec/. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { describeProof } from "../../src/prove/prover/describe-proof.ts";
+import { proofNames } from "../../src/prove/prover/prove.ts";
+import { parseConfiguration } from "../../src/tla/compiler/configuration.ts";
+import { describeTraceSpecs } from "../../src/tla/compiler/protocol/describe-trace-specs.ts";
+import { definitionsByName, subexpressions } from "../../src/tla/compiler/tree.ts";
+import { acceptEdits, readHome } from "../../src/tla/edits/accepted.ts";
+import { outlineModule } from "../../src/tla/edits/outline.ts";
+import { type Check, findUnchecked } from "../../src/tla/edits/unchecked.ts";
+import { Uses } from "../../src/tla/edits/uses.ts";
+import { describeModel } from "../../src/tla/model-check/describe-model.ts";
+import { readManifest } from "../../src/tla/model-check/manifest.ts";
+import { readTree } from "../../src/tla/parser/in-node.ts";
+import { readModules } from "../../src/tla/setup/read-modules.ts";
+import { runHere } from "../tla/model-check/run-here.ts";
+import { edit, folders, home, originals, read, scratch } from "./edits.setup.ts";
+
+const accept = () => edit("accepted.json", /.*/s, acceptEdits(home).text);
+
+function addAction(module: string, relation: string): void {
+  const action = "Seize == \\E s \\in Server : role[s] = Candidate /\\ Lead(s)";
+  edit(`${module}.tla`, new RegExp(`^${relation}(\\(.*\\))? ==`, "m"), `${action}\n$& Seize \\/`);
+}
+
+const models = readManifest();
+const OTHERS = [
+  ...proofNames().map((name) => `${name}Proof`),
+  "CodeLemmas",
+  "TraceRaft",
+  "TraceSafeRaft",
+];
+const PASSING = [
+  ...models.flatMap((each) => (each.expected === "pass" ? each.name : [])),
+  ...OTHERS,
+];
+
+function describeCheck(name: string): Check {
+  const model = models.find((each) => each.name === name);
+  if (model !== undefined) {
+    const check = describeModel(model.module, parseConfiguration(read(model.config)), folders);
+    return model.simulate === undefined ? check : { ...check, view: null };
+  }
+  const traceSpecs = name.startsWith("Trace") ? describeTraceSpecs(folders) : [];
+  return (
+    traceSpecs.find(({ root }) => root === name) ?? describeProof(name, readModules(name, folders))
+  );
+}
+
+const report = (name: string) => findUnchecked(describeCheck(name)).problems.join("\n");
+const NOTHING = { problems: [], warnings: [] };
+
+describe("the spec as it is", () => {
+  test("is accepted; if not, see docs/change-the-spec.md", () => {
+    expect(JSON.parse(read("accepted.json"))).toEqual(JSON.parse(acceptEdits(home).text));
+  });
+
+  test("has no check that leaves something out without naming it", () => {
+    for (const name of [...models.map((each) => each.name), ...OTHERS])
+      expect(findUnchecked(describeCheck(name)), name).toEqual(NOTHING);
+  });
+
+  test("has each name of copies.json", () => {
+    for (const [key, copy] of Object.entries(readHome(new Map()).copies)) {
+      const [module = "", name = ""] = key.split(".");
+      const scope = new Uses(readModules(module, folders)).scope(module);
+      expect(
+        [name, ...Object.values(copy).flat()].filter((each) => !scope.has(each)),
+        key,
+      ).toEqual([]);
+    }
+  });
+
+  test("has no property in RaftProperties that Smoke, Plain or the proof lacks", () => {
+    edit("accepted.json", /"RaftProperties": \{[^}]*/, '"RaftProperties": {');
+    expect(report("Smoke") + report("Plain")).toBe("");
+    // The proof has the step of each temporal property.
+    const lacking = report("RaftProof").match(/^\w+(?= \()/gm);
+    expect(lacking).toEqual(read("RaftProperties.tla").match(/^\w+(?= +== \[\]\[)/gm));
+  });
+});
+
+describe("a new action is reported, also after the edit is accepted", () => {
+  test.each([
+    ["Raft", ["Plain", "RefinesSafe", "RaftProof", "RefinementProof"]],
+    // A refinement shows that Raft takes only steps of SafeRaft. One more such step does no harm.
+    [
+      "SafeRaft",
+      [
+        "RefinesSafe",
+        "RefinesSafeSimulation",
+        "RefinesSafeApplied",
+        "RefinementProof",
+        "ReplacementsProof",
+        "SafeRaftProof",
+      ],
+    ],
+  ])("in Next of %s, by each check that lists the actions", (module, others) => {
+    addAction(module, "Next");
+    accept();
+    const silent = PASSING.filter(
+      (name) =>
+        describeCheck(name).modules.has(module) && !/^Seize .* leaves it out/m.test(report(name)),
+    );
+    expect(silent).toEqual(others);
+  });
+
+  test.each([
+    ["Raft", "Receive", ["PlainThree", "Smoke", "RaftCompleteProof"]],
+    ["RaftReads", "ReadStep", ["Reads", "Complete", "RaftCompleteProof", "TraceRaft"]],
+    ["RaftSnapshots", "SnapshotsNext", ["Snapshots", "Complete", "CodeLemmas"]],
+    ["RaftLeadership", "LeadershipStep", ["Leadership", "RaftCompleteProof"]],
+    [
+      "RaftMembership",
+      "MembershipStep",
+      ["MembershipJoint", "MembershipApplied", "MembershipLiveness"],
+    ],
+    ["RaftReduced", "ReducedNext", ["Smoke", "Liveness", "MembershipJoint"]],
+    ["RaftComplete", "CompleteNext", ["Complete", "RefinesSafeSimulation"]],
+    ["SafeClients", "ClientsNext", ["SafeClients", "TraceSafeRaft"]],
+  ])("in %s, %s", (module, relation, checks) => {
+    addAction(module, relation);
+    accept();
+    for (const name of checks) expect(report(name), name).toMatch(/^Seize .* leaves it out/m);
+  });
+
+  test("if another action calls it behind a guard", () => {
+    edit("Raft.tla", "\\/ Restart(s)", "$& \\/ Lead(s)");
+    accept();
+    expect(report("PreVote")).toMatch(/^Lead .* leaves it out/m);
+  });
+
+  test("until the model takes it or names it", () => {
+    addAction("Raft", "Next");
+    accept();
+    edit("MCPlain.tla", "BoundedNext ==", "$& Seize \\/");
+    edit("copies.json", /RestrictedNext".*?"leavesOut": \[/s, '$&"Seize", ');
+    expect(report("PlainThree") + report("PreVote")).toBe("");
+  });
+});
+
+test.each([
+  [
+    "an inline disjunct",
+    "\\/ Restart(s)",
+    "$& \\/ Lead(s)",
+    "Next",
+    ["Smoke", "PreVote", "AvailabilityProof"],
+  ],
+  [
+    "a quantifier",
+    "command \\in Command :",
+    "command \\in {NoOp} :",
+    "Next",
+    ["PlainThree", "RaftCompleteProof"],
+  ],
+  ["a removed disjunct", "\\/ Restart(s)", "", "Next", ["TraceRaft", "CodeLemmas"]],
+  ["Init", "|-> Follower]", "|-> Leader]", "Init", ["MembershipJoint", "MembershipApplied"]],
+  ["Spec", "Spec == Init", "Spec == TypeOK", "Spec", ["Smoke", "PreVote"]],
+  ["a copied action", "/\\ IsMajority(votesGranted[s])", "", "BecomeLeader", ["Smoke", "Complete"]],
+  [
+    "a rule that the reduction hides",
+    "vote \\in {Nil, m.from}",
+    "TRUE",
+    "VoteIsFree",
+    ["Smoke", "Liveness"],
+  ],
+  ["a replaced definition", "(match + 1) ..", "0 ..", "NextIndexChoices", ["PreVote", "TraceRaft"]],
+])("an edit of %s is reported where it is ignored", (_, from, to, definition, checks) => {
+  edit("Raft.tla", from, to);
+  for (const name of checks)
+    expect(report(name), name).toMatch(new RegExp(`^${definition} .* has changed`, "m"));
+  expect(report("Plain") + report("RaftProof")).toBe("");
+});
+
+test("a new property is reported until a check names it, and cannot be accepted before", () => {
+  edit("RaftProperties.tla", /^====/m, "NoLeader == elections = {}\n$&");
+  for (const name of ["Smoke", "Plain", "RaftProof", "TraceRaft"])
+    expect(report(name)).toMatch(/^NoLeader .* is new/);
+  expect(accept).toThrow("Nothing uses NoLeader");
+  edit("MCSmoke.cfg", "INVARIANTS", "$& NoLeader");
+  expect(report("Smoke")).toBe("");
+  accept();
+  expect(report("Plain")).toBe("");
+});
+
+test("a changed property is reported by the trace spec, which has its own form of it", () => {
+  edit("RaftProperties.tla", "LogMatching ==", "$& FALSE /\\");
+  expect(report("TraceRaft")).toMatch(/^LogMatching .* its own version in IncrementalOthers/);
+});
+
+test("a new variable is reported until the VIEW has it", () => {
+  edit("Raft.tla", "historyVars ==", "VARIABLE lease\n$&");
+  accept();
+  expect(report("Reads")).toContain("leaves out the variable lease");
+  edit("Raft.tla", "vars == <<messages", "$&, lease");
+  expect(report("Reads")).toBe("");
+});
+
+test("comments, empty lines, CRLF and a BOM are not edits", () => {
+  edit("Raft.tla", "\\/ Timeout(s)", "$& \\* Seize\n\n(* a (* b *) X == 1 *)");
+  edit("Raft.tla", /\n/g, "\r\n");
+  for (const file of ["Raft.tla", "copies.json"]) edit(file, /^/, "\uFEFF");
+  expect(report("Smoke")).toBe("");
+});
+
+test("layout is an edit only where it can change a list", () => {
+  edit("Raft.tla", "VoteIsFree(s, m, vote) ==", "$&\n");
+  expect(report("Smoke")).toBe("");
+  edit("Raft.tla", "  \\/ Restart(s)", "\\/ Restart(s)");
+  expect(report("Smoke")).toMatch(/^Next .* has changed/);
+});
+
+test("a misspelled field of copies.json is an error", () => {
+  edit("copies.json", '"lists"', '"list"');
+  expect(report("Smoke")).toMatch(/copies.json cannot be read: "list"/);
+});
+
+test("a module beside a model gets a warning if it is our Raft.tla with an edit, and else none", () => {
+  const configuration = parseConfiguration(read("MCSmoke.cfg"));
+  const find = (root: string) =>
+    findUnchecked(describeModel(root, configuration, [scratch, ...folders]));
+  writeFileSync(join(scratch, "Raft.tla"), read("Raft.tla").replace("\\/ Restart(s)", ""));
+  expect(find("MCSmoke")).toEqual({ problems: [], warnings: [expect.stringMatching(/^Next /)] });
+  writeFileSync(join(scratch, "Raft.tla"), "---- MODULE Raft ----\nNext == TRUE\n====");
+  expect(find("Raft")).toEqual(NOTHING);
+});
+
+test("a user's model may choose its own faults before timing is kind", () => {
+  for (const name of ["Liveness", "MembershipLiveness"]) {
+    edit(`MC${name}.cfg`, /UnkindNext <- \w+/, "");
+    expect(report(name)).toBe("");
+  }
+});
+
+describe("lockstep model", () => {
+  const run = (...words: string[]) => runHere(scratch, words);
+  const check = (file: string) =>
+    run(join(scratch, file), "--engine", "compiled", "--workers", "1");
+
+  test("finds what a new action violates in Plain", async () => {
+    addAction("Raft", "Next");
+    const { code, stdout } = await check("spec/models/MCPlain.cfg");
+    expect(stdout).toContain("ElectionSafety is violated");
+    expect(code).toBe(1);
+  });
+
+  test("fails a model of --new that ignores an edit, until the edit is accepted", async () => {
+    await run("--new", "spec/models/Mine");
+    edit("Raft.tla", "\\/ AppendNoOp(s)", "\\/ AppendNoOp(s) /\\ TRUE");
+    const { code, stdout } = await check("spec/models/Mine.cfg");
+    expect(stdout).toMatch(/Mine: a part of the spec was not checked.*\n +Next .* RestrictedNext/);
+    expect(code).toBe(1);
+    originals.set(join(home, "accepted.json"), read("accepted.json"));
+    expect((await run("--accept", home)).stdout).toContain(
+      "Accepted: Next of Raft.tla. Safety is proved",
+    );
+    expect((await check("spec/models/Mine.cfg")).code).toBe(0);
+  });
+
+  test("accepts neither another folder nor an unused definition", async () => {
+    await expect(run("--accept", join(home, "models"))).rejects.toMatchObject({ exitCode: 2 });
+    edit("Raft.tla", "Spec ==", "Unused == TRUE\n$&");
+    await expect(run("--accept", home)).rejects.toMatchObject({ exitCode: 2 });
+  });
+});
+
+describe("the outline of a module", () => {
+  test("has each form of definition", () => {
+    const text = `A == 0 ---- MODULE M ----
+      a ++ b == "(*"
+      LOCAL F(G(_),
+              x) == LET H == 1 IN H
+      f[n \\in S] == 1  B == 2
+      ASSUME Named == TRUE
+      I == INSTANCE N
+      ==== C == 3`;
+    const names = outlineModule("M", text).units.map(({ name }) => name);
+    expect(names).toEqual(["+", "F", "f", "B", "ASSUME Named", "I"]);
+  });
+
+  test.each(["MCComplete", "MCMembershipLiveness", "MCSafeClients"])(
+    "finds the same uses as the parser in %s",
+    async (root) => {
+      const tree = await readTree(root, folders);
+      const modules = readModules(root, folders);
+      const uses = new Uses(modules);
+      const defined = [...definitionsByName(tree).values()].filter(({ place }) =>
+        modules.has(place.module),
+      );
+      expect(defined.length).toBeGreaterThan(100);
+      for (const { id, name } of defined) {
+        const ids = new Set([id]);
+        for (const each of ids) {
+          const body = tree.definitions.get(each)?.body;
+          for (const node of body ? subexpressions(body) : [])
+            if ("operator" in node && node.operator.kind === "definition")
+              ids.add(node.operator.id);
+        }
+        const found = [...uses.reach(uses.find(root, [name]))].filter(
+          ({ kind }) => kind === "definition",
+        );
+        const expected = defined.filter((each) => ids.has(each.id));
+        expect(found.map((each) => each.name).sort(), name).toEqual(
+          expected.map((each) => each.name).sort(),
+        );
+      }
+    },
+  );
+});

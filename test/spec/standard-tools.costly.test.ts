@@ -1,0 +1,76 @@
+/** The specification opens in TLC without Lockstep, by the commands of spec/README.md. */
+import { copyFileSync, cpSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { makeScratchFolder } from "../../src/support/scratch.ts";
+import { locateModelChecker } from "../../src/tla/model-check/check-model.ts";
+import { readManifest } from "../../src/tla/model-check/manifest.ts";
+import { lockstepAgain, ROOT, runProgram } from "../cli/program.ts";
+import { sampled } from "../sample.ts";
+
+const README = readFileSync(join(ROOT, "spec", "README.md"), "utf8");
+const [OF_SPEC = "", ...OTHERS] = README.match(/^java .*/gm) ?? [];
+
+function makeFolder(): string {
+  const { folder, remove } = makeScratchFolder("lockstep-test-");
+  onTestFinished(remove);
+  return folder;
+}
+
+async function runJava(command: string, cwd: string): Promise<string> {
+  const { java, jar } = await locateModelChecker(process.env);
+  copyFileSync(jar, join(cwd, "tla2tools.jar"));
+  // Each TLC unpacks its standard modules into the temporary folder.
+  const args = [`-Djava.io.tmpdir=${makeFolder()}`, ...command.split(" ").slice(1)];
+  return (await runProgram(java, args, { cwd })).stdout;
+}
+
+function copySpec(): string {
+  const folder = makeFolder();
+  cpSync(join(ROOT, "spec"), folder, { recursive: true });
+  return folder;
+}
+
+test("TLC checks Spec from the folder spec, so its assumptions can be met", async () => {
+  expect(OTHERS).toEqual([]);
+  expect(await runJava(OF_SPEC, copySpec())).toMatch(
+    /No error has been found[\s\S]* 5579 distinct/,
+  );
+});
+
+test.each([
+  ["currentTerm  = [s \\in Server ", "currentTerm  = [s \\in Server \\cup {Nil} "],
+  ["voteGranted |-> granted]", "voteGranted |-> granted, entries |-> 7]"],
+  ["leader |-> s]", "leader |-> s, more |-> 7]"],
+])("TypeInvariant rejects another form of %s", async (right, wrong) => {
+  const folder = copySpec();
+  const file = join(folder, "Raft.tla");
+  writeFileSync(file, readFileSync(file, "utf8").replace(right, wrong));
+  expect(await runJava(OF_SPEC, folder)).toContain("Invariant TypeInvariant is violated");
+});
+
+test.each([
+  ["ForgetVoteIsFree", "ElectionSafety is violated"],
+  ["docs/book/specs/Copies.cfg", "Agreement is violated"],
+])("the command that the export of %s prints gives its verdict", async (model, verdict) => {
+  const folder = makeFolder();
+  const { stdout } = await lockstepAgain(["model", model, "--export", folder]);
+  expect(await runJava(/java .*/.exec(stdout)?.[0] ?? "", folder)).toContain(verdict);
+});
+
+sampled(readManifest(), ({ name }) => name === "Smoke")(
+  "the export of $name has all its modules",
+  async ({ name, module }) => {
+    const folder = makeFolder();
+    await lockstepAgain(["model", name, "--export", folder]);
+    const printed = await runJava(`java -cp tla2tools.jar tla2sany.SANY ${module}.tla`, folder);
+    expect(printed.trimEnd()).toMatch(new RegExp(`Semantic processing of module ${module}$`));
+  },
+);
+
+test("an export replaces no edited file", async () => {
+  const folder = makeFolder();
+  writeFileSync(join(folder, "Raft.tla"), "mine");
+  expect((await lockstepAgain(["model", "Smoke", "--export", folder])).exitCode).toBe(2);
+  expect(readFileSync(join(folder, "Raft.tla"), "utf8")).toBe("mine");
+});

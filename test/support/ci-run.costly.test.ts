@@ -1,0 +1,85 @@
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { delimiter, join } from "node:path";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { ROOT, runProgram } from "../cli/program.ts";
+
+let folder: string;
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "lockstep-ci-"));
+  cpSync(join(ROOT, ".ci"), join(folder, ".ci"), { recursive: true });
+});
+
+afterEach(() => {
+  rmSync(folder, { recursive: true, force: true });
+});
+
+/** How npm ends, and the states of the tests that it reports. */
+interface Run {
+  readonly exitCode: number;
+  readonly states: readonly string[] | null;
+  readonly name?: string;
+  readonly status?: string;
+}
+
+function writeReport({ states, name = "a.test.ts", status = "passed" }: Run): string {
+  const assertionResults = states?.map((state) => ({ status: state }));
+  return JSON.stringify({ testResults: [{ name, status, assertionResults }] });
+}
+
+/** Runs .ci/run where `npm test` ends so, if it is asked for the costly tests too. */
+async function runWith(run: Run) {
+  const report = ".lockstep/test-results.json";
+  mkdirSync(join(folder, ".lockstep"));
+  // An earlier run has left its counts.
+  writeFileSync(join(folder, report), writeReport({ exitCode: 0, states: ["passed"] }));
+  const write = run.states === null ? "" : `echo '${writeReport(run)}' > ${report};`;
+  const answer = `"run test "*--project=costly*) ${write} exit ${run.exitCode};;`;
+  // Stands in for npm, which takes half a second.
+  mkdirSync(join(folder, "bin"));
+  const npm = `#!/bin/sh\ncase "$*" in ${answer} esac\nexit 99\n`;
+  writeFileSync(join(folder, "bin", "npm"), npm, { mode: 0o755 });
+  const result = await runProgram("bash", [join(folder, ".ci", "run")], {
+    cwd: folder,
+    env: {
+      ...process.env,
+      CHROMIUM: "none to install",
+      PATH: `${join(folder, "bin")}${delimiter}${process.env.PATH}`,
+    },
+  });
+  return { exitCode: result.exitCode, last: result.stdout.trimEnd().split("\n").at(-1) };
+}
+
+describe(".ci/run ends with the true counts,", () => {
+  test("and succeeds where all tests passed", async () => {
+    const result = await runWith({ exitCode: 0, states: ["passed", "passed"] });
+    expect(result).toEqual({ exitCode: 0, last: "2 passed, 0 failed, 0 skipped" });
+  });
+
+  test.each([
+    ["proofs.long.test.ts", 0],
+    ["page.test.ts", 1],
+  ])("and counts a skipped test of %s", async (name, exitCode) => {
+    const result = await runWith({ exitCode: 0, states: ["passed", "pending"], name });
+    expect(result).toEqual({ exitCode, last: "1 passed, 0 failed, 1 skipped" });
+  });
+
+  test("and counts a file that failed before its tests ran", async () => {
+    const result = await runWith({ exitCode: 1, states: ["skipped"], status: "failed" });
+    expect(result).toEqual({ exitCode: 1, last: "0 passed, 1 failed, 1 skipped" });
+  });
+
+  test.each([
+    ["a test failed", 1, ["passed", "failed"], "1 passed, 1 failed"],
+    ["npm did not notice that one failed", 0, ["passed", "failed"], "1 passed, 1 failed"],
+    ["something else than a test failed", 1, ["passed"], "1 passed, 0 failed"],
+    ["no test ran", 0, [], "0 passed, 0 failed"],
+    ["npm never came to the tests", 3, null, "0 passed, 0 failed"],
+    ["npm left no counts, and says that all is well", 0, null, "0 passed, 0 failed"],
+  ] as const)("and fails where %s", async (_, exitCode, states, last) => {
+    const result = await runWith({ exitCode, states });
+    expect(result.last).toBe(`${last}, 0 skipped`);
+    expect(result.exitCode).not.toBe(0);
+  });
+});

@@ -1,0 +1,103 @@
+import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { packageFolder } from "../../../src/support/environment.ts";
+import { LESSONS } from "../../../src/teach/explorer/lessons/index.ts";
+import { LANGUAGES } from "../../../src/teach/lab/languages.ts";
+import { EDITION, STAGES } from "../../../src/teach/lab/stages.ts";
+import { isLong } from "../../sample.ts";
+import { replaced, solution } from "./first-failure.ts";
+import { IS_HERE, LONG, labFolders } from "./folders.ts";
+
+const { cwd, lab, solve, folderWith } = labFolders();
+
+describe.each(["typescript", "python", "go"] as const)("the skeleton in %s", LONG, (language) => {
+  const { spell } = LANGUAGES[language];
+
+  test.runIf(IS_HERE[language])("says what to write first, and its solution passes", async () => {
+    expect((await lab("new", language, language)).exitCode).toBe(0);
+    symlinkSync(
+      join(packageFolder(), "node_modules"),
+      join(cwd, language, "node_modules"),
+      "junction",
+    );
+    const junit = () => readFileSync(join(cwd, "results.xml"), "utf8");
+    const empty = await lab("test", language, "--junit", "results.xml");
+    expect(empty).toMatchObject({
+      exitCode: 1,
+      stdout: expect.stringContaining(`Write ${spell("onElectionTimeout")} first`),
+    });
+    expect(junit().split("<failure").length).toBe(junit().split("<testcase").length);
+    expect(junit().split("<testsuite ")).toHaveLength(1 + STAGES.length);
+    solve(language, language);
+    expect((await lab("new", language, language)).stderr).toContain("exists already");
+    // Go starts fastest, so it runs all stages. The others run one of the last two.
+    const stages = JSON.stringify({
+      stages: [language === "python" ? "reads" : "key-value"],
+      edition: EDITION,
+    });
+    if (!isLong && language !== "go") writeFileSync(join(cwd, language, "lab.json"), stages);
+    const runs = isLong ? [] : ["--runs", "1"];
+    const solved = await lab("test", language, "--junit", "results.xml", ...runs);
+    expect(solved.exitCode, solved.stdout + solved.stderr).toBe(0);
+    expect(solved.stdout).not.toContain("note:");
+    expect(junit()).not.toContain("<failure");
+  });
+});
+
+test("a skeleton in TypeScript that does not start names its set-up", async () => {
+  await lab("new", "typescript", "not-set-up");
+  rmSync(join(cwd, "not-set-up", "package.json"));
+  expect(await lab("test", "not-set-up")).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining("first needs: npm install --prefix not-set-up"),
+  });
+});
+
+test("each stage names a lesson", () => {
+  expect(LESSONS.map(({ title }) => title)).toEqual(
+    expect.arrayContaining(STAGES.map(({ lesson }) => lesson)),
+  );
+});
+
+test.each([
+  ["{", "the file cannot be read"],
+  ["[]", "it is not a JSON object"],
+  ['{"hint":false}', 'there is no setting "hint"'],
+  ['{"hints":"no"}', '"hints" must be true or false'],
+  ['{"edition":4}', '"edition" must be a number from 1 to 3'],
+  ['{"stages":[]}', '"stages" must list one or more of elections'],
+  ['{"stages":["election"]}', '"stages" must list one or more of elections'],
+  ['{"stages":["elections"]}', 'has no stage reads. Add it to "stages"'],
+])("lab.json with %s is invalid", async (text, message) => {
+  mkdirSync(join(cwd, "settings"), { recursive: true });
+  writeFileSync(join(cwd, "settings", "raft.py"), "");
+  writeFileSync(join(cwd, "settings", "lab.json"), text);
+  expect(await lab("test", "settings", "--stage", "reads")).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining(message),
+  });
+});
+
+test.runIf(IS_HERE.python)("a folder without an edition keeps its scenarios", LONG, async () => {
+  const raft = replaced(solution("raft.py"), "if self.reads:", "if False:");
+  const folder = await folderWith("python", { "raft.py": raft });
+  expect((await lab("test", folder, "--stage", "reads")).stdout).toContain("waits for ever");
+  writeFileSync(join(cwd, folder, "lab.json"), '{"stages":["reads"]}');
+  expect(await lab("test", folder, "--runs", "1")).toMatchObject({
+    exitCode: 0,
+    stdout: expect.stringContaining("lacks newer scenarios"),
+  });
+});
+
+describe("a folder of release b549071", LONG, () => {
+  const OLD = join(import.meta.dirname, "b549071");
+  cpSync(OLD, join(cwd, "old"), { recursive: true });
+
+  test("has no later stage", async () => {
+    expect(await lab("test", "old", "--stage", "key-value")).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringContaining("Its skeleton is older than that stage"),
+    });
+  });
+});

@@ -1,0 +1,36 @@
+/** The long cases of lab.costly.test.ts. */
+import { cpSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { IS_HERE, LONG, labFolders } from "./folders.ts";
+import { MISTAKES } from "./mistakes.ts";
+
+const { cwd, lab, folderWith } = labFolders();
+
+describe.runIf(IS_HERE.python)("edition 1", LONG, () => {
+  test.each(MISTAKES.filter(({ name }) => /only then notes|no commit needs/.test(name)))(
+    "has no rule against a Raft that $name",
+    async ({ files, stage }) => {
+      const settings = { "lab.json": JSON.stringify({ stages: [stage] }) };
+      const folder = await folderWith("python", { ...files, ...settings });
+      expect((await lab("test", folder)).stdout).toContain("PASSED");
+    },
+  );
+});
+
+describe("a folder of release b549071", LONG, () => {
+  const OLD = join(import.meta.dirname, "b549071");
+  cpSync(OLD, join(cwd, "old"), { recursive: true });
+
+  test("passes its five stages", async () => {
+    expect((await lab("test", "old")).stdout).toContain(
+      "PASSED  elections, replication, restarts, figure-8, snapshots\n",
+    );
+  });
+
+  test("has a file raft that passes them in a new skeleton too", async () => {
+    const files = { "raft.py": readFileSync(join(OLD, "raft.py"), "utf8") };
+    const { stdout } = await lab("test", await folderWith("python", files), "--runs", "1");
+    expect(stdout).toContain("reads\n  ✗ the leader serves a read");
+  });
+});

@@ -1,0 +1,59 @@
+/** Correct runs by handler are certified: recorded ones of other people's Rafts, and fresh ones of ours. */
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { checkTraces } from "../../../src/check.ts";
+import { isLong, sampled } from "../../sample.ts";
+import { byHandler } from "../handlers/by-handler.ts";
+import { filesOf } from "../handlers/lines.ts";
+import { record } from "../record.ts";
+
+const TESTS = join(import.meta.dirname, "../..");
+
+const filesIn = (folder: string) =>
+  readdirSync(join(TESTS, folder))
+    .filter((name) => name.endsWith(".gz"))
+    .map((name) => `${folder}/${name}`);
+
+const BY_HANDLER = [
+  ...["hashicorp", "hashicorp-clients", "openraft", "raft-rs"].map(
+    (name) => `peers/recorded/${name}.ndjson.gz`,
+  ),
+  "trace-check/clients/samples/etcd-raft.ndjson.gz",
+  ...filesIn("trace-check/handlers/samples/raft-rs"),
+];
+
+sampled(BY_HANDLER, (_, position) => position < 5)("%s is certified", async (file) => {
+  const { certified, uncertified } = await checkTraces(join(TESTS, file));
+  expect({ certified, uncertified }).toEqual({ certified: true, uncertified: [] });
+});
+
+const OF_ETCD = filesIn("trace-check/etcd-raft/unchanged");
+
+sampled(OF_ETCD, (file) => /crash|joint-one|cancelled|by-snapshot/.test(file))(
+  "%s is certified",
+  async (file) => {
+    const { certified, uncertified } = await checkTraces(join(TESTS, file), { from: "etcd-raft" });
+    expect({ certified, uncertified }).toEqual({ certified: true, uncertified: [] });
+  },
+);
+
+test("runs of five servers with restarts, snapshots and changing members are certified", {
+  timeout: 600_000,
+}, async () => {
+  const runs = isLong ? 300 : 2;
+  const withHardCase = { Restart: 0, HandleInstallSnapshotRequest: 0, ChangeConfiguration: 0 };
+  for (let seed = 1; seed <= runs; seed++) {
+    const faults = { crashes: 12, timeouts: 10, compactions: 60, changes: 40 };
+    const trace = record({ seed, servers: 5, events: 800, longestLog: 200, ...faults });
+    for (const action of Object.keys(withHardCase) as (keyof typeof withHardCase)[])
+      if (trace.events.some((event) => event.action === action)) withHardCase[action]++;
+    const isInOrder = seed % 2 === 0;
+    const lines = byHandler(trace, isInOrder).text.trimEnd().split("\n");
+    for (const input of [{ lines }, filesOf(lines.map((line) => JSON.parse(line)))]) {
+      const { certified, uncertified } = await checkTraces(input);
+      expect({ seed, certified, uncertified }).toEqual({ seed, certified: true, uncertified: [] });
+    }
+  }
+  for (const count of Object.values(withHardCase)) expect(count).toBeGreaterThanOrEqual(runs / 2);
+});
