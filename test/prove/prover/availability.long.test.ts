@@ -1,4 +1,4 @@
-/** The long cases of availability.test.ts. */
+/** The long cases of availability.costly.test.ts. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { specFile } from "../../../src/tla/setup/spec-folders.ts";

@@ -1,4 +1,4 @@
-/** What availability.test.ts and its long cases share. */
+/** What availability.costly.test.ts and its long cases share. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";

@@ -1,4 +1,4 @@
-/** What liveness-rules.test.ts and its long cases share. */
+/** What liveness-rules.costly.test.ts and its long cases share. */
 import { join } from "node:path";
 import { prove } from "../../../src/prove/prover/prove.ts";
 import { RefusedError } from "../../../src/tla/engine/errors.ts";

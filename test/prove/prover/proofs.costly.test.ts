@@ -118,7 +118,7 @@ sampled(proofNames(), (name) => name === "Raft")(
       guards.set(action, or(guards.get(action) ?? FALSE, guard));
     }
     const hypotheses = new Set<Term>();
-    // The stages hold only in the end, when most actions are over: see availability.test.ts.
+    // The stages hold only in the end, when most actions are over: see availability.costly.test.ts.
     for (const { given } of obligationsOf(translator, { ...outline, premise: undefined })) {
       for (const f of given) if (f.free.length === 0) hypotheses.add(f);
     }

@@ -1,4 +1,4 @@
-/** The long cases of against-sany.test.ts. */
+/** The long cases of against-sany.costly.test.ts. */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { expect, test } from "vitest";

@@ -1,4 +1,4 @@
-/** The long cases of container.test.ts. */
+/** The long cases of container.costly.test.ts. */
 import { expect, test } from "vitest";
 import { targetsOf } from "../../../../src/prove/code-proof/targets.ts";
 import { compareAll, edited, LEMMAS, REAL_SIZE, subject, withPagesOf } from "./container.setup.ts";

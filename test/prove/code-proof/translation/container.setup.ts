@@ -1,4 +1,4 @@
-/** What container.test.ts and its long cases share. */
+/** What container.costly.test.ts and its long cases share. */
 import { expect, vi } from "vitest";
 import { Container, readContainer } from "../../../../src/prove/code-proof/container.ts";
 import { copyOf, newArray } from "../../../../src/prove/code-proof/heap.ts";

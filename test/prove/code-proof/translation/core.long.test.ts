@@ -8,7 +8,7 @@ test("every function and every arm does what its translation says", {
 }, async () => {
   const coverage = new Coverage();
   const total = await compareAll(() => true, 50, coverage);
-  // No function of the core calls `positionIn`. queries.test.ts compares it.
+  // No function of the core calls `positionIn`. queries.costly.test.ts compares it.
   const missed = coverage.missed.filter((arm) => !arm.startsWith("positionIn:"));
   expect(missed.sort()).toEqual([...NEVER_TAKEN].sort());
   expect(total.excused).toBeLessThan(total.same / 20);
