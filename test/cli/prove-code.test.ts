@@ -2,9 +2,10 @@ import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { makeScratchFolder } from "../../src/support/scratch.ts";
+import { hasJava } from "../java.ts";
 import { lockstepAgain } from "./program.ts";
 
-test.each([
+test.runIf(hasJava).each([
   ["a folder", (path: string) => mkdirSync(path)],
   ["a link to nothing", (path: string) => symlinkSync("missing", path)],
 ])(

@@ -5,6 +5,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { hasJava } from "../java.ts";
 import { divergingTrace, write } from "../trace-check/reports/run-check.ts";
 import { lockstepAgain, type ProgramResult, ROOT } from "./program.ts";
 
@@ -188,19 +189,22 @@ describe.skipIf(process.platform !== "linux")("other commands", () => {
     ]);
   });
 
-  test("a temporary folder that cannot be made is reported, with advice", async () => {
-    const { exitCode, stderr } = await lockstep(["check", "--engine", "tlc", diverging], {
-      temporary: UNWRITABLE,
-    });
-    expect(exitCode).toBe(3);
-    expect(lines(stderr)).toEqual([
-      expect.stringMatching(
-        /^lockstep check: No temporary folder can be made in \/sys .* set TMPDIR/,
-      ),
-    ]);
-  });
+  test.runIf(hasJava)(
+    "a temporary folder that cannot be made is reported, with advice",
+    async () => {
+      const { exitCode, stderr } = await lockstep(["check", "--engine", "tlc", diverging], {
+        temporary: UNWRITABLE,
+      });
+      expect(exitCode).toBe(3);
+      expect(lines(stderr)).toEqual([
+        expect.stringMatching(
+          /^lockstep check: No temporary folder can be made in \/sys .* set TMPDIR/,
+        ),
+      ]);
+    },
+  );
 
-  test("so is a cache folder", async () => {
+  test.runIf(hasJava)("so is a cache folder", async () => {
     const env = {
       ...process.env,
       LOCKSTEP_CACHE: join(UNWRITABLE, "cache"),

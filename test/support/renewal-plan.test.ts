@@ -13,7 +13,9 @@ test("a new guard is proved before it is compiled, and compiled before it is tes
 });
 
 test("a change of the server needs no proof, and no change needs nothing", () => {
-  expect(plan("src/server/storage/node-files.ts")).toMatch(/run\.mjs test\/server\/storage\/$/);
+  expect(plan("src/server/storage/node-files.ts")).toMatch(
+    /vitest\.mjs run test\/server\/storage\/$/,
+  );
   expect(plan("src/server/storage/node-files.ts")).not.toMatch(/prove|compile/);
   expect(plan()).toBe("");
 });

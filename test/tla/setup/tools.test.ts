@@ -17,6 +17,7 @@ import { majorOf } from "../../../src/tla/setup/java.ts";
 import { invocationOf } from "../../../src/tla/setup/registries.ts";
 import { startTlc } from "../../../src/tla/setup/start-tlc.ts";
 import { findTlc, locateJava, locateTlc, TLC } from "../../../src/tla/setup/tlc.ts";
+import { hasJava } from "../../java.ts";
 import { serve } from "./file-server.ts";
 
 let folder: string;
@@ -48,7 +49,7 @@ function bareMachine(more: Record<string, string> = {}) {
 }
 
 describe("Java", () => {
-  test("is found on this machine, with its version", async () => {
+  test.runIf(hasJava)("is found on this machine, with its version", async () => {
     const java = await locateJava();
     expect(java.major).toBeGreaterThanOrEqual(11);
     expect(java.version.startsWith(String(java.major))).toBe(true);

@@ -10,6 +10,7 @@ import { zipOf } from "../../../src/support/zip.ts";
 import { findNativeZ3, locateNativeZ3 } from "../../../src/tla/setup/z3.ts";
 import { Z3_BUILDS, Z3_VERSION } from "../../../src/tla/setup/z3-wheel.ts";
 import { lockstepAgain } from "../../cli/program.ts";
+import { hasJava } from "../../java.ts";
 import { type Answer, serve } from "./file-server.ts";
 
 const MACHINE = `${process.platform}-${process.arch}`;
@@ -200,14 +201,17 @@ test("without a download, z3 in WebAssembly proves what is true and nothing else
   expect([await isProved("(< x (+ x 1))"), await isProved("(< x 1)")]).toEqual([true, false]);
 });
 
-test("doctor says which z3 is used, fetches none, and does not hide a missing one", async () => {
-  const index = await serverFor(unavailable);
-  const doctor = async (env: NodeJS.ProcessEnv) =>
-    (await lockstepAgain(["doctor"], { env })).stdout;
-  expect(await doctor(machine(index))).toMatch(/✓ z3 +the package z3-solver, in WebAssembly/);
-  const program = plant("z3", sayVersion(Z3_VERSION));
-  expect(await doctor(machine(index))).toContain(`${Z3_VERSION}, native, ${program} (PATH)`);
-  const broken = await doctor({ ...process.env, LOCKSTEP_Z3: plant("other", "echo hello") });
-  expect(broken).toMatch(/Correct LOCKSTEP_Z3.*PASSED, but z3 is missing/s);
-  expect(index.requests()).toBe(0);
-});
+test.runIf(hasJava)(
+  "doctor says which z3 is used, fetches none, and does not hide a missing one",
+  async () => {
+    const index = await serverFor(unavailable);
+    const doctor = async (env: NodeJS.ProcessEnv) =>
+      (await lockstepAgain(["doctor"], { env })).stdout;
+    expect(await doctor(machine(index))).toMatch(/✓ z3 +the package z3-solver, in WebAssembly/);
+    const program = plant("z3", sayVersion(Z3_VERSION));
+    expect(await doctor(machine(index))).toContain(`${Z3_VERSION}, native, ${program} (PATH)`);
+    const broken = await doctor({ ...process.env, LOCKSTEP_Z3: plant("other", "echo hello") });
+    expect(broken).toMatch(/Correct LOCKSTEP_Z3.*PASSED, but z3 is missing/s);
+    expect(index.requests()).toBe(0);
+  },
+);

@@ -1,6 +1,7 @@
 /** Harmless runs pass behind an allowed rule, and their unsafe twins fail. */
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
+import { hasJava } from "../../java.ts";
 import { filesOf, verdictOf } from "../handlers/lines.ts";
 import { TLC_MILLISECONDS } from "../tlc.ts";
 import { Script } from "./script.ts";
@@ -103,7 +104,7 @@ for (const [name, verdict, { lines }] of CASES)
     expect(verdictOf(await checkTraces(filesOf(lines), { allow }))).toBe(verdict);
   });
 
-test("TLC agrees on all of them", { timeout: TLC_MILLISECONDS }, async () => {
+test.runIf(hasJava)("TLC agrees on all of them", { timeout: TLC_MILLISECONDS }, async () => {
   const traces = CASES.map(([name, , { lines }]) => ({ name, lines }));
   const report = await checkTraces(traces, { engine: "tlc", allow });
   const failures = CASES.filter(([, verdict]) => verdict !== "passes");

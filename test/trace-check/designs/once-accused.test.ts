@@ -1,6 +1,7 @@
 /** Safe runs that are easily accused pass, and their unsafe twins fail. */
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
+import { hasJava } from "../../java.ts";
 import { filesOf, verdictOf } from "../handlers/lines.ts";
 import { Script } from "./script.ts";
 
@@ -51,7 +52,7 @@ for (const [name, verdict, { lines }, allow = []] of CASES)
     expect(verdictOf(await checkTraces(filesOf(lines), { allow }))).toBe(verdict);
   });
 
-test("TLC agrees on all of them", { timeout: 600_000 }, async () => {
+test.runIf(hasJava)("TLC agrees on all of them", { timeout: 600_000 }, async () => {
   const traces = CASES.map(([, , { lines }]) => ({ lines }));
   const report = await checkTraces(traces, { engine: "tlc", allow: LOST });
   expect(report).toMatchObject({ valid: 3, invalid: 4, malformed: [] });

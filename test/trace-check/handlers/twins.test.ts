@@ -1,6 +1,7 @@
 /** What the checker accepts, each beside an unsafe twin that it rejects. */
 import { expect, test } from "vitest";
 import { checkTraces, HandlerChecker } from "../../../src/check.ts";
+import { hasJava } from "../../java.ts";
 import { filesOf, HEADER, leading, reportOn, verdictOf } from "./lines.ts";
 import { TWINS } from "./twins.ts";
 
@@ -17,7 +18,7 @@ test.each(TWINS)("%s; its twin fails by %s", async (_, rule, calls) => {
   }
 });
 
-test("TLC agrees on all twins", { timeout: 600_000 }, async () => {
+test.runIf(hasJava)("TLC agrees on all twins", { timeout: 600_000 }, async () => {
   const header = { ...HEADER, servers: [...HEADER.servers, "n4", "n5"], voters: HEADER.servers };
   const traces = TWINS.flatMap(([, , calls]) =>
     [true, false].map((isSafe) => ({ lines: [header, ...calls(isSafe)] })),
