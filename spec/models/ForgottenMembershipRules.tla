@@ -10,16 +10,16 @@
 (***************************************************************************)
 EXTENDS RaftMembership
 
-\* One majority of all voters, old and new, in place of one of each set.
+\* One majority of all voters, old and new, is taken for one of each set.
 ForgottenVoterSets(configuration) == {configuration.voters \cup configuration.newVoters}
 
 \* A learner is counted like a voter.
 ForgottenCountsPeer(s, p, voters) == p \in voters \cup ConfigurationOf(s).learners
 
-\* A leader, or a candidate, counts itself also where it is not a voter.
+\* A leader that is leaving the cluster counts itself.
 ForgottenCountsItself(s, voters) == TRUE
 
-\* The next change begins before the last is committed.
+\* A change begins before the last one is committed.
 ForgottenLatestChangeIsCommitted(s) == TRUE
 
 \* The new voters alone decide from the start, whoever they are.

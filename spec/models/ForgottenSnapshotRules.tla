@@ -16,7 +16,7 @@ ForgottenSnapshotIsNews(s, m) == TRUE
 \* A snapshot takes the place of any log.
 ForgottenSnapshotMatchesLog(s, m) == FALSE
 
-\* The snapshot is not found again.
+\* The snapshot is not found again, nor the entries that it stands for.
 ForgottenRecoveredSnapshotIndex(s) == 0
 
 =============================================================================

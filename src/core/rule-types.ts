@@ -1,12 +1,12 @@
 /**
  * What each rule says, and what breaks without it. An editor shows this where a rule is used.
- * `rules.ts` has the code, and a test holds these comments equal to `spec/rules.json`.
+ * `npm run renew` writes this file: edit `spec/rules.json` instead. `rules.ts` has the code.
  *
  * Some rules get an argument that only their forgotten form reads. `Server` is a type parameter,
  * because a server has its rules: `server.ts` joins the two.
  */
 
-import type { Configuration } from "./configuration.ts";
+import type { Configuration, ServerId } from "./configuration.ts";
 import type { Index, Term } from "./entries.ts";
 import type {
   AppendEntriesRequest,
@@ -21,7 +21,6 @@ import type {
   RequestVoteResponse,
   Role,
   Round,
-  ServerId,
 } from "./types.ts";
 
 /** A set of voters. A majority of them is needed. */
@@ -29,7 +28,7 @@ export type VoterSet = readonly ServerId[];
 
 /** The rules of `spec/Raft.tla`, under their names and in their order (§5). */
 export interface RaftRulesOf<Server> {
-  // Terms, §5.1
+  // Terms, section 5.1
 
   /**
    * A message of a larger term makes its receiver adopt that term.
@@ -61,7 +60,7 @@ export interface RaftRulesOf<Server> {
    */
   termIsStale(server: Server, message: Message): boolean;
 
-  // Elections, §5.2
+  // Elections, section 5.2
 
   /**
    * A server whose election timeout elapses begins a new term.
@@ -107,7 +106,7 @@ export interface RaftRulesOf<Server> {
    */
   roleUnderLeader(server: Server, message: LeaderRequest): Role;
 
-  // Log replication, §5.3
+  // Log replication, section 5.3
 
   /**
    * Only a leader takes commands.
@@ -192,7 +191,7 @@ export interface RaftRulesOf<Server> {
    */
   nextIndexChoices(match: Index, lastIndex: Index, wanted: Index): Index;
 
-  // Commitment, §5.3 and §5.4.2
+  // Commitment, sections 5.3 and 5.4.2
 
   /**
    * A server holds the entry at an index only if its matchIndex reaches it.
@@ -234,7 +233,7 @@ export interface RaftRulesOf<Server> {
    */
   mayApply(server: Server, index: Index): boolean;
 
-  // Safety of elections, §5.4.1
+  // Safety of elections, section 5.4.1
 
   /**
    * Logs are compared by the terms of their last entries first, and only then by length.
@@ -259,7 +258,7 @@ export interface RaftRulesOf<Server> {
    */
   logIsUpToDate(server: Server, message: RequestVoteRequest): boolean;
 
-  // Stable storage, Figure 2
+  // Stable storage, section 5 (Figure 2)
 
   /**
    * The term survives a restart.
@@ -298,8 +297,7 @@ export interface SnapshotRulesOf<Server> {
   /**
    * A snapshot of no more than is known to be committed takes nothing back.
    *
-   * §7. If forgotten: Every snapshot is installed, however old. That violates
-   * `AppliedIsCommitted`.
+   * §7. If forgotten: Every snapshot is installed, however old. That violates `AppliedIsCommitted`.
    */
   snapshotIsNews(server: Server, message: InstallSnapshotRequest): boolean;
 

@@ -23,6 +23,7 @@ import {
   TRACE_VERSION_OF_CHANGES,
   VARIABLES,
 } from "../../src/trace/format.ts";
+import { RULE, type RuleName } from "../../src/trace/protocol/index.ts";
 import { createRecorder } from "../../src/trace/recorder.ts";
 import type { TraceToCheck } from "../../trace-check/index.ts";
 
@@ -48,35 +49,11 @@ export interface Recording {
   readonly endsAtError?: boolean;
 }
 
-/** The rules of snapshots and reads. A missing one shows only in runs that have those. */
-const OF_EXTENSIONS: ReadonlySet<string> = new Set([
-  "MayCompact",
-  "SnapshotIsNews",
-  "SnapshotMatchesLog",
-  "RecoveredSnapshotIndex",
-  "HasCommittedInTerm",
-  "RoundOfRead",
-  "IndexOfRead",
-  "ConfirmationIsOfThisTerm",
-  "ConfirmersOf",
-  "MayAnswer",
-]);
-
-/** The rules of changing members. */
-const OF_MEMBERS: ReadonlySet<string> = new Set([
-  "ConfigurationOf",
-  "VoterSets",
-  "CountsPeer",
-  "CountsItself",
-  "LatestChangeIsCommitted",
-  "IsOneVoterApart",
-  "OwnTermIsCommitted",
-]);
-
 /** How often the situation of a rule occurs in a recording. */
 export function workloadOf(rule: string): Pick<Recording, "compactions" | "reads" | "changes"> {
-  if (OF_MEMBERS.has(rule)) return { changes: 60 };
-  return OF_EXTENSIONS.has(rule) ? { compactions: 60, reads: 60 } : {};
+  const { module } = RULE[rule as RuleName];
+  if (module === "RaftMembership") return { changes: 60 };
+  return module === "Raft" ? {} : { compactions: 60, reads: 60 };
 }
 
 /** Numbers below a bound from a seed: a linear congruential generator. */

@@ -204,8 +204,8 @@ async function compileIn(
     const file = join(folder, `${module}.tla`);
     return readSpec(await exportXml({ ...options, file, libraries: [] }));
   };
-  const [, extended = ""] =
-    /^EXTENDS (.*)$/m.exec(await readFile(join(folder, `${MODULE}.tla`), "utf8")) ?? [];
+  const diagnosis = await readFile(join(folder, `${MODULE}.tla`), "utf8");
+  const [, extended = ""] = /^EXTENDS (.*)$/m.exec(diagnosis) ?? [];
   // The same modules, without those that depend on TraceActions.
   const protocol = extended.replace("TraceRaft", "TraceOperators");
   await writeFile(
@@ -228,7 +228,7 @@ async function compileIn(
       const text = engineText(spec, each, { ...configuration, overrides }, folder);
       return [`src/tla/engine/generated/${each.name}.ts`, text];
     }),
-    ["src/trace/protocol/generated.ts", vocabularyText(vocabulary)],
+    ["src/trace/protocol/generated.ts", vocabularyText(vocabulary, diagnosis)],
     ["spec/trace.schema.json", traceSchema(schema, vocabulary)],
   ] as const;
   const ofSafeSteps = parseConfiguration(await readFile(join(folder, "SafeSteps.cfg"), "utf8"));

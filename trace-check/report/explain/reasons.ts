@@ -60,9 +60,9 @@ export function reasonsFor(divergence: Divergence, evidence: ReasonInputs): Reas
     combinations.flatMap(({ rules }) => rules),
     divergence,
   );
-  // For an action that is not enabled, its false guards are named already, so `looksLike` is not
-  // added.
-  const helpful = divergence.kind === "mismatch" ? [...looksLike, ...nearest] : nearest;
+  // The false guards of an action that is not enabled are named already, unless `Guards` lacks them.
+  const isNamed = divergence.kind !== "mismatch" && divergence.findings[0]?.name !== "enabled";
+  const helpful = isNamed ? nearest : [...looksLike, ...nearest];
   const rules = rulesAgainst(divergence, helpful, evidence);
   const isExplained = looksLike.length > 0 && rules.length > 0;
   const others = isExplained ? [] : (deviations?.own.differences ?? []);

@@ -1,7 +1,7 @@
 /** Counts which actions a set of traces took, and which results the rules had. */
 
 import type { TraceAction } from "../../../src/trace/format.ts";
-import { MODULE } from "../../../src/trace/protocol/index.ts";
+import { MODULE, UNCOUNTED_RULES } from "../../../src/trace/protocol/index.ts";
 
 /**
  * How often each rule applied (`granted`), and how often it did not (`refused`). A condition applies
@@ -58,9 +58,10 @@ export function coverageGaps(counts: CoverageCounts): readonly string[] {
   ];
 }
 
-/** Counts of zero for these rules. */
+/** Counts of zero for those of these rules that are counted. */
 export function emptyRuleCounts(rules: readonly string[]): RuleCounts {
-  return Object.fromEntries(rules.map((rule) => [rule, { granted: 0, refused: 0 }]));
+  const counted = rules.filter((rule) => !UNCOUNTED_RULES.includes(rule));
+  return Object.fromEntries(counted.map((rule) => [rule, { granted: 0, refused: 0 }]));
 }
 
 /** Adds the results of rules. Each row has the name of a rule and its result. */

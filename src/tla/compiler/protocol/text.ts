@@ -48,7 +48,8 @@ export interface ActionFacts {
 }
 `;
 
-export function vocabularyText(vocabulary: Vocabulary): string {
+/** @param diagnosis the text of TraceDiagnosis.tla */
+export function vocabularyText(vocabulary: Vocabulary, diagnosis: string): string {
   const { actions, messages, variables, rules } = vocabulary;
   const all = [actions, messages, variables, rules];
   const modules = new Set(all.flatMap((named) => [...named.values()].map(({ module }) => module)));
@@ -56,6 +57,7 @@ export function vocabularyText(vocabulary: Vocabulary): string {
     [...named].filter(([, each]) => each.module === module).map(([name]) => name);
   const logged = new Map([...variables].filter(([, facts]) => isLogged(facts)));
   const parameters = new Set([...actions.values()].flatMap((action) => action.parameters));
+  const uncounted = [...rules.keys()].filter((name) => !diagnosis.includes(`"${name}"`));
   const actionRows = [...actions];
   const messageRows = [...messages].map(
     ([type, { invariant: _, ...facts }]) => [type, facts] as const,
@@ -72,6 +74,8 @@ export function vocabularyText(vocabulary: Vocabulary): string {
     constant("LOGGED_VARIABLES", [...logged.keys()]),
     "/** The rules: what a server must not forget. */",
     constant("RULES", [...rules.keys()]),
+    "/** The rules that `RuleAnswers` lacks, so that no count can say whether a trace has used them. */",
+    `export const UNCOUNTED_RULES: readonly string[] = ${inline(uncounted)};\n`,
     "/** The parameters that actions have, by the names of the spec. */",
     constant("PARAMETERS", [...parameters]),
     "/** What each module defines. */",
@@ -98,7 +102,7 @@ export function vocabularyText(vocabulary: Vocabulary): string {
     table("MESSAGE", messageRows, " as const"),
     "/** Of each variable what it may be, and whether it has such a value for each other server. */",
     table("VARIABLE", [...variables], " as const"),
-    "/** Where each rule is defined. */",
+    "/** Where each rule is defined, and its forgotten form if that is TRUE or FALSE. */",
     table("RULE", [...rules], " as const"),
   ]
     .join("\n")

@@ -20,6 +20,7 @@ import {
 } from "./declared-types.ts";
 import { effectsOf, receivedBy } from "./effects.ts";
 import { DO, NEXT, stepsIn } from "./steps.ts";
+import { operandsOf } from "./syntax.ts";
 
 /** Where the spec defines something. */
 export interface DefinedAt {
@@ -54,13 +55,18 @@ export interface VariableFacts extends DefinedAt, VariableType {
   readonly role: string | null;
 }
 
+export interface RuleFacts extends DefinedAt {
+  /** Its forgotten form, if that is TRUE or FALSE. */
+  readonly without: boolean | null;
+}
+
 type Named<Facts> = ReadonlyMap<string, Facts>;
 
 export interface Vocabulary {
   readonly actions: Named<ActionFacts>;
   readonly messages: Named<MessageFacts>;
   readonly variables: Named<VariableFacts>;
-  readonly rules: Named<DefinedAt>;
+  readonly rules: Named<RuleFacts>;
   /** The initial predicates, except those that a trace supplies. */
   readonly inits: readonly string[];
 }
@@ -118,7 +124,7 @@ class Reader {
         ...(this.#types.get(id) as VariableType),
         role: roles.get(id) ?? null,
       })),
-      rules: factsOf(this.#rules, () => ({})),
+      rules: factsOf(this.#rules, ({ name }) => this.#rule(name)),
       inits: this.#inOrder(this.#all)
         .map(({ name }) => name)
         .filter((name) => name.endsWith("Init") && !INITS_FROM_TRACE.includes(name)),
@@ -157,6 +163,11 @@ class Reader {
       writes: named(effects.writes, this.#variables),
       rules: named(effects.rules, this.#rules),
     };
+  }
+
+  #rule(name: string): Omit<RuleFacts, keyof DefinedAt> {
+    const { body } = this.#definition(FORGOTTEN + name);
+    return { without: operandsOf(body, "TRUE", "FALSE") && operandsOf(body, "TRUE") !== null };
   }
 
   #message({ name, place }: Definition, actions: Named<ActionFacts>) {
