@@ -20,7 +20,7 @@
  */
 /** @typedef {(path: string) => string} Read the text of a file of the clone; empty if it has none */
 
-/** The modules that have rules, and their part in the names of types, modules and models. */
+/** The modules that have rules, with the names of their interface and of their forgotten forms. */
 const MODULES = {
   Raft: { type: "Raft", forgotten: "ForgottenRules", section: 5 },
   RaftSnapshots: { type: "Snapshot", forgotten: "ForgottenSnapshotRules", section: 7 },
@@ -35,16 +35,16 @@ const HARM = {
 };
 
 const REQUIRED = "name kind section sentence forgotten lost model signature without".split(" ");
-const OPTIONAL = "module modelLike heading".split(" ");
+const OPTIONAL = "module modelLike isRedundant heading".split(" ");
 const MANIFEST = "spec/models/manifest.json";
 const END_OF_MODULE = `${"=".repeat(77)}\n`;
 
 /**
  * @param {Read} read
- * @returns {Map<string, string>} the text of each derived file, by its path
+ * @returns {Map<string, string>} the new text of each derived file that is out of date
  * @throws if a row is incomplete, or if the table and the spec have different rules
  */
-export function deriveRuleFiles(read) {
+export function findStaleRuleFiles(read) {
   /** @type {Rule[]} */
   const rules = JSON.parse(read("spec/rules.json")).rules.map(checkRow);
   const files = new Map();
@@ -63,7 +63,12 @@ export interface ${type}RulesOf<Server> {\n${own.map(formatMethod).join("\n")}}\
   }
   files.set("src/core/rule-types.ts", [formatTypesHeader(rules, read), ...interfaces].join("\n"));
   for (const rule of rules) if (rule.modelLike !== undefined) addModel(rule, files, read);
-  return files;
+  return new Map([...files].filter(([file, text]) => dropLayout(text) !== dropLayout(read(file))));
+}
+
+/** @param {string} text without what the formatter may change */
+function dropLayout(text) {
+  return text.replaceAll(/\s|,(?=\s*[)}])/g, "");
 }
 
 /** @param {Rule} row */
@@ -197,8 +202,5 @@ function addModel(rule, files, read) {
   const known = manifest.models.find(({ name }) => name === rule.model);
   if (known === undefined) manifest.models.push(entry);
   else Object.assign(known, entry);
-  const text = JSON.stringify(manifest, null, 2);
-  // The formatter lays out short lists in its own way, so equal data must not be written again.
-  if (text !== JSON.stringify(JSON.parse(read(MANIFEST)), null, 2))
-    files.set(MANIFEST, `${text}\n`);
+  files.set(MANIFEST, `${JSON.stringify(manifest, null, 2)}\n`);
 }

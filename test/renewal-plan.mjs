@@ -10,9 +10,15 @@ const TSC = "node_modules/typescript/bin/tsc --noEmit -p";
 
 /** The tests that write pages, or the outputs and pictures in them. */
 const WRITERS =
-  "docs/api docs/claims docs/command-reference docs/readme docs/reference docs/sizes core/scripts divergence-picture";
+  "docs/api docs/claims docs/command-reference docs/readme docs/reference docs/sizes docs/book/summary core/scripts spec/rules.test divergence-picture";
 
-/** @type {readonly { does: string, after: RegExp, run: string, env?: Record<string, string> }[]} */
+/** Nearly every folder depends on these files, so their change needs all quick tests. */
+const PROTOCOL =
+  /^src\/core\/.*\.ts$|^spec\/(Raft|rules\.json|models\/|traces\/|counterexamples\/)/;
+
+/** @typedef {{ does: string, command: string[], env?: Record<string, string>, countsModels?: true }} Step */
+
+/** @type {readonly (Omit<Step, "command"> & { after: RegExp, run: string })[]} */
 const STEPS = [
   {
     does: "format and lint",
@@ -41,8 +47,9 @@ const STEPS = [
     run: `${LOCKSTEP} prove Code --record`,
   },
   {
-    does: "write the counterexamples",
-    after: /^spec\/(Raft|models\/|rules\.json)/,
+    does: "check the small models, and write their counts and counterexamples",
+    after: /^spec\/(\w+|models\/.*)\.(tla|cfg)$/,
+    countsModels: true,
     run: `${VITEST} spec/counterexamples -u`,
     env: { LOCKSTEP_MEASURE: "1" },
   },
@@ -53,14 +60,14 @@ const STEPS = [
   },
   {
     does: "write the book's outputs",
-    after: /^(docs\/book|src\/(tla|prove|cli\/(model|explore)))\//,
+    after: /^(docs\/book|src\/(tla|prove|cli\/(model|explore)))\/(?!summary|engine\/generated)/,
     run: `${VITEST} docs/book/commands`,
     env: { UPDATE_README: "1" },
   },
   {
     does: "write the manual's outputs",
     after: /^(src|trace-check|spec|docs)\//,
-    run: `${VITEST} ${WRITERS}`,
+    run: `${VITEST} --project=quick* ${WRITERS} -u`,
     env: { UPDATE_README: "1" },
   },
 ];
@@ -68,19 +75,26 @@ const STEPS = [
 /**
  * The commands for Node that a change needs, in their order.
  * @param {readonly string[]} changed paths from the root of the clone
+ * @returns {Step[]}
  */
 export function planRenewal(changed) {
   const due = STEPS.filter(({ after }) => changed.some((file) => after.test(file)));
-  const steps = due.map(({ does, run, env }) => ({ does, command: run.split(" "), env }));
   const all = listFiles("test").flatMap(
     (file) => /^test\/(.*(?<!\.long)\.test\.ts)$/.exec(file)?.[1] ?? [],
   );
-  const tests = [...new Set(changed.flatMap((file) => findTests(file, all)))];
-  if (tests.length === 0) return steps;
+  const near = changed.flatMap((file) => findTests(file, all));
+  const isWide = changed.some((file) => PROTOCOL.test(file));
+  const costly = all.filter((test) => test.includes(".costly.")).map((test) => `test/${test}`);
+  const tests = isWide
+    ? costly.filter((test) => near.some((start) => test.startsWith(start)))
+    : [...new Set(near)];
   return [
-    ...steps,
-    { does: `run ${tests.join(", ")}`, command: [...VITEST.split(" "), ...tests], env: {} },
-  ];
+    ...due,
+    ...(isWide ? [{ does: "run the quick tests", run: `${VITEST} --project=quick*` }] : []),
+    ...(tests.length > 0
+      ? [{ does: `run ${tests.join(", ")}`, run: `${VITEST} ${tests.join(" ")}` }]
+      : []),
+  ].map((step) => ({ ...step, command: step.run.split(" ") }));
 }
 
 /**
@@ -92,7 +106,7 @@ function findTests(file, all) {
   const path = file.replace(/^(src|test)\//, "");
   if (all.includes(path)) return [file];
   if (file.endsWith(".md")) return ["test/docs/readme", "test/docs/words"];
-  if (file.includes("/generated")) return [];
+  if (PROTOCOL.test(file) || /\/generated|^spec\/accepted/.test(file)) return [];
   for (let folder = posix.dirname(path); folder !== "."; folder = posix.dirname(folder))
     if (all.some((test) => test.startsWith(`${folder}/`))) return [`test/${folder}/`];
   return ["test/architecture/"];

@@ -18,6 +18,8 @@ export interface RuleDescription {
   readonly lost: string | null;
   /** The model that shows it. */
   readonly model: string;
+  /** Whether our core takes the same steps without it. */
+  readonly isRedundant?: true;
   /** The module that has it, where that is not Raft.tla. */
   readonly module?: "RaftSnapshots" | "RaftReads" | "RaftMembership";
 }
@@ -26,6 +28,13 @@ export function readRules(): readonly RuleDescription[] {
   const { rules }: { rules: RuleDescription[] } = JSON.parse(read("spec/rules.json"));
   return rules;
 }
+
+/** No run of our core shows that one of these is forgotten. */
+export const REDUNDANT_RULES = readRules().flatMap((rule) => (rule.isRedundant ? rule.name : []));
+
+/** What a test says if no run shows that another rule is forgotten. */
+export const IS_IT_REDUNDANT =
+  'No run differs without this rule. If none can, give its row in spec/rules.json "isRedundant": true.';
 
 /** The operators of the sections "Rules" of spec/Raft.tla and the modules on top, in order. */
 export function rulesOfSpec(): readonly string[] {
