@@ -69,7 +69,8 @@ export function cacheFolder(env: Environment = process.env): string {
 /** The path of a program on the PATH, or undefined. */
 export function findProgram(name: string, env: Environment = process.env): string | undefined {
   const extensions = process.platform === "win32" ? [".exe", ".cmd", ".bat"] : [""];
-  for (const folder of (env.PATH ?? "").split(delimiter)) {
+  // Windows spells it Path. Only process.env itself ignores the case, and a copy does not.
+  for (const folder of (env.PATH ?? env.Path ?? "").split(delimiter)) {
     if (folder === "") continue;
     for (const extension of extensions) {
       const file = join(folder, name + extension);
