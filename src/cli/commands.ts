@@ -70,6 +70,7 @@ export const COMMANDS: readonly ListedCommand[] = [
     name: "prove",
     summary: "Prove the spec safe for any number of servers, terms and entries.",
     use: RULES,
+    common: ["engine", "forget", "only"],
     load: async () => (await import("./prove.ts")).proveCommand,
   },
   {
@@ -95,12 +96,14 @@ export const COMMANDS: readonly ListedCommand[] = [
     name: "client",
     summary: "Read and change the store of a cluster.",
     use: SERVER,
+    common: ["server", "config", "timeout"],
     load: async () => (await import("./client/client.ts")).clientCommand,
   },
   {
     name: "restore",
     summary: "Found a cluster from a backup.",
     use: SERVER,
+    common: ["config", "id", "cluster", "server", "folder"],
     load: async () => (await import("./serve/restore.ts")).restoreCommand,
   },
   {
@@ -113,6 +116,7 @@ export const COMMANDS: readonly ListedCommand[] = [
     name: "cluster",
     summary: "Run a cluster of processes under faults, and check it.",
     use: SERVER,
+    common: ["servers", "seconds", "chaos"],
     load: async () => (await import("./cluster/cluster.ts")).clusterCommand,
   },
   {

@@ -1,4 +1,5 @@
 /** Finds the requested command, runs it, and reports its errors. */
+import { existsSync } from "node:fs";
 import { readPackageFile } from "../support/environment.ts";
 import { withoutRunnerCommands } from "../support/runner-commands.ts";
 import { needsPackage, SINGLE_FILE } from "../support/single-file.ts";
@@ -107,7 +108,7 @@ ${elsewhere}
   lockstep --version
 
 With --json, standard output is one JSON document; progress goes to standard error. NO_COLOR turns
-colours off. Commands create the missing folders of the files that they write.
+colors off. Commands create the missing folders of the files that they write.
 Each duration may have units, as in 500ms, 90s or 1h30m.
 Exit codes: 0 yes, everything holds or is done; 1 no, something that was checked or expected does
 not hold; 2 bad usage or input; 3 the machine lacks something.
@@ -148,6 +149,7 @@ async function runCommand(
   const joined = withNegativeNumbers(args);
   try {
     if (!WITHOUT_COMPILED_SPEC.includes(command.name)) requireCurrentSpec();
+    rejectDashAsPath(command, joined);
     return await command.run(joined, io);
   } catch (error) {
     const isUsage = codeOf(error).startsWith("ERR_PARSE_ARGS");
@@ -155,6 +157,18 @@ async function runCommand(
       ? badInput(usageMessage(command, joined, (error as Error).message))
       : error;
     return reportError(command.name, args, fault, io);
+  }
+}
+
+/** Nobody means a file named `-`. An option takes that value only if its help says so. */
+function rejectDashAsPath({ options }: Command, args: readonly string[]): void {
+  const words = args.slice(0, [...args, "--"].indexOf("--"));
+  for (const [key, help] of Object.entries(options)) {
+    const [, name] = /^(\S+) (FILE|DIR|FOLDER)$/.exec(key) ?? [];
+    const isDash = (word: string, at: number) =>
+      [word, `${word}=${words[at + 1]}`].includes(`--${name}=-`);
+    if (name && words.some(isDash) && !help.includes("- is standard output") && !existsSync("-"))
+      throw badInput(`--${name} needs a path, and cannot use a standard stream. Name one.`);
   }
 }
 

@@ -31,7 +31,7 @@ Environment variables of all commands:
   LOCKSTEP_CACHE             another folder for downloads
   LOCKSTEP_Z3                another z3, or wasm for the package z3-solver and no download
   JAVA_HOME                  the Java to use
-  NO_COLOR, FORCE_COLOR      output without colours, or with them
+  NO_COLOR, FORCE_COLOR      output without colors, or with them
 
 Examples:
   lockstep doctor

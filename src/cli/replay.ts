@@ -28,6 +28,8 @@ import { jsonText, styled } from "./io.ts";
 import { optionsHelp, parseWords } from "./option-table.ts";
 import { requireNonEmptyPaths } from "./options.ts";
 import { counted, progressReporter, table, withCommas } from "./progress.ts";
+import { quoted } from "./quoted.ts";
+import { copyStandardInput } from "./standard-input.ts";
 
 const OPTIONS = {
   "forget RULE": "run the core without this rule (lockstep fuzz --list-rules)",
@@ -36,7 +38,7 @@ const OPTIONS = {
 };
 
 const HELP = `Runs recorded behaviors on the implementation, src/core, step by step, and compares every state.
-The behaviours come from TLC or from a trace.
+The behaviors come from TLC or from a trace.
 
 Usage: lockstep replay PATH... [OPTIONS]
 
@@ -56,7 +58,7 @@ Examples:
   lockstep replay spec/examples spec/counterexamples/Figure8.ndjson
   lockstep replay --forget VoteIsFree spec/counterexamples/ForgetVoteIsFree.ndjson
   lockstep replay --json traces/ > result.json
-spec/README.md shows how TLC writes behaviours.
+spec/README.md shows how TLC writes behaviors.
 
 Exit codes: 0 the core takes every step with the same result; 1 a step differs; 2 a file is
 malformed, a path is missing or a folder has nothing to replay; 3 the machine lacks something.
@@ -78,8 +80,11 @@ export const replayCommand: Command = {
         "name a behavior, a trace, or a folder of them: lockstep replay PATH... (see --help).",
       );
     }
+    const schedule = paths.find((path) => path.endsWith(".schedule.json"));
+    if (schedule !== undefined)
+      throw badInput(`that is a schedule. Run lockstep fuzz --replay ${quoted(schedule)}`);
     const began = performance.now();
-    const tally = await replayAll(paths, rulesWithout(values.forget), io);
+    const tally = await replayAll(await copyStandardInput(paths), rulesWithout(values.forget), io);
     const result = tally.result(values.forget ?? null, (performance.now() - began) / 1000);
     io.stdout(values.json ? jsonText(result) : textOf(result, io));
     if (result.invalid > 0) return EXIT.violated;

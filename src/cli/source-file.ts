@@ -13,7 +13,7 @@ import { LOCKSTEP } from "./quoted.ts";
 
 /** Windows PowerShell writes UTF-16 after `>`, which compilers do not read. */
 export const SOURCE_OPTIONS = {
-  "out FILE": "write it to this new file, or into this folder",
+  "out FILE": "write it to this new file, or into this folder; - is standard output",
   ...JSON_OPTION,
 };
 

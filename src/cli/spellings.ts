@@ -5,6 +5,7 @@ import { type OptionTable, optionsIn } from "./option-table.ts";
 const SYNONYMS = [
   ["minimise", "minimize"],
   ["for", "seconds"],
+  ["chaos", "faults"],
   ["list", "list-rules"],
   ["election-timeout", "election-timeout-ms"],
   ["heartbeat", "heartbeat-ms"],
@@ -52,7 +53,7 @@ function respellValue(name: string, value: string, options: ReadonlyMap<string, 
   if (name !== "format" && name !== "report") return undefined;
   const [, format, file = "-"] = /^([a-z]+)(?:=(.+))?$/s.exec(value) ?? [];
   if (format === undefined) return undefined;
-  if (format === "junit" && file !== "-" && options.has("junit")) return `--junit=${file}`;
+  if (format === "junit" && options.has("junit")) return `--junit=${file}`;
   if (file !== "-") return undefined;
   // Where both exist, they differ: `--format json` prints a whole report even after an error.
   if (options.has("report")) return `--format=${format}`;

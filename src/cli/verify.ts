@@ -8,6 +8,7 @@ import { jsonText, styled } from "./io.ts";
 import { optionsHelp, parseWords } from "./option-table.ts";
 import { oneOf, requireNonEmptyPaths } from "./options.ts";
 import { counted, withCommas } from "./progress.ts";
+import { copyStandardInput } from "./standard-input.ts";
 
 const OPTIONS = {
   "engine compiled|tlc": `who takes the steps: the compiled spec (the default), or TLC as well, so
@@ -39,8 +40,9 @@ export const verifyCommand: Command = {
   help: HELP,
   options: OPTIONS,
   run: async (args, io) => {
-    const { values, positionals: paths } = parseWords(args, OPTIONS);
-    requireNonEmptyPaths(paths);
+    const { values, positionals } = parseWords(args, OPTIONS);
+    requireNonEmptyPaths(positionals);
+    const paths = await copyStandardInput(positionals);
     const certificate = paths.at(-1);
     if (certificate === undefined || paths.length < 2)
       throw badInput(

@@ -57,7 +57,7 @@ export const CHECK_OPTIONS = {
   "format FORMAT": `the report on standard output: text (the default), json (its schema is
     spec/report.schema.json), junit, github (annotations for GitHub Actions), markdown, sarif, html,
     shiviz (a log for ShiViz, which draws it), itf (the states of one trace, for viewers of TLA+
-    behaviours)`,
+    behaviors)`,
   json: "the same as --format json",
   "report FORMAT=FILE...": "write another report to a file",
   open: `show the divergence in the browser: in the HTML report. If only one trace diverges and it
@@ -188,9 +188,7 @@ function requireCompatibleWithResume(
   }
 }
 
-/** `-` is standard input, unless a file has that name. */
+/** `-` is standard input, unless a file has that name. On Windows, the command copies it later. */
 function resolveDash(path: string): string {
-  if (path !== "-" || existsSync(path)) return path;
-  if (process.platform !== "win32") return "/dev/stdin";
-  throw badInput("On Windows, a trace cannot come from standard input. Name its file.");
+  return path === "-" && !existsSync(path) && process.platform !== "win32" ? "/dev/stdin" : path;
 }

@@ -25,6 +25,7 @@ import { jsonText } from "../io.ts";
 import { optionsHelp } from "../option-table.ts";
 import { counted, progressReporter, withCommas } from "../progress.ts";
 import { type FileReport, printerOf, ReportFiles, reportChoices } from "../report-files.ts";
+import { copyStandardInput } from "../standard-input.ts";
 import { tuneForLongTrace, tuneV8 } from "../tune-v8.ts";
 import { allowText } from "./allow.ts";
 import {
@@ -98,7 +99,8 @@ export const checkCommand: Command = {
     await requireNoOverwriting(options);
     const files = new ReportFiles("check", io);
     try {
-      const exitCode = await checkAndReport(options, files, io);
+      const paths = await copyStandardInput(options.paths);
+      const exitCode = await checkAndReport({ ...options, paths }, files, io);
       // A file that could not be written fails a pass, but does not hide another verdict.
       return exitCode === EXIT.holds ? (files.error?.exitCode ?? exitCode) : exitCode;
     } finally {

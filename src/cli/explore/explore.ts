@@ -15,6 +15,7 @@ import { optionsHelp, parseWords } from "../option-table.ts";
 import { integerOption, oneOf, requireNonEmpty, requireNonEmptyPaths } from "../options.ts";
 import { writeOut } from "../out-folder.ts";
 import { stopSignal } from "../signals.ts";
+import { copyStandardInput } from "../standard-input.ts";
 import { type PageOfTraces, readPage, readPicture } from "./page.ts";
 import { offeringProgram, PROGRAM, readProgram } from "./program.ts";
 import { siteOf } from "./site.ts";
@@ -73,10 +74,11 @@ export const exploreCommand: Command = {
     const port = portOf(values.port, values.out);
     const from =
       values.from === undefined ? undefined : oneOf("--from", values.from, ["etcd-raft"]);
+    const paths = await copyStandardInput(positionals);
     const traces =
       output !== null && isPicture(output)
-        ? await readPicture(positionals, io, from)
-        : await readPage(positionals, io, from);
+        ? await readPicture(paths, io, from)
+        : await readPage(paths, io, from);
     for (const { message } of traces.malformed) {
       io.stderr(`lockstep explore: ${message}. The page shows what comes before.\n`);
     }

@@ -23,7 +23,7 @@ export const OPTIONS = {
   ...HINTS_OPTION,
   "exec COMMAND": "start the adapter with this command, in FOLDER",
   "timeout SECONDS": "seconds that a handler may take (5)",
-  "junit FILE": "write the results as JUnit XML",
+  "junit FILE": "write the results as JUnit XML; - is standard output",
   ...JSON_OPTION,
 };
 
@@ -36,6 +36,8 @@ export function parseTest(args: readonly string[]) {
   if (others.length > 0) throw badInput("Name one folder.");
   for (const name of ["junit", "exec", "replay"] as const)
     requireNonEmpty(`--${name}`, values[name]);
+  if (values.json && values.junit === "-")
+    throw badInput("--json and the JUnit report cannot share standard output: use --junit FILE.");
   const found = Object.values<Language>(LANGUAGES).find(({ file }) =>
     existsSync(join(folder, file)),
   );

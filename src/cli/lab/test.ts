@@ -42,13 +42,15 @@ export async function testLab(options: TestOptions, io: CommandIo): Promise<Exit
       message: "Not run: the tests stopped before this one.",
     }),
   );
-  const say = (text: string) => options.json || io.stdout(text);
+  const say = (text: string) => options.json || junit === "-" || io.stdout(text);
   const kinds = new Set<unknown>();
   // The kind of a note is its text up to the first comma. This also adds the kind to the set.
   const isNewKind = (note: string) => kinds.size < kinds.add(note.split(",")[0]).size;
   // A grader finds the results so far, also if the program does not start or the run is killed.
   const writeJunit = () =>
-    junit === undefined || writeOut(junit, labJunit(results), "name another file with --junit");
+    junit === undefined ||
+    junit === "-" ||
+    writeOut(junit, labJunit(results), "name another file with --junit");
   writeJunit();
   tuneV8();
   const runTests = async (program: Program) => {
@@ -76,14 +78,16 @@ export async function testLab(options: TestOptions, io: CommandIo): Promise<Exit
   // An error outside a test, such as a program that does not start, fails the next test in the
   // JUnit file.
   const runIn = (folder: string) => withProgram({ ...options, folder }, io, runTests);
-  const failure = await withGradedFiles(options, io, runIn).catch((error: unknown) => {
-    const at = results.findIndex(({ status }) => status === "not run");
-    const stopped = results[at];
-    if (stopped !== undefined)
-      results[at] = { ...stopped, status: "failed", message: messageOf(error) };
-    writeJunit();
-    throw error;
-  });
+  const failure = await withGradedFiles(options, io, runIn)
+    .catch((error: unknown) => {
+      const at = results.findIndex(({ status }) => status === "not run");
+      const stopped = results[at];
+      if (stopped !== undefined)
+        results[at] = { ...stopped, status: "failed", message: messageOf(error) };
+      writeJunit();
+      throw error;
+    })
+    .finally(() => junit === "-" && io.stdout(labJunit(results)));
   const verdict = failure === null ? "holds" : "violated";
   const passed =
     schedule === null

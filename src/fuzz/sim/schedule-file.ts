@@ -84,7 +84,9 @@ function parseObject(text: string): Readonly<Record<string, unknown>> {
   try {
     value = JSON.parse(text);
   } catch {
-    throw new ScheduleFormatError("it is not JSON. Name a *.schedule.json file");
+    throw new ScheduleFormatError(
+      "it is not JSON. Name a *.schedule.json file, or give a trace to lockstep replay",
+    );
   }
   if (!isObject(value)) throw new ScheduleFormatError("it is not a JSON object");
   return value;

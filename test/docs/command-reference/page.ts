@@ -14,7 +14,8 @@ These spellings mean the same in each command that has such an option:
 
 - A duration may have units, as in \`500ms\`, \`90s\` or \`1h30m\`. \`--for\` and \`--seconds\` are one option.
 - \`--format json\` prints JSON, and \`--report junit=FILE\` writes JUnit XML.
-- \`-\` is standard output in \`--report FORMAT=-\`, and standard input as the trace of \`check\`.
+- \`-\` is standard output in \`--report FORMAT=-\`, and standard input as the trace of \`check\`, \`verify\`, \`replay\` or \`explore\`.
+- \`--minimize\` is \`--minimise\`, \`fuzz --list\` is \`--list-rules\`, and \`cluster --faults\` is \`--chaos\`.
 
 | exit code | meaning |
 |---|---|
