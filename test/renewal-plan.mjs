@@ -50,7 +50,7 @@ const STEPS = [
     does: "check the small models, and write their counts and counterexamples",
     after: /^spec\/(\w+|models\/.*)\.(tla|cfg)$/,
     countsModels: true,
-    run: `${VITEST} spec/counterexamples -u`,
+    run: `${VITEST} spec/counterexamples --passWithNoTests -u`,
     env: { LOCKSTEP_MEASURE: "1" },
   },
   {
@@ -106,7 +106,7 @@ function findTests(file, all) {
   const path = file.replace(/^(src|test)\//, "");
   if (all.includes(path)) return [file];
   if (file.endsWith(".md")) return ["test/docs/readme", "test/docs/words"];
-  if (PROTOCOL.test(file) || /\/generated|^spec\/accepted/.test(file)) return [];
+  if (PROTOCOL.test(file) || /\/generated|^docs\/scripts\/|^spec\/accepted/.test(file)) return [];
   for (let folder = posix.dirname(path); folder !== "."; folder = posix.dirname(folder))
     if (all.some((test) => test.startsWith(`${folder}/`))) return [`test/${folder}/`];
   return ["test/architecture/"];

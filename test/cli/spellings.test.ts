@@ -12,6 +12,7 @@ test.each([
   ["fuzz", "--timeout 1m30s --seconds 2 --list", "--timeout=90 --for 2 --list-rules"],
   ["fuzz", "--election-timeout-ms=1.1s", "--election-timeout=1100"],
   ["cluster", "--for 2m --pause 20", "--seconds=120 --pause 20"],
+  ["cluster", "--faults --seed 1", "--chaos --seed 1"],
   ["serve", "--heartbeat 50ms --id 5s", "--heartbeat-ms=50 --id 5s"],
   ["model", "--every 2h --format itf", "--every=120 --format itf"],
   ["verify", "--format json a b", "--json a b"],

@@ -3,10 +3,9 @@
  * the manifest. With the rule in place again, nothing is violated. The shortest counterexample is
  * the one that spec/counterexamples keeps, as text and as a trace. Scenarios likewise, whose
  * counterexample is what they show. Those of changing members are kept as text only: the trace
- * format has no configurations. TLC is asked of a few each time, and of the others where anything
- * is another since it was asked last.
+ * format has no configurations.
  *
- * LOCKSTEP_MEASURE=1 writes what TLC reports into the manifest and the table of spec/README.md,
+ * LOCKSTEP_MEASURE=1 writes the counts of all small models into the manifest and spec/README.md,
  * and `vitest -u` the counterexamples, in place of comparing.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -22,22 +21,22 @@ import { TlcPool } from "../../src/tla/setup/tlc-pool.ts";
 import { atMost, findChecker, TLC_MILLISECONDS } from "./checker.ts";
 import { counterexampleText } from "./counterexample-text.ts";
 import { counterexampleTrace } from "./counterexample-trace.ts";
-import { isMeasuring, type Measurement, writeMeasurements } from "./measurements.ts";
+import { isChanged, isMeasuring, type Measurement, writeMeasurements } from "./measurements.ts";
 import { rememberedConfig } from "./rule-names.ts";
 
 const COUNTEREXAMPLES = resolve(import.meta.dirname, "../../spec/counterexamples");
 
 const checker = await findChecker();
 const isOfMembers = ({ name }: Model): boolean => name.startsWith("MembershipForget");
-const models = readManifest().filter(
-  (model) =>
-    (model.kind === "forgotten" || model.kind === "scenario" || isOfMembers(model)) &&
-    model.size === "smoke",
-);
-const oneACore = atMost(isMeasuring ? 1 : 2);
+const isKept = (model: Model): boolean =>
+  model.kind === "forgotten" || model.kind === "scenario" || isOfMembers(model);
+const models = readManifest()
+  .filter(({ size }) => size === "smoke")
+  .filter(isMeasuring ? isChanged : isKept);
+const oneACore = atMost(2);
 const measured: Measurement[] = [];
-// A start of Java takes longer than most of these searches; what is measured has one of its own.
-const pool = typeof checker === "string" || isMeasuring ? undefined : new TlcPool(checker);
+// A start of Java takes longer than most of these searches.
+const pool = typeof checker === "string" ? undefined : new TlcPool(checker);
 let scratch = "";
 
 describe
@@ -52,9 +51,9 @@ describe
           });
           const [file = "", trace = ""] = files;
           const { verdict, printed } = await check(model);
-          measured.push({ name: model.name, verdict });
           expect(verdict.problems).toEqual([]);
-          if (verdict.violated === null) return;
+          measured.push({ name: model.name, verdict });
+          if (verdict.violated === null || !isKept(model)) return;
           const text = counterexampleText(model, verdict.counterexample);
           await expect(text).toMatchFileSnapshot(file);
           if (isOfMembers(model)) return;

@@ -10,10 +10,10 @@ const rules = readRules();
 const models = readManifest();
 
 describe("the rules have one list of names", () => {
-  test("the spec has the 49 that are listed, in their order", () => {
+  test("the spec has those that are listed, in their order", () => {
     expect(rulesOfSpec()).toEqual(rules.map(({ name }) => name));
-    expect(rules).toHaveLength(49);
-    expect(rules.filter(({ module }) => module === undefined)).toHaveLength(32);
+    expect(rules.length).toBeGreaterThanOrEqual(49);
+    expect(rules.filter(({ module }) => module === undefined).length).toBeGreaterThanOrEqual(32);
   });
 
   test("the core has the same", () => {

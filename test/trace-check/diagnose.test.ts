@@ -19,6 +19,7 @@ import { rulesIn } from "../../trace-check/report/explain/meanings.ts";
 import { emptyRuleCounts } from "../../trace-check/search/steps/coverage.ts";
 import { checkLoadedTrace } from "../../trace-check/search/steps/watch.ts";
 import { isLong, sampled } from "../sample.ts";
+import { IS_IT_REDUNDANT, REDUNDANT_RULES } from "../spec/rule-names.ts";
 import { record, workloadOf } from "./record.ts";
 
 const words = readWords();
@@ -38,12 +39,9 @@ const ANOTHER_MISTAKE: readonly string[] = ["NextIndexChoices"];
  */
 const SEEN_AT_TIMES: readonly string[] = ["ConfigurationOf"];
 
-/** While Election Safety holds, no leader ever hears another of its term. */
-const UNSEEN: readonly string[] = ["MayBeOverwritten"];
-
 /** Wrong steps of these come once in dozens of executions, or never. */
 const RARE: readonly string[] = [
-  ...UNSEEN,
+  ...REDUNDANT_RULES,
   "ConfirmationIsOfThisTerm",
   "CommitIndexWithin",
   "SnapshotMatchesLog",
@@ -59,7 +57,8 @@ sampled(rules, (rule) => !RARE.includes(rule))(
     const named = wrongSteps.map(({ trace, divergence }) => {
       return diagnose(trace, divergence, rules).looksLike.includes(rule);
     });
-    if (UNSEEN.includes(rule)) return expect(named).toEqual([]);
+    if (REDUNDANT_RULES.includes(rule)) return expect(named).toEqual([]);
+    expect(named, IS_IT_REDUNDANT).not.toEqual([]);
     expect(named).toContain(!ANOTHER_MISTAKE.includes(rule));
     if (SEEN_AT_TIMES.includes(rule)) return;
     expect(named).not.toContain(ANOTHER_MISTAKE.includes(rule));
@@ -110,7 +109,7 @@ async function divergencesWithout(rule: string): Promise<readonly WrongStep[]> {
   const forgetful = forgetRule(rule);
   if (forgetful === null) throw new Error(`the simulator cannot forget ${rule}`);
   const found: WrongStep[] = [];
-  const limit = UNSEEN.includes(rule) ? SEEDS_FOR_A_FEW : MOST_SEEDS;
+  const limit = REDUNDANT_RULES.includes(rule) ? SEEDS_FOR_A_FEW : MOST_SEEDS;
   for (let seed = 1; seed <= limit; seed++) {
     if (found.length >= (seed > SEEDS_FOR_A_FEW ? 1 : ENOUGH)) break;
     const [trace] = recorded(seed, rule, forgetful);

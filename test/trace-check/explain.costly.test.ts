@@ -18,6 +18,7 @@ import { causesOf } from "../../trace-check/report/explain/causes.ts";
 import { expectedBehavior } from "../../trace-check/report/explain/expected-behavior.ts";
 import { rulesIn } from "../../trace-check/report/explain/meanings.ts";
 import { explanationText } from "../../trace-check/report/formats/text.ts";
+import { REDUNDANT_RULES } from "../spec/rule-names.ts";
 import { record, workloadOf } from "./record.ts";
 
 const words = readWords();
@@ -48,7 +49,7 @@ async function damaged(
 }
 
 /** Executions as short as these do not show them: `test/mutants` and the models do. */
-const NOT_SHOWN = ["MayBeOverwritten", "SnapshotMatchesLog", "ConfirmationIsOfThisTerm"];
+const NOT_SHOWN = [...REDUNDANT_RULES, "SnapshotMatchesLog", "ConfirmationIsOfThisTerm"];
 /** The first seed to try, for rules that low seeds do not show. */
 const FIRST_SEEDS: Readonly<Record<string, number>> = {
   CommitIndexWithin: 84,
