@@ -8,7 +8,7 @@ const read = (file: string) => (existsSync(file) ? readDocument(file) : "");
 /** A block of the manual's example. The name differs, since a reader may have added that rule. */
 function readExample(language: string): string {
   const [, block = ""] = read("docs/contributing.md").split(`\`\`\`${language}`);
-  return block.slice(0, block.indexOf("```")).trim().replaceAll("SnapshotIsNeeded", "IsNew");
+  return block.slice(0, block.indexOf("```")).trim().replaceAll("MaySendSnapshot", "IsNew");
 }
 
 /** Reads the clone as if it had the example, with these fields changed. */
@@ -32,8 +32,8 @@ test("a new row gives a type, a forgotten form and a model, and only once", () =
   const files = findStaleRuleFiles(readEdited);
   const has = (text: string) => expect.stringContaining(text);
   expect(Object.fromEntries(files)).toEqual({
-    "src/core/rule-types.ts": has("isNew(server: Server, peer: ServerId): boolean;"),
-    "spec/models/ForgottenSnapshotRules.tla": has("ForgottenIsNew(s, p) == TRUE"),
+    "src/core/rule-types.ts": has("isNew(server: Server): boolean;"),
+    "spec/models/ForgottenSnapshotRules.tla": has("ForgottenIsNew(s) == TRUE"),
     "spec/models/forgotten/MCSnapshotsForgetIsNew.cfg": has("  IsNew <- ForgottenIsNew\n"),
     "spec/models/forgotten/MCSnapshotsForgetIsNew.tla": has("EXTENDS MCSnapshots,"),
     "spec/models/manifest.json": has('"rule": "IsNew"'),

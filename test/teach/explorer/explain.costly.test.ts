@@ -23,6 +23,7 @@ import type { State } from "../../../src/tla/engine/spec.ts";
 import { FunctionValue, type Value } from "../../../src/tla/engine/values.ts";
 import type { TraceMessage } from "../../../src/trace/format.ts";
 import { ACTION, ACTIONS, MODULE, RULES } from "../../../src/trace/protocol/index.ts";
+import { REDUNDANT_RULES } from "../../spec/rule-names.ts";
 
 const definitions = definitionsOf(readSources().spec);
 const servers = ["s1", "s2", "s3"];
@@ -175,7 +176,9 @@ describe("the page's explanation agrees with the compiled spec", () => {
         ]);
         return;
       }
-      throw new Error("the rule decided nothing");
+      // These situations have two leaders of a term, but not what every other redundant rule forbids.
+      const excused = REDUNDANT_RULES.filter((name) => name !== "MayBeOverwritten");
+      expect(excused, "the rule decided nothing").toContain(rule);
     },
   );
 
