@@ -67,7 +67,8 @@ const STEPS = [
   {
     does: "write the manual's outputs",
     after: /^(src|trace-check|spec|docs)\//,
-    run: `${VITEST} --project=quick* ${WRITERS} -u`,
+    // One at a time, because some read the pages that others write.
+    run: `${VITEST} --project=quick* --maxWorkers=1 ${WRITERS} -u`,
     env: { UPDATE_README: "1" },
   },
 ];

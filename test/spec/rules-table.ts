@@ -103,7 +103,7 @@ function propertiesOf({ config }: Model): string {
     hasFigure || (main.length > 0 && properties.length === 0) ? main : others.slice(0, 2);
   const rest = others.length - named.length;
   const words = [...(hasFigure ? ["Figure 3"] : []), ...named].join(", ");
-  return `[${words}${rest > 0 ? ` +${rest}` : ""}](models/${config})`;
+  return `[${words}${rest > 0 ? ` +${rest}` : ""}](${linkTo(config, "")})`;
 }
 
 /** What a module on top of Raft promises. */
@@ -114,8 +114,8 @@ const MAIN = [
   "LeaderKeepsMajority",
 ];
 
-function linkTo(module: string): string {
-  return relative(dirname(README), specFile(`${module}.tla`)).replaceAll(sep, "/");
+function linkTo(name: string, ending = ".tla"): string {
+  return relative(dirname(README), specFile(name + ending)).replaceAll(sep, "/");
 }
 
 /** A table of spec/README.md, between two comments. */
