@@ -47,7 +47,8 @@ export async function compileTraceData(installation: TlcInstallation): Promise<s
   const unfinished = await mkdtemp(join(cacheFolder, "compiling-"));
   try {
     const args = ["-nowarn", "-cp", jar, "-d", unfinished, source];
-    await runChild(javac, args, { timeout: 60_000, env: makeJavaEnvironment() }).catch(
+    // In `npm start`, it shares a slow machine with a model and two proofs.
+    await runChild(javac, args, { timeout: 600_000, env: makeJavaEnvironment() }).catch(
       ({ stderr, message }) => {
         throw new EngineError(`${source} does not compile: ${(stderr || message).slice(0, 300)}`);
       },
