@@ -53,6 +53,36 @@ jobs:
           include-hidden-files: true
           if-no-files-found: ignore
 
+  # What a student does first. Many other tests need Linux.
+  systems:
+    name: ${{ matrix.os }}
+    if: github.event_name != 'schedule'
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-latest, macos-latest]
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 22
+          cache: npm
+      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
+        with:
+          distribution: temurin
+          java-version: "17"
+      - run: npm ci
+      - run: npm start
+      - run: npx lockstep check docs/examples/one-write.ndjson
+      - run: npx lockstep explore --out raft.html
+      - run: npx lockstep lab new python my-raft
+      - run: npx lockstep fuzz --whole-servers --runs 2
+      - run: npx vitest run test/core
+
   # The full searches, of which `npm test` runs samples.
   long:
     name: long ${{ matrix.shard }}
