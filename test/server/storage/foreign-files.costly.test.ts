@@ -7,7 +7,7 @@ import { freePorts } from "../../../src/fuzz/cluster/network/network.ts";
 import * as current from "../../../src/index.ts";
 import { nodeFiles } from "../../../src/server/storage/node-files.ts";
 import { planRecovery, recoverFolder } from "../../../src/server/storage/recover-folder.ts";
-import { sampled } from "../../sample.ts";
+import { sample } from "../../sample.ts";
 import { Register, until } from "../cluster.ts";
 import { loadRelease, type Release } from "../released/releases.ts";
 
@@ -139,26 +139,25 @@ const PARTS: Readonly<Record<string, (donor: string) => readonly string[]>> = {
   "the file flushed": () => ["flushed"],
 };
 
-describe.each([
+const PAIRS = [
   ["a stamped folder", "own", "twin"],
   ["a stamped folder, from the last release", "own", "oldTwin"],
   ["an upgraded folder", "old", "twin"],
   ["an upgraded folder, from the last release", "old", "oldTwin"],
-] as const)("of another cluster with the same names, in %s", (_, own, donor) => {
-  // `npm test` has the folders whose donor is of the same release.
-  sampled(Object.entries(PARTS), () => (own === "old") === (donor === "oldTwin"))(
-    "%s: rejected until the own is back",
-    async (_, partOf) => {
-      const intact = copyOf(made[own]);
-      const commands = [...(await run(intact))];
-      const folder = copyOf(intact);
-      const names = partOf(made[donor]);
-      replace(folder, made[donor], names);
-      await expectRejected(folder, names === ALL ? namesIn(folder, "wal")[0] : names[0]);
-      replace(folder, intact, ALL);
-      expect(await run(folder)).toEqual([...commands, "end"]);
-    },
-  );
+] as const;
+const TRIED = sample(PAIRS, ([, own, donor]) => (own === "old") === (donor === "oldTwin"));
+
+describe.each(TRIED)("of another cluster with the same names, in %s", (_, own, donor) => {
+  test.each(Object.entries(PARTS))("%s: rejected until the own is back", async (_, partOf) => {
+    const intact = copyOf(made[own]);
+    const commands = [...(await run(intact))];
+    const folder = copyOf(intact);
+    const names = partOf(made[donor]);
+    replace(folder, made[donor], names);
+    await expectRejected(folder, names === ALL ? namesIn(folder, "wal")[0] : names[0]);
+    replace(folder, intact, ALL);
+    expect(await run(folder)).toEqual([...commands, "end"]);
+  });
 });
 
 test("the message names both clusters, and a stray file only has to be moved out", async () => {
