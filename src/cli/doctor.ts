@@ -7,7 +7,7 @@ import { listFaults } from "../tla/model-check/custom/tlc-faults.ts";
 import { locateJava } from "../tla/setup/java.ts";
 import { findTlc } from "../tla/setup/tlc.ts";
 import { readTlcBuild } from "../tla/setup/tlc-build.ts";
-import { findNativeZ3, TESTED_VERSIONS, versionOfZ3 } from "../tla/setup/z3.ts";
+import { askZ3Version, findNativeZ3, TESTED_VERSIONS } from "../tla/setup/z3.ts";
 import { type Command, type CommandIo, EXIT } from "./command.ts";
 import { version } from "./dispatch.ts";
 import { jsonText, mark, styled } from "./io.ts";
@@ -122,7 +122,7 @@ async function examineTlc(env: Environment): Promise<Finding> {
 async function examineZ3(env: Environment): Promise<Finding> {
   const native = await findNativeZ3({ env });
   if (native.program !== undefined) {
-    const found = await versionOfZ3(native.program);
+    const found = await askZ3Version(native.program);
     if (found === undefined) {
       const remedy = `${native.program} is not a z3 that runs. Correct LOCKSTEP_Z3, or unset it.`;
       return absent("z3", "lockstep prove cannot run", remedy);

@@ -49,7 +49,9 @@ export const exerciseCommand: Command = {
     const exercise = EXERCISES.find((each) => each.id === id);
     if (exercise === undefined)
       throw badInput(`name one of the exercises: ${EXERCISES.map((each) => each.id).join(", ")}.`);
-    const files = Object.fromEntries(Object.keys(CHECKSUMS).map((file) => [file, textOf(file)]));
+    const files = Object.fromEntries(
+      Object.keys(CHECKSUMS).map((file) => [file, readSpecFile(file)]),
+    );
     const attempt = { id: exercise.id, answer: answerTo(exercise, words), files };
     const parser = await parserInNode();
     const verdict = await endingAtSignal(() => checkExercise(parser, attempt));
@@ -65,7 +67,7 @@ export const exerciseCommand: Command = {
 };
 
 /** A file of the current folder comes first, so that a change of it is not silently ignored. */
-function textOf(file: string): string {
+function readSpecFile(file: string): string {
   return existsSync(file) ? readFileSync(file, "utf8") : readPackageFile(`${SPECS}/${file}`);
 }
 
@@ -83,7 +85,7 @@ function answerTo(exercise: Exercise, words: readonly string[]): string {
     throw badInput(`this folder has no ${file}. Copy ${from} here, and write your answer into it.`);
   }
   // The checker reports a file that has lost its marks.
-  return splitExercise(textOf(file))?.answer ?? "";
+  return splitExercise(readSpecFile(file))?.answer ?? "";
 }
 
 const shown = (state: ShownStep["state"]): Record<string, string> =>

@@ -153,7 +153,7 @@ async function run(args: readonly string[], io: CommandIo): Promise<ExitCode> {
   }
   const names = positionals.length > 0 ? positionals : proofNames();
   const files = new Map(names.map((name) => [name, fileOf(name)]));
-  const options = await optionsOf(flags, io);
+  const options = await readOptions(flags, io);
   const sany = await locateModelChecker(io.env);
   const proofs: NamedProof[] = [];
   const rules = new Set<string>();
@@ -215,7 +215,7 @@ async function proveTheCode(names: readonly string[], flags: Flags, io: CommandI
   }
   requireNonEmpty("--core", flags.core);
   requireClone(`prove ${CODE}`);
-  const { z3, workers, seed, only, attempts } = await optionsOf(flags, io);
+  const { z3, workers, seed, only, attempts } = await readOptions(flags, io);
   const options = {
     z3,
     workers,
@@ -223,7 +223,7 @@ async function proveTheCode(names: readonly string[], flags: Flags, io: CommandI
     only,
     core: flags.core,
     record: flags.record,
-    // The proof of the code has its own default, which the one from `optionsOf` must not replace.
+    // The proof of the code has its own default, which the one from `readOptions` must not replace.
     attempts: flags.attempts === undefined ? undefined : attempts,
     onAnswer: (about: readonly { name: string }[], isProved: boolean, steps: number) => {
       const what = about.length > 1 ? counted(about.length, "obligation") : about[0]?.name;
@@ -259,7 +259,7 @@ function unknownRule(rule: string, where: string, rules: readonly string[]): Err
   );
 }
 
-async function optionsOf(flags: Flags, io: CommandIo) {
+async function readOptions(flags: Flags, io: CommandIo) {
   for (const name of ["z3", "cache", "dump"] as const) requireNonEmpty(`--${name}`, flags[name]);
   const env = { ...io.env, LOCKSTEP_Z3: flags.z3 ?? io.env.LOCKSTEP_Z3 };
   const read = <T>(name: "only" | "cache", parse: (text: string) => T) => {

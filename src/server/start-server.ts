@@ -32,7 +32,7 @@ import { beginClaim, type Claim } from "./storage/first-start.ts";
 import { FolderLock } from "./storage/folder-lock.ts";
 import { FolderWatch } from "./storage/folder-watch.ts";
 import { openHistory } from "./storage/history-file.ts";
-import { assertMarkMatches, isClaimed, ownerOf, restoredBackupOf } from "./storage/identity.ts";
+import { assertMarkMatches, isClaimed, readOwner, readRestoredBackup } from "./storage/identity.ts";
 import { lockedFiles } from "./storage/locked-files.ts";
 import { nodeFiles } from "./storage/node-files.ts";
 import { checkStamps, checkUnknownFiles, updateStamp } from "./storage/own-files.ts";
@@ -85,7 +85,7 @@ export async function startServer(given: NodeServerOptions): Promise<NodeServer>
     const locked = { ...options, files: lockedFiles(files, lock) };
     if (hasRunBefore) await checkFiles(locked.files, folder);
     // After the first start the folder decides, because the given servers may be later members.
-    const founders = hasRunBefore ? (await ownerOf(files, folder)).servers : own.servers;
+    const founders = hasRunBefore ? (await readOwner(files, folder)).servers : own.servers;
     // Keeps the given order of the servers if possible, because a trace's header has it.
     const areFoundersGiven = sameServers(founders, named);
     const isOwnStorage = options.openStorage === undefined;
@@ -181,7 +181,7 @@ async function startFromFolder(
       { storage, snapshots, trace: traceLog, traceable, diskWaits, ...overTcp },
       (error) => server.fail(error),
     );
-    const restoredFrom = await restoredBackupOf(options.files, folder);
+    const restoredFrom = await readRestoredBackup(options.files, folder);
     const transport = await openTransport(options, {
       founders: servers,
       restoredFrom,

@@ -158,7 +158,7 @@ async function program(name) {
  * The licence of a package. Some packages only name it.
  * @param {string} folder
  */
-function licenceOf(folder) {
+function readLicence(folder) {
   const file = join(ROOT, folder, "LICENSE");
   if (existsSync(file)) return readFileSync(file, "utf8");
   const { license, author } = JSON.parse(readFileSync(join(ROOT, folder, "package.json"), "utf8"));
@@ -174,7 +174,7 @@ const dependencies = inputs.flatMap(
   (input) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(input)?.[0] ?? [],
 );
 const licences = [...new Set([...dependencies, GRAMMAR_PACKAGE])].map(
-  (folder) => `It includes ${basename(folder)}:\n\n${licenceOf(folder)}`,
+  (folder) => `It includes ${basename(folder)}:\n\n${readLicence(folder)}`,
 );
 
 const text = `#!/usr/bin/env node

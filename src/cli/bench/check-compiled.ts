@@ -6,7 +6,7 @@ import { builtProgram } from "../../fuzz/cluster/processes/programs.ts";
 import { eventLine, headerLine } from "../../trace/writer.ts";
 import { type Bench, type Figure, figure, sized } from "./benchmark.ts";
 import type { CheckTimings } from "./check-compiled-run.ts";
-import { medianOf, medianRatio, resultOf } from "./measuring.ts";
+import { medianOf, medianRatio, runForResult } from "./measuring.ts";
 import { headerOf, type Shape, simulate } from "./simulated-traces.ts";
 
 interface NamedShape extends Shape {
@@ -102,7 +102,7 @@ async function measure(whole: NamedShape, bench: Bench, other?: NamedShape) {
   const warmUps = Math.ceil(sized(bench, WARM_UP_EVENTS) / events);
   const program = builtProgram(import.meta.url, "check-compiled-run");
   const args = [program, folder, `${times}`, `${warmUps}`, ...folders];
-  const timings = await resultOf<CheckTimings>(process.execPath, args);
+  const timings = await runForResult<CheckTimings>(process.execPath, args);
   const { checking, checkingOthers, reading, parsing, peak } = timings;
   for (const each of [folder, ...folders]) await rm(each, { recursive: true });
   const what = `compiled, file to verdict: ${traces} of ${eventsEach} events, ${name}, logs up to ${longestLog}`;

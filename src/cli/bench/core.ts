@@ -2,7 +2,7 @@ import { builtProgram } from "../../fuzz/cluster/processes/programs.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
 import { type Bench, type Benchmark, type Figure, figure, sized } from "./benchmark.ts";
 import { buildGoProgram, buildRustProgram } from "./cluster/peer-programs.ts";
-import { alternating, medianOf, medianRatio, resultOf } from "./measuring.ts";
+import { alternating, medianOf, medianRatio, runForResult } from "./measuring.ts";
 
 /** `most` is the target for the core's time, relative to etcd's raft. */
 const SIZES = [
@@ -42,7 +42,7 @@ export const coreBenchmark: Benchmark = {
       const size = `${batch} in a proposal`;
       const micros = await alternating(bench, size, programs, async ([program, ...args]) => {
         const all = [...args, `${sized(bench, entries)}`, `${batch}`];
-        return (await resultOf<{ cpuMicrosPerEntry: number }>(program, all)).cpuMicrosPerEntry;
+        return (await runForResult<{ cpuMicrosPerEntry: number }>(program, all)).cpuMicrosPerEntry;
       });
       const { core = [] } = micros;
       for (const [name, each] of Object.entries(micros)) {

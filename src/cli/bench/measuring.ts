@@ -29,7 +29,10 @@ export function startCpuClock(): () => number {
 }
 
 /** Runs a program to its end. @returns the JSON that it printed */
-export async function resultOf<Result>(program: string, args: readonly string[]): Promise<Result> {
+export async function runForResult<Result>(
+  program: string,
+  args: readonly string[],
+): Promise<Result> {
   const { stdout } = await runChild(program, [...args]);
   return JSON.parse(stdout);
 }

@@ -38,7 +38,7 @@ export interface Part {
  */
 export function openJournal(file: string, checkedBy: CheckedBy): readonly Part[] {
   const header = { journal: JOURNAL_VERSION, ...checkedBy };
-  const text = existsSync(file) ? textOf(file) : "";
+  const text = existsSync(file) ? readJournalText(file) : "";
   const lines = text.split("\n").slice(0, -1);
   const [first, ...parts] = lines.map((line, index) => parseLine(file, index + 1, line));
   if (first === undefined) {
@@ -63,7 +63,7 @@ export function addPart(file: string, part: Part): void {
 }
 
 /** The SHA-256 of a file's bytes. Null if it cannot be read. */
-export async function digestOf(file: string): Promise<string | null> {
+export async function digestFile(file: string): Promise<string | null> {
   const hash = createHash("sha256");
   try {
     for await (const chunk of createReadStream(file)) hash.update(chunk);
@@ -73,7 +73,7 @@ export async function digestOf(file: string): Promise<string | null> {
   return hash.digest("hex");
 }
 
-function textOf(file: string): string {
+function readJournalText(file: string): string {
   try {
     // A device may have no end.
     if (!statSync(file).isFile()) throw new Error("it is not a file");

@@ -20,7 +20,7 @@ import {
 import { SINGLE_FILE } from "../../support/single-file.ts";
 import { loadCloneBuild } from "../../support/up-to-date.ts";
 import { specModules } from "../../tla/setup/spec-folders.ts";
-import { addPart, type CheckedBy, digestOf, openJournal, type Part } from "./journal.ts";
+import { addPart, type CheckedBy, digestFile, openJournal, type Part } from "./journal.ts";
 import { picturesOf } from "./reports.ts";
 
 /** The limits of one part, which bound the work that an interruption loses. */
@@ -51,7 +51,7 @@ export async function checkResumably(
   const { files, malformed, notes } = await filesOf(paths);
   const digests = new Map<string, string>();
   // An unreadable file gets a fixed digest, so it is checked again once it can be read.
-  for (const file of files) digests.set(file, (await digestOf(file)) ?? "unreadable");
+  for (const file of files) digests.set(file, (await digestFile(file)) ?? "unreadable");
   const units = await unitsOf(files);
   // A part is reused whole or not at all. So a unit has either all its files in `done`, or none.
   const done = withoutRepeats(
@@ -154,7 +154,7 @@ function groupsOf(units: readonly (readonly string[])[]): readonly (readonly str
   const groups: string[][] = [];
   let bytes = 0;
   for (const unit of units) {
-    const size = unit.reduce((sum, file) => sum + sizeOf(file), 0);
+    const size = unit.reduce((sum, file) => sum + readSize(file), 0);
     const last = groups.at(-1);
     const isFull =
       last === undefined || last.length + unit.length > MAX_FILES || bytes + size > MAX_BYTES;
@@ -166,7 +166,7 @@ function groupsOf(units: readonly (readonly string[])[]): readonly (readonly str
   return groups;
 }
 
-function sizeOf(file: string): number {
+function readSize(file: string): number {
   return statSync(file, { throwIfNoEntry: false })?.size ?? 0;
 }
 

@@ -56,7 +56,7 @@ export type ClientArguments = Readonly<ReturnType<typeof parseClientArguments>>;
 export function parseClientArguments(args: readonly string[], env: Environment) {
   const { values, positionals } = parseWords(args, CLIENT_OPTIONS);
   const { servers, clusterId, tls } = clusterSettings(values, env);
-  const action = actionOf(positionals, { isAbsent: values.absent, isLearner: values.learner });
+  const action = parseAction(positionals, { isAbsent: values.absent, isLearner: values.learner });
   const copyOf = values["copy-of"];
   if (copyOf !== undefined && action.type !== "backup")
     throw badInput("--copy-of goes with backup only.");
@@ -96,7 +96,7 @@ export const ACTIONS = [
   "transfer",
 ];
 
-function actionOf(
+function parseAction(
   positionals: readonly string[],
   { isAbsent, isLearner }: { readonly isAbsent: boolean; readonly isLearner: boolean },
 ): ClientAction {

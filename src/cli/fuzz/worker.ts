@@ -30,7 +30,7 @@ export type Reply<Result> =
   | { readonly result: Result }
   | { readonly error: string; readonly isAdapterError: boolean };
 
-async function runnerOf(job: Job): Promise<Runner<unknown>> {
+async function openRunner(job: Job): Promise<Runner<unknown>> {
   if (job.kind === "core") {
     const watch = (name: string, header: TraceHeader) => new Watch(name, header);
     return coreRunner({
@@ -51,7 +51,7 @@ let runner: Runner<unknown> | undefined;
 
 async function replyTo(plan: Plan): Promise<Reply<unknown>> {
   try {
-    runner ??= await runnerOf(job);
+    runner ??= await openRunner(job);
     return { result: await runner(plan) };
   } catch (error) {
     // An error loses its class on the way to the parent process, so a flag says whose fault it is.

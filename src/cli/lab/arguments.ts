@@ -57,7 +57,7 @@ export function parseTest(args: readonly string[]) {
     edition,
     newerScenarios,
     language: found ?? LANGUAGES.typescript,
-    stages: values.stage === undefined ? stages : [stageOf(values.stage, stages, folder)],
+    stages: values.stage === undefined ? stages : [findStage(values.stage, stages, folder)],
     hasHints: hints && !values["no-hints"],
     ...runsAndSeed(values),
     seconds: answerSeconds(values.timeout),
@@ -72,7 +72,7 @@ export function runsAndSeed(values: { runs?: string | undefined; seed?: string |
   };
 }
 
-function stageOf(wanted: string, stages: readonly Stage[], folder: string): Stage {
+function findStage(wanted: string, stages: readonly Stage[], folder: string): Stage {
   const names = STAGES.map(({ name }) => name);
   const known = oneOf("--stage", wanted, names);
   const stage = stages.find(({ name }) => name === known);

@@ -26,13 +26,13 @@ export function isZip(name: string): boolean {
 }
 
 /** What a folder has, in the order of the names. */
-export function entriesOf(folder: string): readonly Dirent[] {
+export function listEntries(folder: string): readonly Dirent[] {
   return readdirSync(folder, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
 /** The files of a folder, and then those of its subfolders, down to this depth. */
 export function filesInFolder(folder: string, depth = MAX_DEPTH, prefix = ""): HandedFile[] {
-  const entries = entriesOf(folder).filter(({ name }) => !NOT_OF_STUDENTS.test(name));
+  const entries = listEntries(folder).filter(({ name }) => !NOT_OF_STUDENTS.test(name));
   const here = entries
     .filter((entry) => !entry.isDirectory())
     .map(({ name }) => ({

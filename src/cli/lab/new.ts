@@ -10,7 +10,7 @@ import { outFolder, writeOut } from "../out-folder.ts";
 import { LOCKSTEP, quoted } from "../quoted.ts";
 import { HINTS_OPTION } from "./arguments.ts";
 import { SETTINGS_FILE, settingsText } from "./settings.ts";
-import { skeletonOf } from "./skeleton.ts";
+import { readSkeleton } from "./skeleton.ts";
 
 /** Writes the folder that the arguments name. It overwrites no file. */
 export function writeSkeleton(args: readonly string[], io: CommandIo): ExitCode {
@@ -19,7 +19,10 @@ export function writeSkeleton(args: readonly string[], io: CommandIo): ExitCode 
   if (!folder || others.length > 0)
     throw badInput("Name a language and a folder: lockstep lab new python my-raft");
   const language = oneOf("The language", name.toLowerCase(), ["typescript", "python", "go"]);
-  const texts = new Map(skeletonOf(language)).set(SETTINGS_FILE, settingsText(!values["no-hints"]));
+  const texts = new Map(readSkeleton(language)).set(
+    SETTINGS_FILE,
+    settingsText(!values["no-hints"]),
+  );
   const files = [...texts.keys()];
   const taken = files.find((file) => existsSync(join(folder, file)));
   if (taken !== undefined)

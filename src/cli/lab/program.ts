@@ -32,7 +32,7 @@ export async function withProgram<Result>(
   // If the Go compiler is killed, it leaves its files behind. This folder goes when Lockstep ends.
   const build = language === LANGUAGES.go ? makeScratchFolder("lockstep-go-") : null;
   if (build && user) chownSync(build.folder, user.ids.uid, user.ids.gid);
-  const { first, later } = commandsOf(options, build?.folder, io);
+  const { first, later } = findCommands(options, build?.folder, io);
   const child = {
     cwd: folder,
     env: { GOTMPDIR: build?.folder, ...(user ?? io).env },
@@ -58,7 +58,7 @@ export async function withProgram<Result>(
  *
  * @param build the folder for the compiled program; only Go has one
  */
-function commandsOf(
+function findCommands(
   { exec, language, folder, user }: ProgramOptions,
   build: string | undefined,
   io: CommandIo,

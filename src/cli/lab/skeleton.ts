@@ -27,7 +27,7 @@ const RELEASED_DIGESTS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** The texts of a skeleton, by the names of their files. */
-export function skeletonOf(language: LanguageName): ReadonlyMap<string, string> {
+export function readSkeleton(language: LanguageName): ReadonlyMap<string, string> {
   const source = `lab/${language}`;
   return new Map(packageFilesIn(source).map((it) => [it, readPackageFile(`${source}/${it}`)]));
 }
@@ -38,7 +38,7 @@ export function writeWith(
   language: LanguageName,
   files: StudentFiles = new Map(),
 ): void {
-  for (const [file, text] of [...skeletonOf(language), ...files])
+  for (const [file, text] of [...readSkeleton(language), ...files])
     writeOut(`${folder}/${file}`, text, "set TMPDIR to another folder");
 }
 
@@ -58,7 +58,7 @@ export function plainText(content: string | Buffer): string {
 }
 
 /** Whether a file is as this release writes it, as an earlier one wrote it, or neither. */
-export function versionOf(
+export function readVersion(
   language: LanguageName,
   name: string,
   bytes: Buffer | null,

@@ -7,11 +7,11 @@ import { reasonOf } from "../../support/system-error.ts";
 import { LANGUAGES } from "../../teach/lab/languages.ts";
 import { badInput } from "../command.ts";
 import {
-  entriesOf,
   filesInFolder,
   filesInZip,
   type HandedFile,
   isZip,
+  listEntries,
   MAX_DEPTH,
   NOT_OF_STUDENTS,
   SubmissionProblem,
@@ -21,9 +21,9 @@ import {
   contentOf,
   type LanguageName,
   plainText,
+  readSkeleton,
+  readVersion,
   type StudentFiles,
-  skeletonOf,
-  versionOf,
 } from "./skeleton.ts";
 
 /** The work of one student. */
@@ -70,7 +70,7 @@ export function studentsIn(folder: string, out: string) {
     throw badInput(`${folder} is the work of one student. Add --one, or name the folder above it.`);
   const students: string[] = [];
   const skipped: Skipped[] = [];
-  const entries = entriesOf(folder).filter(({ name }) => resolve(folder, name) !== resolve(out));
+  const entries = listEntries(folder).filter(({ name }) => resolve(folder, name) !== resolve(out));
   // Two students of one name would get one results.json. In this order, a folder comes before its archive.
   const taken = new Set<string>();
   for (const entry of entries) {
@@ -176,7 +176,7 @@ function languageOf(file: HandedFile): LanguageName | undefined {
 }
 
 function isWritten(raft: RaftFile): boolean {
-  return versionOf(raft.language, nameOf(raft), raft.bytes) === "changed";
+  return readVersion(raft.language, nameOf(raft), raft.bytes) === "changed";
 }
 
 function servicesOf(raft: RaftFile): readonly HandedFile[] {
@@ -201,7 +201,7 @@ function chosenOf(all: readonly RaftFile[]): RaftFile {
   const services = written.flatMap((raft) =>
     servicesOf(raft).flatMap((file) => {
       const bytes = file.read();
-      const isChanged = versionOf(raft.language, nameOf(file), bytes) === "changed";
+      const isChanged = readVersion(raft.language, nameOf(file), bytes) === "changed";
       return isChanged ? [{ raft, text: textOf(bytes) }] : [];
     }),
   );
@@ -213,7 +213,7 @@ function chosenOf(all: readonly RaftFile[]): RaftFile {
 
 /** A file that is not source code counts only if a string in the code ends with its name. */
 function ignoredOf(raft: RaftFile, code: string): readonly string[] {
-  const skeleton = skeletonOf(raft.language);
+  const skeleton = readSkeleton(raft.language);
   const named = new Set(code.match(/(?<=["'`/])[\w.-]+(?=["'`])/g));
   const paths = raft
     .within()
@@ -239,13 +239,13 @@ function solutionOf(raft: RaftFile): Solution {
       );
     files.set(nameOf(file), contentOf(bytes));
   }
-  const skeleton = skeletonOf(language);
+  const skeleton = readSkeleton(language);
   const others = beside.filter((file) => !files.has(nameOf(file)));
   const versions = others
     .filter((file) => skeleton.has(nameOf(file)))
     .map((file) => ({
       name: nameOf(file),
-      version: versionOf(language, nameOf(file), file.read()),
+      version: readVersion(language, nameOf(file), file.read()),
     }));
   const uses = [...files].map(([name, content]) => useOfInternals(language, name, content));
   return {

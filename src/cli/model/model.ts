@@ -118,7 +118,7 @@ export const modelCommand: Command = {
     const checkers = models.length === 1 ? checker : { ...checker, pool };
     const verdicts =
       listen === null
-        ? shareCores(tasksOf(models, options, checkers, io), CORES)
+        ? shareCores(planTasks(models, options, checkers, io), CORES)
         : distributedVerdicts(models, { ...options, listen }, checker, io);
     return await report(models, verdicts, options, io).finally(() => pool.close());
   },
@@ -165,7 +165,7 @@ const CORES = availableParallelism();
 const LONG_STATES = 100_000;
 
 /** Models with one worker share the cores. The others take all cores. */
-function tasksOf(
+function planTasks(
   models: readonly Model[],
   options: ModelArguments,
   checker: ModelChecker,

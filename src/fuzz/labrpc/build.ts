@@ -33,7 +33,7 @@ const NO_NETWORK = /dial tcp|module lookup disabled|toolchain not available|prox
  * @throws SolutionError or EnvironmentError
  */
 export async function buildHost(folder: string, scratch: string, userEnv: Env): Promise<Host> {
-  const layout = layoutOf(folder);
+  const layout = readLayout(folder);
   // With -mod=mod, Go would rewrite the user's go.mod.
   const GOFLAGS = userEnv.GOFLAGS?.replace(/-mod=mod\b/, "-mod=readonly");
   const env = { ...userEnv, ...(GOFLAGS && { GOFLAGS }), ...layout.env };
@@ -94,7 +94,7 @@ function makeSimulationFiles(folder: string, importPath: string): Files {
  *
  * @returns the settings and the added files with which Go finds the packages
  */
-function layoutOf(folder: string): { env: Env; files: Files } {
+function readLayout(folder: string): { env: Env; files: Files } {
   const source = goFilesIn(folder).map((file) => readFileSync(file, "utf8"));
   const [, prefix = ""] = IMPORT_OF_LABRPC.exec(source.join("\n")) ?? [];
   if (prefix.startsWith(".")) return { env: { GO111MODULE: "off" }, files: {} };

@@ -29,7 +29,7 @@ export function withGoReports(run: CheckedRun, folder: string): CheckedRun {
     return { ...run, nodeFault: { ...nodeFault, message, stderr: panic.text } };
   }
   if (nodeFault !== null) return run;
-  const [race = null] = servers.flatMap((server) => racesOf(server, run.folder, folder));
+  const [race = null] = servers.flatMap((server) => readRaces(server, run.folder, folder));
   const stuck = servers
     .filter((server) => progress.explanation.includes(`GetState of ${server} `))
     .map((server) => join(run.folder, `${server}.stderr.log`))
@@ -65,7 +65,7 @@ function panicIn(stderr: string, folder: string) {
   return { reason: start[1], place: placeIn(stack, folder), text };
 }
 
-function racesOf(
+function readRaces(
   server: string,
   run: string,
   folder: string,

@@ -32,7 +32,7 @@ export function findSolution(given: string): Solution {
       `${given} has several Rafts. Give one of ${[folder, ...others].join(", ")}.`,
     );
   // The tester lies beside the Raft. Since 2022 it has ingestSnap, and rejects a repeated command.
-  const source = sourceOf(folder);
+  const source = readSource(folder);
   const tester = {
     asksToInstall: /\.CondInstallSnapshot\(/.test(source) || !/\bingestSnap\(/.test(source),
     allowsRepeats: !/\bingestSnap\(/.test(source),
@@ -42,12 +42,12 @@ export function findSolution(given: string): Solution {
 
 /** The Go files of a package, without its tests. */
 export function goFilesIn(folder: string): readonly string[] {
-  return entriesOf(folder)
+  return listEntries(folder)
     .filter((entry) => !entry.isDirectory() && /^[^._].*(?<!_test)\.go$/.test(entry.name))
     .map(({ name }) => join(folder, name));
 }
 
-function sourceOf(folder: string): string {
+function readSource(folder: string): string {
   const texts = goFilesIn(folder).map((file) => {
     try {
       return readFileSync(file, "utf8");
@@ -59,14 +59,14 @@ function sourceOf(folder: string): string {
 }
 
 function packagesBelow(folder: string, depth: number): readonly string[] {
-  if (MAKE.test(sourceOf(folder))) return [folder];
-  return (depth === 0 ? [] : entriesOf(folder))
+  if (MAKE.test(readSource(folder))) return [folder];
+  return (depth === 0 ? [] : listEntries(folder))
     .filter((entry) => entry.isDirectory() && !/^(\.|node_modules$|vendor$)/.test(entry.name))
     .flatMap(({ name }) => packagesBelow(join(folder, name), depth - 1));
 }
 
 /** A folder that cannot be read has no solution. */
-function entriesOf(folder: string) {
+function listEntries(folder: string) {
   try {
     return readdirSync(folder, { withFileTypes: true });
   } catch {

@@ -43,7 +43,8 @@ export async function* listInputs(
   for (const path of paths) {
     let isEmpty = true;
     for await (const file of filesAt(path)) {
-      const input = typeof file === "string" ? await inputOf(file, file === path, isTrace) : file;
+      const input =
+        typeof file === "string" ? await detectInput(file, file === path, isTrace) : file;
       if (input === null) continue;
       // Set before the next test: a folder is not empty if its files were listed already.
       isEmpty = false;
@@ -59,19 +60,19 @@ export async function* listInputs(
 }
 
 /** Null for a file in a folder that is neither a trace nor an output of TLC. */
-async function inputOf(
+async function detectInput(
   file: string,
   isNamed: boolean,
   isTrace: IsTrace,
 ): Promise<ReplayInput | null> {
   if (await isTrace(file, isNamed)) return { file, kind: "trace" };
-  const text = await beginningOf(file);
+  const text = await readBeginning(file);
   if (TLC_OUTPUT.test(text)) return { file, kind: "behaviours" };
   if (!isNamed) return null;
   return { file, kind: text.startsWith("{") ? "trace" : "behaviours" };
 }
 
-async function beginningOf(file: string): Promise<string> {
+async function readBeginning(file: string): Promise<string> {
   try {
     const handle = await open(file);
     try {

@@ -5,12 +5,13 @@ import { startServer } from "../../server/start-server.ts";
 import { encodeQuery } from "../../server/state-machine/index.ts";
 import { type AnyStateMachine, KeyValueMachine } from "../../server/state-machine.ts";
 import type { Files } from "../../server/storage/files.ts";
+import { errorText } from "../../support/unknown.ts";
 import { Process } from "./clock.ts";
 import type { Cluster } from "./contract/cluster.ts";
 import type { Incarnation } from "./contract/incarnation.ts";
 import { Disk } from "./disk.ts";
 import { MemoryFiles } from "./memory-files.ts";
-import { messageOf, type World } from "./world.ts";
+import type { World } from "./world.ts";
 
 /** All clusters of a run have the same name, as those of a careless operator have. */
 export const CLUSTER = "demo";
@@ -155,7 +156,7 @@ export class Computer {
       this.server = await world.clock.call(this.process, () => startServer(options));
     } catch (error) {
       this.kill();
-      this.failure = messageOf(error);
+      this.failure = errorText(error);
       world.narrate(`${id} does not start: ${this.failure}`);
       return this.failure;
     }

@@ -1,5 +1,6 @@
 /** One run: a cluster is founded under faults, and its operator does a few tasks. */
 
+import { errorText } from "../../support/unknown.ts";
 import { tap } from "./contract/monitor.ts";
 import { ALL_OPERATIONS } from "./operations/rounds.ts";
 import { Operator } from "./operator.ts";
@@ -16,7 +17,7 @@ import { SMALL_FILES } from "./tasks/small-files.ts";
 import { STOP_DURING_REPAIR } from "./tasks/stop-during-repair.ts";
 import type { Task } from "./tasks/task.ts";
 import { beginWithEarlierRelease } from "./tasks/upgrade.ts";
-import { messageOf, type Violation, World } from "./world.ts";
+import { type Violation, World } from "./world.ts";
 
 /** What to run. */
 export interface RunRequest {
@@ -79,7 +80,7 @@ export async function run({ seed, sizes, traces }: RunRequest): Promise<RunResul
   const tasks: string[] = [];
   const crash = (error: unknown): void => {
     world.note(error instanceof Error ? `${error.stack}` : "");
-    world.fail("ServersKeepRunning", `${clock.current.name} throws: ${messageOf(error)}`);
+    world.fail("ServersKeepRunning", `${clock.current.name} throws: ${errorText(error)}`);
   };
   process.on("uncaughtException", crash);
   let isDone = false;

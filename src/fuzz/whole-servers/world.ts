@@ -1,5 +1,6 @@
 import { isLoopback } from "../../server/transport/address.ts";
 import { Random } from "../../support/random.ts";
+import { errorText } from "../../support/unknown.ts";
 import { Clock } from "./clock.ts";
 import { Monitor } from "./contract/monitor.ts";
 import { Kernel } from "./kernel.ts";
@@ -119,15 +120,10 @@ export class World {
         const value = await attempt();
         if (value !== false) return value;
       } catch (error) {
-        why = `: ${messageOf(error)}`;
+        why = `: ${errorText(error)}`;
       }
       if (this.clock.now > deadline)
         this.fail("ServesAgain", `no fault is left, but ${what}${why}`);
     }
   }
-}
-
-/** The text of whatever was thrown. */
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -12,7 +12,7 @@ import {
   parseOwner,
   TOUCH_MILLISECONDS,
 } from "./lock-owner.ts";
-import { type FileId, fileIdOf, isFileAt } from "./node-files.ts";
+import { type FileId, isFileAt, readFileId } from "./node-files.ts";
 import { REPLACE } from "./storage.ts";
 
 /** A folder is in use by another process. */
@@ -73,7 +73,7 @@ export class FolderLock {
     this.#folder = folder;
     this.#path = join(folder, LOCK);
     this.#descriptor = descriptor;
-    this.#id = fileIdOf(descriptor);
+    this.#id = readFileId(descriptor);
     this.#timer = setInterval(() => this.#touch(), TOUCH_MILLISECONDS).unref();
   }
 

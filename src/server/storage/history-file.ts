@@ -3,7 +3,7 @@ import { type History, isHistory, NO_HISTORY } from "../history/history.ts";
 import type { StoredHistory } from "../history/keeper.ts";
 import { SettingError } from "../settings/settings.ts";
 import type { Files } from "./files.ts";
-import { ownerOf, restoredBackupOf, revisionOf } from "./identity.ts";
+import { readOwner, readRestoredBackup, revisionOf } from "./identity.ts";
 import {
   IDENTITY_FILE,
   type IdentityFields,
@@ -41,8 +41,8 @@ export async function openHistory(
       `${folder}/${IDENTITY_FILE} is damaged: its history is malformed. ${REPLACE}`,
     );
   }
-  const { servers } = await ownerOf(files, folder);
-  const founders = foundersOf(servers, await restoredBackupOf(files, folder));
+  const { servers } = await readOwner(files, folder);
+  const founders = foundersOf(servers, await readRestoredBackup(files, folder));
   let fields: IdentityFields = { ...found, ...(storage.noteRevision && { hasFlushMark: true }) };
   // A new stamp is written before the log is open, so the mark does not know its revision yet.
   await storage.noteRevision?.(revisionOf(fields));

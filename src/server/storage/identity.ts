@@ -100,7 +100,7 @@ export async function isClaimed(
  *
  * @throws SettingError if it is not a server's folder
  */
-export async function ownerOf(
+export async function readOwner(
   files: Files,
   folder: string,
 ): Promise<Pick<Identity, "id" | "servers">> {
@@ -112,7 +112,7 @@ export async function ownerOf(
 }
 
 /** The digest of the backup that the folder's cluster began with; null for none. */
-export async function restoredBackupOf(files: Files, folder: string): Promise<string | null> {
+export async function readRestoredBackup(files: Files, folder: string): Promise<string | null> {
   const { restoredFrom } = (await readIdentity(files, folder)) ?? {};
   return typeof restoredFrom === "string" ? restoredFrom : null;
 }

@@ -33,7 +33,7 @@ const SILENCE_MILLISECONDS = 5000;
 /** The text of a lock file for this process. */
 export function ownText({ hasKernelLock }: { hasKernelLock: boolean }): string {
   const token = `${randomBytes(8).toString("hex")}${ownNamespace()}${hasKernelLock ? 1 : 0}`;
-  return `${process.pid} ${startOf(process.pid) ?? "-"} ${token}\n`;
+  return `${process.pid} ${readStartTime(process.pid) ?? "-"} ${token}\n`;
 }
 
 /** The owner that the text of a lock file names; null if it names none. */
@@ -136,7 +136,7 @@ function isRunning({ pid, start }: Owner): boolean {
     if (codeOf(error) !== "EPERM") return false;
   }
   if (isZombie(pid)) return false;
-  const startNow = startOf(pid);
+  const startNow = readStartTime(pid);
   // If either start time is unknown, the process id alone decides.
   return startNow === null || start === "-" || start === startNow;
 }
@@ -148,12 +148,12 @@ const START_TIME_AT = 19;
 
 /** Whether all threads of a process have ended, and its parent has not collected it yet. */
 function isZombie(pid: number): boolean {
-  const fields = statusOf(pid);
+  const fields = readStatus(pid);
   return fields[STATE_AT] === "Z" && Number(fields[THREADS_AT]) <= 1;
 }
 
 /** The fields of `/proc/PID/stat` after the name; none if that file cannot be read. */
-function statusOf(pid: number): readonly string[] {
+function readStatus(pid: number): readonly string[] {
   try {
     const text = readFileSync(`/proc/${pid}/stat`, "utf8");
     return text.slice(text.lastIndexOf(")") + 2).split(" ");
@@ -163,10 +163,10 @@ function statusOf(pid: number): readonly string[] {
 }
 
 /** The start time of a process, which reveals a reused process id; null if unknown. */
-function startOf(pid: number): string | null {
+function readStartTime(pid: number): string | null {
   const path = `/proc/${pid}/stat`;
   if (!existsSync(path)) return process.platform === "linux" ? null : startFromSystemTool(pid);
-  return statusOf(pid)[START_TIME_AT] ?? null;
+  return readStatus(pid)[START_TIME_AT] ?? null;
 }
 
 /** The start time without /proc, on macOS and Windows: from the system's own programs. */

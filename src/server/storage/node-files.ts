@@ -7,7 +7,7 @@ import { FLUSH_MARK } from "./wal/flush-mark.ts";
 
 /** The file system of the machine. */
 export const nodeFiles: Files = {
-  open: async (path, mode, access) => new NodeFile(path, await descriptorOf(path, mode, access)),
+  open: async (path, mode, access) => new NodeFile(path, await openDescriptor(path, mode, access)),
   list: (folder) => readdir(folder),
   makeFolder: (path) => makeFolder(resolve(path)),
   rename,
@@ -26,11 +26,11 @@ export const blockingFiles: Files = {
   open: async (path, mode, access) => {
     // No client waits for a flush of the mark.
     const File = basename(path) === FLUSH_MARK ? NodeFile : BlockingFile;
-    return new File(path, await descriptorOf(path, mode, access));
+    return new File(path, await openDescriptor(path, mode, access));
   },
 };
 
-function descriptorOf(path: string, mode: "existing" | "new", access?: "read"): Promise<number> {
+function openDescriptor(path: string, mode: "existing" | "new", access?: "read"): Promise<number> {
   if (mode === "new") return system.open(path, "wx+", 0o600);
   return system.open(path, access === "read" ? "r" : "r+", 0o600);
 }
@@ -93,7 +93,7 @@ export interface FileId {
 }
 
 /** The id of an open file. */
-export function fileIdOf(descriptor: number): FileId {
+export function readFileId(descriptor: number): FileId {
   const { dev, ino } = fs.fstatSync(descriptor);
   return { dev, ino };
 }
@@ -179,7 +179,7 @@ class NodeFile implements OpenFile {
   isAt(path: string): boolean {
     const now = performance.now();
     if (now - this.#comparedAt < COMPARE_MILLISECONDS && fs.existsSync(path)) return true;
-    this.#id ??= fileIdOf(this.#descriptor);
+    this.#id ??= readFileId(this.#descriptor);
     const isSame = isFileAt(this.#id, path);
     if (isSame) this.#comparedAt = now;
     return isSame;

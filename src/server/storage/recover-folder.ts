@@ -14,7 +14,7 @@ import { openDisk } from "./disk-storage.ts";
 import { type Files, isReadOnly } from "./files.ts";
 import { FolderLock } from "./folder-lock.ts";
 import { openHistory } from "./history-file.ts";
-import { assertMarkMatches, ownerOf, RECOVERING } from "./identity.ts";
+import { assertMarkMatches, RECOVERING, readOwner } from "./identity.ts";
 import { lockedFiles } from "./locked-files.ts";
 import { checkStamps, checkUnknownFiles, renewStamp } from "./own-files.ts";
 import { SnapshotStore } from "./snapshot-store.ts";
@@ -160,7 +160,7 @@ async function whileLocked<Value>(
   act: (locked: Files) => Promise<Value>,
 ): Promise<Value> {
   // No lock is written into a folder that is not a server's.
-  await ownerOf(files, folder);
+  await readOwner(files, folder);
   const lock = await FolderLock.acquire(folder);
   try {
     return await act(lockedFiles(files, lock));
@@ -194,7 +194,7 @@ async function readLog(
 
 /** Reads and checks the folder, and changes nothing. `planRecovery` lists what it throws. */
 async function inspect(files: Files, folder: string, members: readonly ServerId[]): Promise<Found> {
-  const { id, servers } = await ownerOf(files, folder);
+  const { id, servers } = await readOwner(files, folder);
   if (!members.includes(id)) {
     throw new SettingError(
       `${folder} is the folder of server ${id}, which is not among the members ${members.join(", ")}: add it, because the others get its data.`,

@@ -25,7 +25,7 @@ import { decodeStamp, encodeStamp, MAX_STAMP_BYTES, type Stamp } from "./stamp.t
 import {
   BLOCK_BYTES,
   type BlockChecksums,
-  checksumsOf,
+  readChecksums,
   verifiedBlocks,
 } from "./verified-blocks.ts";
 
@@ -161,7 +161,7 @@ export async function readSnapshotFile(files: Files, path: string): Promise<Snap
   try {
     const header = Buffer.from(await file.read(0, BODY_AT));
     const flags = versionOf(header) - 1;
-    const checksums = await checksumsOf(file, header);
+    const checksums = await readChecksums(file, header);
     if (checksums.running.at(-1) !== header.readUInt32LE(CHECKSUM_AT)) {
       throw new DecodeError("the snapshot does not have its checksum");
     }

@@ -37,7 +37,7 @@ export async function stampedFilesOf(files: Files, folder: string): Promise<Stam
   for (const name of await namesIn(files, `${folder}/snapshots`)) {
     if (isSnapshotName(name)) found.push(await snapshotAt(files, folder, `snapshots/${name}`));
   }
-  if ((await files.list(folder)).includes(FLUSH_MARK)) found.push(await markOf(files, folder));
+  if ((await files.list(folder)).includes(FLUSH_MARK)) found.push(await readMark(files, folder));
   return found;
 }
 
@@ -78,7 +78,7 @@ async function snapshotAt(files: Files, folder: string, name: string): Promise<S
   return { name, stamp: stampOfSnapshot(bytes), fingerprint: crc32(bytes), isIntact };
 }
 
-async function markOf(files: Files, folder: string): Promise<StampedFile> {
+async function readMark(files: Files, folder: string): Promise<StampedFile> {
   const bytes = await readWhole(files, `${folder}/${FLUSH_MARK}`);
   const stamp = decodeStamp(bytes.subarray(FLUSH_MARK_BYTES));
   const isIntact = async () => stamp !== null || bytes.length === FLUSH_MARK_BYTES;

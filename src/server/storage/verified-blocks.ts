@@ -22,7 +22,7 @@ export interface BlockChecksums {
 }
 
 /** Reads a file to its end. The caller compares the last checksum with the stored one. */
-export async function checksumsOf(file: OpenFile, header: Buffer): Promise<BlockChecksums> {
+export async function readChecksums(file: OpenFile, header: Buffer): Promise<BlockChecksums> {
   const running: number[] = [];
   for (let size = header.length; ; ) {
     const block = await file.read(size, BLOCK_BYTES);

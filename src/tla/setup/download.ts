@@ -117,7 +117,7 @@ export async function saveVerified(
 }
 
 /** The SHA-256 of a file, in hexadecimal. */
-export async function sha256Of(file: string): Promise<string> {
+export async function digestFile(file: string): Promise<string> {
   return digestOf(await readFile(file));
 }
 

@@ -3,7 +3,7 @@ import { dirname, join, resolve } from "node:path";
 import { cacheFolder, type Environment, homeFolder } from "../../support/environment.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
 import { makeCacheFolder, statsOf } from "../../support/folders.ts";
-import { saveVerified, sha256Of } from "./download.ts";
+import { digestFile, saveVerified } from "./download.ts";
 import { addressIn, fetchBy, httpClients, reportQuarters, tryEach } from "./registries.ts";
 
 export { locateJava } from "./java.ts";
@@ -73,7 +73,7 @@ function mavenJar(env: Environment): string {
 }
 
 async function isTlc(file: string): Promise<boolean> {
-  return statsOf(file)?.isFile() === true && (await sha256Of(file)) === TLC.sha256;
+  return statsOf(file)?.isFile() === true && (await digestFile(file)) === TLC.sha256;
 }
 
 /** Tries Node's fetch, curl (which knows proxies) and mvn (which knows company mirrors). */

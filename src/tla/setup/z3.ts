@@ -6,7 +6,7 @@ import { EnvironmentError } from "../../support/environment-error.ts";
 import { makeCacheFolder, statsOf } from "../../support/folders.ts";
 import { runChild } from "../../support/processes/children.ts";
 import { codeOf } from "../../support/system-error.ts";
-import { sha256Of } from "./download.ts";
+import { digestFile } from "./download.ts";
 import { fetchZ3, indexPageOfZ3, Z3_BUILDS, Z3_VERSION, type Z3Build } from "./z3-wheel.ts";
 
 /** The value of LOCKSTEP_Z3 that chooses the package z3-solver, and prevents any download. */
@@ -44,7 +44,7 @@ export async function findNativeZ3({ env, builds = Z3_BUILDS }: Z3Options): Prom
   if (named === WEBASSEMBLY) return { why: `LOCKSTEP_Z3 is ${WEBASSEMBLY}.`, canBeFetched: false };
   if (named) return { program: named, from: "LOCKSTEP_Z3" };
   const onPath = findProgram("z3", env);
-  if (onPath !== undefined && TESTED_VERSIONS.includes((await versionOfZ3(onPath)) ?? "")) {
+  if (onPath !== undefined && TESTED_VERSIONS.includes((await askZ3Version(onPath)) ?? "")) {
     return { program: onPath, from: "PATH" };
   }
   const build = builds[MACHINE];
@@ -52,13 +52,13 @@ export async function findNativeZ3({ env, builds = Z3_BUILDS }: Z3Options): Prom
     return { why: `No native z3 is pinned for ${MACHINE}.`, canBeFetched: false };
   }
   const program = cachedProgram(env);
-  if (!statsOf(program)?.isFile() || (await sha256Of(program).catch(String)) !== build.program) {
+  if (!statsOf(program)?.isFile() || (await digestFile(program).catch(String)) !== build.program) {
     const needed = Number(/^manylinux_2_(\d+)/.exec(build.tag)?.[1] ?? 0);
     if (needed > 0 && readGlibcMinor() < needed)
       return { why: `The native z3 needs glibc 2.${needed}.`, canBeFetched: false };
     return { why: `The native z3 ${Z3_VERSION} is not fetched yet.`, canBeFetched: true };
   }
-  if ((await versionOfZ3(program)) !== undefined) return { program, from: "cache" };
+  if ((await askZ3Version(program)) !== undefined) return { program, from: "cache" };
   // The file stays, so that it is not fetched again.
   return { why: `${program} does not run on this machine.`, canBeFetched: false };
 }
@@ -97,7 +97,7 @@ export async function locateNativeZ3(options: Z3Options): Promise<NativeZ3> {
 }
 
 /** The version of a z3, such as "5.3.0". Undefined if the program does not run, or is not z3. */
-export async function versionOfZ3(program: string): Promise<string | undefined> {
+export async function askZ3Version(program: string): Promise<string | undefined> {
   try {
     const { stdout } = await runChild(program, ["--version"], { timeout: 20_000 });
     return /^Z3 version (\S+)/.exec(stdout)?.[1];

@@ -5,8 +5,8 @@ import { systemError } from "../../../src/server/storage/files.ts";
 import {
   claimFolder,
   isClaimed,
-  ownerOf,
-  restoredBackupOf,
+  readOwner,
+  readRestoredBackup,
 } from "../../../src/server/storage/identity.ts";
 import { hasStoredConfiguration } from "../../../src/server/storage/stored-configuration.ts";
 import { encodeSegmentHeader, segmentName } from "../../../src/server/storage/wal/segment.ts";
@@ -44,7 +44,7 @@ describe("a folder without server.json", () => {
   });
 
   test("has no owner", async () => {
-    await expect(ownerOf(holding([]), "f")).rejects.toThrow("it has no server.json");
+    await expect(readOwner(holding([]), "f")).rejects.toThrow("it has no server.json");
   });
 });
 
@@ -79,9 +79,9 @@ test.each([
 });
 
 test("a folder names the backup that its cluster began with", async () => {
-  expect(await restoredBackupOf(await claimed(), "f")).toBeNull();
+  expect(await readRestoredBackup(await claimed(), "f")).toBeNull();
   const restored = { ...OWN, restoredFrom: "digest" };
-  expect(await restoredBackupOf(await claimed(restored), "f")).toBe("digest");
+  expect(await readRestoredBackup(await claimed(restored), "f")).toBe("digest");
 });
 
 test("an unreadable disk is not mistaken for a missing file", async () => {

@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { skeletonOf } from "../../../src/cli/lab/skeleton.ts";
+import { readSkeleton } from "../../../src/cli/lab/skeleton.ts";
 import { type Files, replaced, solution } from "./first-failure.ts";
 import { IS_HERE, LONG, labFolders } from "./folders.ts";
 
@@ -19,7 +19,7 @@ async function testedAndGraded(files: Files, edition = 3) {
 
 const NEW_FIELD = {
   "node.py": replaced(
-    skeletonOf("python").get("node.py") ?? "",
+    readSkeleton("python").get("node.py") ?? "",
     "self.voted_for = None",
     "self.voted_for, self.elections = None, 0",
   ),

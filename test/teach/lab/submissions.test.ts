@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { useOfInternals } from "../../../src/cli/lab/internals.ts";
-import { skeletonOf } from "../../../src/cli/lab/skeleton.ts";
+import { readSkeleton } from "../../../src/cli/lab/skeleton.ts";
 import { readLabFolder, readSubmission, studentsIn } from "../../../src/cli/lab/submissions.ts";
 import { zipOf } from "../../../src/support/zip.ts";
 import { solution } from "./first-failure.ts";
@@ -14,8 +14,8 @@ type Contents = Readonly<Record<string, string | Uint8Array>>;
 
 const { cwd } = labFolders();
 const RAFT = solution("raft.py");
-const EMPTY = skeletonOf("python").get("raft.py") ?? "";
-const NODE = skeletonOf("python").get("node.py") ?? "";
+const EMPTY = readSkeleton("python").get("raft.py") ?? "";
+const NODE = readSkeleton("python").get("node.py") ?? "";
 const forWindows = (text: string) => `\uFEFF${text.replaceAll("\n", "\r\n")}`;
 const zip = (files: Contents) => zipOf(new Map(Object.entries(files)));
 const old = (name: string) => readFileSync(join(import.meta.dirname, "b549071", name));
@@ -62,7 +62,7 @@ test("equal files raft with different services are two solutions", () => {
   expect(gradedIn(folderOf(files))).toContain("several solutions: a/raft.py, b/raft.py");
 });
 
-test.each<Contents>([{}, { "a/service.py": skeletonOf("python").get("service.py") ?? "" }])(
+test.each<Contents>([{}, { "a/service.py": readSkeleton("python").get("service.py") ?? "" }])(
   "of two equal files raft, the one with a written service is graded (%#)",
   (more) => {
     const files = { "a/raft.py": RAFT, "b/raft.py": RAFT, "b/service.py": "x", ...more };
@@ -166,7 +166,7 @@ describe("the skeleton's records", () => {
     ["go", "go"],
   ] as const)("are not used by the skeleton and the solution in %s", (language, extension) => {
     for (const file of [`raft.${extension}`, `service.${extension}`])
-      for (const text of [solution(file), skeletonOf(language).get(file) ?? "x.effects"])
+      for (const text of [solution(file), readSkeleton(language).get(file) ?? "x.effects"])
         expect(useOfInternals(language, file, text)).toBeNull();
   });
 });

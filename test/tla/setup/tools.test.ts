@@ -12,7 +12,7 @@ import { delimiter, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { cacheFolder, findProgram, packageFolder } from "../../../src/support/environment.ts";
 import { EnvironmentError } from "../../../src/support/environment-error.ts";
-import { sha256Of } from "../../../src/tla/setup/download.ts";
+import { digestFile } from "../../../src/tla/setup/download.ts";
 import { majorOf } from "../../../src/tla/setup/java.ts";
 import { invocationOf } from "../../../src/tla/setup/registries.ts";
 import { startTlc } from "../../../src/tla/setup/start-tlc.ts";
@@ -109,7 +109,7 @@ describe("TLC", () => {
     try {
       const fetched = await locateTlc({ env, onProgress: (line) => lines.push(line) });
       expect(fetched).toBe(join(folder, "cache", TLC.fileName));
-      expect(await sha256Of(fetched)).toBe(TLC.sha256);
+      expect(await digestFile(fetched)).toBe(TLC.sha256);
       expect(lines.join("\n")).toMatch(/fetching TLC 2\.18.*100 %/s);
       expect(await findTlc(env)).toEqual({ jar: fetched, from: "cache" });
     } finally {
@@ -124,7 +124,7 @@ describe("TLC", () => {
     mkdirSync(join(folder, "cache"));
     writeFileSync(join(folder, "cache", TLC.fileName), jar.subarray(0, 1000));
     try {
-      expect(await sha256Of(await locateTlc({ env }))).toBe(TLC.sha256);
+      expect(await digestFile(await locateTlc({ env }))).toBe(TLC.sha256);
     } finally {
       await server.close();
     }
@@ -197,12 +197,12 @@ describe("TLC", () => {
     const env = bareMachine({ LOCKSTEP_MAVEN_REPOSITORY: server.url });
     plant("curl", `while [ "$1" != --output ]; do shift; done; /bin/cp '${source}' "$2"`);
     try {
-      expect(await sha256Of(await locateTlc({ env }))).toBe(TLC.sha256);
+      expect(await digestFile(await locateTlc({ env }))).toBe(TLC.sha256);
       rmSync(join(folder, "cache"), { recursive: true });
       plant("curl", "echo no route >&2; exit 7");
       await expect(locateTlc({ env })).rejects.toThrow(/no route/);
       plant("mvn", `for last; do :; done; /bin/cp '${source}' "\${last#*=}/${TLC.fileName}"`);
-      expect(await sha256Of(await locateTlc({ env }))).toBe(TLC.sha256);
+      expect(await digestFile(await locateTlc({ env }))).toBe(TLC.sha256);
     } finally {
       await server.close();
     }

@@ -1,5 +1,5 @@
 import type { Bench } from "../benchmark.ts";
-import { resultOf } from "../measuring.ts";
+import { runForResult } from "../measuring.ts";
 import { buildGoProgram } from "./peer-programs.ts";
 import type { Peer } from "./peers.ts";
 import { Cluster } from "./processes.ts";
@@ -25,7 +25,7 @@ export async function buildLoad({ folder, progress }: Bench): Promise<Load> {
     const addresses = Object.values(servers).join(",");
     const args = ["-peer", peer.load, "-addresses", addresses, "-clients", `${clients}`];
     const times = ["-warmup", `${warmup}s`, "-length", `${seconds}s`];
-    const result = await resultOf<LoadResult>(program, [...args, ...times]);
+    const result = await runForResult<LoadResult>(program, [...args, ...times]);
     progress(
       `${peer.name}: ${Math.round(result.perSecond)} commits a second, ` +
         `p50 ${result.p50Milliseconds} ms, p99 ${result.p99Milliseconds} ms`,

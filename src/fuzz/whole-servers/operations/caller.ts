@@ -2,9 +2,9 @@ import type { AnyBackup } from "../../../server/backup/backup-file.ts";
 import { ClusterClient, SessionClient, StoreClient } from "../../../server/client/index.ts";
 import type { MemberChange } from "../../../server/members/types.ts";
 import { encodeCommand, encodeQuery } from "../../../server/state-machine/index.ts";
+import { errorText } from "../../../support/unknown.ts";
 import { addressesOf, type Computer, restoreStore } from "../computer.ts";
 import type { Operator } from "../operator.ts";
-import { messageOf } from "../world.ts";
 import { type Call, OPERATIONS, TIMEOUT_MILLISECONDS } from "./table.ts";
 
 /** A call may end this long after its timeout or its signal. */
@@ -109,7 +109,7 @@ export class Caller {
           (error) => {
             if ([TypeError, RangeError, SyntaxError].some((kind) => error instanceof kind))
               throw error;
-            end(`fails: ${messageOf(error)}`);
+            end(`fails: ${errorText(error)}`);
           },
         );
     });

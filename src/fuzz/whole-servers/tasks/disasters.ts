@@ -1,13 +1,15 @@
 /** A majority is gone, and a new history begins. Then servers of the old one return. */
+
 import { isDeepStrictEqual } from "node:util";
 import { restoreBackup } from "../../../server/backup/restore.ts";
 import { SettingError } from "../../../server/settings/settings.ts";
 import { recoverFolder } from "../../../server/storage/recover-folder.ts";
+import { errorText } from "../../../support/unknown.ts";
 import { CLUSTER, type Computer, holds, SEGMENT_BYTES } from "../computer.ts";
 import { Cluster } from "../contract/cluster.ts";
 import { leaveNoRoom } from "../faults.ts";
 import { asFounders, type Operator, type TakenBackup } from "../operator.ts";
-import { messageOf, type World } from "../world.ts";
+import type { World } from "../world.ts";
 import type { Task } from "./task.ts";
 
 /** About the free space that `recover` checks for before it changes anything. */
@@ -119,7 +121,7 @@ async function recoverOnFullDisk(world: World, computer: Computer, members: read
   try {
     await recoverFolder(files, folder, members, SEGMENT_BYTES);
   } catch (error) {
-    const message = messageOf(error);
+    const message = errorText(error);
     world.narrate(`recover --folder ${id} fails: ${message}`);
     if (!message.includes("ENOSPC")) throw error;
     if (!isDeepStrictEqual(stored(), before) && !/\bagain\b/.test(message)) {
