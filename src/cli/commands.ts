@@ -1,6 +1,6 @@
 import type { ListedCommand } from "./command.ts";
 
-const VERDICT = "Get a verdict on your Raft";
+const VERDICT = "Check your own Raft";
 const LEARN = "Learn or teach Raft";
 const RULES = "Change a rule, and see what breaks";
 const SERVER = "Run a server";

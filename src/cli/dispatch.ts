@@ -132,12 +132,12 @@ function asksForHelp(args: readonly string[]): boolean {
 function unknownCommand(name: string, commands: readonly ListedCommand[], io: CommandIo): ExitCode {
   const known = commands.map((command) => command.name);
   const closest = closestName(name, known);
-  const kind = name.startsWith("-") ? "option" : "command";
+  const what = name.startsWith("-") ? `option ${name} before a command` : `command ${name}`;
   const suggestion =
     closest === null
       ? `Commands are: ${known.join(", ")}.`
       : `Did you mean \`lockstep ${closest}\`?`;
-  io.stderr(`lockstep: there is no ${kind} ${name}. ${suggestion} See lockstep --help.\n`);
+  io.stderr(`lockstep: there is no ${what}. ${suggestion} See lockstep --help.\n`);
   return EXIT.badInput;
 }
 

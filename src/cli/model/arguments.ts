@@ -189,7 +189,7 @@ export function selectModels({ names, size, list }: ModelArguments): readonly Mo
   const known = models.map(({ name }) => name);
   for (const name of names) {
     if (known.includes(name)) continue;
-    const closest = closestName(name, known);
+    const closest = known.find((each) => each === `Forget${name}`) ?? closestName(name, known);
     const suggestion = closest === null ? "" : ` Did you mean ${closest}?`;
     throw badInput(
       `there is no model ${name}.${suggestion} lockstep model --list lists them; a model of your own is named by its file, such as ${name}.cfg.`,
