@@ -202,7 +202,7 @@ function withNegativeNumbers(args: readonly string[]): readonly string[] {
 }
 
 /**
- * Advice for a value that begins with a dash, and was mistaken for an option or an option's value.
+ * Advice for a value that was misread, because it has blanks or begins with a dash.
  */
 function valueHint(
   command: Command,
@@ -210,6 +210,7 @@ function valueHint(
   name: string,
   message: string,
 ): string {
+  if (message.startsWith("Unexpected argument")) return " Put a value with blanks in quotes.";
   const found = args.find((arg) => arg.startsWith(name)) ?? "";
   // The messages are those of util.parseArgs. The first is for `--flag=value`, where the flag takes
   // no value. The second is for an unknown option of a command that has positional arguments.
@@ -238,6 +239,8 @@ function usageMessage(command: Command, args: readonly string[], message: string
   const options = [...optionsIn(command.options).map(({ name }) => `--${name}`), "--help"];
   if (["--format", "--report"].includes(name) && !options.includes(name))
     return `${name}: this command has no such report. Use --json, or see lockstep ${command.name} --help.`;
+  if (command.name === "model" && name === "--forget")
+    return "--forget: a model does that by its name, as in lockstep model ForgetVoteIsFree.";
   // If the option exists, the mistake is in its value, and no other option is suggested.
   const closest = options.includes(name) ? null : closestName(name, options);
   const suggestion =

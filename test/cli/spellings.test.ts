@@ -59,3 +59,26 @@ test("--out writes a source file, and replaces no edited one", () =>
     writeFileSync(file, "mine");
     expect([(await write()).exitCode, readFileSync(file, "utf8")]).toEqual([2, "mine"]);
   }));
+
+test.each([
+  ["check", "docs/examples/votes-twice.ndjson"],
+  ["replay", "spec/counterexamples/ForgetVoteIsFree.ndjson"],
+])("%s - reads standard input, even beside a correct trace named -", (command, faulty) =>
+  withScratchFolder("lockstep-test-", async (cwd) => {
+    writeFileSync(join(cwd, "-"), readFileSync("spec/examples/election.ndjson"));
+    writeFileSync(join(cwd, "faulty"), readFileSync(faulty));
+    const args = ["-c", `"$0" "$1" ${command} - < faulty`, process.execPath, MAIN];
+    expect((await runProgram("sh", args, { cwd })).exitCode).toBe(1);
+    expect((await lockstepAgain([command, "./-"], { cwd })).exitCode).toBe(0);
+  }),
+);
+
+test.each([
+  ["model VoteIsFree", "Did you mean ForgetVoteIsFree?"],
+  ["model --forget VoteIsFree", "lockstep model ForgetVoteIsFree"],
+  ["fuzz --exec node adapter.mjs", "in quotes"],
+  ["--json check", "before a command"],
+])("%s gets advice", async (given, advice) => {
+  const { exitCode, stderr } = await lockstepAgain(given.split(" "));
+  expect([exitCode, stderr]).toEqual([2, expect.stringContaining(advice)]);
+});

@@ -1,6 +1,5 @@
 /** The command line of `lockstep check`. */
 
-import { existsSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
 import { findFaultInEntry } from "../../../trace-check/index.ts";
@@ -188,7 +187,7 @@ function requireCompatibleWithResume(
   }
 }
 
-/** `-` is standard input, unless a file has that name. On Windows, the command copies it later. */
+/** `-` is standard input. On Windows, the command copies it later. */
 function resolveDash(path: string): string {
-  return path === "-" && !existsSync(path) && process.platform !== "win32" ? "/dev/stdin" : path;
+  return path === "-" && process.platform !== "win32" ? "/dev/stdin" : path;
 }

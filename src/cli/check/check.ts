@@ -59,7 +59,8 @@ Usage: lockstep check PATH... [OPTIONS]
 
 PATH is a trace, or a folder: then every trace below it (*.ndjson, *.jsonl, *.log, *.gz). The files
 of one execution, one from each server, are joined. docs/handler-traces.md, docs/wire.md and
-spec/TRACE.md have the formats. docs/mapping.md is for traces in your own names.
+spec/TRACE.md have the formats. docs/mapping.md is for traces in your own names. The PATH - is
+standard input.
 
 Options:
 ${optionsHelp(OPTIONS)}
