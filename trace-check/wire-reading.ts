@@ -1,3 +1,4 @@
+import { TraceFormatError } from "../src/trace/error.ts";
 import type { Section } from "./read/files/sections.ts";
 import { invalid, WHOLE_FILE } from "./read/files/traces.ts";
 import type { WireEvent } from "./read/wire/format.ts";
@@ -5,6 +6,15 @@ import type { WireReader } from "./read/wire/read.ts";
 import { faultInAllowed } from "./search/calls/allowable.ts";
 import { WireChecker } from "./violations/wire/checker.ts";
 import { uncountedEntries } from "./violations/wire/uncounted.ts";
+
+/**
+ * The rules read a correct wire trace once if each reply comes within this many events of its
+ * request. A later reply costs another pass.
+ * @limit traces
+ */
+export const RECENT_EVENTS = 32_768;
+
+type Forget = (checker: WireChecker) => void;
 
 const UNCOUNTED =
   "the applied commands are numbered without the empty entries, and were read in that way";
@@ -19,8 +29,20 @@ export async function checkBestReading(
   reader: WireReader,
   options: { readonly needsEvents?: boolean | undefined },
 ) {
-  const attempt = () => checkEvents(sections, reader, options.needsEvents === true);
-  const checked = await attempt();
+  const attempt = (forget?: Forget) =>
+    checkEvents(sections, reader, options.needsEvents === true, forget);
+  let hasForgotten = false;
+  // Only rules that have forgotten nothing may accuse a program, or call its trace invalid.
+  const first = await attempt(({ facts }) => {
+    hasForgotten = true;
+    for (const server of facts.servers.values()) server.forget();
+  }).then(
+    (it) => (hasForgotten && it.checker.facts.findings.firsts.length > 0 ? undefined : it),
+    (error: unknown) => {
+      if (!hasForgotten || !(error instanceof TraceFormatError)) throw error;
+    },
+  );
+  const checked = first ?? (await attempt());
   if (reader.header.isByHandler || checked.checker.facts.findings.countOf("MayApply") === 0)
     return checked;
   reader.uncounted = uncountedEntries(checked.ended, checked.commits);
@@ -34,7 +56,12 @@ export async function checkBestReading(
  *
  * @throws TraceFormatError if the trace cannot be checked
  */
-async function checkEvents(sections: readonly Section[], reader: WireReader, keepsEvents: boolean) {
+async function checkEvents(
+  sections: readonly Section[],
+  reader: WireReader,
+  keepsEvents: boolean,
+  forget?: Forget,
+) {
   const { file, header } = sections[0] as Section;
   const atHeader = { file, line: header.line };
   const fault = faultInAllowed(reader.allow);
@@ -43,6 +70,7 @@ async function checkEvents(sections: readonly Section[], reader: WireReader, kee
   const all: WireEvent[] = [];
   await reader.read((event) => {
     checker.take(event);
+    if (checker.events % RECENT_EVENTS === 0) forget?.(checker);
     if (keepsEvents) all.push(event);
   });
   const notes = sections.flatMap(({ notices }) => [...notices]);

@@ -5,6 +5,8 @@ import { type Applied, type Line, NO_STATE } from "./read-line.ts";
 import { KINDS, type Kind, type Message } from "./read-message.ts";
 
 export class PackedLines {
+  /** How many sends and receipts the lines have. */
+  messages = 0;
   /** A natural number stands for itself. Any other number is the complement of a place in `#others`. */
   #numbers = new Uint8Array(4096);
   readonly #others: unknown[] = [undefined, false, true];
@@ -26,6 +28,7 @@ export class PackedLines {
   add(section: number, number: number, line: Line): void {
     const { received, sent, applied } = line;
     this.#starts.push(this.#end);
+    this.messages += received.length + sent.length;
     this.#put(section).#put(number).#put(line.server).#put(line.seq);
     this.#put(line.isInitial).#put(line.isRestart).#put(received.length);
     for (const message of received) this.#putMessage(message);
@@ -47,7 +50,10 @@ export class PackedLines {
   }
 
   read(position: number): Line {
-    this.locate(position);
+    this.#next = this.#starts[position] as number;
+    // The first two numbers are its place.
+    this.#get();
+    this.#get();
     return {
       server: this.#get(),
       seq: this.#get(),

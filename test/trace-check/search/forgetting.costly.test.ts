@@ -106,17 +106,17 @@ test("a server may join after the kernel has begun", async () => {
   expect(verdict).toBe("certified");
 });
 
-test.each(["arrives", "is answered"])(
-  "a wire trace is certified if a request %s very late",
-  async (what) => {
-    const script = new Script().elect(1, "2", 1);
-    const late = script.append(1, 2, 1, EMPTY, [entry(1)]);
-    script.accept(late);
-    for (let index = 1; index < 30; index++) script.copy(1, "2", 1, [index, 1], [entry(1)], index);
-    script.agree(what === "arrives" ? script.receive(late) : late);
-    expect(await check(inOneFile(script.lines), 8)).toEqual({ verdict: "certified", readings: 1 });
-  },
-);
+test.each([
+  ["arrives", 1],
+  ["is answered", 2],
+])("a wire trace is certified if a request %s very late", async (what, readings) => {
+  const script = new Script().elect(1, "2", 1);
+  const late = script.append(1, 2, 1, EMPTY, [entry(1)]);
+  script.accept(late);
+  for (let index = 1; index < 30; index++) script.copy(1, "2", 1, [index, 1], [entry(1)], index);
+  script.agree(what === "arrives" ? script.receive(late) : late);
+  expect(await check(inOneFile(script.lines), 8)).toEqual({ verdict: "certified", readings });
+});
 
 test("the kernel replays a wire trace again if it has forgotten a pre-vote", async () => {
   const script = new Script().elect(1, "2", 1).copy(1, "2", 1, EMPTY, [entry(1)]);

@@ -1,8 +1,8 @@
 /** What one server must do, and what it has received by each of its lines. */
 
-import type { Send } from "./copies.ts";
-import { type Copies, endOf } from "./copies.ts";
-import { type Decision, decisionsOf } from "./decisions.ts";
+import { firstPosition } from "../../violations/wire/collections.ts";
+import { type Copies, endOf, type Send } from "./copies.ts";
+import { compareDecisions, type Decision, DecisionReader } from "./decisions.ts";
 import type { History } from "./history.ts";
 import type { Entry } from "./log-tree.ts";
 import type { Line } from "./trace.ts";
@@ -32,9 +32,9 @@ export interface News extends Arrival {
 
 /** What a server receives in one term. Each list is in the order of arrival. */
 export class Inbox {
-  readonly requests: Request[] = [];
+  requests: Request[] = [];
   readonly votes: Arrival[] = [];
-  readonly acks: Arrival[] = [];
+  acks: Arrival[] = [];
   /** The first position at which the server may have a reason to be in this term. */
   opensAt = Number.POSITIVE_INFINITY;
   /** The same for this term or any later one. */
@@ -43,32 +43,59 @@ export class Inbox {
 
 export class Agenda {
   readonly server: number;
-  readonly lines: readonly Line[];
-  readonly decisions: readonly Decision[];
+  /** Its lines that the kernel has not taken yet, and its last lines before these. */
+  readonly lines: Line[] = [];
+  written: readonly Line[] = [];
+  decisions: Decision[] = [];
+  readonly reader: DecisionReader;
   /** Whole snapshots, and the messages that only name a committed entry. */
   readonly snapshots: News[] = [];
   readonly commits: News[] = [];
   readonly inboxes = new Map<number, Inbox>();
   /** The terms of the inboxes, in ascending order. */
   terms: readonly number[] = [];
-  /** Whether it begins with the entries from before the trace. A server that joins has none. */
-  readonly hasStart: boolean;
   readonly #history: History;
-  readonly #lowestTerms: number[];
+  readonly #window: number;
+  /** The terms that it leads, in ascending order. */
+  readonly #led: number[] = [];
+  readonly #lowestTerms: number[] = [];
 
-  /** @throws Stuck at a positive reply that answers no request */
-  constructor(server: number, lines: readonly Line[], history: History) {
+  constructor(server: number, history: History, window: number) {
     this.server = server;
-    this.lines = lines;
     this.#history = history;
-    this.decisions = decisionsOf(lines, history);
-    this.hasStart = !this.decisions.some(
-      ({ claim }) => claim !== undefined && (claim.index ?? 0) < history.start.index,
-    );
-    for (const [number, { send }] of this.decisions.entries()) send.decision = number;
+    this.reader = new DecisionReader(history, window);
+    this.#window = window;
+    for (const { term, leader } of history.leaderships.values())
+      if (leader === server) this.#led.push(term);
+  }
+
+  /**
+   * Call it in the causal order, because the sender of a reply gives it its term.
+   *
+   * @throws Stuck at a positive reply that answers no request
+   */
+  add(line: Line): void {
+    const { position, received, delivered } = line;
+    this.lines.push(line);
+    this.reader.read(line, this.decisions);
+    for (const message of received) this.#receive(message, position);
+    for (const send of delivered) {
+      const { acks, votes } = this.#inboxOf(send.term);
+      if (send.promise > 0) (send.message.kind === "Ack" ? acks : votes).push({ position, send });
+    }
+  }
+
+  /** Call it after lines were added. @param lowestTerm to which the server can still go back */
+  sort(lowestTerm: number): void {
+    // A long trace has many terms, and a window reaches only the next few.
+    const next = firstPosition(this.#led, (term) => term >= lowestTerm);
+    for (const term of this.#led.slice(next, next + 8 + this.#window / 32)) this.#open(term, 0);
+    this.#sortInboxes();
+    for (const [number, { send }] of this.decisions.sort(compareDecisions).entries())
+      send.decision = number;
     let lowest = Number.POSITIVE_INFINITY;
     let later = (this.decisions.at(-1)?.incarnation ?? -1) + 1;
-    this.#lowestTerms = new Array(later);
+    this.#lowestTerms.length = later;
     for (const { incarnation, term, isOptional } of this.decisions.toReversed()) {
       this.#lowestTerms.fill(lowest, incarnation, later);
       if (!isOptional) lowest = Math.min(lowest, term);
@@ -83,21 +110,7 @@ export class Agenda {
     return this.#lowestTerms[incarnation] ?? Number.POSITIVE_INFINITY;
   }
 
-  /**
-   * Sorts what the server receives. All agendas must exist, because they give replies their terms.
-   */
-  fillInboxes(): void {
-    for (const { position, received, delivered } of this.lines) {
-      for (const message of received) this.#receive(message, position);
-      for (const last of delivered)
-        for (let send: Send | undefined = last; send; send = send.earlier) {
-          const inbox = this.#inboxOf(send.term);
-          if (send.promise > 0)
-            (send.message.kind === "Ack" ? inbox.acks : inbox.votes).push({ position, send });
-        }
-    }
-    for (const { term, leader } of this.#history.leaderships.values())
-      if (leader === this.server) this.#inboxOf(term).opensAt = 0;
+  #sortInboxes(): void {
     this.terms = [...this.inboxes.keys()].sort((a, b) => a - b);
     let first = Number.POSITIVE_INFINITY;
     for (const inbox of this.terms.toReversed().map((term) => this.#inboxOf(term))) {

@@ -2,7 +2,7 @@
 import { withCommas } from "../../../src/support/counted.ts";
 import { collectGarbage, requireHeap } from "../../../src/support/heap.ts";
 import { errorText } from "../../../src/support/unknown.ts";
-import type { Numbering, Reading } from "../../kernel/certificate.ts";
+import type { Numbering, Reading, Start } from "../../kernel/certificate.ts";
 import type { NotCertified } from "../../kernel/verdict.ts";
 import type { Kernel } from "../../kernel/verify.ts";
 import type { Section } from "../../read/files/sections.ts";
@@ -14,7 +14,6 @@ import {
   type OnStage,
   rejectAtHeader,
 } from "../feed.ts";
-import type { Moves } from "./moves.ts";
 import { searchWire } from "./search.ts";
 import { Stuck } from "./stuck.ts";
 
@@ -23,12 +22,12 @@ export type RulesReading = Pick<Numbering, "uncounted">;
 
 export interface WireCertifierOptions {
   readonly onStage?: OnStage | undefined;
-  /** After this many lines, the kernel forgets old messages. */
+  /** How many lines the first search explains at a time. */
   readonly period?: number | undefined;
 }
 
-const PERIOD = 512;
-const SEARCH_BYTES_PER_LINE = 500;
+const WINDOW = 256;
+const SEARCH_BYTES_PER_LINE = 700;
 
 const shiftBy = (positions: number, progress: number): Numbering => ({
   positions,
@@ -59,16 +58,23 @@ export class WireCertifier {
       if (!this.#feed.isComplete) await this.#readAgain();
       // A log that counts from 0 is empty at -1.
       const hasMinusOne = this.#kernel.lines?.reader.hasMinusOne;
-      const rejections: NotCertified[] = [];
-      for (const each of hasMinusOne ? [shiftBy(1, 1), shiftBy(1, 0), FROM_ONE] : [FROM_ONE]) {
-        const shifted = uncounted.map((index) => index + each.positions);
-        const numbering = shifted.length > 0 ? { ...each, uncounted: shifted } : each;
-        if (numbering !== this.#reading.numbering) await this.#readAgain({ numbering });
-        const { verdict, certificate } = await this.#search();
-        if (verdict.isCertified) return { verdict, certificate };
-        rejections.push(verdict);
+      const numberings = hasMinusOne ? [shiftBy(1, 1), shiftBy(1, 0), FROM_ONE] : [FROM_ONE];
+      let isFresh = true;
+      // A search that has forgotten lines may miss a certificate. So the last one keeps them all.
+      for (let window = this.#options.period ?? WINDOW; ; window *= 32) {
+        const isLast = window >= this.#feed.count;
+        let furthest: NotCertified | undefined;
+        for (const each of numberings) {
+          const shifted = uncounted.map((index) => index + each.positions);
+          const numbering = shifted.length > 0 ? { ...each, uncounted: shifted } : each;
+          if (!isFresh || numbering !== FROM_ONE) await this.#readAgain({ numbering });
+          isFresh = false;
+          const { verdict, certificate } = this.#search(isLast ? Number.POSITIVE_INFINITY : window);
+          if (verdict.isCertified) return { verdict, certificate };
+          if (furthest === undefined || verdict.line > furthest.line) furthest = verdict;
+        }
+        if (isLast) return { verdict: furthest as NotCertified, certificate: null };
       }
-      return { verdict: rejections.reduce((a, b) => (b.line > a.line ? b : a)), certificate: null };
     } catch (error) {
       // No rule is broken. So whatever stops the search costs only the certificate.
       return { verdict: rejectAtHeader(this.#source, errorText(error)), certificate: null };
@@ -90,52 +96,47 @@ export class WireCertifier {
     for (const section of this.#prepare()) for await (const _ of section.read());
   }
 
-  async #search(): Promise<Certification> {
-    const { lines, rejection } = this.#kernel;
-    const { period = PERIOD, onStage } = this.#options;
+  #search(window: number): Certification {
+    const [kernel, feed] = [this.#kernel, this.#feed];
+    const { lines, rejection } = kernel;
     if (rejection !== undefined) return { verdict: rejection, certificate: null };
-    // The facts of the rules are garbage now, and the search needs as much memory again.
-    if (this.#feed.count >= 10 * LONG_TRACE) collectGarbage();
-    requireHeap(SEARCH_BYTES_PER_LINE * this.#feed.count);
-    if (this.#feed.count >= LONG_TRACE)
-      onStage?.(() => `looking for the steps behind ${withCommas(this.#feed.count)} lines`);
-    const found = searchWire(lines);
-    if (found instanceof Stuck) {
-      const verdict = rejectAtHeader(this.#source, found.reason);
-      if (found.position < 0) return { verdict, certificate: null };
-      lines.goToPacked(found.position);
+    const { count } = feed;
+    const onStage = count >= LONG_TRACE ? this.#options.onStage : undefined;
+    // The facts of the rules are garbage now, and so is an earlier search.
+    if (count >= 4 * LONG_TRACE) collectGarbage();
+    requireHeap(SEARCH_BYTES_PER_LINE * Math.min(count, window));
+    onStage?.(() => `looking for the steps behind ${withCommas(count)} lines`);
+    let start!: Start;
+    let done = 0;
+    try {
+      for (const part of searchWire(lines, window)) {
+        start = part.start;
+        kernel.begin(start);
+        kernel.forget((step) => part.needed.has(step));
+        for (const moves of part.moves) {
+          kernel.take(moves);
+          if (kernel.rejection) return { verdict: kernel.rejection, certificate: null };
+          if (++done % 512 !== 0) continue;
+          requireHeap();
+          onStage?.(() => `certified ${withCommas(done)} of ${withCommas(count)} lines`);
+        }
+      }
+    } catch (stuck) {
+      if (!(stuck instanceof Stuck)) throw stuck;
+      const verdict = rejectAtHeader(this.#source, stuck.reason);
+      if (stuck.position < 0) return { verdict, certificate: null };
+      lines.goToPacked(stuck.position);
       return { verdict: { ...verdict, ...lines.place }, certificate: null };
     }
-    const hasForgotten = this.#replay(found, period, true);
-    if (hasForgotten && this.#kernel.rejection !== undefined) {
-      await this.#readAgain();
-      this.#replay(found, period, false);
-    }
-    const verdict = this.#feed.finish(this.#kernel);
+    const verdict = feed.finish(kernel);
     if (!verdict.isCertified) return { verdict, certificate: null };
     const otherServers = [...lines.reader.servers.keys()].slice(lines.header.listed);
-    const moves = { [Symbol.iterator]: () => this.#feed.renumber(found) };
-    const certificate = { ...this.#reading, otherServers, start: found.start, moves };
-    return { verdict, certificate: { ...certificate, mapping: this.#source[0]?.mapping } };
-  }
-
-  /** @returns whether the kernel has forgotten any message */
-  #replay(moves: Moves, period: number, forgets: boolean): boolean {
-    const kernel = this.#kernel;
-    const { count } = this.#feed;
-    kernel.begin(moves.start);
-    let done = 0;
-    for (const some of moves.byLine()) {
-      kernel.take(some);
-      if (kernel.rejection !== undefined) break;
-      if (++done % period !== 0) continue;
-      if (forgets) kernel.forget((step) => moves.isNeeded(step, done));
-      requireHeap();
-      if (count >= LONG_TRACE)
-        this.#options.onStage?.(
-          () => `certified ${withCommas(done)} of ${withCommas(count)} lines`,
-        );
+    // The moves were not kept. The same search finds them again.
+    function* findMoves() {
+      for (const { moves } of searchWire(lines, window)) for (const some of moves) yield* some;
     }
-    return forgets && done >= 2 * period;
+    const moves = { [Symbol.iterator]: () => feed.renumber(findMoves()) };
+    const certificate = { ...this.#reading, otherServers, start, moves };
+    return { verdict, certificate: { ...certificate, mapping: this.#source[0]?.mapping } };
   }
 }

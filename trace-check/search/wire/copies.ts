@@ -2,7 +2,7 @@
 
 import { NONE } from "../../kernel/json.ts";
 import type { Voters } from "../../kernel/read-entry.ts";
-import type { Kind, Message } from "../../kernel/read-message.ts";
+import { KINDS, type Kind, type Message } from "../../kernel/read-message.ts";
 import { hashMessage, toKey } from "../../kernel/same-message.ts";
 
 export type Id = ReturnType<typeof toKey>;
@@ -17,6 +17,7 @@ export interface Send {
   readonly message: Copies;
   /** The copy before it, if both were under way together. */
   earlier: Send | undefined;
+  /** Whether any line receives it. */
   isDelivered: boolean;
   /** The number of its decision in the agenda of its sender, or -1. */
   decision: number;
@@ -26,7 +27,10 @@ export interface Send {
    */
   term: number;
   promise: number;
-  /** The numbers of the steps that send it, and that send the commit which it names. 0 for none. */
+  /**
+   * The numbers of the steps that send it, and that send the commit which it names. 0 for none. Once
+   * its line is written, a send without a step has a negative number, as in `IsNeeded`.
+   */
   step: number;
   commitStep: number;
 }
@@ -50,26 +54,53 @@ export interface Copies {
   readonly isDone: boolean;
   readonly commit: Message["commit"];
   readonly rest: string | undefined;
+  readonly hash: number;
   /** Other messages with the same hash. */
   next: Copies | undefined;
-  /** The copy that was sent first. order.ts sets these three. */
+  /** The copy that was sent first. order.ts sets these four. */
   first: Send | undefined;
   /** The last of the copies that were sent since the last receipt. */
   underWay: Send | undefined;
-  /** How many copies are still to be sent. */
+  /** How many later lines send a copy, and receive one. Another message with its hash counts too. */
   unsent: number;
-  /** The position of the last reply that may answer it, or -1. decisions.ts sets it. */
-  lastReply: number;
+  unreceived: number;
 }
 
-/** A hash table. A Map with a text for each message would cost more than the rest of the search. */
+/** An even number. It also has the fields that `hashMessage` leaves out. */
+export function hashCopies(message: Message): number {
+  const { kind, index, isPositive, isDone } = message;
+  const flags = (index === undefined ? 4 : 0) + (isPositive ? 2 : 0) + (isDone ? 1 : 0);
+  return 2 * (hashMessage(message) ^ (8 * KINDS.indexOf(kind) + flags));
+}
+
+/** Keeps each message from the first line that has it to the last. */
 export class CopiesTable {
-  readonly #buckets: (Copies | undefined)[];
+  readonly #byHash = new Map<number, Copies>();
+  readonly #hashes: Int32Array;
+  /** By the high bits of a hash: the place of the first one that has them. */
+  readonly #starts: Int32Array;
+  readonly #shift: number;
   /** By their length. */
   readonly #lastEntries = new Map<number, readonly LoggedEntry[]>();
 
-  constructor(lines: number) {
-    this.#buckets = new Array(Math.max(1024, lines)).fill(undefined);
+  /** @param hashes sorted: the hash of each receipt in the trace, and that of each send plus 1 */
+  constructor(hashes: Int32Array) {
+    this.#hashes = hashes;
+    this.#shift = Math.clz32(1 + (hashes.length >> 3));
+    this.#starts = new Int32Array(2 ** (31 - this.#shift));
+    for (let at = hashes.length - 1; at >= 0; at--)
+      this.#starts[(hashes[at] as number) >> this.#shift] = at;
+  }
+
+  *[Symbol.iterator](): Generator<Copies> {
+    for (const first of this.#byHash.values())
+      for (let it: Copies | undefined = first; it; it = it.next) yield it;
+  }
+
+  /** Counts a send or a receipt that has had its turn. */
+  count(message: Copies, left: "unsent" | "unreceived"): void {
+    message[left]--;
+    if (message.unsent + message.unreceived === 0) this.#byHash.delete(message.hash);
   }
 
   copiesOf(message: Message): Copies {
@@ -77,17 +108,41 @@ export class CopiesTable {
     const ids = Array.isArray(id) ? id.map(toKey) : id === undefined ? undefined : toKey(id);
     // A pre-vote has the term that its sender would begin.
     const term = message.term === undefined ? 0 : message.term - Number(message.kind === "PreVote");
-    const bucket = hashMessage(message) % this.#buckets.length;
-    for (let known = this.#buckets[bucket]; known; known = known.next)
+    const hash = hashCopies(message);
+    const next = this.#byHash.get(hash);
+    for (let known = next; known; known = known.next)
       if (
         known.term === term &&
         isCopy(message, known) &&
         (known.ids === ids || `${known.ids}` === `${ids}`)
       )
         return known;
-    const copies = newCopies(message, term, ids, this.#share(message.entries ?? NONE));
-    copies.next = this.#buckets[bucket];
-    this.#buckets[bucket] = copies;
+    const copies = {
+      kind: message.kind,
+      from: message.from,
+      to: message.to,
+      term,
+      ids,
+      isPositive: message.isPositive,
+      index: message.index,
+      indexTerm: message.indexTerm ?? 0,
+      leaderCommit: message.leaderCommit ?? 0,
+      entries: this.#share(message.entries ?? NONE),
+      isDone: message.isDone === true,
+      commit: message.commit,
+      rest: message.rest,
+      hash,
+      next,
+      first: undefined,
+      underWay: undefined,
+      unsent: 0,
+      unreceived: 0,
+    };
+    let at = this.#starts[hash >> this.#shift] as number;
+    while ((this.#hashes[at] as number) < hash) at++;
+    for (; this.#hashes[at] === hash; at++) copies.unreceived++;
+    for (; this.#hashes[at] === hash + 1; at++) copies.unsent++;
+    this.#byHash.set(hash, copies);
     return copies;
   }
 
@@ -121,34 +176,6 @@ function isCopy(message: Message, known: Copies): boolean {
     message.commit?.[1] === known.commit?.[1] &&
     message.rest === known.rest
   );
-}
-
-function newCopies(
-  message: Message,
-  term: number,
-  ids: Copies["ids"],
-  entries: readonly LoggedEntry[],
-): Copies {
-  return {
-    kind: message.kind,
-    from: message.from,
-    to: message.to,
-    term,
-    ids,
-    isPositive: message.isPositive,
-    index: message.index,
-    indexTerm: message.indexTerm ?? 0,
-    leaderCommit: message.leaderCommit ?? 0,
-    entries,
-    isDone: message.isDone === true,
-    commit: message.commit,
-    rest: message.rest,
-    next: undefined,
-    first: undefined,
-    underWay: undefined,
-    unsent: 0,
-    lastReply: -1,
-  };
 }
 
 /** The highest index that a reply to this request acknowledges. A part of a snapshot has none. */

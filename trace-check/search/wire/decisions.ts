@@ -3,6 +3,7 @@
  * order of the lines is not that of the decisions. They are taken in the order of their terms.
  */
 import { NONE } from "../../kernel/json.ts";
+import { Recent } from "../../kernel/recent.ts";
 import { MAX_REQUESTS_OF_ONE_ID } from "../../kernel/requests.ts";
 import type { Send } from "./copies.ts";
 import { type Copies, endOf, type Id } from "./copies.ts";
@@ -46,31 +47,14 @@ interface Received extends Reading {
 /** An acknowledgement without an id or a matchIndex is tried for this many recent requests. */
 const RECENT_REQUESTS = 16;
 
-/**
- * The decisions of one server, in the order in which it takes them.
- *
- * @throws Stuck at a positive reply that answers no request
- */
-export function decisionsOf(lines: readonly Line[], history: History): readonly Decision[] {
-  const decisions: Decision[] = [];
-  let incarnation = new Incarnation(0, history, new Map());
-  let shownTerm = 0;
-  for (const { position, isRestart, received, sent } of lines) {
-    if (isRestart) incarnation = incarnation.next();
-    for (const message of received)
-      incarnation.receive({ message, position, index: endOf(message), shownTerm });
-    for (const send of sent) {
-      const decision = incarnation.decisionOf(send, position);
-      if (decision === undefined) continue;
-      decisions.push(decision);
-      if (!decision.isOptional) shownTerm = Math.max(shownTerm, decision.term);
-      send.term = decision.term;
-      send.promise = send.message.kind === "Vote" ? 1 : (decision.readings[0]?.index ?? 0);
-    }
-  }
-  return decisions.sort(
-    (a, b) => a.incarnation - b.incarnation || a.term - b.term || turnOf(a) - turnOf(b),
-  );
+/** Until its sender is explained, a reply counts for the most that it could promise. */
+export function promiseMost({ send, readings }: Decision): void {
+  send.promise = send.message.kind === "Vote" ? 1 : (readings[0]?.index ?? 0);
+}
+
+/** The order in which a server takes its decisions. */
+export function compareDecisions(a: Decision, b: Decision): number {
+  return a.incarnation - b.incarnation || a.term - b.term || turnOf(a) - turnOf(b);
 }
 
 /** Within a term, a server campaigns and votes as early as it can: before its log grows. */
@@ -78,30 +62,58 @@ export function turnOf({ claim, earliest, latest }: Decision): number {
   return claim === undefined ? latest : earliest - 0.5;
 }
 
-/** Pairs the replies between two restarts with their requests, as the kernel's requests.ts does. */
-class Incarnation {
-  readonly #number: number;
+/** Pairs the replies of one server with their requests, as the kernel's requests.ts does. */
+export class DecisionReader {
+  #incarnation = 0;
+  #shownTerm = 0;
+  readonly #window: number;
   readonly #history: History;
   /** By term: the first request of each candidate, also from before a restart. */
-  readonly #voteRequests: Map<number, Received[]>;
+  readonly #voteRequests = new Map<number, Received[]>();
   /** By sender, and then by id. */
-  readonly #byId: Map<Id, Received[]>[] = [];
+  readonly #byId: Recent<Id, readonly Received[]>[] = [];
   /** By sender, and then by term: its latest requests with different ends. */
   readonly #recent: Map<number, Received[]>[] = [];
   /** The sender and the term of each request without entries. */
   readonly #sentNoEntries = new Set<string>();
 
-  constructor(number: number, history: History, voteRequests: Map<number, Received[]>) {
-    this.#number = number;
+  /** @param window how many requests of each sender it remembers at least */
+  constructor(history: History, window: number) {
     this.#history = history;
-    this.#voteRequests = voteRequests;
+    this.#window = window;
   }
 
-  next(): Incarnation {
-    return new Incarnation(this.#number + 1, this.#history, this.#voteRequests);
+  /** Adds the decisions of a line. @throws Stuck at a positive reply that answers no request */
+  read({ position, isRestart, received, sent }: Line, decisions: Decision[]): void {
+    if (isRestart) {
+      this.#incarnation++;
+      this.#byId.length = 0;
+      this.#recent.length = 0;
+      this.#sentNoEntries.clear();
+    }
+    for (const message of received)
+      this.#receive({ message, position, index: endOf(message), shownTerm: this.#shownTerm });
+    for (const send of sent) {
+      const decision = this.#findDecision(send, position);
+      if (decision === undefined) continue;
+      decisions.push(decision);
+      if (!decision.isOptional) this.#shownTerm = Math.max(this.#shownTerm, decision.term);
+      send.term = decision.term;
+      promiseMost(decision);
+    }
   }
 
-  receive(received: Received): void {
+  /** Forgets the other terms. @returns the requests that a reply without an id may still answer */
+  keepTerms(isKept: (term: number) => boolean): readonly Copies[] {
+    const open: Copies[] = [];
+    for (const byTerm of [this.#voteRequests, ...this.#recent])
+      for (const [term, requests] of byTerm ?? NONE)
+        if (isKept(term)) for (const { message } of requests) open.push(message);
+        else byTerm.delete(term);
+    return open;
+  }
+
+  #receive(received: Received): void {
     const { message } = received;
     const { kind, from, term, ids } = message;
     if (kind === "Ask" && this.#voteRequestOf(from, term) === undefined)
@@ -116,23 +128,20 @@ class Incarnation {
       if (recent.length > RECENT_REQUESTS) recent.shift();
     } else if (kind !== "Ask" && kind !== "PreVote") return;
     if (ids === undefined) return;
-    this.#byId[from] ??= new Map();
+    this.#byId[from] ??= new Recent(this.#window);
     const id = typeof ids === "object" ? `${ids}` : ids;
-    const known = this.#byId[from].get(id);
+    const known: readonly Received[] = this.#byId[from].get(id) ?? NONE;
     const isAlike = ({ message: it }: Received) =>
       it.kind === kind && it.term === term && endOf(it) === endOf(message);
-    if (known === undefined) this.#byId[from].set(id, [received]);
     // The kernel accepts no more than this, and a longer list would make the search slow.
-    else if (known.length <= MAX_REQUESTS_OF_ONE_ID && !known.some(isAlike)) known.push(received);
+    const isAdded = known.length <= MAX_REQUESTS_OF_ONE_ID && !known.some(isAlike);
+    this.#byId[from].set(id, isAdded ? [...known, received] : known);
   }
 
   /** Undefined if the message needs no step in its own term. */
-  decisionOf(send: Send, position: number): Decision | undefined {
+  #findDecision(send: Send, position: number): Decision | undefined {
     const { message } = send;
     const { kind, term, index = 0, indexTerm } = message;
-    if (kind === "Vote" || kind === "Ack")
-      for (const request of this.#named(message) ?? this.#recent[message.to]?.get(term) ?? NONE)
-        request.message.lastReply = position;
     if (kind === "Vote") return this.#vote(send, position);
     if (kind === "Ack") return this.#acknowledgement(send, position);
     if (kind !== "Ask" && kind !== "Entries") return undefined;
@@ -146,7 +155,7 @@ class Incarnation {
     return {
       send,
       term,
-      incarnation: this.#number,
+      incarnation: this.#incarnation,
       earliest,
       latest,
       claim: undefined,

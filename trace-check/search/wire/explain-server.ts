@@ -1,12 +1,9 @@
 /**
- * Explains all lines of one server. Where it is stuck, it goes back to a recent doubtful choice and
+ * Explains the lines of one server. Where it is stuck, it goes back to a recent doubtful choice and
  * makes that another way. It keeps the change if it then gets further.
  */
-import type { Agenda } from "./agenda.ts";
-import { Choices } from "./choices.ts";
 import { explainLine } from "./explain-line.ts";
-import type { History } from "./history.ts";
-import { Server, type State } from "./server.ts";
+import type { Server, State } from "./server.ts";
 import { Stuck } from "./stuck.ts";
 import type { Line } from "./trace.ts";
 
@@ -39,9 +36,13 @@ interface Repair {
   undo(): void;
 }
 
-/** The server after its last line, or the furthest line at which it was stuck. */
-export function explainServer(agenda: Agenda, history: History): Server | Stuck {
-  const run = new Run(new Server(agenda, history, new Choices()));
+/**
+ * Takes a server through the lines of its agenda.
+ *
+ * @returns its state after the first `count` lines, or the furthest line at which it was stuck
+ */
+export function explainServer(server: Server, count: number): State | Stuck {
+  const run = new Run(server, count);
   let stuck = run.goOn();
   while (stuck !== undefined) {
     const next = getPast(run, stuck);
@@ -50,7 +51,7 @@ export function explainServer(agenda: Agenda, history: History): Server | Stuck 
       return new Stuck(stuck.position, `${stuck.reason}, and the search has reached its limit`);
     stuck = next;
   }
-  return run.server;
+  return run.afterCount ?? server.state;
 }
 
 /** Returns the same `stuck` if no repair helps, and undefined if one explains all lines. */
@@ -71,11 +72,14 @@ function getPast(run: Run, stuck: Stuck): Stuck | undefined {
 class Run {
   readonly server: Server;
   linesLeft: number;
+  afterCount: State | undefined;
+  readonly #count: number;
   readonly #lines: readonly Line[];
   readonly #checkpoints: Checkpoint[] = [];
   #next = 0;
 
-  constructor(server: Server) {
+  constructor(server: Server, count: number) {
+    this.#count = count;
     this.server = server;
     this.#lines = server.agenda.lines;
     this.linesLeft = MAX_SEARCH_PASSES * this.#lines.length + EXTRA_LINES;
@@ -87,6 +91,7 @@ class Run {
     try {
       for (; this.#next < this.#lines.length; this.#next++) {
         if (this.#next % LINES_PER_CHECKPOINT === 0) this.#save();
+        if (this.#next === this.#count) this.afterCount = server.state.copy();
         this.linesLeft--;
         explainLine(server, this.#lines[this.#next] as Line);
       }
@@ -105,7 +110,7 @@ class Run {
       checkpoint = this.#checkpoints.pop() as Checkpoint;
     this.#next = checkpoint.line;
     server.state = checkpoint.state;
-    server.steps.sources.length = checkpoint.steps;
+    server.steps.length = checkpoint.steps;
     server.matches.length = checkpoint.matches;
     server.choices.made.length = checkpoint.choices;
   }
@@ -140,7 +145,7 @@ class Run {
     this.#checkpoints.push({
       line: this.#next,
       state: state.copy(),
-      steps: steps.sources.length,
+      steps: steps.length,
       matches: matches.length,
       choices: choices.made.length,
     });

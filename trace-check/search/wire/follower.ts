@@ -14,7 +14,7 @@ import type { Server } from "./server.ts";
  * How many of the latest requests that did not fit, and of the latest snapshots, are tried again.
  */
 const RECENT_REQUESTS = 64;
-const RECENT_NEWS = 16;
+export const RECENT_NEWS = 16;
 /** How many decisions ahead may show which log a server goes on with. */
 const LOOKAHEAD = 64;
 

@@ -2,8 +2,7 @@
 import type { Header } from "../../kernel/header.ts";
 import { reject } from "../../kernel/verdict.ts";
 import { Entry, type Leadership } from "./log-tree.ts";
-import { Mentions, type TermMentions } from "./mentions.ts";
-import type { Line } from "./trace.ts";
+import type { Mentions, TermMentions } from "./mentions.ts";
 import { assignVoters } from "./voters.ts";
 
 /**
@@ -28,12 +27,12 @@ export class History {
   #entriesLeft: number;
 
   /** @throws Rejection if the logs are too long */
-  constructor(header: Header, order: readonly Line[]) {
+  constructor(header: Header, all: Mentions) {
     this.header = header;
-    this.#mentions = new Mentions(order);
+    this.#mentions = all;
     const terms = [...this.#mentions.terms].sort(([a], [b]) => a - b);
     const logged = terms.reduce((sum, [, { logged }]) => sum + logged.size, 0);
-    this.longestLog = MAX_UNSENT_ENTRIES + order.length + logged;
+    this.longestLog = MAX_UNSENT_ENTRIES + all.lines + logged;
     this.#entriesLeft = this.longestLog;
     this.start = this.#startOf(terms);
     let trunk = this.start;

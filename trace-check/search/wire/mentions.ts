@@ -1,13 +1,20 @@
 /** What the messages of a trace say about each term. */
+
+import { NONE } from "../../kernel/json.ts";
 import type { Voters } from "../../kernel/read-entry.ts";
-import { type Copies, endOf } from "./copies.ts";
-import type { Line } from "./trace.ts";
+import type { Line } from "../../kernel/read-line.ts";
+import type { Message } from "../../kernel/read-message.ts";
+import { obtain } from "../../violations/wire/collections.ts";
 
 export type Point = readonly [index: number, term: number];
 
 export class TermMentions {
-  /** The first server that sends in this term as a leader, or that names an entry of it. */
+  /** The server that leads in its messages, or that names an entry of it before it hears of one. */
   leader = 0;
+  /** False while only a receipt shows that leader. Its sender may have heard from another. */
+  isLeaderSure = false;
+  /** By server: whether a message has named an entry of this term to it. */
+  readonly hasHeard: boolean[] = [];
   /** The lowest and the highest index that is named with this term. */
   lowest = Number.POSITIVE_INFINITY;
   highest = 0;
@@ -19,6 +26,11 @@ export class TermMentions {
   readonly logged = new Map<number, Voters | undefined>();
   /** By server: the highest entry of this term that it has received. */
   readonly received = new Map<number, number>();
+
+  confirmLeader(server: number): void {
+    if (!this.isLeaderSure) this.leader = server;
+    this.isLeaderSure = true;
+  }
 }
 
 export class Mentions {
@@ -27,57 +39,60 @@ export class Mentions {
   firstTerm = Number.POSITIVE_INFINITY;
   /** The highest index that any line takes for committed. */
   committed = 0;
+  /** The lowest index that a request with entries, or a heartbeat, follows. */
+  lowestPrevious = Number.POSITIVE_INFINITY;
+  lines = 0;
 
-  /** @param order the lines, each receipt after its send */
-  constructor(order: readonly Line[]) {
-    for (const { sent, received, applied } of order) {
-      this.committed = Math.max(this.committed, applied);
-      for (const message of received) this.#receive(message);
-      for (const send of sent) if (send === send.message.first) this.#send(send.message);
-    }
+  /** Only the lines of one server must be in order. Receipts count, because a send may be lost. */
+  add({ sent, received, applied = NONE }: Line): void {
+    this.lines++;
+    for (const { index = 0 } of applied) this.committed = Math.max(this.committed, index);
+    for (const message of received) this.#read(message, false);
+    for (const message of sent) this.#read(message, true);
   }
 
   #of(term: number): TermMentions {
-    const mentions = this.terms.get(term) ?? new TermMentions();
-    this.terms.set(term, mentions);
-    return mentions;
+    return obtain(this.terms, term, () => new TermMentions());
   }
 
-  #name(server: number, index: number, term: number): TermMentions {
+  #name({ from, to }: Message, isSent: boolean, index: number, term: number): TermMentions {
     const mentions = this.#of(term);
     if (index === 0) return mentions;
-    mentions.leader ||= server;
+    mentions.leader ||= from;
+    if (!isSent) mentions.hasHeard[to] = true;
+    else if (!mentions.hasHeard[from]) mentions.confirmLeader(from);
     mentions.lowest = Math.min(mentions.lowest, index);
     mentions.highest = Math.max(mentions.highest, index);
     return mentions;
   }
 
-  #send({ kind, from, term, index = 0, indexTerm, entries, leaderCommit, commit }: Copies): void {
-    if (commit !== undefined) this.#name(from, ...commit);
+  #read(message: Message, isSent: boolean): void {
+    const { kind, from, to, term = 0, index = 0, indexTerm = 0, commit } = message;
+    const { entries = NONE, leaderCommit = 0 } = message;
+    if (commit !== undefined) this.#name(message, isSent, ...commit);
     const committed = kind === "Commit" ? index : leaderCommit;
     this.committed = Math.max(this.committed, committed, commit?.[0] ?? 0);
     if (kind !== "Ask" && kind !== "Entries" && kind !== "Commit") return;
-    this.#name(from, index, indexTerm);
+    this.#name(message, isSent, index, indexTerm);
+    if (!isSent && (kind === "Commit" ? message.isDone : entries.length > 0)) {
+      const { received } = this.#of(entries.at(-1)?.term ?? indexTerm);
+      received.set(to, Math.max(received.get(to) ?? 0, index + entries.length));
+    }
     if (kind === "Commit") return;
     this.firstTerm = Math.min(this.firstTerm, term);
+    if (kind === "Entries") this.lowestPrevious = Math.min(this.lowestPrevious, index);
     const own = this.#of(term);
-    if (kind === "Entries") own.leader ||= from;
+    if (kind === "Entries") own.confirmLeader(from);
     else if (!own.claims.has(from)) own.claims.set(from, [index, indexTerm]);
     let termBefore = indexTerm;
-    for (const [offset, entry] of entries.entries()) {
-      const at = index + offset + 1;
-      const mentions = this.#name(from, at, entry.term);
+    let at = index;
+    for (const { term = 0, configuration } of entries) {
+      at++;
+      const mentions = this.#name(message, isSent, at, term);
       // A witness may get an entry without its voters.
-      mentions.logged.set(at, entry.configuration ?? mentions.logged.get(at));
-      if (entry.term !== termBefore) mentions.before ??= [at - 1, termBefore];
-      termBefore = entry.term;
+      if (configuration || !mentions.logged.has(at)) mentions.logged.set(at, configuration);
+      if (term !== termBefore) mentions.before ??= [at - 1, termBefore];
+      termBefore = term;
     }
-  }
-
-  #receive(message: Copies): void {
-    const { kind, to, entries, indexTerm, isDone } = message;
-    if (kind === "Commit" ? !isDone : entries.length === 0) return;
-    const { received } = this.#of(entries.at(-1)?.term ?? indexTerm);
-    received.set(to, Math.max(received.get(to) ?? 0, endOf(message)));
   }
 }

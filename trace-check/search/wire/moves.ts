@@ -1,116 +1,66 @@
 /** Merges the steps of all servers into the moves of a certificate. */
 import type { Matches, Move, Runs, Start } from "../../kernel/certificate.ts";
 import { claimsNothing } from "../../kernel/read-message.ts";
-import type { Send } from "./copies.ts";
 import type { Entry } from "./log-tree.ts";
-import type { Server } from "./server.ts";
-import type { Source, Steps } from "./steps.ts";
+import type { Match, Server, Source, State, Step } from "./server.ts";
 import type { Line } from "./trace.ts";
 
-/** The moves are made while they are read, so that they need no memory. */
-export class Moves implements Iterable<Move> {
-  readonly start: Start;
-  readonly #order: readonly Line[];
-  readonly #steps: readonly Steps[];
-  /** By server and step: its number in the certificate, or 0 if it is left out. */
-  readonly #numbers: readonly Int32Array[];
-  /** By step: how many lines come before the last one that needs its message. */
-  readonly #lastUses: Int32Array;
-  /** The same for the messages that no step sends. */
-  readonly #lastReceipts = new Map<number, number>();
+export class MoveWriter {
+  #steps = 0;
+  #sends = 0;
 
-  constructor(order: readonly Line[], servers: readonly Server[]) {
-    this.start = startOf(servers);
-    this.#order = order;
-    this.#steps = servers.map(({ steps }) => steps);
-    this.#numbers = this.#steps.map(({ sources }) => new Int32Array(sources.length));
-    const turns = new Int32Array(order.length);
-    const lastUses = new Int32Array(this.#numberSteps() + 1);
-    this.#lastUses = lastUses;
-    for (const { id, matches } of servers)
-      for (const { send, step, isNamed } of matches)
-        send[isNamed ? "commitStep" : "step"] = this.#findNumber(id, step);
-    const withoutStep = new Map<Send, number>();
-    let sends = 0;
-    order.forEach(({ position }, turn) => {
-      turns[position] = turn;
-    });
-    order.forEach(({ sent, received }, turn) => {
-      for (const { first, lastReply } of received) {
-        if (first === undefined) continue;
-        if (first.step === 0) this.#lastReceipts.set(withoutStep.get(first) as number, turn);
-        lastUses[first.step] = lastReply < 0 ? turn : Math.max(turn, turns[lastReply] as number);
+  /**
+   * The moves of the next lines.
+   *
+   * @param states of the servers after these lines, if more lines follow
+   */
+  *write(
+    lines: readonly Line[],
+    servers: readonly Server[],
+    states: readonly State[],
+  ): Generator<readonly Move[]> {
+    // A StoreLog is left out if its log never comes back.
+    const recovered = new Set<Source | undefined>(states.map(({ stored }) => stored?.step));
+    for (const { steps } of servers)
+      for (const { action, source } of steps) if (action === "RecoverLog") recovered.add(source);
+    // Each of these lists has its next item last.
+    const queues = servers.map(({ steps, matches }) => ({
+      steps: steps.toReversed(),
+      matches: matches.toReversed(),
+    }));
+    for (const line of lines) {
+      const { position, server } = line;
+      const { steps, matches } = queues[server - 1] as (typeof queues)[0];
+      const moves: Move[] = [line.lost ?? ["begin", position]];
+      while (steps.at(-1)?.position === position) {
+        const step = steps.pop() as Step;
+        if (step.action === "StoreLog" && !recovered.has(step)) continue;
+        step.number = ++this.#steps;
+        moves.push(writeStep(server, step));
       }
-      for (const send of sent) {
-        sends++;
-        if (send.step === 0) withoutStep.set(send, -sends);
-        lastUses[send.step] = Math.max(turn, lastUses[send.step] as number);
+      while (matches.at(-1)?.step.number) {
+        const { send, step, isNamed } = matches.pop() as Match;
+        send[isNamed ? "commitStep" : "step"] = step.number;
       }
-    });
-    for (const { id, steps } of servers)
-      steps.sources.forEach((source, step) => {
-        const used = source === undefined ? 0 : this.#findNumber(id, source);
-        lastUses[used] = Math.max(
-          lastUses[used] as number,
-          turns[steps.getPosition(step) as number] as number,
-        );
-      });
-  }
-
-  /** It leaves out each StoreLog whose log never comes back. Returns the count of the others. */
-  #numberSteps(): number {
-    const taken = this.#steps.map(() => 0);
-    const recovered = this.#steps.map((steps) => new Set(steps.listSources("RecoverLog")));
-    let count = 0;
-    for (const { position, server } of this.#order) {
-      const steps = this.#steps[server - 1] as Steps;
-      let step = taken[server - 1] as number;
-      for (; steps.getPosition(step) === position; step++)
-        if (steps.getAction(step) !== "StoreLog" || recovered[server - 1]?.has(step))
-          (this.#numbers[server - 1] as Int32Array)[step] = ++count;
-      taken[server - 1] = step;
+      moves.push(line.sent.length === 0 ? END : ["end", matchesOf(line)]);
+      yield moves;
+      for (const send of line.sent) {
+        this.#sends++;
+        send.step ||= -this.#sends;
+      }
     }
-    return count;
   }
+}
 
-  #findNumber(server: number, source: Source): number {
-    if (typeof source === "number") return this.#numbers[server - 1]?.[source] as number;
-    return "step" in source ? source.step : source.namedBy.commitStep;
-  }
+function writeStep(server: number, { action, source, args }: Step): Move {
+  const head: unknown[] = source ? [action, server, findNumber(source)] : [action, server];
+  return (args.length === 0 ? head : head.concat(args)) as unknown as Move;
+}
 
-  /** Whether the message of a step is needed after this many lines. */
-  isNeeded(step: number, lines: number): boolean {
-    return ((step > 0 ? this.#lastUses[step] : this.#lastReceipts.get(step)) ?? 0) >= lines;
-  }
-
-  *byLine(): Generator<readonly Move[]> {
-    const taken = this.#steps.map(() => 0);
-    for (const line of this.#order) yield this.#writeLine(line, taken);
-  }
-
-  *[Symbol.iterator](): Generator<Move> {
-    for (const moves of this.byLine()) yield* moves;
-  }
-
-  /** @param taken by server: how many of its steps are written */
-  #writeLine(line: Line, taken: number[]): readonly Move[] {
-    const { position, server } = line;
-    const steps = this.#steps[server - 1] as Steps;
-    const moves: Move[] = [line.lost ?? ["begin", position]];
-    let step = taken[server - 1] as number;
-    for (; steps.getPosition(step) === position; step++) {
-      if (this.#findNumber(server, step) === 0) continue;
-      const source = steps.sources[step];
-      const move: [string, number, ...unknown[]] = [steps.getAction(step), server];
-      if (source !== undefined) move.push(this.#findNumber(server, source));
-      for (let offset = 0; offset < steps.countArguments(step); offset++)
-        move.push(steps.getArgument(step, offset));
-      moves.push(move);
-    }
-    taken[server - 1] = step;
-    moves.push(line.sent.length === 0 ? END : ["end", matchesOf(line)]);
-    return moves;
-  }
+/** The number of the step that has sent a message. */
+export function findNumber(source: Source): number {
+  if ("number" in source) return source.number;
+  return "step" in source ? source.step : source.namedBy.commitStep;
 }
 
 const END: Move = ["end"];
@@ -125,15 +75,14 @@ function matchesOf({ sent }: Line): Matches {
   return { sent: steps, commits };
 }
 
-function startOf(servers: readonly Server[]): Start {
-  const { start } = (servers[0] as Server).history;
-  const committed = runsOf(start);
+/** @param start the entries from before the trace */
+export function describeStart(start: Entry, servers: readonly State[]): Start {
   return {
     currentTerm: servers.map(() => 0),
     votedFor: servers.map(() => 0),
-    log: servers.map(({ agenda }) => (agenda.hasStart ? committed : [])),
-    commitIndex: servers.map(({ agenda }) => (agenda.hasStart ? start.index : 0)),
-    committed,
+    log: servers.map(({ log }) => runsOf(log)),
+    commitIndex: servers.map(({ commitIndex }) => commitIndex),
+    committed: runsOf(start),
     firstTerm: Math.max(1, start.term),
     leader: 0,
   };

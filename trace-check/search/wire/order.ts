@@ -1,61 +1,80 @@
 /** Puts the lines of all servers into one order, in which each message is sent before it arrives. */
 
-import type { Header } from "../../kernel/header.ts";
-import type { PackedLines } from "../../kernel/packed-lines.ts";
-import type { Copies } from "./copies.ts";
+import { type Copies, CopiesTable, type Send } from "./copies.ts";
 import { LostLines } from "./lost-lines.ts";
 import { Stuck } from "./stuck.ts";
-import { isEvidence, type Line } from "./trace.ts";
+import { isEvidence, type Line, type Trace } from "./trace.ts";
 
-/**
- * Orders the lines, and notes which sends each receipt delivers. It keeps the order of the trace
- * where it can.
- *
- * @throws Stuck at a receipt that no send can come before
- */
-export function inCausalOrder(
-  header: Header,
-  lines: readonly Line[],
-  packed: PackedLines,
-): readonly Line[] {
-  // Each queue has the first line of its server last.
-  const queues = Array.from({ length: header.size }, (): Line[] => []);
-  for (const line of lines.toReversed()) queues[line.server - 1]?.push(line);
-  const firstWhere = (isChosen: (line: Line) => boolean) => {
+/** It keeps the order of the trace where it can, and notes which sends each receipt delivers. */
+export class CausalOrder {
+  /** The messages that later lines send or receive. */
+  readonly awaited: CopiesTable;
+  readonly #trace: Trace;
+  readonly #lost: LostLines;
+  /** By server, from 0: its next line. */
+  readonly #heads: (Line | undefined)[];
+
+  /** @param window a lost line receives only what this many lines before it have sent */
+  constructor(trace: Trace, window: number) {
+    this.awaited = new CopiesTable(trace.hashes);
+    this.#trace = trace;
+    this.#lost = new LostLines(trace.packed, window);
+    this.#heads = trace.firsts.map((position) => trace.read(this.awaited, position));
+  }
+
+  get hasEnded(): boolean {
+    return this.#heads.every((line) => line === undefined);
+  }
+
+  /**
+   * Gives so many further lines. It goes on while a server will still send in a term that it has left.
+   *
+   * @throws Stuck at a receipt that no send can come before
+   */
+  *take(count: number): Generator<Line> {
+    const late = new Set<number | undefined>();
+    for (let taken = 0; (taken < count || late.size > 0) && !this.hasEnded; taken++) {
+      const line =
+        this.#findFirst(gainsNothingByWaiting) ?? this.#findFirst(mayBeNext) ?? this.#makeLost();
+      if (line.lost === undefined) {
+        for (const message of line.received) this.awaited.count(message, "unreceived");
+        for (const { message } of line.sent) this.awaited.count(message, "unsent");
+        this.#heads[line.server - 1] = this.#trace.read(
+          this.awaited,
+          this.#trace.nexts[line.position],
+        );
+      }
+      const { lateSends } = this.#trace;
+      if (lateSends.has(line.position)) late.add(lateSends.get(line.position));
+      late.delete(line.position);
+      deliver(line);
+      if (line.lost === undefined) this.#lost.see(line);
+      yield line;
+    }
+  }
+
+  #findFirst(isChosen: (line: Line) => boolean): Line | undefined {
     let first: Line | undefined;
-    for (const queue of queues) {
-      const line = queue[queue.length - 1];
+    for (const line of this.#heads) {
       if (line === undefined || (first !== undefined && first.position < line.position)) continue;
       if (isChosen(line)) first = line;
     }
     return first;
-  };
-  const order: Line[] = [];
-  const lost = new LostLines(packed);
-  const hasEnded = (server: number) => queues[server - 1]?.length === 0;
-  while (order.length < lines.length + lost.count) {
-    let line = firstWhere(gainsNothingByWaiting) ?? firstWhere(mayBeNext);
-    if (line !== undefined) queues[line.server - 1]?.pop();
-    else {
-      const isCutOff = (it: Copies) => !mayArrive(it) && hasEnded(it.from);
-      const waiting = queues
-        .flatMap((queue) => queue.slice(-1))
-        .flatMap((it) => it.received.filter(isCutOff).map((message) => [it, message] as const));
-      // The message that claims least is likely the one that was sent first.
-      const [first] = waiting.sort(
-        ([, a], [, b]) => a.term - b.term || a.leaderCommit - b.leaderCommit,
-      );
-      if (first === undefined)
-        throw new Stuck(
-          (firstWhere(() => true) as Line).position,
-          "no earlier line sends this message",
-        );
-      line = lost.add(order, ...first);
-    }
-    deliver(line);
-    order.push(line);
   }
-  return order;
+
+  #makeLost(): Line {
+    const isCutOff = (it: Copies) => !mayArrive(it) && this.#heads[it.from - 1] === undefined;
+    const waiting = this.#heads.flatMap(
+      (it) => it?.received.filter(isCutOff).map((message) => [it, message] as const) ?? [],
+    );
+    // The message that claims least is likely the one that was sent first.
+    const [first] = waiting.sort(
+      ([, a], [, b]) => a.term - b.term || a.leaderCommit - b.leaderCommit,
+    );
+    if (first !== undefined) return this.#lost.add(...first);
+    const { position } = this.#findFirst(() => true) as Line;
+    throw new Stuck(position, "no earlier line sends this message");
+  }
 }
 
 function mayBeNext({ received }: Line): boolean {
@@ -81,18 +100,24 @@ function mayMeanMoreLater({ kind, ids, index, unsent }: Copies): boolean {
 /** As in the kernel, a receipt delivers all copies that are under way. */
 function deliver(line: Line): void {
   for (const message of line.received) {
-    const { underWay, kind } = message;
-    if (underWay === undefined) continue;
+    const sends = listUnderWay(message);
     message.underWay = undefined;
-    if (kind === "Ack" || kind === "Vote") line.deliver(underWay);
-    for (let send: typeof underWay | undefined = underWay; send; send = send.earlier)
-      send.isDelivered = true;
+    if (message.kind === "Ack" || message.kind === "Vote")
+      line.delivered = line.delivered.length === 0 ? sends : line.delivered.concat(sends);
+    for (const send of sends) send.isDelivered = true;
   }
   for (const send of line.sent) {
     const { message } = send;
     message.first ??= send;
-    message.unsent--;
+    send.isDelivered = message.unreceived > 0;
     send.earlier = message.underWay;
     message.underWay = send;
   }
+}
+
+/** The copies that were sent since the last receipt, the latest first. */
+export function listUnderWay({ underWay }: Copies): readonly Send[] {
+  const sends: Send[] = [];
+  for (let send = underWay; send; send = send.earlier) sends.push(send);
+  return sends;
 }

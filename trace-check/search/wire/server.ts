@@ -1,13 +1,25 @@
 /** One server during the search: its variables of SafeRaft, and the steps that it has taken. */
 import { NONE } from "../../kernel/json.ts";
 import { type Agenda, Inbox, type Request } from "./agenda.ts";
-import type { Choices } from "./choices.ts";
+import { Choices } from "./choices.ts";
 import type { Send } from "./copies.ts";
 import type { History } from "./history.ts";
 import type { Entry, Leadership } from "./log-tree.ts";
 import type { Counting } from "./quorums.ts";
-import { type Source, type Step, Steps } from "./steps.ts";
 import { Stuck } from "./stuck.ts";
+
+export interface Step {
+  /** The position of the line inside which it is taken. */
+  readonly position: number;
+  readonly action: string;
+  readonly args: readonly unknown[];
+  readonly source: Source | undefined;
+  /** Its number in the certificate, or 0 while it has none. */
+  number: number;
+}
+
+/** The message that a step uses: a logged one, the commit that it names, or one to the server itself. */
+export type Source = Send | { readonly namedBy: Send } | Step;
 
 /** A logged message, and the step that sends it. */
 export interface Match {
@@ -75,19 +87,18 @@ export class Server {
   readonly id: number;
   readonly agenda: Agenda;
   readonly history: History;
-  readonly choices: Choices;
-  readonly steps = new Steps();
+  readonly choices = new Choices();
+  readonly steps: Step[] = [];
   readonly matches: Match[] = [];
   state: State;
   /** The position of the line that it is in. */
   now = 0;
 
-  constructor(agenda: Agenda, history: History, choices: Choices) {
+  constructor(agenda: Agenda, history: History, state: State) {
     this.id = agenda.server;
     this.agenda = agenda;
     this.history = history;
-    this.choices = choices;
-    this.state = new State(agenda.hasStart ? history.start : history.start.upTo(0));
+    this.state = state;
   }
 
   get inbox(): Inbox {
@@ -107,7 +118,9 @@ export class Server {
 
   /** Records a step. The caller has checked its guards, and changes the state. */
   take(action: string, args: readonly unknown[] = NONE, source?: Source): Step {
-    return this.steps.add(this.now, action, args, source);
+    const step = { position: this.now, action, args, source, number: 0 };
+    this.steps.push(step);
+    return step;
   }
 
   match(send: Send, step: Step, isNamed = false): void {

@@ -1,27 +1,26 @@
 /** Keeps what the search needs of the lines that the kernel has read. */
 
 import type { Move } from "../../kernel/certificate.ts";
-import { type Few, NONE, toList } from "../../kernel/json.ts";
+import { NONE } from "../../kernel/json.ts";
 import type { PackedLines } from "../../kernel/packed-lines.ts";
-import type { Line as LoggedLine } from "../../kernel/read-line.ts";
 import { claimsNothing, type Message } from "../../kernel/read-message.ts";
-import { type Copies, CopiesTable, type Send } from "./copies.ts";
-
-/** Most lists of a line have one item. It is kept without its list, which needs more memory. */
-const toFew = <Item>(items: readonly Item[]) => (items.length > 1 ? items : (items[0] ?? NONE));
+import { firstPosition } from "../../violations/wire/collections.ts";
+import { type Copies, type CopiesTable, hashCopies, type Send } from "./copies.ts";
+import { Mentions } from "./mentions.ts";
 
 export class Line {
   /** The kernel's name for it. It grows from each line of a server to the next. */
   readonly position: number;
   readonly server: number;
+  readonly received: readonly Copies[];
+  readonly sent: readonly Send[];
+  /** The sends of the replies that it receives. */
+  delivered: readonly Send[] = NONE;
   isRestart = false;
   /** The highest index that it applies, or 0. */
   applied = 0;
   /** If the trace lacks this line: the move that begins it. */
   lost: Extract<Move, { 0: "lost" }> | undefined;
-  readonly #received: Few<Copies>;
-  readonly #sent: Few<Send>;
-  #delivered: Few<Send> = NONE;
 
   constructor(
     position: number,
@@ -31,43 +30,74 @@ export class Line {
   ) {
     this.position = position;
     this.server = server;
-    this.#received = toFew(received);
-    this.#sent = toFew(sent.map(sendOf));
-  }
-
-  get received(): readonly Copies[] {
-    return toList(this.#received);
-  }
-
-  get sent(): readonly Send[] {
-    return toList(this.#sent);
-  }
-
-  /** For each receipt of a reply, the last send that it delivers. */
-  get delivered(): readonly Send[] {
-    return toList(this.#delivered);
-  }
-
-  deliver(send: Send): void {
-    this.#delivered = this.#delivered === NONE ? send : [...this.delivered, send];
+    this.received = received;
+    this.sent = sent.length === 0 ? NONE : sent.map(sendOf);
   }
 }
 
-export function readTrace(lines: PackedLines): readonly Line[] {
-  const { length } = lines;
-  const known = new CopiesTable(length);
-  return Array.from({ length }, (_, position) => lineOf(lines.read(position), position, known));
+/** An index of the packed lines. With it, the search unpacks each only when its turn is near. */
+export class Trace {
+  readonly packed: PackedLines;
+  readonly mentions = new Mentions();
+  /** By server, from 0: the position of its first line. */
+  readonly firsts: number[] = [];
+  /** By position: that of the same server's next line, or -1. */
+  readonly nexts: Int32Array;
+  /** By the line in which a server leaves a term: its last line that still sends in that term. */
+  readonly lateSends = new Map<number, number>();
+  /** By server: each send with a higher term than all before it. */
+  readonly #rises: { term: number; position: number }[][] = [];
+  /** See `CopiesTable`. */
+  readonly hashes: Int32Array;
+
+  constructor(packed: PackedLines) {
+    this.packed = packed;
+    this.nexts = new Int32Array(packed.length).fill(-1);
+    const lasts: number[] = [];
+    const hashes = new Int32Array(packed.messages);
+    let count = 0;
+    for (let position = 0; position < packed.length; position++) {
+      const line = packed.read(position);
+      const { server, received, sent } = line;
+      const last = lasts[server];
+      if (last === undefined) this.firsts[server - 1] = position;
+      else this.nexts[last] = position;
+      lasts[server] = position;
+      this.mentions.add(line);
+      for (const it of sent) if (!claimsNothing(it.kind)) this.#noteTerm(it, position);
+      for (const it of received) if (matters(it)) hashes[count++] = hashCopies(it);
+      for (const it of sent) if (isEvidence(it)) hashes[count++] = hashCopies(it) + 1;
+    }
+    this.hashes = hashes.subarray(0, count).sort();
+  }
+
+  #noteTerm({ from, term = 0 }: Message, position: number): void {
+    this.#rises[from] ??= [];
+    const rises = this.#rises[from];
+    const highest = rises.at(-1)?.term ?? 0;
+    if (term > highest) rises.push({ term, position });
+    const left = term < highest && term > 0 && rises[firstPosition(rises, (it) => it.term > term)];
+    if (left) this.lateSends.set(left.position, position);
+  }
+
+  read(known: CopiesTable, position = -1): Line | undefined {
+    if (position < 0) return undefined;
+    const { server, received, sent, isRestart, applied = NONE } = this.packed.read(position);
+    const line = new Line(
+      position,
+      server,
+      findCopies(known, received, matters),
+      findCopies(known, sent, isEvidence),
+    );
+    line.isRestart = isRestart;
+    for (const { index = 0 } of applied) line.applied = Math.max(line.applied, index);
+    return line;
+  }
 }
 
-function lineOf(logged: LoggedLine, position: number, known: CopiesTable): Line {
-  const received: Copies[] = [];
-  const sent: Copies[] = [];
-  for (const it of logged.received) if (matters(it)) received.push(known.copiesOf(it));
-  for (const it of logged.sent) if (isEvidence(it)) sent.push(known.copiesOf(it));
-  const line = new Line(position, logged.server, received, sent);
-  line.isRestart = logged.isRestart;
-  for (const { index = 0 } of logged.applied ?? NONE) line.applied = Math.max(line.applied, index);
-  return line;
+function findCopies(known: CopiesTable, messages: readonly Message[], isKept: typeof matters) {
+  if (messages.length === 0) return NONE;
+  return (messages.every(isKept) ? messages : messages.filter(isKept)).map(known.copiesOf, known);
 }
 
 /** A granted pre-vote may look like a vote. Only its id shows the difference. */
@@ -81,7 +111,6 @@ export function isEvidence({ kind, commit }: Message | Copies): boolean {
 }
 
 function sendOf(message: Copies): Send {
-  message.unsent++;
   const { term } = message;
   return {
     message,

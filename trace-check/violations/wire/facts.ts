@@ -46,7 +46,7 @@ export class Tenure {
   /** The votes that it has received, each with its first receipt. */
   readonly voters = new Map<string, At>();
   /** In the order of its lines. A credit that says nothing new is left out. */
-  readonly credits: Credit[] = [];
+  credits: Credit[] = [];
   /** By follower: the highest of the credits that always count. */
   readonly credited = new Map<string, number>();
   /** By follower: the highest of the credits that are bare. */
@@ -146,6 +146,24 @@ export class WireServer {
 
   tenure(term: number): Tenure {
     return obtain(this.tenures, term, () => new Tenure());
+  }
+
+  /** Forgets old requests, and replies that say nothing new. A correct trace may then break a rule. */
+  forget(): void {
+    for (const route of [...this.sent.values(), ...this.received.values()]) route.forget();
+    this.rejections.clear();
+    const isPromised = ({ term, index }: WireRequest) =>
+      index <= (this.tenures.get(term)?.promise?.index ?? 0);
+    for (const [key, { requests }] of this.heartbeats)
+      if (requests.every(isPromised)) this.heartbeats.delete(key);
+    const tenure = this.tenures.get(this.lastLed ?? -1);
+    if (tenure === undefined) return;
+    const last = new Map<string, number>();
+    tenure.credits = tenure.credits.filter(({ from, index, isBare }) => {
+      const isRepeated = isBare && last.get(from) === index;
+      last.set(from, index);
+      return !isRepeated;
+    });
   }
 
   /** The requests that it has sent to a peer, or else those that it has received from that peer. */

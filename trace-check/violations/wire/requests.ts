@@ -1,5 +1,6 @@
 /** Finds the requests that a reply may answer: `Answers` of spec/Wire.tla. */
 import { FormatError } from "../../../src/trace/error.ts";
+import { Recent } from "../../kernel/recent.ts";
 import { toKey } from "../../kernel/same-message.ts";
 import { canonicalJson, parseJson } from "../../read/files/json.ts";
 import type { At } from "../../read/wire/format.ts";
@@ -47,7 +48,7 @@ export const isChecked = ({ kind }: WireRequest) => kind !== "preVote" && kind !
 
 /** The requests that one server has sent to another, or received from it. */
 export class RequestRoute {
-  readonly #byId = new Map<string | number, WireRequest | WireRequest[]>();
+  readonly #byId = new Recent<string | number, WireRequest | WireRequest[]>();
   readonly #votes = new Map<number, RequestsOfTerm>();
   readonly #entries = new Map<number, RequestsOfTerm>();
 
@@ -74,6 +75,7 @@ export class RequestRoute {
       return;
     }
     const all = Array.isArray(known) ? known : [known];
+    this.#byId.set(key, known);
     if (all.some((each) => isSame(each, request))) return;
     if (all.length === MAX_REQUESTS_PER_ID) {
       const problem = `more than ${MAX_REQUESTS_PER_ID} different requests have the id ${id}`;
@@ -96,6 +98,11 @@ export class RequestRoute {
     if (!Array.isArray(list)) return [];
     const textOf = (each: unknown) => (typeof each === "string" ? each : canonicalJson(each));
     return list.flatMap((each) => this.#byId.get(toKey(textOf(each))) ?? []);
+  }
+
+  /** Forgets each id that no request has had since the last call. */
+  forget(): void {
+    this.#byId.forget(() => false);
   }
 
   ofTerm(isVote: boolean, term: number): RequestsOfTerm | undefined {
