@@ -135,11 +135,22 @@ export function guessFields(
         ? []
         : { ...candidate, rank, entry, sample };
     });
+    // A wrapper such as `syncOk`, or a number such as `matchedCount`, yields to a boolean.
+    const isNoFlag = ({ path, words }: Candidate) =>
+      patterns === FLAG &&
+      found.some(
+        (it) =>
+          it.rank >= 0 &&
+          typeof it.sample === "boolean" &&
+          (it.path.startsWith(`${path}.`) || /\b(count|index|term)$/.test(words)) &&
+          it.path !== path,
+      );
     const isUnsure = (it: Candidate) => /index$/i.test(field) && /(offset|size)$/i.test(it.path);
     const [named] = found
       .filter(
         (it) =>
           it.rank >= 0 &&
+          !isNoFlag(it) &&
           (place !== "state" ||
             (isPlausible(field, it) && (!isUnsure(it) || field === "snapshotIndex"))),
       )

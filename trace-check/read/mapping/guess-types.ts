@@ -281,9 +281,8 @@ export function guessTypes(
     ),
   );
   const guesses: Guess[] = [];
-  for (const [label, all] of groupBy(messages, (it) =>
-    [it.name, ...listTags(it)].map(writeType).join("/"),
-  )) {
+  const byLabel = groupBy(messages, (it) => [it.name, ...listTags(it)].map(writeType).join("/"));
+  for (const [label, all] of byLabel) {
     const kinds = new Map(
       all.map((it) => [
         it,
@@ -301,7 +300,10 @@ export function guessTypes(
     const decided = all.filter((it) => kinds.get(it) !== "Other" || it.request !== undefined);
     const isPure = ([selector, some]: [string, Sighting[]]) =>
       new Set(some.map((it) => kinds.get(it))).size === 1 && !selector.endsWith(" after undefined");
+    // The bare name of a wrapper would also select the messages that have a tag.
+    const isWrapper = [...byLabel.keys()].some((it) => it.startsWith(`${label}/`));
     const split = selectors
+      .slice(Number(isWrapper))
       .map((select) => [...groupBy(decided, select)])
       .find((it) => it.every(isPure));
     for (const [selector, some] of split ?? []) {
