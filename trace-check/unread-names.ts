@@ -32,7 +32,7 @@ export function requireAllRead(attempt: Attempt, seen: Survey): Attempt {
       broken,
       "",
       problem,
-      'Log "configuration":{"voters":[…]} in it, or add the entry entry.configuration.voters=PATH',
+      'Log "configuration":{"voters":[…]} in it, or add the entry entry.configuration.voters=PATH. For a list of objects, write PATH.*.id',
     );
   }
   if (broken?.rule === "WasSent") return attempt;

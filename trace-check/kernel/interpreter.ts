@@ -8,7 +8,7 @@ import { findValueType, type Place } from "./canonical.ts";
 import { isOutsideRaft, isPartOfLog } from "./decode.ts";
 import { convertItems, type Fields, hasOnly, isObject, nameOf, replace } from "./json.ts";
 import { MAX_NAMES, type Mapping, type Node, openNode, type Plan } from "./mapping.ts";
-import { NO_TYPE, type Path, REQUEST_TERM, REST, type Rule } from "./notation.ts";
+import { NO_TYPE, type Path, REQUEST_TERM, REST, type Rule, readPath } from "./notation.ts";
 import { Recent } from "./recent.ts";
 import { reject } from "./verdict.ts";
 
@@ -217,6 +217,8 @@ export class Interpreter {
       if (right === REST && kept.length > 0) value = Object.fromEntries(kept.splice(0));
       else if (right === REQUEST_TERM) value = this.request?.term;
       if (value === undefined) continue;
+      if (source.isPartial)
+        for (const path of source.paths) ignored.push([place, path, readPath(logged, path)]);
       if (value === UNSIGNED_MINUS_ONE && findValueType(place, field) === "number") value = -1;
       if (this.mapping.stated.has(rule) && !isOutsideRaft({ type: kind })) requireFit(rule, value);
       if (inner !== undefined) setInner(object, field, inner, value);

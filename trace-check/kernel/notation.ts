@@ -12,6 +12,8 @@ export interface Source {
   read(object: unknown): unknown;
   /** The value of the field if no source has one. */
   readonly fallback?: unknown;
+  /** Whether it takes only a part of each item of the list at its path. */
+  readonly isPartial?: true;
 }
 
 /** Which messages an entry is for: `NAME`, then any of `/TAG`, ` {KEY,KEY}` and ` after KIND`. */
@@ -100,13 +102,15 @@ function parseSelector(text: string): Selector {
   return { text, name, tags, keys, after };
 }
 
-/** Parses `a.b`, `a+1`, `a-1`, `a|0`, `!a`, `a=word`, `true` or `false`. */
+/** Parses `a.b`, `a+1`, `a-1`, `a|0`, `a|[]`, `a.*.b`, `!a`, `a=word`, `true` or `false`. */
 export function parseSource(text: string): Source {
   if (text === "true" || text === "false") return { paths: [], read: () => text === "true" };
   if (text === REST || text === REQUEST_TERM) return { paths: [], read: () => undefined };
+  const [, list, item] = /^([^=!]+?)\.\*\.(.+)$/s.exec(text) ?? [];
+  if (list && item) return parseItems(parsePath(list), parsePath(item));
   // The path is the shortest start that leaves only these endings.
   const [, not, name = "", offset, ifMissing, word] =
-    /^(!)?(.*?)(?:([+-]\d+)?(?:\|(-?\d+))?|=(.*))$/s.exec(text) ?? [];
+    /^(!)?(.*?)(?:([+-]\d+)?(?:\|(-?\d+|\[\]))?|=(.*))$/s.exec(text) ?? [];
   const path = parsePath(name);
   const isNegated = not !== undefined;
   const read = (object: unknown) => {
@@ -119,7 +123,19 @@ export function parseSource(text: string): Source {
   };
   if (word !== undefined || isNegated)
     return { paths: [path], read, fallback: (word === "null") !== isNegated };
-  return { paths: [path], read, fallback: ifMissing && Number(ifMissing) };
+  return {
+    paths: [path],
+    read,
+    fallback: ifMissing === "[]" ? [] : ifMissing && Number(ifMissing),
+  };
+}
+
+function parseItems(list: Path, item: Path): Source {
+  const read = (object: unknown) => {
+    const items = readPath(object, list);
+    return Array.isArray(items) ? items.map((it) => readPath(it, item) ?? it) : items;
+  };
+  return { paths: [list], read, isPartial: true };
 }
 
 function isBlank(value: unknown): boolean {

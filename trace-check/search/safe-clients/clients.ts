@@ -150,6 +150,7 @@ export class Clients {
       const line = this.#lineOf(server, call);
       for (const index of appendedBy(server, before)) this.#writes.append(line, index);
     }
+    if (this.#isInOrder) this.#writes.checkLateEntries(server, call);
     if (this.#deliveries !== null) this.#evidence.noteChange(server, call, before);
     if (call.answered !== undefined) {
       const line = this.#lineOf(server, call);

@@ -16,6 +16,7 @@ import {
 } from "../../read/handlers/entries.ts";
 import { RelayedRejections } from "../../read/handlers/relayed-rejections.ts";
 import type { Undecided } from "../../read/handlers/undecided.ts";
+import { mayWrap } from "../../read/handlers/wrapping.ts";
 import type { Server } from "../safe-raft/cluster.ts";
 import { DeferredFailures } from "./deferred-failures.ts";
 import { type CausalMoment, precedes, type ServerLine } from "./deliveries.ts";
@@ -29,6 +30,7 @@ import {
   type Requests,
 } from "./requests.ts";
 import type { ClientSpec, ClientStep } from "./spec.ts";
+import { UnloggedEntries } from "./unlogged.ts";
 import { mayChangeMembers, UnmatchedEntries } from "./unmatched.ts";
 
 /** A line that is being checked. */
@@ -64,6 +66,7 @@ export class Writes {
   /** Changes of the members are often logged without a request, so they are kept apart. */
   readonly #unmatchedChanges: UnmatchedEntries;
   readonly #likeness: Likeness;
+  readonly #unlogged = new UnloggedEntries();
 
   constructor(
     spec: ClientSpec,
@@ -151,6 +154,7 @@ export class Writes {
     const entry = unwrapPayload(logged, (json) => this.#isAsked(json));
     const number = numberAt(server, index);
     if (moment !== null) this.#appended[number] = moment;
+    if (hasNoContent(entry) && moment === null) this.#unlogged.add(server, index, line.call.line);
     // The kernel compares such an entry with the line's request, once a later line logs it.
     if (hasNoContent(entry) && line.call.asked?.some((it) => it.command !== null)) return;
     const { command } = entry;
@@ -182,6 +186,12 @@ export class Writes {
       this.#assign(line, index, part, { fitsNoOtherCommand: !isAsked });
   }
 
+  /** A line may be the first to log an entry of its leader. @throws LineFails */
+  checkLateEntries(server: Server, call: Call): void {
+    for (const [request, index] of this.#unlogged.findRejected(server, this.#requests))
+      this.#carry({ server, call, moment: null }, request, index, { isInferred: true });
+  }
+
   /**
    * Checks an acknowledgement. The client learns that its command is committed at an index.
    *
@@ -198,7 +208,8 @@ export class Writes {
         ? request.carriers.every(
             (each) => each.index !== index || each.term === server.termAt(index),
           )
-        : hasCommand(server, index, command);
+        : hasCommand(server, index, command) ||
+          (!this.#isAsked(logged) && mayWrap({ command: logged }, command));
     // For another command than the entry's, the spec gets another number, and the step fails.
     answerAt(this.#spec, server, index, numberAt(server, index) + (isOwn ? 0 : 1));
     // The step has failed for such an index, unless `--allow` names the rule.

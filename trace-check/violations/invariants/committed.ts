@@ -20,6 +20,7 @@ import {
   termsAgree,
 } from "../../read/handlers/entries.ts";
 import { joinedTypes } from "../../read/handlers/entry-types.ts";
+import { mayWrap } from "../../read/handlers/wrapping.ts";
 import { InitialEntries } from "./initial-entries.ts";
 import { lineText, type Origin, originOf, Violation, valueText } from "./violation.ts";
 
@@ -163,6 +164,9 @@ export class Committed {
     const before = slot.acknowledged;
     // An entry that is not a batch answers one request.
     if (copies === undefined) {
+      // A wrapper may have several commands.
+      const entry = this.at(index);
+      if (before !== 0 && entry.command !== json && mayWrap(entry, json)) return true;
       slot.acknowledged = 1;
       return before === 0;
     }
@@ -302,9 +306,12 @@ function mentionsNoOp(command: LoggedEntry | undefined): boolean {
   return command !== undefined && /"no.?op"/i.test(entryJson(command));
 }
 
-/** An answer may name one command of a batch. An applied value must stand for the whole entry. */
+/** An answer may name a part of an entry. An applied value must stand for all of it. */
 function fitsClaim(entry: LoggedEntry, { value, isAnswer }: ClaimedCommand): boolean {
-  return carries(entry, value) || (isAnswer && isInBatch(entry, value.json));
+  return (
+    carries(entry, value) ||
+    (isAnswer && (isInBatch(entry, value.json) || mayWrap(entry, value.json)))
+  );
 }
 
 /** Two logs must show the same fields of an entry. Many encoders leave out an empty command. */

@@ -89,7 +89,7 @@ function rejectedTooEarly(context: CallContext): Diagnosis {
 function rejectedAndAppended(context: CallContext): Diagnosis {
   const { request, index } = subjectOf(context);
   const rejection = request.rejection as NonNullable<Request["rejection"]>;
-  const facts = `${rejection.server} rejected ${nameOf(request)} on ${lineOf(context, rejection)}. No client asked for it again, and ${context.who} has it at index ${index}.`;
+  const facts = `${rejection.server} rejected ${nameOf(request)} on ${lineOf(context, rejection)}. ${context.who} appended it at index ${index}, before any client asked for it again.`;
   return [
     "RefusedStaysOut",
     facts,
